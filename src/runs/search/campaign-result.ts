@@ -41,18 +41,18 @@ export interface CampaignResult {
   silenced: number
   /** The installed programs that nodes used, such as `{ db: 'PostgreSQL 15.18' }`. */
   software: Readonly<Record<string, string>>
-  /** Long timers of programs, and whether they have fired in a run. */
+  /** The timers with a long delay that the programs under test have set, and whether each has fired in any run. */
   longTimers: Readonly<Record<string, boolean>>
   /** The HTTP responses by route and status, and the servers that no request reached in any run; absent if no server is a program. */
   traffic?: Traffic
   /**
-   * The run without faults with which a campaign of programs begins. If it does not pass, it counts as a run with seed 0 and is among the
-   * `failures`, unless a seed has failed too.
+   * The result of the smoke test: the fault-free run that starts a campaign whose nodes run real programs. If it does not pass, it counts
+   * as a run with seed 0 and is among the `failures`, unless a seed has failed too.
    */
   smokeTest?: SmokeResult
-  /** A message that suggests incident kinds that the fault model does not include yet, with the line to change. */
+  /** A hint for the user: which incidents (predefined fault patterns) the scenario could also test, and the line that enables them. */
   offer?: string
-  /** The `sometimes` states without which a check of hosted programs has nothing to evaluate. @internal */
+  /** The names of the `sometimes` conditions that a run of real programs must reach, or a check has nothing to evaluate. @internal */
   statesOfChecks?: readonly string[]
   /** The check whose recovery phase replaced the default `recovers` check. @internal */
   replacesRecovers?: string
@@ -60,7 +60,7 @@ export interface CampaignResult {
   statesOfFaults?: readonly string[]
   /** Warnings about checks that read nonexistent fields, or misuse their data in other ways. @internal */
   unknownFields?: readonly string[]
-  /** Messages about story calls that matched nothing in any run. @internal */
+  /** Warnings about calls in a scripted test (`story`) that matched nothing in any run, and so had no effect. @internal */
   idleRules?: readonly string[]
   /** Warnings about checks, from any run and from testing the checks with altered data. @internal */
   doubts?: readonly string[]
@@ -68,7 +68,7 @@ export interface CampaignResult {
   idleChecks?: readonly string[]
   /** @internal */
   requestKinds?: RequestKindCounts
-  /** Counts of the additional faults with which a story passed, summed over its seeds. @internal */
+  /** How many extra faults were injected into a scripted test (`story`) without making it fail, summed over its seeds. @internal */
   tried?: ExtraFaultCounts
   /** Groups of database servers. Requests must reach at least one server in each group. @internal */
   databases?: readonly (readonly string[])[]
@@ -100,8 +100,8 @@ export function unreached(result: CampaignResult): string[] {
 }
 
 /**
- * Returns the `sometimes` states that checks of hosted programs need and that no run reached. Such a campaign is undecided at any size, because
- * campaigns of programs are often small. @internal
+ * Returns the `sometimes` states that no run reached, although a check has nothing to evaluate without them. This applies to tests of
+ * real programs. Their campaigns are often small, so a missing state makes the verdict undecided after any number of runs. @internal
  */
 export function unjudged(result: CampaignResult): string[] {
   const { runs, statesOfChecks = [], optionalStates = [] } = result
@@ -111,7 +111,8 @@ export function unjudged(result: CampaignResult): string[] {
 
 /** Returns the databases that no request has reached. */
 export function findUnreachedDatabases({ databases = [], traffic, smokeTest }: CampaignResult): string[] {
-  // With faults, programs restart at any time. Only the smoke test can distinguish start-up queries from request traffic, and only for its own routes.
+  // A database that programs query only while they start counts as unreached. Faults restart programs at any time, so only the fault-free
+  // smoke test can tell this. Its result is used only if the campaign served no other routes.
   const known = listServedRoutes(smokeTest?.traffic)
   const isTypical = known.length > 0 && listServedRoutes(traffic).every((route) => known.includes(route))
   const idle = [...(traffic?.unreached ?? []), ...((isTypical && smokeTest!.usedOnlyAtStart) || [])]

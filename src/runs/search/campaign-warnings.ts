@@ -66,7 +66,10 @@ export function collectTrialWarnings(
   ]
 }
 
-/** Turns a coverage gap, which would decide a campaign's verdict, into a warning for a fast-check property. */
+/**
+ * Converts a coverage gap, such as a state that no run reached, into a warning. It keeps a campaign from passing, but a fast-check
+ * property only warns.
+ */
 function formatGapWarning({ kind, message }: Reason): string {
   if (kind === 'unreached-database') return withCode('unreached-server', message)
   return kind === 'idle-story'

@@ -53,13 +53,13 @@ export interface CampaignOptions {
   readonly from?: number
   readonly parameters?: Parameters
   readonly mutant?: Mutant
-  /** The strategy that generates faults and message order, or its name. Default: the portfolio. */
+  /** The strategy that generates faults and message order, or its name. Default: `portfolio`, which alternates between strategies. */
   readonly strategy?: Strategy | string
   /** Runs seeds. Default: in this thread. */
   readonly runner?: SeedsRunner
   /** The number of concurrent calls of the runner. Default: 1. */
   readonly concurrency?: number
-  /** Earlier runs. They count, and are not repeated. */
+  /** The results of seeds that have already run. They are included in the campaign's result, and those seeds do not run again. */
   readonly known?: Iterable<RunSummary>
   /** Called after each run. Runs may end in another order than that of their seeds. */
   readonly onRun?: (summary: RunSummary, campaign: CampaignResult) => void
@@ -99,7 +99,10 @@ const CAMPAIGN_OPTION_RULES: Record<keyof CampaignOptions, OptionValidator> = {
   more: functionRule,
 }
 
-/** The number of consecutive seeds per task. Coverage-guided seeds depend only on seeds of the same batch, so no seed has to run twice. */
+/**
+ * The number of consecutive seeds in one call of the runner. A coverage-guided seed needs the results of earlier seeds, but only of
+ * those in its own batch, so no thread has to repeat another thread's runs.
+ */
 const SEEDS_PER_BATCH = 10
 
 /**
@@ -158,7 +161,7 @@ export async function campaignRuns(scenario: Scenario, options: CampaignOptions)
   const ends = (summary: RunSummary): boolean =>
     bail && isBlockingPass(summary) && options.tolerates?.(summary) !== true
   const ordered = new OrderedRuns(createEmptyResult(scenario.name, from, states), ends)
-  // An interrupted command prints the result so far.
+  // Compute the hash on demand, because the CLI reads this partial result if it is interrupted.
   Object.defineProperty(result, 'digests', { enumerable: true, get: () => ordered.digests() })
   /** The last seed of the campaign. With `bail`, this is the first seed that is known not to pass. */
   let last = Infinity
@@ -196,7 +199,8 @@ export async function campaignRuns(scenario: Scenario, options: CampaignOptions)
     const stretches = batchSeeds(begin, count, (seed) => ordered.has(seed))
     const lanes = (): Promise<unknown> =>
       Promise.all(Array.from({ length: concurrency }, () => lane(stretches)))
-    // Hosted programs change built-in objects, so each of their runs reinstalls the determinism guard's patches.
+    // For speed, the patches that detect calls such as `Date.now()` stay installed between runs. Real programs modify built-in objects too,
+    // so with them each run installs the patches again.
     await (getHosting(subject.parts).isIsolated ? lanes() : runWithTrapsKept(lanes))
     count = result.runs < end - from || last < Infinity ? 0 : (options.more?.(result) ?? 0)
   }
@@ -232,7 +236,7 @@ function createFailureConfirmer(
   const chosen = { parameters, ...(mutant && { mutant }) }
   return (failures) =>
     confirmFailures(failures, outer, async (seed) => {
-      // A strategy may run other seeds to make its plan.
+      // Generate the plan in a separate pass. A strategy may run other seeds to build it, and those must not affect the rerun.
       const planned = () =>
         run(scenario, { ...chosen, seed, quiet: true, ...(strategy !== undefined && { strategy }) })
       const { plan } = await outer!.withOriginalState(planned)

@@ -3,7 +3,7 @@ import { formatCount, formatThousands } from '../../engine/input/format-count.js
 import { withCode } from '../../engine/input/index.js'
 import type { CampaignResult } from './campaign-result.js'
 
-/** The number of seeds in which the portfolio uses each of its strategies. */
+/** The number of consecutive seeds after which the default strategy, `portfolio`, has used each fault strategy that it combines. */
 export const PORTFOLIO_CYCLE_SEEDS = 20
 
 /** The fraction of operations that must succeed to avoid a warning. History checks learn little from failed operations. */

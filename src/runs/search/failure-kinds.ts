@@ -18,9 +18,9 @@ interface MutableFailureKind extends FailureKind {
 /** The maximum number of failure groups per check and source line. Without a limit, each message that contains a name would form its own group. */
 const MAX_KINDS_PER_CHECK = 4
 
-/** Sorts failed runs into kinds, one run at a time. @internal */
+/** Groups failed runs by similar violations, one run at a time. Each group (kind) probably shows one bug. @internal */
 export class FailureKinds {
-  /** The kinds, in the order in which they first occurred. */
+  /** The groups of similar failures, in the order in which they first occurred. */
   readonly all: FailureKind[] = []
   private readonly bySource = new Map<string, MutableFailureKind[]>()
 
@@ -45,7 +45,7 @@ export class FailureKinds {
 /** Returns the beginning of a message that says what is wrong, without the evidence after a colon or in later sentences. */
 export function getFirstStatement(message: string): string {
   const [line] = message.slice(0, 1_000).split('\n', 1)
-  // Errors and names of nodes are followed by a colon too, so a statement has at least four words.
+  // Cut at the first `:`, `;` or `.` after at least four words. The minimum skips prefixes such as `TypeError:` and `n1:`.
   return /^(?:\S+ ){3,}?\S+?(?=[:;.] )/.exec(line)?.[0] ?? line
 }
 

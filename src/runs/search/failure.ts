@@ -33,7 +33,7 @@ export interface Failure {
   readonly parameters: Record<string, number | string | boolean>
   readonly mutant?: string
   readonly seed: number
-  /** The strategy that made the plan. `seedbed replay --nearby` runs fresh seeds of it. */
+  /** The name of the fault strategy that generated the plan. `seedbed replay --nearby` runs new seeds with this strategy. */
   readonly strategy?: string
   /** Present if the run was undecided. Its `violation` then has the check name `undecided` and contains the reason. */
   readonly verdict?: 'undecided'
@@ -165,7 +165,7 @@ export function parseFailure(text: string): Failure {
   return failure
 }
 
-/** The source text of each parsed failure. The key is the faults array, which copies of the failure share. */
+/** The file text of each parsed failure, for line numbers in errors. The key is `plan.faults`, which shallow copies of a failure share. */
 const failureFileTexts = new WeakMap<object, string>()
 
 /** Calls `check`, and adds the line number in the file to any InputError that it throws. */

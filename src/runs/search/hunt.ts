@@ -15,10 +15,10 @@ import { StrategyRunner } from '../run/run.js'
 import { chosen, type Strategy } from '../run/strategies/index.js'
 import { instantiateScenario } from '../run/scenario-instance.js'
 
-/** The result of the search for a mutant. @public */
+/** The result of running seeds until a check detects a mutant (a deliberately broken protocol). @public */
 export interface Hunt {
   readonly mutant: Mutant
-  /** The run in which the named check found the mutant; undefined if there was none. */
+  /** The first run in which the check that should detect the mutant (`mutant.caughtBy`) failed; undefined if it never did. */
   readonly caught?: RunResult
   /** The number of runs until the mutant was caught, or else the total. */
   readonly runs: number
@@ -32,7 +32,7 @@ export interface HuntOptions {
   readonly runs: number
   /** The first seed. Default: 0. */
   readonly from?: number
-  /** The strategy that generates faults and message order. Default: the portfolio. */
+  /** The strategy that generates faults and message order. Default: `portfolio`, which alternates between strategies. */
   readonly strategy?: Strategy | string
   readonly onRun?: (runs: number) => void
   readonly signal?: { readonly aborted: boolean }

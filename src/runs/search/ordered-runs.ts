@@ -28,7 +28,7 @@ export class OrderedRuns {
     private readonly ends: (summary: RunSummary) => boolean,
   ) {}
 
-  /** The lowest seed that has not ended. */
+  /** The lowest seed whose run has not finished yet. */
   private get next(): number {
     return this.sum.from + this.digestList.length
   }
@@ -48,7 +48,10 @@ export class OrderedRuns {
     return digestOf([...this.digestList, ...this.earlyInOrder().map(({ digest }) => digest)])
   }
 
-  /** Returns the sum of all runs, with the failures that `confirm` returns. Call it once, after the last run. */
+  /**
+   * Returns the campaign's totals. Runs that did not pass go through `confirm` first, which may change their verdicts. Call it once, at
+   * the end.
+   */
   async result(
     confirm: (failures: readonly RunSummary[]) => Promise<readonly RunSummary[]>,
   ): Promise<CampaignResult> {

@@ -38,11 +38,11 @@ export async function runOutages(
     readonly mutant?: Mutant
     /** Ends the remaining runs. */
     readonly signal?: { readonly aborted: boolean }
-    /** Selects a part of the outages. @internal */
+    /** Runs only this shard's share of the outage tests, such as every fifth one for shard 2/5. @internal */
     readonly shard?: Shard | undefined
     /** Called before each run. */
     readonly onRun?: (of: { readonly outage: string; readonly node: string }) => void
-    /** Called with the traced run of each outage that fails. @internal */
+    /** Called for each outage that the system does not survive, with the failing run and its trace. @internal */
     readonly onFailed?: (result: OutageResult, run: RunResult) => Promise<void>
   } = {},
 ): Promise<readonly OutageResult[]> {

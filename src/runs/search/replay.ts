@@ -112,7 +112,10 @@ export async function replayOnce(
   return { ...replayed, divergence: { index, event } }
 }
 
-/** Repeats a run that another check has ended, with only the recorded check, and returns its violation. A newer check may report a bug earlier. */
+/**
+ * If another check ended a replay early, reruns it with only the originally violated check, and returns that check's violation. A check
+ * that was added since the failure was stored may detect the same bug sooner, and so hide it.
+ */
 async function findMaskedViolation(
   recorded: string,
   { violations, parameters }: RunResult,

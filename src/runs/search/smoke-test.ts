@@ -1,10 +1,10 @@
-/** The run without faults with which a campaign of programs begins. Scenarios without programs have none. */
+/** The smoke test: one fault-free run before a campaign, which checks that the real programs on the nodes work at all. */
 import { getHosting } from '../run/hosting.js'
 import type { RunResult, SmokeResult } from '../run/run-result.js'
 import { instantiateScenario } from '../run/scenario-instance.js'
 import type { Mutant, Parameters, Scenario } from '../scenario/index.js'
 
-/** Runs the smoke test. @throws InputError for an invalid parameter @internal */
+/** Runs a scenario's real programs once without faults; undefined if it has none. @throws InputError for an invalid parameter @internal */
 export async function runSmokeTest(
   scenario: Scenario,
   options: { readonly parameters?: Parameters; readonly mutant?: Mutant } = {},

@@ -27,7 +27,7 @@ export interface Reason {
 
 /** The facts about a campaign that its runs do not show. */
 export interface VerdictContext {
-  /** The standard outages that failed for a cause that the user has not accepted, each like `db is cut off`. */
+  /** The single-node outage tests that failed, such as `db is cut off`, except those that the user has accepted as known failures. */
   readonly outages?: readonly string[]
   /** The reason why requested seeds have not run. */
   readonly cutShort?: string | undefined
@@ -35,7 +35,7 @@ export interface VerdictContext {
   readonly coverage?: CampaignResult | undefined
 }
 
-/** Returns the reasons why a campaign has not passed, those for a failure first. */
+/** Returns the reasons why a campaign has not passed. Reasons with the verdict `fail` come before those with `undecided`. */
 export function getVerdictReasons(
   result: CampaignResult,
   { outages = [], cutShort, coverage }: VerdictContext = result.interrupted
@@ -48,7 +48,7 @@ export function getVerdictReasons(
   ]
   const all = [
     ...failures,
-    // Failed runs end early, so they may lack states for that reason alone.
+    // Report unreached `sometimes` states only if nothing failed. A failing run ends early, which alone may explain a missing state.
     ...(coverage === undefined || deriveVerdict(failures) === 'fail' ? [] : findCoverageGaps(coverage)),
     ...(cutShort === undefined ? [] : [createUndecidedReason('cut-short', cutShort)]),
   ]

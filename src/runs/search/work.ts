@@ -4,7 +4,7 @@ import type { CampaignResult } from './campaign-result.js'
 /** The work budget (estimated CPU time) of a campaign with the default seed count. */
 export const DEFAULT_CAMPAIGN_WORK = 6_000_000
 
-/** The number of seeds to which the size of the default campaign is rounded. */
+/** A campaign with `seeds: 'auto'` grows by multiples of this many seeds. */
 const SEED_COUNT_STEP = 20
 
 /**

@@ -36,7 +36,10 @@ export interface JudgeOptions<G = Parameters> extends CampaignSettings {
   readonly module?: Home
   /** The number of threads, including the calling thread. Workers run seeds only if they load identical code. Default: 1; in `judgeCampaign` with `seeds: 'auto'`, one per core, up to 4. */
   readonly workers?: number
-  /** Whether hosted programs are tested with the standard outages before the seeds. Default: true if the first seed is 0, and `seeds` is `'auto'` or at least 100. */
+  /**
+   * Whether real programs are first tested with the standard outages, such as killing each server in turn. Default: true if the first seed
+   * is 0, and `seeds` is `'auto'` or at least 100.
+   */
   readonly outages?: boolean
   /** Known failures to tolerate: an array of ids, or a path relative to the calling file. Default: the file that `seedbed run --accept` writes. */
   readonly accepted?: string | readonly string[]
@@ -50,10 +53,13 @@ export interface JudgeOptions<G = Parameters> extends CampaignSettings {
   readonly signal?: Signal
 }
 
-/** The default number of seeds for a test, and for a campaign of hosted programs. */
+/** The default number of seeds for a test, and for a campaign whose nodes run real programs. */
 export const DEFAULT_SEEDS = 100
 
-/** Returns a scenario's default number of seeds. A scripted test with `furtherFaults` gets only 3, because each seed takes hundreds of runs. */
+/**
+ * Returns a scenario's default number of seeds. A scripted test that is retried with extra faults (`furtherFaults`) gets only 3, because
+ * each seed then takes hundreds of runs.
+ */
 export const getDefaultSeedCount = ({ story }: ScenarioOptions): number =>
   story?.furtherFaults ? 3 : DEFAULT_SEEDS
 

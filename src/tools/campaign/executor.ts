@@ -31,7 +31,7 @@ export interface Executor {
   /** Whether other machines do the work. Tasks then wait in a queue, and no time limit covers that wait. */
   readonly remote?: true
   readonly runSeeds: RunSeeds
-  /** Returns null if the same violation does not occur any more. */
+  /** Shrinks a failure's plan. Returns null if the original violation no longer occurs. */
   shrinkFailure(task: ShrinkTask, watch: ShrinkCallbacks): Promise<LimitedShrinkResult | null>
 }
 
@@ -97,7 +97,8 @@ export class LocalExecutor implements Executor {
   private startWorkers(): void {
     if (performance.now() < this.startAt) return
     this.startAt = Infinity
-    // Some modules can be loaded only once, such as one that listens at a port. This thread then does all the work.
+    // Ignore workers that fail to start; this thread then does their work. For example, a module that listens on a port cannot be loaded
+    // twice.
     for (let i = 1; i < this.size; i++) this.addWorker().catch(() => undefined)
   }
 

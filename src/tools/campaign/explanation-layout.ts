@@ -30,9 +30,9 @@ function getRunnerTerminalWidth(): number | undefined {
 export interface ExplanationLines {
   readonly race: readonly string[]
   readonly happened: readonly string[]
-  /** The caption of `happened`, if that is a table of steps. */
+  /** The caption above the table of steps that led to the failure, which says how many there are. Absent if `happened` is not such a table. */
   readonly stepCount?: string
-  /** A likely cause that the steps show. */
+  /** Lines that suggest a likely cause of the failure. */
   readonly hint?: readonly string[]
   /** How the run changes when each fault of the shrunk plan is removed. */
   readonly without?: readonly string[]

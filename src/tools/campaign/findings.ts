@@ -1,4 +1,4 @@
-/** Plain data types for the causes of failures. Only campaigns of hosted programs group failures by cause. */
+/** Plain data types for the diagnosed causes of failures. Only campaigns that run real programs group their failures by cause. */
 import type { Violation } from 'seedbed'
 import type { OutageResult } from 'seedbed/search'
 import type { FailureRecord } from './failure-record.js'
@@ -15,14 +15,14 @@ export interface RunCause {
   readonly server?: string
   /** The index into the run's violations. */
   readonly violation: number
-  /** The evidence, including its source line. `id` omits the line, because line numbers change. */
+  /** Text that describes the evidence for this cause, with its source line. `id` has no line number, so that it survives edits. */
   readonly detail?: string
 }
 
 /** The violations of a failed run, and their causes. */
 export interface ViolationsWithCauses {
   readonly violations: readonly Violation[]
-  /** Absent if the run was repeated in a new thread. */
+  /** The diagnosed causes of the violations. Absent if this result comes from a rerun in a new thread. */
   readonly causes?: readonly RunCause[]
 }
 
@@ -63,11 +63,11 @@ export interface CauseFindings {
 export interface AcceptedFailures {
   readonly file: string
   readonly ids: readonly string[]
-  /** How often each id occurred when it was accepted. Absent for ids written by 1.2.0 or earlier. */
+  /** How often each known failure occurred when the user accepted it, by id. Entries written by 1.2.0 or earlier have none. */
   readonly frequencies?: ReadonlyMap<string, Frequency>
 }
 
-/** A standard outage, and its failure file if the service did not survive it. */
+/** The result of one predefined outage test, such as killing the database, with its failure file if the service did not survive. */
 export interface SavedOutage extends OutageResult {
   readonly file?: string
   /** The causes and the recorded run, if the outage test failed and counts for the verdict. */
@@ -76,7 +76,7 @@ export interface SavedOutage extends OutageResult {
 
 export const countFailedRuns = ({ seeds, outages }: CauseFinding): number => seeds.size + outages.size
 
-/** Returns the failed outages that count for the verdict. */
+/** Returns the outage tests that failed, except those that are only reported and do not affect the campaign's verdict. */
 export const listFailedOutages = (results: readonly SavedOutage[] = []): FailedOutage[] =>
   results.flatMap(({ failed }) => failed ?? [])
 

@@ -35,7 +35,7 @@ export function createFingerprint({
   const walk = new FingerprintWalker(getCampaignHooks({ scenario, parameters })?.unwrapped ?? unwrapFunction)
   let obstacle = walk.from(roots)
   return () => {
-    // Skip seedbed's modules for hosted programs, because the hosting code references all of Node.
+    // Also hash seedbed's own modules, unless the scenario runs real programs: the code that simulates Node for them references all of Node.
     if (!getHosting(parts).isIsolated) obstacle ??= walk.throughModules()
     return obstacle ?? walk.found
   }
@@ -75,7 +75,10 @@ const isNative = (code: unknown): boolean => getFunctionSource(code).endsWith('{
 
 class FingerprintWalker {
   readonly found: [name: string, hash: string][] = []
-  /** The functions and default objects in seedbed's modules, with their names. They are hashed because a test can patch them. */
+  /**
+   * The functions and plain objects (such as default options) in seedbed's own modules, with their names. A test could patch them, so they
+   * are hashed too.
+   */
   private readonly ofModules = new Map<unknown, string>()
   private scopes!: ScopeInspector
   private readonly parts: ReachableObject[] = []
@@ -172,7 +175,7 @@ class FingerprintWalker {
     const keys = Reflect.ownKeys(value).filter((key) => !(hasStacks && STACK_DEPENDENT_FIELDS.has(key)))
     return [
       keys.map((key) => {
-        // Ignore these two attributes, because a run freezes the constants that it sends as messages.
+        // Do not hash `writable` and `configurable`. Sending an object as a message freezes it, so they depend on which runs a thread has made.
         const { writable: _, configurable: __, ...field } = Object.getOwnPropertyDescriptor(value, key)!
         return [String(key), Object.values(field).map((one) => inner(key, one))]
       }),
@@ -197,7 +200,7 @@ class FingerprintWalker {
     return [code, this.fieldsOf({ ...part, by }, /static\s+#/.test(source))]
   }
 
-  /** Marks a class's methods as covered by its source, which saves most inspector requests. */
+  /** Marks the methods in a class body as already hashed with the class's source text. Inspecting each one separately would be slow. */
   private coverMethods(code: object, source: string): void {
     for (const { value } of Object.values(
       Object.getOwnPropertyDescriptors(getOwnValue(code, 'prototype') ?? {}),

@@ -34,7 +34,7 @@ import { hasOnlyAccepted, type KnownFailures } from './known-failures.js'
 
 /** The number of failures that get a file. After them, only the first failure of each kind does. */
 export const MAX_FAILURE_FILES = 20
-/** The maximum number of failure kinds whose first failure is stored and shrunk. */
+/** Failures are grouped by similar violations. For at most this many groups, the first failure is stored and shrunk. */
 export const MAX_FAILURE_KINDS = 20
 /** The maximum number of runs per verdict that `--causes` repeats. */
 const MAX_SAMPLED_RUNS = { fail: 3_000, pass: 1_000, undecided: 0 }
@@ -55,11 +55,11 @@ export class FoundFailures {
   readonly kept = new Map<FailureKey, SavedFailure>()
   /** Whether state from earlier runs has been found to affect later runs. */
   areDependent = false
-  /** The first runs with each verdict. */
+  /** The runs with the lowest seeds for each verdict, which `--causes` analyses. */
   private readonly sample: Record<RunSummary['verdict'], RunSummary[]> = { fail: [], pass: [], undecided: [] }
-  /** The failures that represent a failure kind or a cause. Only these are shrunk. */
+  /** One representative failure for each group of similar failures. Only these are shrunk. */
   private readonly examples = new Set<FailureKey>()
-  /** Maps each example failure to the other cause groups that violate the same check. */
+  /** For each failure to shrink, the other causes that violate the same check. A shrunk plan that shows those instead is discarded. */
   private readonly rivals = new Map<FailureKey, string[]>()
   private readonly ended = new Map<number, RunSummary>()
   /** The recorded failures that the executor sent along with its run summaries, by seed. */
@@ -70,7 +70,7 @@ export class FoundFailures {
   private readonly working: Promise<unknown>[] = []
   /** The time from the start of this thread to the end of the first run, ms. */
   private untilFirstRun = 0
-  /** The failure to print in full: the first failure, or for hosted programs the example of the worst cause. */
+  /** The failure to print in full: the first one, or for real programs an example of the most serious cause. */
   private first: FailureKey | undefined
   private readonly kinds = new FailureKinds()
   /** Resolves when all failures queued so far have been shrunk. */
@@ -82,7 +82,7 @@ export class FoundFailures {
   /** Whether a run has ended the campaign. Threads may have run later seeds. */
   isOver = false
 
-  /** The hooks that group failures by cause. Set only for hosted programs. */
+  /** The functions that group failures by diagnosed cause. Set only if the scenario runs real programs. */
   private readonly causes: CampaignHooks | undefined
 
   /** @param next - the first seed of the campaign */
@@ -197,7 +197,10 @@ export class FoundFailures {
     this.store(summary, isNewKind, recorded)
   }
 
-  /** Stores and shrinks one example for each unaccepted cause in hosted programs, worst first. Call it after all runs have ended. */
+  /**
+   * For real programs, stores and shrinks one failure per cause that the user has not accepted, worst first. Call it after all runs have
+   * ended.
+   */
   async keepExamples(found: readonly RunSummary[], outages: readonly SavedOutage[] = []): Promise<void> {
     const { accepted, shrink } = this.job
     if (accepted === undefined || this.causes === undefined) return
@@ -232,7 +235,7 @@ export class FoundFailures {
     if (run === undefined) return
     if (violation.check === run.failure.violation.check)
       return void this.kept.set(getFailureKey(finding), run)
-    // A failure file names one violation, and shrinking keeps that one.
+    // This cause belongs to another violation of the same run. Shrinking preserves only the one that a file names, so write a second file.
     const { details: _, ...stored } = violation
     const own = { ...run.failure, violation: stored }
     const path = run.file?.replace(/\.json$/, () => `-${violation.check.replace(/[^\w-]+/g, '-')}.json`)
@@ -247,7 +250,7 @@ export class FoundFailures {
     return [...this.sample.fail, ...this.sample.pass].sort((a, b) => a.seed - b.seed)
   }
 
-  /** Stores and shrinks the first of these failures, unless one of them is an example already. */
+  /** Stores and shrinks the first of these failures, unless one of them has already been chosen for shrinking. */
   keepOneOf(failures: readonly RunSummary[]): void {
     if (!failures.some(({ seed }) => this.examples.has(seed))) this.store(failures[0], true)
   }
@@ -263,7 +266,7 @@ export class FoundFailures {
     this.await(keeping)
   }
 
-  /** Registers a promise for `confirmed` to await, and prevents an unhandled rejection until then. */
+  /** Registers a promise for `confirm` to await, and prevents an unhandled rejection until then. */
   private await(work: Promise<unknown>): void {
     work.catch(() => undefined)
     this.working.push(work)
@@ -282,7 +285,7 @@ export class FoundFailures {
     return kept
   }
 
-  /** Queues an example for shrinking. Local shrinking is sequential, so that the first failure gets all the time it needs. */
+  /** Queues a failure for shrinking. On this machine failures are shrunk one at a time, so that the first gets all the time it needs. */
   private shrinkInTurn(keeping: Promise<SavedFailure | undefined>, key: FailureKey): Promise<unknown> {
     const rank = this.examples.size
     const turn = this.job.executor.remote ? undefined : this.shrinking
@@ -332,8 +335,8 @@ export class FoundFailures {
   }
 
   /**
-   * Confirms that failures do not depend on earlier runs, and returns the corrected summaries. The main failure is rerun in isolation, like a
-   * replay. If its result differs, or it mutates outside variables, every failure gets the verdict of its isolated rerun.
+   * Confirms that failures do not depend on earlier runs, and returns the corrected summaries. The failure to be printed is rerun in
+   * isolation. If its result differs, or it mutates module or closure variables, the other failures must also recur in isolation to count.
    *
    * @param found - all runs that did not pass, sorted by seed
    */
@@ -351,7 +354,8 @@ export class FoundFailures {
       const [alone] = await source.runFirst([createRerunTask(failure)])
       const same = isSameFailure(failure, alone)
       if (same && alone!.outliving.length === 0) return found
-      // The other shrunk plans may depend on earlier runs too.
+      // State leaks between runs, so a shrunk plan may fail only because of earlier runs. Discard all that were not just confirmed in
+      // isolation.
       for (const [key, kept] of this.kept)
         if (kept.shrunk !== undefined && (kept !== shown || !same))
           this.discardShrunk(key, kept, alone?.outliving ?? source.outliving())

@@ -39,7 +39,10 @@ export function serializeFunction(
   return tree && JSON.stringify(shape(tree, new Set()))
 }
 
-/** Recognises `loadModule(() => import(…))` in a cluster member. The arrow is never called: each thread loads the file from disk. */
+/**
+ * Recognises `loadModule(() => import(…))`. Its arrow function needs no comparison, because it is never called: each thread loads the
+ * file from disk.
+ */
 function isLoadModuleCall(node: AcornNode, local: ReadonlySet<string>): boolean {
   if (node.type !== 'CallExpression' || node.arguments[0]?.type !== 'ArrowFunctionExpression') return false
   const path = getPropertyPath(node.callee)
@@ -59,7 +62,7 @@ function tryParse(text: string): AcornNode | undefined {
   }
 }
 
-/** Compilers write the call of an imported function as `(0, module.name)()`. */
+/** Unwraps `(0, module.name)` to `module.name`. Compilers emit that form when an imported function is called. */
 const unwrapIndirectCall = (node: AcornNode): AcornNode =>
   node.type === 'SequenceExpression' &&
   node.expressions.length === 2 &&

@@ -1,4 +1,7 @@
-/** The hooks through which campaigns use the features of hosted programs. `Hosting` provides them. */
+/**
+ * The extra campaign steps for scenarios whose nodes run real programs, such as outage tests and diagnosing causes. `Hosting` provides
+ * them.
+ */
 import type { Mutant, Parameters, RunResult, Scenario } from 'seedbed'
 import type { CampaignResult, Failure, Shard, Signal } from 'seedbed/search'
 import { getHosting } from '../../runs/run/hosting.js'
@@ -16,9 +19,9 @@ import type { CodeUnderTest } from './code-under-test.js'
 import type { FailureFiles } from './saved-failure.js'
 
 export interface CampaignHooks {
-  /** Returns whether the standard outages count for the verdict. */
+  /** Returns whether a failed outage test, such as killing one server, makes the campaign fail. */
   countsOutages(job: Pick<OutageJob, 'code' | 'accepted'>): boolean
-  /** Runs the standard outages, and stores those that fail. */
+  /** Runs the predefined single-node outage tests, and stores those that fail. */
   keepOutages(job: OutageJob): Promise<{ outages: SavedOutage[]; endsCampaign: boolean }>
   /** Returns the causes of a failed run with a trace. */
   causesIn(result: RunResult, scenario: Scenario, mutant?: Mutant): Promise<RunCause[]>
@@ -46,16 +49,19 @@ export interface CampaignHooks {
   sampled<T>(run: () => Promise<T>): Promise<ProfiledResult<T>>
   /** Performs a run, and profiles it only if an earlier run was slow. */
   sampledIfSlow<T>(run: () => Promise<T>): Promise<ProfiledResult<T>>
-  /** Lists the imports that project files have made in this thread's hosted programs. */
+  /** Lists the imports that the user's files have made while running as simulated programs in this thread. */
   imports(): Promise<ProgramImport[]>
-  /** Returns the original Node function behind a simulated replacement. A worker's bundle has its own kernel copy, which cannot unwrap these. */
+  /**
+   * Returns the original of a Node function that the simulation has replaced. It is a hook because a worker thread has its own bundled
+   * copy of the simulator, which does not know these replacements.
+   */
   readonly unwrapped: (value: unknown) => unknown
 }
 
 export interface ProgramImport {
   readonly from: string
   readonly id: string
-  /** The file that was loaded, and then those that `import` and `require` would load. */
+  /** The file that the import resolved to, followed by the files that `import` and `require` would each resolve it to. */
   readonly files: readonly string[]
 }
 
@@ -78,7 +84,7 @@ export interface CostlyPackage {
 
 export type ProfiledResult<T> = readonly [result: T, costly?: CostlyPackage | undefined]
 
-/** Returns a scenario's campaign hooks, or undefined if the scenario hosts no programs. */
+/** Returns the extra campaign steps for a scenario whose nodes run real programs, or undefined for any other scenario. */
 export const getCampaignHooks = (code: {
   scenario: Scenario
   parameters: Parameters

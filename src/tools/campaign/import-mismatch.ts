@@ -1,4 +1,4 @@
-/** Checks whether the test runner would resolve imports to the same files as hosted programs, which bypass the runner. */
+/** Programs under test load their imports without the test runner. This file checks whether the runner would resolve them to other files. */
 import { existsSync, realpathSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { relative } from 'node:path'
@@ -33,7 +33,7 @@ export async function resolveWithTestRunner({
   id,
 }: Pick<ProgramImport, 'from' | 'id'>): Promise<string | undefined> {
   const { rpc } = (Reflect.get(globalThis, '__vitest_worker__') ?? {}) as { readonly rpc?: VitestResolveRpc }
-  // jest replaces `createRequire`, and applies its configuration.
+  // Outside vitest, use `createRequire`. Under jest it is jest's own version, which applies the configured module mappings.
   if (rpc === undefined) return createRequire(from).resolve(id)
   return (await rpc.resolve(id, from, 'ssr').catch(() => rpc.resolveId(id, from, 'ssr')))?.id
 }

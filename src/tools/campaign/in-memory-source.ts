@@ -14,9 +14,12 @@ import { type IsolatedRun, type IsolatedRunTask, runIsolatedTask } from './runs.
 import { type CallWorker, ModuleSource, type ScenarioSource } from './source.js'
 import type { CodeUnderTest } from './code-under-test.js'
 
-/** The outside variables that each scenario's campaigns have mutated. A later campaign may write the same values, and would not notice them. */
+/**
+ * The module and closure variables that each scenario's runs have mutated. They are remembered, because a later campaign that writes the
+ * same values would see no change.
+ */
 const mutatedByScenario = new WeakMap<Scenario, readonly Outliving[]>()
-/** The names of the outside variables that any scenario has mutated. Scenarios may share modules. */
+/** The names of the module and closure variables that any scenario has mutated. The set is global, because scenarios may share modules. */
 const mutatedVariableNames = new Set<string>()
 
 /** A scenario that the caller passed as an object. Failures are confirmed in this thread, because reloading the module may yield different code. */
@@ -75,7 +78,7 @@ export class InMemorySource implements ScenarioSource {
 
   /** Records the first passing seed, and the variables that the first run mutated. Call it after each run. */
   witness({ seed, verdict }: RunSummary): void {
-    // Later runs may change a variable back.
+    // Record mutated variables right after the first run, because later runs may restore their old values.
     if (!this.hasRun) this.changing()
     this.hasRun = true
     if (verdict === 'pass') this.passed ??= seed
@@ -123,7 +126,7 @@ export class InMemorySource implements ScenarioSource {
     const { count, process } = scenario.options(parameters).servers
     if (count < 2 || isHosting(process) || mutant !== undefined) return undefined
     const changed = this.changing().at(0)
-    // Most tests mutate no outside variable, so no thread needs to be started.
+    // If no module or closure variable was mutated, as in most tests, servers share no state. This avoids starting a thread.
     if (this.outer !== undefined && changed === undefined) return undefined
     const module = await this.locate()
     const found = module === undefined ? this.obstacle : await this.sharingIn(module, seeds)
@@ -160,7 +163,7 @@ export class InMemorySource implements ScenarioSource {
     return runIsolatedTask(this.code, { ...task, plan: first.plan }, this.runAlone)
   }
 
-  /** Returns the variables that this campaign or an earlier one of the scenario has changed, and remembers them. */
+  /** Returns the module and closure variables that this scenario's runs have mutated, in this or an earlier campaign, and remembers them. */
   private changing(): readonly Outliving[] {
     const known = mutatedByScenario.get(this.code.scenario) ?? []
     const all = [...known, ...this.outliving().filter(({ name }) => !known.some((one) => one.name === name))]

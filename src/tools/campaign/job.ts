@@ -28,7 +28,7 @@ export interface CampaignContext extends CampaignSettings {
   readonly executor: Executor
   /** Writes the failure files. Default: no files are written. */
   readonly files?: FailureFiles
-  /** The known failures to tolerate. Always set for hosted programs, whose failures are grouped by cause. */
+  /** The known failures to tolerate. Always set if nodes run real programs, because it also enables grouping failures by cause. */
   readonly accepted?: AcceptedFailures | undefined
   /** When to stop early: at the first unaccepted failure, or at any run that does not pass. Default: all seeds run. */
   readonly stopsAt?: 'failure' | 'any' | undefined
@@ -36,7 +36,7 @@ export interface CampaignContext extends CampaignSettings {
   readonly shrink?: number | undefined
   /** Whether every stored failure gets an explanation. Default: only one example per failure kind does. */
   readonly explainsAll?: boolean
-  /** Ends the runs, and ends shrinking with the smallest plan so far. */
+  /** Aborts the campaign: no more seeds start, and shrinking stops with the smallest plan so far. */
   readonly signal: Signal
   readonly listener: CampaignListener
   /** Whether the scenario is one of seedbed's built-in scenarios. */
@@ -51,7 +51,7 @@ export interface CampaignJob extends CampaignContext {
   readonly shard?: Shard | undefined
   /** The time limit for runs, ms of real time. */
   readonly budget?: number | undefined
-  /** Whether to run the standard outages first. */
+  /** Whether to run the predefined outage tests, such as killing each server in turn, before the seeds. */
   readonly outages: boolean
   /** The runs from a resumed journal. They count for the verdict, and are not repeated. */
   readonly known?: readonly RunSummary[] | undefined

@@ -43,9 +43,9 @@ export interface CampaignOutcome {
   readonly findings: CauseFindings | undefined
   /** The number of runs per accepted failure id, if the scenario hosts no programs. */
   readonly acceptedCounts?: Readonly<Record<string, number>> | undefined
-  /** The subset of `reasons` about accepted failures that have become worse. */
+  /** The entries of `reasons` that report a known, tolerated failure that has become more frequent or now occurs without faults. */
   readonly regressions?: readonly Reason[] | undefined
-  /** The smoke test, if it is among the failures. */
+  /** The initial fault-free run (smoke test), if it did not pass and is listed in `result.failures`. */
   readonly smoke: SavedSmokeTest | undefined
   /** The failure to print in full: the example of the worst cause, or else the failure with the lowest seed. */
   readonly worst: SavedFailure | undefined
@@ -84,7 +84,8 @@ export class CampaignRunner {
     const { seeds = UNLIMITED_SEEDS, shard, code } = job
     if (seeds !== 'auto') return new CampaignRunner(job, seeds)
     const parts = code.scenario.options(code.parameters)
-    // Use a fixed number: event counts do not predict the cost of hosted programs or of `furtherFaults`.
+    // `'auto'` estimates CPU cost from event counts. That does not work for real programs or `furtherFaults`, so they get a fixed seed
+    // count.
     if (getHosting(parts).isCostly || parts.story?.furtherFaults)
       return new CampaignRunner(job, getDefaultSeedCount(parts))
     return shard === undefined
@@ -132,7 +133,7 @@ export class CampaignRunner {
     const { job, programs } = this
     const smokeTest = await runAndSaveSmokeTest(job)
     if (smokeTest?.endsCampaign) return this.judgement(await this.runSeeds(0, smokeTest), 'smoke-test')
-    // Journals do not store outages, so a resumed campaign reruns them if they count for the verdict.
+    // The journal of finished runs does not include outage tests. So a resumed campaign repeats them if they can affect the verdict.
     if (job.outages && programs && (!job.known?.length || programs.countsOutages(job))) {
       const { outages, endsCampaign } = await programs.keepOutages(job)
       this.outages = outages
@@ -233,7 +234,7 @@ export class CampaignRunner {
     }
   }
 
-  /** Fails a run if its servers depend on shared variables. */
+  /** Tests whether servers exchange data through shared variables. If so, that becomes the campaign's only failure. */
   private async withSharing(whole: CampaignResult): Promise<CampaignResult> {
     if (this.job.signal.aborted) return whole
     const failed = whole.failures.find(({ verdict }) => verdict === 'fail')
@@ -247,7 +248,7 @@ export class CampaignRunner {
     const shared = ofMembers ?? (await findSharedStateFailure(this.job.source, runs))
     if (shared === undefined) return whole
     this.found.kept.delete(shared.seed)
-    // The shared variable may have caused the other failures.
+    // Downgrade all other failures to undecided, because the variable that servers share may have caused them.
     const others = whole.failures
       .filter(({ seed }) => seed !== shared.seed)
       .map((run) => (run.verdict === 'fail' ? markUndecidedBySharing(run) : run))
@@ -309,7 +310,7 @@ export class CampaignRunner {
     return ended === 'bail' && runs > 0 && failures.length === 0 ? `the campaign ended ${after}` : undefined
   }
 
-  /** Adds the warning about the modules that the members of a cluster share. */
+  /** Adds a warning about module variables that the nodes of a `cluster` scenario mutate, unless they are already reported as a failure. */
   private withWarning(result: CampaignResult): CampaignResult {
     const { failures, unknownFields = [] } = result
     if (failures.some(({ violations }) => violations[0]?.check === SHARED_STATE_CHECK)) return result

@@ -20,10 +20,16 @@ const NEVER_ACCEPTED_CHECKS = ['determinism', 'shared-state']
 const MIN_RATE_GROWTH = 1.5
 const MAX_P_VALUE = 0.001
 
-/** The numbers of fault-free runs. When accepting, one failure counts. Later a majority must fail, so that a rare race does not look new after an edit. */
+/**
+ * How many fault-free runs test whether a known failure needs any fault. When the user accepts it, one failing run shows that it needs
+ * none. In later campaigns most runs must fail, so that a rare race is not reported as a regression.
+ */
 const FAULT_FREE_RUNS = { accepting: 20, acceptingPrograms: 5, later: 5 }
 
-/** Returns a failure's id in a scenario without hosted programs. Only thrown errors contribute their message, because check messages vary too much. */
+/**
+ * Returns the id under which a user can accept a failure, unless nodes run real programs. It has the check's name, and for a thrown
+ * error also the message. Other messages vary too much.
+ */
 export function getFailureId(violation: Violation): string {
   const { check, place } = violation
   if (!isThrownError(violation)) return `${check}: any violation`
@@ -59,7 +65,10 @@ export class KnownFailures {
     this.planOfSeed = seedPlanner(scenario, options)
   }
 
-  /** Whether runs continue past accepted violations. Hosted programs stop there if their accepted entries are old ones without frequencies. */
+  /**
+   * Whether a run that hits an accepted bug is continued, to look for new bugs behind it. For real programs this is off unless failures
+   * are being accepted, or the accepted-causes file has frequencies, which old files lack.
+   */
   get isActive(): boolean {
     return (
       this.programs === undefined || this.job.accept !== undefined || Boolean(this.accepted.frequencies?.size)
@@ -122,7 +131,7 @@ export class KnownFailures {
     let faultFree: string[] | undefined
     for (const [id, before] of frequencies) {
       const seeds = this.seedsOf(id, result)
-      // A single seed was picked by the user, so it is not a random sample.
+      // Do not compare frequencies for a single run. The user picked that seed, so it is not a random sample.
       if (seeds.length === 0 || result.runs === 1) continue
       const isFaultFree =
         !before.occursWithoutFaults &&

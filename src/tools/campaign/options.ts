@@ -16,7 +16,7 @@ import type { CodeUnderTest } from './code-under-test.js'
 import { getCampaignHooks } from './hooks.js'
 import { type JudgeOptions, pickSettings } from './declared-options.js'
 
-/** A campaign that was started through the API. The caller must close `source`. */
+/** A campaign that was started from code instead of the CLI. The caller must call `source.close()` to end its worker threads. */
 export type ApiCampaignJob = CampaignJob & { readonly source: InMemorySource }
 
 /**
@@ -129,7 +129,8 @@ async function loadAcceptedFailures(
     'causes',
   )
   if (statOf(ofTest) !== undefined) return readAcceptedCauses(ofTest, 'accepted')
-  // The file name depends on the export's name. Finding that needs a new thread, so first check whether such a file can exist.
+  // The accepted-causes file is named after the scenario's export. Finding that name needs a new thread, so first check whether such a
+  // file can exist.
   const module = source.guess?.file
   const mayExist =
     module &&

@@ -9,7 +9,11 @@ import { isInputError } from '../files/bad-input.js'
 import type { Regression } from '../files/regressions.js'
 import type { ScenarioAndMutant } from './rerun-with-states.js'
 
-/** A plan trait is common if `least` of the first `seeds` plans have it, and gone if none of `untilGone` plans has it. Chance alone does not cause both. */
+/**
+ * Sample sizes for deciding whether a scenario still generates a fault kind or request shape (a trait). It is common if `least` of
+ * `seeds` plans have it, and gone if none of `untilGone` plans has it. The wide gap makes it unlikely that a common trait looks gone by
+ * chance.
+ */
 const TRAIT_SAMPLE_SIZES = { seeds: 40, least: 4, untilGone: 400 }
 const MESSAGE_LOSS_TRAIT = 'lost messages'
 
@@ -91,14 +95,18 @@ export interface OutdatedFailure {
   readonly renewed: Failure
 }
 
-/** Returns undefined if the scenario still has everything that a stored plan uses. */
+/**
+ * Checks whether a stored failure uses nodes, faults or requests that the scenario no longer has. If so, returns the reason and an
+ * adapted plan.
+ */
 export async function detectOutdatedRegression(
   { failure, uses }: Pick<Regression, 'failure' | 'uses'>,
   { scenario, mutant }: ScenarioAndMutant,
 ): Promise<OutdatedFailure | undefined> {
   if (uses !== undefined || findValidationError(failure, scenario) !== undefined)
     return detectOutdatedPlan(failure, uses ?? [], scenario)
-  // Entries from 1.1.0 and earlier have no `uses` field. Changed requests make them outdated only if the plan fails in a new way.
+  // Failures stored by 1.1.0 or earlier do not list what their plan uses. Treat one as outdated only if the scenario's requests have
+  // changed and its replay now fails in a different way.
   const outdated = detectOutdatedPlan(
     failure,
     failure.plan.operations.map(({ input }) => describeRequestShape(input)),
@@ -116,7 +124,7 @@ function detectOutdatedPlan(
 ): OutdatedFailure | undefined {
   const { plan, seed } = failure
   const misfit = findValidationError(failure, scenario)
-  // Ignore stored traits that the plan lacks: the user may have edited it.
+  // Ignore listed fault kinds and request shapes that are no longer in the plan, because the user may have edited it.
   const traits = collectPlanTraits(plan)
   const used = uses.filter((trait) => traits.has(trait))
   const gone =

@@ -15,7 +15,7 @@ export interface ScenarioAndMutant {
   readonly mutant?: Mutant | undefined
 }
 
-/** The maximum number of events for which all states are stored. Longer runs store only those around the selected time. */
+/** Runs with up to this many events record every node state for the HTML report. Longer runs record only those near the time of interest. */
 const MAX_EVENTS_WITH_ALL_STATES = 20_000
 /** The maximum event count for which a failure's whole trace is stored. An explanation never considers more events. */
 const MAX_EVENTS_WITH_FULL_TRACE = 100_000
@@ -41,7 +41,7 @@ export async function rerunWithStates(
     const result = await run(scenario, { ...options, states: { from: 0, to: Infinity }, trace: true })
     return traceAssignments({ scenario, mutant }, result)
   }
-  // The report shows the same steps as the terminal only if both select them from the same events.
+  // Keep the trace around the violation too. Otherwise the HTML report could explain the failure with other steps than the terminal does.
   const fails = first.violations.length > 0
   const traceAround = [...momentsOf(first, around), ...(fails ? momentsOf(first) : [])]
   const kept = {

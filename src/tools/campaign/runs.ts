@@ -21,7 +21,7 @@ import { traceAssignments } from './trace-assignments.js'
 
 export interface SeedsTask {
   readonly seeds: readonly number[]
-  /** Whether to determine the causes of failed runs of hosted programs. */
+  /** Whether to diagnose the causes of each failed run. Applies only to scenarios whose nodes run real programs. */
   readonly notesCauses?: boolean
   /** Whether to report a package that takes most of a run's time. */
   readonly notesCostly?: true
@@ -69,7 +69,7 @@ export async function recordUnlessPassed(
   result: RunResult,
   width?: number,
 ): Promise<FailureRecord | undefined> {
-  // Campaigns without a failure do not load the code that describes events.
+  // Import the code that explains failures lazily, so that a passing campaign never loads it.
   return result.verdict === 'pass'
     ? undefined
     : (await import('./failure-record.js')).createFailureRecord(result, width)
@@ -114,7 +114,7 @@ export interface IsolatedRun {
   readonly summary: RunSummary
   /** The failure record. Absent if the run passed, or reproduced the task's `known` failure. */
   readonly recorded?: FailureRecord
-  /** The outside variables that the run mutated, which affect later runs. */
+  /** The module and closure variables that the run mutated. Later runs would see these changes. */
   readonly outliving: readonly Outliving[]
   /** False if some changes of earlier runs could not be undone. */
   readonly alone: boolean
@@ -134,7 +134,11 @@ export async function runIsolatedTask(
   return { ...first, recorded: await recordUnlessPassed(result, width) }
 }
 
-/** Returns the task that reruns a failure. @param width - the terminal width. If given, a rerun that differs is recorded */
+/**
+ * Returns a task that reruns a failure in isolation.
+ *
+ * @param width - the terminal width for an explanation. If given, a rerun that fails differently returns a new failure record
+ */
 export function createRerunTask(failure: Omit<Failure, 'scenario'>, width?: number): IsolatedRunTask {
   const { seed, parameters, plan, digest, violation } = failure
   return { seed, parameters, plan, known: { digest, violation }, width }

@@ -30,7 +30,7 @@ export function createUnshrunkResult({
 
 /** Writes the failures of a campaign as soon as they are known. Each function returns the path, or undefined if it could not write. */
 export interface FailureFiles {
-  /** @param name - replaces the seed in the name of the file, such as `smoke-test` */
+  /** Writes a failure file under its default name. @param name - a label to use in the file name instead of the seed, such as `smoke-test` */
   keep(failure: Failure, name?: string): string | undefined
   keepAs(path: string, failure: Failure): string | undefined
 }

@@ -23,10 +23,10 @@ export async function findScenarioModule(
   const calls = getCreationFiles(scenario).map((path) => (isAbsolute(path) ? resolve(path) : path))
   const own = packedFile(sep)
   const outside = calls.filter((path) => !isOwnCode(path, own))
-  // A loader, of Node or of a test runner, calls the module.
+  // In the stack of the scenario's creation, the module being loaded is the last user file before the frames of the module loader.
   const loader = outside.findIndex((path) => !isUserFile(path))
   const file = (loader === -1 ? outside : outside.slice(0, loader)).at(-1)
-  // Loading the test itself would run it again.
+  // Never return the test file or main script, because loading it in a worker would run the test again.
   if (file !== undefined) return file === caller || file === process.argv[1] ? undefined : { file }
   const isListed = mutant === undefined || (await import('seedbed/scenarios')).mutants.includes(mutant)
   return calls.length > 0 && isListed ? { name: scenario.name } : undefined
@@ -44,7 +44,7 @@ export function findCallingFile(called: (...given: never[]) => unknown): string 
     Error.stackTraceLimit = 50
     Error.prepareStackTrace = (_error, sites) => sites
     Error.captureStackTrace(calls, called)
-    // The stack is computed when it is first read.
+    // V8 may call `prepareStackTrace` only when `stack` is first read, so read it before the original hook is restored.
     const files = (calls.stack ?? []).flatMap((site) => site.getFileName() ?? [])
     const file = files.find(isUserFile)
     return file && toFilePath(file)

@@ -7,7 +7,7 @@ import type { CampaignJob } from './job.js'
 import { addTraffic } from '../../runs/run/traffic.js'
 import { DEFAULT_SEEDS } from './declared-options.js'
 
-/** The maximum number of other shards' seeds that a shard runs to close its coverage gaps. */
+/** If a shard's own seeds miss a required `sometimes` state, it runs up to this many seeds of other shards to see whether those reach it. */
 const MAX_OTHER_SHARD_SEEDS = 10_000
 
 /** Returns the total number of seeds for a sharded campaign with `seeds: 'auto'`. Every shard estimates it from the same initial runs. */
@@ -50,7 +50,7 @@ export async function measureTotalCoverage(
   return all
 }
 
-/** Runs seeds whose failures another shard reports. */
+/** Runs seeds only for their statistics. Their failures are reported by the shard that owns them. */
 function runWithoutVerdict(
   { code, executor }: CampaignJob,
   options: CampaignOptions,

@@ -23,8 +23,8 @@ export function computeShrinkTime(all: number, untilFirstRun: number): number {
 }
 
 /**
- * Returns whether to explain every intermediate result of shrinking, and not only the final result. A time limit may leave no time at the end,
- * and rerunning hosted programs costs more than explaining them.
+ * Returns whether to build an explanation for every intermediate result of shrinking, and not only for the final one. With a time limit,
+ * no time may be left at the end. With real programs, a later rerun costs more than explaining at once.
  */
 export const shouldExplainEarly = (
   { scenario, parameters }: { readonly scenario: Scenario; readonly parameters: Parameters },
@@ -91,7 +91,7 @@ export interface ShrinkLimits {
   readonly runs?: number
   /** The time limit, ms. */
   readonly time?: number
-  /** The fraction of the default work budget to use. Default: 1. */
+  /** The fraction of the default CPU budget for shrinking that this failure may use. Default: 1. */
   readonly share?: number
   /** The width of the terminal, for the list of events. */
   readonly width?: number

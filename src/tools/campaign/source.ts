@@ -4,7 +4,7 @@ import type { Subject } from '../load/subject.js'
 import type { IsolatedRun, IsolatedRunTask } from './runs.js'
 import { type WorkerCallOptions, TaskThread } from './threads/thread.js'
 
-/** The built file of `threads/worker.ts`. */
+/** The path of the compiled entry point of campaign worker threads. Its source is `threads/worker.ts`. */
 export const CAMPAIGN_WORKER_FILE = 'cli/campaign-worker.js'
 
 /** Calls a task from `threads/tasks.ts` in a thread that has loaded the scenario. */
@@ -16,7 +16,7 @@ export type CallWorker = <Result, News = never>(
 
 /** Provides fresh instances of a scenario, which no earlier run has affected. */
 export interface ScenarioSource {
-  /** A snapshot of the outside variables from the campaign's start. Present if isolated runs happen in this thread. */
+  /** A snapshot of the scenario's module and closure variables from the campaign's start. Present if isolated reruns happen in this thread. */
   readonly outer?: OuterStateSnapshot | undefined
   /** Performs a run that starts from the snapshot in `outer`. */
   readonly runAlone?: typeof runAlone
@@ -30,7 +30,7 @@ export interface ScenarioSource {
    * @returns undefined for a task that cannot be run in this way
    */
   runFirst(tasks: readonly IsolatedRunTask[]): Promise<readonly (IsolatedRun | undefined)[]>
-  /** Returns the mutated outside variables that prevent `runFirst` from isolating a run. */
+  /** Returns the module and closure variables that earlier runs have mutated, which may keep `runFirst` from isolating a run. */
   outliving(): readonly Outliving[]
   /** Looks for servers that depend on shared variables. */
   findSharing(seeds: readonly number[]): Promise<Sharing | undefined>
@@ -64,7 +64,7 @@ export class ModuleSource implements ScenarioSource {
   }
 
   async runFirst(tasks: readonly IsolatedRunTask[]): Promise<IsolatedRun[]> {
-    // A strategy may run other seeds to make a plan. So the plan runs again in another new thread.
+    // Generate missing plans in separate threads first. A strategy may run other seeds to build a plan, which would spoil the isolation.
     const unplanned = await this.inNewThreads(tasks.filter(({ plan }) => plan === undefined))
     const plans = new Map(unplanned.map(({ summary, plan }) => [summary.seed, plan]))
     return this.inNewThreads(tasks.map((task) => ({ ...task, plan: task.plan ?? plans.get(task.seed)! })))

@@ -14,7 +14,7 @@ export async function traceAssignments(
 ): Promise<RunResult> {
   const { seed, parameters, plan, events, trace } = result
   const input = { seed, parameters, plan, ...(mutant && { mutant }) }
-  // Hosted programs have no observable state fields.
+  // Skip long runs, incomplete traces, and real programs, whose state fields cannot be observed.
   if (events <= MAX_EVENTS && trace?.gaps.length === 0 && !getHosting(scenario.options(parameters)).isCostly)
     await addAssignments(result, (onStep) => runInSteps(scenario, input, onStep))
   return result

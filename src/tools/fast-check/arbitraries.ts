@@ -135,7 +135,7 @@ function createTrialArbitrary(
       'workload',
       `"${scenario.name}" has no clients to send the inputs. Add clients to the scenario, or remove this option`,
     )
-  // Snapshot the outside variables before the first run can mutate them.
+  // Snapshot the scenario's module and closure variables before the first run can mutate them.
   OuterStateSnapshot.take(scenario, parameters)
   return new TrialArbitrary(scenario, parameters, parts, source, workload)
 }

@@ -35,7 +35,7 @@ export function withClientInputs(
   const draw: Workload['draw'] = ({ client }) =>
     times.flatMap((at, i) => (clientAt.get(at) === client ? { at, input: inputs[i] } : []))
   const clients = parts.clients!
-  // The workload may be an instance of a class.
+  // Override `draw` by inheritance instead of spreading, which would lose the methods of a workload that is a class instance.
   const workload = Object.create(clients.workload, { draw: { value: draw } }) as Workload
   return { ...parts, clients: { ...clients, workload } }
 }

@@ -53,7 +53,7 @@ export async function passes(trial: Trial): Promise<boolean> {
   return (await evaluateTrial(trial)).verdict === 'pass'
 }
 
-/** The scenarios whose runs mutate no outside variables. */
+/** The scenarios whose runs are known to mutate no module or closure variables. Their failures need no rerun in isolation. */
 const sideEffectFreeScenarios = new WeakSet<Scenario>()
 
 /** The scenarios that have passed the determinism check at least once. */

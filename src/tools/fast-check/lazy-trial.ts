@@ -6,9 +6,12 @@ import { Trial } from './holds.js'
 import type { PlanShrinkStage } from './shrink-steps.js'
 import { warnOfEarlyRead } from './warnings.js'
 
-/** A shrink stage that may need asynchronous runs. fast-check generates and shrinks synchronously, so the stage is resolved when the property runs the trial or reads its plan. */
+/**
+ * A plan that is computed on demand. Generating or shrinking a plan may need asynchronous runs, but fast-check does both synchronously.
+ * So the work is deferred until the property runs the trial or reads its plan.
+ */
 export class LazyShrinkStage {
-  /** The resolved stage. Once set, it never changes. */
+  /** The computed plan with its shrinking progress; undefined until it is first needed. Once set, it never changes. */
   known: PlanShrinkStage | undefined
 
   constructor(
@@ -29,7 +32,10 @@ export class LazyShrinkStage {
     return (this.known ??= stage)
   }
 
-  /** Returns the lazy stage that follows a shrink step. Resolving it also resolves this stage, in the same mode. */
+  /**
+   * Chains a shrink step onto this deferred plan. Calling `read` (sync) or `decide` (async) on the result calls the same method here
+   * first.
+   */
   after(step: (stage: PlanShrinkStage) => LazyShrinkStage): LazyShrinkStage {
     if (this.known !== undefined) return step(this.known)
     return new LazyShrinkStage(
@@ -51,7 +57,10 @@ export const toShrinkStage = ({ plan, violations }: RunResult): PlanShrinkStage 
 export class LazyTrial extends Trial {
   readonly #stage: LazyShrinkStage
   readonly #search: Trial['run'] | undefined
-  /** Whether `plan` was read before the run, which bypasses the search strategies. */
+  /**
+   * Whether `plan` was read before the run. It must then be generated synchronously, without the strategies that need runs to place
+   * faults.
+   */
   #isReadEarly = false
 
   /** @param search - performs the run that generates the plan. Absent for shrunk trials */
@@ -70,7 +79,7 @@ export class LazyTrial extends Trial {
     applyOptionRules('run', options, RUN_OPTION_RULES)
     const stage = this.#stage
     const result = stage.known === undefined ? await this.#search?.(options) : undefined
-    // The plan may have been read during the run.
+    // Use this run's plan, unless other code has read `plan` during the `await` and thereby fixed a different one.
     if (result !== undefined && stage.known === undefined) {
       stage.known = toShrinkStage(result)
       return result

@@ -10,13 +10,16 @@ export interface PlanShrinkStage {
   readonly plan: Plan
   /** The violation from the run that generated the plan. */
   readonly violation?: RunResult['violations'][number] | undefined
-  /** The index of the shrink step that produced the plan. */
+  /** This plan's index among the shrink candidates of the previous plan. The next shrink step resumes at that index. */
   readonly position?: number
   /** Whether all smaller plans have been tried. */
   readonly isMinimal?: boolean
 }
 
-/** Yields the plans that are one shrink step smaller, stay within the fault model, and keep the fixed settings. Steps that just failed come last. */
+/**
+ * Yields the plans that are one shrink step smaller, have only tolerated faults, and keep the configuration values that the scenario
+ * fixes. Candidates at positions that the previous step tried in vain come last.
+ */
 export function* generateSmallerStages(
   { plan, position: first = 0 }: PlanShrinkStage,
   parts: ScenarioOptions,

@@ -13,7 +13,7 @@ import { instantiateScenario } from '../../runs/run/scenario-instance.js'
 
 export const MAX_SEED = 0x7fffffff
 
-/** The maximum number of shrink steps that are offered for an unresolved plan. */
+/** The maximum number of shrink candidates offered to fast-check while a plan is not computed yet, so that their real number is unknown. */
 const MAX_SHRINK_STEPS = 100_000
 
 /** How an arbitrary generates plans. */
@@ -84,7 +84,10 @@ export class TrialArbitrary extends Arbitrary<Trial> {
     }
   }
 
-  /** Yields a plan's shrink steps. fast-check follows a replay path without running anything, so a step is then identified only by its index. */
+  /**
+   * Yields a plan's shrink candidates. When fast-check replays a `path`, it skips ahead without running anything. The plan may then be
+   * unknown, so each candidate is a placeholder for "the nth candidate".
+   */
   private *smallerPlans(
     origin: TrialIdentity,
     { stage, inputs }: TrialShrinkContext,
@@ -108,8 +111,10 @@ export class TrialArbitrary extends Arbitrary<Trial> {
   }
 
   /**
-   * Yields the shrink candidates of a stage. A replay path also counts the candidates of later arbitraries, but a replay cannot know how many come
-   * first. So one of these candidates is always taken. Index 0 ends plan shrinking: it holds the emptiest plan, or repeats a minimal plan.
+   * Yields the shrink candidates of a plan. The last one repeats the plan, so it still fails and fast-check always accepts one of them.
+   *
+   * This keeps replay by `path` working. A path index also counts on into the candidates of the property's other arbitraries, and a replay
+   * does not know how many this plan has. Accepting index 0 ends plan shrinking: it is the emptiest plan, or a minimal plan repeated.
    */
   private *steps(
     { scenario, seed, parameters }: TrialIdentity,

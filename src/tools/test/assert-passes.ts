@@ -183,7 +183,10 @@ function resolveOptionPaths(
   }
 }
 
-/** Runs the stored failures and the campaign, or the failure file. Returns undefined if the test passes. */
+/**
+ * Runs the test's stored failures and then its seeds, or only the failure file in `SEEDBED_REPLAY`. Returns undefined if the test
+ * passes.
+ */
 async function runTest(
   scenario: Scenario,
   options: AssertPassesOptions,
@@ -246,7 +249,10 @@ async function runTest(
   }
 }
 
-/** Whether the runner gives tests their own global object, as jest does. Hosted programs need the real one, which Node's built-in modules use. */
+/**
+ * Whether the test runner gives tests their own global object, as jest does. Simulating whole Node programs needs the real one, which
+ * Node's built-in modules use.
+ */
 const IS_SANDBOXED = runInThisContext('globalThis') !== globalThis
 
 function runOutsideSandbox(
@@ -339,7 +345,10 @@ async function runCampaign(
   return { ...outcome, message: `${outcome.message}\n  For more time, set the option \`budget\`, in ms` }
 }
 
-/** Returns the output of the option `lines`. A scenario that no module exports is loaded from the test file. */
+/**
+ * Returns the list of source lines that no run reached, for the option `lines`. A scenario that no module exports is loaded from the
+ * test file.
+ */
 async function reportUnreachedLines({ job, files }: TestContext, result: CampaignResult): Promise<string> {
   const { parameters, strategy, mutant } = job.code
   if (typeof strategy !== 'string')

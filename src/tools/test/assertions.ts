@@ -17,7 +17,7 @@ interface Expect {
 }
 
 interface VitestTaskState {
-  /** `_local` is true if the test uses the `expect` of its context. */
+  /** vitest's test context. `_local` is true if the test uses `context.expect` instead of the global `expect`. */
   readonly context?: { readonly _local?: boolean; readonly expect: Expect }
   readonly result?: { state: string; errors?: Error[] }
 }
@@ -55,7 +55,7 @@ function countAssertion(state: ExpectState | undefined): void {
     state.assertionCalls = Number.MIN_VALUE
 }
 
-/** Makes `expect.soft` throw in runs. vitest marks the test as failed before it adds the error. */
+/** Makes a failed `expect.soft` throw inside a simulation. vitest has already marked the test as failed by then, so that mark is undone. */
 function hardenSoftAssertions(result: NonNullable<VitestTaskState['result']>): Undo {
   const { state } = result
   const errors = (result.errors ??= [])

@@ -16,7 +16,7 @@ export function findCodeFrame(result: RunResult, scenario: Scenario): string | u
   const thrown = findFrameAt(violation.place, result.trace!.processes.errorStack)
   if (thrown !== undefined) return thrown
   const last = past.ends.at(-1)
-  // A history check fails at a client, which only received the wrong response. Prefer the sender's step.
+  // A check such as linearizability blames the client that received a wrong response. Show the code that sent that response instead.
   const steps = violation.at === undefined ? [last?.received?.sender, last] : [last]
   const findFrame = findSourceFrames(trace, run)
   const observed = steps.map((step) => step && findFrame(step)).find(Boolean)

@@ -73,7 +73,7 @@ function detectVitestTest(given: VitestTask | undefined): CurrentTest | undefine
   const task = given ?? (worker.current?.concurrent ? undefined : worker.current)
   if (task?.type !== 'test') return ofFile
   const attempt = task.result?.retryCount
-  // A retry keeps the aborted signal of the attempt before it.
+  // Ignore a signal that is already aborted: when vitest retries a test, it reuses the signal of the previous attempt.
   const signal = task.context?.signal?.aborted ? undefined : task.context?.signal
   const isOver = (): boolean =>
     signal?.aborted === true || task.result?.duration !== undefined || task.result?.retryCount !== attempt

@@ -41,7 +41,7 @@ export function describeRunner(current: CurrentTest, testFile: string, test: str
   if (name === undefined || file === undefined) return undefined
   const description = new RunnerDescriber(testFile)
   const ofNode = description.ofNode(name === 'vitest' ? [] : process.execArgv)
-  // A launcher such as ts-node has registered its compiler without a Node option, so a replay could not load the file.
+  // A TypeScript test that runs without a loader option was started by a launcher such as ts-node. Plain `node` could not replay it.
   if (name === 'node' && /\.[cm]?tsx?$/.test(file) && !canCompileTypeScript(ofNode)) return undefined
   return {
     name,

@@ -137,7 +137,7 @@ function describeEvent({ kind, peer, payload }: TraceEvent): string {
   }
 }
 
-/** Returns a message as text, without the envelope of `env.call`. */
+/** Formats a network message as its name and contents, without the request or response wrapper that `env.call` adds. */
 function formatPayload(payload: unknown): string {
   const content = messageContent(payload)
   return content === undefined ? messageName(payload) : `${messageName(payload)} ${brief(content, 160)}`

@@ -1,4 +1,7 @@
-/** Reports the test's mocks, aliases, spies and settings that have no effect, because cluster members load modules without the test runner. */
+/**
+ * The nodes (members) of a `cluster` scenario load modules without the test runner, so the test's mocks, aliases, spies and changes to
+ * exports do not reach them. This file detects and reports such cases.
+ */
 import { existsSync, realpathSync } from 'node:fs'
 import { dirname, relative } from 'node:path'
 import { InputError, withCode } from '../../engine/input/index.js'
@@ -12,10 +15,10 @@ import type { CurrentTest } from './current-test.js'
 import { type ExportedState, readExportedState, SPY_MARKER } from './exported-state.js'
 import { findRunnerModules, isMocked } from './runner-modules.js'
 
-/** The maximum number of exports to compare between the test and the cluster members, in import order. */
+/** The maximum number of module exports that are compared between the test's copy and the simulated nodes' copies, in import order. */
 const MAX_EXPORTS = 60
 
-/** Runs a test, then checks the cluster members' imports. @throws InputError if the test runner would have loaded different code */
+/** Runs a test, then checks the modules that its simulated nodes imported. @throws InputError if the test runner mocks or aliases one */
 export async function runWithImportCheck<T>(
   parts: ScenarioOptions,
   test: CurrentTest & { readonly file: string },
@@ -48,7 +51,7 @@ async function rejectMockOrAlias(
       `${subject} has a mock that members do not get. Move the mock to a file, and name it: ${remedy('./mock.js')}`,
     )
   if (resolved === undefined || !existsSync(resolved) || realpathSync(resolved) === file) return
-  // A package has different files for `import` and `require`.
+  // Two files of the same package do not indicate an alias, because a package may have separate entry points for `import` and `require`.
   if (isOfPackage(resolved) && getPackageName(resolved) === getPackageName(file)) return
   const path = relative(dirname(test.file), resolved)
     .replaceAll('\\', '/')

@@ -9,7 +9,7 @@ export function collectOrphanWarnings(
   tests: readonly string[],
   reason = 'is not a test of this file',
 ): string[] {
-  // `assertPasses` stores failures under the name of the scenario, and the title of its test beside it.
+  // An entry from `assertPasses` is stored under its scenario's name. It is not orphaned if its `runner.title` matches an existing test.
   const lines = readRegressions(testFile).filter(
     ({ runner }) => !tests.some((name) => name === runner?.title),
   )

@@ -3,7 +3,7 @@ import { visible } from '../report/text/safe-text.js'
 import type { CampaignListener } from '../campaign/job.js'
 
 const PROGRESS_INTERVAL_MS = 5000
-/** The interval between seed counts. It is long enough that a typical passing test prints no progress. */
+/** How often a running test prints its number of finished seeds. A typical passing test ends sooner, and so prints no progress. */
 const SEEDS_INTERVAL_MS = 30_000
 
 /** Prints a slow test's progress. It writes whole lines to stderr, because test runners buffer `console`, and reporters own stdout. */

@@ -67,7 +67,8 @@ function getTestFileState(testFile: string): TestFileState {
   const changed = statOf(testFile)?.mtimeMs
   const known = testFileStates.get(testFile)
   if (known !== undefined && known.changed === changed) return known
-  // The `file` option may name a nonexistent file. Other missing test files then do not indicate a move.
+  // Look for stored failures of moved tests only if this test's own file exists. If the `file` option names a made-up path, other test
+  // files may be missing for the same reason and not because they moved.
   const others =
     changed === undefined ? [] : findTestFilesWithFailures(testFile).filter((one) => one !== testFile)
   const file: TestFileState = { changed, begun: [], others }
@@ -108,7 +109,8 @@ export class RegressionOwner {
   private get namesakes(): RegressionOwner[] {
     const { begun = [], changed } = testFileStates.get(this.testFile) ?? {}
     const { id, tests } = this.position
-    // The same call site indicates a loop over scenarios, unless this test may be rerunning after an edit.
+    // Two tests with the same call site normally come from a loop over scenarios. But in watch mode, for example, they may be one test
+    // before and after an edit.
     const mayRunAgain = tests !== undefined || changed === undefined || isWatchMode()
     return begun
       .filter((one) => one.test === this.test && !(mayRunAgain && one.position.id === id))

@@ -189,7 +189,7 @@ export async function reportReplay(
       ),
     )
   if (result.verdict === 'pass') return undefined
-  // A second run would hit each breakpoint again.
+  // Tracing assignments reruns the failure. Skip it under a debugger, where it would hit each breakpoint again.
   if (inspector.url() === undefined) await traceAssignments(job.code, result)
   const again = { ...failure, ...(result.violations[0] && { violation: result.violations[0] }) }
   const command = rerun?.(file) ?? `run this test again with SEEDBED_REPLAY=${file}`

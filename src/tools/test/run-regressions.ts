@@ -183,7 +183,10 @@ async function runSimilarPlans(
 const formatDeepSearchCommand = (file: string, failure: Failure): string =>
   `${replayCommand(`${file}#${idOf(failure)}`)} --nearby`
 
-/** Records that a first or deep search for similar plans found no failure, so that later searches can be short. */
+/**
+ * Reports that no variant of a stored failure fails any more. A first or deep search is saved in the regression file, to shorten later
+ * ones.
+ */
 function recordSearch(
   line: Regression,
   outdated: OutdatedFailure | undefined,

@@ -36,7 +36,10 @@ function readProcessInfo(pid: number): { readonly commands: string[][]; readonly
   }
 }
 
-/** The number of processes to inspect: this process, the test runner, and its shell. vitest 2 and 3 overwrite their own arguments. */
+/**
+ * How far up the process tree to look for the test runner's arguments: this process, the runner, and its shell. The shell is needed
+ * because vitest 2 and 3 overwrite their own command line.
+ */
 const MAX_PROCESS_DEPTH = 3
 
 function* walkProcessAncestors(): Generator<string[][]> {
@@ -53,7 +56,7 @@ export const getNpmScriptCommands = (): string[][] =>
 
 function* walkAncestorCommands(): Generator<string[][]> {
   yield [process.argv]
-  // The title of vitest is `node (vitest)`, and that of its child process `node (vitest 1)`.
+  // Skip processes whose command line vitest has replaced with a title such as `node (vitest)` or `node (vitest 1)`.
   for (const commands of walkProcessAncestors()) if (commands[0]?.at(-1) !== 'node') yield commands
   yield getNpmScriptCommands()
 }

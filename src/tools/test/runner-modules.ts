@@ -22,7 +22,7 @@ interface JestRuntime {
 const getVitestMocker = (): VitestMocker | undefined =>
   Reflect.get(globalThis, '__vitest_mocker__') as VitestMocker | undefined
 
-/** @param resolved - the file that the runner has found for the import */
+/** Returns whether the test runner has a mock for an import. @param resolved - the file to which the runner resolves the import */
 export function isMocked({ runner }: CurrentTest, imported: MemberImport, resolved = imported.file): boolean {
   const { from, id, file } = imported
   try {
@@ -58,7 +58,7 @@ function isMockedInJest(from: string, id: string): boolean {
   }
 }
 
-/** Returns the exports of those files that the runner has loaded too. */
+/** For each of `files` that the test runner has already loaded, returns the exports of the runner's copy, by path. */
 export async function findRunnerModules(
   { runner }: CurrentTest,
   files: readonly string[],
@@ -68,7 +68,8 @@ export async function findRunnerModules(
   for (const file of files) {
     const url = pathToFileURL(file).href
     const required = createRequire(file).cache[file]
-    // A cluster member's script is named by its path. If the path has a space or quote, it has this URL too, and must not be counted.
+    // The runner's copy of a file is listed by URL, and a simulated node's copy by path. If the path has a space or quote, the node's copy
+    // is listed by URL too, so a second match is needed.
     const isImported = scripts.filter((one) => one === url).length > (/[\s'"]/.test(file) ? 1 : 0)
     if (required !== undefined) copies.set(file, required.exports)
     else if (isImported)

@@ -20,10 +20,16 @@ export interface SnapshotState {
 
 const SHARED_SNAPSHOT_SUFFIX = ' > every run'
 
-/** Returns a replacement for `match`. The first run that reaches a snapshot may write it, and the others only compare. */
+/**
+ * Returns a replacement for the runner's snapshot matcher under which all seeds share each snapshot. The first run may write it; the
+ * others only compare.
+ */
 export function createSharedSnapshotMatcher(state: SnapshotState): SnapshotState['match'] {
   const { match } = state
-  /** The snapshot keys per snapshot name, in script order. Null if each run has its own snapshots. */
+  /**
+   * For each test name, the keys of its snapshots in the order in which the test takes them. Null if an old snapshot file has separate
+   * ones per run.
+   */
   const keysByName = new Map<string, string[] | null>()
   const namesByRun = new WeakMap<object, string[]>()
   return (given) => {

@@ -50,7 +50,7 @@ export class TestFiles {
     }
   }
 
-  /** Undoes `keepForNow`. */
+  /** Deletes the provisional failure file and regression entry that `keepForNow` has written. */
   withdraw(): void {
     const { testFile, provisional: { file, line } = {} } = this
     if (file !== undefined) rmSync(file, { force: true })
@@ -70,9 +70,12 @@ export class TestFiles {
     return this.writes && failure.plan.smoke !== true && this.attempt(regressionsFile(testFile), write)
   }
 
-  /** Records that several tests share a stored failure's test name. A test that later runs alone could not detect this. */
+  /**
+   * Notes in the regression file that several tests have the name under which this failure is stored. A test that is later run alone could
+   * not otherwise tell that the failure may belong to another one.
+   */
   markAsShared(line: Regression): void {
-    // In watch mode, the other test may be this one before an edit.
+    // Skip this in watch mode, where the apparent second test may be this same test from before an edit.
     if (line.shared !== true && !isWatchMode()) this.mark(line, { shared: true })
   }
 

@@ -27,7 +27,10 @@ export const mayBeTypo = (failure: Failure): boolean =>
 
 const TYPO_PROBE_SEEDS = [0, 1, 2]
 
-/** Returns whether a suspected typo is an undefined variable, or fails every fault-free run. The test finds the latter again without storing it. */
+/**
+ * Returns whether a failure looks like a typo and need not be stored: a ReferenceError in watch mode, or a suspected typo with which
+ * sample runs fail even without faults. The next test run finds such a failure anyway.
+ */
 export async function isTypo(
   failure: Failure,
   { scenario, parameters, mutant }: CodeUnderTest,

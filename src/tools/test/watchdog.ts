@@ -25,7 +25,7 @@ setInterval(() => {
 
 /** Ends this process with a message if one event blocks it for minutes. The timeout of a test runner cannot interrupt that. */
 export function startWatchdog(): void {
-  // A debugger may pause a handler for any time.
+  // Start only one watchdog, and none under a debugger, which may pause a handler for any length of time.
   if (Symbol.for(HEARTBEAT_KEY) in globalThis || inspector.url() !== undefined) return
   // jest gives each test file its own global object. All of them share the event counter on the real global object.
   const main = runInThisContext('globalThis') as Record<symbol, Float64Array | undefined>

@@ -1,4 +1,7 @@
-/** Runs a whole test in a worker thread, because hosted programs cannot run in a sandbox such as jest's. */
+/**
+ * Runs a whole test in a worker thread. Simulating real Node programs needs the real global object, which a sandbox such as jest's
+ * hides.
+ */
 import { format } from 'node:util'
 import type { Signal } from 'seedbed/search'
 import { assertPasses, type AssertPassesOptions, SimulationFailure } from 'seedbed/test'

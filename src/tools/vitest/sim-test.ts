@@ -148,7 +148,7 @@ async function runTest(
   const names = getTestNamePath(task)
   const position = { id: task.id, tests: listTestNames(task.file), task, definition }
   warnOfOrphans(task.file)
-  // A plain `npx vitest` would lack the runner options that the failure file cannot store.
+  // Suggest an `npx vitest` command only if the runner had no options that this command would lack.
   const rerun = (failure: string | undefined): string =>
     describeRunner(getCurrentTest(task), file, names.join(' '))?.partial
       ? `run this test again${failure === undefined ? '' : ` with SEEDBED_REPLAY=${quotedPath(failure)}`}`
@@ -164,7 +164,10 @@ async function runTest(
   })
 }
 
-/** Returns the command that reruns one test. Windows shells share no syntax for variables, so there the command relies on stored failures running first. */
+/**
+ * Returns the command that reruns one test. On Windows it omits `SEEDBED_REPLAY=…`, because its shells have no common syntax for that.
+ * The failure still recurs there, because stored failures run first.
+ */
 function formatVitestCommand(file: string, names: readonly string[], failure: string | undefined): string {
   const command = `npx vitest run ${quotedPath(relative('', file))} -t ${quotedPattern(names)}`
   return failure === undefined || process.platform === 'win32'

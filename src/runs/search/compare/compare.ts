@@ -72,9 +72,9 @@ export interface CompareOptions {
   readonly seeds: number
   /** The first seed. Default: 0. */
   readonly from?: number
-  /** The other parameters. */
+  /** The values of the scenario parameters that are not compared. */
   readonly parameters?: Parameters
-  /** Default: `swarm`, which does not change the operations of the workload. */
+  /** The strategy that generates faults. Default: `swarm`, which does not change the operations of the workload. */
   readonly strategy?: Strategy | string
   /** The maximum response time that counts as in time, ms. Default: 500. */
   readonly within?: number

@@ -35,7 +35,7 @@ export function checkConsistencyLevels(history: readonly Operation[]): KeptLevel
   return kept
 }
 
-/** Returns `unknown` for operations that the model does not support. */
+/** Calls a consistency checker and returns its verdict, or `unknown` if it throws, as it does for unsupported operations. */
 function getVerdictOrUnknown(verdict: () => string): string {
   try {
     return verdict()

@@ -156,7 +156,7 @@ function matchPlannedOperations(
   })
 }
 
-/** Returns the age of each stale read, by operation id. Only the histories of stores can be checked. */
+/** Returns the age of each stale read, by operation id. The map is empty if the history does not consist of reads and writes of a store. */
 function findStaleReads(history: readonly Operation[]): ReadonlyMap<number, number> {
   try {
     return new Map(

@@ -1,4 +1,7 @@
-/** Chooses the altered data for the next copy of a check. Each alteration of each field path is tried alone first, and then in combinations. */
+/**
+ * To test whether a check can fail, copies of it are given deliberately falsified data. This file chooses which fields to falsify
+ * (alter), and how: first each alteration of each field alone, then combinations.
+ */
 import {
   type Alteration,
   listAlterations,
@@ -8,13 +11,13 @@ import type { ObservedRead, ReadObserver } from '../../../checks/check/altered/r
 import type { PropertyPath } from '../../../checks/check/altered/property-path.js'
 import type { RandomStream } from '../../../engine/kernel/index.js'
 
-/** A data alteration, and the field reads to which it applies. */
+/** One way to falsify a field that a check reads, limited to certain objects and events. */
 class ScopedAlteration {
-  /** The distinct fields read so far, up to the field to alter. */
+  /** The first read of each distinct object field at this path, in order. `which` is an index into this array. */
   private readonly offered: ObservedRead[] = []
 
   /**
-   * @param which - the index of the only field to alter; undefined to alter every field at this path
+   * @param which - if several objects have the field, such as `term` on each node, the index of the only one to falsify; undefined for all
    * @param from - the number of the first event in which the alteration applies
    */
   constructor(
@@ -33,9 +36,9 @@ class ScopedAlteration {
   }
 }
 
-/** The data alterations that one copy of a check sees. */
+/** One attempt to make a check fail: it intercepts the reads of one copy of the check, and returns falsified values. */
 export class AlterationAttempt implements ReadObserver {
-  /** Caches the altered objects of the current event. Two reads of one array must return the same array. */
+  /** Maps each real object to its falsified version during the current event, so that a check that reads it twice gets the same object. */
   private readonly made = new Map<unknown, unknown>()
   private event = 0
 
@@ -49,7 +52,7 @@ export class AlterationAttempt implements ReadObserver {
     private readonly onRead: (read: ObservedRead, attempt: AlterationAttempt) => void,
   ) {}
 
-  /** Whether this attempt only sets one flag on one object. */
+  /** Whether the only falsification in this attempt is to set one flag on one object. */
   get isFlag(): boolean {
     return this.parts.length === 1 && this.parts[0].which !== undefined && this.parts[0].alteration.isFlag
   }
@@ -75,27 +78,27 @@ export class AlterationAttempt implements ReadObserver {
   }
 }
 
-/** The state of the alteration attempts for one field path. */
+/** Tracks which ways to falsify one field have been tried on a check. */
 interface AlterationProgress {
-  /** The alterations that are needed to make the check read this path. */
+  /** Other fields that must be falsified before the check reads this one. In `a && b`, it reads `b` only if `a` is made true. */
   opener: readonly ScopedAlteration[]
-  /** All alterations of the current round, and those not yet tried. */
+  /** All ways to falsify this field. `waiting` holds those that the current pass over them has not tried yet. */
   all: readonly Alteration[]
   waiting: [Alteration, isOfOne: boolean][]
   rounds: number
   attempts: number
 }
 
-/** The maximum number of combined alterations used to make a check read a field path. */
+/** The maximum number of fields that are falsified together to steer a check into a branch where it reads one more field. */
 const MAX_ENABLING_ALTERATIONS = 4
 
 export class AlterationPlanner {
   private readonly paths = new Map<PropertyPath, AlterationProgress>()
   /** The field paths that the check has read with real data in the current event. */
   private readonly current = new Set<PropertyPath>()
-  /** The field paths that the check has read only with altered data. */
+  /** The fields that the check has read only when other fields were falsified, because real data never took that branch. */
   private readonly hidden = new Set<PropertyPath>()
-  /** Whether to try only the alterations that set a flag. */
+  /** Whether falsifying is limited to setting flags. */
   onlyFlags = false
 
   constructor(
@@ -103,19 +106,19 @@ export class AlterationPlanner {
     private hints: Omit<AlterationHints, 'read'>,
   ) {}
 
-  /** The number of attempts so far. */
+  /** The number of attempts so far to make the check fail with falsified data. */
   get count(): number {
     return [...this.paths.values()].reduce((sum, { attempts }) => sum + attempts, 0)
   }
 
-  /** Whether each alteration of each path has been tried since the last restart. */
+  /** Whether every way to falsify every field has been tried since the last call of `restart`. */
   get isThorough(): boolean {
     return [...this.paths.values()].every(
       ({ rounds, waiting }) => rounds > 1 || (rounds === 1 && waiting.length === 0),
     )
   }
 
-  /** Restarts the alterations of every field path, using the values known by now. */
+  /** Forgets which falsified values have been tried, so that each field starts over with candidates from the new hints. */
   restart(hints: Omit<AlterationHints, 'read'>): void {
     this.hints = hints
     for (const progress of this.paths.values()) Object.assign(progress, { waiting: [], rounds: 0 })
@@ -130,12 +133,12 @@ export class AlterationPlanner {
     const isNew = path.record(value)
     this.current.add(path)
     if (this.hidden.delete(path) || !this.paths.has(path)) this.add(path, [])
-    // The first value of a new type enables new alterations.
+    // The field has a type of value that it has not had before. That allows new ways to falsify it, so start over.
     else if (isNew) Object.assign(this.paths.get(path)!, { waiting: [], rounds: 0 })
   }
 
   /**
-   * Returns an attempt for a path that the check reads in this event, if there is one.
+   * Chooses a field that the check reads in this event, and returns the next attempt to falsify it; undefined if none is left.
    *
    * @param mayRepeat - whether to accept a path whose alterations have all been tried
    */

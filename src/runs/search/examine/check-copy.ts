@@ -10,7 +10,10 @@ import type { Check, Monitor, NodeView, Note, RunEnd, RunView } from '../../../c
 
 export type EventHookName = 'changed' | 'wrote' | 'noted' | 'sent' | 'received' | 'operates'
 
-/** The roots of the field paths that a check can read. Each event is wrapped in an array, so that an alteration can drop or duplicate it. */
+/**
+ * The starting points of all property paths that a check can read, such as `node` in `node.process.term`. Each event is modelled as a
+ * one-element array, so that falsifying the array can drop or duplicate the event.
+ */
 export class FieldPathRoots {
   readonly node = new PropertyPath('node', undefined, NODE_LABEL)
   readonly run = new PropertyPath('run', undefined, 'the run')
@@ -62,7 +65,8 @@ export class CheckCopy {
   ) {
     const lens = (this.lens = new ReadInterceptor(viewer, roots.node, mostSteps))
     const clock = roots.run.field('now()')
-    // With an altered clock, `eventually` would be late even if its predicate were always true.
+    // Built-in checks with a deadline get the true time. With a falsified clock, `eventually` could fail even if its predicate were always
+    // true.
     const keepsTime = (): boolean => check.origin !== undefined && this.monitor.waits !== undefined
     const view: RunView = {
       nodes: run.nodes.map((node) => lens.show(node, roots.node)),
@@ -104,7 +108,8 @@ export class CheckCopy {
     const recovery = end.recovery && { ...end.recovery, until: end.recovery.until + this.delay }
     this.ask(() => {
       const result = monitor.end?.(this.lens.show({ ...end, ...(recovery && { recovery }) }, this.roots.end))
-      // Without a recovery phase, a missing event gives "undecided", which counts as failing. Built-in checks also return that if they had nothing to evaluate.
+      // Decide whether the verdict "undecided" shows that the check can fail. Built-in checks also return it if they had nothing to evaluate.
+      // So for them it counts only if they wait for an event and the run has no recovery phase.
       const counts =
         check.origin === undefined || (monitor.waits !== undefined && run.fairPhase === undefined)
       return typeof result === 'object'
@@ -123,7 +128,8 @@ export class CheckCopy {
       const { isBegun, step } = lens.show(event as { isBegun: boolean; step: never }, roots.step)
       return monitor.operates!(isBegun, step)
     }
-    // Checks such as `always` only store a note, and their predicate may read it at the next evaluation.
+    // Checks such as `always` only store a note (an event that a node logs for checks) for their predicate to read later. So they get the
+    // original note here, not a proxy.
     const note = this.check.readsNodes
       ? ((event instanceof ObjectCopy ? event.of : event) as Note)
       : lens.show(event as Note, roots.note)

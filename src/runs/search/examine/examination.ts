@@ -17,10 +17,13 @@ import {
 import { CheckCopy, type EventHookName, FieldPathRoots } from './check-copy.js'
 import { DataMisuseDetector } from './misuses.js'
 
-/** Limits in steps. A step is one call of a check, or one value that it reads. */
+/**
+ * Work limits for testing whether a check can fail: with real data, with falsified data, and per copy of the check. One step is one call
+ * of the check, or one value that it reads.
+ */
 const MAX_STEPS = { unaltered: 400_000, altered: 250_000, ofCopy: 30_000 }
 
-/** The expected cost of a new copy of the check, in steps. This budget is reserved until the copy ends. */
+/** The estimated work (calls plus field reads) of one more copy of the check. It is reserved from the budget until that copy ends. */
 const RESERVED_STEPS_PER_COPY = 200
 const MAX_CHECK_COPIES = 48
 
@@ -38,11 +41,11 @@ export class CheckExamination {
   /** The field paths that the check has read with real data. */
   private readonly read = new Set<PropertyPath>()
   private hasFailed = false
-  /** Whether setting a single flag makes the check fail. Such a flag never changes in a correct system. */
+  /** Whether setting a single flag makes the check fail, as in `!node.corrupted`. It is then normal that the check's data never changes. */
   private guardsFlag = false
   /** Whether to skip altered data for this check, because that would prove nothing or could do harm. */
   private isExempt: boolean
-  /** The monitor hooks that no event has called yet. They might be able to fail. */
+  /** The check's event hooks that have never been called. While one remains, it is too early to warn that the check cannot fail. */
   private unheard = new Set<EventHookName>()
   /** Whether the user has written an `end` hook, which is called in every run even if it reads nothing. */
   private judgesEnd = false
@@ -57,7 +60,7 @@ export class CheckExamination {
   private watching: AlteredCheckCopy[] = []
   /** The check copies that receive no more events, and wait for the end of the run. */
   private resting: AlteredCheckCopy[] = []
-  /** The remaining step budget for check copies with altered data, at this point of the run. */
+  /** The work (calls plus field reads) that may still be spent on running the check with falsified data. Each event adds to it. */
   private credit = 0
 
   /** @param code - the variables and functions that the check can reach; undefined if the runtime has no inspector */
@@ -85,7 +88,7 @@ export class CheckExamination {
     return hasReadState && !hasChanged && !(this.guardsFlag && this.system.hasActed)
   }
 
-  /** Returns a monitor that passes the events of a run to copies of the check, and finds nothing itself. */
+  /** Returns a monitor that forwards a run's events to copies of the check, most of which see falsified data. It never reports a violation. */
   monitor(check: Check, run: RunView): Monitor {
     const viewer: ReadObserver = {
       read: (read) => {
@@ -140,7 +143,7 @@ export class CheckExamination {
   afterRun(): void {
     this.hasMisuse = this.misuses.warnings().length > 0
     if (this.runs++ > 0 || this.isExempt || (this.hasFailed && !this.seemsConstant)) return
-    // If an outer variable changed, the system passes data to the check through that variable, where the data cannot be altered.
+    // If the run changed a module or closure variable that the check uses, the check gets data that no proxy can falsify. Stop testing it.
     this.isExempt = this.code!.changed().length > 0
     this.attempts.restart(collectAlterationHints(this.code!, this.system))
   }
@@ -204,12 +207,12 @@ export class CheckExamination {
     const before = plain.lens.steps
     give(plain, false)
     this.steps.unaltered += plain.lens.steps - before
-    // The check does not work through proxies, or it has found a violation in a run that the campaign did not have.
+    // Stop testing the check if it fails or crashes even on real data, or if it uses data that the proxies cannot falsify.
     this.isExempt ||= plain.state !== 'watching' || plain.shares || this.misuses.isOpaque
     if (!this.isOpen) return
     this.watching = this.watching.filter((one) => this.goesOn(one, give, false))
     while (this.isOpen && this.watching.length < MAX_CHECK_COPIES) {
-      // A check that is known to fail gets no more attempts until a whole run has shown no change.
+      // The check is known to be able to fail. More attempts matter only if its data never changes, which is known after the first run.
       if (this.hasFailed && this.runs === 0) return
       attempts.onlyFlags = this.hasFailed
       const attempt = attempts.next(this.credit > 0)
@@ -251,7 +254,7 @@ export class CheckExamination {
   private end(check: Check, run: RunView, plain: CheckCopy, end: RunEnd, last: NodeView): void {
     this.watching.push(...this.resting)
     this.dispatchEvent(check, run, plain, (copy, isNew) => {
-      // Without any event, `eventually` would fail even if its predicate were always true.
+      // Give a newly created copy of the check one event first. Without any, `eventually` would fail even if its predicate were always true.
       if (isNew) copy.tell('changed', last)
       copy.end(end)
       if (copy !== plain && copy.state === 'watching') copy.state = 'over'

@@ -14,7 +14,10 @@ import { ScopeInspector } from '../verify/scopes.js'
 import { SystemCode } from './source-hints.js'
 import { CheckExamination } from './examination.js'
 
-/** The maximum number of runs with altered data, and in total while waiting for a missing process field to appear. */
+/**
+ * Run limits for testing the user's checks, for simulated processes and for real programs. `altered` runs use falsified data. Up to
+ * `all` runs are made to see whether a missing field that a check reads ever appears.
+ */
 const MAX_RUNS = { processes: { altered: 10, all: 20 }, programs: { altered: 2, all: 2 } }
 
 interface ExamineChecksOptions {
@@ -53,7 +56,7 @@ export async function examineChecks(
   }
 }
 
-/** Returns the `unknownFields` of `examineChecks` in the format of earlier releases, which exported this function. @internal */
+/** Returns warnings about checks that read nonexistent fields. Kept for compatibility, because earlier releases exported it. @internal */
 export const findUnknownFields = async (
   scenario: Scenario,
   options: ExamineChecksOptions,
@@ -80,7 +83,7 @@ async function runExaminations(
     const { parts } = subject
     const checks = parts.checks.flatMap((check, i): Check[] => {
       const one = all[own.indexOf(i)]
-      // The other checks are needed only for the length of the recovery phase.
+      // Drop a check that is not being tested, unless it sets the length of the fault-free recovery phase at the end of the run.
       if (one === undefined || !isOpen(one))
         return check.fairPhase !== undefined && !check.baseline ? [check] : []
       return [{ name: check.name, fairPhase: check.fairPhase, monitor: (run) => one.monitor(check, run) }]

@@ -25,7 +25,7 @@ interface DataAccess {
 }
 
 export class DataMisuseDetector {
-  /** Whether the check received data that could not be altered. */
+  /** Whether the check used data in a way that proxies cannot intercept, so that this data cannot be falsified. */
   isOpaque = false
   /** The data accesses so far, as `use key`, by field path. Only the first occurrence of each needs a stack trace. */
   private readonly seen = new Map<PropertyPath, Set<string>>()
@@ -47,17 +47,18 @@ export class DataMisuseDetector {
     seen.add(id)
     const place = findAccessLocation(trap)
     if (place !== undefined) this.found.push({ use, path, key, place, others: Object.keys(holder) })
-    // `assert.deepEqual` does not see the items of a Map behind a proxy.
+    // Library code such as `assert.deepEqual` has listed the keys. It cannot see the items of a Map behind a proxy, so results are
+    // unreliable.
     else if (use === 'keys') this.isOpaque = true
   }
 
-  /** Looks on all disks for the files that the check has read at some nodes. */
+  /** Records which of the files that the check tried to read exist on one of these nodes. A file that never exists causes a warning. */
   lookAtDisks(nodes: readonly NodeView[]): void {
     for (const { use, key } of this.found)
       if (use === 'disk' && nodes.some((node) => node.readDisk(key).length > 0)) this.written.add(key)
   }
 
-  /** Whether a later run may still show that a field or a file exists. */
+  /** Whether the check has read a field or file that has not existed so far. More runs may show that it does exist. */
   get waits(): boolean {
     return this.found.some(
       (one) => ['missing', 'disk'].includes(one.use) && this.problemOf(one) !== undefined,

@@ -41,7 +41,7 @@ const findNumberLiterals = (source: string): number[] =>
 const listConstants = (state: OuterStateSnapshot | undefined): unknown[] =>
   (state?.values() ?? []).map(([, value]) => value)
 
-/** The processes of a scenario: their fields, and their code. */
+/** Collects the field names and source code of the system under test, to tell whether a field or string that a check uses really exists. */
 export class SystemCode {
   /** The fields that any process has had, such as `leads` or `exports.stock`. */
   readonly fields = new Set<string>()
@@ -61,7 +61,7 @@ export class SystemCode {
   look({ process: given, role, events = 0, incarnation }: NodeView): void {
     const process = given as object | null
     if (process === null) return
-    // Each start and each crash is an event.
+    // Starts and crashes alone account for `2 * incarnation - 1` events. With more, the server has handled something else.
     this.isUnderWay ||= role === 'server' && events >= 2 * incarnation
     this.hasActed ||= this.isUnderWay
     if (!isHosted(process)) return this.lookAt(process, '', role)
@@ -74,7 +74,10 @@ export class SystemCode {
     this.lookAt(process.view, 'view.', role)
   }
 
-  /** Returns whether a field path refers to a process, or to a program's exports or view. */
+  /**
+   * Returns whether a property path refers to the root of a node's state: `process`, or `process.exports` or `process.view` for a real
+   * program.
+   */
   isProcess({ isProcess, key, parent }: PropertyPath): boolean {
     return (
       isProcess || (this.hasPrograms && parent?.isProcess === true && (key === 'exports' || key === 'view'))

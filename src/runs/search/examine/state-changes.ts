@@ -3,7 +3,7 @@ import type { ObservedRead } from '../../../checks/check/altered/read-intercepto
 import { type PropertyPath, getCollectionSize } from '../../../checks/check/altered/property-path.js'
 import { formatValue } from '../../../engine/input/index.js'
 
-/** The values of a field path on one node, during the first event in which the check read that path there. */
+/** The values that a field had when a check first read it on one node. Later reads are compared with them to detect a change. */
 interface FirstReadValues {
   readonly event: number
   readonly values: Set<unknown>
@@ -19,7 +19,11 @@ export class StateChangeDetector {
     this.event++
   }
 
-  /** @param isLate - whether the servers have done more than start. A field that is first read that late implies that something has changed */
+  /**
+   * Records a value that the check has read, and notes whether it differs from the first value of that field.
+   *
+   * @param isLate - whether a server has handled an event after starting. Reading a new field then counts as a change too
+   */
   read({ path, value, node }: ObservedRead, isLate: boolean): void {
     if (this.hasChanged) return
     // Reading any message, note or operation counts as a change.

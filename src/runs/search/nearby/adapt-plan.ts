@@ -7,7 +7,8 @@ import { type ScenarioOptions, serverIds } from '../../scenario/index.js'
 import { ExtraClients } from './extra-clients.js'
 
 /**
- * Returns a function that randomly adapts a stored plan to the current scenario. Some results keep the faults or operations, because shrinking may have caused the difference.
+ * Returns a function that randomly adapts a stored plan to the scenario's current servers and workload. It sometimes leaves the faults
+ * or operations unchanged, because a mismatch may come from shrinking and not from a change of the scenario.
  *
  * @param samples - plans that the scenario draws now
  */
@@ -16,7 +17,7 @@ export function createPlanAdapter(
   parts: ScenarioOptions,
   samples: readonly Plan[],
 ): (random: RandomStream) => Plan {
-  // Hand-written faults omit nodes on purpose, and a nemesis may exclude a node.
+  // Add a server to stored partitions only if randomly generated partitions include it. The user may have left it out on purpose.
   const drawn = typeof parts.faults === 'function' ? samples.flatMap(({ faults }) => faults) : []
   const partitioned = new Set(
     drawn.flatMap((fault) => (fault.fault === 'partition' ? fault.groups.flat() : [])),
@@ -34,7 +35,7 @@ export function createPlanAdapter(
       ? stored.faults.map((fault) => addServersToPartition(fault, servers, random))
       : stored.faults
     if (!hasOutdated || random.chance(0.25)) return { ...stored, faults }
-    // The first sample is the plan of the failure's own seed.
+    // Prefer `samples[0]`, which was generated from the same seed as the stored failure.
     const { operations } = random.chance(0.7) ? samples[0] : random.pick(samples)
     const renewed = stored.operations.map((one) =>
       crowd.has(one) && isOutdated(one) ? crowd.renewed(one) : one,
@@ -44,7 +45,7 @@ export function createPlanAdapter(
   return (random) => (stored.crowd && random.chance(0.3) ? crowd.doubled(follow(random)) : follow(random))
 }
 
-/** The number of operations per sampled plan that are compared with the stored requests. */
+/** The maximum number of newly generated operations per plan that are searched for requests like those of the stored failure. */
 const MAX_COMPARED_OPERATIONS = 200
 
 /** Puts each server that a partition does not name on one of its sides. */

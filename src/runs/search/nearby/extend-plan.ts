@@ -7,9 +7,9 @@ import { getFixedSettings, applyFixedSettings } from '../../scenario/fixed-setti
 import { findLaterRequests } from './later-requests.js'
 
 /**
- * Returns the plan with extra time in which clients send probe requests. The existing faults keep their end times.
+ * Returns the plan with extra time at its end, in which clients send requests to test the system. Existing faults keep their end times.
  *
- * @param plan - a plan with times relative to the end of its story
+ * @param plan - a plan with times relative to the end of the scenario's scripted part (`story`)
  */
 export function extendPlan(
   plan: Plan,
@@ -21,7 +21,7 @@ export function extendPlan(
   const longest = Math.max(end, parts.duration)
   const own = plan.operations.filter(({ at }) => at <= end)
   const from = end + 1
-  // A later request may depend on one that shrinking has removed.
+  // Continue the workload only if its requests are independent. Otherwise one may need an earlier request that shrinking has removed.
   const later = requests.areIndependent ? findLaterRequests(own, parts, seed) : []
   return {
     longest,

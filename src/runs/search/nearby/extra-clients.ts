@@ -3,7 +3,7 @@ import type { Plan, PlannedOperation } from '../../run/index.js'
 import { clientIds, type ScenarioOptions } from '../../scenario/index.js'
 import { MAX_EXTRA_CLIENTS, addExtraClients } from '../../scenario/node-ids.js'
 
-/** The first sequence number for regenerated requests. Requests of incidents and of the recovery phase have lower numbers. */
+/** The first sequence number for regenerated requests. It is high to avoid collisions with the other requests of a run. */
 const FIRST_RENEWED_REQUEST = 100_000
 /** The first sequence number for the requests of duplicated clients. It is separate, because their operation ids may repeat those of regenerated requests. */
 const FIRST_DUPLICATE_REQUEST = 2 * FIRST_RENEWED_REQUEST
@@ -23,7 +23,10 @@ export class ExtraClients {
     return this.size > 0 && !this.own.includes(client)
   }
 
-  /** Returns the operation with a new and unique input. The workload may know only the names of its own clients. */
+  /**
+   * Returns the operation with a newly generated, unique input. The input is generated under the name of a regular client, because the
+   * workload may not know the extra clients.
+   */
   renewed(operation: PlannedOperation, first = FIRST_RENEWED_REQUEST): PlannedOperation {
     const { parts, own } = this
     const { id } = operation
@@ -36,7 +39,10 @@ export class ExtraClients {
     return { ...operation, input }
   }
 
-  /** Duplicates each client, with the same request times. Shrinking leaves just enough clients to fill a pool, so a larger pool would hide the bug. */
+  /**
+   * Doubles the number of clients; each copy sends at the same times as its original. A shrunk plan has just enough clients to exhaust a
+   * resource such as a connection pool, so merely enlarging the pool would otherwise look like a fix.
+   */
   doubled(plan: Plan): Plan {
     const { parts, size } = this
     const crowd = Math.min(MAX_EXTRA_CLIENTS, 2 * size + this.own.length)

@@ -18,7 +18,7 @@ interface FailureStep {
 /** The steps that lead to a failure. @internal */
 export interface FailurePattern {
   readonly steps: readonly FailureStep[]
-  /** The lengths of timers, ms. They show by which factors changed code is slower. */
+  /** The timer durations in the failing run, ms. Comparing them with a new run shows how much a code change has scaled the timeouts. */
   readonly waits: Readonly<Record<string, number>>
 }
 
@@ -96,7 +96,7 @@ function orderCausally(chosen: readonly EventDescription[], events: readonly Tra
 
 /** How many of a stored failure's steps a run reproduces. */
 export interface FailurePatternMatch {
-  /** The number of steps that have occurred in their order. */
+  /** The number of the stored failure's steps that occurred in this run in the stored order. */
   readonly followed: number
   /** The index of the first step that did not occur. */
   readonly missing: number | undefined

@@ -1,4 +1,7 @@
-/** Finds the requests that may follow those of a plan. Shrinking renumbers operations, so only their inputs show how far a client has come. */
+/**
+ * Finds the requests with which the workload would continue after a shrunk plan. Shrinking changes operation ids, so a client's position
+ * in its workload is found by comparing request inputs.
+ */
 import { isSameData } from '../../../engine/trace/same-data.js'
 import { getMovableOperations } from '../../run/further/allowed-faults.js'
 import type { PlannedOperation } from '../../run/index.js'
@@ -7,12 +10,12 @@ import { SAMPLED_SEEDS } from './similar-plans.js'
 
 type PlannedOperations = readonly PlannedOperation[]
 
-/** The largest seed block within which a strategy reuses one seed's operations for another seed. */
+/** Some strategies reuse the operations of another seed. Both seeds are always in the same block of this many consecutive seeds. */
 const SEED_BLOCK_SIZE = 20
 
 /**
- * Returns the operations that the workload generates after each client's sent operations. A client gets none if the seed of its requests is unknown,
- * because a correct server may reject request 2 after request 10.
+ * Returns the operations that the workload would generate for each client after those in `sent`. A client whose position in the workload
+ * cannot be found gets none: guessing could send request 2 after request 10, which a correct server may reject.
  */
 export function findLaterRequests(
   sent: PlannedOperations,
@@ -76,7 +79,7 @@ const flattenFields = (input: unknown, path = ''): string[] =>
     ? Object.entries(input).flatMap(([key, value]) => flattenFields(value, `${path}.${key}`))
     : [`${path}=${String(input)}`]
 
-/** Removes the requests that have been sent, unless the workload repeats them too. */
+/** Removes from `later` the requests that were already sent, except those that occur more than once in the generated workload (`drawn`). */
 function withoutRepeats(
   later: PlannedOperations,
   sent: PlannedOperations,

@@ -36,7 +36,7 @@ export function mapPlanTimes(plan: TimedPlan, timeOf: (ms: number) => number): T
   }
 }
 
-/** The largest factors by which the times between planned events change. */
+/** Limits for randomly scaling the gaps between a plan's events. One is picked per plan: 3 allows any factor from 1/3 to 3. */
 const TIME_SCALE_LIMITS = [1, 1.1, 1.5, 3]
 
 /** Changes the times between planned events: all by one factor, or each by its own. */
@@ -50,7 +50,7 @@ export function jitterTimes(plan: TimedPlan, random: RandomStream): TimedPlan {
   let now = 0
   for (const time of listPlanTimes(plan)) {
     now += (time - before) * (common ?? drawFactor())
-    // A system may need more time to start.
+    // Sometimes delay the first event and all after it, because the changed code may need more time to start.
     if (before === 0 && time > 0 && random.chance(0.25)) now += random.between(0, Math.max(time, 1_000))
     moved.set(time, now)
     before = time

@@ -63,9 +63,12 @@ export interface Nearby {
   readonly failed?: RunResult
   /** `unknown` if the failure has no stored steps, and `unchecked` if the scenario no longer has its check. */
   readonly answer?: 'fails' | 'survived' | 'no-longer-occurs' | 'unknown' | 'unchecked'
-  /** The position of the first stored step that the closest run lacks. */
+  /** The index of the first step of the stored failure that even the most similar run did not reproduce. */
   readonly missing?: number | undefined
-  /** Present after a first or deep search without a failure, and if the given fix still applies. */
+  /**
+   * The record to store so that later searches finish sooner. It is new after a first or deep search that found no failure, and otherwise
+   * `options.fix` if that is still valid.
+   */
   readonly fix?: TestedFix | undefined
 }
 
@@ -74,7 +77,7 @@ export interface NearbyOptions {
   /** Whether to spend as much CPU budget as a default campaign. */
   readonly isDeep?: boolean
   readonly fix?: TestedFix | undefined
-  /** Runs one stage alone, for the benchmark that compares them. */
+  /** Restricts the search to one method, for the benchmark that compares the methods. */
   readonly only?: 'further faults' | 'similar plans' | 'fresh seeds'
   /** Returns whether a failed run ends the search. Default: every failed run does. */
   readonly confirms?: (failed: RunResult) => Promise<boolean>
@@ -84,13 +87,16 @@ export interface NearbyOptions {
   readonly onRun?: (runs: number, part: number) => void
 }
 
-/** The work budget of a test for a stored failure whose fix has not been searched yet. */
+/** The CPU budget, in units of `estimateWork`, for the first search for variants of a stored failure after its fix. */
 const FIRST_SEARCH_WORK = 2 * MAX_WORK
-/** The work budget if the fix has been searched before and the code has changed since. It takes about a second. */
+/** The smaller CPU budget for repeating that search for variants of a fixed failure after a code change. It takes about a second. */
 const REPEAT_SEARCH_WORK = MAX_WORK / 6
-/** The members of a cluster load modules and await their storage, so their runs take longer than their events suggest. */
+/**
+ * Multiplies the estimated cost of runs of a `cluster` scenario. Its nodes load modules and await storage, which the event count does
+ * not reflect.
+ */
 const MEMBER_WORK_FACTOR = 4
-/** The number of runs with the failure's original seed, whose plans include everything that shrinking removed. */
+/** The number of runs that regenerate a full, unshrunk plan from the failure's original seed before new seeds are tried. */
 const ORIGINAL_SEED_RUNS = 2
 /** The maximum number of steps at which additional faults are tried, before and after the last step of the original failure. */
 const MAX_STEPS = { until: 40, after: 8 }
@@ -98,9 +104,15 @@ const MAX_STEPS = { until: 40, after: 8 }
 const INVALID_PLAN_WORK = 100
 /** The number of passing runs that show that a fix still applies to changed code. */
 const CONFIRMING_RUNS = 20
-/** If a fix prevents some of the failure's steps, later runs must reproduce this fraction of the steps that the deep search's best run reproduced. */
+/**
+ * A fix may make some steps of the original failure impossible. A run then still counts as a test of the fix if it reproduces this
+ * fraction of the steps that the best run of the earlier, full search reproduced.
+ */
 const MIN_REPRODUCED_RATIO = 0.8
-/** The first of the fresh seeds. Campaigns rarely get that far. */
+/**
+ * The seed at which the search for a bug with new seeds starts. It is high, so that ordinary campaigns are unlikely to have run these
+ * seeds.
+ */
 const FIRST_FRESH_SEED = 1_000_000
 
 /**
@@ -121,7 +133,7 @@ export function searchNearby(
   ).run()
 }
 
-/** A fix must also hold with the storage timing that new plans have. */
+/** Upgrades a stored plan to the current model of storage timing, because a fix must also hold under that model. */
 const withCurrentStorage = (plan: Plan): Plan =>
   plan.nodeDefaults?.highWaterMark === undefined
     ? plan
@@ -132,7 +144,7 @@ type SearchStage = AsyncGenerator<void, void>
 
 interface ExtraFaultStage {
   readonly faults: ExtraFaultSearch
-  /** Whether a violation of any check counts. */
+  /** Whether a violation of any check counts as finding the bug, and not only a violation of the check that originally failed. */
   readonly countsAll: boolean
 }
 
@@ -202,7 +214,11 @@ class RegressionSearch {
       : { followed, plan, digests: await this.digestsOf([stored, best]) }
   }
 
-  /** Returns digests that detect code changes. Runs with additional faults are included, because a stored plan may miss parts of the fix, such as crash recovery. Hosted programs are too slow for those runs. */
+  /**
+   * Returns hashes of some runs, by which a later search detects that the code's behaviour has changed. Runs with extra faults are
+   * included, because the stored plan may not execute all of the fix, such as crash recovery. They are omitted for real programs, which
+   * run slowly.
+   */
   private async digestsOf(tried: readonly TriedPlan[]): Promise<string[]> {
     const own = tried.map(({ digest }) => digest)
     const around = this.isCostly || this.failed ? undefined : await this.aroundOf(tried.at(-1)!)
@@ -215,7 +231,7 @@ class RegressionSearch {
     return [...own, digestOf(sample)]
   }
 
-  /** The search's work budget. It is smaller for hosted programs, where a unit of work takes longer. */
+  /** The search's CPU budget, in units of `estimateWork`. A full search of real programs gets half, because each unit takes longer there. */
   private get mostWork(): number {
     if (this.fix !== undefined) return REPEAT_SEARCH_WORK
     return (this.options.isDeep ? DEFAULT_CAMPAIGN_WORK : FIRST_SEARCH_WORK) / (this.isCostly ? 2 : 1)
@@ -234,7 +250,7 @@ class RegressionSearch {
     await this.spend(Infinity, [fresh], () => this.seeds === ORIGINAL_SEED_RUNS)
     if (this.fix !== undefined) {
       await this.spend(0.75 * mostWork, [similar], () => this.confirming >= CONFIRMING_RUNS)
-      // With such a small budget, additional faults find fewer bugs than fresh seeds.
+      // Spend the rest on similar plans and new seeds. With this small budget, injecting extra faults would find fewer bugs.
       return this.spend(Infinity, [similar, fresh])
     }
     const [stored] = first
@@ -283,13 +299,16 @@ class RegressionSearch {
       yield this.evaluate(result, around!.countsAll)
   }
 
-  /** Runs fresh seeds. An incomplete fix may fail only under another fault kind, so the portfolio alternates with the failure's strategy. */
+  /**
+   * Runs new seeds, alternating between the strategy that found the failure and the default mix of strategies. An incomplete fix may fail
+   * only under another kind of fault.
+   */
   private async *fresh(): SearchStage {
     const known = strategies.find((one) => one.name === this.failure.strategy && one.member === undefined)
     const runners = [known ? { ...known, needsUsage: !this.isCostly } : portfolio, portfolio].map(
       (one) => new StrategyRunner(this.subject, one, true),
     )
-    // Skip stories with `furtherFaults`, because each of their seeds is a whole search.
+    // Run no seeds for a scripted test with `furtherFaults`, because each of its seeds takes hundreds of runs.
     while (!this.parts.story?.furtherFaults) {
       const n = this.seeds++
       const runner = runners[n % 2]
@@ -301,7 +320,10 @@ class RegressionSearch {
     }
   }
 
-  /** Extends a run, and lists the additional faults at its steps. Returns undefined if the extended run does not pass even without them. */
+  /**
+   * Lengthens a plan, and prepares a search that injects extra faults at its steps. Returns undefined if the longer plan does not pass
+   * even without extra faults.
+   */
   private async aroundOf(tried: TriedPlan): Promise<ExtraFaultStage | undefined> {
     if (this.around.has(tried)) return this.around.get(tried)
     const { seed } = this.failure
@@ -317,7 +339,8 @@ class RegressionSearch {
       mostSteps: MAX_STEPS,
     }
     const base = await surveyRun(centre, centre.plan)
-    // If faults and requests are independent of each other, the scenario claims to tolerate any subset of a plan.
+    // If faults and requests may be combined freely, a shrunk plan is as valid as a generated one. A violation of any check is then a real
+    // bug.
     const mixes = typeof parts.faults === 'function' && parts.faults.mixes === true
     const countsAll = mixes && requests.areIndependent && !this.isCostly && this.hasCheck
     await this.evaluate(base.result, countsAll)
@@ -327,7 +350,7 @@ class RegressionSearch {
     return around
   }
 
-  /** Ignores a plan that does not fit the scenario, such as one with a fault after its end. */
+  /** Runs a plan and returns its run in an array. The array is empty if the plan is invalid, for example with a fault after its end. */
   private async attemptIfItFits(plan: Plan | undefined): Promise<TriedPlan[]> {
     try {
       if (plan !== undefined) return [await this.attempt(plan)]
@@ -361,7 +384,12 @@ class RegressionSearch {
     return tried
   }
 
-  /** @param countsAll - whether any violation counts. In a similar plan, other checks may need parts that shrinking has removed */
+  /**
+   * Charges a run to the budget, and records it if it shows the bug.
+   *
+   * @param countsAll - whether violations of other checks count too. They may be false alarms if shrinking removed requests that they rely
+   * on
+   */
   private async evaluate(result: RunResult, countsAll: boolean): Promise<void> {
     const { confirms, onRun } = this.options
     const hasMembers = !this.isCostly && result.plan.nodeDefaults !== undefined

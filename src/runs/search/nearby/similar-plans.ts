@@ -67,7 +67,10 @@ export class SimilarPlans {
     this.wanted = new Set(situation?.steps.map(({ text }) => text))
   }
 
-  /** Alternates between plans for the failure alone and plans with preceding activity. Yields undefined for a plan with harsher faults than the scenario allows. */
+  /**
+   * Yields variants of the stored plan without end, some with extra activity inserted before the failure. Yields undefined in place of a
+   * variant with harsher faults than the scenario allows.
+   */
   *attempts(): PlanGenerator<never> {
     const { random } = this
     for (let round = 0; ; round++) {
@@ -80,7 +83,7 @@ export class SimilarPlans {
         )
       }
       const { parents } = this
-      // The stored plan is the simplest one.
+      // Prefer a stored plan if it reproduces as many steps as the best variant, because it is simpler.
       const best = this.first.find(({ followed }) => followed >= parents[0].followed) ?? parents[0]
       for (let i = best.missing === undefined ? 4 : 1; i > 0; i--) yield* this.withHistory(best)
       this.parents = parents
@@ -113,7 +116,7 @@ export class SimilarPlans {
   private learn(tried: TriedPlan): void {
     const { parents } = this
     if (parents.some(({ digest }) => digest === tried.digest)) return
-    // Among equal runs, a new one replaces an old one, unless it costs more than twice as much as the cheapest.
+    // Of two runs that reproduce equally many steps, prefer the new one, unless it has more than twice as many events.
     const isCostly = parents.some(
       ({ followed, run }) => followed >= tried.followed && 2 * run.events.length < tried.run.events.length,
     )

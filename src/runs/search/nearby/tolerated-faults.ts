@@ -17,7 +17,7 @@ const countDisruptions = ({ faults, delays = [], losses = [] }: Plan): number =>
 export class ToleratedFaults {
   /** Whether faults are independent of each other, so that they may be added and reordered. */
   readonly mixes: boolean
-  /** The faults that may be added. */
+  /** The faults of randomly generated sample plans, which may be added to a plan. Empty unless faults can be combined freely. */
   readonly drawn: readonly Fault[]
   /** The servers that are interchangeable as fault targets. */
   readonly equals: readonly string[]
@@ -69,8 +69,9 @@ export class ToleratedFaults {
   }
 
   /**
-   * Returns the longest time for which drawn faults lose or hold back the messages of a link such as `n1>n2`, ms; 0 if none does. Only faults
-   * with the fields `from` and `to` count, and no fault whose delay is independent of its length.
+   * Returns how long the scenario's own faults may drop or delay messages on a link such as `n1>n2`: the longest duration of such a fault,
+   * ms, or 0. Only faults with `from` and `to` fields count. Faults with their own delay value are ignored, because their duration does
+   * not tell how late a message is.
    */
   timeOn(link: string, messages: MessageImpact['messages']): number {
     const [from, to] = link.split('>')
@@ -90,7 +91,7 @@ export class ToleratedFaults {
     return (until ?? duration) - at
   }
 
-  /** Counts the faults with which too many servers are down or lost. */
+  /** Counts the faults that would take down more servers than the scenario tolerates, at once or permanently. */
   private excessOf({ faults }: Plan): number {
     const { parts } = this
     const nodes = { servers: serverIds(parts), clients: clientIds(parts), quorum: getRecoveryQuorum(parts) }

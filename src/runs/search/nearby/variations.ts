@@ -1,4 +1,4 @@
-/** The changes that lead from one plan to a similar one. */
+/** Random mutations of a stored failure's plan. They produce the similar plans that test whether a bug is really fixed. */
 import { canFollowEffects } from '../../../engine/faults/fault.js'
 import type { Fault } from '../../../engine/faults/index.js'
 import { drawLogUniform } from '../../../engine/faults/kinds/kind.js'
@@ -19,7 +19,7 @@ export interface VariationContext {
   readonly samples: readonly Plan[]
   /** The run of the plan that is changed. */
   readonly run: DescribedRun
-  /** The time at which the change should act, ms. */
+  /** The simulated time near which a mutation should pick or place faults and operations, ms. */
   readonly focus: number
   /** The descriptions of the stored failure's steps. */
   readonly wanted: ReadonlySet<string>
@@ -85,7 +85,7 @@ const moveFault: PlanVariation = (plan, site) => {
 
 const moveOperation: PlanVariation = (plan, site) => {
   const one = pickNearFocus(plan.operations, ({ at }) => at, site)
-  // A client begins its operations in the order of the list, whatever their times.
+  // Changing the time cannot reorder a client's requests, because each client sends its operations in array order.
   return (
     one && {
       ...plan,
@@ -203,8 +203,8 @@ const swapFaultTargets: PlanVariation = (plan, site) => {
 const MAX_SAMPLED_OPERATIONS = 100
 
 /**
- * Draws the operations of a plan again, and some more that use the same values, such as keys. Operations of two plans could write the same
- * value, so all come from one.
+ * Regenerates a plan's operations, and picks additional ones that use the same values, such as keys. All are taken from a single sample
+ * plan, because written values are unique only within one plan.
  *
  * @param areEarlier - whether the additional operations come before the existing ones
  */
@@ -248,7 +248,8 @@ const addOperations: PlanVariation = (plan, site) => {
 }
 
 /**
- * Prepends a period with other operations, and sometimes with a copy of the plan's faults. Shrinking removed all earlier activity, and a fix may work only without it.
+ * Inserts a period with other operations before the plan, sometimes with a copy of its faults. A shrunk plan starts from an empty
+ * system, so this exposes a fix that works only in that state.
  *
  * @returns the plan, and the length of the prepended period, ms
  */
@@ -308,7 +309,7 @@ export const TIMING_VARIATIONS: readonly PlanVariation[] = [
   reseedPlan,
 ]
 
-/** The mutations that lead to a related failure. Exposing an incomplete fix may need these, or an additional fault; see `Neighbourhood`. */
+/** The mutations that add, remove or retarget faults, or add operations. They find related failures that an incomplete fix leaves open. */
 export const STRUCTURAL_VARIATIONS: readonly PlanVariation[] = [
   repeatFault,
   removeFault,

@@ -23,7 +23,7 @@ interface ShrinkAttemptsOptions {
   readonly violation: Violation
   /** The largest number of runs. */
   readonly most: number
-  /** The maximum work of all runs together; see `estimateWork`. */
+  /** The total CPU budget for shrinking, in the machine-independent units of `estimateWork`. */
   readonly work: number
   /** Whether the budget may be extended if the plan stays large. */
   readonly isRenewable: boolean
@@ -40,9 +40,12 @@ interface ReproducedFailure extends Pick<RunResult, 'history'> {
   readonly violation: Violation
 }
 
-/** The work charged per fault in a run with replayed random numbers. It matters only for plans with many faults. */
+/**
+ * The extra cost per fault that is charged to the shrink budget when a run replays recorded random numbers. It matters only with many
+ * faults.
+ */
 const WORK_PER_FAULT = 4
-/** The work charged for an invalid candidate in a run with replayed random numbers. */
+/** The cost charged to the shrink budget for a plan that turns out to be invalid, when replaying recorded random numbers. */
 const INVALID_PLAN_WORK = 100
 
 /** Decides whether a candidate fails with the same violation. */
@@ -57,25 +60,28 @@ export class ShrinkAttempts {
    * is much faster, but misses failures that occur only in a recovery phase that another check requests.
    */
   screening = false
-  /** Whether a run may take seconds, as those of programs do. */
+  /** Whether a single run may take seconds, as it does when nodes run real programs. */
   readonly isCostly: boolean
   private readonly isIsolated: boolean
-  /** The latest runs of programs that failed, with their traces, by the key of their candidate. */
+  /** The most recent failing runs with their traces, by cache key. Kept only for real programs, which are slow to rerun. */
   private readonly traces = new Map<string, RunResult>()
   private readonly whole: CandidateRunner
   private readonly screen: CandidateRunner
-  /** The protocol without the mutant's mistake. If it passes the original plan, it must also pass each smaller plan. */
+  /**
+   * When shrinking the failure of a mutant (a deliberately broken protocol), runs the correct protocol. A smaller plan is rejected if that
+   * fails too. Null if there is no mutant, or if the correct protocol does not pass the original plan.
+   */
   private correct: CandidateRunner | null
   private threads: SpeculativeRunner | undefined
   private detail: RunDetailLevel = 'full'
   private isSame: (violation: Violation) => boolean
   /** The sizes of all candidates that were run. */
   private readonly sizes = new Set<string>()
-  /** The work of all runs; see `estimateWork`. */
+  /** The estimated CPU cost of all shrink runs so far; see `estimateWork`. */
   work = 0
-  /** The work of the latest run that had the violation. */
+  /** The estimated CPU cost of the most recent run that reproduced the violation. */
   workOfFailure = 0
-  /** The runs and the work that had been done when the budget was renewed, and the factor for its size. */
+  /** The values of `runs` and `work` when `renew` last started a new budget, and its size as a multiple of the first budget. */
   private renewal = { runs: 0, work: 0, factor: 1 }
   /** The share of the budget that may currently be spent. */
   private limit = 1
@@ -96,16 +102,17 @@ export class ShrinkAttempts {
   private use(detail: RunDetailLevel): void {
     const { others } = this.options
     this.detail = detail
-    // Programs get few runs, of which many fail. Most runs of other threads would be wasted.
+    // Workers run candidates ahead, assuming that the current one is rejected. With real programs many are accepted, so this would be
+    // wasted.
     this.threads = others === undefined || this.isCostly ? undefined : new SpeculativeRunner(others, detail)
   }
 
-  /** Whether candidates run in the fast `lean` mode, whose result must be confirmed by a full run. */
+  /** Whether candidates run in the fast `lean` mode, without freezing messages or capturing stacks. A normal run must confirm the result. */
   get isLean(): boolean {
     return this.detail === 'lean'
   }
 
-  /** Switches to full runs for all later candidates, and discards the cached results of `lean` runs. */
+  /** Turns off the fast `lean` mode for all later candidates, and discards the results that were cached in that mode. */
   endLeanRuns(): void {
     if (!this.isLean) return
     this.use('full')
@@ -142,8 +149,9 @@ export class ShrinkAttempts {
   }
 
   /**
-   * Returns whether all candidates are skipped, because the granted share of the budget is spent. Looking up earlier results would cost more
-   * than it saves. Once the whole budget is granted, earlier results are still used: they decide whether the plan is minimal.
+   * Returns whether to skip every candidate, even those with cached results, because shrinking is aborted or the current pass has spent
+   * its share of the budget. A pass that was granted the whole budget still uses the cache, because cached results can show that the plan
+   * is minimal.
    */
   refusesAll(): boolean {
     if (!this.aborted && (this.hasBudget || this.isAllGranted)) return false
@@ -173,7 +181,8 @@ export class ShrinkAttempts {
     if (this.correct !== null && (await this.evaluate(this.correct, candidate, key)) !== null)
       this.correct = null
     this.isSame = createViolationMatcher(found, candidate.plan.operations)
-    // `lean` runs have no stack traces, which are needed to distinguish two errors, and which hosted programs read.
+    // The fast `lean` mode captures no stack traces. Avoid it if they are needed to tell two errors apart, or if real programs may read
+    // them.
     const hasPlace = isThrownError(found) || found.place !== undefined
     if (hasPlace || this.isIsolated || this.aborted) return found
     const lean = (await this.whole.run({ candidate }, 'lean')).violations.find(this.isSame)
@@ -214,7 +223,7 @@ export class ShrinkAttempts {
   /**
    * Runs a candidate with replayed random numbers. Returns null unless it has the same violation. The result is not cached.
    *
-   * @param isTimed - whether the violation is expected before the faults end, so that the violated check alone can screen the candidate
+   * @param isTimed - whether the violation is expected before the faults end. A faster run with only the violated check then comes first
    */
   async steered(attempt: CandidateRun, isTimed: boolean): Promise<ReproducedFailure | null> {
     const failed = async (judge: CandidateRunner): Promise<CandidateResult | null> => {
@@ -234,7 +243,7 @@ export class ShrinkAttempts {
 
   /** Returns the run of a failing candidate with its trace. It is repeated only if the attempt kept no trace. */
   async traced(candidate: ShrinkCandidate, detail: 'events' | 'trace'): Promise<RunResult> {
-    // Only a whole trace finds the lines at which programs wait.
+    // Real programs need the most detailed trace, because only that records the source lines at which they are waiting.
     return (
       this.traces.get(getCandidateKey(candidate)) ??
       this.whole.run({ candidate }, this.isIsolated ? 'trace' : detail)
@@ -253,7 +262,10 @@ export class ShrinkAttempts {
     return this.whole.run(attempt, this.detail)
   }
 
-  /** Turns on screening if it saves work and the current failure also fails with the single check. */
+  /**
+   * Decides whether to pre-test each candidate in a faster run with only the violated check. This is enabled if the scenario has other
+   * checks, and the current plan also fails without them.
+   */
   async screenIfUseful(candidate: ShrinkCandidate): Promise<void> {
     const { scenario, violation } = this.options
     const { checks } = scenario.options(configure(scenario, candidate.parameters))
@@ -308,7 +320,7 @@ export class ShrinkAttempts {
 
   private async runHere(judge: CandidateRunner, attempt: CandidateRun): Promise<CandidateResult> {
     const detail = this.isCostly && judge === this.whole ? 'trace' : this.detail
-    // The original plan must fit the scenario.
+    // The first run uses the original plan, so an invalid plan is an error there. Later, an invalid candidate is simply rejected.
     const result = await (this.runs === 0 ? judge.run(attempt, detail) : judge.runIfValid(attempt, detail))
     if (result === undefined) return { violation: null }
     return { violation: this.violationIn(result, judge), result, work: estimateWork(result, this.isCostly) }

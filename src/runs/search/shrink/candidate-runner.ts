@@ -41,7 +41,10 @@ export type CandidateFindings = Pick<RunResult, 'violations' | 'undecided' | 'ou
 /** Caches single-check variants of scenarios, because the determinism guard keeps state per scenario object. */
 const singleCheckScenarios = new WeakMap<Scenario, Map<string, Scenario>>()
 
-/** Returns a scenario with only one of its checks. It has a recovery phase only if that check requests one. */
+/**
+ * Returns a copy of the scenario with only the named check. Its runs skip the final fault-free recovery phase, unless that check needs
+ * it.
+ */
 function withSingleCheck(scenario: Scenario, check: string): Scenario {
   const known = singleCheckScenarios.get(scenario) ?? new Map<string, Scenario>()
   const options: Scenario['options'] = (parameters) => {
@@ -52,11 +55,11 @@ function withSingleCheck(scenario: Scenario, check: string): Scenario {
   return known.get(check)!
 }
 
-/** Runs candidates of one scenario. */
+/** Runs the smaller plans that shrinking proposes for one scenario. */
 export class CandidateRunner {
   /** The cached results, by candidate key. */
   readonly known = new Map<string, Violation | null>()
-  /** The faults outside of the fault model that the first candidate contained. */
+  /** The fault kinds in the original failing plan that the protocol does not claim to tolerate. Smaller plans must not add others. */
   private outside: readonly FaultKind[] | null = null
   private readonly scenario: Scenario
   private readonly readFaults = createCachedValidator()
@@ -96,7 +99,7 @@ export class CandidateRunner {
     }
   }
 
-  /** Returns whether a run has no more kinds of faults outside of the fault model than the first one. */
+  /** Returns false if a run has a fault kind that the protocol does not claim to tolerate, unless the original failing run had it too. */
   allows({ outsideModel }: CandidateFindings): boolean {
     const outside = (this.outside ??= outsideModel)
     return outsideModel.every((kind) => outside.includes(kind))

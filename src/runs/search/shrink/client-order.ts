@@ -1,7 +1,10 @@
 /** A client begins its operations in the order of the list, even if a later one has an earlier time. So sorting a plan by time alone could exchange two requests. */
 import type { PlannedOperation } from '../../run/index.js'
 
-/** Sorts operations by time. An operation's time is first raised to that of its client's previous operation, for which it waits anyway. */
+/**
+ * Sorts operations by time without reordering those of one client. If a client's operations are listed with the times 50 and 20, the
+ * second gets the time 50, because it has to wait for the first anyway.
+ */
 export function sortOperationsByTime(operations: readonly PlannedOperation[]): PlannedOperation[] {
   return makeClientTimesMonotonic(operations).sort((a, b) => a.at - b.at)
 }

@@ -69,7 +69,7 @@ function describeSplitWrites({ splits = [] }: Plan, most: number): string[] {
   ]
 }
 
-/** Returns a line for the plan's own duration, if that ends a fault earlier than the line of the fault says. */
+/** Returns the line `at … ms the faults end`, if the plan's duration ends a fault before its own end time. */
 function describeFaultsEnd({ faults, duration }: Plan, until: number): string[] {
   if (duration === undefined || duration > until) return []
   const isCutShort = faults.some((fault) => !isCommand(fault) && (fault.until ?? Infinity) > duration)
@@ -132,7 +132,7 @@ function describeOverride(stream: string, n: number, value: number): string {
       : `${describeMessage(parts[1], n)} is slower than ${+(value * 100).toPrecision(3)} % of messages`
   }
   if (parts[0] === 'node' && parts.length >= 4) {
-    // A node has new streams after each restart.
+    // A node gets new random streams after each restart, so a stream's name is `node/<id>/<incarnation>/<name>`.
     const [, node, incarnation, ...name] = parts
     const restarts = Number(incarnation) - 1
     const life = restarts > 0 ? ` after its ${toOrdinal(restarts)} restart` : ''

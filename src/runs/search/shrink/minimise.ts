@@ -57,7 +57,7 @@ export async function minimise<T>(
 /** The granularities to which times are rounded, ms. */
 const ROUNDING_STEPS_MS = [10_000, 5_000, 1_000, 500, 100, 50, 10, 5, 1]
 
-/** Returns rounder times near this one, the roundest first; none if the time cannot be rounder. */
+/** Yields round numbers near a time, the roundest first: 1000, 1500, 1200 and so on for 1234. Values may repeat. */
 export function* listRounderTimes(time: number): Iterable<number> {
   for (const step of ROUNDING_STEPS_MS) {
     if (time % step === 0) return

@@ -6,8 +6,8 @@ type CommandFault = Extract<Fault, { fault: 'operate' }>
 type FaultDependencies = ReadonlyMap<Fault, readonly Fault[]>
 
 /**
- * Removes the rest of an operator's task when a part of it is missing. A half-finished task, such as a server that is drained for ever, fails with
- * correct code too.
+ * Keeps shrinking from splitting a multi-command admin procedure (task), such as a failover: if one command is removed, so are the
+ * others. A half-finished procedure, such as a server that is drained for ever, would fail with correct code too.
  *
  * Commands belong together when they are given at the same time, or when different commands that follow each other concern the same node or
  * name the same thing. An end-of-run check also evaluates the state in which the operator left the system. For such a check, the last

@@ -28,7 +28,7 @@ import { withDeterministicFaults } from './walk/deterministic-faults.js'
 import { isProbabilistic } from './walk/link-faults.js'
 import { isReadable, RandomWalkShrinker } from './walk/walk.js'
 
-/** The state in which shrinking has ended. `Shrunk` describes the fields. */
+/** How shrinking ended: with a minimal plan, out of budget, or stopped early. The fields are documented on `Shrunk`. */
 export interface ShrinkStatus {
   readonly minimal: boolean
   readonly keptOnPurpose?: number
@@ -41,7 +41,7 @@ export const STOPPED_STATUS: ShrinkStatus = { minimal: false, exhausted: true, s
 /** The share of the remaining runs that a round may use to remove events. The rest is for simplifying the remaining ones. */
 const REMOVAL_BUDGET_SHARE = 0.8
 
-/** Shrinks the plan. It counts as minimal only after a full run without each of its parts. */
+/** Shrinks the plan, and then verifies that it is minimal by rerunning it once without each remaining entry. */
 export async function shrinkAndVerify(
   reduction: ShrinkState,
   attempts: ShrinkAttempts,
@@ -54,7 +54,7 @@ export async function shrinkAndVerify(
       minimal: ofLines.minimal && (await countRemovableEntries(reduction, attempts)) === 0,
     }
   }
-  // A client load after the faults makes every run longer, and few failures need it.
+  // First try to minimise the client traffic that continues after the faults end. It makes every run longer, and few failures need it.
   const { load } = reduction.plan
   const least = getMinimalLoad(reduction.parts)
   if (load !== undefined && load !== least) await reduction.takePlan({ load: least })
@@ -73,15 +73,16 @@ async function verifyMinimal(
   if (needless === 0) return ending
   if (!attempts.isLean || !(await attempts.failsInFull(reduction.current)))
     return { ...ending, minimal: false, keptOnPurpose: needless }
-  // These plan entries may be needed only in `lean` runs, so shrink again with full runs.
+  // Some entries can still be removed in a normal run, although the fast `lean` mode kept them. Shrink again without that mode.
   attempts.endLeanRuns()
   attempts.renew(1)
   return verifyMinimal(await reduceFully(reduction, attempts, false), reduction, attempts)
 }
 
 /**
- * Counts the single faults, operations and decisions without which the current plan still has its violation in a full run. Shrinking keeps such a part on
- * purpose: an operator's command whose task is needed, a fixed setting, or a part without which the correct protocol fails too.
+ * Counts the plan entries that could each be removed without losing the violation. Shrinking keeps some on purpose: a command that
+ * belongs to a needed admin procedure, a configuration value that the scenario fixes, or an entry without which the correct protocol
+ * fails too.
  *
  * @returns undefined if the work was stopped
  */
@@ -102,15 +103,15 @@ async function countRemovableEntries(
   return count
 }
 
-/** A plan with more faults than this counts as dense. */
+/** A plan with more faults than this gets only a quick removal pass before it is shrunk by random mutation. */
 const MAX_SPARSE_FAULTS = 24
-/** The fraction of the normal budget that a dense plan gets for simple removals before the random walk. */
+/** The fraction of the shrink budget spent on plain removals in a plan with many faults, before random mutations are tried. */
 const QUICK_PASS_SHARE = 0.15
-/** The budgets of the first and second random walk, as multiples of the normal budget. */
+/** The budgets for the first and second attempt to shrink a plan by random mutation, as multiples of the normal shrink budget. */
 const WALK_BUDGET_FACTORS = [3, 2]
-/** The smallest run limit that is enough for a random walk. */
+/** Shrinking by random mutation (the random walk) is skipped if the user allows fewer runs than this. */
 const MIN_RUNS_FOR_WALK = 1_000
-/** The maximum work per run at which a random walk still takes enough steps to be worthwhile. */
+/** Shrinking by random mutation needs many runs, so it is skipped if the estimated cost of one run exceeds this. */
 const MAX_WORK_FOR_WALK = 6_000
 
 /** Returns whether a plan has many faults, or a probabilistic message fault that lasts nearly the whole run. */
@@ -135,7 +136,8 @@ async function reduceWithWalks(reduction: ShrinkState, attempts: ShrinkAttempts)
     if (ending !== undefined && (!mayWalk() || (await isSmall()))) return ending
     const before = reduction.plan
     attempts.renew(factor)
-    // Full rounds may remove and rename nodes. The quick pass does not, so after it the original plan still defines the allowed faults.
+    // The walk may use only faults like those of a reference plan. Use the original plan, unless full shrink rounds may have renamed its
+    // nodes.
     await new RandomWalkShrinker(
       reduction,
       attempts,
@@ -170,7 +172,10 @@ async function runQuickPass(reduction: ShrinkState, attempts: ShrinkAttempts): P
   await reduceEvents(reduction)
 }
 
-/** The fraction of the budget that is added for `removeIdleEvents` if the rounds have spent all of it. */
+/**
+ * The extra budget for the last shrink pass, `removeIdleEvents`, if earlier passes have spent everything. A fraction of the normal
+ * budget.
+ */
 const IDLE_EVENT_BUDGET_SHARE = 0.25
 
 /**
@@ -240,7 +245,7 @@ async function runShrinkRound(
   await shortenLongPlan(reduction)
   if (reseeds) await reseed(reduction)
   await reduceEvents(reduction)
-  // Random decisions are removed before simplification, so that there is less to simplify.
+  // Remove random message timing first, so that the simplification passes below have less to do.
   await removeRandomTiming(reduction)
   if (reseeds) await reseed(reduction)
   attempts.grant(REMOVAL_BUDGET_SHARE)

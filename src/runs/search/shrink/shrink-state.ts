@@ -20,7 +20,7 @@ import { findFirstMatch, mapLazily, type LookaheadPredicate } from './lookahead.
 
 /** The number of other seeds to try when a schedule or random latencies are removed. */
 const ALTERNATIVE_SEEDS = 16
-/** A change that removes all decisions about single messages. */
+/** A plan patch that removes all explicit message delays, losses and pinned random values, and restores random latencies. */
 const NO_MESSAGE_DECISIONS = { overrides: undefined, delays: undefined, losses: undefined, calm: undefined }
 
 /** The lists of a plan from which items can be removed. */
@@ -41,7 +41,7 @@ export class ShrinkState {
   steps = 0
   /** The smallest failure so far. The current plan may be temporarily larger, while decisions are being reduced. */
   smallest: FailingCandidate
-  /** The settings in the original plan that the scenario fixes. All candidates keep them. */
+  /** The configuration values in the original plan that the scenario sets explicitly. Shrinking never removes them. */
   readonly fixed: readonly SettingFault[]
   /** Whether all candidates omit the requests of the recovery phase; undefined until that is decided. */
   private excludesProbes: boolean | undefined
@@ -75,7 +75,7 @@ export class ShrinkState {
     return this.plan.duration ?? this.parts.duration
   }
 
-  /** The scenario's duration plus the duration of its story, ms. */
+  /** The longest allowed duration of a plan: the scenario's duration plus that of its scripted part (`story`), ms. */
   get longest(): number {
     return (this.plan.storyEnd ?? 0) + this.parts.duration
   }
@@ -96,8 +96,9 @@ export class ShrinkState {
   }
 
   /**
-   * Disables the recovery phase's requests, if the current plan fails without them, or with them as planned operations. Otherwise they could cause the
-   * violation while all planned operations are removed, and the small plan would not show what happened.
+   * Tries to turn off the requests that clients send automatically after the faults end, if necessary by making them explicit plan
+   * entries. Otherwise they could trigger the violation after all planned operations are removed, and the shrunk plan would not show the
+   * cause.
    */
   async excludeProbes(): Promise<boolean> {
     if (this.excludesProbes !== undefined) return false
@@ -149,7 +150,7 @@ export class ShrinkState {
     return true
   }
 
-  /** Returns a candidate as it is run; undefined if it disturbs the order of operator commands. */
+  /** Adds the fields that every shrink candidate must keep. Returns undefined if the candidate would reorder operator commands. */
   private prepared(given: ShrinkCandidate): ShrinkCandidate | undefined {
     if (countUnorderedCommands(given.plan.faults) > countUnorderedCommands(this.plan.faults)) return undefined
     const plan = applyFixedSettings(given.plan, this.fixed)
@@ -172,7 +173,7 @@ export class ShrinkState {
     return this.take({ ...this.current, plan })
   }
 
-  /** Returns a checkpoint for an attempt that may not succeed. `restart` allows the plans since then to be accepted again. */
+  /** Saves the current state. `restore` goes back to it; `restart` also forgets the plans accepted since, so they can be accepted again. */
   checkpoint(): { restore(): void; restart(): void } {
     const { current, violation, steps } = this
     const taken = new Set(this.taken)
@@ -219,7 +220,10 @@ export class ShrinkState {
     ])
   }
 
-  /** Completes a subset of the plan's faults: adds the fixed settings, and removes the operator commands of incomplete tasks. */
+  /**
+   * Makes a subset of the plan's faults valid: restores configuration values that the scenario fixes, and drops partly removed admin
+   * procedures.
+   */
   completeFaults(some: readonly Fault[]): readonly Fault[] {
     const { faults } = this.plan
     const kept = [
@@ -269,7 +273,7 @@ export function getViolationTime(violation: Violation): number | undefined {
   return ends.length > 0 && ends.every((end) => end >= 0) ? Math.max(...ends) : undefined
 }
 
-/** Returns the operations of the counterexample, if a check of histories has found the violation. */
+/** Returns the client operations that prove a violation, if a history checker such as linearizability has found it. */
 export function getCounterexample({
   details,
 }: Violation): readonly (Partial<Operation> | null)[] | undefined {
@@ -277,7 +281,7 @@ export function getCounterexample({
   return Array.isArray(core) ? (core as Partial<Operation>[]) : undefined
 }
 
-/** Counts faults, operations and single decisions. */
+/** Counts a plan's faults, operations and low-level entries (message delays, losses, split writes and pinned random values). */
 function countPlanEntries({ plan }: ShrinkCandidate): number {
   const { faults, operations, decisions } = planSize(plan)
   return faults + operations + decisions

@@ -26,7 +26,7 @@ interface ShrinkWorkerResult extends CandidateFindings {
   readonly work: number
 }
 
-/** Runs a task that `shrink` has given to `others`, and returns the result for it. @internal */
+/** Runs one shrink candidate in a worker thread. Returns its violations and cost as plain data, or null if its plan is invalid. @internal */
 export async function runCandidate(
   scenario: Scenario,
   mutant: Mutant | undefined,

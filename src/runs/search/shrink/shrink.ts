@@ -70,7 +70,7 @@ export interface Shrunk {
   readonly exhausted: boolean
   /** Whether `shrinkFor` or `signal` ended the work before everything had been tried. Shrinking the small failure again continues the work. */
   readonly stopped: boolean
-  /** The number of runs. */
+  /** The number of simulation runs that shrinking has made. */
   readonly runs: number
 }
 
@@ -134,14 +134,14 @@ export async function shrinkTraced(
   const signal = createDeadlineSignal(options)
   const first = { seed, parameters, plan }
   let reduction: ShrinkState | undefined
-  /** Builds the result for a candidate; undefined if the violation occurs only in a `lean` run. */
+  /** Reruns a candidate with a trace, and builds the shrink result. Returns undefined if it failed only in the fast `lean` mode. */
   const record = async (
     current: ShrinkCandidate,
     ending: ShrinkStatus,
     detail = options.detail,
   ): Promise<TracedShrunk | undefined> => {
     const traced = await attempts.traced(current, detail)
-    // A run may have several violations at its end. The run with a trace also contains the line of a failed call.
+    // Pick the violation that matches the original one, since a run may have several. Take it from the traced run, which adds source lines.
     const own = attempts.sameIn(traced)
     if (own === undefined && attempts.isLean) return undefined
     const last = own ?? traced.violations.find(({ check }) => check === violation.check)
@@ -177,13 +177,15 @@ export async function shrinkTraced(
   const shrinking = async (): Promise<TracedShrunk | undefined> => {
     const own = (reduction = new ShrinkState(scenario, mutant, attempts, first, found))
     const reducing = (): Promise<ShrinkStatus> => shrinkAndVerify(own, attempts, runs)
-    // Hosted programs change built-in objects, so each of their runs reinstalls the determinism guard's patches.
+    // For speed, the patches that detect calls such as `Date.now()` stay installed between runs. Real programs modify built-in objects too,
+    // so with them each run installs the patches again.
     const ending = await (attempts.isCostly ? reducing() : runWithTrapsKept(reducing))
     return record((ending.stopped ? own.smallest : own).current, ending)
   }
   const confirmed = await shrinking()
   if (confirmed !== undefined) return confirmed
-  // A process has mutated a message after sending it. Only full runs freeze messages, so shrink again with those.
+  // The shrunk plan fails only in the fast mode, where messages are not frozen and a process can mutate one after sending it. Shrink again
+  // without that mode.
   attempts.endLeanRuns()
   attempts.renew(1)
   return (await shrinking())!

@@ -1,7 +1,10 @@
 import type { Operation } from '../../../checks/history/index.js'
 import type { Plan } from '../../run/index.js'
 
-/** Returns the name of a client. After an operation with unknown outcome, it continues under that name and a number. */
+/**
+ * Returns the client that ran an operation: `c1` for the process `c1.2`. A client gets such a suffix after an operation with unknown
+ * outcome.
+ */
 export const getClientName = (operation: Partial<Operation> | null): string =>
   String(operation?.process).split('.')[0]
 

@@ -8,11 +8,11 @@ import { run, type RunOptions } from '../../run/run.js'
 const MAX_CONFIRMED_FAILURES = 20
 
 /**
- * Returns the result of a failure that was found after other runs. If the seed also fails as the first run, that result counts. Otherwise
- * the failure is undecided, and the reason is added.
+ * Decides whether a failure is real, or was caused by state that earlier runs left behind. If the seed also fails when it runs in
+ * isolation, that result is returned. Otherwise the failure becomes undecided, with an explanation.
  *
- * @param again - the result of the seed as the first run; undefined if it was not run again
- * @param outliving - the known state that outlives runs
+ * @param again - the result of the seed in isolation; undefined if it was not run again
+ * @param outliving - the variables known to keep their values from one run to the next
  * @public
  */
 export function afresh(

@@ -1,6 +1,7 @@
 /**
- * Tests whether cluster members depend on shared module state. It compares a normal run with one in which each member incarnation has its own
- * copy of the mutated variables. These runs have no other purpose, and other code does not see their changes.
+ * Tests whether the nodes (members) of a `cluster` scenario exchange data through module variables, which real processes could not do.
+ * It compares a normal run with one in which each node gets its own copy of the mutated variables at every start. Other code does not
+ * see what these extra runs change.
  */
 import type { Violation } from '../../../checks/check/index.js'
 import { withCode } from '../../../engine/input/index.js'
@@ -22,13 +23,19 @@ import {
 } from './module-state.js'
 import { SHARED_STATE_CHECK } from './sharing.js'
 
-/** Limits: the seeds that are run to find mutated variables, the seeds and events that are compared, and the variables that are tested individually. */
+/**
+ * Limits for the test for variables that nodes share: seeds run to find mutated variables (`probed`), seeds compared with and without
+ * sharing, events in total and per run, and variables tested one by one to name the culprit.
+ */
 const SHARING_TEST_LIMITS = { probed: 2, compared: 30, events: 100_000, eventsOfRun: 10_000, named: 8 }
 
-/** One owner's copies of the mutated variables. A missing entry means the value from the start of the campaign. */
+/**
+ * One private copy of the mutated module variables, such as that of one node. A missing entry means the value from the start of the
+ * campaign.
+ */
 type SavedVariables = Map<RestorableVariable, SavedValue>
 
-/** Who gets a separate copy of the variables: all members together, each member, or each member incarnation. */
+/** How module variables are shared in a run: one copy for all nodes, one per node, or a new one each time a node starts. */
 type IsolationScope = 'all' | 'member' | 'start'
 
 interface SharingTrial {
@@ -44,7 +51,7 @@ export class MemberSharingDetector implements BatchHooks {
   private unassignable: VariableLabel[] = []
   private isProbing = false
   private outside: SavedVariables = new Map()
-  /** The variable values that all members share in the current run, and the values of the member that ran last. */
+  /** `common` holds the variable values that all nodes share in this run. `current` holds the private values of the node that ran last. */
   private common: SavedVariables = new Map()
   private current: SavedVariables = new Map()
   private separate: readonly RestorableVariable[] = []
@@ -81,7 +88,7 @@ export class MemberSharingDetector implements BatchHooks {
         )
   }
 
-  /** The warning for runs that are not reproducible. Call `find` first. */
+  /** The warning to show if runs are not reproducible. It names the module variables that keep state between runs, so `find` must have run. */
   get advice(): string {
     const changed = [...this.slots, ...this.unassignable, ...this.state.tooLarge]
     const what =
@@ -97,7 +104,7 @@ export class MemberSharingDetector implements BatchHooks {
   /** Returns the first seed whose run depends on a shared variable. */
   async find(seeds: readonly number[]): Promise<{ seed: number; violation: Violation } | undefined> {
     const { story, ...own } = this.subject.parts
-    // Omit checks and stories: they may share test variables with members, for example to collect results.
+    // Run without checks and test scripts, because they may share variables with nodes on purpose, for example to collect results.
     const limits = { ...own.limits, events: SHARING_TEST_LIMITS.eventsOfRun }
     const parts = { ...own, ...story?.replaced, checks: [], sometimes: [], limits }
     const trials = seeds
@@ -116,7 +123,7 @@ export class MemberSharingDetector implements BatchHooks {
     return undefined
   }
 
-  /** Returns whether a plan also fails if no member shares anything. Call `find` first. */
+  /** Returns whether a plan still fails when each node has its own copy of the module variables. Call `find` first. */
   async failsApart(seed: number, plan: Plan): Promise<boolean> {
     return (await this.run({ seed, plan, parts: this.subject.parts }, 'start')).verdict === 'fail'
   }
@@ -127,7 +134,7 @@ export class MemberSharingDetector implements BatchHooks {
   }
 
   ends(): void {
-    // A variable may return to its value before the end of a run.
+    // Look for changed variables after every batch of events, because a variable may have its old value again by the end of the run.
     if (this.isProbing) this.findChanges()
     for (const slot of this.slots) swapVariable(slot, this.valuesOf(slot), this.outside)
   }
@@ -206,7 +213,7 @@ export class MemberSharingDetector implements BatchHooks {
     return runInOwnMacrotasks(() => simulate(subject, plan, seed, options), this)
   }
 
-  /** Swaps in a member's variable values before each of its events. All member code runs inside `act`. */
+  /** Wraps a node's `act` method, through which all its code runs, so that the node's private variable values are swapped in first. */
   private withValues(process: object, values: SavedVariables): object {
     if (!isHosted(process)) return process
     const act = process.act.bind(process)

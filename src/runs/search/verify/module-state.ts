@@ -5,13 +5,13 @@ import { unwrapFunction } from '../../../engine/kernel/guard/wrappers.js'
 import { SnapshotBudget, takeFullSnapshot, type ObjectSnapshot, takeSnapshot } from './object-snapshot.js'
 import { isModule, ScopeInspector, type ScopeVariables } from './scopes.js'
 
-/** The largest numbers of functions and objects to read, beginning with the nearest ones. */
+/** The maximum numbers of functions and objects that the breadth-first search for module state visits. */
 const TRAVERSAL_LIMITS = { functions: 1_000, objects: 10_000 }
 
-/** Test runners keep their own state, such as the calls of a mock. */
+/** Matches the files of test runners. Their state, such as the recorded calls of a mock, is not reported as shared between nodes. */
 const TEST_RUNNER_PATH = /node_modules\/(@?vitest|vite|jiti|tsx|@?jest|expect|tinyspy|chai)\b/
 
-/** Each run exchanges these global variables if the test has fake timers. Members do not change them. */
+/** Globals to ignore when looking for shared state. With fake timers they are swapped for each run, but not by the code under test. */
 const CLOCK_GLOBALS = new Set(['performance', 'Intl', 'Temporal'])
 
 /** The name of a variable, and its file. */
@@ -24,12 +24,12 @@ export type SavedValue = Pick<ObjectSnapshot, 'isSame' | 'restore'>
 
 /** A variable or object whose contents can be saved and restored. An object has the name of the variable through which it was found. */
 export interface RestorableVariable extends VariableLabel {
-  /** The contents when the state was read. */
+  /** The value at the time of the initial snapshot, before the campaign's runs. */
   readonly first: SavedValue
   save(): SavedValue
 }
 
-/** A scope that some of the functions have in common. */
+/** A lexical scope that one or more of the inspected functions close over. */
 interface ClosureScope {
   readonly file: string | undefined
   /** The nesting depth, counted from the outermost scope. */
@@ -37,7 +37,7 @@ interface ClosureScope {
   /** The functions that close over this scope. The scope's variables are read through the first function. */
   readonly functions: object[]
   readonly atFirst: ScopeVariables
-  /** The initial values of the variables that the functions mention. */
+  /** The initial values of this scope's variables. Only those whose names occur in the source of `functions` are included. */
   readonly first: Record<string, unknown>
 }
 
@@ -50,7 +50,7 @@ type VariableAccessors = readonly [get: () => unknown, set: (value: unknown) => 
 let nextCaptureId = 0
 
 export class ModuleState {
-  /** Whether a module holds one of Node's real clocks or sources of randomness. */
+  /** Whether a module has saved a reference to a real clock or random function, as in `const now = Date.now`. */
   hasSavedClock = false
   /** The objects that have changed, and are too large to restore. */
   readonly tooLarge: VariableLabel[] = []
@@ -62,7 +62,7 @@ export class ModuleState {
   private readonly changedGlobals = new Set<string>()
   private functions = 0
 
-  /** Reads the current state. Returns undefined if the host has no inspector. */
+  /** Snapshots the module state that the functions in `roots` can reach. Returns undefined if the runtime has no inspector. */
   static of(roots: readonly object[]): ModuleState | undefined {
     return ScopeInspector.use((scopes) => {
       const state = new ModuleState()
@@ -107,7 +107,10 @@ export class ModuleState {
     return ScopeInspector.use(read) ?? []
   }
 
-  /** Returns accessors for closure variables. Only code in a variable's scope can assign it, so a variable is omitted unless `work` calls a function of that scope. */
+  /**
+   * Returns getters and setters for closure variables. Only code inside a scope can assign its variables, so breakpoints create the
+   * accessors while `work` runs. A variable is omitted if `work` calls no function of its scope.
+   */
   async slotsFor(
     variables: readonly ClosureVariable[],
     work: () => Promise<unknown>,
@@ -161,7 +164,7 @@ export class ModuleState {
 
   private read(value: object, origin: VariableLabel, scopes: ScopeInspector): void {
     if (typeof value === 'function') return this.readFunction(value, origin, scopes)
-    // The variables of an ES module belong to the scopes of its functions. Those of CommonJS may be fields of its exports.
+    // Skip ES module namespaces, whose variables are found through function scopes. A CommonJS `exports` object may hold state itself.
     const isNamespace = isModule(value) && Symbol.toStringTag in value
     if (!isNamespace && !isCoverageCounter(value) && !isWindow(value)) this.readObject(value, origin, scopes)
   }
@@ -174,7 +177,7 @@ export class ModuleState {
     this.unchanged.set(object, { ...origin, first })
     for (const [key, value] of first.entries) {
       this.lookForSaved(value, object)
-      // The functions of a module count only if other code names them.
+      // Do not follow every function that a module exports. `readScope` follows those that other code mentions by name.
       if (typeof value !== 'function' || !isModule(object)) this.waiting.push([value, origin], [key, origin])
     }
     if (!isInstance) return
@@ -194,7 +197,7 @@ export class ModuleState {
     if (!['user', 'package'].includes(scopes.authorOf(file)) || TEST_RUNNER_PATH.test(file!)) return
     const source = getSource(code)
     const methods = listMethods(code)
-    // A class's source text and scopes already include those of its methods.
+    // Methods written inside the class body need no separate visit, because the class's source text and scopes cover them.
     const inside = methods.filter((method) => source.includes(getSource(method)))
     const own = { name: String(Reflect.get(code, 'name')) || origin.name, file }
     this.readObject(code, own, scopes)
@@ -216,12 +219,12 @@ export class ModuleState {
   /** Reads the variables whose names a function contains. */
   private readScope(scope: ClosureScope, variables: ScopeVariables, words: ReadonlySet<string>): void {
     const { file } = scope
-    // The engine lists variables in an order that differs between processes.
+    // Sort the names, because V8 lists variables in an order that differs between processes.
     for (const name of Object.keys(variables).sort()) {
       if (!words.has(name) || name === 'module' || name === 'require') continue
       const value = variables[name]
       const mayChange = typeof value !== 'function' && !isModule(value)
-      // Two calls of one function have scopes with the same names. Only the variables of the first are watched.
+      // Closures from two calls of one function look like the same scope here. Only the first one found is watched for reassignments.
       if (mayChange) scope.first[name] = scope.atFirst[name]
       this.lookForSaved(value)
       this.waiting.push([value, { name, file }])
@@ -289,7 +292,7 @@ const saveValue = ([get, set]: VariableAccessors, value: unknown): SavedValue =>
   restore: () => set(value),
 })
 
-/** Returns the global variables that hold data. Those of Node have getters or hold functions. */
+/** Returns the global variables that hold plain values. Skipping getters and functions leaves out Node's built-in globals. */
 function readGlobalVariables(): Map<string, unknown> {
   return new Map(
     Object.keys(globalThis).flatMap((key): [string, unknown][] => {

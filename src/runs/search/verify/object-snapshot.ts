@@ -3,17 +3,17 @@ import { isArrayBuffer, isMap, isSet } from '../../../engine/input/any-realm.js'
 import { formatValue } from '../../../engine/input/index.js'
 import { type Check, type NodeView, PASS } from '../../../checks/check/index.js'
 
-/** Limits how much of all objects together is read, so that the time does not depend on the memory that a scenario can reach. */
+/** A read limit shared by many object snapshots. It keeps snapshotting fast even if a scenario references a huge amount of data. */
 export class SnapshotBudget {
   constructor(
-    /** Fields, elements, and entries of maps and sets. */
+    /** The remaining number of object fields, array elements, and map or set entries to read. */
     public entries = 100_000,
     /** The remaining number of four-byte words to read from typed arrays. */
     public words = 16_000_000,
   ) {}
 }
 
-/** Limits for one object. */
+/** Limits on how much of a single object a snapshot reads. */
 interface SnapshotLimits {
   readonly entries: number
   readonly words: number
@@ -28,7 +28,7 @@ const NO_LIMITS: SnapshotLimits = { entries: Infinity, words: Infinity, copied: 
 export interface ObjectSnapshot {
   /** The fields, elements or entries that were read; none for typed arrays and for copies of long lists. */
   readonly entries: readonly SnapshotEntry[]
-  /** Whether `restore` can restore everything. */
+  /** Whether the snapshot holds the object's complete contents. If the object was too large, `restore` does nothing. */
   readonly isWhole: boolean
   /** Returns whether the content is still the same. Only a part of a large object is compared. */
   isSame(): boolean
@@ -65,13 +65,13 @@ function snapshotArray(list: unknown[]): ObjectSnapshot {
   }
 }
 
-/** Reads an entire object of any size. */
+/** Snapshots an object's own contents without size limits, so that they can always be restored. */
 export function takeFullSnapshot(object: object): ObjectSnapshot {
   if (Array.isArray(object) && object.length > LONG_ARRAY_LENGTH) return snapshotArray(object)
   return takeSnapshot(object, new SnapshotBudget(Infinity, Infinity), NO_LIMITS)
 }
 
-/** Lists the first fields, elements or entries of an object; none of a typed array. */
+/** Returns up to `most` key-value pairs of an object, array, map or set. Returns an empty array for binary data. */
 function listEntries(object: object, most = DEFAULT_SNAPSHOT_LIMITS.entries): SnapshotEntry[] {
   const found: SnapshotEntry[] = []
   if (isBinary(object)) return found
@@ -133,7 +133,7 @@ class EntriesSnapshot implements ObjectSnapshot {
     const { object, entries } = this
     if (!this.isWhole) return
     if (isMap(object) || isSet(object)) {
-      // A loop over the collection would visit a key again if it were deleted and added.
+      // Keep matching keys in place instead of clearing the collection. A loop that is iterating over it would visit re-added keys twice.
       let kept = 0
       for (const key of object.keys()) {
         if (kept < entries.length && Object.is(key, entries[kept][0])) kept++
@@ -146,7 +146,7 @@ class EntriesSnapshot implements ObjectSnapshot {
       return
     }
     const before = new Map(entries as readonly (readonly [string, unknown])[])
-    // Getters were not read, so they stay.
+    // Delete the fields added since the snapshot. Keep accessors, which snapshots never record.
     for (const key of Object.keys(object))
       if (!before.has(key) && 'value' in Object.getOwnPropertyDescriptor(object, key)!)
         Reflect.deleteProperty(object, key)
@@ -244,7 +244,7 @@ function visitReachable(
   }
 }
 
-/** Returns the last part of the path to a value: its position in the object that contains it. */
+/** Formats one segment of a property path, such as `.name`, `[3]` or `.get("key")`. */
 function formatPathSegment(holder: object, key: unknown, index: number): string {
   if (isMap(holder)) return `.get(${formatValue(key)})`
   if (isSet(holder)) return `<item ${index}>`
@@ -280,7 +280,7 @@ export class SharedStateDetector {
       name: 'shared-state',
       monitor: ({ nodes }) => ({
         changed: () => {
-          // The search is frequent at first, when nodes start, and then becomes rarer, because it takes time.
+          // Searching for shared objects is slow. Do it after each of the first 64 events, while nodes start, and then at growing intervals.
           if (++this.events < this.nextCheck) return undefined
           this.nextCheck = this.events < 64 ? this.events + 1 : Math.ceil(this.events * 1.5)
           this.look(nodes)
@@ -333,7 +333,7 @@ export class SharedStateDetector {
   }
 }
 
-/** Returns whether an object is constant. Messages are frozen; the contents of a map or set cannot be. */
+/** Returns whether an object is frozen, as messages are. Maps and sets never count, because freezing does not protect their entries. */
 function isConstant(object: object): boolean {
   return Object.isFrozen(object) && !(isMap(object) || isSet(object))
 }

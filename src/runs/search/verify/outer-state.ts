@@ -10,7 +10,7 @@ import { unwrapFunction } from '../../../engine/kernel/guard/wrappers.js'
 const MAX_FUNCTIONS = 150
 const MAX_OBJECTS = 5_000
 
-/** An object outside of all runs, and its original contents. */
+/** An object that persists between runs, such as a module-level Map, with a snapshot of its original contents. */
 interface TrackedObject {
   readonly name: string
   /** A function that can reach the object. */
@@ -24,7 +24,7 @@ interface TrackedObject {
 export interface Outliving {
   /** The name of the variable, possibly with a field: `charged`, `stats.seen`. */
   readonly name: string
-  /** The file of the variable, if the host knows it. */
+  /** The file of the variable, if the JavaScript runtime can tell. */
   readonly file?: string
 }
 
@@ -40,7 +40,7 @@ export class OuterStateSnapshot {
   private readonly variables = new Map<object, ScopeVariables>()
   private readonly foreign = new Map<object, boolean>()
 
-  /** The methods of functions that the scenario calls, such as `_.random`. */
+  /** Functions that are properties of another function and that the scenario calls, such as lodash's `_.random`. */
   private readonly methods: unknown[] = []
   /** Whether a variable or field seems to hold a saved reference to a function such as `Math.random`. Calls through it bypass the determinism guard. */
   reachesSaved = false
@@ -48,12 +48,13 @@ export class OuterStateSnapshot {
   private constructor() {}
 
   /**
-   * Records the current state, at the start of a campaign or a test. Returns undefined if the host cannot determine it.
+   * Snapshots the scenario's module and closure state, at the start of a campaign or test. Returns undefined if the runtime cannot read
+   * it.
    *
    * @throws InputError for an invalid parameter
    */
   static take(scenario: Scenario, parameters: Parameters = {}): OuterStateSnapshot | undefined {
-    // Exclude the story: it is part of a test, and can reach the test runner's state.
+    // Exclude the test script (`story`), because it can reach the test runner's own state.
     const state = OuterStateSnapshot.of({
       ...scenario.options(configure(scenario, parameters)),
       story: undefined,
@@ -79,7 +80,8 @@ export class OuterStateSnapshot {
     return ScopeInspector.use((scopes) => {
       const state = new OuterStateSnapshot()
       state.walk(parts, scopes)
-      // Package variables are not restored, so they go into a separate snapshot.
+      // Search methods such as `_.random` only for saved clock or random functions. Use a throwaway snapshot, because package state is never
+      // restored.
       const ofMethods = new OuterStateSnapshot()
       ofMethods.walk(state.methods, scopes)
       state.reachesSaved ||= ofMethods.reachesSaved
@@ -103,7 +105,7 @@ export class OuterStateSnapshot {
     return found ?? [...changed.keys()].map((name) => ({ name }))
   }
 
-  /** Returns the original numbers, strings and booleans, each with the name of its variable or field. */
+  /** Returns all primitive values in the snapshot, each with the name of the variable or field that held it. */
   values(): (readonly [name: string, value: unknown])[] {
     // Skip errors, because their stacks depend on which code loaded the module.
     const holders = [...this.holders].filter(([object]) => !(object instanceof Error))
@@ -126,7 +128,7 @@ export class OuterStateSnapshot {
     )
   }
 
-  /** Returns the source texts of the functions. */
+  /** Returns the source text of each function that the snapshot has visited. */
   sources(): string[] {
     return [...this.variables.keys()].map((one) => Function.prototype.toString.call(one))
   }
@@ -158,19 +160,28 @@ export class OuterStateSnapshot {
     return new IsolatedObjectView(whole, (object) => this.canRestore(object), new Map(original)).during(work)
   }
 
-  /** Makes one run with `withOriginalState`. Adds the variables that it has changed, and whether it began with the original state. */
+  /**
+   * Makes one run on the snapshot's state. Also returns the variables that it changed, and whether that state could be fully restored
+   * (`alone`).
+   */
   alone<T>(run: () => Promise<T>): Promise<{ result: T; outliving: Outliving[]; alone: boolean }> {
     const alone = this.isRestorable
     return this.withOriginalState(async () => ({ result: await run(), outliving: this.changed(), alone }))
   }
 
-  /** Calls `work`, and hides from other code what its runs do to the objects that earlier runs have changed. */
+  /**
+   * Calls `work` without letting its runs leave further changes in the objects that earlier runs have mutated, such as a test's result
+   * array.
+   */
   withoutChanges<T>(work: () => Promise<T>): Promise<T> {
     const changed = this.changedObjects().flatMap(([object]) => (this.canRestore(object) ? [object] : []))
     return changed.length === 0 ? work() : new IsolatedObjectView(changed, () => true).during(work)
   }
 
-  /** Whether `withOriginalState` can restore everything. It cannot reassign variables, or restore large objects and those of Node and packages. */
+  /**
+   * Whether all changes since the snapshot can be undone. Reassigned variables, very large objects and objects of Node or packages cannot
+   * be.
+   */
   get isRestorable(): boolean {
     return (
       this.changedObjects().every(([object]) => this.canRestore(object)) && this.reassigned().length === 0
@@ -189,7 +200,10 @@ export class OuterStateSnapshot {
     return this.holders.get(object)!.contents.isWhole && !this.foreign.get(object)
   }
 
-  /** Returns whether an object belongs to Node or a package, such as a stream or its buffer. Its fields must agree with state that is not known here. */
+  /**
+   * Returns whether an object belongs to Node or a package, such as a stream. Restoring its fields could contradict its hidden internal
+   * state.
+   */
   private isForeign(object: object, scopes: ScopeInspector): boolean {
     const isOfOthers = (code: unknown): boolean =>
       typeof code === 'function' && ['node', 'package'].includes(scopes.authorOf(scopes.fileOf(code)))
@@ -270,7 +284,7 @@ function findMentionedVariables(source: string, scopes: readonly ScopeVariables[
     for (const name of names.split(',')) words.delete(name.trim())
   const mentioned: Record<string, unknown> = {}
   for (const variables of [...scopes].reverse()) {
-    // The engine lists variables in an order that differs between processes.
+    // Sort the names, because V8 lists variables in an order that differs between processes.
     for (const name of Object.keys(variables).sort()) {
       if (!words.has(name)) continue
       const value = variables[name]

@@ -1,7 +1,10 @@
 import { type BatchHooks, runInOwnMacrotasks } from '../../../engine/kernel/macrotask.js'
 import { takeFullSnapshot, type ObjectSnapshot } from './object-snapshot.js'
 
-/** The number of entries that one view compares. Beyond this number, the view watches only the objects that runs have changed. */
+/**
+ * Limits the cost of detecting mutations. After this many field comparisons, only objects that runs have already mutated are still
+ * watched.
+ */
 const MAX_COMPARED_ENTRIES = 2_000_000
 
 /**
@@ -9,11 +12,11 @@ const MAX_COMPARED_ENTRIES = 2_000_000
  * a concurrent test, executes in between, so it neither sees the runs' changes nor loses its own.
  */
 export class IsolatedObjectView implements BatchHooks {
-  /** The contents that other code sees. */
+  /** Snapshots of the watched objects as code outside the isolated runs sees them. */
   private readonly shared = new Map<object, ObjectSnapshot>()
   private compared = 0
 
-  /** @param own - the contents that the runs see, where they differ */
+  /** @param own - the private contents that the isolated runs start with, for objects where these differ from the current contents */
   constructor(
     private watched: readonly object[],
     private readonly mayRestore: (object: object) => boolean,

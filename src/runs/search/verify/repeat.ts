@@ -13,10 +13,16 @@ import { runTwice, type VerifyOptions } from './verify-run.js'
 import { instantiateScenario } from '../../run/scenario-instance.js'
 import { getHosting } from '../../run/hosting.js'
 
-/** The distance between two seeds that run again. It limits their cost to 2 %, and is a prime so that their strategies differ. */
+/**
+ * Every 53rd seed is rerun to test determinism, which costs about 2 %. Strategies rotate with the seed, so a prime samples different
+ * ones.
+ */
 const RERUN_SEED_INTERVAL = 53
 const MAX_RERUN_SEEDS = 40
-/** The number of seeds whose calls are traced, if the scenario holds a saved reference to a real clock or random source. */
+/**
+ * How many of a campaign's first seeds may be rerun to look for shared variables, or for calls through a saved reference to `Date.now`
+ * or the like.
+ */
 const MAX_WATCHED_SEEDS = 100
 
 /** The result of a seed that no earlier run has affected. */
@@ -32,21 +38,24 @@ export interface RepeatOptions extends Omit<VerifyOptions, 'seed'> {
   readonly isListed?: boolean
   /** The snapshot of module and closure state from the start of the campaign. Default: the scenario's latest snapshot. */
   readonly outer?: OuterStateSnapshot | undefined
-  /** Runs a seed as if it were the first. Default: in this thread. */
+  /** Runs a seed without any state that earlier runs have left. Default: restores the state snapshot and runs it in this thread. */
   readonly runFirst?: (seed: number) => Promise<IsolatedRunResult | undefined>
 }
 
 /** Where a run was made: in this process, or in an earlier one by this version of seedbed or by any version. */
 type RunProvenance = 'here' | 'this-version' | 'any-version'
 
-/** Selects some runs of a campaign, and runs them again. The selection depends only on the first seed of the whole campaign. @internal */
+/**
+ * Tests determinism by rerunning a sample of a campaign's seeds and comparing the results. Sharding does not change the sample.
+ * @internal
+ */
 export class Repetition {
   private readonly selected = new Map<
     number,
     { readonly first: RunSummary; readonly origin: RunProvenance }
   >()
   private readonly early = new Set<number>()
-  /** The first runs of the campaign, also those that have not passed. */
+  /** The runs of the campaign's first `MAX_WATCHED_SEEDS` seeds, with any verdict. The test for shared variables reports on one of them. */
   private readonly $firstRuns: RunSummary[] = []
   private readonly $members: MemberSharingDetector | undefined
   private $shared: Promise<RunSummary | undefined> | undefined
@@ -69,7 +78,7 @@ export class Repetition {
     if (offset < MAX_WATCHED_SEEDS) this.$firstRuns.push(first)
     if (verdict !== 'pass') return
     if (offset < MAX_WATCHED_SEEDS) this.early.add(seed)
-    // Every tenth seed is coverage-guided, and needs three other runs for its plan.
+    // Skip seeds that end in 9. They are coverage-guided, so rebuilding their plan would take three more runs.
     const isCheap = offset === 0 || seed % 10 !== 9
     if (offset % RERUN_SEED_INTERVAL === 0 && offset < RERUN_SEED_INTERVAL * MAX_RERUN_SEEDS && isCheap)
       this.selected.set(seed, { first, origin })
@@ -82,17 +91,19 @@ export class Repetition {
     const outer = isIsolated || options.isListed ? undefined : this.$outer
     const shared = await this.$sharing()
     if (shared !== undefined) return shared
-    // Cluster members may keep references to simulated clocks and random sources, but `Env` processes may not.
+    // Decide whether to look for calls through saved references, as in `const now = Date.now`. In `cluster` nodes, only a reference to the
+    // real function is suspect. In other processes, one to the simulated replacement is too.
     const reachesSaved =
       this.$members?.hasSavedClock === true || (!this.$members?.areAllServers && outer?.reachesSaved)
     const work = async (): Promise<RunSummary | undefined> =>
       (await this.differing()) ?? (reachesSaved ? this.calling() : undefined)
-    // A test may collect values in its checks, and expects them once for each seed.
+    // Hide the side effects of the reruns, because a test may collect values in its checks and expect them only once per seed.
     return outer?.withoutChanges(work) ?? work()
   }
 
   /**
-   * Returns a run in which the members of a cluster depend on a variable that they share, as a failed one.
+   * Tests whether the nodes of a `cluster` scenario depend on a shared variable. If so, returns a run that is marked as failed for that
+   * reason.
    *
    * @param failure - a failure of the campaign. If it also occurs without sharing, it counts, and the result is undefined
    */
@@ -102,7 +113,7 @@ export class Repetition {
     return (await this.$members!.failsApart(failure.seed, failure.plan)) ? undefined : shared
   }
 
-  /** Returns the warning about the modules that members share, if there is one. @param repeats - whether the runs of the campaign repeat */
+  /** Returns the warning about module state that nodes share, if any. @param repeats - whether the campaign's runs were reproducible */
   $warning(repeats: boolean): string | undefined {
     return repeats ? this.$members?.warning : this.$members?.advice
   }
@@ -110,7 +121,7 @@ export class Repetition {
   private async $findSharing(): Promise<RunSummary | undefined> {
     const runs = this.$firstRuns.sort((a, b) => a.seed - b.seed)
     if (runs.length === 0) return undefined
-    // A campaign may have ended at its first seed, because of a variable that matters only after a crash.
+    // Test more seeds than have run. The campaign may have stopped at its first seed, while the sharing shows only in a seed with a crash.
     const found = await this.$members?.find(
       Array.from({ length: MAX_WATCHED_SEEDS }, (_, i) => runs[0].seed + i),
     )
@@ -135,13 +146,13 @@ export class Repetition {
   private async differing(): Promise<RunSummary | undefined> {
     for (const [seed, { first, origin }] of [...this.selected].sort(([a], [b]) => a - b)) {
       if (this.options.signal?.aborted) break
-      // A journalled run may have been the first in its process, like the next run here. Only a second run here reveals leaked state.
+      // Rerun a seed from a resumed journal twice. The old run and the first rerun may both start from clean state, which would hide a leak.
       const runs = origin === 'any-version' ? [] : [first]
       if (origin !== 'here') runs.push(await this.run(seed))
       runs.push(await this.run(seed))
       if (runs.every(({ digest, verdict }) => digest === runs[0].digest && verdict === runs[0].verdict))
         continue
-      // A handler may send or log the stack of an error.
+      // This seed first ran with stack traces off, for speed. That alone changes a run that sends or logs a stack, so retry in the same mode.
       if (isStacklessSeed(seed) && (await this.repeatsWithoutStacks(first))) continue
       const failure = await this.explained(first, origin)
       if (failure !== undefined) return failure
@@ -172,7 +183,7 @@ export class Repetition {
     const { differences, result } = await runTwice(this.scenario, this.optionsOf(seed))
     const [difference] = differences
     if (software !== undefined)
-      // Other programs of the machine may disturb one run with an installed server.
+      // With a real installed server, other activity on the machine can cause a difference. So report undecided, and only if it recurs.
       return difference === undefined ? undefined : markUndecided(first, `${head}: ${difference}`)
     if (difference !== undefined && call !== undefined)
       return markNondeterministic(first, `${head}: ${call.sentence}\n${difference}`)

@@ -6,7 +6,7 @@ import {
 
 export type { ScopeVariables }
 
-/** The origin of some code. Functions of the engine and bound functions have no file, and count as `native`. */
+/** Who wrote a function, judging by its file. JavaScript built-ins and bound functions have no file, and count as `native`. */
 export type CodeAuthor = 'user' | 'seedbed' | 'package' | 'node' | 'native'
 
 export function isModule(value: unknown): value is ScopeVariables {
@@ -30,7 +30,7 @@ function getScriptId(hidden: readonly HiddenProperty[]): string | undefined {
 export class ScopeInspector {
   private constructor(private readonly session: InspectorSession) {}
 
-  /** Calls `work` with the scopes. Returns undefined if the host has no inspector. */
+  /** Opens an inspector session, calls `work`, and closes it. Returns undefined if the runtime has no inspector, or if `work` throws. */
   static use<T>(work: (scopes: ScopeInspector) => T): T | undefined {
     const session = InspectorSession.tryOpen()
     if (session === undefined) return undefined
@@ -126,7 +126,7 @@ export class ScopeInspector {
     return file.includes('/node_modules/') ? 'package' : 'user'
   }
 
-  /** Requests the files of all scripts. The host sends all of them at once, which takes some time. */
+  /** Fills `scriptFiles` by briefly enabling the debugger, which then reports every loaded script. This is slow. */
   private listFiles(): void {
     this.session.on('Debugger.scriptParsed', ({ scriptId, url }: Record<string, string>) =>
       scriptFiles.set(scriptId, url),

@@ -11,13 +11,13 @@ export const SHARED_STATE_CHECK = 'shared-state'
 /** Two servers that depend on variables they share. @internal */
 export interface Sharing {
   readonly seed: number
-  /** Two of the servers. */
+  /** The names of two servers that affect each other through shared variables. */
   readonly nodes: readonly [string, string]
   /** The variables that change in a run. Some of them may have no effect. */
   readonly variables: readonly Outliving[]
   /** The virtual time at which the run first differs from one in which each server has its own variables, ms. */
   readonly at: number
-  /** A message that describes the difference. */
+  /** A message that describes the first event that differs between the runs with shared and with separate variables. */
   readonly sentence: string
 }
 
@@ -50,7 +50,7 @@ export async function findSharing(
   { seeds, parameters }: SharingOptions,
 ): Promise<Sharing | undefined> {
   const { servers: asked } = known.options(parameters)
-  // Each hosted program already has its own modules.
+  // Nothing can be shared with only one server, or between real programs, which each load their own copy of every module.
   if (asked.count < 2 || isHosting(asked.process)) return undefined
   const scenario = await load()
   const parts = scenario.options(configure(scenario, parameters))
@@ -83,7 +83,7 @@ async function compareSharedAndIsolated(
   if (shared === own) return undefined
   const one = await runs.run(plan, seed, { trace: true })
   const other = await runs.run(plan, seed, { groups: apart, trace: true })
-  // A module may behave differently each time it is loaded.
+  // If the runs do not repeat, the difference proves nothing about sharing: a module may behave differently each time it is loaded.
   if (one.digest !== shared || other.digest !== own) return undefined
   const divergence = findDivergence(one.trace!, other.trace!)!
   const { at, node } = (divergence.one ?? divergence.other)!

@@ -30,7 +30,10 @@ interface RandomDraw {
 /** Records the random numbers that each process draws, in the order of the whole run. */
 class RandomDrawLog {
   readonly draws: RandomDraw[] = []
-  /** The prototypes of the environments of processes. A proxy of an environment has the same prototype. */
+  /**
+   * The `env` objects of processes, which the search for shared objects skips. Their prototypes are included, to recognise proxies of
+   * them.
+   */
   readonly environments = new WeakSet<object>()
   private readonly incarnations = new Map<string, number>()
 
@@ -70,7 +73,7 @@ class RandomDrawLog {
         .add(Object.getPrototypeOf(env) as object)
       return createProcess(of, env)
     }
-    // Copy the factory's cluster metadata, which checks need to skip a member that is starting.
+    // Copy the properties of the original process factory. Checks need its cluster metadata to skip a node that is still starting.
     return getClusterMetadata(of)?.starts.length ? Object.assign(watched, of) : watched
   }
 }
@@ -115,8 +118,8 @@ export interface Verification {
 }
 
 /**
- * Runs a seed twice, the second time after a run of another seed, and compares all events. It reports the difference between the runs, and
- * state that nodes share. It also reports forbidden calls of handlers, even those through a saved reference.
+ * Tests whether a seed is deterministic: runs it twice, with another seed in between, and compares all events. It reports differences,
+ * state that nodes share, and forbidden calls such as `Date.now()` in handlers, even through a reference saved before the run.
  *
  * @throws InputError for an invalid seed, parameter or plan
  *

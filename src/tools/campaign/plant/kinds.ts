@@ -1,7 +1,7 @@
 /** Classifies the mutations of mutation testing. The kind only decides where a report lists a mutation. */
 import { isCall, getCalledMethod, type NodeInSource, type BabelNode } from './syntax.js'
 
-/** The mutation kinds, ordered from most to least likely to break a guarantee. */
+/** The categories of code changes in mutation testing, ordered from most to least likely to break a protocol's guarantees. */
 export const MUTATION_KINDS = [
   'once',
   'durable',
@@ -38,7 +38,7 @@ export function classifyReplacement({ node, parent }: NodeInSource, wrong: strin
     return isOffByOne && !/^(=|\?\?)$/.test(parent.operator) ? 'other' : 'constant'
   }
   if (parent.test === node && /^(true|false)$/.test(wrong))
-    // A guard condition either exits early, or encloses the code that it protects.
+    // The mutation disables a guard if it makes `if (bad) return` always false, or `if (ok) { … }` always true.
     return isEarlyExit(parent.consequent!) === (wrong === 'false') ? 'guard' : 'other'
   return node.type === 'LogicalExpression' ? 'guard' : 'other'
 }

@@ -1,6 +1,7 @@
 /**
- * Mutations that disable `once`, a `Durable` or the quorum of `callQuorum`. Syntax only selects candidates, and runtime values decide.
- * So an alias is mutated too, but an event emitter's `once` is not.
+ * Mutations that break seedbed's helpers: deduplication by `once`, persistence by `Durable`, and the quorum size of `callQuorum`.
+ * Candidates are found by syntax, and then confirmed by their runtime value. So a renamed import is mutated, but an event emitter's
+ * `once` is not.
  */
 import { callQuorum, Durable, type Env, Sessions } from 'seedbed'
 import type { MutationKind } from './kinds.js'
@@ -35,7 +36,10 @@ export function findLibraryMutation(
   return node.type === 'NewExpression' ? remarked('durable', node, 'not kept on the disk') : undefined
 }
 
-/** Returns a factory for a broken replacement of `value`, or undefined if this mutation kind does not apply to the value. */
+/**
+ * For mutation testing, returns a function that creates a broken version of a seedbed helper, such as a `Durable` that never writes to
+ * disk. Returns undefined if `value` is not the helper that `kind` targets.
+ */
 export function findBrokenReplacement(kind: MutationKind, value: unknown): (() => unknown) | undefined {
   if (kind === 'once')
     return value instanceof Durable || value instanceof Sessions ? () => NON_DEDUPLICATING_STUB : undefined

@@ -19,7 +19,10 @@ export interface PlantedMistake {
   readonly before: string
   /** The mutated code. Empty if the code was deleted. */
   readonly after: string
-  /** The check that has failed, or another reason why the campaign would not pass. Absent if all runs have passed. */
+  /**
+   * What detected the mutation: the name of the failed check, or another reason why the campaign would not pass. Absent if all runs
+   * passed.
+   */
   readonly caughtBy?: string
   /** The first seed that has not passed. */
   readonly seed?: number

@@ -29,7 +29,10 @@ export class MutationSwitchboard {
   /** The instrumented locations that processes have reached since the last call of `take`. */
   private recent = new Set<number>()
   private readonly byProcesses = new Set<number>()
-  /** The instrumented locations that checks, workloads and test scripts have reached. Mutating them would say nothing about the checks. */
+  /**
+   * The code locations that checks, workloads or test scripts have executed. They are not reported as unreached, and are mutated only when
+   * a node runs them.
+   */
   private readonly byOthers = new Set([LOAD_TIME_INDEX])
 
   /** @param files - the real paths of the files to instrument. Default: all files outside packages */
@@ -52,7 +55,10 @@ export class MutationSwitchboard {
     return isOfProcess && number === this.on
   }
 
-  /** Returns a value, or its broken replacement while the mutation is active. Only seedbed's helpers count as mutation targets. */
+  /**
+   * Called by instrumented code. If `value` is a seedbed helper such as `Durable` and this mutation is active, returns a broken version
+   * instead.
+   */
   private readonly askForValue = (
     number: number,
     value: unknown,
@@ -82,7 +88,7 @@ export class MutationSwitchboard {
       .sort((a, b) => a - b)
   }
 
-  /** Returns the process code that has not run. Adjacent statements are merged into one entry. */
+  /** Returns the source lines of the system under test that no run has executed. Adjacent statements are merged into one entry. */
   unreached(): UnreachedLines[] {
     const files = this.files()
     const found = [] as UnreachedLines[]

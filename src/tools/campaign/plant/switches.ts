@@ -17,21 +17,27 @@ export const SWITCH_FUNCTION_NAME = '$seedbedSwitch'
 /** The name of the global function that takes a mutation's index and a value. It returns `{ value }` with the value to use, or undefined for a nullish value. */
 export const VALUE_FUNCTION_NAME = '$seedbedSwitchValue'
 
-/** The pseudo-index of code that runs when a file is loaded, such as a call that creates a check. */
+/**
+ * Stands in for a coverage marker's index around code inside a top-level call, such as a callback passed to a function that creates a
+ * check.
+ */
 export const LOAD_TIME_INDEX = -1
 
-/** An instrumented location: a mutation, or a probe that only records coverage. */
+/**
+ * A place where a call was inserted into the user's code: either a mutation that can be switched on, or a marker that only records
+ * coverage.
+ */
 export interface MutationSwitch {
   readonly file: string
   readonly line: number
   readonly lastLine: number
   /** The original code, collapsed to one line. */
   readonly before: string
-  /** The mutated code. Empty if the code is deleted, and absent for a coverage probe. */
+  /** The mutated code. Empty if the mutation deletes the code, and absent if this entry only records coverage. */
   readonly after?: string
-  /** The mutation's kind. Absent for a coverage probe. */
+  /** The mutation's category, such as `flush` or `quorum`. Absent if this entry only records coverage. */
   readonly kind?: MutationKind
-  /** The index of the enclosing coverage probe. Absent directly inside a top-level function or class. */
+  /** The index of the coverage marker of the enclosing statement or branch. Absent directly inside a top-level function or class. */
   readonly within: number | undefined
 }
 
@@ -83,7 +89,7 @@ class MutationRewriter {
 
   private rewritten(node: BabelNode, outer: RewriteContext): string {
     const { parent } = outer
-    // A label must stay in front of its loop.
+    // Do not instrument code that runs at load time, or a labelled loop, because an inserted call would separate the label from its loop.
     if (!outer.runsLater || parent.type === 'LabeledStatement') return this.withParts(node, outer)
     const place = { node, parent, source: this.source }
     const hasMistakes = outer.hasMistakes && !isLoggingCall(place)
@@ -104,7 +110,7 @@ class MutationRewriter {
     const mistake = context.hasMistakes ? findLibraryMutation(place, context.grandparent) : undefined
     if (mistake === undefined) return text
     const call = `${VALUE_FUNCTION_NAME}(${this.add(mistake.call, context, mistake)}, (${text}))`
-    // The wrapper call splits an optional chain, which must still short-circuit.
+    // Wrapping `a` in `a?.once()` splits the optional chain. Use `?.value` there, so that it still short-circuits.
     return place.parent.type.startsWith('Optional') ? `${call}?.value` : `(${call}.value)`
   }
 
@@ -155,7 +161,7 @@ const isBranch = ({ node, parent }: NodeInSource): boolean =>
     ? parent.test !== node
     : parent.type === 'ArrowFunctionExpression' &&
       parent.body === node &&
-      // `loadModule` never calls its arrow.
+      // Exclude `() => import(…)`. `loadModule` never calls that function, so it would always be reported as unreached.
       !['BlockStatement', 'ImportExpression'].includes(node.type)
 
 const collapseToOneLine = (text: string): string => text.replace(/\s+/g, ' ').replace(/;$/, '')

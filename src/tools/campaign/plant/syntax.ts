@@ -50,7 +50,8 @@ export function readSyntaxTree<T>(
       outcome = { error }
     }
   }
-  // jiti expects experimental decorators. Standard ones may also follow `export`, or belong to an `accessor`.
+  // jiti parses only legacy decorators. To accept standard ones too, enable `accessor` fields, and blank out `export` in
+  // `export @dec class`.
   const parserOpts = { plugins: ['decoratorAutoAccessors'] }
   const text = source.replace(/^export(?=\s+@)/gm, ';     ')
   const babel = { parserOpts, plugins: [() => ({ pre, visitor: {} })] }
@@ -79,7 +80,7 @@ export function listChildNodes(node: BabelNode): BabelNode[] {
       ({ type }) => !type.startsWith('Comment') && (!type.startsWith('TS') || RUNTIME_TS_NODES.test(type)),
     )
     .sort((a, b) => a.start - b.start || b.end - a.end)
-  // In `{ a = 1 }`, the key is also a part of the value.
+  // Drop children that overlap the previous one. In the pattern `{ a = 1 }`, the key `a` is also part of the value `a = 1`.
   return parts.filter(({ start }, i) => i === 0 || start >= parts[i - 1].end)
 }
 

@@ -38,7 +38,10 @@ interface BaselineRun extends Pick<RunResult, 'seed' | 'digest' | 'reached'> {
   readonly switches: ReadonlySet<number>
 }
 
-/** A mutation counts as caught if it prevents a `sometimes` state that this many baseline runs reached. A longer campaign would miss the state too, and fail. */
+/**
+ * A mutation also counts as caught if a `sometimes` condition is never met with it, but was met in at least this many runs without it. A
+ * longer campaign would probably miss the condition too, and fail for that reason.
+ */
 const MIN_RUNS_REACHING_STATE = 10
 
 let currentBaseline: { readonly board: MutationSwitchboard; readonly runs: BaselineRun[] } | undefined
@@ -83,7 +86,8 @@ export async function survey(task: MutationTestTask): Promise<MutationBaseline> 
   const planOf = seedPlanner(scenario, options)
   const runs = [] as BaselineRun[]
   for (let seed = task.from; seed < task.from + task.seeds; seed++) {
-    // Some plans depend on other runs, so build each plan only once. An explicit plan would disable `furtherFaults`.
+    // Build each seed's plan once and reuse it for all mutations, because a strategy may derive plans from runs that a mutation changes.
+    // Tests with `furtherFaults` get no fixed plan, which would turn off their search for extra faults.
     const plan: Plan | undefined = parts.story?.furtherFaults
       ? undefined
       : await planOf(seed).catch(cannotRun(seed))

@@ -1,4 +1,4 @@
-/** Detects when a single event blocks a thread for minutes. The kernel cannot interrupt code that has no step counters. */
+/** Detects when a single event blocks a thread for minutes. The simulator itself can stop an endless loop only in instrumented code. */
 import { getEnvironmentData, setEnvironmentData, type Worker } from 'node:worker_threads'
 import { realInterval } from '../../system/real-interval.js'
 
@@ -21,7 +21,7 @@ export const describeEventTimeout = (timeout: number): string =>
 interface HeartbeatBuffers {
   /** The number of threads that have claimed a slot in `pulses`. */
   readonly taken: Int32Array
-  /** Two numbers per thread, written by the kernel: the event count, and the seed plus 1 while a simulation runs. */
+  /** Shared memory with two numbers per thread: its count of simulated events, and its current seed plus 1 (0 while no simulation runs). */
   readonly pulses: Float64Array
 }
 

@@ -84,16 +84,16 @@ export async function likeness(subject: Subject): Promise<LoaderSnapshot | undef
 export async function sharing({ seeds, ...subject }: Subject & SeedsTask): Promise<Sharing | undefined> {
   const { file, member } = subject.reference
   const { scenario, parameters, mutant } = await loaded(subject)
-  // A module that starts real timers or servers can be loaded only once.
+  // This test reloads the scenario's module, so skip it if loading has left real timers or servers open.
   if (file === undefined || mutant !== undefined || leftOpen().length > 0) return undefined
   const talking = { ...console }
   try {
-    // The modules have already printed their output when they were loaded first.
+    // Silence the console while reloading the user's modules, so that their load-time output is not printed again.
     for (const name of ['log', 'info', 'debug', 'warn', 'error'] as const) console[name] = () => undefined
     const instance = async () => scenarioIn(await importAgain(file), file, member, scenario.name)
     return await findSharing(scenario, instance, { seeds, parameters })
   } catch {
-    // Errors of runs were already reported by the normal run.
+    // Ignore errors in this extra test. If a run itself throws, the campaign's normal runs have already reported that.
     return undefined
   } finally {
     Object.assign(console, talking)

@@ -21,7 +21,7 @@ interface TaskRequest {
   readonly id: number
   readonly name: string
   readonly task: never
-  /** Contains 1 when the task should end. */
+  /** An abort flag in shared memory. The parent thread sets it to 1 to cancel the task. */
   readonly aborted?: Int32Array
 }
 
@@ -39,12 +39,12 @@ export class TaskThread {
   private ended: string | undefined
 
   /**
-   * @param file - the built module that calls `serve`
+   * @param file - the compiled entry module of the worker, which must call `serveTasks`
    * @param where - returns advice on how to find the code in which a blocked thread is stuck
    */
   constructor(file: string, where = (seed: number): string => `\`--seed ${seed}\` shows its position`) {
     this.endWatch = watchHeartbeats(1, (seed, text) => {
-      // A debugger may have paused the thread.
+      // Do not terminate a blocked thread while the inspector is open, because it may only be paused at a breakpoint.
       if (inspector.url() === undefined) void this.end(`${text}: ${where(seed)}`)
     })
     // In jest, `process.env` is a copy that threads do not inherit.

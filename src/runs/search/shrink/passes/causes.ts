@@ -7,11 +7,11 @@ import { getCounterexample, type ShrinkState, getViolationTime } from '../shrink
 
 /** Up to this many faults and operations, removing them one by one is about as fast as causal analysis. */
 const MAX_SMALL_PLAN_SIZE = 6
-/** The maximum work of a run for causal analysis, which keeps all events in memory. */
+/** The highest estimated cost of a run for which shrinking traces the causes of the violation. That analysis keeps all events in memory. */
 const MAX_ANALYSED_WORK = 25_000
 /**
- * The maximum size of a candidate: this many entries, or this fraction of a long plan. A medium-sized result would skip the passes for long plans, which
- * work better for a failure that depends on random timing.
+ * A plan reduced to the violation's causes is tried only if at most `parts` entries remain, or the fraction `share` of the original
+ * ones. A medium-sized plan would no longer qualify for the shrink passes for long plans, which handle timing-dependent failures better.
  */
 const MAX_CANDIDATE_SIZE = { parts: 4, share: 0.1 }
 
@@ -48,8 +48,8 @@ export async function keepOnlyCauses(reduction: ShrinkState, attempts: ShrinkAtt
 }
 
 /**
- * Returns the operations that lead to a violation directly, each as its client and its beginning: those of its counterexample, or else the one
- * from which a chain of messages and timers leads to its event.
+ * Returns the operations that directly caused a violation, each as `"<client> <start time>"`. These are the operations in the checker's
+ * counterexample, or else the one that started the chain of messages and timers that ends in the violation.
  */
 function findCausingOperations(trace: Trace, violation: Violation): ReadonlySet<string> {
   const core = getCounterexample(violation)
@@ -79,7 +79,10 @@ function findLastCauseTimes(trace: Trace, violation: Violation): Map<string, num
   return lastCauses
 }
 
-/** Returns the nodes on which a violation has shown: its own, or the clients of its operations. Undefined stands for all. */
+/**
+ * Returns the node on which a violation was detected, or else the clients in its counterexample. Undefined means that any node may be
+ * involved.
+ */
 function getViolationNodes(violation: Violation): ReadonlySet<string> | undefined {
   const nodes =
     violation.node === undefined ? getCounterexample(violation)?.map(getClientName) : [violation.node]

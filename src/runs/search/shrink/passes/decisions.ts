@@ -6,15 +6,16 @@ import type { PlanPatch, ShrinkState } from '../shrink-state.js'
 import { cutAfterViolation } from './large-pieces.js'
 
 /**
- * The maximum number of individual delays or overrides in a plan. With more, a schedule or the seed's random latencies are easier to read.
+ * The most per-message delays or pinned random values that a shrunk plan may list. If more are needed, the plan keeps its random timing,
+ * which is shorter to describe.
  */
 const MAX_DECISIONS = 6
 /** The preferred values for overridden random numbers: the minimum, two quartiles, and nearly the maximum. */
 const SIMPLE_RANDOM_VALUES = [0, 0.25, 0.75, 0.999]
 
 /**
- * Replaces random decisions by defaults, until only the relevant ones remain: a schedule is replaced by its delays, and random latencies by
- * the medians of their models.
+ * Removes the timing randomness that a failure does not need. A message scheduler is replaced by the few delays that matter, and random
+ * latencies by their median.
  */
 export async function reduceRandomDecisions(reduction: ShrinkState): Promise<void> {
   await tryOriginalSeed(reduction)
@@ -36,7 +37,10 @@ export async function removeRandomTiming(reduction: ShrinkState): Promise<void> 
   if (calm !== true) await reduction.takeWithAnySeed({ calm: true })
 }
 
-/** Keeps only the split TCP writes that the failure needs. An early split lets the plan end early. */
+/**
+ * Keeps only those splits of TCP writes into separate chunks that the failure needs. A split near the start is tried first, because it
+ * allows a shorter run.
+ */
 export async function reduceSplitWrites(reduction: ShrinkState): Promise<void> {
   if (reduction.plan.splits !== undefined || reduction.parts.network?.splitWrites === false) return
   if ((await reduction.takePlan({ splits: [] })) || reduction.isOver) return
@@ -125,7 +129,7 @@ const SEEDS_BY_PLAN_SIZE = [
 /** The approximate run budget for each chunk size. */
 const MAX_RUNS = 100
 
-/** Removes faults and operations that the violation does not need with another seed. Both are removed together, in the order of time. */
+/** Removes more faults and operations by retrying each removal with other seeds. Faults and operations form one list, sorted by time. */
 export async function reseed(reduction: ShrinkState): Promise<void> {
   for (const { seeds, above } of SEEDS_BY_PLAN_SIZE) {
     if (listPlanEntries(reduction.plan).length <= above) return

@@ -1,4 +1,4 @@
-/** Shrinks the failure of a Go test, whose plan has a setting for each source line at which goroutines are delayed. */
+/** Shrinks the failure of a Go test. Its plan lists the source lines at which goroutines are delayed to provoke races. */
 import {
   GO_TEST,
   type GoTestDetails,
@@ -9,12 +9,12 @@ import {
 import type { ShrinkAttempts } from '../attempts.js'
 import type { ShrinkState } from '../shrink-state.js'
 
-/** The number of seeds per set of delayed source lines: while there are many lines, and once only a few remain. */
+/** How many seeds to try for each candidate set of Go source lines with injected delays: while many lines remain, and once few do. */
 const [SEEDS_FOR_MANY_LINES, SEEDS_FOR_FEW_LINES] = [24, 6]
 const MAX_READABLE_LINES = 3
 /** The number of seeds that are tried with short delays. */
 const SEEDS_FOR_SHORT_DELAYS = 12
-/** The budget, as a multiple of the usual one. The only events of these runs are timers, which cost little. */
+/** Shrinking a Go test gets this multiple of the usual run budget. Its simulated events are only timers, which are cheap. */
 const BUDGET_FACTOR = 4
 
 /**
@@ -38,7 +38,7 @@ export async function shrinkGoroutineDelays(
   }
 }
 
-/** Returns the settings of the lines that have delayed a goroutine before the failure, the latest first. */
+/** Returns the plan entries for the source lines at which a goroutine was actually delayed before the failure, the most recent first. */
 function findDelayedLines({ plan, violation }: ShrinkState): SettingFault[] {
   const { delays } = violation.details as GoTestDetails
   const names = [...new Set(delays.toReversed().map(({ place }) => toDelaySettingName(place)))]

@@ -54,7 +54,8 @@ async function removeIdleEntries(
   }
   const removed = items.length - best.plan[list].length
   if (removed === 0) return
-  // An override is easier to read than an irrelevant operation, so allow one override per operation, but only one per removed fault.
+  // The removals may require pinning random values (overrides), which lengthen the plan again. An override is easier to read than an
+  // irrelevant operation, so allow one per original operation; for faults, allow only one per removed fault.
   const most = (plan.overrides?.length ?? 0) + (list === 'operations' ? items.length : removed)
   const smaller = { ...current, plan: best.plan }
   const keeping = (kept: readonly Override[]): ShrinkCandidate => ({
@@ -109,7 +110,7 @@ async function runWithRecording(
   }
   let plan = smaller
   let found = await attempt(plan, before.tape)
-  // A message's sequence number is known only when all earlier delays and losses are correct.
+  // Delays and losses identify messages by sequence number, which the removal has shifted. Correcting one can shift later ones, so repeat.
   for (let turn = 0; found === undefined && turn < MAX_RENUMBERINGS; turn++) {
     const next = renumberMessages(smaller, before.tape, latest)
     if (JSON.stringify(next) === JSON.stringify(plan)) break
@@ -146,8 +147,8 @@ function renumberMessages(plan: Plan, before: RandomTape, after: RandomTape): Pl
 const MAX_TIE_VARIANTS = 4
 
 /**
- * Returns recording variants for the first time at which a random stream gave fewer values than before, but not none. The time does not show which
- * values belonged to the removed event, so each variant omits different ones.
+ * Handles an ambiguity after removing an event: several random values were drawn at one instant, and now fewer are. It is unknown which
+ * of them belonged to the removed event, so this returns copies of the recording that each omit different ones.
  */
 function listTieVariants(before: RandomTape, after: RandomTape): RandomTape[] {
   const ties = [...before.tracks].flatMap(([name, { times, values }]) => {
@@ -168,7 +169,7 @@ function listTieVariants(before: RandomTape, after: RandomTape): RandomTape[] {
   })
 }
 
-/** Returns the overrides that differ from the values of the candidate's seed. */
+/** Removes the pinned random values (overrides) that the seed would produce anyway. */
 function dropRedundantOverrides(overrides: readonly Override[], { seed, plan }: ShrinkCandidate): Override[] {
   const streams = new RandomStreams(plan.chanceOf ?? seed)
   return overrides.filter(({ stream, n, value }) => {

@@ -31,7 +31,7 @@ export function slicePlan(plan: Plan, from: number, to: number, seen?: number): 
   const lasting = plan.faults.filter(
     (fault) => fault.at < until && (fault.until === undefined || fault.until > from),
   )
-  // Faults that began earlier begin with the time window. Operator commands keep their order and get different times.
+  // Faults that are already active at `from` are moved to `from`. Operator commands among them are placed 1 ms apart, to keep their order.
   const earlier: readonly Fault[] = lasting.filter((fault) => isCommand(fault) && fault.at < from)
   return {
     ...plan,
@@ -47,7 +47,7 @@ export function slicePlan(plan: Plan, from: number, to: number, seen?: number): 
   }
 }
 
-/** The numbers of operations to keep, in order of the attempts. */
+/** Shrinking first tries keeping only the 2 operations that best match the violation's text, and then the best 8. */
 const KEPT_OPERATION_COUNTS = [2, 8]
 
 /**
@@ -117,7 +117,8 @@ function truncatePlan(reduction: ShrinkState, end: number): PlanPatch {
     faults: reduction.completeFaults(faults.filter(({ at }) => at < end)),
     operations: operations.filter(({ at }) => at < end),
     duration: end,
-    // The times of the schedule depend on its duration, so the original duration is kept for them.
+    // The PCT scheduler derives its times from the run's duration. Pin the original duration, so that truncating the plan does not move
+    // them.
     ...(schedule?.kind === 'pct' && { schedule: { until: duration - (plan.storyEnd ?? 0), ...schedule } }),
   }
 }
@@ -126,7 +127,10 @@ function roundUp(time: number, step: number): number {
   return Math.ceil(time / step) * step
 }
 
-/** The time window lengths, ms, and the number of seeds for each per round. Long windows get fewer seeds, because their runs take longer. */
+/**
+ * Shrinking tries keeping only the last `length` ms before the violation, with `seeds` seeds per round. Longer windows run slower, so
+ * get fewer.
+ */
 const FINAL_TIME_WINDOWS = [
   { length: 250, seeds: 3 },
   { length: 500, seeds: 2 },
@@ -195,8 +199,8 @@ async function removeChunks(reduction: ShrinkState, most: number): Promise<void>
 }
 
 /**
- * Shortens the plan of programs with few runs, because each may take seconds. Faults go first: restarts are the most expensive part of a run,
- * and the removal of a fault rarely changes when requests arrive.
+ * Shortens a failing plan for real programs, using few runs because each may take seconds. Faults are removed first: restarts are the
+ * most expensive part of a run, and removing a fault rarely changes when requests arrive.
  */
 export async function shortenProgramPlan(reduction: ShrinkState): Promise<void> {
   const isWorthTrying = (pieces: number): boolean => pieces <= 4

@@ -125,7 +125,7 @@ async function tryFewerNodes(
   return false
 }
 
-/** Pairs the nodes that a plan mentions most with the available names, both in their order. */
+/** Picks the nodes that a plan mentions most often, and maps them in order to the node names of a smaller cluster (`left`). */
 function mapMostMentionedNodes(
   plan: Plan,
   ids: readonly string[],

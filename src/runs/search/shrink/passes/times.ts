@@ -11,7 +11,7 @@ function listEventTimes({ faults, operations }: Plan): number[] {
   return [...times].sort((a, b) => a - b)
 }
 
-/** The gaps to try between two consecutive events, ms. */
+/** The lengths to which shrinking tries to shorten the idle time between two consecutive planned events, ms. */
 const CANDIDATE_GAPS_MS = [
   0, 10, 50, 100, 200, 500, 1_000, 2_000, 5_000, 10_000, 20_000, 40_000, 60_000, 120_000,
 ]
@@ -49,7 +49,10 @@ function roundToMicroseconds(time: number): number {
   return Math.round(time * 1000) / 1000
 }
 
-/** Rounds times. Events at the same time stay at the same time, and no request passes another one of its client. */
+/**
+ * Tries to replace each time in the plan by a round number. Simultaneous events stay simultaneous, and each client's requests keep their
+ * order.
+ */
 export async function roundTimes(reduction: ShrinkState): Promise<void> {
   for (const time of listEventTimes(reduction.plan))
     await reduction.takeFirst(listRounderPlans(reduction, time))

@@ -13,7 +13,7 @@ const BANDIT_PRIOR = { gain: 0.02, work: 3_000 }
 /** The factor by which each attempt discounts earlier results. Different mutations become effective as the plan shrinks. */
 const REWARD_DECAY = 0.997
 
-/** Chooses moves in proportion to their gain for each unit of work (a multi-armed bandit). */
+/** A multi-armed bandit that picks plan mutations in proportion to how much they have recently shrunk the plan per unit of CPU cost. */
 export class MutationBandit {
   private readonly arms: readonly BanditArm[]
 

@@ -16,7 +16,10 @@ export class FaultBounds {
   private readonly servers: readonly string[]
   /** The links on which messages are lost or late, such as `lost n1>n2`. */
   private readonly harms: ReadonlySet<string>
-  /** The longest message delay (key `late`), and the longest duration of each fault kind that affects no links, ms. */
+  /**
+   * Upper limits taken from the original plan, ms: the longest message delay under the key `late`, and for faults such as `pause` the
+   * longest duration under the fault's kind.
+   */
   private readonly longest = new Map<string, number>()
   private readonly mostDown: number
   /** Caches the faults whose kinds and links are allowed. Most mutations leave most faults unchanged. */
@@ -41,7 +44,7 @@ export class FaultBounds {
   allows(faults: readonly Fault[], duration: number): boolean {
     const fits = (fault: Fault): boolean =>
       this.hasKnownHarms(fault) &&
-      // Times are rounded when a fault moves.
+      // Allow 1 ms of tolerance, because moving a fault rounds its times.
       getFaultDuration(fault, duration) <=
         (this.longest.get(getMessageImpact(fault)?.messages ?? getFaultKind(fault)) ?? 0) + 1
     return faults.every(fits) && findTooManyDown(faults, this.mostDown, this.servers) === undefined

@@ -51,8 +51,8 @@ export function sortByTime(draft: DraftPlan): DraftPlan {
 }
 
 /**
- * Keeps only the operations that began in the plan's run, at their actual start times. An operation may have waited for an earlier
- * operation. It then keeps its time when the earlier operation is removed.
+ * Replaces each operation's planned time by the time at which it really started, and drops those that never started. An operation that
+ * was queued behind another one then keeps its timing when shrinking removes the other one.
  */
 export function withActualStartTimes(draft: DraftPlan, history: readonly Operation[]): DraftPlan {
   const begins = getStartTimes(draft, history)

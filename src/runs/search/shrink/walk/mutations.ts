@@ -200,7 +200,10 @@ const moveFault: DraftMutation = (draft, random) => {
   return { ...draft, faults: draft.faults.with(i, { ...fault, at, until }) }
 }
 
-/** Moves an operation. Those of one client keep their order. */
+/**
+ * Moves a random operation to another time. Other operations of its client are pushed along where needed, so that their order stays the
+ * same.
+ */
 const moveOperation: DraftMutation = (draft, random) => {
   if (draft.operations.length === 0) return undefined
   const moved = random.pick(draft.operations)
@@ -222,7 +225,10 @@ const shiftLaterEvents: DraftMutation = (draft, random) => {
 
 const redrawRandomValues: DraftMutation = (draft, random) => ({ ...draft, tape: draft.tape.redrawn(random) })
 
-/** Scales down the operation count and a node's random value by the same factor. A smaller batch or log is full after fewer operations. */
+/**
+ * Scales down both the number of operations and one of a node's random values. If that value sets a batch or log size, fewer operations
+ * then fill it.
+ */
 const scaleDownOperations: DraftMutation = (draft, random) => {
   const factor = random.next()
   const tape = draft.tape.scaled(random, factor)

@@ -4,13 +4,13 @@ import { minimise } from '../minimise.js'
 import { findFirstMatch, mapLazily, type LookaheadPredicate } from '../lookahead.js'
 import { isLatencyStream } from './tape.js'
 
-/** The number of seeds whose random values are compared with the overrides. A comparison costs about a hundredth of a short run. */
+/** How many seeds are searched for one that produces random values close to those pinned in a plan. Each costs about 1 % of a short run. */
 const COMPARED_SEEDS = 3_000
-/** The number of seeds for which overrides are minimised. */
+/** The maximum number of rounds in the search for a seed that needs few pinned random values. Each round minimises them for one seed. */
 const MAX_ROUNDS = 8
-/** The number of seeds that each round tries without any override. */
+/** How many of the best-matching seeds each round runs, to see whether one fails without pinning any seed-dependent random value. */
 const SEEDS_PER_ROUND = 30
-/** The maximum number of overrides that seeds are compared with. No seed approximates more values than this. */
+/** The maximum number of pinned random values that are used to rank seeds. A seed is unlikely to come close to more than this many. */
 const MAX_COMPARED_OVERRIDES = 16
 
 /**
@@ -39,7 +39,7 @@ export async function replaceOverridesWithSeed(
   const all = plan.overrides!.toSorted((a, b) => (a.stream < b.stream ? -1 : Number(a.stream > b.stream)))
   let needed = await fewest(plan, all)
   let best = { ...plan, overrides: needed }
-  // With `plan.calm`, latencies do not depend on the seed.
+  // Latencies default to their median here (`plan.calm`), so no seed can replace a pinned latency. Handle those separately.
   const latencies = needed.filter(({ stream }) => isLatencyStream(stream))
   const seeded = all.filter(({ stream }) => !isLatencyStream(stream))
   const seeds = new SeedRanking()
@@ -64,18 +64,18 @@ export async function replaceOverridesWithSeed(
   return best
 }
 
-/** Ranks seeds by how close their random values are to a set of overrides. */
+/** Ranks seeds by how close their random values are to the values that a plan pins (its overrides). */
 class SeedRanking {
-  /** The squared distance of each seed from each override. */
+  /** For each pinned random value, its squared difference from the value that each seed would produce, indexed by seed. */
   private readonly distances = new Map<Override, readonly number[]>()
-  /** The sum of the distances, by seed, for the seeds that have not been taken. */
+  /** Each seed's total squared difference from the pinned random values. `take` removes the seeds that it returns. */
   private readonly sums = new Map(Array.from({ length: COMPARED_SEEDS }, (_, seed) => [seed, 0]))
 
   get compared(): readonly Override[] {
     return [...this.distances.keys()]
   }
 
-  /** Adds overrides to the comparison. One that is added again counts more. */
+  /** Adds pinned random values by which seeds are ranked. Adding a value again increases its weight. */
   add(overrides: readonly Override[]): void {
     for (const override of overrides) {
       if (!this.distances.has(override) && this.distances.size >= MAX_COMPARED_OVERRIDES) continue

@@ -17,7 +17,10 @@ export function isRecordedStream(stream: string): boolean {
   return /^(node|disk)\//.test(stream) || stream === 'plan/core' || isLatencyStream(stream)
 }
 
-/** A reused random value varies by up to this fraction. A timeout then stays the same, but a random identifier does not. */
+/**
+ * A recorded random value that is replayed twice is changed by up to this fraction. Timeouts stay almost equal, but random ids stay
+ * unique.
+ */
 const REUSED_VALUE_JITTER = 1e-5
 
 /** A random stream with at most this many values is assumed to be used only at process start. */
@@ -29,7 +32,7 @@ const MAX_START_DRAWS = 4
  * a plan change does not disturb unrelated random values.
  */
 export class RandomTape {
-  /** @param tracks - by the name of their stream. All incarnations of a node share their tracks */
+  /** @param tracks - the recorded values, by the name of their random stream. A node keeps the same entries across restarts */
   constructor(readonly tracks: ReadonlyMap<string, RecordedStream> = new Map()) {}
 
   /** The names of the recorded link latency streams. */
@@ -42,7 +45,10 @@ export class RandomTape {
     return [...this.tracks].every(([name, track]) => other.tracks.get(name) === track)
   }
 
-  /** Maps the recording's times. If several times collapse into one, only the values of the latest are kept. */
+  /**
+   * Returns a copy with each random value's timestamp passed through `moved`. If different timestamps become equal, only the latest one's
+   * values stay.
+   */
   retimed(moved: (time: number) => number): RandomTape {
     const tracks = [...this.tracks].map(([name, track]): [string, RecordedStream] => {
       const { times, values }: RecordedStream = { times: [], values: [] }
@@ -58,7 +64,10 @@ export class RandomTape {
     return new RandomTape(new Map(tracks))
   }
 
-  /** Redraws a range of values in one of a node's random streams. Small values are preferred, because they often mean small sizes. */
+  /**
+   * Returns a copy in which some consecutive random values of one node are drawn again. It favours smaller values, because a node may use
+   * them as sizes, such as a batch size.
+   */
   redrawn(random: RandomStream): RandomTape {
     const names = [...this.tracks.keys()].filter((name) => name.startsWith('node/'))
     if (names.length === 0) return this
@@ -151,7 +160,7 @@ export class RandomTapePlayer {
       const position =
         last >= 0 && at === recorded.times.at(-1) ? last + 1 : findNearestIndex(played.times, at)
       const value = played.values[position] ?? own
-      // An earlier incarnation may have used the number.
+      // Detect whether this recorded value was already replayed. On the first draw, the node may have used it before a restart.
       const isUsed = last < 0 ? recorded.values.includes(value) : position <= last
       last = position
       if (!isUsed) return value

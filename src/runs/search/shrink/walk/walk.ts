@@ -19,13 +19,13 @@ import { isRecordedStream, RandomTapePlayer, RandomTape } from './tape.js'
 
 /** The size up to which a plan is easy to read. Individual delays, losses and overrides count as faults. */
 const MAX_READABLE_SIZE = { faults: 10, operations: 5 }
-/** The work without improvement after which the random walk ends, per entry of an already readable plan. */
+/** Once a plan is small, shrinking by random mutation gives up after this much CPU cost per plan entry without an improvement. */
 const MAX_WORK_WITHOUT_GAIN = MAX_WORK / 20
 /** A step may increase a plan's weight (its size score) by up to this factor, so that the random walk can leave a local minimum. */
 const MAX_WEIGHT_GROWTH = 1.15
 /** A mutated plan runs longer by this factor, because its violation may come later. */
 const DURATION_SLACK_FACTOR = 1.15
-/** The fractions of the remaining budget for the random walk, and then for the seed search. */
+/** The fractions of the remaining shrink budget for mutating the plan, and then for finding a seed that reproduces the result. */
 const BUDGET_SHARES = { steps: 0.75, seed: 0.95 }
 /** The maximum number of consecutive mutations that produce no plan worth running. */
 const MAX_SKIPPED_MUTATIONS = 1_000
@@ -54,7 +54,7 @@ export class RandomWalkShrinker {
   private readonly random = new RandomStreams(0).get('walk')
   /** The duration of the scenario, ms. */
   private readonly longest: number
-  /** The work of each plan that has passed since the last accepted step. */
+  /** Caches the mutated plans that did not reproduce the failure, with the cost of their runs. It is cleared when a mutation is accepted. */
   private readonly passed = new Map<string, number>()
 
   /**
@@ -90,7 +90,7 @@ export class RandomWalkShrinker {
       await reduction.takePlan({ schedule: undefined, ...plan })
   }
 
-  /** Returns a plan in which a seed replaces most or all overrides. */
+  /** Searches for a seed with which the plan still fails without most or all of its pinned random values, and returns that shorter plan. */
   private async seeded(plan: Plan): Promise<Plan> {
     const { attempts } = this
     const { current } = this.reduction
@@ -114,7 +114,7 @@ export class RandomWalkShrinker {
     return step && { ...step, draft: { ...step.draft, calm: true, overrides } }
   }
 
-  /** Walks until it has found nothing smaller for a while, and returns the best step. */
+  /** Keeps mutating the failing plan at random until it has not become smaller for a while. Returns the smallest failing plan found. */
   private async descend(first: ShrinkWalkStep): Promise<ShrinkWalkStep> {
     const { reduction, attempts, random } = this
     const arms = new MutationBandit([
@@ -146,7 +146,8 @@ export class RandomWalkShrinker {
       if (!isBetter(step.draft, best.draft)) continue
       if (countEntriesAndLinks(step.draft) < countEntriesAndLinks(best.draft)) lastGain = attempts.work
       best = step
-      // If shrinking is stopped now, a short run with many overrides explains more than a dense plan.
+      // Keep this plan as the result in case shrinking is interrupted. It pins many random values, but is still clearer than a plan with many
+      // faults.
       if (isReadable(step.draft))
         reduction.smallest = { current: { ...reduction.current, plan: step.plan }, violation: step.violation }
     }
@@ -210,7 +211,7 @@ export class RandomWalkShrinker {
   }
 }
 
-/** Counts faults, operations and single decisions. */
+/** Counts a plan's faults, operations and low-level entries (message delays, losses, split writes and pinned random values). */
 function countPlanEntries(plan: Plan): number {
   const { faults, operations, decisions } = planSize(plan)
   return faults + operations + decisions
