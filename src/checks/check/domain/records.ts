@@ -196,7 +196,9 @@ export function leadsToRecord<R = any>(
     fairPhase: within,
     origin: new DefinitionSite(options.key),
     reaches: [
-      sometimes(`a record in ${from}`, () => ({ wrote: (node) => hasKey(node.readDisk<R>(from), key) })),
+      sometimes(`a record in ${from}`, () => ({
+        wrote: (node) => hasKey(node.readDisk<R>(from), (record) => key(record) ?? undefined),
+      })),
     ],
     monitor(run) {
       const missingNow = (): unknown[] => findMissingKeys(run, from, targets, key)

@@ -204,7 +204,8 @@ function computeChecksum(bytes: Uint8Array, most: number): number {
   const { buffer, byteOffset, length } = bytes
   // An Int32Array must begin at a multiple of four bytes.
   const before = Math.min(length, (4 - (byteOffset % 4)) % 4)
-  const words = new Int32Array(buffer, byteOffset + before, (length - before) >> 2)
+  const wordCount = (length - before) >> 2
+  const words = new Int32Array(buffer, wordCount === 0 ? 0 : byteOffset + before, wordCount)
   let sum = length | 0
   const add = (value: number): void => {
     sum = Math.imul(sum ^ value, 0x5bd1e995)

@@ -387,6 +387,19 @@ describe('leads to a record', () => {
     })
   }
 
+  it.each([
+    ['a', true],
+    [null, false],
+    [undefined, false],
+  ])('with the key %s, has something to check: %s', async (key, isReached) => {
+    const checks = [leadsToRecord('charged', 'refunded', { key: () => key, within: 500 })]
+    const { reached } = await run(
+      scenario({ name: 'shop', servers: { count: 1, process: shop(true) }, duration: 100, checks }),
+      { seed: 1 },
+    )
+    expect(reached.includes('a record in charged')).toBe(isReached)
+  })
+
   it('waits for what is still to come, and reports what never came', async () => {
     expect(await judged(shop(true))).toMatchObject({ verdict: 'pass' })
     const { violations } = await judged(shop(false))

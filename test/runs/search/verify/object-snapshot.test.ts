@@ -15,7 +15,9 @@ const small: [name: string, object: object, change: () => void][] = (() => {
   const record: Record<string, number> = { a: 1 }
   const buffer = Buffer.from('seedbed')
   const middle = new Uint8Array(new ArrayBuffer(20), 3, 10)
+  const unaligned = new Uint8Array(8).subarray(1, 2)
   return [
+    ['one unaligned byte', unaligned, () => unaligned.fill(7)],
     ['a map', map, () => map.set('a', 2).set('b', 3)],
     ['a set', set, () => set.delete(1)],
     ['an array', list, () => list.splice(1, 1)],
