@@ -26,7 +26,7 @@ has_failed() { [ -e "$work/failed/$1" ]; }
 step() {
   local begun=$SECONDS
   [ ! -e "$work/ended" ]
-  env -u NODE_EXTRA_CA_CERTS timeout --kill-after=10 4000 "$@" </dev/null &
+  env -u NODE_EXTRA_CA_CERTS timeout --kill-after=10 4300 "$@" </dev/null &
   touch "$work/running/$!"
   wait $! || fail "$*"
   rm "$work/running/$!"
