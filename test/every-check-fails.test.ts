@@ -30,7 +30,7 @@ const tests: Readonly<
     ['checks/check/properties', 'fails when the fair phase has not brought it', 'eventually'],
     ['checks/check/properties', 'fails when %s, and is undecided without a fair phase', 'leadsTo'],
     ['checks/check/properties', 'fails at once at what is wrong in its state', 'monitor'],
-    ['runs/run/load', 'judges a condition that is true %s', 'settles'],
+    ['runs/run/recovery-load', 'judges a condition that is true %s', 'settles'],
     ['checks/check/ensure', 'fails at the event after which it is not', 'ensure'],
     ['checks/check/members', 'reports two leaders at the same time', 'oneLeader'],
     ['checks/check/members', 'reports a write that a member never gets', 'reachesAll'],

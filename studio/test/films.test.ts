@@ -51,7 +51,7 @@ it.each([
   [{ views: ['log'] }, 'lesson.views'],
   [{ colours: { leader: 'gold' } }, 'lesson.colours'],
   [{ places: { n3: [0, 0] } }, 'lesson.places'],
-  [{ places: { n1: [0, 200] } }, 'expected two numbers from 0 to 100'],
+  [{ places: { n1: [0, 200] } }, 'must be two numbers from 0 to 100'],
   [{ checks: { agreement: 'one value' } }, 'lesson.checks'],
   [{ deadEnds: ['too late'] }, 'lesson.deadEnds'],
   [{ deadEnds: { 'too late': true } }, 'must be a function'],

@@ -139,7 +139,7 @@ it('a scenario that fails, and a file that no process runs, are refused', async 
   const failing = await seedbed('mutants failing.ts --plant --workers 1')
   expect([failing.code, failing.text]).toEqual([
     2,
-    expect.stringContaining('must pass without mistakes, but seed 0'),
+    expect.stringContaining('must pass before it is mutated, but seed 0'),
   ])
   const idle = await seedbed('mutants store.ts --plant store.ts --runs 1 --workers 1')
   expect([idle.code, idle.text]).toEqual([2, expect.stringContaining('no process has run code of store.ts')])

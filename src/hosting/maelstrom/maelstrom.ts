@@ -1,5 +1,5 @@
 import { type Check, recovers } from '../../checks/check/index.js'
-import { InputError, rejectUnknownFields, formatValue, unknownWord } from '../../engine/input/index.js'
+import { rejectUnknownFields, unknownWord, invalidValue } from '../../engine/input/index.js'
 import { MaelstromNode } from './node.js'
 import type { ClientEnv, HostEnv, NodeId, ProcessFactory } from '../../engine/kernel/index.js'
 import { readFileSync } from 'node:fs'
@@ -176,22 +176,19 @@ function assertNumbers({
   assertCount('requests', requests)
   for (const [field, value] of Object.entries({ timeout, settle }))
     if (!(value > 0 && value < Infinity))
-      throw new InputError(`maelstrom.${field}`, `${formatValue(value)} is not a number of ms above 0`)
+      throw invalidValue(`maelstrom.${field}`, 'a positive number of milliseconds', value)
 }
 
 function assertCount(field: string, value: unknown): void {
   if (!Number.isInteger(value) || (value as number) < 1)
-    throw new InputError(`maelstrom.${field}`, `${formatValue(value)} is not a whole number from 1 on`)
+    throw invalidValue(`maelstrom.${field}`, 'a positive integer', value)
 }
 
 /** Checks names of nodes. Clients are c1, c2, … */
 export function assertNames(field: string, names: readonly unknown[]): void {
   const isName = (name: unknown): boolean => typeof name === 'string' && /^(?!c\d+$)[\w.-]+$/.test(name)
   if (names.length === 0 || !names.every(isName) || new Set(names).size < names.length)
-    throw new InputError(
-      field,
-      `${formatValue(names)} is not a list of different names, such as ["n1", "n2"]`,
-    )
+    throw invalidValue(field, 'an array of different names, such as ["n1", "n2"]', names)
 }
 
 function named<T extends object, K extends keyof T & string>(

@@ -3,7 +3,7 @@ import { closeSync, existsSync, openSync, readSync, statSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { sep } from 'node:path'
 import { type ConsistencyLevel, consistencyLevels } from '../../checks/check/transactions/anomaly.js'
-import { InputError, formatValue, unknownWord } from '../../engine/input/index.js'
+import { InputError, formatValue, unknownWord, invalidValue } from '../../engine/input/index.js'
 import { isGo } from '../go/load.js'
 import { assertNames, type MaelstromTopology, type MaelstromWorkload, shapes } from './maelstrom.js'
 import { workloads } from './workloads.js'
@@ -46,12 +46,12 @@ function oneOf<T extends string>(option: keyof Given, word: string, all: readonl
 
 function within(option: keyof Given, value: number, least: number, most: number): number {
   if (value >= least && value <= most) return value
-  throw new InputError(`--${option}`, `${formatValue(value)} is not a number from ${least} to ${most}`)
+  throw invalidValue(`--${option}`, `a number from ${least} to ${most}`, value)
 }
 
 function whole(option: keyof Given, value: number, most: number): number {
   if (Number.isInteger(value) && value >= 1 && value <= most) return value
-  throw new InputError(`--${option}`, `${formatValue(value)} is not a whole number from 1 to ${most}`)
+  throw invalidValue(`--${option}`, `an integer from 1 to ${most}`, value)
 }
 
 function nodesOf(given: Given): readonly string[] {
@@ -74,9 +74,10 @@ function clientsOf(text: string, nodes: number): number {
   const [, digits, each] = /^(\d+)(n?)$/.exec(text) ?? []
   const count = Number(digits) * (each ? nodes : 1)
   if (count >= 1 && count <= MAX_CLIENTS) return count
-  throw new InputError(
+  throw invalidValue(
     '--concurrency',
-    `${formatValue(text)} is not a number of clients from 1 to ${MAX_CLIENTS}, such as 10, or 2n for two at each node`,
+    `a number of clients from 1 to ${MAX_CLIENTS}, such as 10, or 2n for two at each node`,
+    text,
   )
 }
 
@@ -89,7 +90,7 @@ function availabilityOf(text: string): number {
 function argsOf(text: string): readonly string[] {
   const args: unknown = JSON.parse(text)
   if (Array.isArray(args) && args.every((word) => typeof word === 'string')) return args
-  throw new InputError('args', `${formatValue(text)} is not a list of texts in JSON`)
+  throw invalidValue('args', 'a JSON array of strings', text)
 }
 
 /** @throws InputError that names the option */

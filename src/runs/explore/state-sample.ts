@@ -35,7 +35,9 @@ export class StateSample<State> {
     explore()
     if (index >= MAX_SAMPLED_STATES || serializeState(state) === before) return
     readModelResult(`successors of the model ${this.model.name}`, () => {
-      throw new UnusableCheck('has changed the state that it was given. Give visit a changed copy')
+      throw new UnusableCheck(
+        'has changed the state that it was given. Copy the state, change the copy, and pass it to visit(action, next)',
+      )
     })
   }
 }

@@ -325,7 +325,7 @@ export function validateDecisions(plan: Plan, nodes: readonly string[], field = 
 }
 
 /**
- * Checks that the clients of a plan's operations exist, and that their times are within the run.
+ * Checks that the clients of a plan's operations exist, and that their times are finite and non-negative.
  *
  * @throws InputError naming the field, what was found, and what is allowed
  * @public

@@ -176,7 +176,7 @@ function validateCustomFaults(name: string, parts: ScenarioOptions): void {
   if (isFaultDefinition(misplaced))
     throw new InputError(
       `${name}.faults`,
-      `"${misplaced.kind}" is a kind of fault: list it in customFaults, and a nemesis() in faults draws it`,
+      `"${misplaced.kind}" is a fault definition. Move it to customFaults, and add nemesis() to faults to inject it`,
     )
   if (customFaults === undefined) return
   validateDefinitions(`${name}.customFaults`, customFaults)

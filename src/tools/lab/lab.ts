@@ -1,4 +1,4 @@
-import { InputError, rejectUnknownFields, formatValue } from '../../engine/input/index.js'
+import { InputError, rejectUnknownFields, invalidValue } from '../../engine/input/index.js'
 import type { ProcessFactory } from '../../engine/kernel/index.js'
 import type { Scenario } from '../../runs/scenario/index.js'
 
@@ -107,9 +107,9 @@ export function lab(definition: Lab): Lab {
   const { name, stages } = definition
   for (const field of ['name', 'summary', 'file', 'solution'] as const)
     if (typeof definition[field] !== 'string' || definition[field] === '')
-      throw new InputError(`lab.${field}`, `${formatValue(definition[field])} is not a text`)
+      throw invalidValue(`lab.${field}`, 'a string', definition[field])
   if (!Array.isArray(stages) || stages.length === 0)
-    throw new InputError('lab.stages', `${formatValue(stages)} is not a list of one or more stages`)
+    throw invalidValue('lab.stages', 'an array of one or more stages', stages)
   const names = new Set<string>()
   for (const property of propertiesOf(definition)) {
     if (names.has(property.name))
@@ -117,10 +117,7 @@ export function lab(definition: Lab): Lab {
     names.add(property.name)
     checkProperty(property)
     if (!Number.isInteger(property.points) || property.points <= 0)
-      throw new InputError(
-        `${property.name}.points`,
-        `${formatValue(property.points)} is not a whole number above 0`,
-      )
+      throw invalidValue(`${property.name}.points`, 'a positive integer', property.points)
   }
   const { fields } = definition
   if (fields === undefined) return definition
@@ -153,13 +150,10 @@ export function checkProperty(
   rejectUnknownFields(field, property, fieldsOfProperty)
   const { test, seeds = 1 } = property
   if (!(Number.isInteger(seeds) && seeds > 0))
-    throw new InputError(`${field}.seeds`, `${formatValue(seeds)} is not a whole number above 0`)
+    throw invalidValue(`${field}.seeds`, 'a positive integer', seeds)
   if (typeof test === 'function') return
   if (!Array.isArray(test) || test.length === 0)
-    throw new InputError(
-      `${field}.test`,
-      `found ${formatValue(test)}; expected (server) => scenario(…), or a list of one or more parts`,
-    )
+    throw invalidValue(`${field}.test`, '(server) => scenario(…), or an array of one or more parts', test)
   for (const [i, part] of (test as readonly Part[]).entries()) checkProperty(part, `${field}.test[${i}]`)
 }
 

@@ -1,5 +1,11 @@
 import { assertFunction, asInputError, interpretAsBoolean } from '../../checks/check/return-values.js'
-import { InputError, rejectUnknownFields, formatValue, unknownWord } from '../../engine/input/index.js'
+import {
+  InputError,
+  rejectUnknownFields,
+  formatValue,
+  unknownWord,
+  invalidValue,
+} from '../../engine/input/index.js'
 import { clientIds, type Mutant, type Scenario, serverIds, type Sim } from '../../runs/scenario/index.js'
 import { instantiateScenario } from '../../runs/run/scenario-instance.js'
 import { checkScenario } from '../../runs/scenario/scenario.js'
@@ -87,8 +93,7 @@ export function lesson<S extends Scenario>(
     colours: true,
     checks: true,
   })
-  if (typeof options.title !== 'string')
-    throw new InputError('lesson.title', `found ${formatValue(options.title)}; expected a text`)
+  if (typeof options.title !== 'string') throw invalidValue('lesson.title', 'a string', options.title)
   checkScenario(options.scenario, 'lesson.scenario')
   checkLook(options)
   checkDeadEnds(options.deadEnds)
@@ -117,9 +122,10 @@ export function lesson<S extends Scenario>(
 
 function checkDeadEnds(deadEnds: unknown = {}): void {
   if (typeof deadEnds !== 'object' || deadEnds === null || Array.isArray(deadEnds))
-    throw new InputError(
+    throw invalidValue(
       'lesson.deadEnds',
-      `found ${formatValue(deadEnds)}; expected a function for each reason, such as { 'It is too late.': (sim) => sim.now > 900 }`,
+      "a function for each reason, such as { 'It is too late.': (sim) => sim.now > 900 }",
+      deadEnds,
     )
   for (const [reason, applies] of Object.entries(deadEnds))
     assertFunction(`lesson.deadEnds.${reason}`, applies, '(sim) => sim.now > 900')
@@ -135,11 +141,7 @@ function checkLook({
   const among = (field: string, found: unknown, all: readonly string[], what: string): void => {
     if (!all.includes(found as string)) throw unknownWord(`lesson.${field}`, String(found), all, what)
   }
-  if (!Array.isArray(views))
-    throw new InputError(
-      'lesson.views',
-      `found ${formatValue(views)}; expected a list of ${VIEWS.join(', ')}`,
-    )
+  if (!Array.isArray(views)) throw invalidValue('lesson.views', `an array of ${VIEWS.join(', ')}`, views)
   for (const view of views) among('views', view, VIEWS, 'a view')
   for (const colour of Object.values(colours)) among('colours', colour, COLOURS, 'a colour')
   if (Object.keys({ ...places, ...checks }).length === 0) return
@@ -154,10 +156,7 @@ function checkLook({
   for (const [node, place] of Object.entries(places)) {
     among('places', node, [...serverIds(parts), ...clientIds(parts)], 'a node')
     if (!(Array.isArray(place) && place.length === 2 && place.every((part) => part >= 0 && part <= 100)))
-      throw new InputError(
-        `lesson.places.${node}`,
-        `found ${formatValue(place)}; expected two numbers from 0 to 100, such as [50, 0]`,
-      )
+      throw invalidValue(`lesson.places.${node}`, 'two numbers from 0 to 100, such as [50, 0]', place)
   }
 }
 
@@ -180,8 +179,7 @@ function checkStep(fact: unknown, question: Question | undefined): void {
   if (question === undefined) return
   rejectUnknownFields('question', question, { text: true, choices: true, answer: true })
   const { choices, answer } = question
-  if (!Array.isArray(choices))
-    throw new InputError('question.choices', `found ${formatValue(choices)}; expected a list of texts`)
+  if (!Array.isArray(choices)) throw invalidValue('question.choices', 'an array of strings', choices)
   if (!choices.includes(answer))
     throw unknownWord('question.answer', answer, question.choices, 'one of the choices')
 }

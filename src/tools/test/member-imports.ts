@@ -121,7 +121,7 @@ async function compareModuleCopies(
       warnings.add(
         withCode(
           'test-module-used',
-          `the scenario uses the test's copy of ${name} of ${place}, but members load their own. Take it from loadModule, and return what checks need in the view`,
+          `the scenario uses the test's copy of ${name} of ${place}, but members load their own. Take it from loadModule, and return the state that checks need from the \`view\` option of cluster()`,
         ),
       )
   }

@@ -175,7 +175,7 @@ export default defineServer({
 
   it.concurrent.each([
     ['a status that is no refusal', ['node', 'store.cjs', '--expect', '500'], /--expect: found "500"/],
-    ['a header without a value', ['node', 'store.cjs', '--header', 'token'], /--header: "token"/],
+    ['a header without a value', ['node', 'store.cjs', '--header', 'token'], /--header must be .*"token"/],
     ['a file that is not there', ['node', 'shp.mjs'], /programs\.shp: there is no file/],
     [
       'a request in no form',

@@ -87,7 +87,7 @@ describe('sim.assume', () => {
   it.each([[() => false], [Promise.resolve(false)], [[]]])(
     'refuses %s, which always counts as true',
     async (premise) => {
-      await expect(played((sim) => void sim.assume(premise))).rejects.toThrow('would always count as true')
+      await expect(played((sim) => void sim.assume(premise))).rejects.toThrow('is always truthy')
     },
   )
 })

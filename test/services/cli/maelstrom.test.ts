@@ -49,10 +49,10 @@ describe("Maelstrom's options", () => {
   it.each<[Partial<Given>, string]>([
     [{ workload: 'brodcast' }, 'did you mean "broadcast"'],
     [{ nemesis: 'partition,kill' }, '--nemesis: "kill" is not a fault'],
-    [{ concurrency: 'n2' }, '--concurrency: "n2" is not a number of clients'],
+    [{ concurrency: 'n2' }, '--concurrency must be a number of clients'],
     [{ availability: '2' }, '--availability: "2" is neither "total" nor a number from 0 to 1'],
     [{ 'consistency-models': 'cursor-stability' }, 'is not a model that seedbed checks'],
-    [{ 'node-count': 0 }, '--node-count: 0 is not a whole number from 1 to 100'],
+    [{ 'node-count': 0 }, '--node-count must be an integer from 1 to 100, but got 0'],
     [{ nodes: 'a,lin-kv' }, '--nodes: expected at most 100 names, and not that of a service'],
     [{ rate: 100_000 }, 'a run has 6000000 requests; at most 200000'],
   ])('refuse %j', (given, message) => {

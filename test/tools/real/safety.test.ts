@@ -20,7 +20,7 @@ const patient = { timeout: 20_000 }
 const header = 'm 0123456789ab 0 0 \n'
 const frames = (...texts: string[]) => Buffer.concat(texts.map((text) => frameOf(Buffer.from(text))))
 
-it('the entry has no part of the simulator, and takes less than 56 kB', () => {
+it('the entry has no part of the simulator, and takes less than 57 kB', () => {
   const { outputFiles, metafile } = buildSync({
     entryPoints: ['src/tools/real/index.ts'],
     bundle: true,
@@ -30,7 +30,7 @@ it('the entry has no part of the simulator, and takes less than 56 kB', () => {
     write: false,
     metafile: true,
   })
-  expect(outputFiles[0].contents.length).toBeLessThan(56_000)
+  expect(outputFiles[0].contents.length).toBeLessThan(57_000)
   const shared = Object.keys(metafile.inputs).flatMap(
     (file) => /^src\/(?!tools\/real).*\/(.*)\.ts$/.exec(file)?.[1] ?? [],
   )
@@ -40,14 +40,15 @@ it('the entry has no part of the simulator, and takes less than 56 kB', () => {
     'disk',
     'encoding',
     'env',
+    'error-message',
     'hash',
     'input-error',
     'process',
     'random',
-    'reason-of',
     'refusal',
     'request-id',
     'seal',
+    'synonyms',
   ])
 })
 

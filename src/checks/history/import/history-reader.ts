@@ -193,7 +193,7 @@ export class HistoryReader {
       throw new HistoryFormatError(
         this.source,
         history[0].invoked,
-        'every value is a pair, which may be [key value] of independent keys or a value as it is; independent decides it (--independent or --no-independent)',
+        'every value is a pair, which may be [key value] of independent keys or one value; choose with the option independent (--independent or --no-independent)',
       )
     if (independent === 'no' && this.$keyedCas !== undefined)
       throw new HistoryFormatError(

@@ -36,7 +36,7 @@ export function expandCausedFaults(
   if (JSON.stringify(caused) !== JSON.stringify(read()))
     throw new InputError(
       field,
-      'two calls for the same fault returned different faults; use only its node and its fields, and let a field hold what is random',
+      'two calls for the same fault returned different faults; use only its node and its fields, and declare random values in `fields`',
     )
   const end = fault.until ?? Infinity
   return resolveFaultNodes(caused, nodes).flatMap((one): Fault[] => {

@@ -110,8 +110,7 @@ export function checkPremise(premise: unknown): void {
       : typeof (premise as Promise<unknown> | null)?.then === 'function'
         ? 'a promise; write await before it'
         : Array.isArray(premise) && premise.length === 0 && 'an empty array; write array.length > 0'
-  if (found)
-    throw new InputError('sim.assume', `the premise would always count as true, because it is ${found}`)
+  if (found) throw new InputError('sim.assume', `the condition is always truthy, because it is ${found}`)
 }
 
 export function checkFaultFields(fields: unknown): void {

@@ -104,7 +104,10 @@ export class StoryFaults {
     const { world, injector, parts } = this.site
     const fault = validateFault(written, { ...getPlanBounds(parts), duration: Infinity }, field)
     if (fault.fault === 'setting')
-      throw new InputError(field, 'a setting holds for a whole run; list it in the faults of the scenario')
+      throw new InputError(
+        field,
+        'a value for setting() applies to a whole run, so it cannot be injected later; list it in the faults of the scenario',
+      )
     if (fault.fault === 'twins' && world.nodeNamed(fault.node).twin === null)
       throw new InputError(
         field,

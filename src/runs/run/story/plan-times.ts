@@ -65,7 +65,10 @@ export function readFurtherFaults({ furtherFaults }: Plan, parts: ScenarioOption
   const faults = validateFaults(furtherFaults, { ...getPlanBounds(parts), duration: Infinity }, field)
   const i = faults.findIndex(({ fault }) => fault === 'setting')
   if (i !== -1)
-    throw new InputError(`${field}[${i}]`, 'a setting holds for a whole run; list it in plan.faults')
+    throw new InputError(
+      `${field}[${i}]`,
+      'a value for setting() applies to a whole run, so it cannot be injected later; list it in plan.faults',
+    )
   return faults
 }
 

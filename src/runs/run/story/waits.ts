@@ -89,7 +89,7 @@ export class StoryWaits {
     const which = losers > 0 ? `one of the calls ${[...new Set(calls)].join(', ')}` : calls[0]
     throw new InputError(
       'story',
-      `it has ended while ${which} was still waiting${losers > 0 ? ' outside of Promise.race' : ''}. Write await before the function that makes this call${which.startsWith('sim.ask') ? ', or use sim.request if you need no answer' : ''}`,
+      `it has ended while ${which} was still waiting${losers > 0 ? ' outside of Promise.race' : ''}. Write await before the function that makes this call${which.startsWith('sim.ask') ? ', or use sim.request if you need no response' : ''}`,
     )
   }
 

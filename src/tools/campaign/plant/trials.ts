@@ -96,7 +96,7 @@ export async function survey(task: MutationTestTask): Promise<MutationBaseline> 
     if (isBlockingPass(result))
       throw new InputError(
         '',
-        `the scenario must pass without mistakes, but ${getRunReasons([result])[0].message}`,
+        `the scenario must pass before it is mutated, but ${getRunReasons([result])[0].message}`,
       )
     runs.push({
       seed,

@@ -39,7 +39,7 @@ export function checkCommand(done: (exit: Exit) => void): Command {
     .option('--level <name>', 'the consistency level for transactions (default: strict-serializable)')
     .option('--order <what>', 'what orders the events: lines or time (default: detected from the file)')
     .option('--every', 'check every partition, even after a violation')
-    .option('--verify', 'verify the certificate of each verdict')
+    .option('--verify', 'confirm each verdict with an independent checker')
     .option(
       '--steps <n>',
       'maximum number of search steps for each history (default: 20000000)',

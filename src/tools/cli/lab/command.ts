@@ -27,10 +27,10 @@ export function labCommand(done: (exit: Exit) => void): Command {
     .argument('[lab]', 'the name of a lab, or the path of its folder; `init` creates the files for a student')
     .argument('[solution]', 'the file or folder with the solution. Default: the file that the lab names')
     .argument('[folder]', 'for `init`: the new folder. Default: the name of the lab')
-    .option('--watch', 'judge the solution again whenever it changes')
-    .option('--only <property>', 'judge one property, and print the output of the solution')
+    .option('--watch', 'grade the solution again whenever it changes')
+    .option('--only <property>', 'grade one property, and print the output of the solution')
     .option('--report <file.html>', 'write a report with a picture of the first failure')
-    .option('--seeds-from <secret>', 'use private seeds, which this text determines')
+    .option('--seeds-from <secret>', 'use private seeds, derived from this string')
     .option('--grade <path>', 'grade all submissions in a folder, or one file')
     .option('--out <folder>', 'the folder for grades (default: grades)')
     .option(
@@ -38,7 +38,7 @@ export function labCommand(done: (exit: Exit) => void): Command {
       'the number of submissions that are graded at once (default: one for each core)',
       wholeNumber('--workers', 1, 256),
     )
-    .option('--self-test', 'test the lab with the solution and the mistakes of the staff')
+    .option('--self-test', 'test the lab with its reference solution and its known wrong solutions')
     .option(
       '--secrets <n>',
       'the number of secrets for --self-test (default: 3)',

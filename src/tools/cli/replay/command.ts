@@ -48,12 +48,12 @@ export function replayCommand(done: (exit: Exit) => void): Command {
     )
     .option(
       '--metrics <file>',
-      'write its metrics as OpenMetrics text, with a Grafana dashboard and alert rules',
+      'write the metrics of the run as OpenMetrics text, and a Grafana dashboard and alert rules beside that file',
     )
-    .option('--traces <file>', 'write its operations and calls as OTLP traces in JSON')
+    .option('--traces <file>', 'write the operations and calls of the run as OTLP traces in JSON')
     .option(
       '--export <file>',
-      'write it for another tool: .mmd for Mermaid, .log for ShiViz, .json for Perfetto; may be given several times',
+      'write the run for another tool: .mmd for Mermaid, .log for ShiViz, .json for Perfetto; may be given several times',
       exportFile('--export'),
     )
     .option('--all-steps', 'list every step that leads to the violation')

@@ -76,7 +76,7 @@ export function runCommand(done: (exit: Exit) => void): Command {
     )
     .option(
       '--metrics <file>',
-      'write the metrics of one run, selected as for --history, as OpenMetrics text, with a Grafana dashboard and alert rules',
+      'write the metrics of one run, selected as for --history, as OpenMetrics text, and a Grafana dashboard and alert rules beside that file',
     )
     .option('--traces <file>', 'write the operations and calls of that run as OTLP traces in JSON')
     .option(

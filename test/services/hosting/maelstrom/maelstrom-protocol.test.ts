@@ -87,12 +87,12 @@ describe('options of maelstrom', () => {
       `maelstrom.services: "linkv" is not a service of Maelstrom's; did you mean "lin-kv"?`,
     ],
     [{ workload: 'echo', topology: 'ring' }, `maelstrom.topology: "ring" is not a topology`],
+    [{ workload: 'echo', nodes: ['n1', 'n1'] }, 'maelstrom.nodes must be an array of different names'],
+    [{ workload: 'echo', nodes: 0 }, `maelstrom.nodes must be a positive integer, but got 0`],
     [
-      { workload: 'echo', nodes: ['n1', 'n1'] },
-      'maelstrom.nodes: ["n1","n1"] is not a list of different names',
+      { workload: 'echo', timeout: '5s' },
+      'maelstrom.timeout must be a positive number of milliseconds, but got "5s"',
     ],
-    [{ workload: 'echo', nodes: 0 }, `maelstrom.nodes: 0 is not a whole number from 1 on`],
-    [{ workload: 'echo', timeout: '5s' }, 'maelstrom.timeout: "5s" is not a number of ms above 0'],
     [{}, 'nothing is not a workload'],
     [{ workload: 'echo', node: 3 }, `"node" is not an option of maelstrom; did you mean "nodes"?`],
   ])('%j is refused', (options, sentence) => {
