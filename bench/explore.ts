@@ -3,7 +3,7 @@
 //   npm run bench -- explore
 import Table from 'cli-table3'
 import { buildModel, explore, type ExploreOptions, type Model } from '../src/runs/explore/index.js'
-import { NumberTable } from '../src/runs/explore/state-tables.js'
+import { IntegerStateKeyTable } from '../src/runs/explore/state-tables.js'
 import { PaxosSpecification } from '../protocols/paxos/specification/index.js'
 import { TwoPhase, TwoPhaseCrashes } from '../protocols/two-phase-commit/specification/index.js'
 import { raftWorld } from '../scenarios/worlds/raft.js'
@@ -88,7 +88,7 @@ const KEYS = 4_000_000
 const keys = Float64Array.from({ length: KEYS }, (_, i) => (i * 2_654_435_761) % 2 ** 45)
 globalThis.gc?.()
 const before = process.memoryUsage()
-const ours = new NumberTable()
+const ours = new IntegerStateKeyTable()
 const oursSeconds = seconds(() => {
   for (const key of keys) ours.add(key)
 })

@@ -3,7 +3,7 @@ import { invalidValue, rejectUnknownFields } from '../../engine/input/index.js'
 /** A description of an option's valid values, and a predicate that accepts them. */
 export type OptionRule = readonly [expected: string, fits: (value: unknown) => boolean]
 
-export const ANY_OPTION: OptionRule = ['a value', () => true]
+export const ANY_VALUE_OPTION: OptionRule = ['a value', () => true]
 export const BOOLEAN_OPTION: OptionRule = ['true or false', (value) => typeof value === 'boolean']
 export const FUNCTION_OPTION: OptionRule = ['a function', (value) => typeof value === 'function']
 export const NUMBER_OPTION: OptionRule = ['a finite number', Number.isFinite]

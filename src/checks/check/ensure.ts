@@ -2,7 +2,7 @@ import { isNativePromise } from '../../engine/input/any-realm.js'
 import { formatValue, unknownWord } from '../../engine/input/index.js'
 import { assertOptions, FUNCTION_OPTION } from './assert-options.js'
 import { type Check, type NodeView, PASS } from './check.js'
-import { interpretCondition, requireData, UnusableCheck } from './return-values.js'
+import { interpretCondition, requireDataReturnValue, UnusableCheck } from './return-values.js'
 import { DEFAULT_MESSAGES } from './default-message.js'
 import { DefinitionSite } from './definition-site.js'
 import { isHosted } from '../../engine/kernel/member-state.js'
@@ -96,7 +96,7 @@ export class ServerCondition<S, M> {
         `${caller} takes a name and a function, as in ${caller}('in-stock', ({ shop }) => shop.stock >= 0)`,
       )
     const servers = createServersProxy(nodes, counts, () => (this.isSkipped = true)) as S
-    const memory = create && validateMemory(create())
+    const memory = create && validateMemoryOption(create())
     // Without the `memory` option, no second argument is passed, so the condition's default parameter applies.
     this.call = memory
       ? () => condition(servers, memory)
@@ -118,9 +118,9 @@ export class ServerCondition<S, M> {
 }
 
 /** @throws UnusableCheck unless the `memory` option returned an object, because the condition cannot mutate a primitive */
-function validateMemory<M>(memory: M): M {
+function validateMemoryOption<M>(memory: M): M {
   const expected = 'an object, such as new Map() or { highest: 0 }'
-  if (typeof requireData(memory, expected) === 'object' && memory !== null) return memory
+  if (typeof requireDataReturnValue(memory, expected) === 'object' && memory !== null) return memory
   throw new UnusableCheck(`has ${formatValue(memory)} as its memory; expected ${expected}`)
 }
 

@@ -1,7 +1,13 @@
 /** Validates the monitor (the object of event hooks) of a check or coverage goal. A hook with a misspelt name would never be called. */
 import { isObjectPrototype } from '../../engine/input/any-realm.js'
-import { isObject, findSimilarWord, formatValue, unknownWord, withCode } from '../../engine/input/index.js'
-import { requireData, UnusableCheck, InvalidReturnValue } from './return-values.js'
+import {
+  isObject,
+  findSimilarWord,
+  formatValue,
+  unknownWord,
+  appendWarningCode,
+} from '../../engine/input/index.js'
+import { requireDataReturnValue, UnusableCheck, InvalidReturnValue } from './return-values.js'
 
 /** The monitor hooks whose return value can report a violation, or that a coverage goal was reached. */
 export const REPORTING_HOOKS = ['changed', 'wrote', 'noted', 'sent', 'received', 'end'] as const
@@ -17,7 +23,7 @@ const KNOWN_MONITOR_FIELDS = new Set([
   'constructor',
 ])
 
-const EXPECTED_MONITOR = `a monitor: an object with some of ${MONITOR_HOOKS.join(', ')}`
+const EXPECTED_MONITOR_TEXT = `a monitor: an object with some of ${MONITOR_HOOKS.join(', ')}`
 
 /**
  * Validates a monitor and returns it. It may have helper methods besides its hooks.
@@ -25,8 +31,8 @@ const EXPECTED_MONITOR = `a monitor: an object with some of ${MONITOR_HOOKS.join
  * @throws UnusableCheck unless it is an object with hooks
  */
 export function validateMonitor<M>(monitor: M): M {
-  if (!isObject(requireData(monitor, EXPECTED_MONITOR)))
-    throw new InvalidReturnValue(monitor, EXPECTED_MONITOR)
+  if (!isObject(requireDataReturnValue(monitor, EXPECTED_MONITOR_TEXT)))
+    throw new InvalidReturnValue(monitor, EXPECTED_MONITOR_TEXT)
   const parts = monitor as Readonly<Record<string, unknown>>
   for (const hook of MONITOR_HOOKS)
     if (parts[hook] && typeof parts[hook] !== 'function')
@@ -55,7 +61,7 @@ export function describeUncalledMethods(monitor: object): string[] {
     .filter((name) => !sources.some((source) => source.includes(`.${name}`)))
     .map((name) => {
       const near = findSimilarWord(name.replace(/^on(?=[A-Z])/, ''), MONITOR_HOOKS)
-      return withCode(
+      return appendWarningCode(
         'unknown-monitor-hook',
         `has the function ${name}, which nothing calls${near ? `; it may mean ${near}` : ''}`,
       )

@@ -1,4 +1,4 @@
-import { interpretFinding } from './return-values.js'
+import { toViolationMessage } from './return-values.js'
 import type { Check, Finding, NodeView, RunView } from './check.js'
 import { DefinitionSite } from './definition-site.js'
 
@@ -61,7 +61,7 @@ export function recordInvariant<P>(name: string, watch: NodeCheckFactory<P>): Ch
  */
 export const WITHOUT_STATE = Symbol.for('seedbed.without-state')
 
-const isCaller = ({ role, process }: NodeView): boolean =>
+const isStatelessClient = ({ role, process }: NodeView): boolean =>
   role === 'client' && process !== null && WITHOUT_STATE in process
 
 function createInvariant<P>(name: string, hook: 'changed' | 'wrote', watch: NodeCheckFactory<P>): Check {
@@ -75,7 +75,10 @@ function createInvariant<P>(name: string, hook: 'changed' | 'wrote', watch: Node
         throw new TypeError(
           'its function is called once for each run, and must return a function that checks a node after each event: () => (node) => …',
         )
-      return { [hook]: (node: NodeView<P>) => (isCaller(node) ? undefined : interpretFinding(judge(node))) }
+      return {
+        [hook]: (node: NodeView<P>) =>
+          isStatelessClient(node) ? undefined : toViolationMessage(judge(node)),
+      }
     },
   }
 }

@@ -1,5 +1,5 @@
 import { InputError, shareAcrossCopies } from '../../engine/input/index.js'
-import { formatRecorded, structureKey } from './values.js'
+import { formatHistoryValue, structureKey } from './values.js'
 import type { Operation } from '../history/operation.js'
 
 /**
@@ -198,7 +198,7 @@ const UNKNOWN_OPERATION_ERROR = 'UnknownOperationError'
 
 /** Returns the error for an input that a built-in model does not know. */
 export function createUnknownOperationError(model: string, f: unknown, known: readonly string[]): Error {
-  const error = new Error(`the model ${model} knows ${known.join(', ')}; found ${formatRecorded(f)}`)
+  const error = new Error(`the model ${model} knows ${known.join(', ')}; found ${formatHistoryValue(f)}`)
   error.name = UNKNOWN_OPERATION_ERROR
   return error
 }
@@ -233,16 +233,16 @@ export function assertKnownOperations(operations: readonly Operation<unknown>[],
 /** Describes an operation of the usual form `{ f, key?, value? }`: `push 3`, `pop → 3`. */
 export function describeCall(input: unknown, output: unknown): string {
   if (typeof input !== 'object' || input === null || !('f' in input))
-    return formatRecorded(input) + formatOutput(output)
+    return formatHistoryValue(input) + formatOutput(output)
   const { f, ...rest } = input as Record<string, unknown>
   const words = Object.entries(rest).map(([name, value]) =>
-    name === 'value' || name === 'key' ? formatRecorded(value) : `${name} ${formatRecorded(value)}`,
+    name === 'value' || name === 'key' ? formatHistoryValue(value) : `${name} ${formatHistoryValue(value)}`,
   )
   return [String(f), ...words].join(' ') + formatOutput(output)
 }
 
 function formatOutput(output: unknown): string {
-  return output === undefined ? '' : ` → ${formatRecorded(output)}`
+  return output === undefined ? '' : ` → ${formatHistoryValue(output)}`
 }
 
 /**

@@ -32,7 +32,7 @@ const NO_NOTES: readonly Note[] = []
  * Builds the `Moment` that the predicates of `always`, `eventually` and similar checks get after each event. `env.note` calls are
  * buffered until the event ends, so that a predicate never sees a process in the middle of a handler.
  */
-export class MomentBuilder<P> {
+export class PredicateInputBuilder<P> {
   private live: LiveNode<P>[] = []
   private readonly running = new Set<NodeView>()
   private notes: Note[] = []

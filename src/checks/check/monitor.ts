@@ -1,7 +1,7 @@
-import { invalidValue, isObject, rejectUnknownFields, withCode } from '../../engine/input/index.js'
+import { invalidValue, isObject, rejectUnknownFields, appendWarningCode } from '../../engine/input/index.js'
 import { InvalidReturnValue } from './return-values.js'
 import type { Check, RunView } from './check.js'
-import { type Moment, MomentBuilder, type Note } from './moment.js'
+import { type Moment, PredicateInputBuilder, type Note } from './moment.js'
 import { type LivenessOptions, parseLivenessLimit, LivenessObligation } from './obligation.js'
 import { DefinitionSite } from './definition-site.js'
 
@@ -45,13 +45,13 @@ export function monitor<S extends string>(
   const within = parseLivenessLimit(name, options)
   return {
     name,
-    origin: new DefinitionSite(...listMachineCallbacks(machine)),
+    origin: new DefinitionSite(...listStateMachineCallbacks(machine)),
     ...(within !== undefined && { fairPhase: within }),
     mayNeedLoad: options.load !== false,
     monitor: (run: RunView) => {
       const given = typeof machine === 'function' ? machine() : machine
       const running = new RunningStateMachine(given)
-      const moments = new MomentBuilder(run, running.canBeHot)
+      const moments = new PredicateInputBuilder(run, running.canBeHot)
       const obligation = new LivenessObligation(name, run, options, (since) => {
         return `it had been hot since ${since} ms, and still was in the state "${running.state}"`
       })
@@ -100,10 +100,10 @@ export interface Machine<S extends string> {
   readonly states: Readonly<Record<S, MachineState<NoInfer<S>>>>
 }
 
-const EXPECTED_TRANSITION = "the name of a state or { wrong: 'error message' }"
+const EXPECTED_TRANSITION_TEXT = "the name of a state or { wrong: 'error message' }"
 
 /** Returns the user functions in a `monitor` definition: its `on` and `after` callbacks, or the function that creates the state machine. */
-function listMachineCallbacks(machine: Machine<string> | (() => Machine<string>)): unknown[] {
+function listStateMachineCallbacks(machine: Machine<string> | (() => Machine<string>)): unknown[] {
   if (typeof machine === 'function') return [machine]
   return Object.values(machine?.states ?? {}).flatMap((state) => [
     state?.after,
@@ -116,7 +116,7 @@ function isTransition(to: unknown): boolean {
 }
 
 /** @throws InputError for a field that would be ignored, such as a misspelt `hot` */
-function validateMachine(machine: Machine<string>): void {
+function validateStateMachine(machine: Machine<string>): void {
   const { states } = machine
   if (!isObject(states)) throw invalidValue('states', 'an object that maps names to states', states)
   for (const [name, state] of Object.entries(states)) {
@@ -130,7 +130,7 @@ function validateMachine(machine: Machine<string>): void {
     if (!isObject(on)) refuse('on', on, 'an object that maps note kinds to transitions')
     for (const [kind, to] of Object.entries(on))
       if (typeof to !== 'function' && to !== undefined && !isTransition(to))
-        refuse(`on.${kind}`, to, `a function, ${EXPECTED_TRANSITION}`)
+        refuse(`on.${kind}`, to, `a function, ${EXPECTED_TRANSITION_TEXT}`)
   }
 }
 
@@ -140,7 +140,7 @@ class RunningStateMachine<S extends string> {
   private hasLooked = false
 
   constructor(private readonly machine: Machine<S>) {
-    validateMachine(machine)
+    validateStateMachine(machine)
     this.name = this.known(machine.start)
   }
 
@@ -150,7 +150,7 @@ class RunningStateMachine<S extends string> {
     if (this.hasLooked || after !== undefined) return []
     const kinds = Object.keys(on).join(' or ')
     const why = kinds === '' ? 'it has no transition' : `no process has noted ${kinds}`
-    return [withCode('idle-state-machine', `has never left its state "${this.name}": ${why}`)]
+    return [appendWarningCode('idle-state-machine', `has never left its state "${this.name}": ${why}`)]
   }
 
   get state(): S {
@@ -187,7 +187,7 @@ class RunningStateMachine<S extends string> {
 
   private go(to: Transition<S> | false | undefined | void): string | undefined {
     if (to === undefined || to === false || to === null) return undefined
-    if (!isTransition(to)) throw new InvalidReturnValue(to, `${EXPECTED_TRANSITION}, or nothing`)
+    if (!isTransition(to)) throw new InvalidReturnValue(to, `${EXPECTED_TRANSITION_TEXT}, or nothing`)
     this.hasLooked = true
     if (typeof to === 'object') return to.wrong
     this.name = this.known(to)

@@ -1,14 +1,14 @@
-import { withCode } from '../../engine/input/index.js'
+import { appendWarningCode } from '../../engine/input/index.js'
 import { interpretAsBoolean } from './return-values.js'
 import { ReturnedStringClassifier } from './returned-strings.js'
 
-const AMBIGUOUS_STRING_WARNING = withCode(
+const AMBIGUOUS_STRING_WARNING = appendWarningCode(
   'ambiguous-string',
   'returned a string, which counts as true. If it is a name, return Boolean(name). If it describes a violation, return false or use ensure',
 )
 
 /** The warning for a predicate such as `done || 'not yet'`, which is always truthy. The caller prefixes the name of the check or call. */
-export const TRUTHY_STRING_WARNING = withCode(
+export const TRUTHY_STRING_WARNING = appendWarningCode(
   'truthy-string',
   'returned a string on its first call. A string counts as true, so return true or false',
 )

@@ -1,11 +1,11 @@
-import { formatValue, withCode } from '../../engine/input/index.js'
+import { formatValue, appendWarningCode } from '../../engine/input/index.js'
 import { assertFunction, interpretAsBoolean } from './return-values.js'
-import { type Moment, MomentBuilder, type Predicate } from './moment.js'
+import { type Moment, PredicateInputBuilder, type Predicate } from './moment.js'
 import { type Check, type NodeView, type RunView, type SometimesMonitor } from './check.js'
 import { type LivenessOptions, parseLivenessLimit, LivenessObligation } from './obligation.js'
 import { tryOrFalse } from './check-coverage.js'
 import { PredicateEvaluator } from './predicate.js'
-import { formatRecorded } from './values.js'
+import { formatHistoryValue } from './values.js'
 import { DEFAULT_MESSAGES } from './default-message.js'
 import { DefinitionSite } from './definition-site.js'
 
@@ -55,7 +55,7 @@ function createSafetyCheck<P>(
     origin: new DefinitionSite(predicate),
     readsNodes: true,
     monitor: (run: RunView) => {
-      const moments = new MomentBuilder<P>(run, false)
+      const moments = new PredicateInputBuilder<P>(run, false)
       const asked = new PredicateEvaluator(predicate, run.nodes)
       return {
         noted: (node, kind, data) => void moments.noted(node, kind, data),
@@ -70,7 +70,7 @@ function describeEvent({ id, up }: NodeView, { notes }: Moment): string {
   const event = up ? `an event of ${id}` : `${id} went down`
   if (notes.length === 0) return event
   const noteTexts = notes.map(({ kind, data }) =>
-    data === undefined ? kind : `${kind} ${formatRecorded(data)}`,
+    data === undefined ? kind : `${kind} ${formatHistoryValue(data)}`,
   )
   return `${event} that noted ${noteTexts.join(', ')}`
 }
@@ -145,13 +145,13 @@ export function eventually<P = any>(
             run.fairPhase === undefined && (moment.notes.length === 0 || isTrue({ ...moment, notes: [] }))
         },
         doubt: () =>
-          wasEarly && run.fairPhase?.core.length && !isTrueAfterFaults ? [TRUE_ONLY_EARLY_WARNING] : [],
+          wasEarly && run.fairPhase?.core.length && !isTrueAfterFaults ? [NOT_TRUE_AFTER_FAULTS_WARNING] : [],
       }
     },
   )
 }
 
-const TRUE_ONLY_EARLY_WARNING = withCode(
+const NOT_TRUE_AFTER_FAULTS_WARNING = appendWarningCode(
   'true-only-before-recovery',
   'was true only before the faults had ended, which is enough for eventually. To require it after the faults, use settles',
 )
@@ -199,7 +199,7 @@ export function leadsTo<P = any>(
     }),
   )
   const monitor = (run: RunView): SometimesMonitor => {
-    const moments = new MomentBuilder<P>(run, true)
+    const moments = new PredicateInputBuilder<P>(run, true)
     return {
       noted: (node, kind, data) => Boolean(moments.noted(node, kind, data)),
       changed: (node) => tryOrFalse(() => interpretAsBoolean(when(moments.after(node)))),
@@ -240,7 +240,7 @@ function createLivenessCheck<P>(
     ...(within !== undefined && { fairPhase: within }),
     mayNeedLoad: options.load !== false,
     monitor: (run: RunView) => {
-      const moments = new MomentBuilder<P>(run, true)
+      const moments = new PredicateInputBuilder<P>(run, true)
       const obligation = new LivenessObligation(name, run, options, describeMissing)
       const asked = predicates.map((predicate) => new PredicateEvaluator(predicate, run.nodes))
       const { look: looks, doubt } = watch(obligation, asked, run)

@@ -9,7 +9,7 @@ import {
   type NodeView,
 } from './check.js'
 import { describeCall } from './model.js'
-import { formatRecorded } from './values.js'
+import { formatHistoryValue } from './values.js'
 
 /** Options of `recovers`. @public */
 export interface RecoversOptions {
@@ -71,7 +71,9 @@ export function createRecoveryCheck(within: number, remark: string): Check {
           return { verdict: 'undecided', reason: 'recovery: there is no client to ask for anything' }
         const waiting = requests.filter(({ answered }) => answered === undefined || answered > from + within)
         if (waiting.length === 0) return PASS
-        const silent = nodes.flatMap((node) => listSilentPeers(node).map((to) => `from ${node.id} to ${to}`))
+        const silent = nodes.flatMap((node) =>
+          listUnresponsivePeers(node).map((to) => `from ${node.id} to ${to}`),
+        )
         return {
           verdict: 'fail',
           get message() {
@@ -130,12 +132,12 @@ function describeFailedRecovery(
     ...stopped.map(({ id, stopped, since }) => `${id} had stopped at ${since} ms: ${stopped}`),
     ...(leaders.length === 0 ? [] : [`${joinNames(leaders)} led`]),
     ...waiting.slice(0, MAX_DESCRIBED_CLIENTS).map(describeRequest),
-    ...describeIgnoredResult(waiting),
+    ...describeUncompletedInvoke(waiting),
     ...describeDisconnectedServers(recovery),
   ].join('. ')
 }
 
-function describeIgnoredResult(waiting: readonly RecoveryRequest[]): string[] {
+function describeUncompletedInvoke(waiting: readonly RecoveryRequest[]): string[] {
   const { client, returned } = waiting.find((request) => request.returned !== undefined) ?? {}
   if (returned === undefined) return []
   return [
@@ -160,7 +162,7 @@ function describeRequest({ client, answered, operation, attempts = 1, contacted 
   const what = input === null || input === undefined ? '' : ` for ${truncate(describeCall(input, undefined))}`
   const asked = `${client} asked${attempts === 1 ? '' : ` ${attempts} times, the last time`}${what} at ${invoked} ms`
   const contact = contacted === undefined ? '' : `, and last sent a message to ${contacted}`
-  const reason = output === undefined ? '' : ` with ${truncate(formatRecorded(output))}`
+  const reason = output === undefined ? '' : ` with ${truncate(formatHistoryValue(output))}`
   return asked + contact + (outcome === undefined ? '' : `; that ended as "${outcome}"${reason}`)
 }
 
@@ -179,5 +181,5 @@ interface ProgramWithConnections {
 }
 
 /** Returns the peers to which a server has an open connection that will never respond again. */
-const listSilentPeers = ({ role, process }: NodeView): readonly string[] =>
+const listUnresponsivePeers = ({ role, process }: NodeView): readonly string[] =>
   (role === 'server' && (process as ProgramWithConnections | null)?.census?.silentPeers()) || []

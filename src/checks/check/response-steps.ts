@@ -1,9 +1,9 @@
-import { sameValue, formatRecorded } from './values.js'
+import { sameValue, formatHistoryValue } from './values.js'
 
 type RawTransactionStep = readonly unknown[]
 
 /** Returns whether a value is an array of transaction steps, such as `[['r', 'x', 1]]`. */
-export function isStepArray(value: unknown): value is readonly RawTransactionStep[] {
+export function isTransactionStepArray(value: unknown): value is readonly RawTransactionStep[] {
   return Array.isArray(value) && value.every((step) => Array.isArray(step) && typeof step[0] === 'string')
 }
 
@@ -22,9 +22,9 @@ export function describeStepMismatch(
   answer: unknown,
   fits: (asked: RawTransactionStep, answer: RawTransactionStep) => boolean = isMatchingStep,
 ): string | undefined {
-  if (!isStepArray(answer) || answer.length !== asked.length)
-    return `asked ${formatRecorded(asked)} and was answered ${formatRecorded(answer)}; expected one step for each step of the request`
+  if (!isTransactionStepArray(answer) || answer.length !== asked.length)
+    return `asked ${formatHistoryValue(asked)} and was answered ${formatHistoryValue(answer)}; expected one step for each step of the request`
   const at = asked.findIndex((step, i) => !fits(step, answer[i]))
   if (at === -1) return undefined
-  return `asked ${formatRecorded(asked[at])} in step ${at + 1} and was answered ${formatRecorded(answer[at])}; expected the same step, with its result if it has one`
+  return `asked ${formatHistoryValue(asked[at])} in step ${at + 1} and was answered ${formatHistoryValue(answer[at])}; expected the same step, with its result if it has one`
 }

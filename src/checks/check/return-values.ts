@@ -58,7 +58,7 @@ export function assertFunction(field: string, given: unknown, example: string): 
  *
  * @throws InvalidReturnValue for a promise, a function, a generator, or an error that was returned instead of thrown
  */
-export function requireData<T>(answer: T, expected: string): T {
+export function requireDataReturnValue<T>(answer: T, expected: string): T {
   if (
     typeof answer === 'function' ||
     (typeof answer === 'object' && answer !== null && isNonDataObject(answer))
@@ -77,7 +77,7 @@ export function wrapDataCallback<A extends unknown[], R>(
       '',
       invalidValue('the callback', `a function that returns ${expected}`, give).message,
     )
-  return (...given) => requireData(give(...given), expected)
+  return (...given) => requireDataReturnValue(give(...given), expected)
 }
 
 const isNonDataObject = (answer: object): boolean =>
@@ -93,7 +93,7 @@ const TRUE_OR_FALSE = 'true or false'
 export function interpretAsBoolean(answer: unknown): boolean {
   // Fast path: this function runs after each event, and most predicates return booleans.
   if (answer === true || answer === false) return answer
-  if (Number.isNaN(answer) || isMisleadinglyTruthy(requireData(answer, TRUE_OR_FALSE)))
+  if (Number.isNaN(answer) || isMisleadinglyTruthy(requireDataReturnValue(answer, TRUE_OR_FALSE)))
     throw new InvalidReturnValue(answer, TRUE_OR_FALSE)
   return Boolean(answer)
 }
@@ -127,7 +127,7 @@ export function interpretCondition(answer: unknown): boolean | string {
  * @returns the violation message; undefined if the property holds
  * @throws InvalidReturnValue for anything but a string, `false`, `null` and `undefined`
  */
-export function interpretFinding(answer: unknown): string | undefined {
+export function toViolationMessage(answer: unknown): string | undefined {
   if (answer === undefined || answer === false || answer === null || answer === '') return undefined
   if (typeof answer === 'string') return answer
   throw new InvalidReturnValue(answer, `${EXPECTED_MESSAGE}, or undefined or false if there is none`)
@@ -144,7 +144,7 @@ export function sentenceFrom<T>(judge: (given: T) => unknown): (given: T) => str
     const answer = ask(given)
     if (answer === false)
       throw new InvalidReturnValue(answer, `${EXPECTED_MESSAGE}, or undefined if there is none`)
-    return interpretFinding(answer)
+    return toViolationMessage(answer)
   }
 }
 
@@ -164,7 +164,7 @@ export function interpretCheckResult(answer: CheckResult | string | false | null
     if (verdict === 'undecided' ? typeof answer.reason === 'string' : VERDICTS.includes(verdict))
       return answer
   } else if (answer === undefined || answer === false || answer === null || typeof answer === 'string') {
-    const message = interpretFinding(answer)
+    const message = toViolationMessage(answer)
     return message === undefined ? { verdict: 'pass' } : { verdict: 'fail', message }
   }
   throw new InvalidReturnValue(

@@ -2,9 +2,9 @@
  * Determines what a string returned by a predicate means: false in `stock >= 0 || 'oversold'`, but true in `leader?.name`.
  * To find out, it calls the predicate again with proxies that observe its reads.
  */
-import { listAlterations, NO_HINTS } from './altered/alterations.js'
+import { listAlterations, NO_ALTERATION_HINTS } from './altered/alterations.js'
 import { ReadInterceptor, type ReadObserver } from './altered/read-interceptor.js'
-import { NODE_LABEL, PropertyPath } from './altered/property-path.js'
+import { NODE_PATH_DESCRIPTION, PropertyPath } from './altered/property-path.js'
 
 /** Limits for analysing a user's predicate: the property reads in one call, and the extra calls with mutated input. */
 const MAX_READS = 10_000
@@ -31,7 +31,7 @@ export class ReturnedStringClassifier<T> {
       this.ask(
         given,
         new PropertyPath('data'),
-        new PropertyPath('node', undefined, NODE_LABEL),
+        new PropertyPath('node', undefined, NODE_PATH_DESCRIPTION),
         ({ value }) => {
           // The returned string may also be an object key, as in `Object.keys(owners)[0]`.
           const isKey = typeof value === 'object' && value !== null && Object.hasOwn(value, text)
@@ -55,7 +55,7 @@ export class ReturnedStringClassifier<T> {
       this.ask(
         given,
         new PropertyPath('data'),
-        new PropertyPath('node', undefined, NODE_LABEL),
+        new PropertyPath('node', undefined, NODE_PATH_DESCRIPTION),
         ({ path, value }) => {
           pathOf.set(
             typeof value === 'object' && value !== null && Object.hasOwn(value, text) ? text : value,
@@ -77,10 +77,10 @@ export class ReturnedStringClassifier<T> {
   otherAnswers(given: T): ReadonlySet<unknown> {
     if (this.others !== undefined) return this.others
     const data = new PropertyPath('data')
-    const nodes = new PropertyPath('node', undefined, NODE_LABEL)
+    const nodes = new PropertyPath('node', undefined, NODE_PATH_DESCRIPTION)
     this.ask(given, data, nodes, ({ path, value }) => (path.record(value), value))
     const alterations = [data, ...data.below(), ...nodes.below()].flatMap((path) =>
-      listAlterations(path, NO_HINTS),
+      listAlterations(path, NO_ALTERATION_HINTS),
     )
     const answers = alterations
       .slice(0, MAX_CALLS)

@@ -4,8 +4,8 @@ import { structureKey } from '../history/same-value.js'
 export { sameValue, structureKey } from '../history/same-value.js'
 
 /** Formats an operation's input or output, or a part of one, for a failure message. */
-export function formatRecorded(value: unknown): string {
-  if (isSet(value)) return `{${[...value].map(formatRecorded).join(', ')}}`
+export function formatHistoryValue(value: unknown): string {
+  if (isSet(value)) return `{${[...value].map(formatHistoryValue).join(', ')}}`
   return typeof value === 'bigint' ? String(value) : (JSON.stringify(value, replaceBigints) ?? String(value))
 }
 

@@ -3,7 +3,7 @@ import { describeEffect } from './describe-fault.js'
 import type { Fault } from './fault.js'
 import { clockFaults, applyClockFault, type ClockFault } from './kinds/clocks.js'
 
-interface Strobe {
+interface ClockStrobeState {
   readonly from: Micros
   readonly every: Micros
   readonly by: number
@@ -13,7 +13,7 @@ interface Strobe {
 /** The clock of one node, and the faults that change it. */
 interface FaultyClock {
   readonly clock: NodeClock
-  readonly strobes: Set<Strobe>
+  readonly strobes: Set<ClockStrobeState>
   /** For each active clock fault, keyed by its description, the function that ends it. */
   readonly ends: Map<string, (now: Micros) => void>
 }

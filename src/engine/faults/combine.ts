@@ -41,13 +41,16 @@ export function toPlainFaults(faults: readonly Fault[]): readonly Fault[] {
   return faults.map((fault) => (typeof fault.until === 'function' ? { ...fault } : fault))
 }
 
-const sourcesByNemesis = shareAcrossCopies('combined-faults', new WeakMap<object, readonly FaultSource[]>())
+const combinedNemesisParts = shareAcrossCopies(
+  'combined-faults',
+  new WeakMap<object, readonly FaultSource[]>(),
+)
 
 /** Flattens a scenario's `faults` option into individual nemeses and hand-written faults, unwrapping the results of `combine()`. */
 export function listFaultSources(faults: FaultSource | readonly FaultSource[] = []): FaultSource[] {
   return [faults]
     .flat()
-    .flatMap((one) => sourcesByNemesis.get(one)?.flatMap((part) => listFaultSources(part)) ?? one)
+    .flatMap((one) => combinedNemesisParts.get(one)?.flatMap((part) => listFaultSources(part)) ?? one)
 }
 
 /** Returns the entries of a scenario's `faults` that pin a configuration value which the seed would otherwise choose. */
@@ -76,7 +79,7 @@ export function combine(sources: readonly FaultSource[]): Nemesis {
     )
     return [...written, ...kept].sort((a, b) => a.at - b.at)
   }
-  sourcesByNemesis.set(draw, sources)
+  combinedNemesisParts.set(draw, sources)
   return Object.assign(draw, {
     mixes: nemeses.length === sources.length && nemeses.every(({ mixes }) => mixes === true),
     keepsQuorum,

@@ -84,7 +84,7 @@ export function selectTargets({ nodes, spare = [] }: TargetOptions, site: NamedN
 /**
  * Like `drawFault`, but targets only the selected nodes, their links and their connections. Nodes in the option `spare` keep intact links.
  */
-export function drawFaultOn(
+export function drawFaultOnTargets(
   random: RandomStream,
   kind: FaultKind,
   choice: TargetSelection,

@@ -73,7 +73,7 @@ export const getMessageImpact = (fault: Fault): MessageImpact | undefined =>
   getFaultSpec(fault.fault).harm?.(fault)
 
 /** Returns whether a fault supports `afterEffects`, which defers it until its node has done a given number of sends or writes. */
-export const canFollowEffects = (fault: Fault): fault is WithField<Fault, 'afterEffects'> =>
+export const supportsAfterEffects = (fault: Fault): fault is WithField<Fault, 'afterEffects'> =>
   hasField(fault.fault, 'afterEffects')
 
 /** The name of a group of related fault kinds, such as `links` or `disks`. @public */

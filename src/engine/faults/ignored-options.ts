@@ -2,7 +2,7 @@
  * Finds `nemesis()` options that have no effect in a scenario. These are warnings rather than errors, because scenario variants with
  * different fault models or node counts may share one nemesis.
  */
-import { formatValue, withCode } from '../input/index.js'
+import { formatValue, appendWarningCode } from '../input/index.js'
 import { RandomStreams } from '../kernel/index.js'
 import { isFaultDefinition } from './custom/definition.js'
 import { type FaultKind, hasField, getFaultSpec } from './fault.js'
@@ -17,7 +17,7 @@ import {
 } from './nemesis.js'
 
 type NemesisSetup = Omit<NemesisSite, 'random' | 'duration'>
-type OnlyEntry = NonNullable<NemesisOptions['only']>[number]
+type FaultSelector = NonNullable<NemesisOptions['only']>[number]
 
 /** How many random fault plans to sample before warning that a fault kind never occurs. A possible kind is in at least half of all plans. */
 const SAMPLED_PLAN_COUNT = 40
@@ -28,11 +28,11 @@ export function listNemesisWarnings(options: NemesisOptions, site: NemesisSetup)
   if (most === 0) return []
   return [
     ...only
-      .filter((entry) => !isDrawn(entry, options, site))
+      .filter((entry) => !isFaultEverGenerated(entry, options, site))
       .map((entry) =>
-        withCode(
+        appendWarningCode(
           'fault-never-drawn',
-          `nemesis.only: ${formatEntry(entry)} is never drawn, ${explainNotDrawn(entry, options, site)}`,
+          `nemesis.only: ${formatEntry(entry)} is never drawn, ${explainNeverGenerated(entry, options, site)}`,
         ),
       ),
     ...listSparedTargetWarnings(options, site),
@@ -40,10 +40,11 @@ export function listNemesisWarnings(options: NemesisOptions, site: NemesisSetup)
   ]
 }
 
-const formatEntry = (entry: OnlyEntry): string => formatValue(isFaultDefinition(entry) ? entry.kind : entry)
+const formatEntry = (entry: FaultSelector): string =>
+  formatValue(isFaultDefinition(entry) ? entry.kind : entry)
 
 /** Returns whether a fault listed in `nemesis({ only })` is ever generated. Sampling plans avoids duplicating the nemesis's rules here. */
-function isDrawn(entry: OnlyEntry, options: NemesisOptions, site: NemesisSetup): boolean {
+function isFaultEverGenerated(entry: FaultSelector, options: NemesisOptions, site: NemesisSetup): boolean {
   const draw = nemesis({ ...options, only: [entry], most: 2 })
   const random = new RandomStreams(0).get('plan/faults')
   const nodes = [...site.servers, ...site.clients]
@@ -53,7 +54,7 @@ function isDrawn(entry: OnlyEntry, options: NemesisOptions, site: NemesisSetup):
   return false
 }
 
-function explainNotDrawn(entry: OnlyEntry, options: NemesisOptions, site: NemesisSetup): string {
+function explainNeverGenerated(entry: FaultSelector, options: NemesisOptions, site: NemesisSetup): string {
   const noNodes = 'because it applies to none of the chosen nodes. Check `nodes` and `spare`, or remove it'
   if (isFaultDefinition(entry)) return noNodes
   const named = [...resolveFaultKinds('nemesis.only', [entry])]
@@ -77,7 +78,7 @@ function listSparedTargetWarnings({ nodes = [], spare = [] }: NemesisOptions, si
   return nodes
     .filter((name) => isSpared(resolveNodeName(name, site)))
     .map((name) =>
-      withCode(
+      appendWarningCode(
         'target-spared',
         `nemesis.nodes: no fault targets ${formatValue(name)}, because nemesis.spare includes it`,
       ),
@@ -94,7 +95,7 @@ function listRestartWarnings(options: NemesisOptions, { model }: NemesisSetup): 
   return kinds.some(restarts)
     ? []
     : [
-        withCode(
+        appendWarningCode(
           'restart-after-unused',
           'nemesis.restartAfter has no effect, because this nemesis draws no fault that takes it, such as "crash"',
         ),

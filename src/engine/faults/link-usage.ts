@@ -40,7 +40,7 @@ export function isCuttingUsedLink({ pairs }: LinkUsage, { groups }: PartitionFau
  * @param targets - each cut link has one of these nodes at one end
  * @param reach - the nodes that the nemesis option `spare` does not protect
  */
-export function drawUsedCut(
+export function drawPartitionOfUsedLinks(
   random: RandomStream,
   { pairs }: LinkUsage,
   { targets, reach }: { readonly targets: NodeIds; readonly reach: NodeIds },

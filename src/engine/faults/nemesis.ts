@@ -8,7 +8,7 @@ import {
 import type { RandomStream } from '../kernel/index.js'
 import { drawCustomFaults, resolveDefinitionNodes } from './custom/custom-fault.js'
 import { getFaultDefinition, type FaultDefinition, isFaultDefinition } from './custom/definition.js'
-import { selectTargets, drawFault, drawFaultOn, type FaultTargets } from './draw-fault.js'
+import { selectTargets, drawFault, drawFaultOnTargets, type FaultTargets } from './draw-fault.js'
 import {
   familyOf,
   faultKinds,
@@ -23,8 +23,8 @@ import { findTooManyDown, limitPermanentLosses } from './most-down.js'
 import type { NamedNodes } from './named-nodes.js'
 import { scaleDrift } from './kinds/clocks.js'
 import { drawLogUniform } from './kinds/kind.js'
-import { drawProfile, drawEvenProfile } from './profile.js'
-import { isCuttingUsedLink, drawUsedCut, type LinkUsage } from './link-usage.js'
+import { drawProfile, drawUniformFaultProfile } from './profile.js'
+import { isCuttingUsedLink, drawPartitionOfUsedLinks, type LinkUsage } from './link-usage.js'
 import type { ClusterRole } from '../kernel/member-state.js'
 
 /** Generates the faults of a run from its seed. @public */
@@ -164,9 +164,9 @@ export function nemesis(options: NemesisOptions = {}): Nemesis {
     const all = model.survives.filter((kind) => only === undefined || only.has(kind))
     if (all.length === 0 || site.leftOut === open) return []
     const kinds = all.filter((kind) => !getFaultSpec(kind).isNew)
-    const profile = (evenly ? drawEvenProfile : drawProfile)(random, kinds, duration, most)
+    const profile = (evenly ? drawUniformFaultProfile : drawProfile)(random, kinds, duration, most)
     const whole = { servers, clients: choice === undefined ? [] : clients }
-    const expendable = drawExpendableNodes(random, choice ?? whole, whole)
+    const expendable = drawKillableNodes(random, choice ?? whole, whole)
     const limit = Math.min(mostDown ?? Infinity, model.mostDown ?? Infinity)
     const faults: Fault[] = []
     const add = (random: RandomStream, kind: FaultKind): void => {
@@ -179,8 +179,8 @@ export function nemesis(options: NemesisOptions = {}): Nemesis {
       const drawn =
         choice === undefined
           ? drawFault(random, kind, lasts ? expendable : { servers, clients }, span, profile)
-          : drawFaultOn(random, kind, lasts ? { ...choice, ...expendable } : choice, span, profile)
-      const within = (kind === 'partition' ? aimAtUsedLinks(drawn, span, options, site) : drawn)
+          : drawFaultOnTargets(random, kind, lasts ? { ...choice, ...expendable } : choice, span, profile)
+      const within = (kind === 'partition' ? movePartitionToUsedLinks(drawn, span, options, site) : drawn)
         .filter(({ fault }) => model.survives.includes(fault))
         .map((fault) => scaleDrift(fault, model.mostDrift))
         .map((fault) => (restartAfter === undefined ? fault : applyRestartAfter(fault, restartAfter)))
@@ -196,7 +196,7 @@ export function nemesis(options: NemesisOptions = {}): Nemesis {
     return keepsQuorum ? [...limitPermanentLosses(faults, site)] : faults
   }
   const draw: Nemesis = (site) =>
-    [...drawBuiltIn(site), ...drawCustom(options, site), ...drawSteadyDrifts(options, site)].sort(
+    [...drawBuiltIn(site), ...drawCustom(options, site), ...drawWorstCaseClockDrifts(options, site)].sort(
       (a, b) => a.at - b.at,
     )
   builtInNemeses.add(draw)
@@ -215,7 +215,7 @@ export function nemesis(options: NemesisOptions = {}): Nemesis {
 const IDLE_PARTITION_SHARE = 0.05
 
 /** Replaces a random partition that cuts only idle links by one that cuts links with traffic. */
-function aimAtUsedLinks(
+function movePartitionToUsedLinks(
   drawn: readonly Fault[],
   span: { readonly at: number; readonly until: number },
   options: NemesisOptions,
@@ -226,7 +226,7 @@ function aimAtUsedLinks(
     return drawn
   if (random.chance(IDLE_PARTITION_SHARE)) return drawn
   const { servers, clients, reach } = selectTargets(options, site)
-  return drawUsedCut(random, usage, { targets: [...servers, ...clients], reach }, span)
+  return drawPartitionOfUsedLinks(random, usage, { targets: [...servers, ...clients], reach }, span)
 }
 
 /** The disk faults that only take effect in a crash, so that a nemesis generates a crash with each. */
@@ -247,7 +247,7 @@ export function getAllowedKinds(options: NemesisOptions): ReadonlySet<FaultKind>
 }
 
 /** In half of the runs, makes each target's clock drift at the fault model's maximum rate throughout: the worst case for, say, a lease. */
-function drawSteadyDrifts(options: NemesisOptions, site: NemesisSite): Fault[] {
+function drawWorstCaseClockDrifts(options: NemesisOptions, site: NemesisSite): Fault[] {
   const { mostDrift, survives } = site.model
   if (mostDrift === undefined || !survives.includes('clock-drift')) return []
   if (options.most !== undefined || getAllowedKinds(options)?.has('clock-drift') === false) return []
@@ -310,7 +310,7 @@ function validateOptions(options: NemesisOptions): void {
 }
 
 /** Draws the nodes that faults may take out permanently. A majority of all servers and one client always remain. */
-function drawExpendableNodes(random: RandomStream, among: FaultTargets, all: FaultTargets): FaultTargets {
+function drawKillableNodes(random: RandomStream, among: FaultTargets, all: FaultTargets): FaultTargets {
   return {
     servers: random.shuffle(among.servers).slice(0, Math.floor((all.servers.length - 1) / 2)),
     clients: random.shuffle(among.clients).slice(0, Math.max(0, all.clients.length - 1)),

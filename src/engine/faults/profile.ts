@@ -49,7 +49,7 @@ export function drawProfile(
   }
   const shapes = RANDOM_PARTITION_SHAPES.filter(() => random.chance(0.5))
   return {
-    count: drawCount(random, kinds, most),
+    count: drawFaultCount(random, kinds, most),
     length: drawLogUniform(random, duration / 600, duration / 6),
     weights,
     shapes: shapes.length > 0 ? shapes : RANDOM_PARTITION_SHAPES,
@@ -57,7 +57,7 @@ export function drawProfile(
 }
 
 /** Chooses a run's mix of faults, with all fault families (links, nodes, disks, …) enabled and equally likely. */
-export function drawEvenProfile(
+export function drawUniformFaultProfile(
   random: RandomStream,
   kinds: readonly FaultKind[],
   duration: number,
@@ -69,7 +69,7 @@ export function drawEvenProfile(
     for (const kind of familyKinds) weights.set(kind, 1 / familyKinds.length)
   }
   return {
-    count: drawCount(random, kinds, most),
+    count: drawFaultCount(random, kinds, most),
     length: drawLogUniform(random, duration / 600, duration / 6),
     weights,
     shapes: RANDOM_PARTITION_SHAPES,
@@ -77,7 +77,7 @@ export function drawEvenProfile(
 }
 
 /** Chooses the number of faults in a run. @throws InputError if the limit `most` is infinite, since generating faults would never end */
-function drawCount(random: RandomStream, kinds: readonly FaultKind[], most: number): number {
+function drawFaultCount(random: RandomStream, kinds: readonly FaultKind[], most: number): number {
   if (most === Infinity && kinds.length > 0)
     throw invalidValue('nemesis.most', 'a finite number of faults', most)
   return Math.round(drawLogUniform(random, 1, most))

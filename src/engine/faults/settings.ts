@@ -4,7 +4,7 @@ import type { Fault } from './fault.js'
 import type { SettingFault } from './kinds/settings.js'
 
 /** When a seed enables a code path guarded by `rarely()`, it picks the probability of taking that path from these. */
-const RARE_PATH_RATES = [0.02, 0.1, 0.25, 0.6]
+const RARE_BRANCH_PROBABILITIES = [0.02, 0.1, 0.25, 0.6]
 
 /** One alternative that a seed can choose: a return value for `setting()`, or a probability that `rarely()` returns true. */
 export type SettingChoice = Pick<SettingFault, 'value' | 'probability'>
@@ -55,7 +55,7 @@ export class SeededSettings implements SettingsSource {
     if (!this.site.faultsLast(name)) return 0
     if (!this.rates.has(name)) {
       const planned = this.planned.find((one) => one.name === name && one.probability !== undefined)
-      const others = RARE_PATH_RATES.map((probability) => ({ probability }))
+      const others = RARE_BRANCH_PROBABILITIES.map((probability) => ({ probability }))
       const rate = this.decide(name, planned, others)?.probability ?? 0
       this.rates.set(name, rate)
       this.untried.set(

@@ -22,10 +22,10 @@ const PACKAGE_ROOT = /^(.*\/)(?:src|dist)\//.exec(parseFrames(new Error())[0]?.p
  */
 export function findThrowLocation(error: unknown): ThrowLocation | undefined {
   const isOutside = ({ path }: StackFrame): boolean =>
-    !/^node:|(^|\/)node_modules\//.test(path) && !isInOwnFolder(path, ['src', 'dist'])
+    !/^node:|(^|\/)node_modules\//.test(path) && !isInSeedbedFolder(path, ['src', 'dist'])
   const shown = parseFrames(error)
   const outside = (shown.some(isOutside) ? shown : parseAllFrames(error)).filter(isOutside)
-  const users = outside.filter(({ path }) => !isInOwnFolder(path, ['servers', 'protocols', 'scenarios']))
+  const users = outside.filter(({ path }) => !isInSeedbedFolder(path, ['servers', 'protocols', 'scenarios']))
   const frames = users.length > 0 ? users : outside
   if (frames.length === 0) return undefined
   const lines = frames.slice(0, MAX_FRAMES).map((frame) => {
@@ -41,10 +41,10 @@ export function findThrowingPackage(
 ): { readonly name: string; readonly text: string } | undefined {
   const frames = parseAllFrames(error).filter(({ path }) => !path.startsWith('node:'))
   const inPackage = ({ path }: StackFrame): RegExpExecArray | null =>
-    isInOwnFolder(path, ['src', 'dist']) ? null : PACKAGE_PATH_PATTERN.exec(path)
+    isInSeedbedFolder(path, ['src', 'dist']) ? null : PACKAGE_PATH_PATTERN.exec(path)
   const end = frames.findIndex((frame) => inPackage(frame) === null)
   // Ignore packages that seedbed itself has called: they are not the user's dependencies.
-  if (frames.length === 0 || end === 0 || (end > 0 && isInOwnFolder(frames[end].path, ['src', 'dist'])))
+  if (frames.length === 0 || end === 0 || (end > 0 && isInSeedbedFolder(frames[end].path, ['src', 'dist'])))
     return undefined
   const [, name, file] = inPackage(frames[0])!
   const called = end > 0 ? inPackage(frames[end - 1])![1] : name
@@ -57,7 +57,7 @@ export function findThrowingPackage(
 /** Returns the installed package of the innermost frame outside Node and seedbed; undefined if that frame is in other code. @internal */
 export function findRunningPackage(error: unknown): string | undefined {
   const frame = parseFrames(error).find(
-    ({ path }) => !path.startsWith('node:') && !isInOwnFolder(path, ['src', 'dist']),
+    ({ path }) => !path.startsWith('node:') && !isInSeedbedFolder(path, ['src', 'dist']),
   )
   const found = frame && PACKAGE_PATH_PATTERN.exec(frame.path)
   return found ? `the package ${found[1]} (${found[2]}:${frame.line})` : undefined
@@ -106,7 +106,7 @@ export function appendLocation(sentence: string, at: Pick<ThrowLocation, 'place'
   return at === undefined ? sentence : sentence.replace(/:?$/m, (end) => ` at ${at.place}${end}`)
 }
 
-function isInOwnFolder(path: string, folders: readonly string[]): boolean {
+function isInSeedbedFolder(path: string, folders: readonly string[]): boolean {
   return PACKAGE_ROOT !== undefined && folders.some((folder) => path.startsWith(`${PACKAGE_ROOT}${folder}/`))
 }
 

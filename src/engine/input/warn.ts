@@ -5,4 +5,4 @@ export function warn(sentence: string): void {
 }
 
 /** Appends a warning's stable id, such as `[fault-never-drawn]`, which users can look up in docs/reference/warnings.md. */
-export const withCode = (code: string, message: string): string => `${message} [${code}]`
+export const appendWarningCode = (code: string, message: string): string => `${message} [${code}]`

@@ -15,7 +15,7 @@ const activeTurn = shareAcrossRealms('turn', (realm) =>
 export const COUNTER = '$seedbedSteps'
 
 /** The number of steps (such as loop iterations) that instrumented code may take between two checks for an infinite loop. */
-export const STEP_BATCH_SIZE = 100_000
+export const STEPS_BETWEEN_LIMIT_CHECKS = 100_000
 
 /** A position in compiled code: the number of its file, its line and its column. */
 type CodePosition = [file: number, line: number, column: number]
@@ -25,7 +25,7 @@ type CodePosition = [file: number, line: number, column: number]
  * offset of its loop or function, which checks the step limit.
  */
 class StepCounter {
-  left = STEP_BATCH_SIZE
+  left = STEPS_BETWEEN_LIMIT_CHECKS
   /** Enforces the infinite-loop limit for handlers that run without a `World`, as in the model checker. */
   withoutWorld: Pick<StepBudget, 'refill'> | undefined = undefined
   /** An optional observer to which instrumented programs report the branches that they take and the errors that they catch. */
@@ -49,7 +49,7 @@ class StepCounter {
   refill(offset: number): void {
     const { turn } = activeTurn
     if (turn === null && this.withoutWorld !== undefined) this.withoutWorld.refill(offset)
-    else if (turn === null || turn.watched) this.left = STEP_BATCH_SIZE
+    else if (turn === null || turn.watched) this.left = STEPS_BETWEEN_LIMIT_CHECKS
     else turn.steps.refill(offset)
   }
 }

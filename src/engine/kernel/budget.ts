@@ -71,7 +71,7 @@ const RATE_SAMPLE_INTERVAL = 10_000
  * The number of events (per run, per node and per client operation) below which a run is never stopped for its event rate. It is several times
  * what the built-in scenarios need. More nodes and operations cause larger legitimate bursts.
  */
-const EVENT_ALLOWANCE = { run: 50_000, node: 6_000, operation: 100 }
+const MIN_EVENTS_FOR_RATE_CHECK = { run: 50_000, node: 6_000, operation: 100 }
 
 /**
  * The maximum number of events per node and virtual second: `growing` while the rate increases, `steady` otherwise. A higher rate counts as
@@ -100,7 +100,9 @@ class EventStormDetector {
     const events = times.length * RATE_SAMPLE_INTERVAL
     if (
       events <
-      EVENT_ALLOWANCE.run + EVENT_ALLOWANCE.node * nodes.length + EVENT_ALLOWANCE.operation * operations
+      MIN_EVENTS_FOR_RATE_CHECK.run +
+        MIN_EVENTS_FOR_RATE_CHECK.node * nodes.length +
+        MIN_EVENTS_FOR_RATE_CHECK.operation * operations
     )
       return false
     const duration = now - this.halfTime
@@ -115,7 +117,7 @@ class EventStormDetector {
 }
 
 /** How many of the last events before the event limit are tallied for the error message: enough to make a message loop stand out. */
-const HISTOGRAM_EVENT_COUNT = 1000
+const EVENT_HISTOGRAM_SAMPLE_SIZE = 1000
 
 /** Counts a run's events and virtual time, and ends the run when it reaches a limit. */
 export class RunBudget {
@@ -136,7 +138,7 @@ export class RunBudget {
 
   constructor(limits: Partial<Limits> | undefined, roster: NodeRegistry) {
     this.limits = { ...defaultLimits, ...limits }
-    this.nextCheck = Math.min(RATE_SAMPLE_INTERVAL, this.limits.events - HISTOGRAM_EVENT_COUNT + 1)
+    this.nextCheck = Math.min(RATE_SAMPLE_INTERVAL, this.limits.events - EVENT_HISTOGRAM_SAMPLE_SIZE + 1)
     this.roster = roster
     if (limits?.events === undefined) this.storm = new EventStormDetector(roster.nodes)
     this.scheduler = new Scheduler(this.limits.pending, () => this.exceeded('pending'))
@@ -155,13 +157,16 @@ export class RunBudget {
 
   private look(payload: unknown): void {
     const { storm, scheduler, events } = this
-    if (events > this.limits.events - HISTOGRAM_EVENT_COUNT) return this.nearLimit(payload)
+    if (events > this.limits.events - EVENT_HISTOGRAM_SAMPLE_SIZE) return this.nearLimit(payload)
     if (storm?.rages(scheduler.now)) {
       // Allow a few more events before aborting, and tally them, so that the error can name the runaway messages or timers.
       this.raging = toMillis(storm.halfTime)
-      this.limits = { ...this.limits, events: events + HISTOGRAM_EVENT_COUNT }
+      this.limits = { ...this.limits, events: events + EVENT_HISTOGRAM_SAMPLE_SIZE }
     }
-    this.nextCheck = Math.min(events + RATE_SAMPLE_INTERVAL, this.limits.events - HISTOGRAM_EVENT_COUNT + 1)
+    this.nextCheck = Math.min(
+      events + RATE_SAMPLE_INTERVAL,
+      this.limits.events - EVENT_HISTOGRAM_SAMPLE_SIZE + 1,
+    )
   }
 
   /** Counts a client operation. Each one lets the run handle more events before its event rate is checked. */
@@ -184,7 +189,7 @@ export class RunBudget {
   private exceeded(limit: 'events' | 'pending'): never {
     const { last, scheduler, roster } = this
     const { now } = scheduler
-    const standsStill = limit === 'events' && last?.since === now && this.events > HISTOGRAM_EVENT_COUNT
+    const standsStill = limit === 'events' && last?.since === now && this.events > EVENT_HISTOGRAM_SAMPLE_SIZE
     const busiest =
       limit === 'events' ? last!.busiest : EventHistogram.fromWaitingEvents(scheduler, roster.nodes)
     const since = limit === 'events' ? this.raging : undefined

@@ -4,7 +4,7 @@ import { RandomStreams } from './random.js'
 /** How many `env` calls of a crashed process throw in a row. After that, it is assumed to be in a retry loop, and its calls seem to succeed. */
 const MAX_CONSECUTIVE_THROWS = 32
 /** After this many `env` calls by a crashed process, the calls start to throw again, because some loops exit only on an error. */
-const THROW_CYCLE_LENGTH = 100_000
+const ENV_CALLS_BEFORE_RETHROW = 100_000
 
 /**
  * Stops a handler that keeps running after its node has crashed, because it caught the crash exception. At first, each `env` call throws
@@ -21,7 +21,7 @@ export class CrashUnwinder {
   throwsIn(event: number): boolean {
     if (event !== this.event) this.uses = 0
     this.event = event
-    return this.uses++ % THROW_CYCLE_LENGTH < MAX_CONSECUTIVE_THROWS
+    return this.uses++ % ENV_CALLS_BEFORE_RETHROW < MAX_CONSECUTIVE_THROWS
   }
 }
 

@@ -49,7 +49,7 @@ export interface Disk {
  * The key of an optional property on the array passed to `disk.replace`. It holds records to hash into the run's digest instead of the real
  * ones, so that built-in classes such as `Durable` can change their storage format without changing the digests of saved failures.
  */
-export const DIGEST_RECORDS_KEY = Symbol.for('seedbed.hashed-as')
+export const RECORDS_TO_HASH_KEY = Symbol.for('seedbed.hashed-as')
 
 /** @throws TypeError for a length that would silently remove the wrong records, such as the -1 of `indexOf` */
 export function checkTruncateLength(length: number): void {

@@ -44,7 +44,7 @@ const hasToJson = (value: unknown): value is { toJSON(): unknown } =>
   typeof value === 'object' && value !== null && 'toJSON' in value && typeof value.toJSON === 'function'
 
 /** Returns whether plain JSON cannot represent a value. @param withTexts - whether to also count strings that begin with the tag marker `~` */
-function needsTags(given: unknown, withTexts: boolean): boolean {
+function needsTaggedEncoding(given: unknown, withTexts: boolean): boolean {
   if (isUint8Array(given)) return true
   // Inspect the result of `toJSON`, as `JSON.stringify` does. The object's own fields are irrelevant, and may contain cycles.
   const value = hasToJson(given) ? given.toJSON() : given
@@ -52,8 +52,8 @@ function needsTags(given: unknown, withTexts: boolean): boolean {
   if (typeof value !== 'object' || value === null) return toTaggedString(value) !== undefined
   if (isUint8Array(value)) return true
   if (Array.isArray(value)) {
-    for (const item of value) if (needsTags(item, withTexts)) return true
-  } else for (const key in value) if (needsTags(value[key as never], withTexts)) return true
+    for (const item of value) if (needsTaggedEncoding(item, withTexts)) return true
+  } else for (const key in value) if (needsTaggedEncoding(value[key as never], withTexts)) return true
   return false
 }
 
@@ -63,7 +63,7 @@ function replaceWithTag(this: Record<string, unknown>, key: string, value: unkno
 }
 
 const stringifyWithTags = (value: unknown): string =>
-  needsTags(value, true) ? JSON.stringify(value, replaceWithTag) : JSON.stringify(value)
+  needsTaggedEncoding(value, true) ? JSON.stringify(value, replaceWithTag) : JSON.stringify(value)
 
 /** Freezes a value, and encodes it as a string. @throws TypeError if it is not plain data */
 export function encode(value: unknown): string {
@@ -126,7 +126,7 @@ const TAGGED_SNAPSHOT_PREFIX = '["~",'
 
 /** Encodes a snapshot of plain data without loss. It freezes nothing, because the state may keep changing. @internal */
 export function encodeSnapshot(content: unknown): string {
-  const plain = needsTags(content, false) ? undefined : JSON.stringify(content)
+  const plain = needsTaggedEncoding(content, false) ? undefined : JSON.stringify(content)
   return plain === undefined || plain.startsWith(TAGGED_SNAPSHOT_PREFIX)
     ? `${TAGGED_SNAPSHOT_PREFIX}${JSON.stringify(content, replaceWithTag)}]`
     : plain

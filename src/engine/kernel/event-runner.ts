@@ -6,7 +6,7 @@ import type { NodeId } from './env.js'
 import { NondeterminismError, outsideHandlers, type WorldGuard } from './guard/index.js'
 import type { Lifecycle } from './lifecycle.js'
 import { LimitError } from './limits.js'
-import { canIgnoreMessages, isServeOnlyNode, MissingHandlerError } from './missing-handler.js'
+import { canIgnoreMessages, isRpcOnlyNode, MissingHandlerError } from './missing-handler.js'
 import { EventKind, NONE } from './observer.js'
 import type { ClientProcess, Process } from './process.js'
 import type { NodeRegistry } from './node-registry.js'
@@ -72,7 +72,7 @@ export class EventRunner {
     if (calls.hasCalls && isCallMessage(payload)) return calls.receive(node, from, payload)
     const process = node.process!
     if (process.receive !== undefined) return process.receive(payload, from)
-    if (canIgnoreMessages(process, node.role) || isServeOnlyNode(process, this.parts.roster.nodes))
+    if (canIgnoreMessages(process, node.role) || isRpcOnlyNode(process, this.parts.roster.nodes))
       return undefined
     throw MissingHandlerError.ofMessage(node, from)
   }

@@ -16,49 +16,49 @@ export const afterMicrotasks: (callback: () => void) => void = findRealSetImmedi
 
 /** Like `afterMicrotasks`, but returns a promise. */
 export function waitForMacrotask(): Promise<void> {
-  return new Promise((resolve) => scheduleForOwners(batchOwners, () => afterMicrotasks(resolve)))
+  return new Promise((resolve) => scheduleWithBatchHooks(currentBatchHooks, () => afterMicrotasks(resolve)))
 }
 
 /** The hooks of the nested `runInOwnMacrotasks` calls that the current macrotask belongs to, the outermost first. */
-let batchOwners: readonly BatchHooks[] = []
-const activeOwners = new WeakSet<BatchHooks>()
+let currentBatchHooks: readonly BatchHooks[] = []
+const activeBatchHooks = new WeakSet<BatchHooks>()
 
 /**
  * Runs `work`, calling `owner.begins` whenever it resumes and `owner.ends` whenever it yields the thread. No unrelated code runs in between.
  * The calls stop once `work` has awaited anything other than `waitForMacrotask` and `repeatInMacrotasks`.
  */
 export async function runInOwnMacrotasks<T>(work: () => Promise<T>, owner: BatchHooks): Promise<T> {
-  activeOwners.add(owner)
+  activeBatchHooks.add(owner)
   await new Promise<void>((resolve) =>
-    scheduleForOwners([...batchOwners, owner], () => afterMicrotasks(resolve)),
+    scheduleWithBatchHooks([...currentBatchHooks, owner], () => afterMicrotasks(resolve)),
   )
   try {
     return await work()
   } finally {
-    activeOwners.delete(owner)
-    if (batchOwners.includes(owner)) owner.ends()
-    batchOwners = batchOwners.filter((one) => one !== owner)
+    activeBatchHooks.delete(owner)
+    if (currentBatchHooks.includes(owner)) owner.ends()
+    currentBatchHooks = currentBatchHooks.filter((one) => one !== owner)
   }
 }
 
 /** Brackets the macrotasks that `request` schedules: one before them calls each hook's `begins`, and one after them calls `ends`. */
-function scheduleForOwners(these: readonly BatchHooks[], request: () => void): void {
+function scheduleWithBatchHooks(these: readonly BatchHooks[], request: () => void): void {
   if (these.length === 0) return request()
   afterMicrotasks(() => {
-    batchOwners = these.filter((one) => activeOwners.has(one))
-    for (const one of batchOwners) one.begins()
+    currentBatchHooks = these.filter((one) => activeBatchHooks.has(one))
+    for (const one of currentBatchHooks) one.begins()
   })
   request()
   afterMicrotasks(() => {
-    for (const one of [...batchOwners].reverse()) one.ends()
-    batchOwners = []
+    for (const one of [...currentBatchHooks].reverse()) one.ends()
+    currentBatchHooks = []
   })
 }
 
 /** The maximum number of macrotasks that are scheduled in one batch. */
 const MAX_BATCH_SIZE = 32
 /** The maximum number of macrotasks per batch within `runInOwnMacrotasks`. It is higher, because the hooks around each batch are expensive. */
-const MAX_OWNED_BATCH_SIZE = 1_024
+const MAX_BATCH_SIZE_WITH_HOOKS = 1_024
 
 /**
  * Callbacks around a batch of macrotasks (turns) that are scheduled at once. The runtime runs them consecutively, and lets promises settle
@@ -95,29 +95,32 @@ export function repeatInMacrotasks(work: () => boolean, batch: BatchHooks): Prom
       batch.ends()
       begun = false
       if (finish !== null) finish()
-      else scheduleForOwners(batchOwners, ask)
+      else scheduleWithBatchHooks(currentBatchHooks, ask)
     }
     // The batch size doubles each time, so work that rarely awaits leaves few macrotasks unused.
     const ask = (): void => {
       for (let n = 0; n < length; n++) afterMicrotasks(turn)
       afterMicrotasks(end)
-      length = Math.min(2 * length, batchOwners.length === 0 ? MAX_BATCH_SIZE : MAX_OWNED_BATCH_SIZE)
+      length = Math.min(
+        2 * length,
+        currentBatchHooks.length === 0 ? MAX_BATCH_SIZE : MAX_BATCH_SIZE_WITH_HOOKS,
+      )
     }
-    scheduleForOwners(batchOwners, ask)
+    scheduleWithBatchHooks(currentBatchHooks, ask)
   })
 }
 
 /** The MessageChannel port that all callbacks share, because creating a channel costs more than using it. */
 let port: Port | undefined
 const pendingCallbacks: (() => void)[] = []
-let afterTurnListener: (() => void) | undefined
+let afterMacrotaskListener: (() => void) | undefined
 
 /**
  * Sets a listener that runs after each of the simulator's macrotasks and its microtasks, before any other page code. It is a second `message`
  * listener, since browsers drain microtasks between listeners. Returns false if macrotasks do not use a MessageChannel.
  */
-export function setAfterTurnListener(listener: () => void): boolean {
-  afterTurnListener = listener
+export function setAfterMacrotaskListener(listener: () => void): boolean {
+  afterMacrotaskListener = listener
   return afterMicrotasks === deferByMessageChannel
 }
 
@@ -125,7 +128,7 @@ function deferByMessageChannel(callback: () => void): void {
   if (port === undefined) {
     const { port1, port2 } = new channelGlobals.MessageChannel()
     port1.onmessage = () => pendingCallbacks.shift()!()
-    port1.addEventListener('message', () => afterTurnListener?.())
+    port1.addEventListener('message', () => afterMacrotaskListener?.())
     port = port2
   }
   pendingCallbacks.push(callback)

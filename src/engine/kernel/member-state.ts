@@ -101,11 +101,11 @@ export const getClusterMetadata = (factory: object): ClusterMetadata | undefined
  * Tracks an optimistic shortcut. Giving each node its own globals and built-in objects doubles a run's cost, so a run may skip that. If any
  * global has changed by its end, the run is repeated with isolation.
  */
-export interface GlobalsUse {
+export interface GlobalsIsolationState {
   readonly skipsIsolation: boolean
   /** Whether the run has changed any globals. Undefined if no node has loaded a module with `loadModule`. */
   hasChanges?: boolean
 }
 
-/** The key of the run's `GlobalsUse` in `SimNode.belongings`, the per-node storage that survives restarts. */
-export const GLOBALS_USE = 'globals-use'
+/** The key of the run's `GlobalsIsolationState` in `SimNode.belongings`, the per-node storage that survives restarts. */
+export const GLOBALS_ISOLATION_KEY = 'globals-use'

@@ -14,7 +14,7 @@ export function canIgnoreMessages(process: Process, role: string): boolean {
 }
 
 /** Returns whether a process only handles RPCs (`serve`) while other servers handle plain messages. It may then ignore their broadcasts. */
-export function isServeOnlyNode(service: Process, nodes: readonly SimNode[]): boolean {
+export function isRpcOnlyNode(service: Process, nodes: readonly SimNode[]): boolean {
   const mayReceive = ({ role, process }: SimNode): boolean =>
     role === 'server' && (process === null || process.receive !== undefined)
   return service.serve !== undefined && nodes.some(mayReceive)

@@ -5,7 +5,7 @@ const MAX_NESTING_DEPTH = 64
 
 /** The deep-frozen values that contain a Uint8Array. Typed arrays cannot be frozen, so each receiver gets its own copy of such a value. */
 const valuesWithBytes = new WeakSet<object>()
-let hasSealedBytes = false
+let hasEverHashedBytes = false
 let foundBytes = false
 
 /** The minimum array length for caching the hashes of its items. This helps programs that write or send their whole log repeatedly. */
@@ -16,7 +16,7 @@ const itemHashCache = new WeakMap<object, { readonly words: readonly number[]; r
 let recordedHashWords: number[] | null = null
 
 /** The most recently frozen object and its hash. This avoids hashing a broadcast message again for each receiver. */
-const lastSealed: { value: unknown; hash: number } = { value: {}, hash: 0 }
+const lastHashedObject: { value: unknown; hash: number } = { value: {}, hash: 0 }
 
 /**
  * Deep-freezes a message or disk record and returns a hash of its content, in one traversal. Freezing keeps nodes from sharing mutable data:
@@ -27,15 +27,15 @@ const lastSealed: { value: unknown; hash: number } = { value: {}, hash: 0 }
  * @internal
  */
 export function seal(value: unknown): number {
-  if (value === lastSealed.value) return lastSealed.hash
+  if (value === lastHashedObject.value) return lastHashedObject.hash
   foundBytes = false
   recordedHashWords = null
   try {
-    const hash = sealValue(value, 0x5eedbed, 0)
+    const hash = freezeAndHashValue(value, 0x5eedbed, 0)
     if (foundBytes) valuesWithBytes.add(value as object)
     else if (typeof value === 'object') {
-      lastSealed.value = value
-      lastSealed.hash = hash
+      lastHashedObject.value = value
+      lastHashedObject.hash = hash
     }
     return hash
   } catch (error) {
@@ -47,9 +47,11 @@ export function seal(value: unknown): number {
 /** A placeholder thrown for a value that is not plain data. `seal` catches it, and only then searches for the path to put in the real error. */
 const NOT_PLAIN_ERROR = new TypeError('not plain data')
 
-function sealValue(value: unknown, hash: number, depth: number): number {
+function freezeAndHashValue(value: unknown, hash: number, depth: number): number {
   if (typeof value === 'object' && value !== null) {
-    return Array.isArray(value) ? sealArray(value, hash, depth) : sealObject(value, hash, depth)
+    return Array.isArray(value)
+      ? freezeAndHashArray(value, hash, depth)
+      : freezeAndHashObject(value, hash, depth)
   }
   return hashLeaf(value, hash)
 }
@@ -64,14 +66,15 @@ function hashLeaf(value: unknown, hash: number): number {
   throw NOT_PLAIN_ERROR
 }
 
-function sealArray(value: readonly unknown[], hash: number, depth: number): number {
+function freezeAndHashArray(value: readonly unknown[], hash: number, depth: number): number {
   if (depth > MAX_NESTING_DEPTH) throw NOT_PLAIN_ERROR
   hash = addHashWord(hash, value.length ^ 0x41727279)
   const isLong = value.length >= MIN_CACHED_ARRAY_LENGTH
   for (let i = 0; i < value.length; i++) {
     const item = value[i]
-    if (isLong && typeof item === 'object' && item !== null) hash = sealItem(item, hash, depth + 1)
-    else hash = sealValue(item, hash, depth + 1)
+    if (isLong && typeof item === 'object' && item !== null)
+      hash = freezeAndHashArrayItem(item, hash, depth + 1)
+    else hash = freezeAndHashValue(item, hash, depth + 1)
   }
   Object.freeze(value)
   return hash
@@ -85,7 +88,7 @@ function isBytes(value: object): value is Uint8Array {
 }
 
 /** Deep-freezes and hashes an item of a long array. An item that is already frozen has been seen before, so its hash input is cached. */
-function sealItem(item: object, hash: number, depth: number): number {
+function freezeAndHashArrayItem(item: object, hash: number, depth: number): number {
   const known = itemHashCache.get(item)
   // Bypass the cache if the item is now nested deeper than before, because it might exceed `MAX_NESTING_DEPTH`.
   if (known !== undefined && depth <= known.depth) {
@@ -93,9 +96,9 @@ function sealItem(item: object, hash: number, depth: number): number {
     for (let i = 0; i < words.length; i++) hash = addHashWord(hash, words[i])
     return hash
   }
-  if (recordedHashWords !== null || !Object.isFrozen(item)) return sealValue(item, hash, depth)
+  if (recordedHashWords !== null || !Object.isFrozen(item)) return freezeAndHashValue(item, hash, depth)
   const words: number[] = (recordedHashWords = [])
-  hash = sealValue(item, hash, depth)
+  hash = freezeAndHashValue(item, hash, depth)
   if (recordedHashWords === words) itemHashCache.set(item, { words, depth })
   recordedHashWords = null
   return hash
@@ -106,7 +109,7 @@ function addHashWord(hash: number, word: number): number {
   return mix(hash, word)
 }
 
-function sealObject(value: object, hash: number, depth: number): number {
+function freezeAndHashObject(value: object, hash: number, depth: number): number {
   const prototype: unknown = Object.getPrototypeOf(value)
   if ((!isObjectPrototype(prototype) && prototype !== null) || depth > MAX_NESTING_DEPTH) {
     if (isBytes(value)) return hashBytes(value, hash)
@@ -118,7 +121,7 @@ function sealObject(value: object, hash: number, depth: number): number {
     // Fast path: numbers and strings are the most frequent field types, so they skip the recursive call.
     if (typeof field === 'number') hash = hashNumber(hash, field, addHashWord)
     else if (typeof field === 'string') hash = addHashWord(hash, hashString(field))
-    else hash = sealValue(field, hash, depth + 1)
+    else hash = freezeAndHashValue(field, hash, depth + 1)
     // Hash only the length and last letter of each key. They distinguish nearly all property names at almost no cost.
     const { length } = key
     names = Math.imul(names, 31) + (length << 8) + key.charCodeAt(length - 1)
@@ -128,7 +131,7 @@ function sealObject(value: object, hash: number, depth: number): number {
 }
 
 function hashBytes(bytes: Uint8Array, hash: number): number {
-  hasSealedBytes = foundBytes = true
+  hasEverHashedBytes = foundBytes = true
   // Byte arrays stay mutable, so the hash of an item that contains one must not be cached.
   recordedHashWords = null
   hash = mix(hash, bytes.length ^ 0x42797465)
@@ -147,7 +150,7 @@ export function copyWithPlainBytes<T>(value: T): T {
 }
 
 function hasBytes(value: unknown): boolean {
-  return hasSealedBytes && typeof value === 'object' && value !== null && valuesWithBytes.has(value)
+  return hasEverHashedBytes && typeof value === 'object' && value !== null && valuesWithBytes.has(value)
 }
 
 /** Copies a Uint8Array or Buffer, and keeps its class. `Buffer.slice` would share the memory. */

@@ -1,4 +1,4 @@
-import { checkTruncateLength, checkRecords, DIGEST_RECORDS_KEY, type HostDisk } from './disk.js'
+import { checkTruncateLength, checkRecords, RECORDS_TO_HASH_KEY, type HostDisk } from './disk.js'
 import { hashString, mix } from './hash.js'
 import { EventKind, NONE } from './observer.js'
 import { copyIfHasBytes, seal } from './seal.js'
@@ -61,7 +61,7 @@ export class SimDisk implements HostDisk {
     if (!this.env.mayAct()) return void this.scratchFiles.set(file, [...records])
     this.attempt('writes', file, () => checkRecords(records))
     const ownHash = this.world.turn.sealFor('writes', file, records)
-    const hash = DIGEST_RECORDS_KEY in records ? seal(records[DIGEST_RECORDS_KEY]) : ownHash
+    const hash = RECORDS_TO_HASH_KEY in records ? seal(records[RECORDS_TO_HASH_KEY]) : ownHash
     const kept = this.env.released(records)
     this.attempt('writes', file, () => this.node.disk.replace(file, kept, this.safeFrom))
     this.wrote('replace', file, hash, kept)

@@ -18,7 +18,7 @@ import {
 } from './env.js'
 import { outsideHandlers } from './guard/index.js'
 import { hashString, mix } from './hash.js'
-import { OpenCall, type SimNode } from './sim-node.js'
+import { PendingRpc, type SimNode } from './sim-node.js'
 import { EventKind, NONE } from './observer.js'
 import type { RandomStream } from './random.js'
 import { waitForever, CrashUnwinder } from './crash-unwinder.js'
@@ -34,7 +34,7 @@ export class SimEnv implements ClientEnv, HostEnv, QueueingEnv, EnvWithSettings 
   readonly id: NodeId
   readonly peers: readonly NodeId[]
   readonly disk: HostDisk
-  readonly calls = new Map<number, OpenCall>()
+  readonly calls = new Map<number, PendingRpc>()
   host: HostHooks | null = null
   private readonly incarnation: number
   /** The time at which this process started, by the node's monotonic clock. */
@@ -177,9 +177,9 @@ export class SimEnv implements ClientEnv, HostEnv, QueueingEnv, EnvWithSettings 
     if (wrong !== undefined) throw this.mistake(wrong)
     this.world.calls.hasCalls = true
     const id = this.node.nextCall++
-    const open = new OpenCall<R>()
+    const open = new PendingRpc<R>()
     if (this.world.placesOfCalls) open.caller = new Error('called')
-    this.calls.set(id, open as OpenCall)
+    this.calls.set(id, open as PendingRpc)
     this.send(to, createCallRequest(id, request, options))
     this.world.timers.wakeAfter(this.node, this.node.clock.duration(timeout), () => {
       if (!this.calls.delete(id)) return false

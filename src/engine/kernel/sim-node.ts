@@ -58,7 +58,7 @@ export interface CrashCountdown {
 /** The part of a process's environment (`SimEnv`) that the simulator itself uses. */
 export interface IncarnationEnv {
   /** The process's RPCs (`env.call`) that still wait for a reply, by call id. */
-  readonly calls: Map<number, OpenCall>
+  readonly calls: Map<number, PendingRpc>
   send(to: NodeId, message: unknown): void
   /** The hooks of the adapter that runs a Node.js program on this node; null for a process written against `Env`. */
   readonly host: HostHooks | null
@@ -172,7 +172,7 @@ export class SimNode {
 }
 
 /** An RPC (`env.call`) that waits for its reply. */
-export class OpenCall<R = unknown> {
+export class PendingRpc<R = unknown> {
   resolve!: (value: R) => void
   private reject!: (error: Error) => void
   /** The stack trace of the `env.call`, to attach to its error if it fails. Set only if call stacks are recorded. */

@@ -1,4 +1,4 @@
-import { actingTurn, STEP_BATCH_SIZE, counter } from './active-turn.js'
+import { actingTurn, STEPS_BETWEEN_LIMIT_CHECKS, counter } from './active-turn.js'
 import type { NodeId } from './env.js'
 import { captureFullStack } from './guard/calling-line.js'
 import { getCurrentEvent, outsideHandlers, getLightGuard } from './guard/context.js'
@@ -10,9 +10,9 @@ import { shareClassIdentity } from '../input/index.js'
 export const MAX_STEPS = 2_000_000_000
 
 /** How many steps a send, write or log line counts towards the infinite-loop limit. A loop that only sends hits `limits.pending` first. */
-export const STEPS_PER_EFFECT = 1_000
+export const STEP_COST_PER_SIDE_EFFECT = 1_000
 /** The final fraction of the step limit, during which stacks are recorded to locate the infinite loop. */
-const STACK_SAMPLING_SHARE = 0.01
+const STACK_SAMPLING_STEP_FRACTION = 0.01
 
 /**
  * Returns the shared memory that a watchdog thread polls to detect a hang in uninstrumented code. Index 0 counts events. Index 1 is the seed
@@ -61,7 +61,7 @@ export class StepLimit implements StepBudget {
     private readonly endless: (node: NodeId, error: EndlessError) => void,
     private readonly acting = getActiveNode,
   ) {
-    this.batch = Math.min(STEP_BATCH_SIZE, Math.floor(limit * STACK_SAMPLING_SHARE))
+    this.batch = Math.min(STEPS_BETWEEN_LIMIT_CHECKS, Math.floor(limit * STACK_SAMPLING_STEP_FRACTION))
   }
 
   occupy(seed: number | undefined): void {
@@ -80,13 +80,13 @@ export class StepLimit implements StepBudget {
   /** Charges steps to the current event, and returns how many remain before the infinite-loop limit. */
   private spend(steps: number): number {
     this.spent += steps
-    return this.limit - this.spent - this.effects * STEPS_PER_EFFECT
+    return this.limit - this.spent - this.effects * STEP_COST_PER_SIDE_EFFECT
   }
 
   refill(offset: number): void {
     const isOfHandler = this.acting() !== undefined || getLightGuard()?.handles === true
     const rest = isOfHandler ? this.spend(this.granted - counter.left) : Infinity
-    const examines = rest < 2 * this.batch + this.limit * STACK_SAMPLING_SHARE
+    const examines = rest < 2 * this.batch + this.limit * STACK_SAMPLING_STEP_FRACTION
     counter.left = this.granted = examines ? 0 : this.batch
     if (!examines) return
     const stacks = (this.examined ??= new Map<number, readonly string[]>())

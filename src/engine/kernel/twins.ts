@@ -11,7 +11,7 @@ export const withoutTwin = (id: string): NodeId =>
   id.endsWith(TWIN_SUFFIX) ? id.slice(0, -TWIN_SUFFIX.length) : id
 
 /** An active `twins` fault: a node runs as two instances with the same name. */
-interface TwinPeriod {
+interface ActiveTwinsFault {
   readonly node: SimNode
   /** The peers that reach only the duplicated node's first instance, and those that reach only its second. */
   readonly groups: readonly [ReadonlySet<NodeId>, ReadonlySet<NodeId>]
@@ -21,14 +21,14 @@ interface TwinPeriod {
 
 /** Decides which instances get a message while the `twins` fault runs a node twice. */
 export class TwinRouter {
-  private readonly periods = new Set<TwinPeriod>()
+  private readonly periods = new Set<ActiveTwinsFault>()
 
   get exist(): boolean {
     return this.periods.size > 0
   }
 
   /** Activates a `twins` fault. The returned function ends it, and reports whether another such fault still duplicates the node. */
-  begin(period: TwinPeriod): () => boolean {
+  begin(period: ActiveTwinsFault): () => boolean {
     this.periods.add(period)
     return () => {
       this.periods.delete(period)
@@ -46,7 +46,7 @@ export class TwinRouter {
     return receivers
   }
 
-  private of(node: SimNode): readonly TwinPeriod[] {
+  private of(node: SimNode): readonly ActiveTwinsFault[] {
     return [...this.periods].filter((period) => period.node.name === node.name)
   }
 

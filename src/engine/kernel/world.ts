@@ -37,7 +37,7 @@ import { Turn } from './turn.js'
 /** The default simulated calendar date at the start of a run. It is chosen so that the dates in certificates and tokens are plausible. */
 export const DEFAULT_START_DATE = '2030-01-01'
 
-const skipSealing = (): number => 0
+const skipFreezeAndHash = (): number => 0
 
 /** The dependencies and options of a simulation (`World`). @internal */
 export interface WorldOptions {
@@ -133,7 +133,7 @@ export class World implements WorldServices, BatchHooks {
     const turn = new Turn(scheduler, observer, listener, steps, (error, promise) =>
       this.escaped(error, promise),
     )
-    if (options.seals === false) turn.seal = skipSealing
+    if (options.seals === false) turn.seal = skipFreezeAndHash
     const traffic = new MessageRouter(turn, scheduler, roster, transport, listener)
     const timers = new TimerScheduler(turn, scheduler)
     const lifecycle = new Lifecycle(turn, scheduler, traffic, timers, listener, (node) => this.boot(node))

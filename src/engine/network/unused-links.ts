@@ -1,8 +1,8 @@
 import type { Condition } from './condition.js'
 
-type Conditions = readonly Condition[]
+type LinkImpairments = readonly Condition[]
 
-const NO_CONDITIONS: Conditions = []
+const NO_IMPAIRMENTS: LinkImpairments = []
 
 /** A fault on all links from one set of nodes to another. `from` and `to` map each node's index to its position in the fault's node list. */
 export interface LinkSelection {
@@ -21,9 +21,11 @@ export const isLinkSelected = (area: LinkSelection, from: number, to: number): b
  * memory, these links have no objects of their own, and share arrays of faults.
  */
 export class UnusedLinks {
-  private readonly lists: (Conditions | undefined)[] = []
+  private readonly lists: (LinkImpairments | undefined)[] = []
   /** Memoises the last edit of a link's fault array. The next link usually gets the same edit, and can then share the resulting array. */
-  private last: { from: Conditions; condition: Condition; adds: boolean; to: Conditions } | undefined
+  private last:
+    | { from: LinkImpairments; condition: Condition; adds: boolean; to: LinkImpairments }
+    | undefined
 
   private readonly areas = new Set<LinkSelection>()
   /** The order in which link faults were activated. They are applied to a message in this order, which affects the outcome. */
@@ -43,7 +45,7 @@ export class UnusedLinks {
   /** Adds an active fault to an unused link, given by its index. */
   add(link: number, condition: Condition): void {
     this.ranks.set(condition, this.added++)
-    this.change(link, this.lists[link] ?? NO_CONDITIONS, condition, true)
+    this.change(link, this.lists[link] ?? NO_IMPAIRMENTS, condition, true)
   }
 
   /** Removes an active fault from an unused link. Returns whether the link had it. */
@@ -55,16 +57,16 @@ export class UnusedLinks {
   }
 
   /** Hands over a link's active faults, in activation order, when the link is used for the first time. */
-  take(link: number, from: number, to: number): Conditions {
-    const list = this.lists[link] ?? NO_CONDITIONS
-    if (list !== NO_CONDITIONS) this.lists[link] = undefined
+  take(link: number, from: number, to: number): LinkImpairments {
+    const list = this.lists[link] ?? NO_IMPAIRMENTS
+    if (list !== NO_IMPAIRMENTS) this.lists[link] = undefined
     if (this.areas.size === 0 || from === to) return list
     const all = [...list]
     for (const area of this.areas) if (isLinkSelected(area, from, to)) all.push(area.condition)
     return all.sort((one, other) => this.ranks.get(one)! - this.ranks.get(other)!)
   }
 
-  private change(link: number, from: Conditions, condition: Condition, adds: boolean): void {
+  private change(link: number, from: LinkImpairments, condition: Condition, adds: boolean): void {
     const { last } = this
     if (last?.from !== from || last.condition !== condition || last.adds !== adds) {
       const at = from.indexOf(condition)

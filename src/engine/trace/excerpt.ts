@@ -1,7 +1,7 @@
 import { EventKind, NONE } from '../kernel/observer.js'
 import { toMillis, type Micros } from '../kernel/time.js'
 import { isContinuation, normalizeLogLine, getLogSeverity } from './log-level.js'
-import { isArrival, Trace, type Gap, type TraceEvent } from './trace.js'
+import { isDeliveryOrDrop, Trace, type Gap, type TraceEvent } from './trace.js'
 
 interface ExcerptRow {
   /** The position of the event in the whole run. */
@@ -23,7 +23,7 @@ const MAX_EVENTS_BEFORE = 16_000
 const MAX_EVENTS_AFTER = 8_000
 
 /** How many events back a delivery can look up the per-link sequence number of its send: the size of a ring buffer. A power of two. */
-const ORDINAL_BUFFER_SIZE = 1 << 17
+const MESSAGE_NUMBER_BUFFER_SIZE = 1 << 17
 
 /** The event kinds that a partial trace never omits. They are few, because they mostly result from planned faults. */
 const ALWAYS_KEPT_KINDS = new Set<number>([
@@ -81,7 +81,7 @@ export class Excerpt extends Trace {
   private count = 0
   private readonly left: Gap[] = []
   /** A ring buffer of the per-link sequence numbers of recent messages, indexed by the id of their send event. */
-  private readonly ordinals = new Int32Array(ORDINAL_BUFFER_SIZE)
+  private readonly ordinals = new Int32Array(MESSAGE_NUMBER_BUFFER_SIZE)
   /** Whether events are currently being omitted, so that the next omitted event extends the last `Gap` instead of starting a new one. */
   private within = false
   private readonly lastLines = new Map<number, LogTail>()
@@ -128,8 +128,8 @@ export class Excerpt extends Trace {
   ): void {
     this.trail.push(digest)
     const place = this.count++
-    const ordinal = isArrival(kind) ? this.ordinalOf(cause) : sent
-    this.ordinals[place % ORDINAL_BUFFER_SIZE] = ordinal
+    const ordinal = isDeliveryOrDrop(kind) ? this.ordinalOf(cause) : sent
+    this.ordinals[place % MESSAGE_NUMBER_BUFFER_SIZE] = ordinal
     const row = { place, kind, time, node, peer, cause, payload, ordinal }
     const at = toMillis(time)
     while (this.moments.length > 0 && at > this.moments[0]) this.pass()
@@ -151,9 +151,9 @@ export class Excerpt extends Trace {
   }
 
   private ordinalOf(place: number): number {
-    return place === NONE || this.count - place > ORDINAL_BUFFER_SIZE
+    return place === NONE || this.count - place > MESSAGE_NUMBER_BUFFER_SIZE
       ? NONE
-      : this.ordinals[place % ORDINAL_BUFFER_SIZE]
+      : this.ordinals[place % MESSAGE_NUMBER_BUFFER_SIZE]
   }
 
   private pass(): void {

@@ -53,7 +53,7 @@ export const getMessageFormat = (factory: object): MessageFormat | undefined =>
   (factory as { readonly [MESSAGE_FORMAT_KEY]?: MessageFormat })[MESSAGE_FORMAT_KEY]
 
 /** Observes the requests and responses on an HTTP/2 or gRPC connection. */
-export interface CallObserver {
+export interface Http2RequestObserver {
   /** Returns the route under which statistics group a request such as `GET /orders/7`. */
   routeOf(request: string): string
   asked(): void
@@ -63,7 +63,7 @@ export interface CallObserver {
 }
 
 /** Parses the bytes of one HTTP/2 connection, and reports its requests and responses to an observer. */
-export interface CallCounter {
+export interface Http2RequestTracker {
   /** The HTTP/2 requests whose responses are not complete yet. */
   readonly open: ReadonlyMap<number, { readonly route: string; readonly status: string }>
   read(fromClient: boolean, data: string): void
@@ -72,7 +72,7 @@ export interface CallCounter {
 /** The decoder for HTTP/2 traffic. Unlike other message formats, it is not tied to one kind of server. */
 export interface Http2Format extends MessageFormat {
   recognises(opening: string): boolean
-  counter(observer: CallObserver): CallCounter
+  counter(observer: Http2RequestObserver): Http2RequestTracker
 }
 
 /** Holds the HTTP/2 decoder, which only runs with Node.js programs need to load. It is global, because this module may be loaded twice. */

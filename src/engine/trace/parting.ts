@@ -15,7 +15,7 @@ export interface Parting {
  * How many events to step back from the first mismatch of two runs' per-event hashes, before comparing the events in full. These hashes have
  * only eight bits, so collisions may hide a divergence for a few events.
  */
-const UNCERTAIN_EVENTS = 16
+const DIVERGENCE_LOOKBACK_EVENTS = 16
 
 /**
  * Compares the events of two runs, for example before and after a change of the plan. The events that record the beginning and end of faults
@@ -38,7 +38,7 @@ const UNCERTAIN_EVENTS = 16
 export function partingOfRuns(one: TracedRun, other: TracedRun): Parting {
   const first = requireFullTrace(one)
   const second = requireFullTrace(other)
-  const certain = Math.max(0, first.trail.commonWith(second.trail) - UNCERTAIN_EVENTS)
+  const certain = Math.max(0, first.trail.commonWith(second.trail) - DIVERGENCE_LOOKBACK_EVENTS)
   let equal = 0
   for (let i = 0; i < certain; i++) if (!first.isFault(i)) equal++
   for (let i = certain, j = certain; ; i++, j++) {

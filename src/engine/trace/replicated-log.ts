@@ -19,7 +19,7 @@ const COMMIT_FIELD_NAMES = ['commitIndex', 'committed', 'committedIndex'] as con
 const SNAPSHOT_FIELD_NAMES = ['snapshotIndex', 'lastIncludedIndex'] as const
 
 /** Returns whether a process field with this name holds a replicated log or its commit index, such as `log` or `commitIndex`. */
-export function isPartOfLog(name: string): boolean {
+export function isLogFieldName(name: string): boolean {
   return ([...LOG_FIELD_NAMES, ...COMMIT_FIELD_NAMES] as readonly string[]).includes(name)
 }
 

@@ -4,7 +4,7 @@ import { EventKind, type Observer } from '../kernel/observer.js'
 import type { Micros } from '../kernel/time.js'
 
 /** The maximum number of distinct behaviours (combinations of event, outputs and resulting state) that one run records as coverage. */
-const MAX_SITUATIONS = 2_000
+const MAX_COVERAGE_POINTS = 2_000
 
 /**
  * Measures coverage as a set of situations. A situation combines a handled event, the kinds of its outputs, and the process's string and boolean
@@ -51,7 +51,7 @@ export class SituationCoverage implements Observer {
     }
     this.current[node] = this.last[node] = 0
     // Keep only 24 bits of the hash, because these numbers are written to the journal file of seed results.
-    if (this.reached.size < MAX_SITUATIONS) this.reached.add(situation >>> 8)
+    if (this.reached.size < MAX_COVERAGE_POINTS) this.reached.add(situation >>> 8)
   }
 
   private hashOf(text: string): number {

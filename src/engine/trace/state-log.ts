@@ -2,10 +2,10 @@ import { isMap, isNativePromise, isSet } from '../input/any-realm.js'
 import { getNodeState } from '../kernel/member-state.js'
 import type { View } from '../kernel/process.js'
 import { DISPLAY_VALUE, getDisplayValue } from '../kernel/shown-as.js'
-import { isPartOfLog, type LogChange, findReplicatedLog } from './replicated-log.js'
+import { isLogFieldName, type LogChange, findReplicatedLog } from './replicated-log.js'
 import { isPlain } from './process-log.js'
 import {
-  type ViewBox,
+  type ViewLogEntry,
   CommittedEntries,
   copyView,
   RoleFieldFinder,
@@ -144,7 +144,7 @@ export interface LastView extends ViewCopy {
   /** The node's wall clock at the end of the run, ms. */
   readonly clock: number
   /** The log entries that the node's `toView()` has ever marked as committed. */
-  readonly committed: readonly ViewBox[]
+  readonly committed: readonly ViewLogEntry[]
 }
 
 /** The fields of `SimNode` that `StateLog` reads. */
@@ -260,7 +260,7 @@ export class StateLog implements States {
     const names = Object.keys(changed)
     if (names.length === 0) return
     this.changes.push({ at, node: id, fields: changed })
-    const log = names.some(isPartOfLog) ? findReplicatedLog(process) : undefined
+    const log = names.some(isLogFieldName) ? findReplicatedLog(process) : undefined
     if (log !== undefined) this.logs.push({ at, node: id, ...log })
   }
 }

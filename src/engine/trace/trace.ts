@@ -8,7 +8,7 @@ import { isSameData } from './same-data.js'
 const CHUNK_SHIFT = 10
 const CHUNK_SIZE = 1 << CHUNK_SHIFT
 const CHUNK_MASK = CHUNK_SIZE - 1
-const MAX_TRAIL_EVENTS = 10_000_000
+const MAX_SAVED_EVENT_HASHES = 10_000_000
 
 /** Stores trace events in columns of typed arrays. It grows by adding chunks, so it never copies data. See `bench/ping-pong.ts` for its speed. */
 class TraceColumns {
@@ -111,7 +111,7 @@ class DigestTrail {
   /** Returns the per-event hash bytes in hexadecimal. It stops after ten million events, to keep failure files within their size limit. */
   toString(): string {
     let text = ''
-    for (let i = 0; i < Math.min(this.length, MAX_TRAIL_EVENTS); i++)
+    for (let i = 0; i < Math.min(this.length, MAX_SAVED_EVENT_HASHES); i++)
       text += this.bytes[i].toString(16).padStart(2, '0')
     return text
   }
@@ -136,7 +136,7 @@ export interface Gap {
 }
 
 /** Returns whether an event is the delivery or the loss of a message. The `cause` of such an event is the message's send event. */
-export function isArrival(kind: number): boolean {
+export function isDeliveryOrDrop(kind: number): boolean {
   return kind === EventKind.deliver || kind === EventKind.drop
 }
 
@@ -211,7 +211,15 @@ export class Trace {
   ): void {
     this.trail.push(digest)
     const { columns } = this
-    columns.push(time, kind, node, peer, cause, payload, isArrival(kind) ? columns.ordinal(cause) : ordinal)
+    columns.push(
+      time,
+      kind,
+      node,
+      peer,
+      cause,
+      payload,
+      isDeliveryOrDrop(kind) ? columns.ordinal(cause) : ordinal,
+    )
   }
 
   /** Returns the event at a position. */

@@ -11,13 +11,13 @@ export function readProcessView(process: Process | null): View | undefined {
   }
 }
 
-export type ViewBox = Extract<View[string], readonly object[]>[number]
+export type ViewLogEntry = Extract<View[string], readonly object[]>[number]
 export type ViewQuorum = Extract<View[string], { readonly needs: number }>
 export type ViewLease = Extract<View[string], { readonly until: number }>
-export type ViewChoice = Extract<View[string], { readonly state: string }>
+export type ViewEnumState = Extract<View[string], { readonly state: string }>
 
 /** A field of a process's `toView()` result, normalised to a shape that reports can render: text, log entries, quorum, lease or enum. */
-export type ViewValue = string | readonly ViewBox[] | ViewQuorum | ViewLease | ViewChoice
+export type ViewValue = string | readonly ViewLogEntry[] | ViewQuorum | ViewLease | ViewEnumState
 
 /** A normalised deep copy of a process's `toView()` result, unaffected by later changes of the process. */
 export interface ViewCopy {
@@ -26,11 +26,11 @@ export interface ViewCopy {
   readonly onDisk: readonly string[] | undefined
 }
 
-export const isBoxes = (value: ViewValue): value is readonly ViewBox[] => Array.isArray(value)
+export const isLogEntryList = (value: ViewValue): value is readonly ViewLogEntry[] => Array.isArray(value)
 export const isQuorum = (value: ViewValue): value is ViewQuorum =>
   typeof value === 'object' && 'needs' in value
 export const isLease = (value: ViewValue): value is ViewLease => typeof value === 'object' && 'until' in value
-export const isChoice = (value: ViewValue): value is ViewChoice =>
+export const isEnumState = (value: ViewValue): value is ViewEnumState =>
   typeof value === 'object' && 'state' in value
 
 export function copyView({ role, onDisk, ...rest }: View): ViewCopy {
@@ -55,14 +55,14 @@ const formatScalars = (list: unknown): string[] => (Array.isArray(list) ? list.m
 /** Normalises a field of a `toView()` result. It accepts any value, because the process may be written in untyped JavaScript. */
 function normalizeField(value: unknown): ViewValue {
   if (Array.isArray(value))
-    return value.every((one) => typeof one === 'string') ? value.join(', ') || '–' : value.map(toViewBox)
+    return value.every((one) => typeof one === 'string') ? value.join(', ') || '–' : value.map(toViewLogEntry)
   const { has, of, needs, until, state } = Object(value) as Record<string, unknown>
   if (typeof needs === 'number') return { has: formatScalars(has), of: formatScalars(of), needs }
   if (typeof until === 'number') return { until }
   return typeof state === 'string' ? { state, of: formatScalars(of) } : formatScalar(value)
 }
 
-function toViewBox(value: unknown): ViewBox {
+function toViewLogEntry(value: unknown): ViewLogEntry {
   const { text = value, isFinal, index, term } = Object(value) as Record<string, unknown>
   return {
     text: formatScalar(text),
@@ -72,35 +72,35 @@ function toViewBox(value: unknown): ViewBox {
   }
 }
 
-const MAX_BOXES = 6
+const MAX_SHOWN_LOG_ENTRIES = 6
 
 /** Formats a field of a `toView()` result as text, such as "n1 n2 (needs 2)" for a quorum. */
 export function formatViewValue(value: ViewValue): string {
   if (typeof value === 'string') return value
   if (isQuorum(value)) return `${value.has.join(' ') || '–'} (needs ${value.needs})`
   if (isLease(value)) return `until ${formatScalar(value.until)} ms`
-  if (isChoice(value)) return value.state
+  if (isEnumState(value)) return value.state
   const boxes = value
-    .slice(-MAX_BOXES)
+    .slice(-MAX_SHOWN_LOG_ENTRIES)
     .map(
       ({ text, isFinal, term }) =>
         `[${`${term === undefined ? '' : `t${term}`} ${text}`.trim()}${isFinal ? ' ✓' : ''}]`,
     )
-  return `${value.length > MAX_BOXES ? '… ' : ''}${boxes.join(' ')}`
+  return `${value.length > MAX_SHOWN_LOG_ENTRIES ? '… ' : ''}${boxes.join(' ')}`
 }
 
 /** Remembers the first entry that each server has shown as committed at each index of its log. */
 export class CommittedEntries {
-  private readonly entries = new Map<string, Map<number, ViewBox>>()
+  private readonly entries = new Map<string, Map<number, ViewLogEntry>>()
 
   look(server: string, values: ViewCopy['values']): void {
-    const known = this.entries.get(server) ?? new Map<number, ViewBox>()
+    const known = this.entries.get(server) ?? new Map<number, ViewLogEntry>()
     this.entries.set(server, known)
-    for (const box of Object.values(values).filter(isBoxes).flat())
+    for (const box of Object.values(values).filter(isLogEntryList).flat())
       if (box.isFinal && box.index !== undefined && !known.has(box.index)) known.set(box.index, box)
   }
 
-  of(server: string): ViewBox[] {
+  of(server: string): ViewLogEntry[] {
     return [...(this.entries.get(server)?.values() ?? [])]
   }
 }

@@ -1,4 +1,4 @@
-import { withCode } from '../../engine/input/index.js'
+import { appendWarningCode } from '../../engine/input/index.js'
 import type { HostEnv, NodeId } from '../../engine/kernel/index.js'
 import { findMemberStatus } from '../../engine/kernel/member-state.js'
 
@@ -59,7 +59,7 @@ export class ClusterRun {
     )
     const other = able.find((id) => !front!.includes(id))
     if (other !== undefined && able.includes(front![0]))
-      this.$warning ??= withCode(
+      this.$warning ??= appendWarningCode(
         'ambiguous-member-role',
         `memberClient calls "${method}" only on ${front!.join(', ')}, although ${other} has it too. Choose the members with the option among`,
       )

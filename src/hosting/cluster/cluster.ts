@@ -12,7 +12,7 @@ import { inNode } from '../node/runtime.js'
 import { checkForward, optionsOfPrograms, prepared } from '../programs/options.js'
 import { type ProgramFile, programs } from '../programs/programs.js'
 import type { ClusterMember } from './cluster-member.js'
-import { Member, type MemberRoleOptions } from './member.js'
+import { Member, type SharedMemberOptions } from './member.js'
 import { hosting, hostingFunctions } from '../plug-in.js'
 import { run, scenario } from 'seedbed'
 import { logImports } from '../node/member-modules/import-log.js'
@@ -90,9 +90,9 @@ type AdditionalNodes<B> = B extends { readonly count: number; readonly process: 
   : { [K in keyof B]: B[K] extends ProcessFactory ? ProcessOf<B[K]> : any }
 
 /** `Servers` whose processes have the types in `N`. `~members` exists only at compile time. */
-type ServersWith<N> = Servers<ProcessFactory & Makes<{ '~nodes': N }>> & { readonly '~members'?: N }
+type ServersWithNodeTypes<N> = Servers<ProcessFactory & Makes<{ '~nodes': N }>> & { readonly '~members'?: N }
 
-type ClusterServers<I, V, Name extends string, B> = ServersWith<
+type ClusterServers<I, V, Name extends string, B> = ServersWithNodeTypes<
   Record<Name, { readonly view: V; readonly exports: I }> & AdditionalNodes<B>
 >
 
@@ -186,9 +186,9 @@ export function cluster<V extends object = any>(
   options?: ClusterOptions<V>,
 ): Servers<ProcessFactory & Makes<{ readonly view: V; readonly exports: any }>>
 export function cluster(
-  code: string | URL | NonNullable<MemberRoleOptions['start']>,
+  code: string | URL | NonNullable<SharedMemberOptions['start']>,
   options: MemberStartOptions<any, any, string, AdditionalServers> &
-    Partial<Pick<MemberRoleOptions, 'start'>> = {},
+    Partial<Pick<SharedMemberOptions, 'start'>> = {},
 ): Servers {
   const isFunction = typeof code === 'function'
   if (!isFunction && typeof code !== 'string' && !('href' in Object(code)))
@@ -203,9 +203,9 @@ export function cluster(
   const { args, env, files, initial, versions, ...common } = rest
   checkIntegerOption('port', port, 65_535)
   const names = resolveMemberNames(options)
-  const { inner, mark, others } = splitBesideOption(options.beside)
+  const { inner, mark, others } = splitAdditionalServers(options.beside)
   checkClusterOptions(options, names, [...Object.keys(inner), ...Object.keys(others)])
-  const role: MemberRoleOptions = { names, initial, versions, view, start: isFunction ? code : start }
+  const role: SharedMemberOptions = { names, initial, versions, view, start: isFunction ? code : start }
   checkLifecycleOptions(role, quorum)
   const all = names.map((name, i): MemberAddress => {
     const host = `10.0.0.${Object.keys(inner).length + i + 1}`
@@ -228,7 +228,7 @@ export function cluster(
     return [own.name, (isFunction ? hostingFunctions : hosting)(factory)] as const
   })
   const servers = programs({ ...inner, ...Object.fromEntries(processes), ...others })
-  const cluster = addRoleToMark(role, mark)
+  const cluster = buildClusterMetadata(role, mark)
   const { members } = cluster
   Object.assign(servers.process, { cluster })
   return {
@@ -240,8 +240,8 @@ export function cluster(
 }
 
 /** Returns the metadata of a `cluster()` call: its own members and callbacks, appended to those of the nested cluster `inner`, if any. */
-function addRoleToMark(
-  { view, start, ...role }: MemberRoleOptions,
+function buildClusterMetadata(
+  { view, start, ...role }: SharedMemberOptions,
   inner: Partial<ClusterMetadata> = {},
 ): ClusterMetadata {
   const { members = [], roles = [], views = [], starts = [] } = inner
@@ -257,7 +257,7 @@ function addRoleToMark(
 }
 
 function checkLifecycleOptions(
-  { names, initial, versions, start }: MemberRoleOptions,
+  { names, initial, versions, start }: SharedMemberOptions,
   quorum: number | undefined,
 ): void {
   if (start === undefined && (initial ?? versions) !== undefined)
@@ -310,7 +310,7 @@ function resolveMemberNames({ count, names }: Pick<ClusterOptions, 'count' | 'na
  * Splits a cluster's extra servers (the `beside` option) into a nested cluster and other servers. The caller lists a nested cluster's
  * members first, so that they keep the IP addresses that they were already given.
  */
-function splitBesideOption(beside: AdditionalServers = {}): {
+function splitAdditionalServers(beside: AdditionalServers = {}): {
   inner: ProgramsByName
   mark?: ClusterMetadata
   others: ProgramsByName
@@ -323,7 +323,7 @@ function splitBesideOption(beside: AdditionalServers = {}): {
 
 function checkGoOptions(
   program: Running & { readonly file: string },
-  { view, start }: MemberRoleOptions,
+  { view, start }: SharedMemberOptions,
 ): Running {
   if (!isGo(program.file) || (view ?? start) === undefined) return program
   const [field, what] = view === undefined ? ['start', 'function'] : ['view', 'view']
@@ -354,7 +354,7 @@ function checkClusterOptions(
     names,
     quorum,
     forward = {},
-  }: MemberStartOptions<any, any, string, AdditionalServers> & Partial<Pick<MemberRoleOptions, 'start'>>,
+  }: MemberStartOptions<any, any, string, AdditionalServers> & Partial<Pick<SharedMemberOptions, 'start'>>,
   members: readonly string[],
   others: readonly string[],
 ): void {

@@ -11,7 +11,7 @@ import {
 import { Program, type Running } from '../machine/program.js'
 import { isSegment } from '../machine/tcp/segment.js'
 import { isUdp } from '../machine/udp/datagram.js'
-import { hasPackedInstances, repackValue, unpackValue } from './packed-values.js'
+import { hasPackedInstances, packValueIncrementally, unpackValue } from './packed-values.js'
 import type { ClusterMember } from './cluster-member.js'
 import { isCurrentMember, ClusterRun } from './cluster-run.js'
 import type { MemberContext } from './member-context.js'
@@ -23,10 +23,10 @@ import { StorageTiming } from '../machine/storage-timing.js'
 import { refusalIn } from '../../engine/kernel/refusal.js'
 import { toErrorOutcome, type MemberCall, type MemberCallOutcome } from './member-call.js'
 
-type MemberViewState = Readonly<Record<string, unknown>>
+type MemberStateForChecks = Readonly<Record<string, unknown>>
 
 /** The settings shared by the members of one `cluster()` call. */
-export interface MemberRoleOptions extends ClusterRole {
+export interface SharedMemberOptions extends ClusterRole {
   readonly view: ((instance: any) => unknown) | undefined
   /** The user's function that starts a member and returns its server object. If undefined, the program file's exports are used instead. */
   readonly start: ((member: ClusterMember, exports: any) => unknown) | undefined
@@ -34,10 +34,10 @@ export interface MemberRoleOptions extends ClusterRole {
 
 /** A simulated program that is one server of a `cluster`. Checks read its state through `view`, and clients call its methods. */
 export class Member extends Program implements MemberContext {
-  readonly #role: MemberRoleOptions
+  readonly #role: SharedMemberOptions
   readonly #run: ClusterRun
   readonly #transport: MemberTransport | undefined
-  #state: MemberViewState | undefined
+  #state: MemberStateForChecks | undefined
   #hasServed = false
   #isLaunched = false
   #hasStarted = false
@@ -54,7 +54,7 @@ export class Member extends Program implements MemberContext {
   /** Messages that arrived before the member's program started. */
   readonly #early: [message: unknown, from: NodeId][] = []
 
-  constructor(env: HostEnv, options: Running, role: MemberRoleOptions) {
+  constructor(env: HostEnv, options: Running, role: SharedMemberOptions) {
     const main = (exports: unknown): unknown => this.#start(exports)
     super(env, role.start === undefined ? options : Object.assign({ main, keepsRunning: true }, options))
     this.#role = role
@@ -80,10 +80,10 @@ export class Member extends Program implements MemberContext {
     return this.#transport !== undefined && hasPackedInstances(data) ? unpackValue(data) : data
   }
 
-  get shownState(): MemberViewState | undefined {
+  get shownState(): MemberStateForChecks | undefined {
     const { view, start } = this.#role
     return view === undefined && start !== undefined
-      ? (this.exports as MemberViewState | undefined)
+      ? (this.exports as MemberStateForChecks | undefined)
       : this.#state
   }
 
@@ -217,7 +217,7 @@ export class Member extends Program implements MemberContext {
   }
 
   packed(value: unknown, previous?: unknown): unknown {
-    return repackValue(value, previous, this.sharesModules)
+    return packValueIncrementally(value, previous, this.sharesModules)
   }
 
   attempt<T>(call: string, act: () => T): T | undefined {
@@ -288,7 +288,7 @@ export class Member extends Program implements MemberContext {
     try {
       const state = read(this.exports)
       if (typeof state === 'object' && state !== null && !('then' in state) && !Array.isArray(state)) {
-        this.#state = state as MemberViewState
+        this.#state = state as MemberStateForChecks
         return
       }
       isWithheld = state === undefined && this.#run.members.get(this.node)?.instance === undefined
@@ -305,7 +305,7 @@ export class Member extends Program implements MemberContext {
   }
 
   async #carryOut({ method, input, needsLeader }: MemberCall): Promise<MemberCallOutcome> {
-    const exports = Object(this.exports) as MemberViewState
+    const exports = Object(this.exports) as MemberStateForChecks
     const state = this.shownState
     if (this.view === undefined) return { refused: 'is not ready' }
     if (typeof exports[method] !== 'function') return this.#lacksFunction(method)

@@ -52,7 +52,7 @@ const BUILT_IN_CODECS: readonly BuiltInCodec[] = [
 ]
 
 /** Detects built-in objects that cannot be converted to plain data, such as promises. They are left for the simulator to reject. */
-const isOpaque = (value: object): boolean =>
+const isUnserializableBuiltIn = (value: object): boolean =>
   ArrayBuffer.isView(value) ||
   [types.isAnyArrayBuffer, types.isPromise, types.isRegExp, types.isWeakMap, types.isWeakSet].some((is) =>
     is(value),
@@ -75,11 +75,11 @@ function packValue(value: unknown, keepsClasses: boolean, depth = 0, previous?: 
  * Copies a value as plain data like `packValue`, but reuses the unchanged parts of the `previous` copy. This keeps it cheap for a server
  * to save its whole log after each new entry.
  */
-export function repackValue(value: unknown, previous: unknown, keepsClasses: boolean): unknown {
+export function packValueIncrementally(value: unknown, previous: unknown, keepsClasses: boolean): unknown {
   if (typeof value !== 'object' || value === null) return value
   if (typeof previous !== 'object' || previous === null) return packValue(value, keepsClasses)
   if (Array.isArray(value))
-    return value.map((item, i) => repackValue(item, (previous as unknown[])[i], keepsClasses))
+    return value.map((item, i) => packValueIncrementally(item, (previous as unknown[])[i], keepsClasses))
   if (isUnchanged(value, previous)) return previous
   return packValue(value, keepsClasses, 0, previous as PackedFields)
 }
@@ -121,7 +121,7 @@ function packInstance(
   const isPlain = isObjectPrototype(prototype)
   const kind = isPlain ? undefined : BUILT_IN_CODECS.find(({ is }) => is(value))
   if (kind === undefined && isUint8Array(value)) return copyBytes(value)
-  if (kind === undefined && !isPlain && isOpaque(value)) return value
+  if (kind === undefined && !isPlain && isUnserializableBuiltIn(value)) return value
   const copy = packFields(
     kind?.open(value as never) ?? (value as PackedFields),
     keepsClasses,
@@ -169,7 +169,7 @@ function packFields(
     const field = copy[key]
     if (typeof field === 'object')
       copy[key] = previous
-        ? repackValue(field, previous[key], keepsClasses)
+        ? packValueIncrementally(field, previous[key], keepsClasses)
         : packValue(field, keepsClasses, depth + 1)
   }
   return copy

@@ -1,6 +1,6 @@
 import { END_STREAM, fieldOf, type Frame, FrameReader } from './frames.js'
 import { GRPC_STATUSES, isGrpc } from './grpc.js'
-import type { CallCounter, CallObserver } from '../../engine/trace/message-format.js'
+import type { Http2RequestTracker, Http2RequestObserver } from '../../engine/trace/message-format.js'
 
 interface Call {
   readonly route: string
@@ -10,13 +10,13 @@ interface Call {
 }
 
 /** Finds the requests and answers of an HTTP/2 connection. The status of a gRPC call counts as the HTTP status with the same meaning. */
-export class Http2Calls implements CallCounter {
+export class Http2Calls implements Http2RequestTracker {
   /** The calls without a final status, by stream. */
   readonly open = new Map<number, Call>()
   private readonly readers = { up: new FrameReader(true), down: new FrameReader(false) }
   private isBroken = false
 
-  constructor(private readonly observer: CallObserver) {}
+  constructor(private readonly observer: Http2RequestObserver) {}
 
   read(up: boolean, data: string): void {
     if (this.isBroken) return

@@ -1,5 +1,5 @@
 import { PROGRAM_RECORD } from '../runs/smoke/expectations.js'
-import { reportUnavailable } from '../../engine/kernel/guard/context.js'
+import { reportUnsimulatedCall } from '../../engine/kernel/guard/context.js'
 import { formatLineSuffix, findProgramLine } from '../../engine/kernel/guard/index.js'
 import { portable } from './portable.js'
 import { RecordOfProgram } from './record.js'
@@ -22,7 +22,7 @@ export function unsupportedCall(
   logged = call,
 ): Error {
   const error = loggedRefusal(machine, call, because, logged)
-  if (!machine.effects.over && machine.effects.uptime() > 0) reportUnavailable(error.message)
+  if (!machine.effects.over && machine.effects.uptime() > 0) reportUnsimulatedCall(error.message)
   return error
 }
 

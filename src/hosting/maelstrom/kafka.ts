@@ -2,7 +2,7 @@
 import { checkLogOffsets, structureKey } from '../../checks/check/index.js'
 import {
   type DomainResult,
-  createDomainResult,
+  createCheckerResult,
   createHistoryCheck,
   type Problem,
 } from '../../checks/check/domain/history-check.js'
@@ -201,7 +201,10 @@ function unrequested(history: readonly LogOperation[]): Problem[] {
 /** Judges the sends, polls and committed offsets of a run. */
 export function checkLogs(history: readonly LogOperation[]): DomainResult {
   const { verdict, problems } = checkLogOffsets(readingOn(history))
-  return createDomainResult([...problems, ...missed(history), ...unrequested(history)], verdict !== 'unknown')
+  return createCheckerResult(
+    [...problems, ...missed(history), ...unrequested(history)],
+    verdict !== 'unknown',
+  )
 }
 
 /** Three logs. Each request has one key. Clients continue at their last offset or after the committed one. */

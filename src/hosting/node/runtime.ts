@@ -3,7 +3,7 @@ import { isCrashSignal } from '../../engine/kernel/host-env.js'
 import { isBuiltin } from 'node:module'
 import type { PassThrough } from 'node:stream'
 import { isNativePromise } from '../../engine/input/any-realm.js'
-import { outsideHandlers, runUncounted } from '../../engine/kernel/guard/context.js'
+import { outsideHandlers, runIgnoringAsyncResources } from '../../engine/kernel/guard/context.js'
 import { errorOfRejection } from '../machine/errors.js'
 import type { Running } from '../machine/program.js'
 import type { ProgramMachine, Origin, Runtime } from '../machine/runtime.js'
@@ -166,7 +166,7 @@ class NodeRuntime implements Runtime, Incarnation {
   }
 
   loadModule(request: ModuleRequest): Promise<unknown> {
-    this.memberModules ??= runUncounted(() =>
+    this.memberModules ??= runIgnoringAsyncResources(() =>
       outsideHandlers(() => this.createMemberModules()),
     ) as MemberModules
     return this.memberModules.load(request)
@@ -192,7 +192,7 @@ class NodeRuntime implements Runtime, Incarnation {
     if (this.parts !== undefined) return this.parts
     if (!this.memberModules?.globals.isIsolated) this.connections = new OwnConnections()
     if (this.settings.isInstalled) this.connections?.exchange()
-    return (this.parts = runUncounted(() => outsideHandlers(() => this.createParts())) as Parts)
+    return (this.parts = runIgnoringAsyncResources(() => outsideHandlers(() => this.createParts())) as Parts)
   }
 
   private get process(): Parts['process'] {

@@ -1,13 +1,13 @@
 /** The default strategies for programs. */
 import { getClusterMetadata } from '../../engine/kernel/member-state.js'
-import { getLiveNemeses } from '../../runs/run/live-faults.js'
+import { getDeferrableNemeses } from '../../runs/run/live-faults.js'
 import { pos, type Strategy, swarm } from '../../runs/run/strategies/index.js'
 import {
-  DENSE_STRATEGIES,
+  MANY_FAULT_STRATEGIES,
   createRoundRobin,
   guidedSwarm,
   reactiveStrategy,
-  SPARSE_STRATEGIES,
+  FEW_FAULT_STRATEGIES,
   stormStrategy,
 } from '../../runs/run/strategies/portfolio.js'
 import type { ScenarioOptions } from '../../runs/scenario/index.js'
@@ -15,7 +15,10 @@ import { hasTargets, incidentsBy, namedKinds } from './incidents/strategy.js'
 import type { Survey } from './incidents/survey.js'
 
 /** The default for programs. TCP hides most of what `rounds` does. */
-const portfolioWithoutIncidents = createRoundRobin('portfolio', [...SPARSE_STRATEGIES, ...DENSE_STRATEGIES])
+const portfolioWithoutIncidents = createRoundRobin('portfolio', [
+  ...FEW_FAULT_STRATEGIES,
+  ...MANY_FAULT_STRATEGIES,
+])
 
 /** The default for a cluster with a view. Its seeds cost much, so those that react to the view come early. */
 const portfolioOfClusters = createRoundRobin('portfolio', [
@@ -31,7 +34,7 @@ const portfolioOfClusters = createRoundRobin('portfolio', [
     reactiveStrategy,
     guidedSwarm,
   ],
-  ...DENSE_STRATEGIES,
+  ...MANY_FAULT_STRATEGIES,
 ])
 
 /** The seeds among each twenty that have an incident. The seeds from which others learn are not among them. */
@@ -61,7 +64,7 @@ function withIncidents(
   return table.map((usual, i) => (seeds.includes(i) ? ifAnyTarget : usual))
 }
 
-const ofPrograms = withIncidents([...SPARSE_STRATEGIES, ...DENSE_STRATEGIES], WITH_INCIDENT)
+const ofPrograms = withIncidents([...FEW_FAULT_STRATEGIES, ...MANY_FAULT_STRATEGIES], WITH_INCIDENT)
 
 /** The defaults for programs that depend on servers. */
 const portfolioOfPrograms = createRoundRobin('portfolio', ofPrograms)
@@ -74,7 +77,7 @@ const portfolioWithNamedKinds = createRoundRobin(
 export function drawsIncidents(parts: ScenarioOptions): boolean {
   const { faults, faultModel } = parts
   const isPlain = typeof faults === 'function' && faults.isPlain === true
-  return isPlain && faultModel?.hasIncidents === true && getLiveNemeses(parts).length > 0
+  return isPlain && faultModel?.hasIncidents === true && getDeferrableNemeses(parts).length > 0
 }
 
 export function portfolioOf(parts: ScenarioOptions): Strategy {

@@ -7,7 +7,7 @@ import {
   type RunView,
   sameValue,
 } from '../../checks/check/index.js'
-import { formatShortList, formatRecorded } from '../../checks/check/values.js'
+import { formatShortList, formatHistoryValue } from '../../checks/check/values.js'
 import { NOTE, type DeviceOperation } from './device.js'
 import { differences, idsIn } from './states.js'
 
@@ -113,7 +113,7 @@ function lastProblem(
       output !== undefined &&
       devices.includes(String(process).split('.')[0]),
   )
-  return last === undefined ? '' : `. The last call of ${f} ended with ${formatRecorded(last.output)}`
+  return last === undefined ? '' : `. The last call of ${f} ended with ${formatHistoryValue(last.output)}`
 }
 
 function replicaCheck(
@@ -171,7 +171,7 @@ export function noChangeLost(within: number): Check {
     if (missing.length === 0 || unread.length > 0) return undefined
     const { device, at } = acknowledged.get(missing[0])!
     const others =
-      missing.length === 1 ? '' : `. Also lost: ${formatShortList(missing.slice(1).map(formatRecorded))}`
+      missing.length === 1 ? '' : `. Also lost: ${formatShortList(missing.slice(1).map(formatHistoryValue))}`
     const hint = [...readings.values()].some(({ ids }) => ids.size > 0)
       ? ''
       : '. No state contains any id: does read() return the ids that change(id) has stored?'

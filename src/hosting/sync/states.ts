@@ -1,5 +1,5 @@
 import { isObjectOrArray } from '../../engine/input/is-object.js'
-import { formatShortList, sameValue, formatRecorded } from '../../checks/check/values.js'
+import { formatShortList, sameValue, formatHistoryValue } from '../../checks/check/values.js'
 
 /** The longest text of a value in a message. */
 const LONGEST = 100
@@ -26,7 +26,7 @@ export function differences(one: Group, other: Group): string[] {
 
 function lacks(group: Group, other: Group): string[] {
   const own = idsIn(group.state)
-  const ids = [...idsIn(other.state)].filter((id) => !own.has(id)).map(formatRecorded)
+  const ids = [...idsIn(other.state)].filter((id) => !own.has(id)).map(formatHistoryValue)
   return ids.length === 0
     ? []
     : [
@@ -38,10 +38,10 @@ function firstDifference(path: string, a: unknown, b: unknown): [path: string, a
   if (!isObjectOrArray(a) || !isObjectOrArray(b)) return [path, a, b]
   const key = Object.keys({ ...a, ...b }).find((name) => !sameValue(a[name], b[name]))
   if (key === undefined) return [path, a, b]
-  return firstDifference(`${path}[${Array.isArray(a) ? key : formatRecorded(key)}]`, a[key], b[key])
+  return firstDifference(`${path}[${Array.isArray(a) ? key : formatHistoryValue(key)}]`, a[key], b[key])
 }
 
 function shortened(value: unknown): string {
-  const text = formatRecorded(value)
+  const text = formatHistoryValue(value)
   return text.length > LONGEST ? `${text.slice(0, LONGEST)}…` : text
 }

@@ -10,7 +10,7 @@ const PROGRESS_INTERVAL = 1 << 10
  * The state limit of the second exploration. That one runs if the model's `key` gave different states the same key, and compares states by
  * their full contents instead. The limit is raised to the state count of the first exploration.
  */
-const EXACT_PASS_STATE_LIMIT = 50_000
+const MAX_STATES_KEYED_BY_CONTENT = 50_000
 
 /**
  * Runs the model checker: visits each reachable state once, and checks the properties in it. The same model and options give the same
@@ -66,7 +66,7 @@ export function* exploring<State, Action>(
   if (!explorer.hasMerged) return first
   // The model's `key` gave different states the same key, so explore again and compare full contents. The key may omit fields on purpose,
   // and with them the state space may be infinite. So this pass is bounded, and its result is used only if it finds a violation.
-  const states = Math.min(options.states ?? Infinity, Math.max(EXACT_PASS_STATE_LIMIT, first.states))
+  const states = Math.min(options.states ?? Infinity, Math.max(MAX_STATES_KEYED_BY_CONTENT, first.states))
   const exact = { ...options, states, order: 'breadth', symmetry: false, reduction: false } as const
   const second = yield* exploreInBatches(new Explorer(keyByContents(model), exact), options)
   return second.violations.length > 0 ? second : first

@@ -11,9 +11,14 @@ import type {
   Property,
   StateKey,
 } from './model.js'
-import { GrowableInt32Array, type KeyTable, NumberTable, StringTable } from './state-tables.js'
+import {
+  GrowableInt32Array,
+  type StateKeyTable,
+  IntegerStateKeyTable,
+  StringStateKeyTable,
+} from './state-tables.js'
 import { reconstructPath } from './model-paths.js'
-import { StateSample } from './state-sample.js'
+import { ModelMistakeDetector } from './state-sample.js'
 import { type ActionIndexes, EMPTY_SLEEP_SET, SleepSets } from './sleep-sets.js'
 
 /** A state whose successors have not been explored yet. */
@@ -71,13 +76,13 @@ const NO_PARENT = -1
 /** The state of one exploration: the known states, the waiting states, and the results. */
 export class Explorer<State, Action> {
   private readonly frontier: Frontier<State>
-  private keys: KeyTable | undefined
+  private keys: StateKeyTable | undefined
   private readonly parents = new GrowableInt32Array()
   /** The depth of each state. Only a depth-first search with a depth limit needs it, because it may find a state again at a smaller depth. */
   private readonly depths: GrowableInt32Array | undefined
   private readonly sleep: SleepSets<State, Action> | undefined
   private readonly canonical: ((state: State) => State) | undefined
-  private readonly sample: StateSample<State> | undefined
+  private readonly sample: ModelMistakeDetector<State> | undefined
   private readonly mostDepth: number
   private readonly mostStates: number
   private readonly always: Property<State>[]
@@ -102,7 +107,7 @@ export class Explorer<State, Action> {
     const { order = 'breadth', depth = Infinity, states = Infinity, symmetry, reduction } = options
     const properties = validateProperties(model.properties)
     validateOptions(model, options)
-    this.sample = model.refine === undefined ? new StateSample(model) : undefined
+    this.sample = model.refine === undefined ? new ModelMistakeDetector(model) : undefined
     this.frontier = order === 'breadth' ? new BreadthFirstFrontier() : new DepthFirstFrontier()
     this.mostDepth = depth
     this.mostStates = states
@@ -309,6 +314,6 @@ function validateOptions<State, Action>(model: Model<State, Action>, options: Ex
 }
 
 /** Creates the table of visited states. The type of the first state's key, number or string, selects the implementation. */
-function createKeyTable(first: StateKey): KeyTable {
-  return typeof first === 'number' ? new NumberTable() : new StringTable()
+function createKeyTable(first: StateKey): StateKeyTable {
+  return typeof first === 'number' ? new IntegerStateKeyTable() : new StringStateKeyTable()
 }

@@ -1,13 +1,20 @@
 /** Validates a model, and the return values of its functions. */
 import {
   assertFunction,
-  requireData,
+  requireDataReturnValue,
   interpretAsBoolean,
   asInputError,
   InvalidReturnValue,
 } from '../../checks/check/return-values.js'
 import { ReturnedStringClassifier } from '../../checks/check/returned-strings.js'
-import { invalidValue, isObject, formatValue, unknownWord, warn, withCode } from '../../engine/input/index.js'
+import {
+  invalidValue,
+  isObject,
+  formatValue,
+  unknownWord,
+  warn,
+  appendWarningCode,
+} from '../../engine/input/index.js'
 import type { Model, Property } from './model.js'
 import type { DefinitionSite } from '../../checks/check/definition-site.js'
 
@@ -45,7 +52,7 @@ export function validateProperties<State>(
           if (kind === 'always' && isFailureMessage(answer, texts, state)) return false
           if (!hasWarned)
             warn(
-              withCode(
+              appendWarningCode(
                 'property-returns-string',
                 `the property ${name} returned the string ${formatValue(answer)}, which counts as true. Return true or false`,
               ),
@@ -113,6 +120,6 @@ export function visitSuccessors<State, Action>(
     const expected = 'a call of visit(action, next) for each successor'
     const isIgnored = model.successors.length < 2 && Array.isArray(result)
     if (isIgnored) throw new InvalidReturnValue(result, expected)
-    requireData(result, expected)
+    requireDataReturnValue(result, expected)
   })
 }

@@ -8,7 +8,7 @@ const MAX_SAMPLED_STATES = 500
 const MAX_COMPARISONS = 2000
 
 /** Keeps the contents of the first states, to detect a `key` that merges different states or a `successors` that mutates its argument. */
-export class StateSample<State> {
+export class ModelMistakeDetector<State> {
   /** Whether two different states have had the same key. For example, a key from `JSON.stringify` has `{}` for every Set. */
   hasMerged = false
   private readonly contents: (string | undefined)[] = []

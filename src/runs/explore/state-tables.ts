@@ -2,7 +2,7 @@ import { invalidValue } from '../../engine/input/index.js'
 import type { StateKey } from './model.js'
 
 /** The keys of all states that the model checker has found, indexed from 0 in insertion order. */
-export interface KeyTable<Key extends StateKey = StateKey> {
+export interface StateKeyTable<Key extends StateKey = StateKey> {
   readonly size: number
   /** Adds a state key. Returns its new index, or the negative number `~index` if the key is already present. */
   add(key: Key): number
@@ -19,7 +19,7 @@ const EMPTY_SLOT = 0
  * Stores integer keys in typed arrays. They need 20 to 30 bytes each. A Map of numbers needs twice as much, and slows down beyond a million
  * entries (bench/explore.ts measures both). The table uses open addressing with linear probing, and is at most half full.
  */
-export class NumberTable implements KeyTable<number> {
+export class IntegerStateKeyTable implements StateKeyTable<number> {
   size = 0
   private keys = new Float64Array(1 << 6)
   /** The hash table's slots. Each holds an index into `keys` plus one, so that 0 can mark an empty slot. */
@@ -80,13 +80,13 @@ export class NumberTable implements KeyTable<number> {
 /** A Map can hold at most 2^24 entries. After this number of entries, the table starts another Map. */
 const MAX_ENTRIES_PER_MAP = 1 << 23
 /** The estimated memory per key without its characters, in bytes: the string header, the Map entry and the array slot. */
-const STRING_OVERHEAD = 16 + 40 + 8
+const STRING_OVERHEAD_BYTES = 16 + 40 + 8
 
 /** Matches characters beyond Latin-1. A string that contains one uses two bytes for each character. */
 const TWO_BYTE_CHARACTER = /[\u0100-\uffff]/
 
 /** Stores string keys. */
-export class StringTable implements KeyTable<string> {
+export class StringStateKeyTable implements StateKeyTable<string> {
   private readonly maps = [new Map<string, number>()]
   private readonly keys: string[] = []
   private textBytes = 0
@@ -127,7 +127,7 @@ export class StringTable implements KeyTable<string> {
   }
 
   get bytes(): number {
-    return this.textBytes + this.keys.length * STRING_OVERHEAD
+    return this.textBytes + this.keys.length * STRING_OVERHEAD_BYTES
   }
 }
 

@@ -2,7 +2,7 @@ import { isUnusableCheck, asInputError, UnusableCheck } from '../../checks/check
 import { validateMonitor, REPORTING_HOOKS, describeUncalledMethods } from '../../checks/check/hooks.js'
 import type { Check, Monitor, RunView, Sometimes, SometimesMonitor } from '../../checks/check/index.js'
 import { isAmbiguousString, TRUTHY_STRING_WARNING } from '../../checks/check/predicate.js'
-import { InputError, findThrowLocation, withCode, appendLocation } from '../../engine/input/index.js'
+import { InputError, findThrowLocation, appendWarningCode, appendLocation } from '../../engine/input/index.js'
 import { formatThrown } from './violations.js'
 import type { DefinitionSite } from '../../checks/check/definition-site.js'
 
@@ -75,7 +75,7 @@ export class ActiveCheck<M extends Monitor | SometimesMonitor> {
     return this.placed([
       ...(isEmpty
         ? [
-            withCode(
+            appendWarningCode(
               'monitor-without-hooks',
               'has no function in its monitor, so it cannot report a violation',
             ),
@@ -83,11 +83,19 @@ export class ActiveCheck<M extends Monitor | SometimesMonitor> {
         : []),
       ...(own ?? []),
       ...(isUnheard
-        ? [withCode('check-without-notes', `received no notes: no process has noted ${kinds.join(' or ')}`)]
+        ? [
+            appendWarningCode(
+              'check-without-notes',
+              `received no notes: no process has noted ${kinds.join(' or ')}`,
+            ),
+          ]
         : []),
       ...(kind === undefined ? (reaches ?? []) : []).flatMap(({ name }) =>
         isMissing(name)
-          ? withCode('check-state-unreached', `had nothing to check: no run has reached the state "${name}"`)
+          ? appendWarningCode(
+              'check-state-unreached',
+              `had nothing to check: no run has reached the state "${name}"`,
+            )
           : [],
       ),
     ])

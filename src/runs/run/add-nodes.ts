@@ -4,7 +4,7 @@ import { samplerOf } from '../../engine/network/index.js'
 import { SimulatedDisk } from '../../engine/storage/index.js'
 import { clientIds, type ScenarioOptions, serverIds } from '../scenario/index.js'
 import { storeSetUpState, type SetUpResults } from '../scenario/set-up.js'
-import { GLOBALS_USE } from '../../engine/kernel/member-state.js'
+import { GLOBALS_ISOLATION_KEY } from '../../engine/kernel/member-state.js'
 import type { SimulationOptions } from './simulation-options.js'
 
 /**
@@ -45,7 +45,8 @@ export function addNodes(
   return disks
 }
 
-export function shareGlobalsUse({ nodes }: World, { globalsUse }: SimulationOptions): void {
+export function attachGlobalsTracking({ nodes }: World, { globalsUse }: SimulationOptions): void {
   if (globalsUse === undefined) return
-  for (const node of nodes) node.belongings.set(GLOBALS_USE, Object.assign(globalsUse, { release() {} }))
+  for (const node of nodes)
+    node.belongings.set(GLOBALS_ISOLATION_KEY, Object.assign(globalsUse, { release() {} }))
 }

@@ -11,7 +11,7 @@ import {
 } from '../../engine/kernel/index.js'
 import type { ClientDriver } from './client-driver.js'
 import type { PlannedOperation } from './pending-operations.js'
-import { getRequestSignature, type RequestSupply, collectPrimitives } from './trial-profile.js'
+import { getRequestSignature, type RequestPoolOptions, collectPrimitives } from './trial-profile.js'
 
 type RequestPreference = 'read' | 'write' | 'any'
 
@@ -31,7 +31,7 @@ const TARGETED_PROBE_PROBABILITY = 0.6
  * The maximum time between two probes (a write followed by reads), in multiples of the servers' failure-detection timeout. The gap is long
  * enough for that timeout to expire while no client writes.
  */
-export const PROBE_PERIOD = 2.5
+export const PROBE_INTERVAL_IN_TIMEOUTS = 2.5
 
 /** The number of upcoming requests from which a client chooses. The client skips the requests before the chosen one. */
 const REQUEST_LOOKAHEAD = 6
@@ -74,7 +74,7 @@ export class LiveClients {
   private habit: (typeof CLIENT_MODES)[number] = 'nothing'
 
   constructor(
-    private readonly supply: RequestSupply,
+    private readonly supply: RequestPoolOptions,
     operations: readonly PlannedOperation[],
     private readonly world: World,
     drivers: ReadonlyMap<NodeId, ClientDriver>,
@@ -135,7 +135,7 @@ export class LiveClients {
   }
 
   private probeRegularly(): void {
-    const period = PROBE_PERIOD * this.supply.timeout
+    const period = PROBE_INTERVAL_IN_TIMEOUTS * this.supply.timeout
     if (this.now >= this.lastProbe + period - 1) this.probe(undefined)
     this.at(this.lastProbe + period, () => this.probeRegularly())
   }
@@ -216,7 +216,7 @@ export class LiveClients {
 const isLeaderChange = ({ isNew, cause, receivers }: FaultTrigger): boolean =>
   isNew && cause === 'message' && receivers.length > 1
 
-const classifyRequest = (input: unknown, { read }: RequestSupply): PooledRequest => ({
+const classifyRequest = (input: unknown, { read }: RequestPoolOptions): PooledRequest => ({
   input,
   values: collectPrimitives(input),
   reads: read !== undefined && getRequestSignature(input) === read,

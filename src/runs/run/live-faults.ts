@@ -21,13 +21,13 @@ import { STORAGE_STALLS } from '../../engine/kernel/storage-event.js'
  * Returns whether faults may be added to a run in progress. They may not if a check compares the run with a baseline run, which needs all
  * faults in advance.
  */
-export function canAddLiveFaults({ checks }: ScenarioOptions): boolean {
+export function canAddFaultsDuringRun({ checks }: ScenarioOptions): boolean {
   return checks.every(({ baseline }) => baseline === undefined)
 }
 
 /** Returns the scenario's nemeses whose faults may be generated during the run. */
-export function getLiveNemeses(parts: ScenarioOptions): readonly DeferrableNemesis[] {
-  return typeof parts.faults === 'function' && canAddLiveFaults(parts) ? (parts.faults.open ?? []) : []
+export function getDeferrableNemeses(parts: ScenarioOptions): readonly DeferrableNemesis[] {
+  return typeof parts.faults === 'function' && canAddFaultsDuringRun(parts) ? (parts.faults.open ?? []) : []
 }
 
 /** Returns the median latency of messages, ms. */
@@ -93,7 +93,7 @@ export class LiveFaults {
     const { generator, nemesis = 0, usage } = live ?? {}
     if (generator === undefined && supply === undefined) return
     const { groups } = parts.servers
-    const scope = new FaultScope(generator ? getLiveNemeses(parts)[nemesis].options : {}, {
+    const scope = new FaultScope(generator ? getDeferrableNemeses(parts)[nemesis].options : {}, {
       ...{ servers, clients, ...(groups && { groups }) },
       ...{ model, duration, planned },
       mostRestarts: getHosting(parts).mostRestarts,

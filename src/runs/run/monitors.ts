@@ -1,5 +1,5 @@
 import {
-  interpretFinding,
+  toViolationMessage,
   interpretAsBoolean,
   isUnusableCheck,
   interpretCheckResult,
@@ -28,10 +28,10 @@ import { CurrentNodeView, toMessageView } from './node-view.js'
 import {
   createCheckErrorViolation,
   createErrorViolation,
-  reportUnreachable,
+  reportRefusedConnection,
   UNREACHABLE_NOTE,
   type RefusedConnection,
-  createEndViolation,
+  createEndOfRunViolation,
 } from './violations.js'
 import type { RunOutcome } from './run-outcome.js'
 import type { RunResult } from './run-result.js'
@@ -145,7 +145,7 @@ export class Monitors {
   }
 
   nodeNoted(node: SimNode, kind: string, data: unknown): void {
-    if (kind === UNREACHABLE_NOTE) reportUnreachable(this, this.world, node, data as RefusedConnection)
+    if (kind === UNREACHABLE_NOTE) reportRefusedConnection(this, this.world, node, data as RefusedConnection)
     this.callHooks(
       this.receiversByKind.get(kind) ?? this.receiversOf(kind),
       node,
@@ -204,7 +204,7 @@ export class Monitors {
       if (calls <= 1) watcher.firstReturnValue = answer
       return this.reach(watcher.name)
     }
-    const message = interpretFinding(answer)
+    const message = toViolationMessage(answer)
     if (message === undefined) return
     const details = (watcher.monitor as Monitor).detailsOfFinding?.()
     this.add({ check: watcher.name, message, ...(details !== undefined && { details }) }, node)
@@ -307,7 +307,7 @@ export class Monitors {
       const result = interpretCheckResult(answer as Parameters<typeof interpretCheckResult>[0])
       if (result.verdict === 'undecided') this.undecided.push(result.reason)
       if (result.verdict === 'undecided' && result.isVacuous) this.vacuousChecks.push(watcher.name)
-      if (result.verdict === 'fail') this.violations.push(createEndViolation(watcher.name, result))
+      if (result.verdict === 'fail') this.violations.push(createEndOfRunViolation(watcher.name, result))
     } catch (error) {
       this.threw(watcher, error)
     } finally {

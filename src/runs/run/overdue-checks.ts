@@ -1,5 +1,5 @@
 /** Decides whether a liveness check missed its deadline only for lack of requests. For example, a circuit breaker needs traffic to close. */
-import { withCode } from '../../engine/input/index.js'
+import { appendWarningCode } from '../../engine/input/index.js'
 import type { ScenarioOptions } from '../scenario/index.js'
 import type { RecoveryLoadOptions } from './recovery-load.js'
 import { type RunOutcome, withWarning, appendToViolation } from './run-outcome.js'
@@ -7,7 +7,7 @@ import type { SimulationOptions } from './simulation-options.js'
 
 /** The options that change when a run is repeated to find out why a liveness check missed its deadline. */
 export type RerunOptions = Pick<SimulationOptions, 'load' | 'ignoredChecks'>
-export type RerunPlan = (variation: RerunOptions) => Promise<RunOutcome>
+export type PlanRerunner = (variation: RerunOptions) => Promise<RunOutcome>
 
 /**
  * Runs a plan without continued client traffic after the faults. If a liveness check misses its deadline, reruns the plan with that
@@ -17,7 +17,7 @@ export type RerunPlan = (variation: RerunOptions) => Promise<RunOutcome>
  * @param excused - the checks that have already passed with added requests
  */
 export async function retryOverdueChecks(
-  attempt: RerunPlan,
+  attempt: PlanRerunner,
   parts: ScenarioOptions,
   load: RecoveryLoadOptions | undefined,
   excused: readonly string[] = [],
@@ -48,7 +48,7 @@ export async function retryOverdueChecks(
   const passed = (ofOtherChecks.doubts ?? [])
     .filter((text) => !loaded.doubts?.includes(text))
     .reduce(withWarning, loaded)
-  const warning = withCode(
+  const warning = appendWarningCode(
     'liveness-needs-load',
     `the check ${check} holds only if clients keep sending requests. Give it { load: true } if that is intended, or { load: false } to make it a violation`,
   )

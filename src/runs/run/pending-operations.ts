@@ -13,7 +13,7 @@ export interface PlannedOperation {
 }
 
 /** A client's request times, and the inputs generated so far. Inputs are cached, because a plan may run several times. */
-interface ClientTimetable extends Timetable {
+interface ClientRequestSchedule extends Timetable {
   readonly client: string
   readonly inputs: unknown[]
 }
@@ -21,7 +21,7 @@ interface ClientTimetable extends Timetable {
 /** A lazy list of a plan's client operations: each is generated when first needed. Ids are assigned by time, and then by client. */
 export class PendingOperations {
   private constructor(
-    private readonly rows: readonly ClientTimetable[],
+    private readonly rows: readonly ClientRequestSchedule[],
     private readonly move: (at: number) => number,
   ) {}
 
@@ -76,7 +76,7 @@ export class PendingOperations {
 shareClassIdentity('PendingOperations', PendingOperations)
 
 /** Returns the client operations with each start time mapped through `move`. */
-export function withOperationsMoved(
+export function mapOperationTimes(
   operations: readonly PlannedOperation[] | PendingOperations,
   move: (at: number) => number,
 ): readonly PlannedOperation[] | PendingOperations {
@@ -84,7 +84,7 @@ export function withOperationsMoved(
   return operations.map((operation) => ({ ...operation, at: move(operation.at) }))
 }
 
-function getOrCreateInput({ inputs, input }: ClientTimetable, n: number): unknown {
+function getOrCreateInput({ inputs, input }: ClientRequestSchedule, n: number): unknown {
   if (n === inputs.length) inputs.push(input(n))
   return inputs[n]
 }
@@ -101,7 +101,7 @@ function countBefore(times: ArrayLike<number>, at: number, inclusive: boolean): 
   return low
 }
 
-function validateTimes({ client, times }: ClientTimetable): void {
+function validateTimes({ client, times }: ClientRequestSchedule): void {
   for (let n = 0, least = 0; n < times.length; least = times[n++])
     if (!(times[n] >= least && times[n] < Infinity))
       throw invalidValue(

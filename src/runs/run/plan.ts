@@ -13,10 +13,10 @@ import * as v from 'valibot'
 import { invalidValue, toSchemaError, unknownWord, shareAcrossCopies } from '../../engine/input/index.js'
 import { clientIds, type ScenarioOptions } from '../scenario/index.js'
 import { getNamesForFaults, getRecoveryQuorum } from '../scenario/node-ids.js'
-import { getTimetable } from '../scenario/workload.js'
+import { getLazyRequestSchedule } from '../scenario/workload.js'
 import type { GeneratorName } from '../../engine/faults/live/generators.js'
 import type { LinkUsage } from '../../engine/faults/link-usage.js'
-import type { RequestSupply } from './trial-profile.js'
+import type { RequestPoolOptions } from './trial-profile.js'
 import { PendingOperations, type PlannedOperation } from './pending-operations.js'
 import { getClusterMetadata } from '../../engine/kernel/member-state.js'
 
@@ -88,7 +88,7 @@ export interface Plan {
    */
   readonly live?: LiveFaultOptions
   /** Makes the run choose the send times of the operations from `supply.from` on. The result's plan lists the chosen times. @internal */
-  readonly supply?: RequestSupply
+  readonly supply?: RequestPoolOptions
 }
 
 /** The parts of a plan that depend on what is installed, and not on the seed. */
@@ -100,7 +100,7 @@ export type InstalledVersions = Pick<Plan, 'software' | 'nodeDefaults'>
  */
 export interface LiveFaultOptions {
   readonly generator?: GeneratorName
-  /** The index in `getLiveNemeses` of the nemesis whose options limit the generator. */
+  /** The index in `getDeferrableNemeses` of the nemesis whose options limit the generator. */
   readonly nemesis?: number
   /** The links that the fault generator targets. Default: the links between servers. */
   readonly usage?: LinkUsage
@@ -248,7 +248,7 @@ const nodeDefaultsSchema = v.strictObject({
 })
 
 /** The schemas of the plan fields that control individual messages and random values. */
-const decisionSchemas = {
+const planOverrideSchemas = {
   overrides: v.optional(v.array(overrideSchema, 'an array of overrides')),
   delays: v.optional(v.array(delaySchema, 'an array of delays')),
   losses: v.optional(v.array(lossSchema, 'an array of lost messages')),
@@ -273,7 +273,7 @@ export const planSchema = v.strictObject({
   software: v.optional(v.record(v.string(), v.string('the name and version of a program'))),
   startDate: v.optional(v.string('a date')),
   ignoredChecks: v.optional(v.array(v.string('the name of a check'), 'an array of names')),
-  ...decisionSchemas,
+  ...planOverrideSchemas,
 })
 
 /** The names of the objects in a plan for error messages, by the field that contains them. */
@@ -288,7 +288,7 @@ export const PLAN_FIELD_LABELS: Readonly<Record<string, string>> = {
   nodeDefaults: 'the defaults of Node',
 }
 
-const planDecisionsSchema = v.object(decisionSchemas)
+const allPlanOverridesSchema = v.object(planOverrideSchemas)
 
 /**
  * Validates the plan fields that control individual messages and random values: numbers must be in range, and links must exist.
@@ -296,14 +296,14 @@ const planDecisionsSchema = v.object(decisionSchemas)
  * @param nodes - all nodes of the run
  * @throws InputError naming the field, what was found, and what is allowed
  */
-export function validateDecisions(plan: Plan, nodes: readonly string[], field = ''): void {
+export function validatePlanOverrides(plan: Plan, nodes: readonly string[], field = ''): void {
   const { overrides, delays, losses, splits, schedule, calm, chanceOf, nodeDefaults } = plan
   const decisions = { overrides, delays, losses, splits, schedule, calm, chanceOf, nodeDefaults }
   if (Object.values(decisions).every((decision) => decision === undefined)) return
   const within = field === '' ? '' : `${field}.`
-  const result = v.safeParse(planDecisionsSchema, decisions, { abortEarly: true })
+  const result = v.safeParse(allPlanOverridesSchema, decisions, { abortEarly: true })
   if (!result.success)
-    throw toSchemaError(planDecisionsSchema, result.issues[0], {
+    throw toSchemaError(allPlanOverridesSchema, result.issues[0], {
       field,
       whole: 'a plan',
       parts: PLAN_FIELD_LABELS,
@@ -408,7 +408,7 @@ function drawOperations(options: ScenarioOptions, streams: RandomStreams): PlanF
     random: streams.get(`plan/operations/${client}`),
     duration,
   }))
-  const timetable = getTimetable(clients.workload)
+  const timetable = getLazyRequestSchedule(clients.workload)
   if (timetable !== undefined) {
     const pending = PendingOperations.of(new Map(sites.map((site) => [site.client, timetable(site)])))
     return pending.length > MAX_EAGER_OPERATIONS ? pending : pending.all()

@@ -1,4 +1,4 @@
-import { withCode } from '../../engine/input/index.js'
+import { appendWarningCode } from '../../engine/input/index.js'
 import type { SimNode } from '../../engine/kernel/index.js'
 import type { ScenarioOptions } from '../scenario/index.js'
 import type { Plan } from './plan.js'
@@ -42,7 +42,7 @@ export function collectProgramInfo(
  * Returns whether a run used an installed server, such as PostgreSQL. If a server behaved nondeterministically, violations might not
  * replay; `doubted` then holds an undecided result to report instead of them.
  */
-export function assessRealServers(
+export function checkRealServerDeterminism(
   nodes: readonly SimNode[],
   { violations, storyWarnings: ofStory }: Monitors,
 ): {
@@ -51,7 +51,7 @@ export function assessRealServers(
 } {
   const all = nodes.flatMap(({ belongings }) => [...belongings.values()])
   const inaccuracies = all.flatMap((one) => one.$inaccuracy ?? [])
-  const replayWarnings = inaccuracies.map((text) => withCode('persist-cannot-replay', text))
+  const replayWarnings = inaccuracies.map((text) => appendWarningCode('persist-cannot-replay', text))
   for (const warning of [...replayWarnings, ...all.flatMap((one) => one.$warning ?? [])])
     ofStory.doubts.add(warning)
   const [reason] = [

@@ -21,7 +21,7 @@ const FIRST_POLL_ID = 2_000_000_000
  * The number of single requests sent after the steady traffic stops, to see whether one gets stuck on an idle system. Several are needed,
  * because some may be reads while only writes get stuck.
  */
-const REQUESTS_AFTER_LOAD = 12
+const ISOLATED_REQUEST_COUNT = 12
 
 /** How long after the faults to wait for a cluster member to start, or for a membership change or deployment to complete. */
 const MAX_WAIT_MS = 60_000
@@ -156,7 +156,7 @@ export class RecoveryPhase {
     if (this.order?.tapersOff !== true) return
     const { world, monitors } = this.site
     const { drivers } = this
-    for (let sent = 0; sent <= REQUESTS_AFTER_LOAD; sent++) {
+    for (let sent = 0; sent <= ISOLATED_REQUEST_COUNT; sent++) {
       for (const [, driver] of drivers) driver.stopProbing()
       const [client, driver] = drivers[sent % drivers.length]
       if (sent > 0) driver.probe(this.requestsOf(client, true))

@@ -117,7 +117,9 @@ export interface SmokeResult {
 }
 
 /** Returns the field `unused` of a result, without empty lists. */
-export function toUnusedField(parts: Required<NonNullable<RunResult['unused']>>): Pick<RunResult, 'unused'> {
+export function toUnusedPlanEntries(
+  parts: Required<NonNullable<RunResult['unused']>>,
+): Pick<RunResult, 'unused'> {
   const unused = Object.entries(parts).filter(([, list]) => list.length > 0)
   return unused.length === 0 ? {} : { unused: Object.fromEntries(unused) }
 }
@@ -177,7 +179,7 @@ export interface RunSummary {
 }
 
 /** Returns whether this one run prevents a multi-seed test from passing. */
-export const isBlockingPass = ({
+export const preventsCampaignPass = ({
   verdict,
   discarded,
   vacuousChecks,

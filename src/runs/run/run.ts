@@ -1,8 +1,8 @@
 import { type RunResult, type RunSummary, summarize } from './run-result.js'
 import { rerunWithExtraFaults } from './further/story-reruns.js'
-import { canAddLiveFaults } from './live-faults.js'
+import { canAddFaultsDuringRun } from './live-faults.js'
 import { drawTargetedPlan, getPlanFields, type Plan, createPlan } from './plan.js'
-import { isStacklessSeed } from './stack-sampling.js'
+import { skipsStackTraces } from './stack-sampling.js'
 import { simulate, type SimulateOptions } from './simulate.js'
 import { chosen, type Lesson, memberOf, type Strategy, type StrategySite } from './strategies/index.js'
 import { adaptStrategy, portfolio, leaderlessPortfolios, strategies } from './strategies/portfolio.js'
@@ -244,7 +244,7 @@ export class StrategyRunner {
     const situations = seed % 10 === 3 || seed % 10 === 6
     const all = Object.assign({}, options, { situations, confirms: true }, teaches && { coverage: true })
     const quick =
-      this.remembers && isStacklessSeed(seed) && !options.trace && !options.events && !this.hostsPrograms
+      this.remembers && skipsStackTraces(seed) && !options.trace && !options.events && !this.hostsPrograms
     let result = await this.planned(seed, lessons, quick ? Object.assign({ stacks: false }, all) : all)
     if (quick && result.verdict !== 'pass') result = await this.planned(seed, lessons, all)
     if (teaches) this.remember(result)
@@ -323,7 +323,7 @@ export class StrategyRunner {
     const plan = this.strategy.plan(seed, site)
     const load =
       this.given === portfolio && this.drawsFrom === undefined ? chooseLoadForSeed(parts, seed) : undefined
-    const live = canAddLiveFaults(parts) && { live: {} }
+    const live = canAddFaultsDuringRun(parts) && { live: {} }
     return live || load ? createPlan({ ...live, ...getPlanFields(plan), ...(load && { load }) }) : plan
   }
 }

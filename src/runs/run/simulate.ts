@@ -14,7 +14,7 @@ import type { SimulationOptions } from './simulation-options.js'
 import { toStoryRelativeTimes } from './story/plan-times.js'
 import { type ScenarioInstance, instantiateScenario } from './scenario-instance.js'
 import { runWithPlannedLoad } from './under-load.js'
-import { getClusterMetadata, type GlobalsUse } from '../../engine/kernel/member-state.js'
+import { getClusterMetadata, type GlobalsIsolationState } from '../../engine/kernel/member-state.js'
 
 /** The options of one simulation, plus those for the reruns that detect nondeterminism or confirm a failure. */
 export interface SimulateOptions extends SimulationOptions {
@@ -56,7 +56,7 @@ export async function simulate(
     subject,
     plan,
     seed,
-    await runWithPlannedLoad(subject, plan, seed, options, runIsolatingOnDemand),
+    await runWithPlannedLoad(subject, plan, seed, options, runWithLazyGlobalIsolation),
   )
 }
 
@@ -64,7 +64,7 @@ export async function simulate(
  * Runs a plan. For speed, cluster members share their global objects as long as no run of the scenario has modified one. A run that does is
  * repeated with separate globals, so the result is unaffected.
  */
-async function runIsolatingOnDemand(
+async function runWithLazyGlobalIsolation(
   subject: ScenarioInstance,
   plan: Plan,
   seed: number,
@@ -74,7 +74,9 @@ async function runIsolatingOnDemand(
   if (getClusterMetadata(parts.servers.process) === undefined)
     return runWithDiagnostics(subject, plan, seed, options)
   const isRepeatable = options.quiet === true && !options.trace && !options.onStep
-  const globalsUse: GlobalsUse = { skipsIsolation: isRepeatable && changesGlobals.get(scenario) === false }
+  const globalsUse: GlobalsIsolationState = {
+    skipsIsolation: isRepeatable && changesGlobals.get(scenario) === false,
+  }
   const outcome = await runWithDiagnostics(subject, plan, seed, { ...options, globalsUse })
   const { skipsIsolation, hasChanges } = globalsUse
   if (hasChanges !== undefined && !changesGlobals.get(scenario)) changesGlobals.set(scenario, hasChanges)

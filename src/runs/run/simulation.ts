@@ -33,7 +33,7 @@ import { Network } from '../../engine/network/index.js'
 import { Coverage, Recorder, StateLog, type Trace } from '../../engine/trace/index.js'
 import { getNodeState } from '../../engine/kernel/member-state.js'
 import { SituationCoverage } from '../../engine/trace/situations.js'
-import { addNodes, shareGlobalsUse } from './add-nodes.js'
+import { addNodes, attachGlobalsTracking } from './add-nodes.js'
 import { ClientDriver } from './client-driver.js'
 import { RecoveryPhase, type RunComponents } from './recovery-phase.js'
 import { LiveClients } from './live-clients.js'
@@ -42,17 +42,17 @@ import { Monitors } from './monitors.js'
 import { DiskLayoutFilter, clientIds, serverIds, type ScenarioOptions } from '../scenario/index.js'
 import { getNamesForFaults, getPlanBounds } from '../scenario/node-ids.js'
 import { validateDate } from '../scenario/validate-parts.js'
-import { reportUnsentTypes, markConformance } from './violations.js'
-import { splitOperationsByClient, type Plan, validateDecisions } from './plan.js'
-import { collectProgramInfo, assessRealServers, getStartDate, describeThrower } from './programs.js'
+import { reportUnsentMessageTypes, tagConformanceViolation } from './violations.js'
+import { splitOperationsByClient, type Plan, validatePlanOverrides } from './plan.js'
+import { collectProgramInfo, checkRealServerDeterminism, getStartDate, describeThrower } from './programs.js'
 import type { SimulationOptions } from './simulation-options.js'
 import { shiftPlan, shiftFault } from './story/plan-times.js'
 import { StoryRun } from './story/story-run.js'
-import { ThrownErrors, toUnusedField } from './run-result.js'
+import { ThrownErrors, toUnusedPlanEntries } from './run-result.js'
 import { getHosting, type ProgramWatch } from './hosting.js'
 import type { RunOutcome } from './run-outcome.js'
 import { createOrchestrator, type Orchestrator } from './orchestrator.js'
-import { combineSkips, WarmUp } from './warm-up.js'
+import { combineFaultFilters, WarmUp } from './warm-up.js'
 
 /** One run of a scenario: creates the simulated world from a plan and a seed, runs it to the end, and evaluates the checks. */
 export class Simulation implements WorldListener {
@@ -99,7 +99,7 @@ export class Simulation implements WorldListener {
     const faults = (options.readFaults ?? validateFaults)(plan.faults, bounds)
     const operationsOf = (one: Plan) => splitOperationsByClient(one, clientIds(parts), serverIds(parts))
     const operations = operationsOf(plan)
-    validateDecisions(plan, bounds.nodes)
+    validatePlanOverrides(plan, bounds.nodes)
     const all: Fault[] = plan.losses?.length ? [...faults, { at: 0, fault: 'loss', rate: 1 }] : [...faults]
     if (!options.outsideModel) refuseOutsideModel(all, faultModel, serverIds(parts))
     this.outside = outsideModel(all, faultModel, serverIds(parts))
@@ -136,11 +136,14 @@ export class Simulation implements WorldListener {
     })
     this.look = options.trace ? installTraceHooks(this.world, this.recorder, parts, options) : undefined
     const disks = addNodes(this.world, this.streams, parts, faults, options.beginning)
-    shareGlobalsUse(this.world, options)
+    attachGlobalsTracking(this.world, options)
     const site = Object.assign(createFaultSite(this.world, network, disks), { duration: 0 })
     this.injector = new Injector(site, faultModel)
     const warmUp = WarmUp.of(parts)
-    this.injector.$skips = combineSkips(warmUp, (this.orchestrator = createOrchestrator(site, parts, warmUp)))
+    this.injector.$skips = combineFaultFilters(
+      warmUp,
+      (this.orchestrator = createOrchestrator(site, parts, warmUp)),
+    )
     this.live = new LiveFaults(plan, parts, faults, this.world, this.injector)
     this.states =
       options.states &&
@@ -202,7 +205,7 @@ export class Simulation implements WorldListener {
     await this.guard.attend(() => this.drive())
     this.states?.end(this.world.now)
     const observations = this.programs?.end(this.site(), this.recovery)
-    const { hasRealServers, doubted } = assessRealServers(this.world.nodes, this.monitors)
+    const { hasRealServers, doubted } = checkRealServerDeterminism(this.world.nodes, this.monitors)
     const ofStory = this.story?.conclude()
     this.world.end()
     const { reached, unusable, errorStack } = this.monitors
@@ -217,7 +220,7 @@ export class Simulation implements WorldListener {
     const skipped = [...(this.parts.skippedRules ?? []).map(({ name }) => name), ...this.layout.skipped()]
     return {
       verdict: violations.length > 0 ? 'fail' : undecided.length > 0 ? 'undecided' : 'pass',
-      violations: violations.map((one) => markConformance(one, this.parts.checks)),
+      violations: violations.map((one) => tagConformanceViolation(one, this.parts.checks)),
       undecided,
       digest: this.recorder.digest.toString(),
       events: this.world.events,
@@ -241,7 +244,7 @@ export class Simulation implements WorldListener {
       history: this.history.operations(),
       ...(this.thrown.counts.length > 0 && { thrown: this.thrown.counts }),
       ...(this.world.silence?.dropped && { silenced: true as const }),
-      ...toUnusedField({ ...this.network.unusedDecisions, overrides: this.streams.unused }),
+      ...toUnusedPlanEntries({ ...this.network.unusedDecisions, overrides: this.streams.unused }),
       trace: this.recorder.trace,
       ...(this.states && { states: this.states }),
       ...(this.coverage !== null && { coverage: this.covered(this.coverage) }),
@@ -266,7 +269,7 @@ export class Simulation implements WorldListener {
       const judge = (): void => this.monitors.end(this.end())
       if (this.world.silence === undefined) judge()
       else this.world.silence.during(judge)
-      if (programs?.judge === undefined) reportUnsentTypes(this.monitors, this.network.unsent)
+      if (programs?.judge === undefined) reportUnsentMessageTypes(this.monitors, this.network.unsent)
       if (this.orchestrator !== undefined) await this.fairPhase?.awaitStarts(this.recovery)
     } catch (error) {
       await guard.rest()

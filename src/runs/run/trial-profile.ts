@@ -23,7 +23,7 @@ export interface WorkloadProfile {
 }
 
 /** Marks a plan's operations from time `from` on as a pool of requests, whose send times are chosen during the run. @internal */
-export interface RequestSupply extends WorkloadProfile {
+export interface RequestPoolOptions extends WorkloadProfile {
   /** The time from which the run itself chooses when requests are sent, ms. */
   readonly from: number
   /** The time after which servers consider each other failed, and the typical round-trip time, ms. */
@@ -37,7 +37,7 @@ export interface RequestSupply extends WorkloadProfile {
 
 /** The measurements of a profiling run: the links in use, timer durations and the properties of requests. @internal */
 export interface TrialRunProfile extends LinkUsage {
-  readonly requests: Omit<RequestSupply, 'from'>
+  readonly requests: Omit<RequestPoolOptions, 'from'>
   /** The timer durations that nodes used, ms, ascending. Only the longest is kept for each power of two. */
   readonly timers: readonly number[]
 }

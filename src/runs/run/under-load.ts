@@ -1,8 +1,8 @@
 /** Tests recovery under load: clients keep sending after the faults, and their success rate is compared with that of a fault-free run. */
 import type { Violation } from '../../checks/check/index.js'
-import { formatRecorded } from '../../checks/check/values.js'
+import { formatHistoryValue } from '../../checks/check/values.js'
 import type { Operation } from '../../checks/history/index.js'
-import { withCode } from '../../engine/input/index.js'
+import { appendWarningCode } from '../../engine/input/index.js'
 import type { ScenarioOptions } from '../scenario/index.js'
 import { getExtraRequests } from '../scenario/workload.js'
 import { getHosting } from './hosting.js'
@@ -14,7 +14,7 @@ import {
   type FailedRecovery,
 } from './recovery-load.js'
 import { type RunOutcome, withWarning, appendToViolation } from './run-outcome.js'
-import { type RerunPlan, retryOverdueChecks, type RerunOptions } from './overdue-checks.js'
+import { type PlanRerunner, retryOverdueChecks, type RerunOptions } from './overdue-checks.js'
 import { memoiseByScenario } from './memoise-by-scenario.js'
 import { drawPlan, getPlanFields, type Plan, createPlan } from './plan.js'
 import type { SimulationOptions } from './simulation-options.js'
@@ -41,12 +41,12 @@ const FIRST_SEED_WITH_LOAD = 20
 /** The system has not recovered if its success rate is below this fraction of the fault-free rate. */
 const MIN_SUCCESS_RATIO = 0.75
 
-const NOT_CHECKED_UNDER_LOAD = withCode(
+const LOAD_UNAVAILABLE_WARNING = appendWarningCode(
   'load-unavailable',
   'recovers was not checked under load in some runs: the workload has no more requests, or the added requests exceeded a limit',
 )
 
-const EXHAUSTED_BY_LOAD = withCode(
+const RESOURCE_EXHAUSTED_WARNING = appendWarningCode(
   'load-exhausts-system',
   'recovers was not checked under load in some runs: the added requests also fail without faults, as they do when a stock is used up',
 )
@@ -66,7 +66,7 @@ const getRecoveryTimeout = ({ checks }: ScenarioOptions): number | undefined =>
     ?.recoversWithin
 
 /** Returns `plan.load` for a seed without steady traffic after the faults: `if-needed` if a liveness check may depend on such traffic. */
-export const getMinimalLoad = (parts: ScenarioOptions): Plan['load'] =>
+export const getFallbackLoadMode = (parts: ScenarioOptions): Plan['load'] =>
   canExtendWorkload(parts) && parts.checks.some(({ mayNeedLoad }) => mayNeedLoad) ? 'if-needed' : undefined
 
 /**
@@ -77,7 +77,7 @@ export function chooseLoadForSeed(parts: ScenarioOptions, seed: number): Plan['l
   const turn = seed + Math.floor(seed / 20)
   const hasTurn = seed >= FIRST_SEED_WITH_LOAD && seed % 10 >= 3 && turn % 3 === 0
   if (!hasTurn || !canExtendWorkload(parts) || getRecoveryTimeout(parts) === undefined)
-    return getMinimalLoad(parts)
+    return getFallbackLoadMode(parts)
   return turn % 2 === 0 ? 'steady' : 'together'
 }
 
@@ -94,7 +94,7 @@ export async function runWithPlannedLoad(
 ): Promise<RunOutcome> {
   const { scenario, parts } = subject
   const attempts: { readonly digest?: string; readonly variation: RerunOptions }[] = []
-  const attempt: RerunPlan = async (variation) => {
+  const attempt: PlanRerunner = async (variation) => {
     const index = attempts.push({ variation }) - 1
     const outcome = await (index === 0
       ? run(subject, plan, seed, Object.assign({}, options, variation))
@@ -133,7 +133,7 @@ function combineOutcomes(plain: RunOutcome, loaded: RunOutcome | string): RunOut
     : appendToViolation(loaded, ADDED_REQUESTS_HINT)
 }
 
-interface LoadedRun {
+interface RunUnderLoadContext {
   readonly subject: ScenarioInstance
   readonly plan: Plan
   readonly seed: number
@@ -142,25 +142,28 @@ interface LoadedRun {
 }
 
 /** Runs a plan with steady client traffic after its faults. Returns a warning text instead of an outcome if the run is inconclusive. */
-async function runUnderLoad(loadedRun: LoadedRun, attempt: RerunPlan): Promise<RunOutcome | string> {
+async function runUnderLoad(
+  loadedRun: RunUnderLoadContext,
+  attempt: PlanRerunner,
+): Promise<RunOutcome | string> {
   const { subject, plan, run, order } = loadedRun
-  const goal = await BASELINE_SUCCESS_METERS[order.together ? 'together' : 'steady']({
+  const goal = await SUCCESS_RATE_MEASURERS[order.together ? 'together' : 'steady']({
     ...subject,
     order,
     run,
   })
   // Errors can be ignored here: unless the extra requests caused one, the following run without them throws it again.
   const outcome = goal && (await attempt({ load: { ...order, goal } }).catch(() => undefined))
-  if (outcome === undefined) return NOT_CHECKED_UNDER_LOAD
+  if (outcome === undefined) return LOAD_UNAVAILABLE_WARNING
   const check = outcome.violations.at(0)?.check
   const needsBaseline =
     check === undefined ? outcome.unrecovered : check === 'recovers' && outcome.hasAddedRequests
   if (!needsBaseline) return warnIfUndecided(outcome)
   const baseline = await runWithoutFaults({ ...loadedRun, plan: withoutFaults(plan, outcome) })
-  if (baseline === undefined) return NOT_CHECKED_UNDER_LOAD
+  if (baseline === undefined) return LOAD_UNAVAILABLE_WARNING
   if (baseline.violations[0]?.check === 'recovers') {
     const violations = outcome.violations.slice(1)
-    return violations.length > 0 ? { ...outcome, violations } : EXHAUSTED_BY_LOAD
+    return violations.length > 0 ? { ...outcome, violations } : RESOURCE_EXHAUSTED_WARNING
   }
   return warnIfUndecided(
     check === undefined ? compareWithBaseline(outcome, baseline.unrecovered, order.within) : outcome,
@@ -168,10 +171,16 @@ async function runUnderLoad(loadedRun: LoadedRun, attempt: RerunPlan): Promise<R
 }
 
 const warnIfUndecided = (outcome: RunOutcome): RunOutcome | string =>
-  outcome.verdict === 'undecided' ? NOT_CHECKED_UNDER_LOAD : outcome
+  outcome.verdict === 'undecided' ? LOAD_UNAVAILABLE_WARNING : outcome
 
 /** Runs a plan under load with `recovers` as its only check. Returns undefined if the workload has too few requests. */
-function runWithoutFaults({ run, subject, plan, seed, order }: LoadedRun): Promise<RunOutcome | undefined> {
+function runWithoutFaults({
+  run,
+  subject,
+  plan,
+  seed,
+  order,
+}: RunUnderLoadContext): Promise<RunOutcome | undefined> {
   const fresh = instantiateScenario(subject.scenario, subject)
   const checks = fresh.parts.checks.filter(({ recoversWithin }) => recoversWithin !== undefined)
   const unchecked = { ...fresh, parts: { ...fresh.parts, checks, sometimes: [] } }
@@ -182,7 +191,7 @@ function runWithoutFaults({ run, subject, plan, seed, order }: LoadedRun): Promi
  * Returns a memoised function that measures a scenario's normal success rate, with seed 0 and no faults. A run counts as recovered once it
  * comes close to that rate.
  */
-const createBaselineMeter = () =>
+const createSuccessRateMeasurer = () =>
   memoiseByScenario(
     async ({
       order,
@@ -195,7 +204,7 @@ const createBaselineMeter = () =>
     },
   )
 
-const BASELINE_SUCCESS_METERS = { steady: createBaselineMeter(), together: createBaselineMeter() }
+const SUCCESS_RATE_MEASURERS = { steady: createSuccessRateMeasurer(), together: createSuccessRateMeasurer() }
 
 /** Returns the rate and deadline of the extra client traffic after the faults; undefined if the plan has no such traffic. */
 function getLoadOptions(
@@ -237,7 +246,7 @@ function compareWithBaseline(
 ): RunOutcome {
   const load = outcome.unrecovered!
   const [own, usual] = [load, calm].map((one) => (one?.isCutShort ? one.early : one?.late))
-  const kind = usual && findUnrecoveredKind(own!, usual)
+  const kind = usual && findFailingRequestKind(own!, usual)
   if (calm === undefined || kind === undefined) return outcome
   const requests = kind === ALL_REQUESTS ? 'requests' : `requests with ${kind}`
   const ofRun = (successes: SuccessCounts): string => `${successes.of(kind).ok} of ${successes.of(kind).all}`
@@ -247,7 +256,7 @@ function compareWithBaseline(
       ? 'the load reached its request limit before the recovery deadline'
       : 'the success rate also falls without faults'
     const warning = `recovers cannot tell whether the system has recovered: fewer ${requests} succeed after the faults than without them, but ${why}`
-    return withWarning(outcome, withCode('recovery-inconclusive', warning))
+    return withWarning(outcome, appendWarningCode('recovery-inconclusive', warning))
   }
   const last = outcome.history.findLast(
     ({ outcome: end, completed = Infinity }) => end !== 'ok' && completed <= load.until,
@@ -265,7 +274,7 @@ function compareWithBaseline(
 }
 
 /** Returns a request kind that no longer succeeds, or else `ALL_REQUESTS` if the overall success rate is too low. */
-export function findUnrecoveredKind(own: SuccessCounts, usual: SuccessCounts): string | undefined {
+export function findFailingRequestKind(own: SuccessCounts, usual: SuccessCounts): string | undefined {
   const dead = usual
     .usualKinds(MIN_SAMPLES_PER_KIND)
     .find((kind) => own.of(kind).all >= MIN_SAMPLES_PER_KIND && own.of(kind).ok === 0)
@@ -281,6 +290,6 @@ export function findUnrecoveredKind(own: SuccessCounts, usual: SuccessCounts): s
 }
 
 function describeLastFailure({ process, outcome, output }: Operation): string {
-  const reason = output === undefined ? '' : ` with ${formatRecorded(output).slice(0, 80)}`
+  const reason = output === undefined ? '' : ` with ${formatHistoryValue(output).slice(0, 80)}`
   return `The last one that failed, of ${String(process).split('.')[0]}, ended as "${outcome}"${reason}`
 }

@@ -53,7 +53,7 @@ type FailedCheckResult = Extract<CheckResult, { verdict: 'fail' }>
  * Creates the violation for a failed end-of-run check. If the check's `message` is a getter, it stays lazy: explaining a failure can take
  * far longer than detecting it, and is often not needed.
  */
-export function createEndViolation(check: string, result: FailedCheckResult): Violation {
+export function createEndOfRunViolation(check: string, result: FailedCheckResult): Violation {
   const violation = {
     check,
     get message() {
@@ -110,7 +110,7 @@ interface VerdictSink {
  * Reports a connection that was refused because the server listens only on `localhost`. If it came from a client, the run fails, because no
  * request can ever succeed. If it came from a server, which may handle the error, the run continues, but is undecided.
  */
-export function reportUnreachable(
+export function reportRefusedConnection(
   verdicts: VerdictSink,
   world: World,
   node: SimNode,
@@ -121,7 +121,7 @@ export function reportUnreachable(
 }
 
 /** Marks a run as undecided if a fault names messages that servers never send, because the fault has tested nothing. */
-export function reportUnsentTypes(
+export function reportUnsentMessageTypes(
   { violations, undecided }: { readonly violations: readonly Violation[]; readonly undecided: string[] },
   unsent: Iterable<string>,
 ): void {
@@ -144,7 +144,7 @@ export const IMPLICIT_CHECKS: readonly string[] = [
 ]
 
 /** Sets `kind: 'conformance'` if the violated check is a conformance rule: one that tests the internals of a specific implementation. */
-export const markConformance = (violation: Violation, checks: readonly Check[]): Violation =>
+export const tagConformanceViolation = (violation: Violation, checks: readonly Check[]): Violation =>
   checks.some(({ name, kind }) => name === violation.check && kind === 'conformance')
     ? { ...violation, kind: 'conformance' }
     : violation

@@ -77,7 +77,7 @@ export class WarmUp {
 }
 
 /** Combines fault filters: a fault is skipped if any filter skips it. */
-export function combineSkips(
+export function combineFaultFilters(
   ...all: readonly (Pick<WarmUp, 'skips'> | undefined)[]
 ): (fault: Fault) => boolean {
   const skips = (fault: Fault): boolean => all.some((one) => one?.skips(fault))

@@ -13,7 +13,7 @@ export const RUN_OVERHEAD_WORK = 500
 const MIN_RUNS_PER_BUDGET = 40
 
 /** How many runs with an infinite loop in a handler use up a search's budget. Detecting such a loop takes a few seconds. */
-const MAX_ENDLESS_RUNS = 6
+const MAX_INFINITE_LOOP_RUNS = 6
 
 /**
  * Estimates the work (CPU cost) of a run. Long histories count more, because checking them takes longer. A program's start-up may do work that no
@@ -23,7 +23,7 @@ const MAX_ENDLESS_RUNS = 6
  */
 export function estimateWork(result: RunResult, isCostly: boolean): number {
   const { events, history, violations, loadedModules = 0 } = result
-  if (violations.some(({ check }) => check === 'handlers-return')) return MAX_WORK / MAX_ENDLESS_RUNS
+  if (violations.some(({ check }) => check === 'handlers-return')) return MAX_WORK / MAX_INFINITE_LOOP_RUNS
   const runWork = isCostly ? 3_000 + 4 * events + 15 * loadedModules : RUN_OVERHEAD_WORK + events
   return Math.min(runWork + history.length ** 2 / 8, MAX_WORK / MIN_RUNS_PER_BUDGET)
 }

@@ -143,7 +143,7 @@ export function callers(server: CallTarget, options: CallersOptions | CallersWor
   const caller = (env: ClientEnv): Caller =>
     prepare === undefined
       ? new Caller(env, servers, settings)
-      : new PreparingCaller(env, servers, settings, prepare)
+      : new CallerWithPrepareHook(env, servers, settings, prepare)
   return { count, process: typeof server === 'function' ? server : caller, workload }
 }
 
@@ -247,7 +247,7 @@ class Caller implements ClientProcess {
 }
 
 /** A client whose requests depend on its earlier responses. */
-class PreparingCaller extends Caller {
+class CallerWithPrepareHook extends Caller {
   private earlier: readonly CompletedOperation[] = []
   private failure: { readonly error: unknown } | undefined
 

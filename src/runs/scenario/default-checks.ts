@@ -29,21 +29,24 @@ export const countEffectiveFaults = (faults: RunEnd['faults']): number =>
     0,
   )
 
-const effectiveFaultState = sometimes('a fault that touched something', () => ({
+const faultTookEffectGoal = sometimes('a fault that touched something', () => ({
   end: ({ faults }) => countEffectiveFaults(faults) > 0,
 }))
 
-const clientResponseState = sometimes('a client that was answered', () => ({
+const clientGotResponseGoal = sometimes('a client that was answered', () => ({
   end: ({ history }) => history.some(({ outcome }) => outcome === 'ok'),
 }))
 
 /** Returns one coverage goal per custom fault kind: in at least one run, a fault of that kind must have an effect. */
-export function createCustomFaultStates({ customFaults = [] }: ScenarioOptions): readonly Sometimes[] {
+export function createCustomFaultGoals({ customFaults = [] }: ScenarioOptions): readonly Sometimes[] {
   return customFaults.map(({ kind }) => sometimesFault(`a fault "${kind}" that had an effect`, kind))
 }
 
 /** The names of the coverage goals (`sometimes` states) that scenarios get by default. */
-export const DEFAULT_STATES: readonly string[] = [effectiveFaultState.name, clientResponseState.name]
+export const DEFAULT_COVERAGE_GOALS: readonly string[] = [
+  faultTookEffectGoal.name,
+  clientGotResponseGoal.name,
+]
 
 /**
  * Adds the default checks to a scenario: the system must recover when the faults end, and, over all seeds, some fault must take effect,
@@ -52,7 +55,7 @@ export const DEFAULT_STATES: readonly string[] = [effectiveFaultState.name, clie
  */
 export function addDefaultChecks(options: ScenarioOptions): ScenarioOptions {
   const listed = (options.sometimes ?? []).filter(({ isDefault }) => !isDefault)
-  const added = listDefaultStates(options).map((state) => copyCheck(state, { isDefault: true }))
+  const added = listDefaultCoverageGoals(options).map((state) => copyCheck(state, { isDefault: true }))
   const states = [...listed, ...added]
   if (options.defaultChecks === false) return { ...options, sometimes: states }
   const ofModel = (options.faultModel?.defaultChecks?.(options) ?? []) as readonly Check[]
@@ -63,7 +66,7 @@ const isLivenessCheck = ({ fairPhase, keepsRecovers }: Check): boolean =>
   fairPhase !== undefined && !keepsRecovers
 
 /** Returns the liveness check that replaces the default check `recovers` in a scenario, if there is one. */
-export function findRecoversReplacement({
+export function findCustomLivenessCheck({
   clients,
   checks,
   defaultChecks,
@@ -80,18 +83,18 @@ function addRecoversCheck({ clients, checks }: ScenarioOptions): readonly Check[
     : [...checks, createRecoveryCheck(DEFAULT_RECOVERY_MS, DEFAULT_RECOVERS_HINT)]
 }
 
-function listDefaultStates(options: ScenarioOptions): readonly Sometimes[] {
+function listDefaultCoverageGoals(options: ScenarioOptions): readonly Sometimes[] {
   const { clients, checks, faults = [], story, defaultChecks } = options
   // A scripted test without `handOver` has no random faults or requests, so it gets no default coverage goals.
   if (story?.handsOver === false) return []
-  const answers = clients === undefined ? [] : [clientResponseState]
+  const answers = clients === undefined ? [] : [clientGotResponseGoal]
   if (defaultChecks === false) return checks.some(({ needsClients }) => needsClients) ? answers : []
   const ofChecks = checks.flatMap(({ reaches = [] }) => reaches)
   const hasFaults = !Array.isArray(faults) || faults.length > 0
   return [
     ...ofChecks,
-    ...(hasFaults ? [effectiveFaultState] : []),
+    ...(hasFaults ? [faultTookEffectGoal] : []),
     ...answers,
-    ...createCustomFaultStates(options),
+    ...createCustomFaultGoals(options),
   ]
 }

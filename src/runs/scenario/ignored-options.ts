@@ -1,4 +1,4 @@
-import { withCode } from '../../engine/input/index.js'
+import { appendWarningCode } from '../../engine/input/index.js'
 import { listFaultSources } from '../../engine/faults/combine.js'
 import { listNemesisWarnings } from '../../engine/faults/ignored-options.js'
 import { defaultFaultModel } from '../../engine/faults/index.js'
@@ -25,7 +25,7 @@ function listStoryWarnings({ story }: ScenarioOptions): string[] {
   )
   if (kinds.length === 0) return []
   return [
-    withCode(
+    appendWarningCode(
       'story-ignores-faults',
       `faults: the story runs without the scenario's hand-written ${[...new Set(kinds)].join(', ')}. Begin such a fault with sim.inject, let it follow with handOver, or remove it with variant`,
     ),
@@ -36,7 +36,7 @@ function listStoryWarnings({ story }: ScenarioOptions): string[] {
 function listQuorumWarnings({ servers: { quorum = 0, count } }: ScenarioOptions): string[] {
   if (quorum <= count) return []
   return [
-    withCode(
+    appendWarningCode(
       'quorum-too-large',
       `servers.quorum: ${quorum} exceeds the number of servers, so it counts as ${count}. Use an integer from 1 to ${count}`,
     ),

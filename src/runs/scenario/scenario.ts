@@ -125,7 +125,7 @@ export function scenario(definition: PlainScenario | ParametricScenario<Paramete
       rejectUnknownFields(name, definition, PARAMETRIC_KEYS)
       assertFunction(`${name}.build`, build, '(parameters) => ({ servers, duration, checks })')
       return {
-        ...(shrinks && { shrinks: validateShrinks(shrinks, parameters, name) }),
+        ...(shrinks && { shrinks: validateShrinkMinimums(shrinks, parameters, name) }),
         ...(choices && { choices: validateChoices(choices, parameters, name) }),
       }
     })
@@ -212,7 +212,7 @@ function convertParameter(
   throw invalidValue(key, `a ${typeof byDefault}`, value, `Its default is ${formatValue(byDefault)}.`)
 }
 
-function validateShrinks(
+function validateShrinkMinimums(
   shrinks: Readonly<Record<string, number | undefined>>,
   parameters: Parameters,
   name: string,

@@ -30,9 +30,10 @@ type SimNodeRef<S, T extends string> = NodeView | KnownName<T, NameOf<ScenarioNo
 type ClientRef<T extends string> = NodeView | KnownName<T, ClientName>
 type SimNodeRefs = string | NodeView | readonly (string | NodeView)[]
 type AnyNode<S> = NodeView | NameOf<ScenarioNodes<S>> | ClientName
-type NamesIn<T> = T extends readonly (infer One)[] ? NamesIn<One> : Extract<T, string>
-type AreKnown<S, T> = string extends NamesIn<T> ? true : NamesIn<T> extends AnyNode<S> ? true : false
-type CheckedNodeRefs<S, T> = AreKnown<S, T> extends true ? T : AnyNode<S> | readonly AnyNode<S>[]
+type NodeNamesIn<T> = T extends readonly (infer One)[] ? NodeNamesIn<One> : Extract<T, string>
+type AreKnownNodeNames<S, T> =
+  string extends NodeNamesIn<T> ? true : NodeNamesIn<T> extends AnyNode<S> ? true : false
+type CheckedNodeRefs<S, T> = AreKnownNodeNames<S, T> extends true ? T : AnyNode<S> | readonly AnyNode<S>[]
 type WithNodeRef<F, N> = F extends { readonly node: string } ? Omit<F, 'node'> & { readonly node: N } : F
 
 export type Truthy<T> = Exclude<T, false | 0 | '' | null | undefined>
@@ -163,11 +164,11 @@ export interface Sim<S = Scenario> {
   pause<T extends string>(node: SimNodeRef<S, T>): FaultHandle
   /** Cuts these nodes off from all other servers. Clients that are not among them reach both sides. */
   isolate<const T extends readonly (string | NodeView)[]>(
-    ...nodes: AreKnown<S, T> extends true ? T : readonly AnyNode<S>[]
+    ...nodes: AreKnownNodeNames<S, T> extends true ? T : readonly AnyNode<S>[]
   ): FaultHandle
   /** Cuts the links between groups. A node in no group reaches all others. */
   partition<const T extends readonly (readonly (string | NodeView)[])[]>(
-    ...groups: AreKnown<S, T> extends true ? T : readonly (readonly AnyNode<S>[])[]
+    ...groups: AreKnownNodeNames<S, T> extends true ? T : readonly (readonly AnyNode<S>[])[]
   ): FaultHandle
   /** Begins a fault of any kind, or one from `defineFault`, with the fields that it has in a plan. */
   inject<K extends FaultKind | FaultDefinition<any>, T extends string>(

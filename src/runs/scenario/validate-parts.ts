@@ -91,7 +91,7 @@ export function validateScenarioOptions(
     validateFactory(field('clients.process'), clients.process)
     validateWorkload(field('clients.workload'), clients.workload)
   }
-  validateSwitches(name, parts)
+  validateOptionalFields(name, parts)
   validateGroups(field('servers.groups'), parts)
   validateCustomFaults(name, parts)
   validateHooks(field('beforeRequest'), parts)
@@ -132,7 +132,7 @@ function validateWorkload(field: string, workload: unknown): void {
 }
 
 /** Validates the options whose invalid values a run would silently treat as the default. */
-function validateSwitches(name: string, parts: ScenarioOptions): void {
+function validateOptionalFields(name: string, parts: ScenarioOptions): void {
   const { servers, disk, faults, network, schedules, defaultChecks } = parts
   const { fifo, checksums } = network ?? {}
   for (const [path, value] of Object.entries({
@@ -228,13 +228,17 @@ function validateFactory(field: string, value: unknown): void {
     throw invalidValue(field, 'a class, or a function that creates a process', value)
 }
 
-const EXPECTED_ENTRIES = {
+const EXPECTED_CHECK_DESCRIPTIONS = {
   check: 'a check, such as invariant(…), never(…) or linearizable(…)',
   state: 'the return value of sometimes(…)',
 }
 
 /** @throws InputError for a value that is not a check, usually a function that was not called or an array that was not spread */
-function validateCheckArray(field: string, list: unknown, what: keyof typeof EXPECTED_ENTRIES): void {
+function validateCheckArray(
+  field: string,
+  list: unknown,
+  what: keyof typeof EXPECTED_CHECK_DESCRIPTIONS,
+): void {
   if (list === undefined)
     throw new InputError(field, `${field} is required. Pass an array, or [] for the default checks.`, '')
   if (!Array.isArray(list)) throw invalidValue(field, `an array of ${what}s`, list)
@@ -254,7 +258,7 @@ function validateCheckArray(field: string, list: unknown, what: keyof typeof EXP
         "Pass a name before the function, as in ensure('name', fn).",
       )
     if (typeof name !== 'string' || typeof monitor !== 'function')
-      throw invalidValue(place, EXPECTED_ENTRIES[what], one)
+      throw invalidValue(place, EXPECTED_CHECK_DESCRIPTIONS[what], one)
     validateCheckFields(place, one as Check & Sometimes, what)
   }
 }
@@ -266,7 +270,7 @@ function validateCheckArray(field: string, list: unknown, what: keyof typeof EXP
 function createPlainFunctionError(
   field: string,
   name: string,
-  what: keyof typeof EXPECTED_ENTRIES,
+  what: keyof typeof EXPECTED_CHECK_DESCRIPTIONS,
 ): InputError {
   const wrapped = `${what === 'check' ? 'ensure' : 'sometimes'}('name', ${name || 'fn'})`
   const remedy =
@@ -282,7 +286,7 @@ const CHECK_KINDS = ['guarantee', 'conformance']
 function validateCheckFields(
   place: string,
   one: Check & Sometimes,
-  what: keyof typeof EXPECTED_ENTRIES,
+  what: keyof typeof EXPECTED_CHECK_DESCRIPTIONS,
 ): void {
   const { name, kind, fairPhase = 0, reaches, isState, readsNodes, alteredData = true } = one
   if (what === 'check' ? isState : readsNodes)

@@ -4,7 +4,7 @@ import { InputError, rejectUnknownFields } from '../../engine/input/index.js'
 import type { ClientFactory, ProcessFactory } from '../../engine/kernel/index.js'
 import { adapted } from './adaptable.js'
 import { copyCheck, isConformanceRule, selectConformanceRules } from './conformance.js'
-import { createCustomFaultStates, DEFAULT_STATES, addDefaultChecks } from './default-checks.js'
+import { createCustomFaultGoals, DEFAULT_COVERAGE_GOALS, addDefaultChecks } from './default-checks.js'
 import type { Parameters, ScenarioOptions } from './options.js'
 import { checkScenario, checkScenarioName, configure, type Scenario } from './scenario.js'
 import { replaceFaults, normalizeFaultOptions } from './fault-options.js'
@@ -112,11 +112,11 @@ export function variant(scenario: Scenario, replacement: Replacement): Scenario 
       ...(conformance !== undefined && { conformance }),
     }
     validateScenarioOptions(parts, 'variant', { name: true, summary: true })
-    const listed = sometimes && { sometimes: sometimes.map(makeRequired) }
+    const listed = sometimes && { sometimes: sometimes.map(makeGoalRequired) }
     const whole = addDefaultChecks(
       selectConformanceRules(normalizeFaultOptions({ ...parts, ...listed }), 'variant.conformance'),
     )
-    return { ...whole, sometimes: resolveVariantStates(own, whole, replacement) }
+    return { ...whole, sometimes: resolveCoverageGoals(own, whole, replacement) }
   }
   return recordCreationStack<Scenario>({ ...scenario, name, parameters, options })
 }
@@ -125,10 +125,9 @@ export function variant(scenario: Scenario, replacement: Replacement): Scenario 
  * Returns the coverage goals of a scenario variant. Goals that its replaced processes or faults may be unable to reach become optional or
  * are dropped.
  */
-function resolveVariantStates(own: ScenarioOptions, whole: ScenarioOptions, given: Replacement): Sometimes[] {
+function resolveCoverageGoals(own: ScenarioOptions, whole: ScenarioOptions, given: Replacement): Sometimes[] {
   const before = new Map(own.sometimes?.map((state) => [state.name, state]))
-  const custom =
-    given.customFaults === undefined ? createCustomFaultStates(whole).map(({ name }) => name) : []
+  const custom = given.customFaults === undefined ? createCustomFaultGoals(whole).map(({ name }) => name) : []
   const hasOthers = (given.server ?? given.client) !== undefined
   return whole.sometimes!.flatMap((state) => {
     const { name, isDefault } = state
@@ -137,7 +136,7 @@ function resolveVariantStates(own: ScenarioOptions, whole: ScenarioOptions, give
     if (given.sometimes === undefined || isDefault) {
       // If the user replaces the processes and lists their own goals, the goals that checks add become optional: the new code may never
       // reach them.
-      const isOptional = hasOthers && given.sometimes !== undefined && !DEFAULT_STATES.includes(name)
+      const isOptional = hasOthers && given.sometimes !== undefined && !DEFAULT_COVERAGE_GOALS.includes(name)
       if (isOptional || before.get(name)?.isOptional) return copyCheck(state, { isOptional: true })
       if (hasOthers || before.get(name)?.notesMayLack) return copyCheck(state, { notesMayLack: true })
     }
@@ -152,7 +151,7 @@ function inheritConformance(own: ScenarioOptions, { server, client, checks }: Re
 }
 
 /** Strips the flags that could make a coverage goal optional. A goal that the user passes to `variant()` explicitly must be reached. */
-function makeRequired(state: Sometimes): Sometimes {
+function makeGoalRequired(state: Sometimes): Sometimes {
   return isConformanceRule(state) || state.isDefault
     ? { name: state.name, monitor: (run) => state.monitor(run) }
     : state

@@ -41,7 +41,7 @@ export interface Timetable {
   readonly input: (n: number) => unknown
 }
 
-type DrawWithTimetable = Workload['draw'] & { readonly timetable?: (site: WorkloadSite) => Timetable }
+type LazyWorkloadGenerator = Workload['draw'] & { readonly timetable?: (site: WorkloadSite) => Timetable }
 
 /**
  * Creates the method `draw` of a workload whose inputs are generated when clients need them. A run then needs no time or memory for the
@@ -67,8 +67,8 @@ export function onDemand(timetable: (site: WorkloadSite) => Timetable): Workload
 }
 
 /** Returns the function that was given to `onDemand`; undefined for any other workload. */
-export function getTimetable(workload: Workload): DrawWithTimetable['timetable'] {
-  return (workload as { readonly draw: DrawWithTimetable }).draw.timetable
+export function getLazyRequestSchedule(workload: Workload): LazyWorkloadGenerator['timetable'] {
+  return (workload as { readonly draw: LazyWorkloadGenerator }).draw.timetable
 }
 
 /** Generates additional requests, so that a workload can continue after the faults have ended. */

@@ -3,7 +3,7 @@ import { digestOf } from '../../engine/trace/index.js'
 import {
   addThrownErrors,
   type RunSummary,
-  isBlockingPass,
+  preventsCampaignPass,
   summarize,
   type ThrownError,
   type SmokeResult,
@@ -157,7 +157,7 @@ export function createEmptyResult(scenario: string, from: number, states: readon
 /** Adds a run to a campaign result. Floating-point sums and key order depend on the order of these calls. */
 export function addRun(result: CampaignResult, summary: RunSummary): void {
   const { strategy } = summary
-  const verdict = isBlockingPass(summary) ? summary.verdict : 'pass'
+  const verdict = preventsCampaignPass(summary) ? summary.verdict : 'pass'
   result.runs++
   result.events += summary.events
   if (summary.discarded) return void (result.discarded = (result.discarded ?? 0) + 1)

@@ -1,8 +1,8 @@
 /** Assembles the warnings that the CLI, the test adapters and the fast-check properties print. Each warning ends with its code. */
-import { withCode } from '../../engine/input/index.js'
+import { appendWarningCode } from '../../engine/input/index.js'
 import type { RunResult, SmokeResult } from '../run/run-result.js'
 import type { Traffic } from '../run/traffic.js'
-import { DEFAULT_STATES } from '../scenario/default-checks.js'
+import { DEFAULT_COVERAGE_GOALS } from '../scenario/default-checks.js'
 import { describeSkipped } from '../scenario/index.js'
 import { type CampaignResult, ENOUGH_RUNS, neverReached } from './campaign-result.js'
 import { collectCheckWarnings, PORTFOLIO_CYCLE_SEEDS } from './check-warnings.js'
@@ -32,7 +32,9 @@ export function collectTestWarnings(
   ofSource: Iterable<string>,
 ): string[] {
   const { skippedRules } = result
-  const skipped = skippedRules ? [withCode('skipped-rules', `skips ${describeSkipped(skippedRules)}`)] : []
+  const skipped = skippedRules
+    ? [appendWarningCode('skipped-rules', `skips ${describeSkipped(skippedRules)}`)]
+    : []
   return [
     ...[...skipped, ...ofSource].map((text) => `"${name}" ${text}`),
     ...[...collectCampaignWarnings(result), ...collectStateWarnings(result)].map(
@@ -71,10 +73,10 @@ export function collectTrialWarnings(
  * property only warns.
  */
 function formatGapWarning({ kind, message }: Reason): string {
-  if (kind === 'unreached-database') return withCode('unreached-server', message)
+  if (kind === 'unreached-database') return appendWarningCode('unreached-server', message)
   return kind === 'idle-story'
-    ? withCode('ineffective-script', message)
-    : withCode('unreached-state', message)
+    ? appendWarningCode('ineffective-script', message)
+    : appendWarningCode('unreached-state', message)
 }
 
 /** Returns warnings about servers that received no request, and about runs that ended with server errors. */
@@ -84,17 +86,22 @@ export function collectTrafficWarnings(traffic: Traffic | undefined): string[] {
   const inErrors = `${runs} ended with a 5xx status for every client. To require a recovery, set \`mustSucceed: true\` on the visitors`
   return [
     ...(unreached.length > 0
-      ? [withCode('unreached-server', `no request reached ${unreached.join(', ')}`)]
+      ? [appendWarningCode('unreached-server', `no request reached ${unreached.join(', ')}`)]
       : []),
-    ...(endedInErrors > 0 ? [withCode('ended-with-server-errors', inErrors)] : []),
+    ...(endedInErrors > 0 ? [appendWarningCode('ended-with-server-errors', inErrors)] : []),
   ]
 }
 
 /** Returns the smoke test's warnings, or a warning that the smoke test was skipped. */
 export function collectSmokeWarnings(smokeTest: SmokeResult | undefined): string[] {
   if (smokeTest?.verdict === 'skipped')
-    return [withCode('smoke-test-skipped', 'the smoke test is skipped, so programs that do nothing may pass')]
-  return (smokeTest?.warnings ?? []).map((text) => withCode('smoke-test', `without faults, ${text}`))
+    return [
+      appendWarningCode(
+        'smoke-test-skipped',
+        'the smoke test is skipped, so programs that do nothing may pass',
+      ),
+    ]
+  return (smokeTest?.warnings ?? []).map((text) => appendWarningCode('smoke-test', `without faults, ${text}`))
 }
 
 /** Returns warnings about the built-in `sometimes` states that a short campaign did not reach. A campaign of 100 runs would fail instead. */
@@ -102,5 +109,5 @@ const collectStateWarnings = (result: CampaignResult): string[] =>
   result.failures.length > 0 || result.runs >= ENOUGH_RUNS
     ? []
     : neverReached(result)
-        .filter((state) => [...DEFAULT_STATES, ...(result.statesOfFaults ?? [])].includes(state))
-        .map((state) => withCode('unreached-state', `no run has reached the state "${state}"`))
+        .filter((state) => [...DEFAULT_COVERAGE_GOALS, ...(result.statesOfFaults ?? [])].includes(state))
+        .map((state) => appendWarningCode('unreached-state', `no run has reached the state "${state}"`))

@@ -1,4 +1,4 @@
-import { runWithTrapsKept } from '../../engine/kernel/guard/guard.js'
+import { runWithGlobalsPatched } from '../../engine/kernel/guard/guard.js'
 import { invalidValue } from '../../engine/input/index.js'
 import {
   anyValueRule,
@@ -13,13 +13,13 @@ import {
   signalRule,
   integerRule,
 } from '../run/option-rules.js'
-import { createCustomFaultStates, findRecoversReplacement } from '../scenario/default-checks.js'
+import { createCustomFaultGoals, findCustomLivenessCheck } from '../scenario/default-checks.js'
 import { listOptionWarnings } from '../scenario/ignored-options.js'
 import { checkScenario } from '../scenario/scenario.js'
 import type { Mutant, Parameters, Scenario, ScenarioOptions } from '../scenario/index.js'
 import { addRun, addSmokeTest, createEmptyResult, type CampaignResult } from './campaign-result.js'
 import { OrderedRuns } from './ordered-runs.js'
-import { type RunSummary, type SmokeResult, isBlockingPass } from '../run/run-result.js'
+import { type RunSummary, type SmokeResult, preventsCampaignPass } from '../run/run-result.js'
 import { run, seedRunner } from '../run/run.js'
 import type { Strategy } from '../run/strategies/index.js'
 import { confirmFailures, runFromSnapshot } from './verify/confirm.js'
@@ -159,7 +159,7 @@ export async function campaignRuns(scenario: Scenario, options: CampaignOptions)
     return result
   }
   const ends = (summary: RunSummary): boolean =>
-    bail && isBlockingPass(summary) && options.tolerates?.(summary) !== true
+    bail && preventsCampaignPass(summary) && options.tolerates?.(summary) !== true
   const ordered = new OrderedRuns(createEmptyResult(scenario.name, from, states), ends)
   // Compute the hash on demand, because the CLI reads this partial result if it is interrupted.
   Object.defineProperty(result, 'digests', { enumerable: true, get: () => ordered.digests() })
@@ -201,7 +201,7 @@ export async function campaignRuns(scenario: Scenario, options: CampaignOptions)
       Promise.all(Array.from({ length: concurrency }, () => lane(stretches)))
     // For speed, the patches that detect calls such as `Date.now()` stay installed between runs. Real programs modify built-in objects too,
     // so with them each run installs the patches again.
-    await (getHosting(subject.parts).isIsolated ? lanes() : runWithTrapsKept(lanes))
+    await (getHosting(subject.parts).isIsolated ? lanes() : runWithGlobalsPatched(lanes))
     count = result.runs < end - from || last < Infinity ? 0 : (options.more?.(result) ?? 0)
   }
   const final = await ordered.result(confirm)
@@ -219,9 +219,9 @@ export async function campaignRuns(scenario: Scenario, options: CampaignOptions)
 function addScenarioInfo(result: CampaignResult, parts: ScenarioOptions): void {
   const ignored = listOptionWarnings(parts)
   if (ignored.length > 0) result.doubts = [...ignored, ...(result.doubts ?? [])]
-  const replacing = findRecoversReplacement(parts)
+  const replacing = findCustomLivenessCheck(parts)
   if (replacing !== undefined) result.replacesRecovers = replacing.name
-  const ofFaults = createCustomFaultStates(parts).map(({ name }) => name)
+  const ofFaults = createCustomFaultGoals(parts).map(({ name }) => name)
   if (ofFaults.length > 0) result.statesOfFaults = ofFaults
 }
 

@@ -1,6 +1,6 @@
 /** Collects warnings that a campaign's checks may have tested less than intended. Warnings never change the verdict. */
 import { formatCount, formatThousands } from '../../engine/input/format-count.js'
-import { withCode } from '../../engine/input/index.js'
+import { appendWarningCode } from '../../engine/input/index.js'
 import type { CampaignResult } from './campaign-result.js'
 
 /** The number of consecutive seeds after which the default strategy, `portfolio`, has used each fault strategy that it combines. */
@@ -27,7 +27,7 @@ export function getSuccessPercent(result: CampaignResult): number | undefined {
 function getSuccessWarnings(result: CampaignResult): string[] {
   const { ok } = result.operations
   if (result.failures.length > 0 || result.runs < PORTFOLIO_CYCLE_SEEDS || ok === 0) return []
-  const few = withCode(
+  const few = appendWarningCode(
     'few-successes',
     `only ${getSuccessPercent(result)} % of ${formatCount(countOperations(result), 'operation')} succeeded, so the checks had little to evaluate. \`seedbed run --stats\` lists the errors; clients may need retries or a longer timeout`,
   )
@@ -35,7 +35,7 @@ function getSuccessWarnings(result: CampaignResult): string[] {
     ...(ok < MIN_SUCCESS_RATIO * countOperations(result) ? [few] : []),
     ...Object.entries(result.requestKinds ?? {}).flatMap(([kind, [succeeded, sent]]) =>
       succeeded === 0 && sent >= PORTFOLIO_CYCLE_SEEDS
-        ? withCode(
+        ? appendWarningCode(
             'operation-never-succeeds',
             `none of ${formatThousands(sent)} operations "${kind}" succeeded, so no check has seen a response to one`,
           )

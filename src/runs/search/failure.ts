@@ -13,7 +13,7 @@ import {
 import { validateOperations, type Plan, type RunResult } from '../run/index.js'
 import { clientIds, configure, type Mutant, type Scenario, serverIds } from '../scenario/index.js'
 import { getPlanBounds, addExtraClients } from '../scenario/node-ids.js'
-import { PLAN_FIELD_LABELS, planSchema, validateTargetServers, validateDecisions } from '../run/plan.js'
+import { PLAN_FIELD_LABELS, planSchema, validateTargetServers, validatePlanOverrides } from '../run/plan.js'
 import { withPlanDuration } from '../run/simulate.js'
 import { toStoryRelativeTimes, readFurtherFaults } from '../run/story/plan-times.js'
 import { type FailingTestInfo, failingTestSchema } from './failing-test.js'
@@ -223,7 +223,7 @@ function validateAgainstScenario(failure: Failure, scenario: Scenario): void {
   readFurtherFaults(plan, parts)
   validateOperations(plan.operations, clients, 'plan.operations')
   validateTargetServers(plan.operations, serverIds(parts), 'plan.operations')
-  validateDecisions(plan, bounds.nodes, 'plan')
+  validatePlanOverrides(plan, bounds.nodes, 'plan')
 }
 
 /** Runs a seed again with a trace, and creates its failure file. @public */

@@ -1,4 +1,4 @@
-import { type RunSummary, isBlockingPass } from '../run/run-result.js'
+import { type RunSummary, preventsCampaignPass } from '../run/run-result.js'
 import { digestOf } from '../../engine/trace/index.js'
 import { addRun, type CampaignResult } from './campaign-result.js'
 
@@ -87,7 +87,7 @@ export class OrderedRuns {
       if (!this.firstSeeds.has(situation)) this.firstSeeds.set(situation, seed)
     // Strategies are listed in the order of their first runs.
     if (strategy !== undefined) this.sum.strategies[strategy] ??= { runs: 0, failures: 0 }
-    if (!isBlockingPass(summary)) addRun(this.sum, summary)
+    if (!preventsCampaignPass(summary)) addRun(this.sum, summary)
     else this.failures.push({ summary, position: this.digestList.length })
     this.digestList.push(digest)
     if (summary.discarded) return

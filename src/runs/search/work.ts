@@ -5,7 +5,7 @@ import type { CampaignResult } from './campaign-result.js'
 export const DEFAULT_CAMPAIGN_WORK = 6_000_000
 
 /** A campaign with `seeds: 'auto'` grows by multiples of this many seeds. */
-const SEED_COUNT_STEP = 20
+const AUTO_SEED_COUNT_MULTIPLE = 20
 
 /**
  * Returns the number of seeds to add to a default-sized campaign: none after a run that did not pass, or when the budget is spent. The count at most doubles,
@@ -23,5 +23,7 @@ export function countAdditionalSeeds(
 /** Estimates the number of seeds of the default campaign from its first runs. */
 export function estimateDefaultSeeds({ runs, events }: Pick<CampaignResult, 'runs' | 'events'>): number {
   const possible = (runs * DEFAULT_CAMPAIGN_WORK) / (events + RUN_OVERHEAD_WORK * runs)
-  return runs + Math.max(0, SEED_COUNT_STEP * Math.floor((possible - runs) / SEED_COUNT_STEP))
+  return (
+    runs + Math.max(0, AUTO_SEED_COUNT_MULTIPLE * Math.floor((possible - runs) / AUTO_SEED_COUNT_MULTIPLE))
+  )
 }

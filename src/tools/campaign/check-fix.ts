@@ -3,7 +3,7 @@ import { configure, type Mutant, type Parameters, type RunResult, type Scenario 
 import { type Failure, type Nearby, runAlone, searchNearby } from 'seedbed/search'
 import { formatCount, formatThousands } from '../../engine/input/format-count.js'
 import { formatExtraFaultCounts } from '../../runs/run/further/extra-fault-counts.js'
-import { isBlockingPass } from '../../runs/run/run-result.js'
+import { preventsCampaignPass } from '../../runs/run/run-result.js'
 import type { NearbyOptions } from '../../runs/search/nearby/search.js'
 import type { CampaignContext } from './job.js'
 import { getCampaignHooks } from './hooks.js'
@@ -50,7 +50,7 @@ export async function runForUnacceptedFailure(
     outsideModel: true,
     quiet: true,
   })
-  if (!isBlockingPass(result)) return undefined
+  if (!preventsCampaignPass(result)) return undefined
   const ids = result.verdict === 'fail' ? (accepted?.ids ?? []) : []
   const programs = ids.length > 0 ? getCampaignHooks({ scenario, parameters: result.parameters }) : undefined
   if (programs === undefined && hasOnlyAccepted(result, ids)) return undefined

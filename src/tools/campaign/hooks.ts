@@ -1,5 +1,5 @@
 /**
- * The extra campaign steps for scenarios whose nodes run real programs, such as outage tests and diagnosing causes. `Hosting` provides
+ * The extra campaign steps for scenarios whose nodes run real programs, such as outage tests and diagnosing causes. `HostingPlugIn` provides
  * them.
  */
 import type { Mutant, Parameters, RunResult, Scenario } from 'seedbed'

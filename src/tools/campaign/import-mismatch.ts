@@ -2,7 +2,7 @@
 import { existsSync, realpathSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { relative } from 'node:path'
-import { withCode } from '../../engine/input/index.js'
+import { appendWarningCode } from '../../engine/input/index.js'
 import { isOfPackage } from '../system/loops.js'
 import type { ProgramImport } from './hooks.js'
 
@@ -19,7 +19,7 @@ export async function findImportMismatch(imports: readonly ProgramImport[]): Pro
     const other = resolved[i]
     if (other === undefined || isOfPackage(other) || !existsSync(other)) continue
     if (!files.some((file) => !existsSync(file) || realpathSync(file) === realpathSync(other)))
-      return withCode(
+      return appendWarningCode(
         'import-mismatch',
         `has a program that loads "${id}" from ${relative('', files[0])}, but the test runner would load ${relative('', other)}. Programs do not use the runner's aliases, conditions or mocks`,
       )

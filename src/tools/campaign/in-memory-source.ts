@@ -1,7 +1,7 @@
 import { relative } from 'node:path'
 import { run, type Scenario } from 'seedbed'
 import { outlives, type Outliving, runAlone, type RunSummary, type Sharing } from 'seedbed/search'
-import { withCode } from '../../engine/input/index.js'
+import { appendWarningCode } from '../../engine/input/index.js'
 import { isHosting } from '../../engine/kernel/index.js'
 import { OuterStateSnapshot } from '../../runs/search/verify/outer-state.js'
 import type { Reference } from '../files/reference.js'
@@ -68,7 +68,7 @@ export class InMemorySource implements ScenarioSource {
     const difference = await this.difference()
     if (difference !== undefined)
       console.warn(
-        withCode(
+        appendWarningCode(
           'loader-mismatch',
           `seedbed: "${this.code.scenario.name}": ${step} loads the scenario without the test runner, so it tests different code: ${difference}`,
         ),
@@ -89,7 +89,10 @@ export class InMemorySource implements ScenarioSource {
     if (typeof worker !== 'string') return worker
     if (!this.isClosed)
       this.warnings.add(
-        withCode('single-thread', `runs in one thread, because ${worker}. \`workers: 1\` hides this warning`),
+        appendWarningCode(
+          'single-thread',
+          `runs in one thread, because ${worker}. \`workers: 1\` hides this warning`,
+        ),
       )
     return undefined
   }
@@ -112,7 +115,10 @@ export class InMemorySource implements ScenarioSource {
     const affected = runs.find((run) => fails(run) && !run.alone && run.outliving.length > 0)
     if (affected !== undefined)
       this.warnings.add(
-        withCode('replay-may-differ', `may fail differently in a replay: ${outlives(affected.outliving)}`),
+        appendWarningCode(
+          'replay-may-differ',
+          `may fail differently in a replay: ${outlives(affected.outliving)}`,
+        ),
       )
     return runs.map((run) => (run.alone || fails(run) ? run : undefined))
   }
@@ -133,7 +139,7 @@ export class InMemorySource implements ScenarioSource {
     if (typeof found !== 'string') return found
     if (changed !== undefined)
       this.warnings.add(
-        withCode(
+        appendWarningCode(
           'scenario-not-reloadable',
           `changes the variable ${changed.name} outside its processes. Whether servers share it is not tested, because ${found}`,
         ),

@@ -1,5 +1,5 @@
 /** Prints campaign warnings for passing trials. A property is not told when fast-check finishes, so each warning is printed at a fixed trial count. */
-import { warn, withCode } from '../../engine/input/index.js'
+import { warn, appendWarningCode } from '../../engine/input/index.js'
 import type { RunResult } from '../../runs/run/index.js'
 import type { Scenario } from '../../runs/scenario/index.js'
 import { addRun, type CampaignResult, createEmptyResult } from '../../runs/search/campaign-result.js'
@@ -43,7 +43,7 @@ export function warnOfEarlyRead(scenario: Scenario): void {
   if (warnedOfEarlyRead.has(scenario)) return
   warnedOfEarlyRead.add(scenario)
   warn(
-    withCode(
+    appendWarningCode(
       'plan-read-early',
       `"${scenario.name}": trial.plan was read before the run, so it has only faults that are generated in advance, which find fewer bugs. Read it after the run`,
     ),

@@ -1,4 +1,4 @@
-import { assertFunction, requireData } from '../../checks/check/return-values.js'
+import { assertFunction, requireDataReturnValue } from '../../checks/check/return-values.js'
 import { rejectUnknownFields } from '../../engine/input/index.js'
 import type { Check, MessageView } from '../../checks/check/index.js'
 import { at, type FaultSource } from '../../engine/faults/index.js'
@@ -308,7 +308,7 @@ class Director implements Talk {
 
   /** A script may end like the condition of `ensure`, with false or a sentence. */
   private read(result: unknown): void {
-    if (requireData(result, 'nothing, or a call of broken') === false)
+    if (requireDataReturnValue(result, 'nothing, or a call of broken') === false)
       this.broken('the script returned false')
     // A word that the server has said is the value of the script's last expression.
     if (

@@ -3,7 +3,7 @@ import { createRequire } from 'node:module'
 import { join, relative, resolve } from 'node:path'
 import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads'
 import type { TransformOptions, TransformResult } from 'jiti'
-import { withCode } from '../../engine/input/index.js'
+import { appendWarningCode } from '../../engine/input/index.js'
 import { hasCompiler, mistakeIn } from '../system/compiler/swc.js'
 import { translate } from '../system/compiler/translate.js'
 import { type CompilerOptions, projectOf, type Tsconfig } from '../system/compiler/tsconfig.js'
@@ -82,7 +82,7 @@ function warnOfDecorators(file: string): void {
   if (isOfPackage(file) || getEnvironmentData(WARNED)) return
   setEnvironmentData(WARNED, true)
   process.stderr.write(
-    withCode(
+    appendWarningCode(
       'decorators-without-tsconfig',
       `seedbed: ${relative('', file)} has no readable tsconfig.json, so its decorators are called as experimental ones. Standard decorators need that file`,
     ) + '\n',

@@ -1,4 +1,4 @@
-/** The part of `Hosting` that reports use. A trace of programs carries it. */
+/** The part of `HostingPlugIn` that reports use. A trace of programs carries it. */
 import type { Trace, TraceEvent } from '../../engine/trace/index.js'
 import type { RunResult } from '../../runs/run/index.js'
 

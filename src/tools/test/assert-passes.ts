@@ -3,7 +3,7 @@ import { dirname, relative, resolve } from 'node:path'
 import { runInThisContext } from 'node:vm'
 import type { Parameters, Scenario } from 'seedbed'
 import type { CampaignResult } from 'seedbed/search'
-import { InputError, withCode } from '../../engine/input/index.js'
+import { InputError, appendWarningCode } from '../../engine/input/index.js'
 import {
   anyValueRule,
   functionRule,
@@ -286,7 +286,7 @@ function runOutsideSandbox(
 }
 
 const warnOfSkip = (reason: string): void =>
-  console.warn(withCode('replay-skipped', `seedbed: a test ran no seeds, because ${reason}`))
+  console.warn(appendWarningCode('replay-skipped', `seedbed: a test ran no seeds, because ${reason}`))
 
 /** Returns whether a stored failure belongs to this test. If its test file has moved, only the scenario and test names are compared. */
 function isFailureOfTest({ reference, test }: StoredFailure, { job, files }: TestContext): boolean {

@@ -4,7 +4,7 @@
  */
 import { existsSync, realpathSync } from 'node:fs'
 import { dirname, relative } from 'node:path'
-import { InputError, withCode } from '../../engine/input/index.js'
+import { InputError, appendWarningCode } from '../../engine/input/index.js'
 import { getClusterMetadata, type MemberImport } from '../../engine/kernel/member-state.js'
 import type { ScenarioOptions } from '../../runs/scenario/index.js'
 import { OuterStateSnapshot } from '../../runs/search/verify/outer-state.js'
@@ -112,14 +112,14 @@ async function compareModuleCopies(
     const changed = findChange(inTest)
     if (changed !== undefined)
       warnings.add(
-        withCode(
+        appendWarningCode(
           'test-module-changed',
           `the test has changed ${changed} of ${place}, but members load their own copies. Configure them in the function that you pass to cluster()`,
         ),
       )
     else if (used?.reaches(values[0]) && (hasIdentity(values[0]) || findChange(inMember) !== undefined))
       warnings.add(
-        withCode(
+        appendWarningCode(
           'test-module-used',
           `the scenario uses the test's copy of ${name} of ${place}, but members load their own. Take it from loadModule, and return the state that checks need from the \`view\` option of cluster()`,
         ),

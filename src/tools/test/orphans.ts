@@ -1,6 +1,6 @@
 /** Reports stored failures that no test runs. */
 import { existsSync } from 'node:fs'
-import { withCode } from '../../engine/input/index.js'
+import { appendWarningCode } from '../../engine/input/index.js'
 import { readRegressions, regressionsFile } from '../files/regressions.js'
 
 /** Returns a warning for each test name in the regression file that matches no test. */
@@ -16,7 +16,7 @@ export function collectOrphanWarnings(
   return [...new Set(lines.map(({ test }) => test))]
     .filter((name) => !tests.includes(name))
     .map((name) =>
-      withCode(
+      appendWarningCode(
         'stored-test-missing',
         `seedbed: ${regressionsFile(testFile)} has failures of "${name}", which ${reason}. If the test has a new name, write it into their field "test"`,
       ),
@@ -28,7 +28,7 @@ export function collectStrayFileWarnings(testFiles: readonly string[]): string[]
   return testFiles
     .filter((file) => !existsSync(file))
     .map((file) =>
-      withCode(
+      appendWarningCode(
         'stored-file-orphaned',
         `seedbed: ${regressionsFile(file)} belongs to no test file. Rename or move it with its tests`,
       ),

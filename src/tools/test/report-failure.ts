@@ -1,6 +1,6 @@
 /** Turns a campaign's findings into a failing test's error message and files. */
 import inspector from 'node:inspector'
-import { withCode } from '../../engine/input/index.js'
+import { appendWarningCode } from '../../engine/input/index.js'
 import { isScriptOnlyFailure, isTypo } from './typos.js'
 import type { RunResult } from 'seedbed'
 import { runReport } from 'seedbed/report'
@@ -183,7 +183,7 @@ export async function reportReplay(
   const { result, sameDigest } = await replay(failure, job.code.scenario, job.code.mutant)
   if (!sameDigest)
     console.warn(
-      withCode(
+      appendWarningCode(
         'replay-changed',
         `seedbed: the run of ${file} has changed, so a pass does not show that its bug is gone`,
       ),

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs'
 import { run, type RunResult } from 'seedbed'
 import { type Failure, type Nearby, storedPlan } from 'seedbed/search'
 import { formatCount } from '../../engine/input/format-count.js'
-import { withCode } from '../../engine/input/index.js'
+import { appendWarningCode } from '../../engine/input/index.js'
 import {
   describeNearbyResult,
   isSameConfiguration,
@@ -45,7 +45,7 @@ export async function runRegressions(
     if (!isSameConfiguration(failure, code.scenario, code)) {
       warnAboutRegression(
         line,
-        withCode(
+        appendWarningCode(
           'stored-parameters-differ',
           `was not run, because it has other parameters: ${JSON.stringify(failure.parameters)}. It is in ${file}`,
         ),
@@ -65,7 +65,7 @@ export async function runRegressions(
     if (discarded)
       warnAboutRegression(
         line,
-        withCode(
+        appendWarningCode(
           'stored-seed-discarded',
           `is not tested, because sim.assume discards its seed. If that is right, delete its line in ${file}`,
         ),
@@ -73,7 +73,7 @@ export async function runRegressions(
     else if (skippedRules.includes(failure.violation.check))
       warnAboutRegression(
         line,
-        withCode(
+        appendWarningCode(
           'stored-rule-skipped',
           `passes, because this conformance rule no longer applies to these processes. It is in ${file}`,
         ),
@@ -102,7 +102,7 @@ async function runAmbiguousRegressions(
     if (!isElsewhere)
       warnAboutRegression(
         line,
-        withCode(
+        appendWarningCode(
           'duplicate-test-name',
           `may belong to another test with this name, so no similar plans were run. Give each test its own name, and write it into the field "test" in ${file}`,
         ),
@@ -110,7 +110,7 @@ async function runAmbiguousRegressions(
     else if (testFile !== files.testFile && existsSync(testFile))
       warnAboutRegression(
         line,
-        withCode(
+        appendWarningCode(
           'stored-test-moved',
           `is in ${file}, whose test file no longer has this test. Move its line`,
         ),
@@ -200,11 +200,14 @@ function recordSearch(
   const answer = outdated ? `is outdated: ${outdated.reason}` : summarizeSearch(nearby, line.failure)
   if (isDeep && fix !== undefined) {
     if (files.mark(line, outdated ? { retired: true } : { fixed: fix }))
-      warnAboutRegression(line, withCode('stored-search-recorded', `${answer}. This is recorded in ${file}`))
+      warnAboutRegression(
+        line,
+        appendWarningCode('stored-search-recorded', `${answer}. This is recorded in ${file}`),
+      )
   } else if (outdated)
     warnAboutRegression(
       line,
-      withCode(
+      appendWarningCode(
         'stored-plan-outdated',
         `${answer}.\n  To find its bug again, or to retire it: \`${command}\``,
       ),
@@ -213,7 +216,7 @@ function recordSearch(
     const isRecorded = fix !== undefined && files.mark(line, { fixed: fix })
     const advice = isRecorded ? 'Commit its file. Search deeper' : 'Search deeper'
     console.warn(
-      withCode(
+      appendWarningCode(
         'stored-failure-passes',
         `seedbed: "${line.test}": the stored failure ${answer}. ${advice}: \`${command}\``,
       ),

@@ -5,7 +5,7 @@ import { type Fault, faultFamilies, type FaultKind, faultKinds, validateFaults }
 import { root } from '../../../scripts/entries.mjs'
 import { drawFault } from '../../../src/engine/faults/draw-fault.js'
 import { canEndProcess, getMessageImpact, getFaultSpec } from '../../../src/engine/faults/fault.js'
-import { findLinkKinds } from '../../../src/engine/faults/live/roles.js'
+import { findLinkFaultKinds } from '../../../src/engine/faults/live/roles.js'
 import { listSimplerFaults } from '../../../src/runs/search/shrink/passes/simplify.js'
 import { Lab } from '../../lab.js'
 
@@ -68,7 +68,7 @@ describe('the record of a kind', () => {
   )
 
   it.each(['blocks links', 'degrades links'] as const)('that %s does so', async (role) => {
-    for (const { kind, make } of findLinkKinds(role)) {
+    for (const { kind, make } of findLinkFaultKinds(role)) {
       const effect = make({ from: ['n1'], to: ['n2'] }, new RandomStreams(1).get(kind), () => constant(20))
       const { passed, lost, late } = await observed({ ...effect, ...span })
       expect(passed === 0, kind).toBe(role === 'blocks links')

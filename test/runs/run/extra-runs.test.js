@@ -7,7 +7,7 @@ import { campaign } from 'seedbed/search'
 import { ReadInterceptor } from '../../../src/checks/check/altered/read-interceptor.js'
 import { PropertyPath } from '../../../src/checks/check/altered/property-path.js'
 import { ALL_REQUESTS, SuccessCounts } from '../../../src/runs/run/recovery-load.js'
-import { findUnrecoveredKind } from '../../../src/runs/run/under-load.js'
+import { findFailingRequestKind } from '../../../src/runs/run/under-load.js'
 
 const shopWith = (shop, checks, request = ({ n }) => n, more = {}) =>
   scenario({
@@ -94,7 +94,7 @@ describe('the load after the faults', () => {
     [11, 32, 64, undefined],
     [10, 32, 64, ALL_REQUESTS],
   ])('compares %i successes with the usual %i of %i', (ok, usual, all, kind) => {
-    expect(findUnrecoveredKind(successes(ok, all), successes(usual, all))).toBe(kind)
+    expect(findFailingRequestKind(successes(ok, all), successes(usual, all))).toBe(kind)
   })
 })
 

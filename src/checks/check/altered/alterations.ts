@@ -4,7 +4,7 @@
  */
 import { isMap, isSet } from '../../../engine/input/any-realm.js'
 import { ObjectCopy } from './read-interceptor.js'
-import { ITEMS_SEGMENT, NODE_LABEL, type PropertyPath } from './property-path.js'
+import { ANY_ITEM_PATH_SEGMENT, NODE_PATH_DESCRIPTION, type PropertyPath } from './property-path.js'
 
 export interface Alteration {
   readonly path: PropertyPath
@@ -32,7 +32,7 @@ export interface AlterationHints {
   maySet(path: PropertyPath): boolean
 }
 
-export const NO_HINTS: AlterationHints = {
+export const NO_ALTERATION_HINTS: AlterationHints = {
   read: [],
   texts: [],
   limits: [],
@@ -41,8 +41,8 @@ export const NO_HINTS: AlterationHints = {
   maySet: () => false,
 }
 
-const LARGE_OFFSET = 1_000_000
-const MAX_ITEMS = 5_000
+const LARGE_NUMBER_DELTA = 1_000_000
+const MAX_PADDED_COLLECTION_SIZE = 5_000
 const PLACEHOLDER_STRING = '?'
 
 /** The node fields that are never mutated, because the scenario sets them and no bug in a process could change them. */
@@ -51,7 +51,7 @@ const FIXED_NODE_FIELDS = new Set(['id', 'role', 'twinOf', 'isBeside', 'isAbsent
 type AlterFunction = Alteration['alter']
 
 export function listAlterations(path: PropertyPath, hints: AlterationHints): Alteration[] {
-  if (path.parent?.what === NODE_LABEL && FIXED_NODE_FIELDS.has(path.key)) return []
+  if (path.parent?.what === NODE_PATH_DESCRIPTION && FIXED_NODE_FIELDS.has(path.key)) return []
   const all: Alteration[] = []
   const add = (alters: readonly AlterFunction[], isFlag = false): void => {
     for (const alter of alters) all.push({ path, isFlag, alter })
@@ -72,12 +72,12 @@ export function listAlterations(path: PropertyPath, hints: AlterationHints): Alt
   if (has('boolean')) add([alterValuesOfType('boolean', (value: boolean) => !value)], true)
   if (has('bigint'))
     add(
-      [1, -1, LARGE_OFFSET, -LARGE_OFFSET].map((by) =>
+      [1, -1, LARGE_NUMBER_DELTA, -LARGE_NUMBER_DELTA].map((by) =>
         alterValuesOfType('bigint', (n: bigint) => n + BigInt(by)),
       ),
     )
   if (has('number')) {
-    const distances = [1, LARGE_OFFSET, ...hints.limits.map((limit) => limit + 1)]
+    const distances = [1, LARGE_NUMBER_DELTA, ...hints.limits.map((limit) => limit + 1)]
     add([alterValuesOfType('number', (n: number) => n || 1)], true)
     add(distances.flatMap((by) => [by, -by]).map((by) => alterValuesOfType('number', (n: number) => n + by)))
     add(instead('number', [0, ...hints.limits, ...hints.read]))
@@ -96,9 +96,9 @@ export function listAlterations(path: PropertyPath, hints: AlterationHints): Alt
     if (path.longest === 0 && !hints.makesUpItems) return all
     add([alterItems((items) => padItems(items, items.length + 1, path, hints))], true)
     add(listItemAlterations(path, hints).map(alterItems))
-  } else if (path.sample && path.fields.size === 0 && path.key !== ITEMS_SEGMENT) add([() => null])
-  if (path.key === ITEMS_SEGMENT && path.values.has(undefined)) add([substituteMissingItem], true)
-  else if (isAlwaysEmpty(path) && (path.exists || isFieldOfInventedItem(path) || hints.maySet(path)))
+  } else if (path.sample && path.fields.size === 0 && path.key !== ANY_ITEM_PATH_SEGMENT) add([() => null])
+  if (path.key === ANY_ITEM_PATH_SEGMENT && path.values.has(undefined)) add([turnLookupMissIntoHit], true)
+  else if (isAlwaysNullish(path) && (path.exists || isItemFieldOfEmptyCollection(path) || hints.maySet(path)))
     add(
       [true, 1, PLACEHOLDER_STRING, ...hints.texts, ...hints.read].map((other) => () => other),
       true,
@@ -111,13 +111,13 @@ export function listAlterations(path: PropertyPath, hints: AlterationHints): Alt
   return all
 }
 
-const isAlwaysEmpty = ({ values, sample }: PropertyPath): boolean =>
+const isAlwaysNullish = ({ values, sample }: PropertyPath): boolean =>
   sample === undefined &&
   values.size > 0 &&
   [...values].every((value) => value === undefined || value === null)
 
-const isFieldOfInventedItem = ({ parent }: PropertyPath): boolean =>
-  parent?.key === ITEMS_SEGMENT && parent.parent?.longest === 0
+const isItemFieldOfEmptyCollection = ({ parent }: PropertyPath): boolean =>
+  parent?.key === ANY_ITEM_PATH_SEGMENT && parent.parent?.longest === 0
 
 const alterValuesOfType =
   (type: string, alter: (value: never) => unknown): AlterFunction =>
@@ -125,7 +125,7 @@ const alterValuesOfType =
     typeof value === type ? alter(value as never) : value
 
 /** Turns a failed dictionary lookup into a hit, by returning the item of another key of the same type. */
-function substituteMissingItem(value: unknown, holder: object, key: unknown): unknown {
+function turnLookupMissIntoHit(value: unknown, holder: object, key: unknown): unknown {
   if (value !== undefined) return value
   const items = listKeyedItems(holder)
   return items.length === 0 ? PLACEHOLDER_STRING : items.find(([other]) => typeof other === typeof key)?.[1]
@@ -159,7 +159,9 @@ function listItemAlterations(
 ): ((items: KeyedItem[]) => KeyedItem[])[] {
   const sizes = [
     3,
-    ...hints.limits.filter((limit) => limit > 2 && limit < MAX_ITEMS).map((limit) => limit + 1),
+    ...hints.limits
+      .filter((limit) => limit > 2 && limit < MAX_PADDED_COLLECTION_SIZE)
+      .map((limit) => limit + 1),
   ]
   const longer = sizes.map(
     (size) => (items: KeyedItem[]) => padItems(items, Math.max(size, 2 * items.length), path, hints),
@@ -184,7 +186,7 @@ function padItems(
   path: PropertyPath,
   { read }: AlterationHints,
 ): KeyedItem[] {
-  const { sample, values } = path.fields.get(ITEMS_SEGMENT) ?? {}
+  const { sample, values } = path.fields.get(ANY_ITEM_PATH_SEGMENT) ?? {}
   const first =
     sample ?? [...(values ?? [])].find((value) => value !== undefined) ?? read.at(0) ?? PLACEHOLDER_STRING
   return Array.from({ length: size }, (_, i): KeyedItem => {
@@ -199,6 +201,6 @@ function padItems(
 function createDistinctValue(value: unknown, i: number): unknown {
   if (typeof value === 'object' && value !== null)
     return value instanceof ObjectCopy ? value : new ObjectCopy(value)
-  if (typeof value === 'number') return value + LARGE_OFFSET + i
+  if (typeof value === 'number') return value + LARGE_NUMBER_DELTA + i
   return typeof value === 'string' ? `${value}${PLACEHOLDER_STRING}${i}` : value
 }

@@ -1,10 +1,10 @@
 import { isMap, isSet } from '../../../engine/input/any-realm.js'
 
 /** Limits for one property path: the distinct values that it remembers, and its named child fields. Further fields share the path `[]`. */
-const MAX_VALUES = 12
+const MAX_VALUES_PER_PATH = 12
 const MAX_FIELDS = 24
 
-export const ITEMS_SEGMENT = '[]'
+export const ANY_ITEM_PATH_SEGMENT = '[]'
 
 /** Returns the size of an array, a Set or a Map; undefined for other values. */
 export function getCollectionSize(value: unknown): number | undefined {
@@ -38,12 +38,12 @@ export class PropertyPath {
   /** The property path as a string, such as `log[].term`. The prefix `node.process` is omitted. */
   get text(): string {
     const { parent, key } = this
-    if (parent === undefined || parent.what === NODE_LABEL || parent.isProcess) return key
-    return key === ITEMS_SEGMENT ? parent.text + key : `${parent.text}.${key}`
+    if (parent === undefined || parent.what === NODE_PATH_DESCRIPTION || parent.isProcess) return key
+    return key === ANY_ITEM_PATH_SEGMENT ? parent.text + key : `${parent.text}.${key}`
   }
 
   get isProcess(): boolean {
-    return this.key === 'process' && this.parent?.what === NODE_LABEL
+    return this.key === 'process' && this.parent?.what === NODE_PATH_DESCRIPTION
   }
 
   /** Whether the path leads into a process's state or a disk's contents. */
@@ -57,12 +57,13 @@ export class PropertyPath {
     const known = this.fields.get(key)
     if (known !== undefined) return known
     const mayBeItem = this.what === undefined && !this.isProcess && !key.endsWith(')')
-    const isItem = mayBeItem && key !== ITEMS_SEGMENT && (/\d/.test(key) || this.fields.size >= MAX_FIELDS)
-    if (isItem) return this.field(ITEMS_SEGMENT)
+    const isItem =
+      mayBeItem && key !== ANY_ITEM_PATH_SEGMENT && (/\d/.test(key) || this.fields.size >= MAX_FIELDS)
+    if (isItem) return this.field(ANY_ITEM_PATH_SEGMENT)
     const path = new PropertyPath(
       key,
       this,
-      key === ITEMS_SEGMENT && this.parent?.what ? ITEM_LABELS.get(this.key) : undefined,
+      key === ANY_ITEM_PATH_SEGMENT && this.parent?.what ? ARRAY_ITEM_DESCRIPTIONS.get(this.key) : undefined,
     )
     this.fields.set(key, path)
     return path
@@ -76,7 +77,7 @@ export class PropertyPath {
     const isObject = typeof value === 'object' && value !== null
     const size = isObject ? getCollectionSize(value) : undefined
     if (isObject) this.sample = value
-    else if (this.values.size < MAX_VALUES) this.values.add(value)
+    else if (this.values.size < MAX_VALUES_PER_PATH) this.values.add(value)
     if (size !== undefined) this.longest = Math.max(this.longest ?? 0, size)
     const type = size ? 'items' : value === null ? 'null' : typeof value
     return !this.types.has(type) && Boolean(this.types.add(type))
@@ -88,10 +89,10 @@ export class PropertyPath {
   }
 }
 
-export const NODE_LABEL = 'a node'
+export const NODE_PATH_DESCRIPTION = 'a node'
 
 /** How messages refer to one item of the arrays `notes` and `history` that checks receive. */
-const ITEM_LABELS = new Map([
+const ARRAY_ITEM_DESCRIPTIONS = new Map([
   ['notes', 'a note'],
   ['history', 'an operation'],
 ])

@@ -1,6 +1,6 @@
 /** Wraps the input of a user's check in proxies, which report each read, may alter the value read, and discard writes. */
 import { isMap, isNativePromise, isSet } from '../../../engine/input/any-realm.js'
-import { ITEMS_SEGMENT, type PropertyPath } from './property-path.js'
+import { ANY_ITEM_PATH_SEGMENT, type PropertyPath } from './property-path.js'
 
 /** One read of a field or an item, or one result of a method. */
 export interface ObservedRead {
@@ -13,7 +13,15 @@ export interface ObservedRead {
 }
 
 /** The ways in which a check can use its input, besides a plain read. `opaque`: it got data that cannot be proxied, such as a Buffer. */
-export type DataUseKind = 'missing' | 'disk' | 'method' | 'call' | 'write' | 'keys' | 'promise' | 'opaque'
+export type SpecialAccessKind =
+  | 'missing'
+  | 'disk'
+  | 'method'
+  | 'call'
+  | 'write'
+  | 'keys'
+  | 'promise'
+  | 'opaque'
 
 export interface ReadObserver {
   /** Returns the value that the user's check receives for this read: the real one, or a mutation of it. */
@@ -22,7 +30,7 @@ export interface ReadObserver {
    * Reports an access other than a plain read, such as a write or a method call.
    * @param trap - the proxy function that the user's code has just called, for a stack trace
    */
-  used?(use: DataUseKind, path: PropertyPath, holder: object, key: string, trap: object): void
+  used?(use: SpecialAccessKind, path: PropertyPath, holder: object, key: string, trap: object): void
 }
 
 /** Represents a copy of an object, with the same contents but a different identity. */
@@ -174,7 +182,8 @@ class ProxyTraps implements ProxyHandler<object> {
       const plain = given.map((one) => lens.unwrap(one))
       if (this.isCollection) {
         if (MUTATING_METHODS.has(name)) return this.used('write', path, '', call)
-        if (name === 'get') return this.read(path.field(ITEMS_SEGMENT), plain[0], method.apply(target, plain))
+        if (name === 'get')
+          return this.read(path.field(ANY_ITEM_PATH_SEGMENT), plain[0], method.apply(target, plain))
         if (name !== 'has') return method.apply(this.contents(), given)
       }
       // Two kinds of calls are reported as impossible to mutate. A callback argument gets its data directly from the method, without a proxy.
@@ -197,7 +206,8 @@ class ProxyTraps implements ProxyHandler<object> {
   /** Returns a copy of the Map or Set, with proxies for its keys and items. */
   private contents(): object {
     const { target, path } = this
-    const item = (value: unknown, key: unknown): unknown => this.read(path.field(ITEMS_SEGMENT), key, value)
+    const item = (value: unknown, key: unknown): unknown =>
+      this.read(path.field(ANY_ITEM_PATH_SEGMENT), key, value)
     if (!isMap(target)) return new Set([...(target as Set<unknown>)].map(item))
     return new Map(
       [...target].map(([key, value]) => [this.read(path.field('keys()'), key, key), item(value, key)]),
@@ -223,7 +233,7 @@ class ProxyTraps implements ProxyHandler<object> {
     return this.lens.read({ path, holder: this.target, key, value, node: this.node })
   }
 
-  private used(use: DataUseKind, path: PropertyPath, key: string, trap: object): void {
+  private used(use: SpecialAccessKind, path: PropertyPath, key: string, trap: object): void {
     this.lens.viewer.used?.(use, path, this.target, key, trap)
   }
 }

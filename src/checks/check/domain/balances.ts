@@ -3,10 +3,10 @@ import { assertHistory } from '../assert-history.js'
 import { assertOptions, BOOLEAN_OPTION, NUMBER_OPTION, type OptionRule } from '../assert-options.js'
 import type { Operation } from '../../history/operation.js'
 import type { Check } from '../check.js'
-import { formatRecorded } from '../values.js'
+import { formatHistoryValue } from '../values.js'
 import {
   assertOperationNames,
-  createDomainResult,
+  createCheckerResult,
   type DomainResult,
   hasOutput,
   createHistoryCheck,
@@ -60,7 +60,7 @@ export function checkBank(
       problems.push({
         kind,
         operations: [read],
-        description: `${kind}: operation ${read.id} read ${formatRecorded(read.output)}: ${what}`,
+        description: `${kind}: operation ${read.id} read ${formatHistoryValue(read.output)}: ${what}`,
       })
     if (balances.length !== expected.size || !balances.every(([account]) => expected.has(account))) {
       add('wrong-accounts', `the accounts are ${[...expected].join(', ')}`)
@@ -73,7 +73,7 @@ export function checkBank(
     const below = balances.find(([, balance]) => balance < 0)
     if (below && !overdraft) add('negative-balance', `${below[0]} is below zero`)
   }
-  return createDomainResult(problems, reads.length > 0 && expected.size > 0)
+  return createCheckerResult(problems, reads.length > 0 && expected.size > 0)
 }
 
 function sumBalances(balances: Readonly<Record<string, number>>): number {
@@ -177,11 +177,11 @@ export function checkCounterBounds(
       problems.push({
         kind: 'out-of-bounds',
         operations: [operation],
-        description: `out-of-bounds: operation ${id} read ${formatRecorded(output)}, when the counter was at least ${from} and at most ${to}`,
+        description: `out-of-bounds: operation ${id} read ${formatHistoryValue(output)}, when the counter was at least ${from} and at most ${to}`,
       })
     }
   }
-  return createDomainResult(problems, reads > 0)
+  return createCheckerResult(problems, reads > 0)
 }
 
 /**

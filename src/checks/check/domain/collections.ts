@@ -2,10 +2,10 @@ import { assertHistory } from '../assert-history.js'
 import { assertOptions, BOOLEAN_OPTION } from '../assert-options.js'
 import type { Operation } from '../../history/operation.js'
 import type { Check } from '../check.js'
-import { isCollection, formatRecorded, structureKey } from '../values.js'
+import { isCollection, formatHistoryValue, structureKey } from '../values.js'
 import {
   assertOperationNames,
-  createDomainResult,
+  createCheckerResult,
   type DomainResult,
   hasOutput,
   createHistoryCheck,
@@ -51,7 +51,9 @@ export function checkSetFull(
   reads.sort((a, b) => a.invoked - b.invoked)
   const contents = reads.map(({ id, output }) => {
     if (!isCollection(output))
-      throw new TypeError(`operation ${id} read ${formatRecorded(output)}; expected a list of all elements`)
+      throw new TypeError(
+        `operation ${id} read ${formatHistoryValue(output)}; expected a list of all elements`,
+      )
     return new Map([...output].map((value) => [structureKey(value), value]))
   })
   const known = new Map<string, number>()
@@ -74,7 +76,7 @@ export function checkSetFull(
       problems.push({
         kind: 'unexpected',
         operations: [read],
-        description: `unexpected: operation ${read.id} read ${formatRecorded(value)}, ${addition?.outcome === 'fail' ? `whose addition by operation ${addition.id} had failed` : 'which was never added'}`,
+        description: `unexpected: operation ${read.id} read ${formatHistoryValue(value)}, ${addition?.outcome === 'fail' ? `whose addition by operation ${addition.id} had failed` : 'which was never added'}`,
       })
     }
   })
@@ -98,10 +100,10 @@ export function checkSetFull(
     problems.push({
       kind,
       operations: [addition, absent],
-      description: `${kind}: ${formatRecorded(value)} was in the set at ${since}, but operation ${absent.id}, invoked at ${absent.invoked}, did not show it${returned ? '; a later one did' : ', nor did any later one'}`,
+      description: `${kind}: ${formatHistoryValue(value)} was in the set at ${since}, but operation ${absent.id}, invoked at ${absent.invoked}, did not show it${returned ? '; a later one did' : ', nor did any later one'}`,
     })
   }
-  return { ...createDomainResult(problems, reads.length > 0), neverRead, stale }
+  return { ...createCheckerResult(problems, reads.length > 0), neverRead, stale }
 }
 
 /**
@@ -180,7 +182,7 @@ export function checkTotalQueue(
     else if (input.f === 'drain') {
       if (!isCollection(output))
         throw new TypeError(
-          `operation ${operation.id} drained ${formatRecorded(output)}; expected a list of elements`,
+          `operation ${operation.id} drained ${formatHistoryValue(output)}; expected a list of elements`,
         )
       for (const value of output) of(value).taken.push(operation)
     } else if (output !== null && output !== undefined) of(output).taken.push(operation)
@@ -195,28 +197,28 @@ export function checkTotalQueue(
       problems.push({
         kind: 'unexpected',
         operations,
-        description: `unexpected: ${formatRecorded(value)} came out, but was never put in`,
+        description: `unexpected: ${formatHistoryValue(value)} came out, but was never put in`,
       })
     else if (taken.length > attempts.length) {
       problems.push({
         kind: 'duplicated',
         operations,
-        description: `duplicated: ${formatRecorded(value)} came out ${taken.length} times and was put in ${attempts.length === 1 ? 'once' : `${attempts.length} times`}`,
+        description: `duplicated: ${formatHistoryValue(value)} came out ${taken.length} times and was put in ${attempts.length === 1 ? 'once' : `${attempts.length} times`}`,
       })
     } else if (taken.length < acknowledged)
       missing.push({
         kind: 'lost',
         operations,
-        description: `lost: ${formatRecorded(value)} was put in${taken.length === 0 ? ', and never came out' : ` ${acknowledged} times, and came out only ${taken.length} of them`}`,
+        description: `lost: ${formatHistoryValue(value)} was put in${taken.length === 0 ? ', and never came out' : ` ${acknowledged} times, and came out only ${taken.length} of them`}`,
       })
   }
   const drain = unanswered.find(({ input }) => input.f === 'drain')
   const observed = [...elements.values()].some(({ acknowledged, taken }) => acknowledged + taken.length > 0)
   if (missingCopies <= unanswered.filter(({ input }) => input.f === 'dequeue').length)
-    return createDomainResult(problems, observed)
-  if (drain === undefined) return createDomainResult([...problems, ...missing], true)
+    return createCheckerResult(problems, observed)
+  if (drain === undefined) return createCheckerResult([...problems, ...missing], true)
   const undecided = `elements are missing, but operation ${drain.id}, a drain without an answer, may have taken them`
-  return createDomainResult(problems, true, undecided)
+  return createCheckerResult(problems, true, undecided)
 }
 
 /**
@@ -265,10 +267,10 @@ export function checkUniqueIds(history: readonly Operation[]): DomainResult<'dup
       problems.push({
         kind: 'duplicate',
         operations: [other, operation],
-        description: `duplicate: operations ${other.id} and ${operation.id} were both answered ${formatRecorded(operation.output)}`,
+        description: `duplicate: operations ${other.id} and ${operation.id} were both answered ${formatHistoryValue(operation.output)}`,
       })
   }
-  return createDomainResult(problems, seen.size > 0)
+  return createCheckerResult(problems, seen.size > 0)
 }
 
 /**

@@ -3,7 +3,7 @@ import { assertHistory } from '../assert-history.js'
 import type { Operation } from '../../history/operation.js'
 import type { Check } from '../check.js'
 import {
-  createDomainResult,
+  createCheckerResult,
   type DomainResult,
   createHistoryCheck,
   type HistoryCheckOptions,
@@ -68,7 +68,7 @@ export function checkFencing(
         description: `stale-write-accepted: operation ${after.id} wrote with token ${after.input.token}, after operation ${before.id} had written with ${before.input.token}`,
       }),
   )
-  return createDomainResult(problems, acquired.length + writes.length > 0)
+  return createCheckerResult(problems, acquired.length + writes.length > 0)
 }
 
 function hasToken({ id, input: { token } }: FencingOperation): boolean {

@@ -1,7 +1,7 @@
 import { wrapDataCallback, sentenceFrom, InvalidReturnValue } from '../return-values.js'
 import { assertOptions, FUNCTION_OPTION, type OptionRule } from '../assert-options.js'
 import type { Operation } from '../../history/operation.js'
-import { isStepArray, describeStepMismatch } from '../response-steps.js'
+import { isTransactionStepArray, describeStepMismatch } from '../response-steps.js'
 import { type Check, type CheckResult, PASS, sometimes } from '../check.js'
 import { getHttpStatus } from '../confirmed.js'
 import { tryOrFalse } from '../check-coverage.js'
@@ -17,7 +17,7 @@ export interface HistoryCheckOptions {
   readonly view?: (operation: Operation) => Pick<Operation, 'input' | 'output'> | undefined
 }
 
-interface HistoryRule {
+interface HistoryCheckDefinition {
   /** The name of the check in kebab case, such as `total-queue`. */
   readonly name: string
   readonly judge: (history: readonly Operation[]) => DomainResult
@@ -75,16 +75,16 @@ export function parseCheckOptions<T extends HistoryCheckOptions>(
   return own
 }
 
-const EXPECTED_VIEW_RESULT = '{ input, output }, or undefined to leave the operation out'
+const EXPECTED_TRANSLATION_TEXT = '{ input, output }, or undefined to leave the operation out'
 
 /** Converts an operation to the checker's format with the user's `view` callback. Returns undefined if the callback skips it. */
-function applyView(operation: Operation, view: HistoryCheckOptions['view']): Operation | undefined {
+function translateOperation(operation: Operation, view: HistoryCheckOptions['view']): Operation | undefined {
   if (view === undefined) return operation
   const result = view(operation)
   if (result === undefined) return undefined
   if (typeof result === 'object' && result !== null && ('input' in result || 'output' in result))
     return { ...operation, ...result }
-  throw new InvalidReturnValue(result, EXPECTED_VIEW_RESULT)
+  throw new InvalidReturnValue(result, EXPECTED_TRANSLATION_TEXT)
 }
 
 /**
@@ -92,13 +92,22 @@ function applyView(operation: Operation, view: HistoryCheckOptions['view']): Ope
  * coverage goal: at least one run must contain a response that could reveal a violation.
  */
 export function createHistoryCheck(
-  { name, judge, known, telling, isUsable = () => true, nothing, judgesErrors = false, asks }: HistoryRule,
+  {
+    name,
+    judge,
+    known,
+    telling,
+    isUsable = () => true,
+    nothing,
+    judgesErrors = false,
+    asks,
+  }: HistoryCheckDefinition,
   options: HistoryCheckOptions,
 ): Check {
-  const view = options.view && wrapDataCallback(options.view, EXPECTED_VIEW_RESULT)
+  const view = options.view && wrapDataCallback(options.view, EXPECTED_TRANSLATION_TEXT)
   const seen = (history: readonly Operation[]): Operation[] =>
     history.flatMap((given): Operation[] => {
-      const operation = applyView(given, view)
+      const operation = translateOperation(given, view)
       if (operation === undefined) return []
       if (given.outcome !== 'ok') return [given.outcome ? operation : { ...operation, output: undefined }]
       const f = getOperationName(operation)
@@ -158,7 +167,7 @@ export interface DomainResult<K extends string = string> {
  * Builds a history checker's result from the violations that it found. If there are none, the verdict is `ok`, or `unknown` if the
  * history had no response to check (`observed` is false) or `undecided` gives a reason.
  */
-export function createDomainResult<K extends string>(
+export function createCheckerResult<K extends string>(
   problems: readonly Problem<K>[],
   observed: boolean,
   undecided?: string,
@@ -168,7 +177,7 @@ export function createDomainResult<K extends string>(
 }
 
 /** Finds transactions whose response does not repeat the requested steps, such as a read of `x` answered with a read of `y`. */
-export function findStepMismatches(
+export function findMismatchedTxnResponses(
   history: readonly Operation[],
   fits?: Parameters<typeof describeStepMismatch>[2],
 ): Problem<'wrong-answer'>[] {
@@ -179,7 +188,8 @@ export function findStepMismatches(
       outcome,
       output,
     } = operation
-    const hasSteps = outcome === 'ok' && Array.isArray(output) && isStepArray(value) && value.length > 0
+    const hasSteps =
+      outcome === 'ok' && Array.isArray(output) && isTransactionStepArray(value) && value.length > 0
     const misfit = hasSteps ? describeStepMismatch(value, output, fits) : undefined
     if (misfit === undefined) return []
     return [
@@ -215,7 +225,7 @@ export function eachAnswer(name: string, wrong: (operation: Operation) => string
       const description = ask(operation)
       return description === undefined ? [] : [{ kind: 'wrong', operations: [operation], description }]
     })
-    return createDomainResult(problems, answered.length > 0)
+    return createCheckerResult(problems, answered.length > 0)
   }
   return createHistoryCheck({ name, judge, judgesErrors: true, asks: wrong }, {})
 }

@@ -3,17 +3,17 @@ import { assertHistory } from '../assert-history.js'
 import { bisectFirst } from '../../history/bisect.js'
 import type { Operation } from '../../history/operation.js'
 import type { Check } from '../check.js'
-import { sameValue, formatRecorded, structureKey } from '../values.js'
+import { sameValue, formatHistoryValue, structureKey } from '../values.js'
 import {
   assertOperationNames,
-  createDomainResult,
+  createCheckerResult,
   type DomainResult,
   createHistoryCheck,
   type HistoryCheckOptions,
   parseNumeric,
   parseCheckOptions,
   type Problem,
-  findStepMismatches,
+  findMismatchedTxnResponses,
 } from './history-check.js'
 
 type LogProblemKind = 'inconsistent-offset' | 'duplicate' | 'lost' | 'reordered' | 'wrong-answer'
@@ -47,15 +47,15 @@ export const LOG_OPERATION_NAMES: readonly string[] = [
 export function checkLogOffsets(history: readonly PartitionedLogOperation[]): DomainResult<LogProblemKind> {
   assertHistory(history)
   assertOperationNames('log-offsets', history, LOG_OPERATION_NAMES)
-  const problems: Problem<LogProblemKind>[] = findStepMismatches(history, isMatchingLogStep)
-  if (problems.length > 0) return createDomainResult(problems, true)
+  const problems: Problem<LogProblemKind>[] = findMismatchedTxnResponses(history, isMatchingLogStep)
+  if (problems.length > 0) return createCheckerResult(problems, true)
   const timesSent = countSends(history)
   const logs = new Map<
     string | number,
     {
       values: Map<number, { value: unknown; by: PartitionedLogOperation }>
       offsets: Map<string, Set<number>>
-      sent: [number, LogStep][]
+      sent: [number, SendOrPoll][]
     }
   >()
   const of = (key: string | number) => {
@@ -71,7 +71,7 @@ export function checkLogOffsets(history: readonly PartitionedLogOperation[]): Do
       problems.push({
         kind: 'inconsistent-offset',
         operations: [other.by, by],
-        description: `inconsistent-offset: offset ${offset} of ${key} holds ${formatRecorded(other.value)} for operation ${other.by.id}, and ${formatRecorded(value)} for operation ${by.id}`,
+        description: `inconsistent-offset: offset ${offset} of ${key} holds ${formatHistoryValue(other.value)} for operation ${other.by.id}, and ${formatHistoryValue(value)} for operation ${by.id}`,
       })
     }
     const at = offsets.get(structureKey(value)) ?? new Set()
@@ -81,7 +81,7 @@ export function checkLogOffsets(history: readonly PartitionedLogOperation[]): Do
       problems.push({
         kind: 'duplicate',
         operations: [by],
-        description: `duplicate: ${formatRecorded(value)} is at offsets ${[...at].join(' and ')} of ${key}`,
+        description: `duplicate: ${formatHistoryValue(value)} is at offsets ${[...at].join(' and ')} of ${key}`,
       })
   }
 
@@ -106,9 +106,9 @@ export function checkLogOffsets(history: readonly PartitionedLogOperation[]): Do
         poll(by, key, entries)
       }
   }
-  return createDomainResult(problems, polls > 0)
+  return createCheckerResult(problems, polls > 0)
 
-  function poll(by: PartitionedLogOperation, key: string | number, entries: LogStep['entries']): void {
+  function poll(by: PartitionedLogOperation, key: string | number, entries: SendOrPoll['entries']): void {
     const places =
       latest.get(by.process) ?? new Map<string | number, { offset: number; by: PartitionedLogOperation }>()
     latest.set(by.process, places)
@@ -134,7 +134,7 @@ export function checkLogOffsets(history: readonly PartitionedLogOperation[]): Do
       problems.push({
         kind: 'lost',
         operations: [send.by, by],
-        description: `lost: operation ${send.by.id} put ${formatRecorded(send.value)} at offset ${offset} of ${key}, but operation ${by.id} went from ${entries[0][0]} to ${entries[entries.length - 1][0]} without it`,
+        description: `lost: operation ${send.by.id} put ${formatHistoryValue(send.value)} at offset ${offset} of ${key}, but operation ${by.id} went from ${entries[0][0]} to ${entries[entries.length - 1][0]} without it`,
       })
     }
   }
@@ -145,7 +145,9 @@ function countSends(history: readonly PartitionedLogOperation[]): ReadonlyMap<st
   const counts = new Map<string, number>()
   for (const { input, outcome } of history as readonly Operation<Record<string, unknown>>[]) {
     if (outcome === 'fail') continue
-    for (const [f, key, value] of hasSteps(input.value) ? input.value : [[input.f, input.key, input.value]]) {
+    for (const [f, key, value] of isMicroOperationList(input.value)
+      ? input.value
+      : [[input.f, input.key, input.value]]) {
       const name = structureKey([String(key), value])
       if (f === 'send') counts.set(name, (counts.get(name) ?? 0) + 1)
     }
@@ -154,18 +156,18 @@ function countSends(history: readonly PartitionedLogOperation[]): ReadonlyMap<st
 }
 
 /** Returns whether a request's value is a list of Jepsen micro-operations, such as `[["send", key, value], ["poll"]]`. */
-function hasSteps(value: unknown): value is readonly unknown[][] {
+function isMicroOperationList(value: unknown): value is readonly unknown[][] {
   return Array.isArray(value) && Array.isArray(value[0])
 }
 
 /** Returns `{ offset }` for the response to a send, or `{}` if the response is not numeric. */
-function parseOffset(answer: unknown): Pick<LogStep, 'offset'> {
+function parseOffset(answer: unknown): Pick<SendOrPoll, 'offset'> {
   const offset = parseNumeric(answer)
   return offset === undefined ? {} : { offset: Number(offset) }
 }
 
 /** @throws InputError unless a poll's response is an array of `[offset, value]` */
-function parsePolledEntries(answer: unknown, { id }: Operation): LogStep['entries'] {
+function parsePolledEntries(answer: unknown, { id }: Operation): SendOrPoll['entries'] {
   const isEntry = (entry: unknown): boolean => Array.isArray(entry) && parseNumeric(entry[0]) !== undefined
   if (!Array.isArray(answer) || !answer.every(isEntry))
     throw new InputError(`operation ${id}: output`, `${formatValue(answer)} is not a list of [offset, value]`)
@@ -198,7 +200,7 @@ export function logOffsets(options: HistoryCheckOptions = {}): Check {
 }
 
 /** One access to a Kafka-style log partition: a `send` of one entry, or a `poll` with the entries that it returned. */
-interface LogStep {
+interface SendOrPoll {
   readonly f: 'send' | 'poll'
   readonly key: string | number
   /** For a `send`: the value that was appended to the log. */
@@ -220,7 +222,7 @@ const SEEK_OPERATIONS = new Set(['assign', 'subscribe', 'crash'])
  *
  * @returns `moved` for an operation that changes the read position of its process
  */
-function parseLogSteps(operation: Operation): readonly LogStep[] | 'moved' {
+function parseLogSteps(operation: Operation): readonly SendOrPoll[] | 'moved' {
   const { input, output, outcome } = operation as Operation<
     {
       f: string
@@ -232,7 +234,7 @@ function parseLogSteps(operation: Operation): readonly LogStep[] | 'moved' {
   const { f, key, value } = input
   if (SEEK_OPERATIONS.has(f)) return 'moved'
   if (outcome !== 'ok') return []
-  if (hasSteps(value)) {
+  if (isMicroOperationList(value)) {
     const answered = (output ?? value) as readonly unknown[][]
     return answered.flatMap((step) => parseJepsenStep(step, operation))
   }
@@ -254,7 +256,7 @@ function isMatchingLogStep(
   )
 }
 
-function parseJepsenStep([f, ...given]: readonly unknown[], by: Operation): LogStep[] {
+function parseJepsenStep([f, ...given]: readonly unknown[], by: Operation): SendOrPoll[] {
   if (f === 'send') {
     const [key, sent] = given as [string | number, unknown]
     // If the offset of a send is unknown, Jepsen records the bare value instead of `[offset, value]`.
@@ -263,10 +265,12 @@ function parseJepsenStep([f, ...given]: readonly unknown[], by: Operation): LogS
     return [{ f, key: String(key), value, ...parseOffset(offset), entries: [], by }]
   }
   if (f !== 'poll' || typeof given[0] !== 'object' || given[0] === null) return []
-  return Object.entries(given[0] as Record<string, LogStep['entries']>).map(([key, entries]): LogStep => ({
-    f,
-    key,
-    entries: parsePolledEntries(entries, by),
-    by,
-  }))
+  return Object.entries(given[0] as Record<string, SendOrPoll['entries']>).map(
+    ([key, entries]): SendOrPoll => ({
+      f,
+      key,
+      entries: parsePolledEntries(entries, by),
+      by,
+    }),
+  )
 }

@@ -1,18 +1,18 @@
 import { assertHistory } from '../assert-history.js'
 import type { Operation } from '../../history/operation.js'
 import type { Check } from '../check.js'
-import { sameValue, formatRecorded, structureKey } from '../values.js'
+import { sameValue, formatHistoryValue, structureKey } from '../values.js'
 import {
-  createDomainResult,
+  createCheckerResult,
   type DomainResult,
   createHistoryCheck,
   type HistoryCheckOptions,
   parseCheckOptions,
   type Problem,
-  findStepMismatches,
+  findMismatchedTxnResponses,
 } from './history-check.js'
 
-type ForkRead = Operation<{ f: string }, Record<string, unknown> | readonly JepsenReadStep[]>
+type MultiKeyRead = Operation<{ f: string }, Record<string, unknown> | readonly JepsenReadStep[]>
 type JepsenReadStep = readonly [f: string, key: string | number, value: unknown]
 
 /**
@@ -26,10 +26,10 @@ type JepsenReadStep = readonly [f: string, key: string | number, value: unknown]
  * ```
  * @public
  */
-export function checkLongFork(history: readonly ForkRead[]): DomainResult<'long-fork' | 'wrong-answer'> {
+export function checkLongFork(history: readonly MultiKeyRead[]): DomainResult<'long-fork' | 'wrong-answer'> {
   assertHistory(history, { timed: false })
-  const wrong = findStepMismatches(history)
-  if (wrong.length > 0) return createDomainResult(wrong, true)
+  const wrong = findMismatchedTxnResponses(history)
+  if (wrong.length > 0) return createCheckerResult(wrong, true)
   const all = history.flatMap((read) => toReadSnapshot(read) ?? [])
   const groups = new Map<string, ReadSnapshot[]>()
   for (const snapshot of all) {
@@ -39,22 +39,22 @@ export function checkLongFork(history: readonly ForkRead[]): DomainResult<'long-
   // Sorts the reads of the same keys by how many writes they saw. Without a long fork, each then sees all writes of the previous one.
   const chains = [...groups.values()].map((chain) => chain.sort((a, b) => a.shows.size - b.shows.size))
   const within = chains.flatMap((chain) => chain.slice(1).flatMap((more, i) => findLongFork(chain[i], more)))
-  return createDomainResult(
-    within.length > 0 ? within : findForksAcrossGroups(chains),
+  return createCheckerResult(
+    within.length > 0 ? within : findForksAcrossKeySets(chains),
     all.length > 0,
-    describeRewrittenKey(all),
+    describeKeyWrittenTwice(all),
   )
 }
 
 /** A read of several keys. */
 interface ReadSnapshot {
-  readonly read: ForkRead
+  readonly read: MultiKeyRead
   readonly keys: readonly string[]
   /** The values that the read returned, without unwritten keys. */
   readonly shows: ReadonlyMap<string, unknown>
 }
 
-function toReadSnapshot(read: ForkRead): ReadSnapshot | undefined {
+function toReadSnapshot(read: MultiKeyRead): ReadSnapshot | undefined {
   const values = Object.entries((read.outcome === 'ok' && getReadValues(read)) || {})
   if (values.length < 2) return undefined
   const shows = new Map(values.filter(([, value]) => value !== null && value !== undefined))
@@ -71,13 +71,13 @@ function findLongFork(one: ReadSnapshot, other: ReadSnapshot): Problem<'long-for
     {
       kind: 'long-fork',
       operations: [one.read, other.read],
-      description: `long-fork: operation ${one.read.id} read ${formatRecorded(one.read.output)} and operation ${other.read.id} ${formatRecorded(other.read.output)}: the one saw ${first} written before ${second}, the other ${second} before ${first}`,
+      description: `long-fork: operation ${one.read.id} read ${formatHistoryValue(one.read.output)} and operation ${other.read.id} ${formatHistoryValue(other.read.output)}: the one saw ${first} written before ${second}, the other ${second} before ${first}`,
     },
   ]
 }
 
 /** Finds a long fork (two reads that saw two writes in opposite orders) between reads whose keys overlap only partly. */
-function findForksAcrossGroups(chains: readonly (readonly ReadSnapshot[])[]): Problem<'long-fork'>[] {
+function findForksAcrossKeySets(chains: readonly (readonly ReadSnapshot[])[]): Problem<'long-fork'>[] {
   const readers = new Map<string, number>()
   for (const [{ keys }] of chains) for (const key of keys) readers.set(key, (readers.get(key) ?? 0) + 1)
   /** For each pair of keys, a read that saw the first key written and the second unwritten. */
@@ -101,19 +101,19 @@ function findForksAcrossGroups(chains: readonly (readonly ReadSnapshot[])[]): Pr
  * Returns a message if some key was read with two different values. The long-fork check assumes one write for each key, because reads do
  * not show which of two values came first.
  */
-function describeRewrittenKey(snapshots: readonly ReadSnapshot[]): string | undefined {
+function describeKeyWrittenTwice(snapshots: readonly ReadSnapshot[]): string | undefined {
   const first = new Map<string, unknown>()
   for (const { shows } of snapshots)
     for (const [key, value] of shows) {
       if (!first.has(key)) first.set(key, value)
       else if (!sameValue(first.get(key), value))
-        return `${key} was read as ${formatRecorded(first.get(key))} and as ${formatRecorded(value)}; expected one write for each key, and null before it`
+        return `${key} was read as ${formatHistoryValue(first.get(key))} and as ${formatHistoryValue(value)}; expected one write for each key, and null before it`
     }
   return undefined
 }
 
 /** Returns the values of a read by key; undefined for a write. */
-function getReadValues({ input, output }: ForkRead): Record<string, unknown> | undefined {
+function getReadValues({ input, output }: MultiKeyRead): Record<string, unknown> | undefined {
   if (output === undefined || output === null) return undefined
   if (!Array.isArray(output)) return input.f === 'read' ? (output as Record<string, unknown>) : undefined
   const steps = output as readonly JepsenReadStep[]
@@ -140,7 +140,7 @@ export function longFork(options: HistoryCheckOptions = {}): Check {
       name: 'long-fork',
       judge: checkLongFork as never,
       telling: ['read'],
-      isUsable: (read) => toReadSnapshot(read as ForkRead) !== undefined,
+      isUsable: (read) => toReadSnapshot(read as MultiKeyRead) !== undefined,
     },
     options,
   )

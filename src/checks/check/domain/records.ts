@@ -1,11 +1,11 @@
 import { type Check, type CheckResult, type NodeView, PASS, type RunView, sometimes } from '../check.js'
 import { wrapDataCallback } from '../return-values.js'
 import { tryOrFalse } from '../check-coverage.js'
-import { formatRecorded, structureKey } from '../values.js'
+import { formatHistoryValue, structureKey } from '../values.js'
 import { invalidValue } from '../../../engine/input/index.js'
-import { ANY_OPTION, assertOptions } from '../assert-options.js'
+import { ANY_VALUE_OPTION, assertOptions } from '../assert-options.js'
 import type { Operation } from '../../history/operation.js'
-import { createDomainResult, createHistoryCheck, type Problem } from './history-check.js'
+import { createCheckerResult, createHistoryCheck, type Problem } from './history-check.js'
 import { DefinitionSite } from '../definition-site.js'
 
 /**
@@ -29,14 +29,14 @@ import { DefinitionSite } from '../definition-site.js'
  */
 export function recordedOnce<R = any>(files: string | readonly string[], key: (record: R) => unknown): Check {
   const origin = new DefinitionSite(key)
-  key = wrapDataCallback(key, EXPECTED_KEY)
+  key = wrapDataCallback(key, EXPECTED_KEY_TEXT)
   const all = [files].flat()
   return {
     name: `${all.join('-or-')}-recorded-once`,
     origin,
     reaches: [
       sometimes(`a record in ${all.join(' or ')}`, () => ({
-        wrote: (node) => all.some((file) => hasKey(node.readDisk<R>(file), key)),
+        wrote: (node) => all.some((file) => hasRecordWithKey(node.readDisk<R>(file), key)),
       })),
     ],
     monitor(run) {
@@ -57,10 +57,10 @@ export function recordedOnce<R = any>(files: string | readonly string[], key: (r
   }
 }
 
-const EXPECTED_KEY = 'a key, or undefined to leave it out'
+const EXPECTED_KEY_TEXT = 'a key, or undefined to leave it out'
 
 /** Returns whether the user's `key` callback returns a key for any record. If it never does, the check passes vacuously. */
-const hasKey = <R>(records: readonly R[], key: (record: R) => unknown): boolean =>
+const hasRecordWithKey = <R>(records: readonly R[], key: (record: R) => unknown): boolean =>
   tryOrFalse(() => records.some((record) => key(record) !== undefined))
 
 interface RecordLocation {
@@ -121,8 +121,8 @@ class RecordKeyIndex<R> {
       const first = this.held.get(same)
       if (first !== undefined)
         return first.file === file
-          ? `${formatRecorded(found)} was recorded twice in "${file}": by ${first.node} at ${first.at} ms, and by ${node.id} at ${at} ms`
-          : `${formatRecorded(found)} was recorded in "${first.file}" by ${first.node} at ${first.at} ms, and in "${file}" by ${node.id} at ${at} ms`
+          ? `${formatHistoryValue(found)} was recorded twice in "${file}": by ${first.node} at ${first.at} ms, and by ${node.id} at ${at} ms`
+          : `${formatHistoryValue(found)} was recorded in "${first.file}" by ${first.node} at ${first.at} ms, and in "${file}" by ${node.id} at ${at} ms`
       this.held.set(same, { node: node.id, file, at })
       place.keys.push(same)
     }
@@ -182,11 +182,11 @@ export function leadsToRecord<R = any>(
   to: string | readonly string[],
   options: LeadsToRecordOptions<R>,
 ): Check {
-  assertOptions('leadsToRecord', options, { key: ANY_OPTION, within: ANY_OPTION })
+  assertOptions('leadsToRecord', options, { key: ANY_VALUE_OPTION, within: ANY_VALUE_OPTION })
   const { within } = options
   if (typeof options.key !== 'function')
     throw invalidValue('leadsToRecord.key', "a function that returns a record's key", options.key)
-  const key = wrapDataCallback(options.key, EXPECTED_KEY)
+  const key = wrapDataCallback(options.key, EXPECTED_KEY_TEXT)
   if (!(within > 0 && within < Infinity))
     throw invalidValue('leadsToRecord.within', 'a positive number of milliseconds', within)
   const targets = [to].flat()
@@ -197,7 +197,7 @@ export function leadsToRecord<R = any>(
     origin: new DefinitionSite(options.key),
     reaches: [
       sometimes(`a record in ${from}`, () => ({
-        wrote: (node) => hasKey(node.readDisk<R>(from), (record) => key(record) ?? undefined),
+        wrote: (node) => hasRecordWithKey(node.readDisk<R>(from), (record) => key(record) ?? undefined),
       })),
     ],
     monitor(run) {
@@ -214,7 +214,7 @@ export function leadsToRecord<R = any>(
           const first = missingNow().find((one) => halfway?.has(structureKey(one)) ?? true)
           if (first === undefined) return PASS
           const where = `in ${targets.map((file) => `"${file}"`).join(' or ')}`
-          const what = `${formatRecorded(first)} is in "${from}"`
+          const what = `${formatHistoryValue(first)} is in "${from}"`
           const open = (why: string): CheckResult => ({
             verdict: 'undecided',
             reason: `${name}: ${what} and not ${where}, and ${why}`,
@@ -270,14 +270,14 @@ function findMissingKeys<R>(
  */
 export function atMostOnce<D = any>(kind: string, key: (data: D) => unknown): Check {
   const origin = new DefinitionSite(key)
-  key = wrapDataCallback(key, EXPECTED_KEY)
+  key = wrapDataCallback(key, EXPECTED_KEY_TEXT)
   return {
     name: `${kind}-at-most-once`,
     origin,
     reaches: [
       sometimes(`a note of the kind ${kind}`, () => ({
         kinds: [kind],
-        noted: (_node, _kind, data: D) => hasKey([data], key),
+        noted: (_node, _kind, data: D) => hasRecordWithKey([data], key),
       })),
     ],
     monitor: (run) => {
@@ -291,7 +291,9 @@ export function atMostOnce<D = any>(kind: string, key: (data: D) => unknown): Ch
           const first = before.get(same)
           const now = `${id} at ${run.now()} ms`
           if (first === undefined) before.set(same, now)
-          return first && `${kind} was noted twice for ${formatRecorded(found)}: by ${first}, and by ${now}`
+          return (
+            first && `${kind} was noted twice for ${formatHistoryValue(found)}: by ${first}, and by ${now}`
+          )
         },
       }
     },
@@ -315,7 +317,7 @@ export function atMostOnce<D = any>(kind: string, key: (data: D) => unknown): Ch
  */
 export function atMostOnceAnswered(name: string, key: (operation: Operation) => unknown): Check {
   const asks = key
-  key = wrapDataCallback(key, EXPECTED_KEY)
+  key = wrapDataCallback(key, EXPECTED_KEY_TEXT)
   const judge = (history: readonly Operation[]) => {
     const before = new Map<string, Operation>()
     const problems: Problem<'twice'>[] = []
@@ -329,10 +331,13 @@ export function atMostOnceAnswered(name: string, key: (operation: Operation) => 
         problems.push({
           kind: 'twice',
           operations: [first, operation],
-          description: `${formatRecorded(found)} came twice: ${first.process} was answered at ${first.completed} ms, and ${operation.process} at ${operation.completed} ms`,
+          description: `${formatHistoryValue(found)} came twice: ${first.process} was answered at ${first.completed} ms, and ${operation.process} at ${operation.completed} ms`,
         })
     }
-    return createDomainResult(problems, before.size > 0)
+    return createCheckerResult(problems, before.size > 0)
   }
-  return createHistoryCheck({ name, judge, asks, isUsable: (operation) => hasKey([operation], key) }, {})
+  return createHistoryCheck(
+    { name, judge, asks, isUsable: (operation) => hasRecordWithKey([operation], key) },
+    {},
+  )
 }

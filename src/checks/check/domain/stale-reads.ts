@@ -2,10 +2,10 @@ import { assertHistory } from '../assert-history.js'
 import { bisectFirst } from '../../history/bisect.js'
 import type { Operation } from '../../history/operation.js'
 import type { Check } from '../check.js'
-import { formatRecorded, structureKey } from '../values.js'
+import { formatHistoryValue, structureKey } from '../values.js'
 import {
   assertOperationNames,
-  createDomainResult,
+  createCheckerResult,
   type DomainResult,
   hasOutput,
   createHistoryCheck,
@@ -68,7 +68,7 @@ export function checkStaleReads(history: readonly Operation[]): DomainResult<'st
     }
   }
   const problems = [...keys.values()].flatMap(({ written, read }) => findStaleReads(read, written))
-  return createDomainResult(problems, observed)
+  return createCheckerResult(problems, observed)
 }
 
 function mayHaveWritten({ input, outcome, output }: Operation): boolean {
@@ -117,11 +117,11 @@ function findStaleReads(read: readonly Operation[], written: readonly WrittenVal
         ? ' if it was the initial value; no operation had written it'
         : ''
     const { f, value, to } = latest.input as RegisterRequest
-    const by = f === 'delete' ? f : `${f} ${formatRecorded(f === 'cas' ? to : value)}`
+    const by = f === 'delete' ? f : `${f} ${formatHistoryValue(f === 'cas' ? to : value)}`
     problems.push({
       kind: 'stale',
       operations: [latest, operation],
-      description: `stale: operation ${operation.id} read ${formatRecorded(operation.output)}, which operation ${latest.id} (${by}) had overwritten${remark}`,
+      description: `stale: operation ${operation.id} read ${formatHistoryValue(operation.output)}, which operation ${latest.id} (${by}) had overwritten${remark}`,
     })
   }
   return problems

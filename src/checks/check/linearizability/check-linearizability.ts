@@ -1,4 +1,4 @@
-import { withCode } from '../../../engine/input/index.js'
+import { appendWarningCode } from '../../../engine/input/index.js'
 import type { Operation } from '../../history/operation.js'
 import { UnusableCheck } from '../return-values.js'
 import { assertKnownOperations, isModelError, isUnknownOperation, type Model } from '../model.js'
@@ -170,7 +170,7 @@ export interface LinearizableOptions {
   readonly steps?: number
 }
 
-const ACCEPTS_ALL_WARNING = withCode(
+const VACUOUS_MODEL_WARNING = appendWarningCode(
   'model-accepts-everything',
   'has checked nothing: its model accepts any output of these operations. Its step must return undefined for an impossible output',
 )
@@ -214,7 +214,7 @@ export function linearizable<S, I, O>(model: Model<S, I, O>, options: Linearizab
     monitor: () => {
       let judged: RunEnd['history'] = []
       return {
-        idle: () => (isVacuousModel(model, judged) ? [ACCEPTS_ALL_WARNING] : []),
+        idle: () => (isVacuousModel(model, judged) ? [VACUOUS_MODEL_WARNING] : []),
         end({ history }): CheckResult {
           judged = history
           const result = judge(history)

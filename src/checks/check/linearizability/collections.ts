@@ -7,7 +7,7 @@ import {
   collectLifetimes,
   sortByEffectTime,
   listOperations,
-  PASS_THROUGH_PHASE,
+  INSERT_THEN_REMOVE_PHASE,
   type ElementLifetime,
   type CollectionHistory,
   INSERT_PHASE,
@@ -176,26 +176,30 @@ function decideLastInFirstOut({ passages, empty }: CollectionHistory, budget: nu
     verdict: 'ok',
     steps: looked >>> 4,
     order: () =>
-      sortByEffectTime([...effects, ...listPushPopPoints(passages), ...listEmptyReadPoints(free.moments)]),
+      sortByEffectTime([
+        ...effects,
+        ...linearizeOverlappingPushPops(passages),
+        ...linearizeEmptyRemovals(free.moments),
+      ]),
   }
 }
 
 /** Returns linearization points for the elements whose push and pop overlap in time. Both take effect at the same instant. */
-function listPushPopPoints(passages: readonly ElementLifetime[]): LinearizationPoint[] {
+function linearizeOverlappingPushPops(passages: readonly ElementLifetime[]): LinearizationPoint[] {
   return passages.flatMap((passage, i) =>
     passage.putTo < passage.takeFrom
       ? []
       : listOperations([passage]).map((operation, end) => ({
           at: passage.takeFrom,
-          phase: PASS_THROUGH_PHASE,
+          phase: INSERT_THEN_REMOVE_PHASE,
           rank: 2 * i + end,
           operation,
         })),
   )
 }
 
-function listEmptyReadPoints(moments: ReadonlyMap<Operation, number>): LinearizationPoint[] {
-  return [...moments].map(([operation, at]) => ({ at, phase: PASS_THROUGH_PHASE, rank: -1, operation }))
+function linearizeEmptyRemovals(moments: ReadonlyMap<Operation, number>): LinearizationPoint[] {
+  return [...moments].map(([operation, at]) => ({ at, phase: INSERT_THEN_REMOVE_PHASE, rank: -1, operation }))
 }
 
 /**
@@ -207,7 +211,7 @@ function listEmptyReadPoints(moments: ReadonlyMap<Operation, number>): Lineariza
  * can be removed, and no operation can find the collection empty. For a bag, only the second restriction applies.
  */
 function decideBagOrPriorityQueue({ passages, empty }: CollectionHistory, smallest: boolean): Decision {
-  const moments = new FreeTimeIndex(passages, empty)
+  const moments = new EmptyTimeIndex(passages, empty)
   const effects: LinearizationPoint[] = []
   const add = (at: number, phase: number, operation: Operation): void => {
     effects.push({ at, phase, rank: effects.length, operation })
@@ -221,14 +225,14 @@ function decideBagOrPriorityQueue({ passages, empty }: CollectionHistory, smalle
     if (out > takeTo) return createViolation(listOperationsUpTo(takeTo, ascending.slice(0, i + 1)))
     const into = Math.min(putTo, out)
     moments.close(into, out)
-    add(into, into < out ? INSERT_PHASE : PASS_THROUGH_PHASE, put)
-    if (take) add(out, into < out ? REMOVE_PHASE : PASS_THROUGH_PHASE, take)
+    add(into, into < out ? INSERT_PHASE : INSERT_THEN_REMOVE_PHASE, put)
+    if (take) add(out, into < out ? REMOVE_PHASE : INSERT_THEN_REMOVE_PHASE, take)
   }
   for (const operation of empty) {
     const at = moments.firstFree(operation.invoked)
     if (at > operation.completed!)
       return createViolation([operation, ...listOperationsUpTo(operation.completed!, ascending)])
-    add(at, PASS_THROUGH_PHASE, operation)
+    add(at, INSERT_THEN_REMOVE_PHASE, operation)
   }
   return { verdict: 'ok', steps: 0, order: () => sortByEffectTime(effects) }
 }
@@ -239,7 +243,7 @@ function listOperationsUpTo(moment: number, passages: readonly ElementLifetime[]
 }
 
 /** Finds the next time at which the collection can be empty, given the intervals in which the elements handled so far are stored. */
-class FreeTimeIndex {
+class EmptyTimeIndex {
   private readonly at: Float64Array
   private readonly index = new Map<number, number>()
   /** Union-find links: for each time, an equal or later one that is closer to the next unblocked time. */

@@ -1,6 +1,6 @@
 import type { Operation } from '../../history/operation.js'
 import type { CollectionView } from '../model.js'
-import { formatRecorded } from '../values.js'
+import { formatHistoryValue } from '../values.js'
 import type { Decision } from './result.js'
 
 /**
@@ -62,7 +62,7 @@ export function collectLifetimes(
   for (const take of takes) {
     const put = puts.get(take.output)
     const other = taken.get(take.output)
-    const name = formatRecorded(take.output)
+    const name = formatHistoryValue(take.output)
     if (!put) return createViolation([take], `${name} came out, but was never put in`)
     if (other) return createViolation([put, other, take], `${name} came out twice, and went in once`)
     if (take.completed! < put.invoked)
@@ -157,7 +157,7 @@ export function findEmptyTimes(
         ({ putTo, takeFrom }) => putTo <= completed! && takeFrom >= invoked,
       )
       const present = during.find(({ putTo, takeFrom }) => putTo < invoked && takeFrom > completed!)
-      const what = present ? formatRecorded(present.element) : 'always something'
+      const what = present ? formatHistoryValue(present.element) : 'always something'
       return {
         conflict: [operation, ...listOperations(present ? [present] : during)],
         reason: `nothing was found, though ${what} was there`,
@@ -181,7 +181,7 @@ export interface LinearizationPoint {
  * inserted and removed at once, then insertions of elements that stay.
  */
 export const REMOVE_PHASE = 0
-export const PASS_THROUGH_PHASE = 1
+export const INSERT_THEN_REMOVE_PHASE = 1
 export const INSERT_PHASE = 2
 
 /** Returns the operations sorted by their linearization points. */

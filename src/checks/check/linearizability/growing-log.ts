@@ -1,11 +1,11 @@
 import type { Operation } from '../../history/operation.js'
 import type { GrowthView } from '../model.js'
-import { formatRecorded, toMapKey } from '../values.js'
+import { formatHistoryValue, toMapKey } from '../values.js'
 import type { Decision } from './result.js'
 import {
   NO_LOWER_BOUND,
   type TimeBound,
-  createContradiction,
+  createViolationWithSources,
   pickEarlier,
   getLowerBound,
   pickLater,
@@ -104,7 +104,7 @@ class GrowingLog {
     for (const { value, add, until: shown } of this.entries.values()) {
       if (add && shown.at >= add.invoked) continue
       const when = add ? 'before it was appended' : 'but was never appended'
-      return createContradiction([shown.by!], [], `${formatRecorded(value)} was read, ${when}`)
+      return createViolationWithSources([shown.by!], [], `${formatHistoryValue(value)} was read, ${when}`)
     }
     return undefined
   }
@@ -124,7 +124,7 @@ class GrowingLog {
       const how = lost.until.by === lost.add ? 'appended' : 'read'
       return this.contradiction(
         [lost.until.by!, operation],
-        `${formatRecorded(lost.value)} was ${how} and is missing from ${every ? 'every' : 'a'} later read`,
+        `${formatHistoryValue(lost.value)} was ${how} and is missing from ${every ? 'every' : 'a'} later read`,
       )
     }
     return undefined
@@ -149,7 +149,7 @@ class GrowingLog {
   private place(entry: AppendedEntry, position: number, shownBy: Operation): Decision | undefined {
     const other = this.places[position] as AppendedEntry | undefined
     if (other === entry) return undefined
-    const name = formatRecorded(entry.value)
+    const name = formatHistoryValue(entry.value)
     if (entry.shownBy) {
       const twice = `${name} is there twice, at ${entry.position} and ${position}, and was appended once`
       return this.contradiction([entry.shownBy, shownBy], twice)
@@ -157,7 +157,7 @@ class GrowingLog {
     if (other)
       return this.contradiction(
         [other.shownBy!, shownBy],
-        `both ${formatRecorded(other.value)} and ${name} are at position ${position}`,
+        `both ${formatHistoryValue(other.value)} and ${name} are at position ${position}`,
       )
     this.places[position] = entry
     entry.position = position
@@ -210,12 +210,12 @@ class GrowingLog {
 
   /** Returns a violation: an entry was in the log before another one that must precede it. */
   private late(entry: AppendedEntry, shown: Operation, after: Operation): Decision {
-    const name = formatRecorded(entry.value)
+    const name = formatHistoryValue(entry.value)
     const other = [...this.entries.values()].find(({ add }) => add === after)
     if (!other)
       return this.contradiction([shown, after], `${name} was there and is missing from a later read`, [entry])
     const how = entry.position === -1 ? `is missing from a read that has it` : `comes after it`
-    const reason = `${name} was there before ${formatRecorded(other.value)} was appended, and ${how}`
+    const reason = `${name} was there before ${formatHistoryValue(other.value)} was appended, and ${how}`
     return this.contradiction([shown], reason, [entry, other])
   }
 
@@ -227,7 +227,7 @@ class GrowingLog {
       const firstLater = known + this.tail.filter(({ until: { at } }) => at < operation.invoked).length
       if (length < known || firstLater <= length) continue
       const reason = `a read found nothing from position ${length} on, though ${firstLater} entries had been appended`
-      return { ...createContradiction(this.operations, [], reason) }
+      return { ...createViolationWithSources(this.operations, [], reason) }
     }
     return undefined
   }
@@ -248,10 +248,10 @@ class GrowingLog {
     const isPartial = reads.some((read) => read.from > 0)
     const isAfterAll = placed.some(({ position }) => position === -1)
     if (isPartial || (isAfterAll && placed.some(({ add, shownBy }) => add && add === shownBy)))
-      return createContradiction(this.operations, [], reason)
+      return createViolationWithSources(this.operations, [], reason)
     const length = Math.max(0, ...placed.map(({ position }) => position))
     const before = [...reads.flatMap(({ entries }) => entries), ...this.places.slice(0, length), ...placed]
-    return createContradiction(
+    return createViolationWithSources(
       named,
       before.flatMap(({ add }) => add ?? []),
       reason,

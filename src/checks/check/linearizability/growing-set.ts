@@ -1,12 +1,12 @@
 import { isSet } from '../../../engine/input/any-realm.js'
 import type { Operation } from '../../history/operation.js'
 import type { GrowthView } from '../model.js'
-import { formatRecorded, toMapKey } from '../values.js'
+import { formatHistoryValue, toMapKey } from '../values.js'
 import type { Decision } from './result.js'
 import {
   NO_LOWER_BOUND,
   type TimeBound,
-  createContradiction,
+  createViolationWithSources,
   pickEarlier,
   getLowerBound,
   pickLater,
@@ -82,8 +82,8 @@ class GrowingSet {
       const { first } = element
       if (completed && output === false) return true
       if (first && hasAddedNewElement(first) && hasAddedNewElement(operation)) {
-        const reason = `${formatRecorded(element.value)} was new to two additions`
-        this.twice ??= createContradiction([first, operation], [], reason)
+        const reason = `${formatHistoryValue(element.value)} was new to two additions`
+        this.twice ??= createViolationWithSources([first, operation], [], reason)
       }
       if (
         !first ||
@@ -138,7 +138,11 @@ class GrowingSet {
   private unfounded(): Decision | undefined {
     for (const { value, first, until: shown } of this.elements.values())
       if (!first && shown.by)
-        return createContradiction([shown.by], [], `${formatRecorded(value)} was there, but was never added`)
+        return createViolationWithSources(
+          [shown.by],
+          [],
+          `${formatHistoryValue(value)} was there, but was never added`,
+        )
     return undefined
   }
 
@@ -173,8 +177,8 @@ class GrowingSet {
     const found = earliest(added)
     if (lost.until.at < other.operation.invoked) return this.missing(lost)
     if (found.until.at < one.operation.invoked) return this.missing(found)
-    const a = formatRecorded(lost.value)
-    const b = formatRecorded(found.value)
+    const a = formatHistoryValue(lost.value)
+    const b = formatHistoryValue(found.value)
     return this.contradiction(
       [one.operation, other.operation],
       `one read has ${a} and not ${b}, another has ${b} and not ${a}`,
@@ -209,8 +213,8 @@ class GrowingSet {
     if (isRead) return this.missing(element)
     const other = [...this.elements.values()].find(({ since }) => since.by === after)!
     const between = this.slots[other.slot].reads[0].operation
-    const a = formatRecorded(element.value)
-    const b = formatRecorded(other.value)
+    const a = formatHistoryValue(element.value)
+    const b = formatHistoryValue(other.value)
     return this.contradiction(
       [element.until.by!, between, ...(other.first === after ? [] : [after])],
       `${a} was there before ${b} was added, and is missing from a read that has ${b}`,
@@ -219,7 +223,7 @@ class GrowingSet {
 
   /** Returns a violation: an element was in the set before its addition was invoked. */
   private early({ value, first, since, until: shown }: SetElement): Decision {
-    const name = formatRecorded(value)
+    const name = formatHistoryValue(value)
     if (since.by !== first)
       return this.contradiction(
         [shown.by!, since.by!],
@@ -230,7 +234,7 @@ class GrowingSet {
         [shown.by!, first],
         `${name} was there before an addition to which it was new`,
       )
-    return createContradiction([shown.by!], [], `${name} was there before it was added`)
+    return createViolationWithSources([shown.by!], [], `${name} was there before it was added`)
   }
 
   private missing(element: SetElement): Decision {
@@ -242,7 +246,7 @@ class GrowingSet {
     return this.contradiction(
       // Reports the smallest read that lacks the element, because it brings the fewest `add` operations into the counterexample.
       [shown, without[0].operation],
-      `${formatRecorded(element.value)} was ${how} and is missing from ${without.length === later.length ? 'every' : 'a'} later read`,
+      `${formatHistoryValue(element.value)} was ${how} and is missing from ${without.length === later.length ? 'every' : 'a'} later read`,
     )
   }
 
@@ -250,7 +254,7 @@ class GrowingSet {
   private contradiction(operations: readonly Operation[], reason: string): Decision {
     const read = this.reads.filter(({ operation }) => operations.includes(operation))
     const sources = read.flatMap(({ elements }) => elements.flatMap(({ first }) => first ?? []))
-    return createContradiction(operations, sources, reason)
+    return createViolationWithSources(operations, sources, reason)
   }
 
   private order(): Operation[] {

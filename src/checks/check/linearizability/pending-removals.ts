@@ -1,5 +1,5 @@
 import type { Operation } from '../../history/operation.js'
-import { formatRecorded } from '../values.js'
+import { formatHistoryValue } from '../values.js'
 import type { Decision } from './result.js'
 import {
   listOperations,
@@ -17,7 +17,7 @@ interface MissingElement {
 }
 
 /** A removal that returned "empty", and the linearization point chosen for it. */
-interface EmptyObservation {
+interface EmptyRemovalPoint {
   readonly at: number
   readonly operation: Operation
 }
@@ -55,7 +55,7 @@ export function assignPendingRemovals(
   // Checks the FIFO order first, so that a FIFO violation is reported in preference to a wrong "empty" response.
   const overtaking = take(findMissingElements(unseen, ordered, []))
   if (overtaking) return overtaking
-  const moments = placeEmptyObservations(empty, seen, unseen, removals)
+  const moments = findEmptyRemovalPoints(empty, seen, unseen, removals)
   if ('verdict' in moments) return moments
   const violation = take(findMissingElements(unseen, ordered, moments))
   if (violation) return violation
@@ -71,7 +71,7 @@ export function assignPendingRemovals(
 function findMissingElements(
   unseen: readonly ElementLifetime[],
   ordered: readonly ElementLifetime[],
-  moments: readonly EmptyObservation[],
+  moments: readonly EmptyRemovalPoint[],
 ): MissingElement[] {
   const byPut = [...ordered].sort((a, b) => a.putFrom - b.putFrom)
   // Suffix minimum: for each index, the element at or after it that was removed first.
@@ -84,7 +84,7 @@ function findMissingElements(
       | ElementLifetime
       | undefined
     const found = moments[countLeadingMatches(moments, ({ at }) => at <= putTo)] as
-      | EmptyObservation
+      | EmptyRemovalPoint
       | undefined
     if (after && !(found && found.at < after.takeTo)) return [{ passage, by: after.takeTo, shownBy: after }]
     return found ? [{ passage, by: found.at, shownBy: found.operation }] : []
@@ -93,14 +93,14 @@ function findMissingElements(
 }
 
 /** Returns, for each "empty" response, the earliest time at which the collection can have been empty. */
-function placeEmptyObservations(
+function findEmptyRemovalPoints(
   empty: readonly Operation[],
   seen: readonly ElementLifetime[],
   unseen: readonly ElementLifetime[],
   removals: readonly Operation[],
-): EmptyObservation[] | Decision {
+): EmptyRemovalPoint[] | Decision {
   const full = findNonEmptyPeriods(seen)
-  const moments: EmptyObservation[] = []
+  const moments: EmptyRemovalPoint[] = []
   let at = -Infinity
   for (const operation of [...empty].sort((a, b) => a.invoked - b.invoked)) {
     if (at < operation.invoked) at = firstEmpty(operation.invoked)
@@ -167,7 +167,7 @@ function reportTooFewRemovals(
 }
 
 function formatElements(passages: readonly ElementLifetime[]): string {
-  const names = passages.map(({ element }) => formatRecorded(element))
+  const names = passages.map(({ element }) => formatHistoryValue(element))
   if (names.length > 5) return `${names.slice(0, 4).join(', ')} and ${names.length - 4} others`
   return names.length === 1 ? names[0] : `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`
 }
@@ -179,8 +179,8 @@ function describePendingRemovals({ length }: readonly Operation[]): string {
 
 /** Describes an element that was inserted before another one, but not removed before it. */
 export function describeFifoViolation(first: ElementLifetime, second: ElementLifetime): string {
-  const a = formatRecorded(first.element)
-  const b = formatRecorded(second.element)
+  const a = formatHistoryValue(first.element)
+  const b = formatHistoryValue(second.element)
   return first.take
     ? `${a} went in before ${b} and came out after it`
     : `${a} went in before ${b} and never came out, though ${b} did`

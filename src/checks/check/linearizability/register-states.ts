@@ -1,6 +1,6 @@
 import {
   RegisterEffect,
-  type OperationClass,
+  type OperationEquivalenceClass,
   type SearchProblem,
   type RegisterClassifier,
   UNOBSERVED_VALUE,
@@ -157,7 +157,7 @@ export class TransitionCache {
 
   constructor(
     private readonly model: Model,
-    private readonly classes: readonly OperationClass[],
+    private readonly classes: readonly OperationEquivalenceClass[],
   ) {
     this.identity = model.identity?.bind(model) ?? toMapKey
   }

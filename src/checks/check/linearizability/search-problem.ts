@@ -27,7 +27,7 @@ export interface SearchProblem {
   /** For each completed operation, its bit in the mask of linearized operations. Operations that do not overlap in time may share a bit. */
   readonly slot: Int32Array
   readonly slots: number
-  readonly classes: readonly OperationClass[]
+  readonly classes: readonly OperationEquivalenceClass[]
   /** The numeric encoding of the operations, if the model is a register. */
   readonly register?: RegisterClassifier
   /** Operations with unknown outcome, grouped by equal input. It makes no difference which operation of a group took effect. */
@@ -132,14 +132,14 @@ export function buildSearchProblem(
 }
 
 class StructuralClassifier implements OperationClassifier {
-  readonly list: OperationClass[] = []
+  readonly list: OperationEquivalenceClass[] = []
   private readonly ids = new Map<string, number>()
   private readonly answers = new Map<unknown, number>()
 
   constructor(private readonly model: Model) {}
 
   classify(input: unknown, output: unknown): number {
-    const key = `${this.answer(output)}→${computeClassKey(input)}`
+    const key = `${this.answer(output)}→${serializeOperationInput(input)}`
     let id = this.ids.get(key)
     if (id === undefined) {
       id = this.list.length
@@ -195,7 +195,7 @@ function sortIndexesByTime(times: Float64Array): Int32Array {
  * Serializes an operation's input, to group equal operations. Unlike `structureKey`, it does not sort properties, so `{ a, b }` and
  * `{ b, a }` fall into different groups. That only costs search time, and is rare, because usually one line of code creates all inputs.
  */
-function computeClassKey(value: unknown): string {
+function serializeOperationInput(value: unknown): string {
   if (typeof value === 'number') return `n${value};`
   if (typeof value !== 'object' || value === null || !isObjectPrototype(Object.getPrototypeOf(value)))
     return structureKey(value)
@@ -228,7 +228,7 @@ export const enum RegisterEffect {
  * model. Equivalent operations form a *class*, and share an id.
  */
 export class RegisterClassifier implements OperationClassifier {
-  readonly list: OperationClass[] = []
+  readonly list: OperationEquivalenceClass[] = []
   readonly effects: RegisterEffect[] = []
   /** For each distinct operation, the id of the value that it read or that its compare-and-set expects; else {@link UNOBSERVED_VALUE}. */
   readonly compared: number[] = []
@@ -336,7 +336,7 @@ export class RegisterClassifier implements OperationClassifier {
   }
 }
 
-export interface OperationClass {
+export interface OperationEquivalenceClass {
   readonly input: unknown
   readonly output: unknown
   readonly pure: boolean
@@ -344,6 +344,6 @@ export interface OperationClass {
 
 /** Assigns the same number to operations with equal inputs and outputs. */
 interface OperationClassifier {
-  readonly list: readonly OperationClass[]
+  readonly list: readonly OperationEquivalenceClass[]
   classify(input: unknown, output: unknown): number
 }

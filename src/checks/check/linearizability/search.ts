@@ -91,7 +91,7 @@ class LinearizationSearch {
         if (this.frontier === n) {
           const { problem } = this
           const moves = this.moves.slice(0, this.depth)
-          return { verdict: 'ok', steps: this.spent, order: () => decodeMoves(problem, moves) }
+          return { verdict: 'ok', steps: this.spent, order: () => decodeLinearization(problem, moves) }
         }
         if (this.spent > budget) {
           this.noteFurthest()
@@ -270,7 +270,7 @@ class LinearizationSearch {
   /** Returns the longest legal order that was found. It is constructed only on request. */
   private furthestOrder(): () => Operation[] {
     const { problem, furthestMoves } = this
-    return () => decodeMoves(problem, furthestMoves)
+    return () => decodeLinearization(problem, furthestMoves)
   }
 
   /** Returns the violation for the completed operation `blocked`, whose response no linearization allows. */
@@ -287,7 +287,7 @@ class LinearizationSearch {
 }
 
 /** Converts the search's stack to a linearization. An entry i ≥ 0 is `completed[i]`; -1 - g is the next unanswered operation of group g. */
-function decodeMoves({ completed, crashed }: SearchProblem, moves: ArrayLike<number>): Operation[] {
+function decodeLinearization({ completed, crashed }: SearchProblem, moves: ArrayLike<number>): Operation[] {
   const used = new Int32Array(crashed.length)
   return Array.from(moves, (move) =>
     move >= 0 ? completed[move] : crashed[-1 - move].operations[used[-1 - move]++],

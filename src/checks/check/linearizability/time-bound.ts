@@ -38,7 +38,7 @@ function toUnknownOutcome({ id, process, input, invoked }: Operation<unknown>): 
  *
  * @param sources the additions of the elements that `operations` read. They are included with an unknown outcome
  */
-export function createContradiction(
+export function createViolationWithSources(
   operations: readonly Operation[],
   sources: readonly Operation[],
   reason: string,

@@ -129,7 +129,7 @@ export const TOO_MANY_TO_VERIFY = 'the operations are too many to verify that th
 
 function verifyWithModelHints(sub: readonly Operation[], model: Model): boolean | undefined {
   const { growth, lookahead, proven } = model
-  const contradictory = growth && proven === model.step ? isContradictory(sub, growth) : undefined
+  const contradictory = growth && proven === model.step ? hasGrowOnlyOrderCycle(sub, growth) : undefined
   if (contradictory !== undefined) return !contradictory
   return lookahead && hasLinearization(sub, model, lookahead)
 }
@@ -235,7 +235,7 @@ function expandConfigurations(
  *
  * @returns `false` if there is no such cycle; `undefined` if the responses do not determine the order
  */
-function isContradictory(operations: readonly Operation[], view: GrowthView): boolean | undefined {
+function hasGrowOnlyOrderCycle(operations: readonly Operation[], view: GrowthView): boolean | undefined {
   const adds = new Map<string, Operation>()
   const reads: { read: Operation; elements: readonly string[] }[] = []
   for (const operation of operations as readonly Operation<unknown, unknown>[]) {

@@ -22,10 +22,10 @@ export function decideByZones(operations: readonly Operation[], model: Model): D
 }
 
 /** The index of the group that holds the reads of the register's initial value. That value counts as written before all invocations. */
-const INITIAL_VALUE_CLUSTER = 0
+const INITIAL_VALUE_GROUP = 0
 
 /** Groups each write with the reads of its value, in parallel arrays. Stores each group's earliest completion and latest invocation. */
-class WriteClusters {
+class AccessesByWrittenValue {
   count = 1
   private readonly writes: (Operation | undefined)[] = [undefined]
   private readonly earliest: Float64Array
@@ -41,7 +41,7 @@ class WriteClusters {
   ) {
     this.earliest = new Float64Array(operations.length + 1).fill(Infinity)
     this.latest = new Float64Array(operations.length + 1).fill(-Infinity)
-    this.earliest[INITIAL_VALUE_CLUSTER] = -Infinity
+    this.earliest[INITIAL_VALUE_GROUP] = -Infinity
   }
 
   add(): number {
@@ -53,7 +53,7 @@ class WriteClusters {
   }
 
   isWritten(cluster: number): boolean {
-    return cluster === INITIAL_VALUE_CLUSTER || this.writes[cluster] !== undefined
+    return cluster === INITIAL_VALUE_GROUP || this.writes[cluster] !== undefined
   }
 
   join(cluster: number, operation: Operation, write: boolean): void {
@@ -165,7 +165,7 @@ class WriteClusters {
 
   /** Returns whether a write has an unknown outcome and no reader, so that it may never have taken effect. */
   private isIdle(c: number): boolean {
-    return c !== INITIAL_VALUE_CLUSTER && this.writes[c]!.outcome !== 'ok' && this.firstRead[c] === undefined
+    return c !== INITIAL_VALUE_GROUP && this.writes[c]!.outcome !== 'ok' && this.firstRead[c] === undefined
   }
 }
 
@@ -177,12 +177,12 @@ function groupReadsByWrite(
   operations: readonly Operation[],
   view: RegisterView,
   initial: unknown,
-): WriteClusters | undefined {
+): AccessesByWrittenValue | undefined {
   // A separate pass rejects unsupported operations, such as compare-and-set, before any allocation. They usually occur early.
   for (const { input } of operations) if (view.kind(input) === 'other') return undefined
   const clusterOf = new Int32Array(operations.length).fill(-1)
-  const clusters = new WriteClusters(operations, clusterOf)
-  const byValue = new Map<unknown, number>([[initial, INITIAL_VALUE_CLUSTER]])
+  const clusters = new AccessesByWrittenValue(operations, clusterOf)
+  const byValue = new Map<unknown, number>([[initial, INITIAL_VALUE_GROUP]])
   for (let i = 0; i < operations.length; i++) {
     const operation = operations[i]
     if (operation.outcome === 'fail') continue

@@ -1,4 +1,4 @@
-import { withCode } from '../../../engine/input/index.js'
+import { appendWarningCode } from '../../../engine/input/index.js'
 import { wrapDataCallback, InvalidReturnValue } from '../return-values.js'
 import { type Check, type NodeView, PASS, type RunView } from '../check.js'
 import { canJudge } from '../check-coverage.js'
@@ -15,17 +15,17 @@ import {
 const CHECK_NAME = 'one-leader'
 const EXPECTED_RETURN_VALUE = 'true or false, or the name of what the member holds, or an array of such names'
 
-type TermOrLock = string | number
+type LeaderTermOrLockName = string | number
 type LeadershipCallback<S> = (
   state: S,
   member: NodeView,
-) => boolean | TermOrLock | readonly TermOrLock[] | null | undefined
-type LeadershipClaim = TermOrLock | true
+) => boolean | LeaderTermOrLockName | readonly LeaderTermOrLockName[] | null | undefined
+type LeadershipClaim = LeaderTermOrLockName | true
 
-const isTermOrLock = (value: unknown): value is TermOrLock =>
+const isLeaderTermOrLockName = (value: unknown): value is LeaderTermOrLockName =>
   typeof value === 'string' || Number.isFinite(value)
 
-const AMBIGUOUS_ZERO_MESSAGE =
+const AMBIGUOUS_TERM_ZERO_MESSAGE =
   'got 0 from two members at once. 0 may name a term or a lock, or mean that the member holds nothing. Return [0] for the name, or false for nothing'
 
 /**
@@ -47,8 +47,8 @@ class LeadershipReader<S> {
     if (state === undefined) return []
     const answer: unknown = this.ask(state, member)
     if (!this.firstAnswers.has(member)) this.firstAnswers.set(member, answer)
-    if (Array.isArray(answer) && answer.every(isTermOrLock)) return answer
-    if (answer === true || (answer && isTermOrLock(answer))) return [answer]
+    if (Array.isArray(answer) && answer.every(isLeaderTermOrLockName)) return answer
+    if (answer === true || (answer && isLeaderTermOrLockName(answer))) return [answer]
     if (answer || Number.isNaN(answer)) throw new InvalidReturnValue(answer, EXPECTED_RETURN_VALUE)
     this.hasOtherFalsyValue ||= answer !== 0
     if (answer === 0 && this.hasOtherFalsyValue) return [answer]
@@ -111,12 +111,14 @@ export function oneLeader<S = any>(holds: LeadershipCallback<S>, options: Member
         changed: (node) => leaders.changed(node),
         waits: () => (leaders.hasJudged ? leaders.hasRivals() : run.now() < run.fairPhase!.from + within),
         doubts: () =>
-          claims.classifyZero() === 'warn' ? [withCode('ambiguous-zero', AMBIGUOUS_ZERO_MESSAGE)] : [],
+          claims.classifyZero() === 'warn'
+            ? [appendWarningCode('ambiguous-zero', AMBIGUOUS_TERM_ZERO_MESSAGE)]
+            : [],
         end() {
           const message = leaders.conflict()
           if (message !== undefined) return { verdict: 'fail', message }
           if (claims.classifyZero() === 'undecided')
-            return { verdict: 'undecided', reason: `${CHECK_NAME} ${AMBIGUOUS_ZERO_MESSAGE}` }
+            return { verdict: 'undecided', reason: `${CHECK_NAME} ${AMBIGUOUS_TERM_ZERO_MESSAGE}` }
           if (leaders.members.length < 2)
             return createUndecidedResult(CHECK_NAME, 'there are fewer than two members')
           return leaders.hasJudged ? PASS : createVacuousResult(CHECK_NAME, 'no member has ever led')

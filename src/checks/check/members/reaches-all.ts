@@ -12,7 +12,7 @@ import {
 import { isConfirmed } from '../confirmed.js'
 import type { Operation } from '../../history/index.js'
 import { DefinitionSite } from '../definition-site.js'
-import { formatShortList, formatRecorded } from '../values.js'
+import { formatShortList, formatHistoryValue } from '../values.js'
 import {
   formatTimeSinceFaults,
   listConnectedMembers,
@@ -233,7 +233,7 @@ class WriteTracker {
     const lacking = gaps.filter((gap) => gap.write === write).map(({ member }) => member.id)
     const others = new Set(gaps.map((gap) => gap.write)).size - 1
     return (
-      `${write.answeredBy ?? write.client} acknowledged ${formatRecorded(write.request)} at ${Math.round(write.acknowledged!)} ms, ` +
+      `${write.answeredBy ?? write.client} acknowledged ${formatHistoryValue(write.request)} at ${Math.round(write.acknowledged!)} ms, ` +
       `but ${formatShortList(lacking)} still lacked it ${formatTimeSinceFaults(this.run)}${others > 0 ? ` (further such writes: ${others})` : ''}`
     )
   }

@@ -1,12 +1,12 @@
-import { ANY_OPTION, assertOptions, NUMBER_OPTION } from '../assert-options.js'
+import { ANY_VALUE_OPTION, assertOptions, NUMBER_OPTION } from '../assert-options.js'
 import { describeStepMismatch } from '../response-steps.js'
 import { type Model, createUnknownOperationError } from '../model.js'
-import { sameValue, formatRecorded } from '../values.js'
+import { sameValue, formatHistoryValue } from '../values.js'
 import { markBuiltIn } from './collections.js'
 
 /** Returns the option `initial` of a model, `null` by default. */
 function parseInitialOption<V>(model: string, options: { initial?: V }): V {
-  assertOptions(model, options, { initial: ANY_OPTION })
+  assertOptions(model, options, { initial: ANY_VALUE_OPTION })
   return options.initial ?? (null as V)
 }
 
@@ -47,10 +47,10 @@ export function register<V = unknown>(options: { initial?: V } = {}): Model<V, R
     },
     describe: (input, output) =>
       input.f === 'write'
-        ? `write ${formatRecorded(input.value)}`
+        ? `write ${formatHistoryValue(input.value)}`
         : output === undefined
           ? 'read'
-          : `read → ${formatRecorded(output)}`,
+          : `read → ${formatHistoryValue(output)}`,
   })
 }
 
@@ -115,9 +115,9 @@ export function casRegister<V = unknown>(
       initial: (state) => state,
     },
     describe(input, output) {
-      if (input.f === 'write') return `write ${formatRecorded(input.value)}`
-      if (input.f === 'read') return output === undefined ? 'read' : `read → ${formatRecorded(output)}`
-      return `cas ${formatRecorded(input.from)} → ${formatRecorded(input.to)}${output === undefined ? '' : output ? '' : ' refused'}`
+      if (input.f === 'write') return `write ${formatHistoryValue(input.value)}`
+      if (input.f === 'read') return output === undefined ? 'read' : `read → ${formatHistoryValue(output)}`
+      return `cas ${formatHistoryValue(input.from)} → ${formatHistoryValue(input.to)}${output === undefined ? '' : output ? '' : ' refused'}`
     },
   })
 }
@@ -246,18 +246,18 @@ export function kv(options: { initial?: unknown } = {}): Model<unknown, KvInput,
       initial: (state) => state,
     },
     describe(input, output) {
-      const answer = output === undefined ? '' : ` → ${formatRecorded(output)}`
+      const answer = output === undefined ? '' : ` → ${formatHistoryValue(output)}`
       switch (input.f) {
         case 'get':
           return `get ${input.key}${answer}`
         case 'put':
-          return `put ${input.key} = ${formatRecorded(input.value)}`
+          return `put ${input.key} = ${formatHistoryValue(input.value)}`
         case 'append':
-          return `append ${input.key} += ${formatRecorded(input.value)}`
+          return `append ${input.key} += ${formatHistoryValue(input.value)}`
         case 'delete':
           return `delete ${input.key}`
         case 'cas':
-          return `cas ${input.key}: ${formatRecorded(input.from)} → ${formatRecorded(input.to)}${output === undefined || output ? '' : ' refused'}`
+          return `cas ${input.key}: ${formatHistoryValue(input.from)} → ${formatHistoryValue(input.to)}${output === undefined || output ? '' : ' refused'}`
       }
     },
   })
@@ -278,7 +278,7 @@ function toAppendableString(value: unknown): string {
     ? ''
     : typeof value === 'string'
       ? value
-      : formatRecorded(value)
+      : formatHistoryValue(value)
 }
 
 /** Inputs of {@link counter}. @public */

@@ -5,11 +5,11 @@ import {
   isObject,
   formatValue,
   warn,
-  withCode,
+  appendWarningCode,
 } from '../../../engine/input/index.js'
 import type { Operation } from '../../history/operation.js'
 import {
-  requireData,
+  requireDataReturnValue,
   interpretAsBoolean,
   asInputError,
   UnusableCheck,
@@ -18,10 +18,10 @@ import {
 import { describeCall, type Model, nondeterministic, getOriginalModel } from '../model.js'
 import { structureKey } from '../values.js'
 import { ExactStateKeys } from './exact-key.js'
-import { probeModel, type ModelProbeResult } from './probe.js'
+import { testUserModel, type ModelTestResult } from './probe.js'
 
 /** The number of initial `step` calls that are all checked for mutating their state. After that, every 16th call is checked. */
-const MUTATION_CHECKED_STEPS = 10_000
+const MIN_STEPS_CHECKED_FOR_MUTATION = 10_000
 
 /** The base step budget for confirming a violation with exact state comparison. Ten times the steps of the original search are added. */
 const EXACT_SEARCH_BUDGET = 100_000
@@ -61,7 +61,7 @@ export function searchWithModel<R extends { readonly verdict: string; readonly s
   const { doubt } = own.test(operations)
   if (warns && doubt !== undefined && !warnedModels.has(model)) {
     warnedModels.add(model)
-    warn(withCode('model-ignores-output', `the model ${model.name} ${doubt}`))
+    warn(appendWarningCode('model-ignores-output', `the model ${model.name} ${doubt}`))
   }
   const first = search(toDeterministic(own.read(false)), budget)
   if (first.verdict !== 'violation' || !own.hasMerged) return first
@@ -93,8 +93,8 @@ class UserModelValidator {
 
   constructor(private readonly model: Model) {}
 
-  test(operations: readonly Operation[]): ModelProbeResult {
-    return this.asking('', () => probeModel(this.read(true), operations))
+  test(operations: readonly Operation[]): ModelTestResult {
+    return this.asking('', () => testUserModel(this.read(true), operations))
   }
 
   /** Wraps the model, to validate each of its return values. */
@@ -104,14 +104,14 @@ class UserModelValidator {
     const STATE = 'a state, which may be any data but undefined'
     const state = (answer: unknown): unknown => {
       if (answer === undefined) throw new InvalidReturnValue(answer, STATE)
-      return requireData(answer, STATE)
+      return requireDataReturnValue(answer, STATE)
     }
     return {
       name,
       init: () => this.asking('init', () => state(model.init())),
       step: (before, input, output) =>
         this.stepping(before, input, output, () => {
-          const after: unknown = requireData(
+          const after: unknown = requireDataReturnValue(
             model.step(before, input, output),
             'the next state, or undefined for an impossible output',
           )
@@ -144,7 +144,7 @@ class UserModelValidator {
     const isWatched =
       typeof state === 'object' &&
       state !== null &&
-      (++this.steps < MUTATION_CHECKED_STEPS || this.steps % 16 === 0)
+      (++this.steps < MIN_STEPS_CHECKED_FOR_MUTATION || this.steps % 16 === 0)
     const before = isWatched && this.keyOf(state)
     return this.asking('step', () => {
       const after = step()

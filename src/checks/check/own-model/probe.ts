@@ -10,18 +10,18 @@ import { describeCall, isModelError, type Model, listNextStates } from '../model
 import { structureKey } from '../values.js'
 
 /** How many operations of each type, such as reads or writes, are sampled from the history to test a user-defined model. */
-const PROBES_PER_KIND = 6
+const SAMPLES_PER_OPERATION_TYPE = 6
 
 const IMPOSSIBLE_STRINGS = ['seedbed: no answer', 'seedbed: not an answer either'] as const
 const IMPOSSIBLE_NUMBERS = [-918_273_645.5, 564_738_291.25] as const
 
-export interface ModelProbeResult {
+export interface ModelTestResult {
   readonly rejects: boolean
   readonly doubt?: string
 }
 
 /** A test case for a model: an operation, and a state that the history reaches. */
-interface ModelProbe {
+interface ModelTestCase {
   readonly state: unknown
   readonly input: unknown
   readonly output: unknown
@@ -36,8 +36,8 @@ interface ModelProbe {
  *
  * @throws UnusableCheck if `step` returns `false` or an error message for an impossible output, or is not deterministic
  */
-export function probeModel(model: Model, operations: readonly Operation[]): ModelProbeResult {
-  const probes = createProbes(model, operations)
+export function testUserModel(model: Model, operations: readonly Operation[]): ModelTestResult {
+  const probes = createModelTestCases(model, operations)
   assertDeterministic(model, probes)
   const answered = probes.filter(({ output }) => output !== undefined)
   const rejects = probes.some(({ state, input, output }) =>
@@ -61,14 +61,17 @@ export function probeModel(model: Model, operations: readonly Operation[]): Mode
 }
 
 /** Builds test cases by applying a few operations of each kind in sequence, with unknown outputs. Each is also tried in the initial and the final state. */
-function createProbes(model: Model, operations: readonly Operation[]): ModelProbe[] {
+function createModelTestCases(model: Model, operations: readonly Operation[]): ModelTestCase[] {
   const kindOf = createInputClassifier(operations)
   const counts = new Map<unknown, number>()
   const chosen = operations.filter(({ input, outcome, output }) => {
     const kind = `${kindOf(input)} ${outcome === 'ok' ? typeof output : outcome}`
-    return outcome !== 'fail' && counts.set(kind, (counts.get(kind) ?? 0) + 1).get(kind)! <= PROBES_PER_KIND
+    return (
+      outcome !== 'fail' &&
+      counts.set(kind, (counts.get(kind) ?? 0) + 1).get(kind)! <= SAMPLES_PER_OPERATION_TYPE
+    )
   })
-  const at = (state: unknown, { input, output, outcome }: Operation): ModelProbe => ({
+  const at = (state: unknown, { input, output, outcome }: Operation): ModelTestCase => ({
     state,
     input,
     output: outcome === 'ok' ? output : undefined,
@@ -76,7 +79,7 @@ function createProbes(model: Model, operations: readonly Operation[]): ModelProb
   })
   const first: unknown = model.init()
   let state = first
-  const walk = chosen.slice(0, 10 * PROBES_PER_KIND).map((operation) => {
+  const walk = chosen.slice(0, 10 * SAMPLES_PER_OPERATION_TYPE).map((operation) => {
     const one = at(state, operation)
     if (one.unknown.length > 0) state = one.unknown[0]
     return { one, operation }
@@ -111,8 +114,8 @@ function createInputClassifier(operations: readonly Operation[]): (input: unknow
 }
 
 /** Throws unless `step` is deterministic. Backtracking fails if the model keeps data outside its state. */
-function assertDeterministic(model: Model, probes: readonly ModelProbe[]): void {
-  const ask = ({ state, input, output }: ModelProbe): string =>
+function assertDeterministic(model: Model, probes: readonly ModelTestCase[]): void {
+  const ask = ({ state, input, output }: ModelTestCase): string =>
     tryStructureKey(tryStep(model, state, input, output))
   const before = probes.map(ask)
   for (let i = probes.length - 1; i >= 0; i--)
@@ -127,9 +130,16 @@ function assertDeterministic(model: Model, probes: readonly ModelProbe[]): void 
  * error message. If the model returns the same value when given no output, the value is taken for a real state. The exception is `false`
  * from a model that never rejects anything, and whose state is not a boolean.
  */
-function isMeantAsRejection({ state, input, unknown }: ModelProbe, next: unknown, rejects: boolean): boolean {
+function isMeantAsRejection(
+  { state, input, unknown }: ModelTestCase,
+  next: unknown,
+  rejects: boolean,
+): boolean {
   const isComplaint =
-    typeof next === 'string' && typeof state !== 'string' && /\s/.test(next) && !isInventedString(next)
+    typeof next === 'string' &&
+    typeof state !== 'string' &&
+    /\s/.test(next) &&
+    !isImpossibleOutputString(next)
   if (!(next === false || next === null || isComplaint) || next === state) return false
   if (Object.values(Object(input) as object).includes(next)) return false
   return !unknown.includes(next) || (!rejects && next === false && typeof state !== 'boolean')
@@ -141,8 +151,8 @@ function isMeantAsRejection({ state, input, unknown }: ModelProbe, next: unknown
  */
 function isOutputIgnored(
   model: Model,
-  one: ModelProbe,
-  probes: readonly ModelProbe[],
+  one: ModelTestCase,
+  probes: readonly ModelTestCase[],
   history: readonly Operation[],
 ): boolean {
   const { state, input, output } = one
@@ -157,7 +167,7 @@ function isOutputIgnored(
   const same = tryStructureKey([state])
   // The model distinguishes correct from impossible outputs, but returns a new state for both, such as `[false, state]`.
   if (wrong !== same && likely.some((key) => key !== wrong && key !== same)) return true
-  const isRead = probes.every((each) => each.input !== input || isUnchanged(each))
+  const isRead = probes.every((each) => each.input !== input || isStateUnchanged(each))
   const kindOf = createInputClassifier(history)
   const isConstant =
     probes.some((each) => kindOf(each.input) !== kindOf(input)) &&
@@ -165,13 +175,13 @@ function isOutputIgnored(
   return (isRead || isConstant) && isInformativeOutput(one, probes, history)
 }
 
-const isUnchanged = ({ state, unknown }: ModelProbe): boolean =>
+const isStateUnchanged = ({ state, unknown }: ModelTestCase): boolean =>
   tryStructureKey(unknown) === tryStructureKey([state]) || unknown[0] === null
 
 /** Returns whether an output carries information. `pong` is constant, but a read's output varies or repeats a written value. */
 function isInformativeOutput(
-  { input, output }: ModelProbe,
-  probes: readonly ModelProbe[],
+  { input, output }: ModelTestCase,
+  probes: readonly ModelTestCase[],
   history: readonly Operation[],
 ): boolean {
   const asked = tryStructureKey(input)
@@ -210,7 +220,7 @@ function inventImpossibleOutput(output: unknown, which: 0 | 1): unknown {
   )
 }
 
-const isInventedString = (text: string): boolean => text === IMPOSSIBLE_STRINGS[0]
+const isImpossibleOutputString = (text: string): boolean => text === IMPOSSIBLE_STRINGS[0]
 
 function tryStructureKey(value: unknown): string {
   try {

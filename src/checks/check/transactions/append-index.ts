@@ -1,4 +1,4 @@
-import { formatRecorded } from '../values.js'
+import { formatHistoryValue } from '../values.js'
 import { type Key, type Transaction, TransactionError } from './transaction.js'
 import type { Anomaly } from './anomaly.js'
 
@@ -65,7 +65,7 @@ export function indexAppends(transactions: readonly Transaction[]): AppendIndex 
       if (before !== undefined) {
         const other = transactions[before].operation
         throw new TransactionError(
-          `${formatRecorded(value)} is appended to ${key} twice, by operations ${other.id} and ${operation.id}; every append to a key must append another value`,
+          `${formatHistoryValue(value)} is appended to ${key} twice, by operations ${other.id} and ${operation.id}; every append to a key must append another value`,
           [other, operation],
         )
       }
@@ -122,10 +122,10 @@ export function indexAppends(transactions: readonly Transaction[]): AppendIndex 
       transactions: [transaction, other],
       key: list.key,
       values: [value, list.order],
-      description: `incompatible-order: T${transaction.operation.id} read ${list.key} as ${formatRecorded(value)}, T${other.operation.id} as ${formatRecorded(list.order)}; neither is a beginning of the other`,
+      description: `incompatible-order: T${transaction.operation.id} read ${list.key} as ${formatHistoryValue(value)}, T${other.operation.id} as ${formatHistoryValue(list.order)}; neither is a beginning of the other`,
     })
   }
-  const happened = createTookEffectTest(lists, transactions)
+  const happened = createIsCommittedPredicate(lists, transactions)
   for (const list of lists.values()) {
     const seen = new Set(list.order)
     if (list.longest) anomalies.push(...findGarbageReads(list.order, list, list.longest))
@@ -151,7 +151,7 @@ function findDuplicateElement(
     transactions: [by],
     key,
     values: [repeated],
-    description: `duplicate-elements: T${by.operation.id} read ${formatRecorded(repeated)} twice in ${key}: ${formatRecorded(read)}`,
+    description: `duplicate-elements: T${by.operation.id} read ${formatHistoryValue(repeated)} twice in ${key}: ${formatHistoryValue(read)}`,
   }
 }
 
@@ -167,12 +167,12 @@ function findGarbageReads(
       transactions: [by],
       key,
       values: [value],
-      description: `garbage-read: T${by.operation.id} read ${formatRecorded(value)} in ${key}, which was never appended`,
+      description: `garbage-read: T${by.operation.id} read ${formatHistoryValue(value)} in ${key}, which was never appended`,
     }))
 }
 
 /** Returns a test for whether a transaction took effect: it committed, or its outcome is unknown and one of its appends was read. */
-function createTookEffectTest(
+function createIsCommittedPredicate(
   lists: ReadonlyMap<Key, ObservedList>,
   transactions: readonly Transaction[],
 ): (index: number) => boolean {
@@ -228,7 +228,7 @@ function findAbortedReads(list: ObservedList, transactions: readonly Transaction
       transactions: [by, reader],
       key: list.key,
       values: [value],
-      description: `G1a: T${reader.operation.id} read ${formatRecorded(value)} in ${list.key}, which T${by.operation.id} had appended; but T${by.operation.id} was aborted`,
+      description: `G1a: T${reader.operation.id} read ${formatHistoryValue(value)} in ${list.key}, which T${by.operation.id} had appended; but T${by.operation.id} was aborted`,
     }),
   )
 }
@@ -273,7 +273,7 @@ function findIntermediateReads(list: ObservedList, transactions: readonly Transa
       return [
         g1b(
           ended,
-          `as it was after ${T} had appended ${formatRecorded(value)}, but ${T} went on to append more to it`,
+          `as it was after ${T} had appended ${formatHistoryValue(value)}, but ${T} went on to append more to it`,
         ),
       ]
     if (!longest) return []
@@ -286,14 +286,14 @@ function findIntermediateReads(list: ObservedList, transactions: readonly Transa
       return [
         g1b(
           longest.index,
-          `with ${formatRecorded(value)} of ${T}, and others behind it, not ${formatRecorded(next)}`,
+          `with ${formatHistoryValue(value)} of ${T}, and others behind it, not ${formatHistoryValue(next)}`,
         ),
       ]
     if (previous !== undefined && place(previous) > i)
       return [
         g1b(
           longest.index,
-          `with ${formatRecorded(value)} of ${T}, but not ${formatRecorded(previous)} before it`,
+          `with ${formatHistoryValue(value)} of ${T}, but not ${formatHistoryValue(previous)} before it`,
         ),
       ]
     return []
@@ -312,7 +312,7 @@ function reportReorderedOwnAppends(
     transactions: [by],
     key,
     values: [first, second],
-    description: `incompatible-order: T${by.operation.id} read ${key} as ${formatRecorded(read)}, but it had appended ${formatRecorded(first)} before ${formatRecorded(second)}`,
+    description: `incompatible-order: T${by.operation.id} read ${key} as ${formatHistoryValue(read)}, but it had appended ${formatHistoryValue(first)} before ${formatHistoryValue(second)}`,
   }
 }
 
@@ -335,7 +335,7 @@ export function findDirtyUpdates(list: ObservedList, transactions: readonly Tran
         key: list.key,
         values: [list.order[i], list.order[i + 1]],
         ...(list.longest && { shownBy: list.longest }),
-        description: `dirty-update: T${transactions[b].operation.id} appended ${formatRecorded(list.order[i + 1])} to ${list.key} on top of ${formatRecorded(list.order[i])}, which T${transactions[a].operation.id} had appended; but T${transactions[a].operation.id} was aborted`,
+        description: `dirty-update: T${transactions[b].operation.id} appended ${formatHistoryValue(list.order[i + 1])} to ${list.key} on top of ${formatHistoryValue(list.order[i])}, which T${transactions[a].operation.id} had appended; but T${transactions[a].operation.id} was aborted`,
       },
     ]
   }

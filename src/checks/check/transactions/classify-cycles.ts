@@ -61,7 +61,7 @@ const CYCLE_KINDS: readonly {
 const TIME_ORDER_MASKS = [0, PROCESS_EDGE, PROCESS_EDGE | REALTIME_EDGE]
 
 /** The more specific forms of each cycle anomaly. For example, a G-single cycle is also a G2-item cycle, but is reported only once. */
-const SPECIAL_CASES: Readonly<Record<CycleKind, readonly CycleKind[]>> = {
+const MORE_SPECIFIC_CYCLE_KINDS: Readonly<Record<CycleKind, readonly CycleKind[]>> = {
   G0: [],
   G1c: [],
   'G-single': [],
@@ -93,7 +93,7 @@ export function classifyCycles(
     const lost = new Set<CycleKind>()
     for (const time of TIME_ORDER_MASKS) {
       for (const { kind, mask, first, antiDependencies } of CYCLE_KINDS) {
-        if (SPECIAL_CASES[kind].some((other) => found.has(other))) continue
+        if (MORE_SPECIFIC_CYCLE_KINDS[kind].some((other) => found.has(other))) continue
         const shorterThan = found.get(kind) ?? (lost.has(kind) ? SHORT_CYCLE_LENGTH : Infinity)
         if (shorterThan <= 2) continue
         for (const component of findStrongComponents(own, mask | time)) {

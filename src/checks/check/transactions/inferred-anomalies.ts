@@ -1,4 +1,4 @@
-import { formatRecorded } from '../values.js'
+import { formatHistoryValue } from '../values.js'
 import {
   type Anomaly,
   type AnomalyKind,
@@ -10,7 +10,7 @@ import {
 import { createCycleAnomaly } from './classify-cycles.js'
 import { AUXILIARY_EDGE, PROCESS_EDGE, REALTIME_EDGE, RW_EDGE, WR_EDGE, WW_EDGE } from './dependency-graph.js'
 import { findInferredCycle } from './inferred-cycles.js'
-import type { LevelDecider, ObservedTransactions } from './level-decisions.js'
+import type { IsolationLevelChecker, ObservedTransactions } from './level-decisions.js'
 import { createTimeDependency, findTimeOrder } from './time-order.js'
 import type { Transaction } from './transaction.js'
 import { inferVersions } from './version-inference.js'
@@ -21,7 +21,7 @@ const VISIBILITY_EDGES = WW_EDGE | WR_EDGE
 const ALL_DATA_EDGES = WW_EDGE | WR_EDGE | RW_EDGE | AUXILIARY_EDGE
 
 /** For each isolation level, weakest first, the dependency kinds from which the version order can be inferred. */
-const INFERENCE_MASKS: readonly { readonly level: ConsistencyLevel; readonly mask: number }[] = [
+const EDGE_MASK_BY_ISOLATION_LEVEL: readonly { readonly level: ConsistencyLevel; readonly mask: number }[] = [
   { level: 'consistent-view', mask: VISIBILITY_EDGES },
   { level: 'snapshot-isolation', mask: VISIBILITY_EDGES },
   { level: 'serializable', mask: ALL_DATA_EDGES },
@@ -40,7 +40,7 @@ export function inferAnomalies(
   found: ReadonlySet<AnomalyKind>,
   keys: readonly VersionsOfKey[],
   { graph, transactions, explain }: ObservedTransactions,
-  decide: LevelDecider,
+  decide: IsolationLevelChecker,
 ): readonly Anomaly[] {
   const { strongest, broken } = classifyLevels(found)
   if (strongest.length === 0 || (broken.length === 0 && decide('strict-serializable').order)) return []
@@ -55,7 +55,7 @@ export function inferAnomalies(
   const first = findStaleRead(keys, transactions, 'process') ?? findStaleRead(keys, transactions, 'realtime')
   const stale = first ? [first] : []
   const kinds = new Set([...found, ...stale.map(({ kind }) => kind)])
-  const inferred = INFERENCE_MASKS.flatMap(({ level, mask }) => {
+  const inferred = EDGE_MASK_BY_ISOLATION_LEVEL.flatMap(({ level, mask }) => {
     const open = classifyLevels(kinds).strongest.filter((strong) => isAtLeastLevel(strong, level))
     if (open.length === 0 || [...open, level].some((name) => decide(name).order)) return []
     const anomaly = contradiction(mask)
@@ -82,8 +82,8 @@ function findStaleRead(
     )
     const newer =
       order === 'process'
-        ? indexNewerByProcess(written, transactions)
-        : indexNewerByTime(written, transactions)
+        ? indexOverwritesByProcess(written, transactions)
+        : indexOverwritesByRealTime(written, transactions)
     for (const version of written) {
       for (const index of version.readers) {
         const next = newer(version, transactions[index])
@@ -95,8 +95,8 @@ function findStaleRead(
           from: reader,
           to: over,
           reason:
-            `the former read ${key} as ${formatRecorded(version.value)}, and the latter overwrote that with ${formatRecorded(next.value)} ` +
-            `(T${older.operation.id} wrote ${formatRecorded(version.value)} before: ${before.reason})`,
+            `the former read ${key} as ${formatHistoryValue(version.value)}, and the latter overwrote that with ${formatHistoryValue(next.value)} ` +
+            `(T${older.operation.id} wrote ${formatHistoryValue(version.value)} before: ${before.reason})`,
           evidence: { key, before: version.value, after: next.value, order: [before] },
         }
         return createCycleAnomaly(`G-single-${order}`, [
@@ -115,7 +115,7 @@ type NewerVersionLookup = (version: RegisterVersion, reader: Transaction) => Reg
  * Returns a lookup for stale reads within one process: it finds a write that the process made after the version read, but before the
  * read. Only the process's next write needs checking: if that came after the read, so did all later ones.
  */
-function indexNewerByProcess(
+function indexOverwritesByProcess(
   written: readonly RegisterVersion[],
   transactions: readonly Transaction[],
 ): NewerVersionLookup {
@@ -140,7 +140,7 @@ function indexNewerByProcess(
  * Returns a lookup for stale reads in real time: it finds a write that began after the version read was committed, and ended before the
  * read began. Of the writes that began late enough, only the first to end needs checking.
  */
-function indexNewerByTime(
+function indexOverwritesByRealTime(
   written: readonly RegisterVersion[],
   transactions: readonly Transaction[],
 ): NewerVersionLookup {

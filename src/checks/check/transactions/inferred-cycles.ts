@@ -16,7 +16,7 @@ import {
   WR_EDGE,
   WW_EDGE,
 } from './dependency-graph.js'
-import { formatRecorded } from '../values.js'
+import { formatHistoryValue } from '../values.js'
 import { findTimeOrder } from './time-order.js'
 import type { Transaction } from './transaction.js'
 import type { InferredGraph, InferredOrder } from './version-inference.js'
@@ -45,7 +45,7 @@ export function findInferredCycle(
 ): Anomaly | undefined {
   const time = mask & (PROCESS_EDGE | REALTIME_EDGE)
   const search = new CycleSearch(graph)
-  const explained = explainInferred(graph, inferred, mask, keys.length, transactions, explain)
+  const explained = createInferredEdgeExplainer(graph, inferred, mask, keys.length, transactions, explain)
   for (const shape of adjacent ? CYCLE_SHAPES : CYCLE_SHAPES.slice(0, -1)) {
     let shortest: readonly Dependency[] | undefined
     for (const component of findStrongComponents(graph, shape.mask | time)) {
@@ -65,7 +65,7 @@ export function findInferredCycle(
 }
 
 /** Extends `explain` to the edges of inferred write orders. Each is explained by the chain of dependencies from which it was inferred. */
-function explainInferred(
+function createInferredEdgeExplainer(
   graph: DependencyGraph,
   inferred: readonly InferredOrder[],
   mask: number,
@@ -94,7 +94,9 @@ function explainInferred(
           `T${step.from.operation.id} precedes T${step.to.operation.id}, because ${brief.get(step.evidence) ?? step.reason}`,
       )
       .join(', and ')
-    const [older, newer] = [written(order.kind === WW_EDGE ? from : witness), written(to)].map(formatRecorded)
+    const [older, newer] = [written(order.kind === WW_EDGE ? from : witness), written(to)].map(
+      formatHistoryValue,
+    )
     const reason =
       order.kind === WW_EDGE
         ? `T${witness.operation.id} read ${key} as the latter's ${newer} when the former had written ${older}`

@@ -7,7 +7,7 @@ import type { KeyVersion } from './version-history.js'
 import { searchVersions } from './version-search.js'
 
 /** The result of checking one isolation level. At most one field is present; none if the level holds without a search. */
-export interface LevelDecision {
+export interface IsolationLevelResult {
   /** If the isolation level holds: the indexes of the transactions that took effect, in a commit order that satisfies it. */
   readonly order?: readonly number[]
   /** If the isolation level is violated: the anomaly that proves it. */
@@ -17,7 +17,7 @@ export interface LevelDecision {
 }
 
 /** Checks an isolation level that no known anomaly violates. */
-export type LevelDecider = (level: ConsistencyLevel) => LevelDecision
+export type IsolationLevelChecker = (level: ConsistencyLevel) => IsolationLevelResult
 
 /** The transactions of a history, with their dependencies and versions. */
 export interface ObservedTransactions {
@@ -32,20 +32,20 @@ export interface ObservedTransactions {
 }
 
 /** Returns a memoized function that checks an isolation level by searching for a version order. */
-export function createLevelDecider({
+export function createIsolationLevelChecker({
   graph,
   transactions,
   lists,
   keys,
   explain,
   versions,
-}: ObservedTransactions): LevelDecider {
-  const decisions = new Map<ConsistencyLevel, LevelDecision>([
+}: ObservedTransactions): IsolationLevelChecker {
+  const decisions = new Map<ConsistencyLevel, IsolationLevelResult>([
     // These levels allow stale reads, so any write order that respects the known dependencies satisfies them. No search is needed.
     ['read-uncommitted', {}],
     ['read-committed', {}],
   ])
-  const search: LevelDecider = (level) => {
+  const search: IsolationLevelChecker = (level) => {
     const result = searchVersions({ graph, transactions, lists, versions: versions() }, level)
     return 'refutation' in result
       ? { anomaly: createRefutationAnomaly(result.refutation, transactions, keys, explain) }

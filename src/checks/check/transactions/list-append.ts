@@ -17,7 +17,7 @@ import {
   type VersionLookup,
   findWriteConflicts,
 } from './partial-views.js'
-import { type LevelDecider, createLevelDecider } from './level-decisions.js'
+import { type IsolationLevelChecker, createIsolationLevelChecker } from './level-decisions.js'
 import { getTimeOrderMask } from './time-order.js'
 import type { KeyVersion } from './version-history.js'
 import {
@@ -34,7 +34,7 @@ import {
   type TransactionInput,
   parseTransactions,
 } from './transaction.js'
-import { formatRecorded } from '../values.js'
+import { formatHistoryValue } from '../values.js'
 import type { EdgeExplanation } from './classify-cycles.js'
 
 /**
@@ -89,10 +89,10 @@ export function checkListAppend(
     explain,
     versions: () => [...index.lists.values()].flatMap(getListVersions),
   }
-  const search = createLevelDecider(observed)
+  const search = createIsolationLevelChecker(observed)
   const orders = new Map<number, readonly number[] | undefined>()
   // List reads reveal the write order, so any topological order of the dependency graph proves serializability without a search.
-  const decide: LevelDecider = (name) => {
+  const decide: IsolationLevelChecker = (name) => {
     if (!isAtLeastLevel(name, 'serializable')) return search(name)
     const mask = WW_EDGE | WR_EDGE | RW_EDGE | AUXILIARY_EDGE | getTimeOrderMask(name)
     if (!orders.has(mask)) orders.set(mask, sortTransactions(graph, mask, transactions))
@@ -183,7 +183,7 @@ function explainAppendEdge(
 ): EdgeExplanation {
   const appends = ({ steps }: Transaction) =>
     steps.filter(([f, k]) => f === 'append' && k === key).map(([, , value]) => value)
-  const words = (values: readonly unknown[]) => values.map(formatRecorded).join(', ')
+  const words = (values: readonly unknown[]) => values.map(formatHistoryValue).join(', ')
   const by = ({ index }: Transaction) => order.filter((value) => writer.get(value) === index)
   if (kind === 'ww') {
     const reason = `the latter appended ${words(appends(to))} to ${key} after the former's ${words(appends(from))}`
@@ -236,18 +236,18 @@ function checkOwnReads(transaction: Transaction): Anomaly[] {
         transactions: [transaction],
         key,
         values: [later[2]],
-        description: `future-read: T${operation.id} read ${formatRecorded(later[2])} in ${key} before it appended it`,
+        description: `future-read: T${operation.id} read ${formatHistoryValue(later[2])} in ${key} before it appended it`,
       })
     } else if (before && !hasExpectedSuffix(read, before)) {
       const expected = before.whole
-        ? formatRecorded(before.values)
-        : `a list ending in ${before.values.map(formatRecorded).join(', ')}`
+        ? formatHistoryValue(before.values)
+        : `a list ending in ${before.values.map(formatHistoryValue).join(', ')}`
       anomalies.push({
         kind: 'internal',
         transactions: [transaction],
         key,
         values: [value],
-        description: `internal: T${operation.id} read ${key} as ${formatRecorded(read)}, but by its own steps it had to be ${expected}`,
+        description: `internal: T${operation.id} read ${key} as ${formatHistoryValue(read)}, but by its own steps it had to be ${expected}`,
       })
     }
     known.set(key, { values: read, whole: true })

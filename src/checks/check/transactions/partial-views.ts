@@ -1,4 +1,4 @@
-import { sameValue, formatRecorded } from '../values.js'
+import { sameValue, formatHistoryValue } from '../values.js'
 import type { Anomaly } from './anomaly.js'
 import { type Key, hasRepeatedKey, type Transaction } from './transaction.js'
 
@@ -36,7 +36,7 @@ export function findFracturedReads(transactions: readonly Transaction[], version
           transactions: [writer, reader],
           key: missed.key,
           values: [missed.value],
-          description: `fractured-read: ${to} read what ${from} wrote to ${key}, and not the ${formatRecorded(missed.value)} that ${from} wrote to ${missed.key}`,
+          description: `fractured-read: ${to} read what ${from} wrote to ${key}, and not the ${formatHistoryValue(missed.value)} that ${from} wrote to ${missed.key}`,
         },
       ]
     }
@@ -142,7 +142,7 @@ export function findLostUpdates(transactions: readonly Transaction[], { lists }:
           transactions: [other.by, transaction],
           key,
           values: [value ?? null],
-          description: `lost-update: T${other.by.operation.id} and T${transaction.operation.id} both read ${key} as ${formatRecorded(value ?? null)}, and both wrote it`,
+          description: `lost-update: T${other.by.operation.id} and T${transaction.operation.id} both read ${key} as ${formatHistoryValue(value ?? null)}, and both wrote it`,
         })
       }
     })

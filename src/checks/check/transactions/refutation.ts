@@ -1,4 +1,4 @@
-import { formatRecorded } from '../values.js'
+import { formatHistoryValue } from '../values.js'
 import type { Anomaly, Dependency } from './anomaly.js'
 import {
   createCycleAnomaly,
@@ -34,7 +34,7 @@ export function createRefutationAnomaly(
       transactions[from],
       transactions[to],
       label,
-      order ? explainAssumed(order, transactions, keys[label]) : explain,
+      order ? explainAssumedWriteOrder(order, transactions, keys[label]) : explain,
     )
   const cases: NonNullable<Anomaly['cases']>[number][] = []
   const open = [{ refutation, assumed: [] as Dependency[] }]
@@ -74,12 +74,16 @@ function describeOrder({ from, to, evidence }: Dependency): string {
 }
 
 /** Explains the dependencies that follow from an assumed order of two versions. */
-function explainAssumed(order: VersionPair, transactions: readonly Transaction[], key: Key): EdgeExplainer {
+function explainAssumedWriteOrder(
+  order: VersionPair,
+  transactions: readonly Transaction[],
+  key: Key,
+): EdgeExplainer {
   const [before, after] = order.map(
     ({ writer }) => transactions[writer!].steps.findLast(([f, k]) => f !== 'r' && k === key)![2],
   )
-  const older = formatRecorded(before)
-  const newer = formatRecorded(after)
+  const older = formatHistoryValue(before)
+  const newer = formatHistoryValue(after)
   return (kind) => ({
     reason:
       kind === 'ww'

@@ -13,7 +13,7 @@ import {
   classifyLevels,
 } from './anomaly.js'
 import { classifyCycles } from './classify-cycles.js'
-import type { LevelDecider, ObservedTransactions } from './level-decisions.js'
+import type { IsolationLevelChecker, ObservedTransactions } from './level-decisions.js'
 import { addTimeOrder } from './time-order.js'
 import { isEmptyTransaction, type Transaction } from './transaction.js'
 
@@ -70,7 +70,7 @@ export interface TransactionResult {
 export interface HistoryEvidence {
   /** The anomalies that are not cycles. */
   readonly direct: readonly Anomaly[]
-  readonly decide: LevelDecider
+  readonly decide: IsolationLevelChecker
   /** Returns additional anomalies, given the kinds found so far. */
   furtherAnomalies?(found: ReadonlySet<AnomalyKind>): readonly Anomaly[]
 }
@@ -107,7 +107,11 @@ export function checkIsolation(
   const hasFracturedCycle = cycles.some(isFracturedRead)
   const known = [...direct.filter(({ kind }) => kind !== 'fractured-read' || !hasFracturedCycle), ...cycles]
   const found = [...known, ...(evidence.furtherAnomalies?.(getAnomalyKinds(known)) ?? [])]
-  const { refutations, undecided, missing } = decideLevels(getAnomalyKinds(found), decide, transactions)
+  const { refutations, undecided, missing } = checkIsolationLevels(
+    getAnomalyKinds(found),
+    decide,
+    transactions,
+  )
   const anomalies = sortByRelevance([...found, ...refutations], level)
   const kinds = getAnomalyKinds(anomalies)
   const { strongest, broken } = classifyLevels(kinds)
@@ -143,9 +147,9 @@ interface LevelSearchResults {
 }
 
 /** Checks the isolation levels that no known anomaly violates, from the strongest down to those that hold. */
-function decideLevels(
+function checkIsolationLevels(
   found: ReadonlySet<AnomalyKind>,
-  decide: LevelDecider,
+  decide: IsolationLevelChecker,
   transactions: readonly Transaction[],
 ): LevelSearchResults {
   let refutations: readonly Anomaly[] = []
@@ -210,15 +214,15 @@ export interface SerialCertificate {
   readonly order: readonly Transaction[]
 }
 
-const CERTIFIABLE_LEVELS = ['strict-serializable', 'strong-session-serializable', 'serializable'] as const
+const SERIALIZABLE_LEVELS = ['strict-serializable', 'strong-session-serializable', 'serializable'] as const
 
 /** Returns the serial order that proves the strongest isolation level that holds. */
 function createSerialCertificate(
   holdingLevels: readonly ConsistencyLevel[],
-  decide: LevelDecider,
+  decide: IsolationLevelChecker,
   transactions: readonly Transaction[],
 ): SerialCertificate | undefined {
-  const level = CERTIFIABLE_LEVELS.find((name) => holdingLevels.includes(name))
+  const level = SERIALIZABLE_LEVELS.find((name) => holdingLevels.includes(name))
   if (level === undefined) return undefined
   const shows = consistencyLevels.filter((other) => isAtLeastLevel(level, other))
   return { level, shows, order: decide(level).order!.map((index) => transactions[index]) }

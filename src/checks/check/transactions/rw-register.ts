@@ -1,6 +1,6 @@
 import type { Operation } from '../../history/operation.js'
 import { assertHistory } from '../assert-history.js'
-import { sameValue, formatRecorded } from '../values.js'
+import { sameValue, formatHistoryValue } from '../values.js'
 import { type Anomaly, type AnomalyKind, isAtLeastLevel } from './anomaly.js'
 import {
   DependencyGraph,
@@ -17,7 +17,7 @@ import {
   findWriteConflicts,
 } from './partial-views.js'
 import { inferAnomalies } from './inferred-anomalies.js'
-import { createLevelDecider } from './level-decisions.js'
+import { createIsolationLevelChecker } from './level-decisions.js'
 import type { KeyVersion } from './version-history.js'
 import type { EdgeExplanation } from './classify-cycles.js'
 import {
@@ -94,7 +94,7 @@ export function checkRwRegister(
     versions: () =>
       registers.flatMap((register, label) => listFinalVersions(register, label, graph, transactions)),
   }
-  const decide = createLevelDecider(observed)
+  const decide = createIsolationLevelChecker(observed)
   const furtherAnomalies = (found: ReadonlySet<AnomalyKind>) =>
     inferAnomalies(found, registers, observed, decide)
   return checkIsolation(observed, { direct, decide, furtherAnomalies }, level)
@@ -153,7 +153,7 @@ function findInvalidReads({ key, versions }: VersionsOfKey, transactions: readon
       if (writer === undefined || reader === undefined) return []
       const by = transactions[writer]
       const from = transactions[reader]
-      const read = `T${from.operation.id} read ${formatRecorded(value)} in ${key}, which T${by.operation.id} had written`
+      const read = `T${from.operation.id} read ${formatHistoryValue(value)} in ${key}, which T${by.operation.id} had written`
       if (by.status === 'aborted') {
         return [
           {
@@ -191,19 +191,19 @@ function explainRegisterEdge(
     const [, , value] = to.steps.find(
       ([f, k, v]) => f === 'r' && k === key && versions.get(v)?.writer === from.index,
     )!
-    const reason = `the latter read in ${key} the former's ${formatRecorded(value)}`
+    const reason = `the latter read in ${key} the former's ${formatHistoryValue(value)}`
     return { reason, evidence: { key, before: value, after: value } }
   }
   const overwritten = ([f, k, v]: Step) => f === 'r' && k === key && versions.get(v)?.writer === from.index
   const before = kind === 'ww' ? to.steps.find(overwritten)![2] : read(from)
   const evidence = { key, before, after: wrote(to) }
   if (kind === 'ww') {
-    const reason = `the latter wrote ${formatRecorded(wrote(to))} to ${key} over the former's ${formatRecorded(before)}`
+    const reason = `the latter wrote ${formatHistoryValue(wrote(to))} to ${key} over the former's ${formatHistoryValue(before)}`
     return { reason, evidence }
   }
   const held =
-    versions.get(before)?.writer === undefined ? 'before it was written' : `as ${formatRecorded(before)}`
-  const reason = `the former read ${key} ${held}, and the latter overwrote that with ${formatRecorded(wrote(to))}`
+    versions.get(before)?.writer === undefined ? 'before it was written' : `as ${formatHistoryValue(before)}`
+  const reason = `the former read ${key} ${held}, and the latter overwrote that with ${formatHistoryValue(wrote(to))}`
   return { reason, evidence }
 }
 
@@ -233,7 +233,7 @@ function findCyclicVersions(
     transactions: circle.map(({ writer }) => transactions[writer!]),
     key,
     values,
-    description: `cyclic-versions: among the versions ${values.map(formatRecorded).join(', ')} of ${key}, each was written by a transaction that had read the one before, and the first by one that had read the last`,
+    description: `cyclic-versions: among the versions ${values.map(formatHistoryValue).join(', ')} of ${key}, each was written by a transaction that had read the one before, and the first by one that had read the last`,
   }
 }
 
@@ -276,7 +276,7 @@ function checkOwnReads(transaction: Transaction): Anomaly[] {
           transactions: [transaction],
           key,
           values: [value],
-          description: `future-read: T${operation.id} read ${formatRecorded(value)} in ${key} before it wrote it`,
+          description: `future-read: T${operation.id} read ${formatHistoryValue(value)} in ${key} before it wrote it`,
         })
       } else if (known.has(key) && !sameValue(known.get(key), value)) {
         anomalies.push({
@@ -284,7 +284,7 @@ function checkOwnReads(transaction: Transaction): Anomaly[] {
           transactions: [transaction],
           key,
           values: [value],
-          description: `internal: T${operation.id} read ${key} as ${formatRecorded(value)}, but by its own steps it had to be ${formatRecorded(known.get(key))}`,
+          description: `internal: T${operation.id} read ${key} as ${formatHistoryValue(value)}, but by its own steps it had to be ${formatHistoryValue(known.get(key))}`,
         })
       }
     }

@@ -1,5 +1,5 @@
 import type { Operation } from '../../history/operation.js'
-import { isStepArray } from '../response-steps.js'
+import { isTransactionStepArray } from '../response-steps.js'
 import { type Check, type CheckResult, PASS, sometimes } from '../check.js'
 import { checkListAppend } from './list-append.js'
 import { type ConsistencyLevel, meaningOf } from './anomaly.js'
@@ -78,7 +78,7 @@ function createTransactionCheck(
 function fillEmptyReads(operation: TransactionHistory[number]): TransactionHistory[number] {
   const { output } = operation
   const foundNothing = (step: Step): boolean => step[0] === 'r' && step.length > 2 && step[2] === undefined
-  if (!isStepArray(output) || !output.some(foundNothing)) return operation
+  if (!isTransactionStepArray(output) || !output.some(foundNothing)) return operation
   return {
     ...operation,
     output: output.map((step): Step => (foundNothing(step) ? ['r', step[1], null] : step)),

@@ -1,7 +1,7 @@
 import { isObjectOrArray } from '../../../engine/input/is-object.js'
 import type { Operation } from '../../history/operation.js'
-import { isStepArray, describeStepMismatch } from '../response-steps.js'
-import { sameValue, formatRecorded, structureKey } from '../values.js'
+import { isTransactionStepArray, describeStepMismatch } from '../response-steps.js'
+import { sameValue, formatHistoryValue, structureKey } from '../values.js'
 
 /** The key of an object that a transaction accesses. @public */
 export type Key = string | number
@@ -54,7 +54,7 @@ export function parseTransactions(
       outcome === 'ok' && output !== undefined ? output : (input as TransactionInput | undefined)?.value
     if (!Array.isArray(steps) || !steps.every((step) => Array.isArray(step) && step.length >= 2)) {
       throw new TransactionError(
-        `operation ${id}: expected a transaction, a list of steps [f key value]; found ${formatRecorded(steps)}`,
+        `operation ${id}: expected a transaction, a list of steps [f key value]; found ${formatHistoryValue(steps)}`,
         [operation],
       )
     }
@@ -62,7 +62,8 @@ export function parseTransactions(
     for (const step of steps as Step[]) assertValidStep(step, writes, operation)
     const checked = steps.map((step: Step) => internStep(step, writes, intern))
     const asked = (input as TransactionInput | undefined)?.value
-    const misfit = steps !== asked && isStepArray(asked) ? describeStepMismatch(asked, steps) : undefined
+    const misfit =
+      steps !== asked && isTransactionStepArray(asked) ? describeStepMismatch(asked, steps) : undefined
     if (misfit !== undefined) throw new TransactionError(`operation ${id} ${misfit}`, [operation])
     return {
       index,
@@ -77,7 +78,7 @@ export function parseTransactions(
 function dropUnknownReads(steps: readonly Step[], operation: Operation): readonly Step[] {
   if (operation.output === undefined && steps.some(([f]) => f === 'r')) {
     throw new TransactionError(
-      `operation ${operation.id} asked ${formatRecorded(steps)} and ended as ok without an answer; expected its steps, with the values that it read`,
+      `operation ${operation.id} asked ${formatHistoryValue(steps)} and ended as ok without an answer; expected its steps, with the values that it read`,
       [operation],
     )
   }
@@ -89,20 +90,20 @@ function assertValidStep(step: Step, writes: WriteStepKind, operation: Operation
   const [f, key, value] = step
   if (f !== 'r' && f !== writes) {
     throw new TransactionError(
-      `operation ${operation.id} has a step ${formatRecorded(f)} (${formatRecorded(step)}); allowed are "r", which reads a key, and ` +
+      `operation ${operation.id} has a step ${formatHistoryValue(f)} (${formatHistoryValue(step)}); allowed are "r", which reads a key, and ` +
         (writes === 'w' ? '"w", which writes one' : '"append", which appends to one'),
       [operation],
     )
   }
   if (f === 'r' && writes === 'append' && value !== undefined && value !== null && !Array.isArray(value)) {
     throw new TransactionError(
-      `operation ${operation.id} read ${formatRecorded(value)} in ${formatRecorded(key)}; a read of a list answers a list or null`,
+      `operation ${operation.id} read ${formatHistoryValue(value)} in ${formatHistoryValue(key)}; a read of a list answers a list or null`,
       [operation],
     )
   }
   if (f !== 'r' && value === undefined) {
     throw new TransactionError(
-      `operation ${operation.id} has a step ${formatRecorded(f)} without a value for ${formatRecorded(key)}; expected [${f} key value]`,
+      `operation ${operation.id} has a step ${formatHistoryValue(f)} without a value for ${formatHistoryValue(key)}; expected [${f} key value]`,
       [operation],
     )
   }

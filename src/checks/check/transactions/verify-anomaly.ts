@@ -10,7 +10,7 @@ import {
   type Transaction,
   type TransactionModel,
 } from './transaction.js'
-import { verifyCases } from './verify-cycle.js'
+import { verifyWriteOrderCases } from './verify-cycle.js'
 
 /**
  * Verifies the evidence of one anomaly against the recorded transactions.
@@ -22,8 +22,8 @@ export function verifyAnomaly(anomaly: Anomaly, recorded: RecordedTransactions):
   const all = [...transactions, ...(shownBy ? [shownBy] : []), ...(cycle ?? []).map(({ from }) => from)]
   const stranger = all.find(({ operation }) => !recorded.known.has(operation))
   if (stranger) return `transaction ${stranger.operation.id} is not in the history`
-  if (cycle) return verifyCases(kind, [{ assumed: [], cycle }], recorded)
-  if (cases) return verifyCases(kind, cases, recorded)
+  if (cycle) return verifyWriteOrderCases(kind, [{ assumed: [], cycle }], recorded)
+  if (cases) return verifyWriteOrderCases(kind, cases, recorded)
   if (key === undefined || transactions.length === 0 || values.length === 0) return 'there is no evidence'
   return hasEvidence(anomaly, key, values, recorded) ? undefined : `the transactions at ${key} do not show it`
 }
@@ -74,7 +74,7 @@ function hasEvidence(
         a !== b &&
         first.some(wrote) &&
         hasMissedWrite(other, value, a, key, model) &&
-        hasReadOtherWrite(b, a, key, model)
+        hasSeenWriteAtOtherKey(b, a, key, model)
       )
     case 'write-conflict': {
       const wroteSecond = ([f, , v]: Step): boolean => f !== 'r' && sameValue(v, second)
@@ -134,7 +134,7 @@ function hasMissedWrite(
 }
 
 /** Returns whether `reader` saw a write of `writer` at any key except `but`. This is one half of the proof of a fractured read. */
-function hasReadOtherWrite(
+function hasSeenWriteAtOtherKey(
   reader: Transaction,
   writer: Transaction,
   but: Key,

@@ -19,7 +19,7 @@ type WriteOrderCases = NonNullable<Anomaly['cases']>
  *
  * @returns the error, or `undefined` if there is none
  */
-export function verifyCases(
+export function verifyWriteOrderCases(
   kind: string,
   cases: WriteOrderCases,
   recorded: RecordedTransactions,
@@ -105,7 +105,7 @@ function verifyCycle(
     if (from.operation === to.operation) return `${edge}, which is the same`
     if (from.operation.outcome === 'fail') return `T${from.operation.id} was aborted`
     if (
-      !assumed.some((order) => isImpliedByOrder(order, dependency)) &&
+      !assumed.some((order) => isImpliedByWriteOrder(order, dependency)) &&
       !isImpliedByHistory(dependency, recorded)
     )
       return `that ${edge} (${dependency.kind}) does not follow`
@@ -117,7 +117,7 @@ function verifyCycle(
  * Returns whether a dependency follows from the assumption "A wrote the key before B": it is the write-write edge from A to B, or an
  * anti-dependency from a reader of A's value to B.
  */
-function isImpliedByOrder(order: Dependency, { kind, from, to, evidence }: Dependency): boolean {
+function isImpliedByWriteOrder(order: Dependency, { kind, from, to, evidence }: Dependency): boolean {
   if (!evidence || !isSameWriteOrder(order, kind === 'ww' ? from : order.from, to, evidence.key)) return false
   if (
     !isFinalWrite(order.from, evidence.key, evidence.before) ||
@@ -252,7 +252,7 @@ function hasCycleKind(
   const has = (time: Dependency['kind']) => all.some((kinds) => kinds.includes(time))
   const time = has('realtime') ? '-realtime' : has('process') ? '-process' : undefined
   if (time !== suffix) return false
-  const covered = COVERED_CYCLE_KINDS[base as CycleKind]
+  const covered = CYCLE_KINDS_AT_LEAST_AS_SEVERE[base as CycleKind]
   const shapes = all.map(classifyCycle)
   // G2-item is the most general anomaly, so any cycle with an anti-dependency (G-single, G-nonadjacent, G2-item) demonstrates it.
   const shown =
@@ -261,7 +261,7 @@ function hasCycleKind(
 }
 
 /** For each cycle anomaly, the kinds that are at least as severe. For example, every isolation level that forbids G1c also forbids G0. */
-const COVERED_CYCLE_KINDS: Readonly<Record<CycleKind, readonly CycleKind[]>> = {
+const CYCLE_KINDS_AT_LEAST_AS_SEVERE: Readonly<Record<CycleKind, readonly CycleKind[]>> = {
   G0: ['G0'],
   G1c: ['G0', 'G1c'],
   'G-single': ['G0', 'G1c', 'G-single'],

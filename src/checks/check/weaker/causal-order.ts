@@ -2,7 +2,7 @@ import { assertHistory } from '../assert-history.js'
 import { bisectFirst } from '../../history/bisect.js'
 import type { Operation } from '../../history/operation.js'
 import { callModelStep, assertKnownOperations, type Model } from '../model.js'
-import { sameValue, formatRecorded, structureKey } from '../values.js'
+import { sameValue, formatHistoryValue, structureKey } from '../values.js'
 
 /**
  * The causal order of a history: the transitive closure of the order of each process and "read from" (Ahamad et al. 1995). It is stored as
@@ -200,6 +200,6 @@ function assertReadsAndWrites(history: readonly Operation<unknown, unknown>[], m
       (['read', 'write'].includes(kind) &&
         (model.steps !== undefined || callModelStep(model, model.init(), input, undefined) !== undefined))
     if (!isKnown)
-      throw new Error(`operation ${id}: expected a read or a write, found ${formatRecorded(input)}`)
+      throw new Error(`operation ${id}: expected a read or a write, found ${formatHistoryValue(input)}`)
   }
 }

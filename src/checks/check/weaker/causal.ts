@@ -10,7 +10,7 @@ import {
   buildSessionOrder,
   type SessionOrder,
 } from './causal-order.js'
-import { formatRecorded, structureKey } from '../values.js'
+import { formatHistoryValue, structureKey } from '../values.js'
 
 /** A violation of a weak consistency model, such as causal consistency. @public */
 export interface Contradiction {
@@ -193,7 +193,7 @@ export function checkConvergence(
       contradictions.push({
         kind: 'divergence',
         operations: [other, read],
-        description: `divergence: after ${from}, ${other.process} read ${formatRecorded(other.output)}${key === '' ? '' : ` in ${key}`}, and ${read.process} read ${formatRecorded(read.output)}`,
+        description: `divergence: after ${from}, ${other.process} read ${formatHistoryValue(other.output)}${key === '' ? '' : ` in ${key}`}, and ${read.process} read ${formatHistoryValue(read.output)}`,
       })
     }
   }

@@ -56,11 +56,11 @@ export function checkSessionGuarantees(
   const sessions = buildSessionOrder(history, model)
   const causal = new CausalOrder(sessions)
   const writes = new LastWrites(sessions)
-  const sources = new ReadSources(sessions)
+  const sources = new WritesReadByProcess(sessions)
   const unfounded = new Set(sessions.unfounded)
   const contradictions = findImpossibleReads(sessions, causal)
   for (const [process, own] of sessions.processes.entries()) {
-    const view = new SessionView(process, writes, sources)
+    const view = new SessionRequiredWrites(process, writes, sources)
     for (const read of own) {
       for (const guarantee of read.kind === 'write' || unfounded.has(read) ? [] : only) {
         const missed =
@@ -82,7 +82,7 @@ export function checkSessionGuarantees(
 /** Returns the writes that a session guarantee, such as read-your-writes, requires `read` to reflect. */
 function listRequiredWrites(
   guarantee: SessionGuarantee,
-  view: SessionView,
+  view: SessionRequiredWrites,
   read: KeyAccess,
 ): Iterable<KeyAccess> {
   switch (guarantee) {
@@ -119,7 +119,7 @@ type LatestWritesByKey = Map<string | number, Map<number, KeyAccess>>
  * Tracks the writes that one client session's next read must reflect, while its operations are processed in order. For each key, only
  * the last such write of each process is kept: a read that reflects it also reflects that process's earlier writes.
  */
-class SessionView {
+class SessionRequiredWrites {
   private readonly read: LatestWritesByKey = new Map()
   /** For each process, how many of its operations came before the latest of its writes that this session has read. */
   private readonly before: number[] = []
@@ -131,7 +131,7 @@ class SessionView {
   constructor(
     private readonly process: number,
     private readonly writes: LastWrites,
-    private readonly sources: ReadSources,
+    private readonly sources: WritesReadByProcess,
   ) {}
 
   /** Records which write a read of this session returned, because its later reads must not go back behind it. Ignores writes. */
@@ -179,7 +179,7 @@ class SessionView {
 }
 
 /** Answers "which writes to this key had this process read by its n-th operation?". Only the latest write of each writer is returned. */
-class ReadSources {
+class WritesReadByProcess {
   private readonly lists = new Map<string, Map<number, { positions: number[]; latest: KeyAccess[] }>>()
 
   constructor({ processes }: SessionOrder) {

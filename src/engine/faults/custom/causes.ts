@@ -28,7 +28,7 @@ export function expandCausedFaults(
   const field = `${fault.kind}.causes`
   const bounds = { nodes: listNodeNames(nodes), duration: Infinity }
   const read = (): Fault[] =>
-    callCauses(field, () => definition.causes!(getFaultValues(fault), nodes)).map((one, i) => {
+    runCausesCallback(field, () => definition.causes!(getFaultValues(fault), nodes)).map((one, i) => {
       assertCausableKind(`${field}[${i}]`, one, limitsDowntime)
       return validateFault(one, bounds, `${field}[${i}]`)
     })
@@ -46,7 +46,7 @@ export function expandCausedFaults(
   })
 }
 
-function callCauses(field: string, causes: () => unknown): readonly unknown[] {
+function runCausesCallback(field: string, causes: () => unknown): readonly unknown[] {
   let result: unknown
   try {
     result = causes()

@@ -12,7 +12,7 @@ import {
 import type { Site } from './site.js'
 
 const DISCONNECT_MODES = ['close', 'reset', 'silence'] as const
-const DELIVERED_PARTS = ['half', 'all'] as const
+const DELIVERED_RESPONSE_PARTS = ['half', 'all'] as const
 const HTTP_ERROR_RESPONSES = [429, 500, 503, 'page'] as const
 
 /** A fault of the connections that a server has accepted. */
@@ -34,7 +34,7 @@ export type ConnectionFault =
       readonly nth?: number
       readonly times?: number
       /** How much of the response reaches the client before the connection is cut. Default: none. */
-      readonly delivers?: (typeof DELIVERED_PARTS)[number]
+      readonly delivers?: (typeof DELIVERED_RESPONSE_PARTS)[number]
       /** Limits the fault to new connections. `nth` then counts the responses of each connection separately. */
       readonly connections?: 'new'
     })
@@ -95,7 +95,7 @@ export const connectionFaults: FaultSpecs<ConnectionFault> = {
       by: v.picklist(DISCONNECT_MODES, formatChoices(DISCONNECT_MODES)),
       nth: v.optional(countSchema),
       times: v.optional(countSchema),
-      delivers: v.optional(v.picklist(DELIVERED_PARTS, formatChoices(DELIVERED_PARTS))),
+      delivers: v.optional(v.picklist(DELIVERED_RESPONSE_PARTS, formatChoices(DELIVERED_RESPONSE_PARTS))),
       connections: v.optional(v.literal('new', '"new"')),
     },
     describe({ node, client, by, nth = 1, times = 1, delivers, connections }) {

@@ -9,7 +9,13 @@ import {
   type FaultSpecs,
   type NodeFaultBase,
 } from './kind.js'
-import { finishSlowEvent, holdDown, type InjectFault, restartIfAllowed, type EffectCounter } from './site.js'
+import {
+  endNodeSlowdown,
+  keepNodeDown,
+  type InjectFault,
+  restartIfAllowed,
+  type EffectCounter,
+} from './site.js'
 
 export type DiskFault =
   | (NodeFaultBase & { readonly fault: 'torn-write' })
@@ -23,7 +29,7 @@ export type DiskFault =
   | (NodeFaultBase & { readonly fault: 'new-disk' })
 
 /** Makes a disk-damage fault a no-op on nodes that run a real server binary, whose files are not on the simulated disk. */
-const skipRealFiles =
+const skipIfNodeHasRealFiles =
   (inject: InjectFault<NodeFaultBase>): InjectFault<NodeFaultBase> =>
   (site, fault, touch) => {
     const { belongings } = site.world.nodeNamed(fault.node)
@@ -42,7 +48,9 @@ const defineDamagedWrite = <K extends 'torn-write' | 'partial-write'>(
     { ...span, fault: kind, node },
     { ...span, fault: 'crash', node, afterEffects: random.int(1, 12) },
   ],
-  inject: skipRealFiles(({ disks }, { node }, touch) => impairDisk(disks.get(node)!, { kind }, touch)),
+  inject: skipIfNodeHasRealFiles(({ disks }, { node }, touch) =>
+    impairDisk(disks.get(node)!, { kind }, touch),
+  ),
   strike: { role: 'degrades node' },
 })
 
@@ -56,7 +64,7 @@ export const diskFaults: FaultSpecs<DiskFault> = {
     fields: NODE_FAULT_FIELDS,
     describe: ({ node }) => `corrupt a record on the disk of ${node}`,
     draw: (_random, { span, node }) => [{ at: span.at, fault: 'corrupt-record', node }],
-    inject: skipRealFiles(({ disks, lost }, { node }, touch) => {
+    inject: skipIfNodeHasRealFiles(({ disks, lost }, { node }, touch) => {
       if (disks.get(node)!.corrupt(() => touch.touched++)) lost.add(node)
     }),
     stopsNode: 'for good',
@@ -66,7 +74,7 @@ export const diskFaults: FaultSpecs<DiskFault> = {
     fields: NODE_FAULT_FIELDS,
     describe: ({ node }) => `lose a record on the disk of ${node}`,
     draw: (_random, { span, node }) => [{ at: span.at, fault: 'lost-record', node }],
-    inject: skipRealFiles(({ disks, lost }, { node }, touch) => {
+    inject: skipIfNodeHasRealFiles(({ disks, lost }, { node }, touch) => {
       if (!disks.get(node)!.lose()) return
       touch.touched++
       lost.add(node)
@@ -100,7 +108,7 @@ export const diskFaults: FaultSpecs<DiskFault> = {
       return () => {
         end()
         endForPrograms()
-        finishSlowEvent(site, slow)
+        endNodeSlowdown(site, slow)
       }
     },
     strike: { role: 'degrades node' },
@@ -110,7 +118,7 @@ export const diskFaults: FaultSpecs<DiskFault> = {
     fields: NODE_FAULT_FIELDS,
     describe: ({ node }) => `let flushes of ${node} lie`,
     draw: (_random, { span, node }) => [{ ...span, fault: 'lying-flush', node }],
-    inject: skipRealFiles(({ disks }, { node }, touch) =>
+    inject: skipIfNodeHasRealFiles(({ disks }, { node }, touch) =>
       impairDisk(disks.get(node)!, { kind: 'lying-flush' }, touch),
     ),
   },
@@ -122,7 +130,7 @@ export const diskFaults: FaultSpecs<DiskFault> = {
       const node = site.world.nodeNamed(fault.node)
       site.world.lifecycle.crash(node, 'the fault "new-disk"')
       if (site.disks.get(fault.node)!.erase()) touch.touched++
-      return holdDown(site, node)
+      return keepNodeDown(site, node)
     },
     stopsNode: 'until its end',
     isNew: true,

@@ -10,7 +10,7 @@ import {
   type FaultSpecs,
   type NodeFaultBase,
 } from './kind.js'
-import { holdDown, restartIfAllowed, type Site } from './site.js'
+import { keepNodeDown, restartIfAllowed, type Site } from './site.js'
 
 /** The reasons for which clients reject a certificate. */
 const CERTIFICATE_PROBLEMS = ['expired', 'wrong-host', 'self-signed'] as const
@@ -45,7 +45,7 @@ const describeRestart = (ms: number | undefined): string =>
 /** Kills the process of a node and keeps it down until the returned function is called, or for `ms`. */
 function killProcess(site: Site, node: SimNode, why: string, ms: number | undefined): () => void {
   const { world } = site
-  const release = holdDown(site, node)
+  const release = keepNodeDown(site, node)
   world.killProcess(node, why)
   if (ms !== undefined) world.schedule(world.now + toMicros(ms), release)
   return release
@@ -91,9 +91,9 @@ export const machineFaults: FaultSpecs<MachineFault> = {
     inject(site, { node: id, grace, restartAfter: ms }, touch) {
       const { world } = site
       const node = world.nodeNamed(id)
-      if (!node.up) return holdDown(site, node)
+      if (!node.up) return keepNodeDown(site, node)
       touch.touched++
-      const release = holdDown(site, node)
+      const release = keepNodeDown(site, node)
       const { incarnation } = node
       world.stopWithin(node, toMicros(grace))
       // If the fault ends during the grace period, the process is still up and cannot be restarted yet. So try again after the grace period.
@@ -143,7 +143,8 @@ export const machineFaults: FaultSpecs<MachineFault> = {
       ...NODE_FAULT_FIELDS,
       problem: v.picklist(CERTIFICATE_PROBLEMS, CERTIFICATE_PROBLEMS.map((one) => `"${one}"`).join(' or ')),
     },
-    describe: ({ node, problem }) => `let ${node} show a certificate that is ${PROBLEM_TEXTS[problem]}`,
+    describe: ({ node, problem }) =>
+      `let ${node} show a certificate that is ${CERTIFICATE_PROBLEM_TEXTS[problem]}`,
     draw: (random, { span, node }) => [
       { ...span, fault: 'bad-certificate', node, problem: random.pick(CERTIFICATE_PROBLEMS) },
     ],
@@ -168,7 +169,7 @@ export const machineFaults: FaultSpecs<MachineFault> = {
   ...connectionFaults,
 }
 
-const PROBLEM_TEXTS: Readonly<Record<(typeof CERTIFICATE_PROBLEMS)[number], string>> = {
+const CERTIFICATE_PROBLEM_TEXTS: Readonly<Record<(typeof CERTIFICATE_PROBLEMS)[number], string>> = {
   expired: 'expired',
   'wrong-host': 'for another host',
   'self-signed': 'self-signed',

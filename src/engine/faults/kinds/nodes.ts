@@ -14,7 +14,7 @@ import {
   type FaultSpecs,
   type NodeFaultBase,
 } from './kind.js'
-import { repeatEvery, finishSlowEvent, holdDown, type Site } from './site.js'
+import { repeatEvery, endNodeSlowdown, keepNodeDown, type Site } from './site.js'
 
 export type NodeFault =
   /**
@@ -63,13 +63,13 @@ export const nodeFaults: FaultSpecs<NodeFault> = {
       if (afterEffects === undefined) {
         if (node.up) touch.touched++
         lifecycle.crash(node, 'the fault "crash"')
-        return holdDown(site, node)
+        return keepNodeDown(site, node)
       }
       let release: (() => void) | null = null
       const cancelCrash = lifecycle.crashAfterEffects(node, afterEffects, () => {
         touch.touched++
-        release = holdDown(site, node)
-        if (restartAfter !== undefined) restartAfterEffects(site, node, restartAfter, release)
+        release = keepNodeDown(site, node)
+        if (restartAfter !== undefined) restartAfterMidHandlerCrash(site, node, restartAfter, release)
       })
       return () => {
         cancelCrash()
@@ -123,7 +123,7 @@ export const nodeFaults: FaultSpecs<NodeFault> = {
       return () => {
         if (node.up) touch.touched++
         node.slowness -= Math.round(fault.by * 1000)
-        finishSlowEvent(site, node)
+        endNodeSlowdown(site, node)
       }
     },
     strike: { role: 'degrades node' },
@@ -149,7 +149,7 @@ export const nodeFaults: FaultSpecs<NodeFault> = {
       const stop = repeatEvery(site, fault.up + fault.down, () => {
         if (node.up) touch.touched++
         world.lifecycle.crash(node, 'the fault "flap"')
-        const up = (release = holdDown(site, node))
+        const up = (release = keepNodeDown(site, node))
         world.schedule(world.now + Math.round(fault.down * 1000), up)
       })
       return () => {
@@ -190,7 +190,7 @@ export const operatorCommandSpec: FaultSpec<OperatorFault> = {
 }
 
 /** Schedules a node's restart `ms` after it has crashed in the middle of a handler, between two sends or writes. */
-function restartAfterEffects({ world }: Site, node: SimNode, ms: number, release: () => void): void {
+function restartAfterMidHandlerCrash({ world }: Site, node: SimNode, ms: number, release: () => void): void {
   // On a slow node or disk, the handler's sends and writes before the crash finish later than `now`. Count the downtime from then.
   const crashed = Math.max(world.now, node.lastWords?.until ?? 0)
   world.schedule(crashed + toMicros(ms), release)

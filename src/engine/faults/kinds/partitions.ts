@@ -176,7 +176,7 @@ export function drawPartition(
         }),
       ]
     case 'swizzle':
-      return drawSwizzle(random, order, span).map((part) =>
+      return drawStaggeredIsolations(random, order, span).map((part) =>
         cut([[part.node], order.filter((id) => id !== part.node)], part.span),
       )
     case 'custom':
@@ -194,7 +194,7 @@ function buildMajorityRing(order: readonly string[]): string[][] {
 }
 
 /** Isolates nodes one by one, and heals them one by one in another order. */
-function drawSwizzle(
+function drawStaggeredIsolations(
   random: RandomStream,
   order: readonly string[],
   { at, until }: DrawContext['span'],

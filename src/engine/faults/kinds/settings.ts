@@ -29,7 +29,7 @@ export const toDelaySettingName = (place: string): string => `longest delay ${pl
 export const getDelayLocation = ({ name }: SettingFault): string => name.replace(/^longest delay |, ms$/g, '')
 
 /** Returns the longest goroutine delay that any program should tolerate, ms: a tenth of its tick `period`, up to the 20 ms of a busy machine. */
-export const getHarmlessDelay = (period: number): number => Math.min(Math.ceil(period / 10), 20)
+export const getMaxTolerableDelay = (period: number): number => Math.min(Math.ceil(period / 10), 20)
 
 /** A delay that was injected into a goroutine during a Go test. */
 export interface GoDelay {

@@ -51,7 +51,7 @@ export interface EffectCounter {
 export type InjectFault<F> = (site: Site, fault: F, touch: EffectCounter) => (() => void) | void
 
 /** Keeps a node down until the returned function is called. The node restarts when no other fault keeps it down. */
-export function holdDown(site: Site, node: SimNode): () => void {
+export function keepNodeDown(site: Site, node: SimNode): () => void {
   const { heldDown } = site
   heldDown.set(node.id, (heldDown.get(node.id) ?? 0) + 1)
   let released = false
@@ -74,7 +74,7 @@ export function restartIfAllowed(site: Site, node: SimNode): void {
 }
 
 /** Cuts short a node's remaining busy time when a `slow` or `disk-slow` fault ends, unless another such fault is still active. */
-export function finishSlowEvent({ world, disks }: Site, node: SimNode): void {
+export function endNodeSlowdown({ world, disks }: Site, node: SimNode): void {
   const disk = disks.get(node.id)!
   if (node.slowness > 0 || disk.condition('slow') !== undefined) return
   if (world.lifecycle.hasten(node)) disk.hasten(world.now)

@@ -1,10 +1,10 @@
 import { startClientOutages, startServerOutage } from './outages.js'
 import {
   restartAfterSend,
-  reactRandomly,
+  injectOnRandomTriggers,
   restartBeforeDelivery,
   partitionNewLeaders,
-  restartInitiators,
+  restartBroadcastSenders,
   startLeaderOutages,
   crashMidHandler,
   cutOffFollowers,
@@ -49,38 +49,38 @@ function pickGenerator(...all: readonly FaultGenerator[]): FaultGenerator {
 
 // The generators below inject faults when a node changes its role. Each is paired with faults on the leader, which provoke such changes.
 const leaderFaults = pickGenerator(startLeaderOutages, startLeaderOutages, muteLeaderBriefly)
-const leaderChangeMix = mixGenerators(
+const leaderChangeFaults = mixGenerators(
   [1, disruptNewLeaders],
   [1, startLeaderOutages],
   [0.15, crashMidHandler],
 )
-const restartAfterSendMix = mixGenerators(
+const restartAfterSendFaults = mixGenerators(
   [1, restartAfterSend],
   [1, pickGenerator(muteLeaderBriefly, muteLeaderBriefly, muteLeaderBriefly, startLeaderOutages)],
 )
-const midHandlerCrashMix = mixGenerators([1, crashMidHandler], [1, leaderFaults])
-const randomReactionMix = mixGenerators([1, reactRandomly], [0.85, leaderFaults])
+const midHandlerCrashFaults = mixGenerators([1, crashMidHandler], [1, leaderFaults])
+const randomlyTriggeredFaults = mixGenerators([1, injectOnRandomTriggers], [0.85, leaderFaults])
 
-const reactiveMix = pickGenerator(
-  leaderChangeMix,
-  leaderChangeMix,
-  restartAfterSendMix,
-  restartAfterSendMix,
-  midHandlerCrashMix,
-  randomReactionMix,
-  randomReactionMix,
+const eventTriggeredFaults = pickGenerator(
+  leaderChangeFaults,
+  leaderChangeFaults,
+  restartAfterSendFaults,
+  restartAfterSendFaults,
+  midHandlerCrashFaults,
+  randomlyTriggeredFaults,
+  randomlyTriggeredFaults,
 )
-const quickLeaderChangeMix = mixGenerators([1, partitionNewLeaders], [1, startLeaderOutages])
-const receiverRestartMix = mixGenerators(
+const quickLeaderChangeFaults = mixGenerators([1, partitionNewLeaders], [1, startLeaderOutages])
+const receiverRestartFaults = mixGenerators(
   [1, restartBeforeDelivery],
   [1, pickGenerator(cutOffFollowers, cutOffFollowers, muteLeaderBriefly)],
 )
-const staleBroadcastMix = mixGenerators(
-  [1, restartInitiators],
+const staleBroadcastFaults = mixGenerators(
+  [1, restartBroadcastSenders],
   [1, pickGenerator(muteLeaderBriefly, cutOffFollowers)],
 )
 
-const delayAndLossMix = pickGenerator(
+const delayAndLossFaults = pickGenerator(
   startJitter,
   impairMessageTypes,
   mixGenerators([1, startJitter], [1, impairMessageTypes]),
@@ -90,7 +90,7 @@ const delayAndLossMix = pickGenerator(
 const startMessageFaults: FaultGenerator = (context) => {
   const { scope } = context
   const choices = [
-    ...(scope.allows('loss') || scope.allows('reorder') ? [delayAndLossMix] : []),
+    ...(scope.allows('loss') || scope.allows('reorder') ? [delayAndLossFaults] : []),
     ...(scope.allows(IN_FLIGHT_DELAY.kind) ? [mixGenerators([1, forceBareQuorums], [0.3, startJitter])] : []),
   ]
   pickGenerator(...(choices.length > 0 ? choices : [startPeriodicLinkFaults]))(context)
@@ -101,16 +101,18 @@ const startMessageFaults: FaultGenerator = (context) => {
  * clients, there is no leader, so other patterns are chosen.
  */
 const startLatentFaults: FaultGenerator = (context) => {
-  const ofMemory = pickGenerator(receiverRestartMix, staleBroadcastMix)
+  const ofMemory = pickGenerator(receiverRestartFaults, staleBroadcastFaults)
   const ofLeaders = [
     ofMemory,
     ofMemory,
     ofMemory,
-    pickGenerator(restartFirstResponders, quickLeaderChangeMix),
-    reactiveMix,
+    pickGenerator(restartFirstResponders, quickLeaderChangeFaults),
+    eventTriggeredFaults,
   ]
   pickGenerator(
-    ...(context.scope.needsClients ? [restartFirstResponders, startMessageFaults, reactiveMix] : ofLeaders),
+    ...(context.scope.needsClients
+      ? [restartFirstResponders, startMessageFaults, eventTriggeredFaults]
+      : ofLeaders),
   )(context)
 }
 
@@ -129,7 +131,7 @@ export const FAULT_GENERATORS = {
     [0.15, periodicDegradation],
   ),
   rounds: mixGenerators([1, startMessageFaults], [0.3, periodicRestarts], [0.1, periodicDegradation]),
-  reactive: mixGenerators([1, reactiveMix], [0.2, lightNetworkFaults]),
+  reactive: mixGenerators([1, eventTriggeredFaults], [0.2, lightNetworkFaults]),
   probing: mixGenerators([1, startLatentFaults], [0.1, periodicDegradation]),
   outages: mixGenerators(
     [0.7, startClientOutages],

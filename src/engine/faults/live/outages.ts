@@ -1,10 +1,10 @@
 import type { NodeId } from '../../kernel/index.js'
 import { constant } from '../../network/index.js'
-import { findLinkKinds } from './roles.js'
+import { findLinkFaultKinds } from './roles.js'
 import type { RunContext, FaultGenerator } from './run-context.js'
 import { filterAllowedActions, ACTIONS_BY_ROLE, createPartition, FAULT_ACTIONS } from './strikes.js'
 
-const BLOCKING_LINK_KINDS = findLinkKinds('blocks links')
+const BLOCKING_LINK_KINDS = findLinkFaultKinds('blocks links')
 
 /** Draws the length of an outage that begins now: a large part of the remaining time, or all of it. */
 function drawOutageDuration({ random, scope, now }: RunContext): number {
@@ -34,7 +34,10 @@ export const startClientOutages: FaultGenerator = (context) => {
   const { random, scope } = context
   const victims = random.shuffle(scope.clients).slice(0, random.int(1, Math.ceil(scope.clients.length / 2)))
   const due = new Map(
-    victims.map((client) => [client, context.now + (scope.end - context.now) * drawEarlyFraction(context)]),
+    victims.map((client) => [
+      client,
+      context.now + (scope.end - context.now) * drawOutageStartFraction(context),
+    ]),
   )
   context.onMessage((_from, to) => {
     if (context.now < (due.get(to) ?? Infinity) || random.chance(0.5)) return
@@ -58,7 +61,7 @@ export const startServerOutage: FaultGenerator = (context) => {
     ...suspendNode,
   ])
   if (among.length === 0) return
-  context.repeat((scope.end - context.now) * drawEarlyFraction(context), () => {
+  context.repeat((scope.end - context.now) * drawOutageStartFraction(context), () => {
     random
       .pick(among)
       .apply(context, { node: random.pick(scope.targets), length: drawOutageDuration(context) })
@@ -67,6 +70,6 @@ export const startServerOutage: FaultGenerator = (context) => {
 }
 
 /** Draws a start time as a fraction of the run. Early times are the most likely, because they leave room for a long outage. */
-function drawEarlyFraction({ random }: RunContext): number {
+function drawOutageStartFraction({ random }: RunContext): number {
   return 0.7 * random.next() * random.next()
 }

@@ -1,7 +1,7 @@
 import type { NodeId } from '../../kernel/index.js'
 import { constant, exponential, type Latency } from '../../network/index.js'
 import { drawLogUniform, roundToThousandths } from '../kinds/kind.js'
-import { type LinkFaultFactory, findLinkKinds } from './roles.js'
+import { type LinkFaultFactory, findLinkFaultKinds } from './roles.js'
 import {
   drawTimeWithMean,
   type UntimedFault,
@@ -39,7 +39,7 @@ function onFirstLinkUse(context: RunContext, begin: (from: NodeId, to: NodeId) =
  * @param length - the mean duration of a fault, in multiples of the protocol's timeout
  * @param share - the fraction of the time during which a fault is active
  */
-function repeatPeriods(
+function repeatFaultWithGaps(
   context: RunContext,
   length: number,
   share: number,
@@ -60,7 +60,12 @@ const oneWayCut: LinkFaultFactory = {
   make: ({ from, to }) => createPartition(from, to, true)[0],
 }
 
-const linkKinds = [oneWayCut, oneWayCut, ...findLinkKinds('blocks links'), ...findLinkKinds('degrades links')]
+const linkKinds = [
+  oneWayCut,
+  oneWayCut,
+  ...findLinkFaultKinds('blocks links'),
+  ...findLinkFaultKinds('degrades links'),
+]
 
 /** Makes each directed link alternate between healthy and cut, blocked or degraded, independently of the other links. */
 export const startPeriodicLinkFaults: FaultGenerator = (context) => {
@@ -77,7 +82,7 @@ export const startPeriodicLinkFaults: FaultGenerator = (context) => {
     return random.pick([constant, exponential])(late)
   }
   onFirstLinkUse(context, (from, to) =>
-    repeatPeriods(context, length, share, (ms) =>
+    repeatFaultWithGaps(context, length, share, (ms) =>
       context.strike(random.pick(kinds).make({ from: [from], to: [to] }, random, drawDelay), ms),
     ),
   )
@@ -124,7 +129,7 @@ export function createPeriodicNodeFaults(among: readonly FaultAction[]): FaultGe
     const length = drawLogUniform(random, 1 / 8, 2)
     const gap = drawLogUniform(random, 1, 8)
     for (const node of random.shuffle(scope.targets).slice(0, 7))
-      repeatPeriods(context, length, length / (length + gap), (ms) =>
+      repeatFaultWithGaps(context, length, length / (length + gap), (ms) =>
         random.pick(chosen).apply(context, { node, length: ms }),
       )
   }

@@ -4,23 +4,23 @@ import type { RunContext, FaultGenerator } from './run-context.js'
 import { filterAllowedActions, ACTIONS_BY_ROLE, type FaultAction, FAULT_ACTIONS } from './strikes.js'
 
 /** Injects a fault at the node that has just sent a message or changed its state. */
-type Reaction = (moment: FaultTrigger) => void
+type FaultTriggerHandler = (moment: FaultTrigger) => void
 
 /** A range of fault durations, in multiples of the protocol's timeout (such as its election timeout). */
 type DurationRange = readonly [least: number, most: number]
 
-const LONG_FAULT_RANGE: DurationRange = [1.2, 3.2]
+const LONG_FAULT_DURATION_RANGE: DurationRange = [1.2, 3.2]
 
 /**
  * Chooses one or two ways to disrupt a node, and returns a callback that applies one of them. The choice is fixed for the run, because many
  * bugs need the same fault twice.
  */
-function drawReaction(
+function drawTriggerHandler(
   context: RunContext,
   among: readonly FaultAction[],
   isPrompt: boolean,
-  lengths = LONG_FAULT_RANGE,
-): Reaction {
+  lengths = LONG_FAULT_DURATION_RANGE,
+): FaultTriggerHandler {
   const { random } = context
   const lags = [
     () => 0,
@@ -50,7 +50,7 @@ function isBroadcast({ scope }: RunContext, { receivers }: FaultTrigger): boolea
 }
 
 /** Describes which sends and state changes of a node trigger faults, and which faults they trigger. */
-interface ReactionPattern {
+interface TriggeredFaultPattern {
   /** Returns the probability that a type of send or state change triggers faults in this run. Called once, when that type first occurs. */
   readonly share: (first: FaultTrigger, isBroadcast: boolean) => number
   readonly strikes: readonly FaultAction[]
@@ -63,22 +63,25 @@ interface ReactionPattern {
 }
 
 /** Returns a fault generator that picks random rules such as "when a node becomes leader, isolate it", and applies them for the whole run. */
-function createReactiveGenerator(pattern: ReactionPattern): FaultGenerator {
+function createReactiveGenerator(pattern: TriggeredFaultPattern): FaultGenerator {
   return (context) => {
     const { random } = context
     const among = filterAllowedActions(context, pattern.strikes)
     if (among.length === 0) return
     const common = pattern.isUniform
-      ? drawReaction(context, among, random.chance(0.9), pattern.lengths)
+      ? drawTriggerHandler(context, among, random.chance(0.9), pattern.lengths)
       : undefined
     const probability = random.pick([0.7, 1, 1])
-    const table = new Map<string, Reaction | undefined>()
+    const table = new Map<string, FaultTriggerHandler | undefined>()
     context.onMoment((moment) => {
       if (!moment.isNew) return
       const key = `${moment.name} on ${moment.cause}`
       if (!table.has(key)) {
         const isChosen = random.chance(pattern.share(moment, isBroadcast(context, moment)))
-        table.set(key, isChosen ? (common ?? drawReaction(context, among, random.chance(0.5))) : undefined)
+        table.set(
+          key,
+          isChosen ? (common ?? drawTriggerHandler(context, among, random.chance(0.5))) : undefined,
+        )
       }
       const react = table.get(key)
       if (react !== undefined && !hasActiveFault(context, moment) && random.chance(probability)) react(moment)
@@ -133,7 +136,7 @@ export const partitionNewLeaders = createReactiveGenerator({
  * Restarts a node that starts a broadcast on its own, as a candidate does, and delays the broadcast. A node that broadcasts in response to a
  * message is treated the same, or loses its outgoing links.
  */
-export const restartInitiators: FaultGenerator = (context) => {
+export const restartBroadcastSenders: FaultGenerator = (context) => {
   const { random } = context
   const among = filterAllowedActions(context, [alwaysForget, alwaysForget, mute])
   if (among.length === 0) return
@@ -149,7 +152,7 @@ export const restartInitiators: FaultGenerator = (context) => {
 }
 
 /** Injects randomly chosen faults after randomly chosen types of sends and state changes. */
-export const reactRandomly = createReactiveGenerator({
+export const injectOnRandomTriggers = createReactiveGenerator({
   share: (_first, isBroadcast) => (isBroadcast ? 0.3 : 0.15),
   strikes: [
     isolate,
@@ -178,7 +181,7 @@ function createLeaderFaults(all: readonly FaultAction[], lengths: DurationRange)
     const { random } = context
     const among = filterAllowedActions(context, all)
     if (among.length === 0) return
-    const react = drawReaction(context, among, random.chance(0.5), lengths)
+    const react = drawTriggerHandler(context, among, random.chance(0.5), lengths)
     const patience = drawLogUniform(random, 1, 4)
     let due = context.now + context.timeout * random.next()
     context.onMoment((moment) => {
@@ -208,11 +211,11 @@ export const startLeaderOutages = createLeaderFaults(
     crash,
     ...suspendNode,
   ],
-  LONG_FAULT_RANGE,
+  LONG_FAULT_DURATION_RANGE,
 )
 
 /** Cuts the leader off from one follower, so that only this follower times out. */
-export const cutOffFollowers = createLeaderFaults([sever], LONG_FAULT_RANGE)
+export const cutOffFollowers = createLeaderFaults([sever], LONG_FAULT_DURATION_RANGE)
 
 /** Silences the leader so briefly that only some nodes time out. */
 export const muteLeaderBriefly = createLeaderFaults(

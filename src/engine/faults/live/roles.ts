@@ -20,22 +20,25 @@ export interface NodeFaultFactory {
 /** All fault kinds, disk faults first. Reordering them would change which faults a given seed generates. */
 const ORDERED_FAULT_KINDS = [...new Set([...faultFamilies.disks, ...faultKinds])]
 
-export function findLinkKinds(role: LinkFaultRole<Fault>['role']): LinkFaultFactory[] {
+export function findLinkFaultKinds(role: LinkFaultRole<Fault>['role']): LinkFaultFactory[] {
   return ORDERED_FAULT_KINDS.flatMap((kind) => {
     const { strike } = getFaultSpec(kind)
     return strike?.role === role ? { kind, make: strike.make } : []
   })
 }
 
-export function findNodeKinds(role: NodeFaultRole<Fault>['role']): NodeFaultFactory[] {
+export function findNodeFaultKinds(role: NodeFaultRole<Fault>['role']): NodeFaultFactory[] {
   return ORDERED_FAULT_KINDS.flatMap((kind): NodeFaultFactory | [] => {
     const { strike } = getFaultSpec(kind)
     if (strike?.role !== role) return []
     const { make } = strike
-    return { kind, make: (node, random) => (make ? [make(node, random)] : drawAsNemesis(kind, node, random)) }
+    return {
+      kind,
+      make: (node, random) => (make ? [make(node, random)] : drawDefaultNodeFault(kind, node, random)),
+    }
   })
 }
 
-function drawAsNemesis(kind: FaultKind, node: NodeId, random: RandomStream): readonly UntimedFault[] {
+function drawDefaultNodeFault(kind: FaultKind, node: NodeId, random: RandomStream): readonly UntimedFault[] {
   return drawFault(random, kind, { servers: [node], clients: [] }, { at: 0, until: 1 }, { shapes: [] })
 }

@@ -3,7 +3,12 @@ import { constant } from '../../network/index.js'
 import type { FaultKind } from '../fault.js'
 import { excludeNodes } from '../named-nodes.js'
 import type { LinkEndpoints } from '../kinds/kind.js'
-import { type LinkFaultFactory, findLinkKinds, type NodeFaultFactory, findNodeKinds } from './roles.js'
+import {
+  type LinkFaultFactory,
+  findLinkFaultKinds,
+  type NodeFaultFactory,
+  findNodeFaultKinds,
+} from './roles.js'
 import { type UntimedFault, drawSubset, type RunContext } from './run-context.js'
 
 /** The node to disrupt, and when and for how long. */
@@ -97,7 +102,9 @@ function createMinorityCut(friends: (context: RunContext, others: number) => num
 }
 
 const isolate = createMinorityCut(() => 0)
-const split = createMinorityCut(({ random }, others) => random.int(1, Math.max(1, (others - 1) >> 1)))
+const partitionIntoMinority = createMinorityCut(({ random }, others) =>
+  random.int(1, Math.max(1, (others - 1) >> 1)),
+)
 
 /** The fault that delays only the messages in transit on a link. */
 export const IN_FLIGHT_DELAY = {
@@ -106,7 +113,7 @@ export const IN_FLIGHT_DELAY = {
 } as const
 
 /** Delays the messages that a node has just sent, by a different time for each peer. The most recently disrupted leader usually waits longest. */
-const straggle: FaultAction = {
+const delaySentMessages: FaultAction = {
   kinds: [IN_FLIGHT_DELAY.kind, 'reorder'],
   isBrief: true,
   apply(context, { node, receivers = [], length, lag }) {
@@ -157,7 +164,7 @@ const restartReceivers: FaultAction = {
 }
 
 /** Cuts the links between a node and one other. Both still reach the rest. */
-const sever = createFaultAction(['partition'], ({ random, scope }, { node }) =>
+const cutOffOnePeer = createFaultAction(['partition'], ({ random, scope }, { node }) =>
   createPartition([node], random.shuffle(scope.othersOf(node)).slice(0, 1)),
 )
 
@@ -193,11 +200,11 @@ const delayResponses = createLinkAction('latency', 'in', (ends, length) => [
 /** The named ways to disrupt a node. Each uses fixed fault kinds: `isolate` uses `partition`, for example. */
 export const FAULT_ACTIONS = {
   isolate,
-  split,
-  sever,
+  split: partitionIntoMinority,
+  sever: cutOffOnePeer,
   mute: createOneWayCut('out'),
   deafen: createOneWayCut('in'),
-  straggle,
+  straggle: delaySentMessages,
   /** Delays a node's incoming messages, then cuts its outgoing links. It still receives old responses after its peers have timed out on it. */
   fade: chainActions(
     delayResponses,
@@ -205,8 +212,8 @@ export const FAULT_ACTIONS = {
     ({ random }, { length }) => length * random.between(0.1, 0.5),
   ),
   /** Delays a node's in-flight messages and usually restarts it, so that they arrive after it has lost its in-memory state. */
-  forget: chainActions(straggle, makeProbabilistic(restart), () => 0),
-  alwaysForget: chainActions(straggle, restart, () => 0),
+  forget: chainActions(delaySentMessages, makeProbabilistic(restart), () => 0),
+  alwaysForget: chainActions(delaySentMessages, restart, () => 0),
   crash,
   restart,
   interrupt,
@@ -218,11 +225,11 @@ export const FAULT_ACTIONS = {
 
 /** Ways to disrupt a node, grouped by effect: `suspendNode` has one per fault kind that suspends a node. Link faults hit outgoing messages. */
 export const ACTIONS_BY_ROLE = {
-  blockLinks: findLinkKinds('blocks links').map((one) => toLinkAction(one, 'out')),
-  degradeLinks: findLinkKinds('degrades links').map((one) => toLinkAction(one, 'out')),
-  suspendNode: findNodeKinds('suspends node').map(toNodeAction),
-  interruptNode: findNodeKinds('interrupts node').map(toNodeAction),
-  degradeNode: findNodeKinds('degrades node').map(toNodeAction),
+  blockLinks: findLinkFaultKinds('blocks links').map((one) => toLinkAction(one, 'out')),
+  degradeLinks: findLinkFaultKinds('degrades links').map((one) => toLinkAction(one, 'out')),
+  suspendNode: findNodeFaultKinds('suspends node').map(toNodeAction),
+  interruptNode: findNodeFaultKinds('interrupts node').map(toNodeAction),
+  degradeNode: findNodeFaultKinds('degrades node').map(toNodeAction),
 } satisfies Record<string, readonly FaultAction[]>
 
 /** Returns the fault actions whose fault kinds are allowed in this run. */

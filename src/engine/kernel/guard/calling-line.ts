@@ -23,7 +23,7 @@ export function findCallOrigin(): CallOrigin {
     .split('\n')
     .filter((frame) => getFrameLocation(frame) !== undefined)
   Object.assign(stacks, { stackTraceLimit })
-  const isOwn = createOwnFrameTest(here)
+  const isOwn = createSeedbedFrameMatcher(here)
   const isOuter = (frame: string): boolean => !isOwn(frame) && !frame.includes('node:')
   const first = frames.findIndex(isOuter)
   if (first === -1) return { call: undefined, line: undefined }
@@ -59,7 +59,7 @@ export function getUserFrames(call: Error): string[] {
   const [, here = '', ...frames] = (call.stack ?? '').split('\n')
   // In a browser bundle, file paths do not distinguish the user's code from seedbed's.
   if (findPackageFolder(getFramePath(here)) === undefined) return []
-  const isOwn = createOwnFrameTest(here)
+  const isOwn = createSeedbedFrameMatcher(here)
   // Cut the stack at Node's event loop. What follows are async frames, not real callers, and Vitest strips the `async` prefix that marks them.
   const loop = frames.findIndex((frame) => /node:internal\/(?:timers|process\/task_queues):/.test(frame))
   return frames
@@ -76,7 +76,7 @@ function findNodeCall(frames: readonly string[], position: number): string | und
 }
 
 /** Returns a predicate that recognises seedbed's own stack frames, given one such frame. */
-function createOwnFrameTest(own: string): (frame: string) => boolean {
+function createSeedbedFrameMatcher(own: string): (frame: string) => boolean {
   const folder = findPackageFolder(getFramePath(own))
   return (frame) => (folder === undefined ? frame.includes(own) : isOwnCode(getFramePath(frame), folder))
 }
@@ -86,7 +86,7 @@ const getFramePath = (frame: string): string => parseStackFrame(frame)?.path ?? 
 /** Returns the `file:line` that the program under test is executing. It prefers the program's own code to code in `node_modules`. */
 export function findProgramLine(): string | undefined {
   const [here, ...frames] = captureFullStack()
-  const isOwn = createOwnFrameTest(here)
+  const isOwn = createSeedbedFrameMatcher(here)
   const outer = frames.filter((frame) => !isOwn(frame) && !/node:|\(<anonymous>\)/.test(frame))
   return getFrameLocation(outer.find((frame) => !frame.includes('node_modules')) ?? outer[0])
 }
@@ -94,7 +94,7 @@ export function findProgramLine(): string | undefined {
 /** Returns the npm package of the innermost caller outside seedbed and Node; undefined if that caller is the user's own code. */
 export function findCallingPackage(): string | undefined {
   const [here, ...frames] = captureFullStack()
-  const isOwn = createOwnFrameTest(here)
+  const isOwn = createSeedbedFrameMatcher(here)
   return getFramePackage(frames.find((frame) => !isOwn(frame) && !/node:|\(<anonymous>\)/.test(frame)) ?? '')
 }
 
@@ -105,7 +105,7 @@ const getFramePackage = (frame: string): string | undefined =>
 /** Returns the name of the Node API that the program under test is calling, such as `spawn()`. */
 export function findProgramCall(): string | undefined {
   const [here, ...frames] = captureFullStack()
-  const isOwn = createOwnFrameTest(here)
+  const isOwn = createSeedbedFrameMatcher(here)
   const first = frames.findIndex((frame) => !isOwn(frame) && !/node:|\(<anonymous>\)/.test(frame))
   return findNodeCall(frames, first)
 }

@@ -1,5 +1,5 @@
 import { counter, setActiveTurn } from '../active-turn.js'
-import { setAfterTurnListener } from '../macrotask.js'
+import { setAfterMacrotaskListener } from '../macrotask.js'
 import { findCallOrigin, isFormattingError } from './calling-line.js'
 import {
   type AsyncHooks,
@@ -9,9 +9,14 @@ import {
   shareAcrossRealms,
   countAsyncResources,
 } from './host.js'
-import { PromiseOwnerMark, ResourceOriginMark, watchAwaits, watchAwaitsLightly } from './foreign-promises.js'
-import { classifyRealWork } from './real-work.js'
-import type { GuardedEvent, CloseGuardHooks, LightGuardHooks, StoryGuardHooks } from './guard-hooks.js'
+import {
+  PromiseOwnerMark,
+  ResourceOriginMark,
+  reportForeignAwaits,
+  flagForeignAwaits,
+} from './foreign-promises.js'
+import { classifyAsyncResource } from './real-work.js'
+import type { GuardedEvent, PreciseGuardHooks, LightGuardHooks, StoryGuardHooks } from './guard-hooks.js'
 
 export const guardState = {
   /** The determinism guard of the running simulation, if it uses the fast (`light`) mode. It stays set while promises settle. */
@@ -22,7 +27,7 @@ export const guardState = {
   depth: 0,
 }
 /** The precise (`close`) determinism guard of the simulation whose event loop is running. All code that runs meanwhile is attributed to it. */
-let runningWorld: CloseGuardHooks | null = null
+let runningWorld: PreciseGuardHooks | null = null
 /**
  * The nesting depth of `outsideHandlers`. Above 0, observer code such as a check is running, which may read real clocks. The number is stored
  * on the global object because a process may load this module twice: for the CLI, and for the scenario.
@@ -48,7 +53,7 @@ const resourceHook = hooks?.createHook({
     if (type === 'TickObject' || type === 'Microtask') return site.world.defers()
     // After an uncaught error, Node itself schedules an Immediate to resume its `nextTick` queue. Do not blame the handler for it.
     if (tickQueue.interrupted && type === 'Immediate') return
-    const work = classifyRealWork(type)
+    const work = classifyAsyncResource(type)
     if (work !== undefined && !isFormattingError()) site.world.startedRealWork(site, work)
   },
 })
@@ -61,7 +66,7 @@ function markStoryPromise(promise: object): void {
 
 function trackStoryResource(story: StoryGuardHooks, type: string, resource: object): void {
   if (type === 'PROMISE') return markStoryPromise(resource)
-  const work = classifyRealWork(type)
+  const work = classifyAsyncResource(type)
   if (work !== undefined && story.isOn && !isFormattingError()) story.startedRealWork(work)
 }
 
@@ -82,27 +87,27 @@ const isPage = !tracksPromises && !isWorker && nonNodeRuntime === undefined
  * Whether nondeterministic calls can also be detected in promise callbacks. That is impossible in a web page with a `setImmediate` polyfill,
  * where handlers are checked only until their first `await`.
  */
-export const canGuardPromises = !isPage || setAfterTurnListener(suspendGuard)
+export const canGuardPromises = !isPage || setAfterMacrotaskListener(suspendGuard)
 
 // A web worker's `message` listeners may run between two macrotasks of a simulation. Exempt them from the determinism checks.
 if (isWorker) hostGlobals.addEventListener?.('message', suspendGuard)
 
 /** Returns whether the running code may belong to the surrounding web page rather than to the simulation. */
-export function canBePageCode(): boolean {
+export function isPossiblyWebPageCode(): boolean {
   return isPage && runningWorld === null && guardState.guard === null && guardState.story === null
 }
 
-let stopCloseAwaitHook: (() => void) | null = null
+let stopPreciseAwaitHook: (() => void) | null = null
 let stopLightAwaitHook: (() => void) | null = null
 
 export function startTracking(watch: 'close' | 'light'): void {
-  reporters.add(reportToLocalGuard)
+  nondeterminismReporters.add(reportToLocalGuard)
   if (watch === 'light') {
-    stopLightAwaitHook = watchAwaitsLightly(getLightGuard, markStoryPromise)
+    stopLightAwaitHook = flagForeignAwaits(getLightGuard, markStoryPromise)
     return
   }
   resourceHook?.enable()
-  stopCloseAwaitHook = watchAwaits(getOriginEvent, () => outsideHandlers(findCallOrigin).line)
+  stopPreciseAwaitHook = reportForeignAwaits(getOriginEvent, () => outsideHandlers(findCallOrigin).line)
 }
 
 export function stopTracking(watch: 'close' | 'light'): void {
@@ -111,10 +116,11 @@ export function stopTracking(watch: 'close' | 'light'): void {
     stopLightAwaitHook = null
   } else {
     resourceHook?.disable()
-    stopCloseAwaitHook?.()
-    stopCloseAwaitHook = null
+    stopPreciseAwaitHook?.()
+    stopPreciseAwaitHook = null
   }
-  if (stopLightAwaitHook === null && stopCloseAwaitHook === null) reporters.delete(reportToLocalGuard)
+  if (stopLightAwaitHook === null && stopPreciseAwaitHook === null)
+    nondeterminismReporters.delete(reportToLocalGuard)
 }
 
 /** Returns the running simulation's fast-mode determinism guard. Returns null while an observer, such as a check, is running. */
@@ -153,18 +159,18 @@ export function getPromiseOrigin(promise: object): GuardedEvent | undefined {
 }
 
 /** Attributes all code from now on to this simulation. Returns the previous one, to pass to `leaveWorld`. */
-export function enterWorld(world: CloseGuardHooks): CloseGuardHooks | null {
+export function enterWorld(world: PreciseGuardHooks): PreciseGuardHooks | null {
   const before = runningWorld
   runningWorld = world
   return before
 }
 
-export function leaveWorld(before: CloseGuardHooks | null): void {
+export function leaveWorld(before: PreciseGuardHooks | null): void {
   runningWorld = before
 }
 
 /** Runs code that may create real timers or I/O, without the determinism guard's fast mode counting these as signs of nondeterminism. */
-export function runUncounted(call: () => unknown): unknown {
+export function runIgnoringAsyncResources(call: () => unknown): unknown {
   const guard = getLightGuard()
   if (guard === null) return call()
   const before = countAsyncResources()
@@ -190,7 +196,10 @@ export function outsideHandlers<T>(call: () => T): T {
 }
 
 /** The callbacks that report nondeterminism, one per loaded copy of seedbed. All are called, since any copy may own the current run. */
-const reporters = shareAcrossRealms('reporters', (realm) => new realm.Set<(sentence: string) => void>())
+const nondeterminismReporters = shareAcrossRealms(
+  'reporters',
+  (realm) => new realm.Set<(sentence: string) => void>(),
+)
 
 function reportToLocalGuard(sentence: string): void {
   getLightGuard()?.suspect()
@@ -199,6 +208,6 @@ function reportToLocalGuard(sentence: string): void {
 }
 
 /** Reports a `determinism` violation with this message, because a program has called a function that is not simulated. */
-export function reportUnavailable(sentence: string): void {
-  for (const report of reporters) report(sentence)
+export function reportUnsimulatedCall(sentence: string): void {
+  for (const report of nondeterminismReporters) report(sentence)
 }

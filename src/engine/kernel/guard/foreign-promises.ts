@@ -71,7 +71,10 @@ const util = loadBuiltinModule<NodeUtil>('node:util')
  * @param line - returns the line that is running
  * @returns a function that stops the watch
  */
-export function watchAwaits(origin: () => GuardedEvent | null, line: () => string | undefined): () => void {
+export function reportForeignAwaits(
+  origin: () => GuardedEvent | null,
+  line: () => string | undefined,
+): () => void {
   if (v8 === undefined || util === undefined) return () => {}
   return v8.promiseHooks.onInit((_promise, awaited) => {
     if (awaited === undefined) return
@@ -89,13 +92,13 @@ export function watchAwaits(origin: () => GuardedEvent | null, line: () => strin
 }
 
 /**
- * The fast version of `watchAwaits`: only flags the run as suspect when a handler awaits a pending promise from outside that run.
+ * The fast version of `reportForeignAwaits`: only flags the run as suspect when a handler awaits a pending promise from outside that run.
  *
  * @param watched - returns the determinism guard of the running simulation
  * @param other - receives the promises of all other code
  * @returns a function that stops the watch
  */
-export function watchAwaitsLightly(
+export function flagForeignAwaits(
   watched: () => LightGuardHooks | null,
   other: (promise: object) => void,
 ): () => void {

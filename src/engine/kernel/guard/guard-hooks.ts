@@ -1,4 +1,4 @@
-import type { RealWork } from './real-work.js'
+import type { UnsimulatedWork } from './real-work.js'
 import { EventKind } from '../observer.js'
 import { toMillis, type Micros } from '../time.js'
 
@@ -20,12 +20,12 @@ export interface StoryGuardHooks {
   refuse(call: string, instead: string): never
   /** Warns about a read of the real clock. It is not an error, because a scripted test may measure its own duration. */
   readClock(call: string): void
-  startedRealWork(work: RealWork): void
+  startedRealWork(work: UnsimulatedWork): void
   strayRejection(error: unknown): void
 }
 
 /** The callbacks of the determinism guard's precise (`close`) mode, which reports the node and the event that caused nondeterminism. */
-export interface CloseGuardHooks {
+export interface PreciseGuardHooks {
   /** Whether the guarded run has ended. */
   readonly over: boolean
   /** Returns the event that a node is currently handling; null between events. */
@@ -35,7 +35,7 @@ export interface CloseGuardHooks {
   /** Called when a handler uses `process.nextTick` or `queueMicrotask`. Keeps the current event open until that callback has run. */
   defers(): void
   /** Reports that a handler has started a real timer or real I/O, whose completion time is nondeterministic. */
-  startedRealWork(site: GuardedEvent, work: RealWork): void
+  startedRealWork(site: GuardedEvent, work: UnsimulatedWork): void
   /** Reports the rejection of a promise that was neither returned nor awaited. */
   strayRejection(site: GuardedEvent, error: unknown, promise: Promise<unknown>): void
 }
@@ -49,7 +49,7 @@ export class GuardedEvent {
   waits = false
 
   constructor(
-    readonly world: CloseGuardHooks,
+    readonly world: PreciseGuardHooks,
     readonly node: string,
     readonly incarnation: number,
     /** The trace id of the event. */

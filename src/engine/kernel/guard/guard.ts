@@ -1,12 +1,12 @@
 import { enterWorld, leaveWorld, canGuardPromises, startTracking, stopTracking } from './context.js'
 import { nonNodeRuntime, hasPromiseAsyncIds } from './host.js'
 import { catchRejections, releaseRejections } from './rejections.js'
-import type { CloseGuardHooks } from './guard-hooks.js'
+import type { PreciseGuardHooks } from './guard-hooks.js'
 import { installTraps, removeTraps } from './traps.js'
 
 /** The number of running simulations in each mode of the determinism guard: precise (`close`), fast (`light`) and off. */
 const runningWorldCounts = { close: 0, light: 0, none: 0 }
-/** The number of active `runWithTrapsKept` calls. While it is above 0, `Math.random`, `Date` and the like stay patched between runs. */
+/** The number of active `runWithGlobalsPatched` calls. While it is above 0, `Math.random`, `Date` and the like stay patched between runs. */
 let trapRetainCount = 0
 let keepsRejectionHandler = false
 
@@ -37,7 +37,7 @@ function releaseGuard(watch: keyof typeof runningWorldCounts): void {
 }
 
 /** Keeps `Math.random`, `Date` and the like patched until `work` has ended. Patching them for each run takes 6 % of the time of short runs. */
-export async function runWithTrapsKept<T>(work: () => Promise<T>): Promise<T> {
+export async function runWithGlobalsPatched<T>(work: () => Promise<T>): Promise<T> {
   if (runningWorldCounts.close + runningWorldCounts.light + trapRetainCount++ === 0) installTraps()
   try {
     return await work()
@@ -52,7 +52,7 @@ export function keepRejectionHandler(): void {
 }
 
 /** Runs a simulation's event loop, and attributes any nondeterministic call made meanwhile to that simulation. */
-export function runInWorld(world: CloseGuardHooks, loop: () => boolean): boolean {
+export function runInWorld(world: PreciseGuardHooks, loop: () => boolean): boolean {
   const before = enterWorld(world)
   try {
     return loop()

@@ -3,7 +3,7 @@ import { actingHost } from '../active-turn.js'
 import { loadBuiltinModule } from './host.js'
 
 /** A description of real, nondeterministic work, such as I/O, and of what handlers should use instead. */
-export interface RealWork {
+export interface UnsimulatedWork {
   readonly what: string
   readonly instead: string
 }
@@ -14,7 +14,7 @@ const RANDOM_ADVICE = "use env.random('…')"
 const CLOCK_ADVICE = 'ask env.now()'
 const SYNC_ADVICE = 'do it at once, in the handler'
 
-const REAL_WORK_KINDS: readonly (readonly [RegExp, what: string, instead: string])[] = [
+const UNSIMULATED_RESOURCE_KINDS: readonly (readonly [RegExp, what: string, instead: string])[] = [
   [/^(Timeout|Immediate)$/, 'a real timer', 'use env.setTimer(name, ms) or env.sleep(ms)'],
   [/^(FSREQ|FILEHANDLE|FSEVENT|STATWATCHER|DIRHANDLE)/, 'work on real files', DISK_ADVICE],
   [
@@ -60,9 +60,9 @@ const NODE_RESOURCE_TYPES = new Set([
 /**
  * Describes a nondeterministic async resource, such as a timer or a file. Returns undefined for harmless resources.
  */
-export function classifyRealWork(type: string): RealWork | undefined {
+export function classifyAsyncResource(type: string): UnsimulatedWork | undefined {
   if (!NODE_RESOURCE_TYPES.has(type) || type in ALLOWED_RESOURCES) return undefined
-  const kind = REAL_WORK_KINDS.find(([types]) => types.test(type))
+  const kind = UNSIMULATED_RESOURCE_KINDS.find(([types]) => types.test(type))
   if (kind !== undefined) return { what: kind[1], instead: kind[2] }
   if (THREAD_POOL_TYPES.test(type))
     return isSynchronousWork(type) ? undefined : { what: 'work in a real thread', instead: SYNC_ADVICE }

@@ -73,7 +73,7 @@ function queueGuardedMicrotask(callback: () => void): void {
     try {
       callback()
     } catch (error) {
-      if (!passToRun(error)) throw error
+      if (!passErrorToSimulation(error)) throw error
     }
   })
 }
@@ -98,11 +98,11 @@ const isStepLimitSignal = (error: unknown): boolean =>
 /** Handles an uncaught error that has interrupted Node's tick queue. Returns false if no simulated event is in progress. */
 function handleUncaughtError(error: unknown): boolean {
   if (actingTurn() !== null) tickQueue.interrupted = true
-  return passToRun(error)
+  return passErrorToSimulation(error)
 }
 
 /** Passes an uncaught error to the running program's simulated `uncaughtException` handling, or else to the simulation. False if none runs. */
-function passToRun(error: unknown): boolean {
+function passErrorToSimulation(error: unknown): boolean {
   const turn = actingTurn()
   if (turn === null) return false
   const program = actingHost()
@@ -116,14 +116,14 @@ function passToRun(error: unknown): boolean {
  * the determinism guard's fast mode needs them: the precise mode tags each resource.
  */
 const asyncIdRanges: (readonly [first: number, last: number])[] = []
-const MAX_RANGES = 1000
+const MAX_ASYNC_ID_RANGES = 1000
 
 export function recordAsyncIdRange(first: number, last: number): void {
-  if (asyncIdRanges.push([first, last]) > MAX_RANGES) asyncIdRanges.shift()
+  if (asyncIdRanges.push([first, last]) > MAX_ASYNC_ID_RANGES) asyncIdRanges.shift()
 }
 
 /** Returns whether an error comes from a real timer or I/O that a handler started, which was already reported as a determinism violation. */
-function isRealWorkError(error: unknown): boolean {
+function isErrorFromRealIo(error: unknown): boolean {
   if (error === CRASH_SIGNAL || error instanceof NondeterminismError || getCurrentEvent() !== null)
     return true
   return getCurrentAsyncIds().some((id) => asyncIdRanges.some(([first, last]) => first < id && id < last))
@@ -153,7 +153,7 @@ function handleLateCatch(promise: Promise<unknown>): boolean {
 }
 
 function emitFiltered(this: unknown, event: string, ...details: unknown[]): boolean {
-  if (event === 'uncaughtException' && (handleUncaughtError(details[0]) || isRealWorkError(details[0])))
+  if (event === 'uncaughtException' && (handleUncaughtError(details[0]) || isErrorFromRealIo(details[0])))
     return true
   if (event === 'unhandledRejection' && handleRejection(details[0], details[1] as Promise<unknown>))
     return true

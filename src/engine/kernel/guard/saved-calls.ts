@@ -13,7 +13,7 @@ import { InspectorSession } from './inspector-session.js'
 import { unwrapFunction } from './wrappers.js'
 
 /** A detected call of a nondeterministic function. */
-export interface SavedCall {
+export interface NondeterministicCall {
   /** A message that names the function and the user's source line. */
   readonly sentence: string
   /** Whether a process's handler made the nondeterministic call. From other code, such as a check, it may be harmless. */
@@ -50,7 +50,7 @@ function getOriginalFunctions(): ReadonlyMap<unknown, OriginalFunction> {
 }
 
 /** Returns whether a value may be a stored reference to `Date.now`, `Math.random` or the like. @param holder - the object that stores it */
-export function isSavedClockOrRandom(value: unknown, holder?: object): boolean {
+export function isClockOrRandomReference(value: unknown, holder?: object): boolean {
   if (typeof value !== 'function') return false
   const original = getOriginalFunctions().get(unwrapFunction(value))
   if (original !== undefined) return original.holder !== holder
@@ -67,17 +67,17 @@ let sessionCount = 0
  *
  * @param work - gets a function that returns whether a handler has made a call
  */
-export async function findSavedCall(
+export async function findNondeterministicCall(
   work: (isFound: () => boolean) => Promise<unknown>,
-): Promise<SavedCall | undefined> {
-  let found: SavedCall | undefined
-  const stop = breakAtOriginals((original) => {
+): Promise<NondeterministicCall | undefined> {
+  let found: NondeterministicCall | undefined
+  const stop = setClockAndRandomBreakpoints((original) => {
     // Skip programs whose modules are loaded inside the simulation: they only ever see simulated clocks and random functions.
     const host = actingHost()
     if (found?.byHandler || (host !== null && host.sharesModules !== true)) return
     const inHandler = getLightGuard()?.handles === true || getCurrentEvent() !== null
     if (inHandler || found === undefined)
-      found = outsideHandlers(() => describeSavedCall(original, inHandler, host !== null)) ?? found
+      found = outsideHandlers(() => describeNondeterministicCall(original, inHandler, host !== null)) ?? found
   })
   if (stop === undefined) return undefined
   try {
@@ -89,7 +89,9 @@ export async function findSavedCall(
 }
 
 /** Sets breakpoints that report each call of a clock or random function. Returns a function that removes them; undefined without an inspector. */
-function breakAtOriginals(onCall: (original: OriginalFunction) => void): (() => void) | undefined {
+function setClockAndRandomBreakpoints(
+  onCall: (original: OriginalFunction) => void,
+): (() => void) | undefined {
   const session = InspectorSession.tryOpen()
   if (session === undefined) return undefined
   // Use a unique global name, not `Symbol.for(…)`: the breakpoint condition runs in the callee's scope, which may shadow `Symbol`.
@@ -121,11 +123,11 @@ function breakAtOriginals(onCall: (original: OriginalFunction) => void): (() => 
 const MAX_STACK_FRAMES = 40
 
 /** Describes the clock or random call that has just hit a breakpoint. Returns undefined if seedbed or Node made the call. */
-function describeSavedCall(
+function describeNondeterministicCall(
   { call, instead }: OriginalFunction,
   byHandler: boolean,
   byMember: boolean,
-): SavedCall | undefined {
+): NondeterministicCall | undefined {
   const stacks = Error as { stackTraceLimit?: number }
   const { stackTraceLimit } = stacks
   stacks.stackTraceLimit = MAX_STACK_FRAMES

@@ -1,9 +1,9 @@
-import { withCode } from '../../input/index.js'
+import { appendWarningCode } from '../../input/index.js'
 import { type BatchHooks, repeatInMacrotasks } from '../macrotask.js'
 import { formatLineSuffix, findCallOrigin, NondeterminismError } from './calling-line.js'
 import { enterStory, outsideHandlers, canGuardPromises, guardState } from './context.js'
 import { keepRejectionHandler } from './guard.js'
-import type { RealWork } from './real-work.js'
+import type { UnsimulatedWork } from './real-work.js'
 import type { StoryGuardHooks } from './guard-hooks.js'
 
 /** Receives the violations, warnings and errors that the guard detects in a story (scripted test). */
@@ -73,14 +73,14 @@ export class StoryGuard implements StoryGuardHooks {
     this.hasReadClock = true
     const where = formatLineSuffix(outsideHandlers(findCallOrigin).line)
     this.listener.doubt(
-      withCode(
+      appendWarningCode(
         'story-reads-real-clock',
         `the story called ${call}${where}. If a step depends on the real clock, the run cannot be replayed: read sim.now, or measure outside the story`,
       ),
     )
   }
 
-  startedRealWork({ what, instead }: RealWork): void {
+  startedRealWork({ what, instead }: UnsimulatedWork): void {
     keepRejectionHandler()
     const where = formatLineSuffix(outsideHandlers(findCallOrigin).line)
     this.listener.nondeterministic(

@@ -4,9 +4,9 @@ import { formatConsoleLine } from './console-line.js'
 import {
   getActiveStory,
   getCurrentEvent,
-  canBePageCode,
+  isPossiblyWebPageCode,
   outsideHandlers,
-  runUncounted,
+  runIgnoringAsyncResources,
   getLightGuard,
 } from './context.js'
 import { hasFakeTimersModule, unwrapFakeTimer } from './fake-timers.js'
@@ -34,10 +34,10 @@ export class ConsoleSilencer {
 
   /** Returns whether to suppress the current console call, and passes its text to `onLine` if so. @param given - the call's arguments */
   static drops(given?: readonly unknown[]): boolean {
-    if (ConsoleSilencer.present === null || canBePageCode()) return false
+    if (ConsoleSilencer.present === null || isPossiblyWebPageCode()) return false
     if (given !== undefined)
       ConsoleSilencer.present.onLine?.(
-        runUncounted(() => outsideHandlers(() => formatConsoleLine(given))) as string,
+        runIgnoringAsyncResources(() => outsideHandlers(() => formatConsoleLine(given))) as string,
       )
     return (ConsoleSilencer.present.dropped = true)
   }
@@ -140,7 +140,7 @@ function wrapConsoleMethod(original: AnyFunction, name: string): unknown {
   return new Proxy(original, {
     apply(target, self, given: unknown[]) {
       if (ConsoleSilencer.drops(name === 'assert' && given[0] ? undefined : given)) return undefined
-      return runUncounted(() => outsideHandlers(() => Reflect.apply(target, self, given)))
+      return runIgnoringAsyncResources(() => outsideHandlers(() => Reflect.apply(target, self, given)))
     },
   })
 }
@@ -177,7 +177,8 @@ function installIntlTraps(): void {
 function createIntlTrap(original: AnyFunction, name: string): unknown {
   return new Proxy(original, {
     apply(target, self, given) {
-      if (given[0] === undefined) rejectInHandlers(`new Intl.DateTimeFormat().${name}()`, CLOCK_ADVICE)
+      if (given[0] === undefined)
+        rejectNondeterministicCall(`new Intl.DateTimeFormat().${name}()`, CLOCK_ADVICE)
       return Reflect.apply(target, self, given)
     },
   })
@@ -221,11 +222,11 @@ function installTrap(
 function createTrap(original: AnyFunction, { call, instead }: ForbiddenFunction): unknown {
   return new Proxy(original, {
     apply(target, self, given) {
-      rejectInHandlers(`${call}()`, instead)
+      rejectNondeterministicCall(`${call}()`, instead)
       return Reflect.apply(target, self, given)
     },
     construct(target, given, newTarget) {
-      rejectInHandlers(`new ${call}()`, instead)
+      rejectNondeterministicCall(`new ${call}()`, instead)
       return Reflect.construct(target, given, newTarget) as object
     },
   })
@@ -235,18 +236,18 @@ function createTrap(original: AnyFunction, { call, instead }: ForbiddenFunction)
 function createDateTrap(original: DateConstructor): DateConstructor {
   return new Proxy(original, {
     apply(target, self, given) {
-      rejectInHandlers('Date()', CLOCK_ADVICE)
+      rejectNondeterministicCall('Date()', CLOCK_ADVICE)
       return Reflect.apply(target, self, given) as string
     },
     construct(target, given, newTarget) {
-      if (given.length === 0) rejectInHandlers('new Date()', CLOCK_ADVICE)
+      if (given.length === 0) rejectNondeterministicCall('new Date()', CLOCK_ADVICE)
       return Reflect.construct(target, given, newTarget) as object
     },
   })
 }
 
 /** Throws if a handler or a scripted test makes this nondeterministic call. Node.js programs may call any API that is simulated for them. */
-function rejectInHandlers(call: string, usual: string): void {
+function rejectNondeterministicCall(call: string, usual: string): void {
   const story = getActiveStory()
   if (story !== null) {
     if (!story.isOn || isFormattingError()) return

@@ -24,9 +24,9 @@ import {
 } from './context.js'
 import { IMPORT_ORDER_ADVICE } from './forbidden.js'
 import { runGuarded, runInWorld, keepRejectionHandler } from './guard.js'
-import type { RealWork } from './real-work.js'
+import type { UnsimulatedWork } from './real-work.js'
 import { recordAsyncIdRange } from './rejections.js'
-import { GuardedEvent, type CloseGuardHooks, type LightGuardHooks } from './guard-hooks.js'
+import { GuardedEvent, type PreciseGuardHooks, type LightGuardHooks } from './guard-hooks.js'
 import type { WatchedWorld, WorldGuard } from './watched-world.js'
 import type { SimNode } from '../sim-node.js'
 import type { Turn } from '../turn.js'
@@ -36,13 +36,13 @@ import { countAsyncResources } from './host.js'
  * The precise determinism guard: reports each source of nondeterminism in a world's handlers, with its event and node. It records which
  * handler created each promise.
  */
-class CloseGuard implements WorldGuard, CloseGuardHooks {
+class PreciseDeterminismGuard implements WorldGuard, PreciseGuardHooks {
   readonly suspected = false
   hasDeferred = false
   hasStrayError = false
   readonly settlesEach: boolean
   private last: GuardedEvent | null = null
-  private outer: CloseGuardHooks | null = null
+  private outer: PreciseGuardHooks | null = null
   over = false
 
   private world: WatchedWorld | null
@@ -106,7 +106,7 @@ class CloseGuard implements WorldGuard, CloseGuardHooks {
     this.world?.listener.nondeterministic?.(site.node, sentence)
   }
 
-  startedRealWork(site: GuardedEvent, { what, instead }: RealWork): void {
+  startedRealWork(site: GuardedEvent, { what, instead }: UnsimulatedWork): void {
     keepRejectionHandler()
     const started = `${site.node} started ${what}`
     if (actingHost() === null) {
@@ -188,12 +188,12 @@ function isBugBeforeCrash(error: unknown, node: SimNode, { incarnation }: Guarde
 
 /**
  * The fast determinism guard: reports only whether a run may be nondeterministic. It has false positives, but misses nothing that the precise
- * `CloseGuard` would report. To be certain, repeat the run with that one.
+ * `PreciseDeterminismGuard` would report. To be certain, repeat the run with that one.
  *
  * No unrelated code runs during a batch of the simulation's macrotasks, so it need not track which handler created which promise. It detects
  * real timers and I/O by comparing Node's async id counter before and after the batch.
  */
-class LightGuard implements WorldGuard, LightGuardHooks {
+class LightDeterminismGuard implements WorldGuard, LightGuardHooks {
   suspected = false
   readonly hasDeferred = false
   readonly hasStrayError = false
@@ -275,5 +275,7 @@ class LightGuard implements WorldGuard, LightGuardHooks {
 export type Watch = 'close' | 'light' | 'none'
 
 export function createGuard(world: WatchedWorld, watch: Watch): WorldGuard {
-  return watch === 'light' ? new LightGuard(world.turn) : new CloseGuard(world, watch === 'close')
+  return watch === 'light'
+    ? new LightDeterminismGuard(world.turn)
+    : new PreciseDeterminismGuard(world, watch === 'close')
 }

@@ -14,6 +14,6 @@ export const unwrapFunction = (value: unknown): unknown =>
   proxyTargets.has(value as object) ? unwrapFunction(proxyTargets.get(value as object)) : value
 
 /** Returns whether a function is in a set, or is a recorded proxy around one that is. */
-export const isOrWraps = (value: unknown, functions: WeakSet<object>): boolean =>
+export const isOrWrapsAnyOf = (value: unknown, functions: WeakSet<object>): boolean =>
   functions.has(value as object) ||
-  (proxyTargets.has(value as object) && isOrWraps(proxyTargets.get(value as object), functions))
+  (proxyTargets.has(value as object) && isOrWrapsAnyOf(proxyTargets.get(value as object), functions))

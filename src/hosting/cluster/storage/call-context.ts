@@ -4,7 +4,7 @@
  */
 import v8 from 'node:v8'
 import type { Effects } from '../../machine/effects.js'
-import type { NondeterministicInputs, NestedCall, StoreWrite } from './write.js'
+import type { NondeterministicInputs, CallInTransaction, StoreWrite } from './write.js'
 
 const { promiseHooks } = v8
 
@@ -17,7 +17,7 @@ export interface StoreCall {
    * calls that the callback makes.
    */
   readonly transactionOf?: StoreWrite
-  readonly nestedCalls?: NestedCall[]
+  readonly nestedCalls?: CallInTransaction[]
   /** While a logged write is replayed after a restart: the clock readings and random numbers that its original execution got. */
   readonly replayedInputs?: NondeterministicInputs
   isSettled?: boolean

@@ -4,7 +4,7 @@
  */
 import { unpackValue } from '../packed-values.js'
 import type { MemberContext } from '../member-context.js'
-import { isThenable, type StoreMethods, recordCall, type RecordedCall } from './values.js'
+import { isThenable, type StoreMethods, recordCall, type RecordedStoreCall } from './values.js'
 
 const WRITE_LATENCIES = [0, 0, 1, 1, 1, 2, 3, 20]
 
@@ -51,7 +51,7 @@ export function persistLegacyStore(
 
 export async function replayLegacyCall(
   store: StoreMethods,
-  { method, given, callbacks = [] }: RecordedCall,
+  { method, given, callbacks = [] }: RecordedStoreCall,
 ): Promise<void> {
   const values = unpackValue(given) as unknown[]
   for (const i of callbacks) values[i] = () => undefined

@@ -7,7 +7,7 @@ import { CallContext } from './call-context.js'
 import { persistLegacyStore, replayLegacyCall } from './legacy-persist.js'
 import { PersistedStore, type PersistOptions } from './persisted-store.js'
 import { StoreFiles } from './store-files.js'
-import type { StoreMethods, RecordedCall } from './values.js'
+import type { StoreMethods, RecordedStoreCall } from './values.js'
 import { WriteLog } from './write-log.js'
 
 const STORE_FILE = 'store'
@@ -89,7 +89,7 @@ export class MemberStorage {
     if (timing === undefined) {
       const name = openFiles.length === 0 ? 'persisted' : `persisted-${openFiles.length + 1}`
       openFiles.push(name)
-      for (const call of this.recover<RecordedCall>(name)) await replayLegacyCall(store, call)
+      for (const call of this.recover<RecordedStoreCall>(name)) await replayLegacyCall(store, call)
       return persistLegacyStore(site, store, listed, name, options.flushedBy)
     }
     const file = StoreFiles.of(site.effects.env).open({ name: options.name, position, writes }, openFiles)

@@ -6,13 +6,13 @@ import { types } from 'node:util'
 import { isObjectOrArray } from '../../../engine/input/is-object.js'
 import { hashString, mix } from '../../../engine/kernel/hash.js'
 import type { StoreFile } from './store-files.js'
-import { isFunction, isPlainData, listMethods, type StoreMethods, type RecordedCall } from './values.js'
+import { isFunction, isPlainData, listMethods, type StoreMethods, type RecordedStoreCall } from './values.js'
 
 /**
  * The store's fields are hashed around only this many calls of each write method, for comparison with the replay after a restart. A
  * method that takes a callback, or changes the store after returning its promise, is hashed at every call.
  */
-const SAMPLED_CALLS = 2
+const HASHED_CALLS_PER_METHOD = 2
 const MAX_HASHED_VALUES = 500
 
 /** The hashes of the store's fields. A field that is too large has none. */
@@ -55,9 +55,9 @@ export class ReplayCheck {
     private readonly version: string | undefined,
   ) {}
 
-  begin({ method, callbacks }: RecordedCall): ObservedWriteEffect {
+  begin({ method, callbacks }: RecordedStoreCall): ObservedWriteEffect {
     if (this.unsettled++ === 0) {
-      const left = this.samplesLeft.get(method) ?? SAMPLED_CALLS
+      const left = this.samplesLeft.get(method) ?? HASHED_CALLS_PER_METHOD
       this.samplesLeft.set(method, left - 1)
       this.group = { size: 0, before: left > 0 || callbacks ? hashFields(this.store) : undefined }
     }
@@ -74,7 +74,7 @@ export class ReplayCheck {
     Object.assign(evidence, {
       hasFailed,
       result: keepIfPrimitive(value),
-      returnsHandle: !hasFailed && value !== this.store && isHandle(value),
+      returnsHandle: !hasFailed && value !== this.store && hasAsyncMethods(value),
     })
     if (--this.unsettled > 0 || group.before === undefined) return
     const after = (group.after = hashFields(this.store))
@@ -127,7 +127,7 @@ export class ReplayCheck {
 const keepIfPrimitive = (value: unknown): unknown => (Object(value) === value ? undefined : value)
 
 /** Returns whether a store method's result is an object with async methods of its own, such as the batch from `db.batch()`. */
-const isHandle = (value: unknown): boolean =>
+const hasAsyncMethods = (value: unknown): boolean =>
   isObjectOrArray(value) &&
   !isPlainData(value) &&
   !ArrayBuffer.isView(value) &&

@@ -7,7 +7,7 @@ import type { MemberContext } from '../member-context.js'
 export type StoreMethod = (...given: unknown[]) => unknown
 export type StoreMethods = Record<PropertyKey, StoreMethod>
 
-export interface RecordedCall {
+export interface RecordedStoreCall {
   readonly method: string
   readonly given: readonly unknown[]
   /** The positions of the arguments that were functions. */
@@ -37,8 +37,8 @@ export function recordCall(
   site: MemberContext,
   method: string,
   given: readonly unknown[],
-  previous?: RecordedCall,
-): RecordedCall {
+  previous?: RecordedStoreCall,
+): RecordedStoreCall {
   const values = given.map((one, i) => (isFunction(one) ? null : site.packed(one, previous?.given[i])))
   if (!given.some(isFunction)) return { method, given: values }
   return { method, given: values, callbacks: given.flatMap((one, i) => (isFunction(one) ? i : [])) }

@@ -13,19 +13,19 @@ import {
   type StoreMethods,
   observeOutcome,
   recordCall,
-  type RecordedCall,
+  type RecordedStoreCall,
 } from './values.js'
-import type { CallbackResult, NestedCall, StoreWrite } from './write.js'
+import type { CallbackResult, CallInTransaction, StoreWrite } from './write.js'
 
 /** The property under which a disk record holds the data for replaying its write. It is a symbol, so that failure reports omit it. */
 const WRITE_STATE_KEY = Symbol('seedbed.write')
 
-type LogRecord = RecordedCall & { readonly [WRITE_STATE_KEY]: StoreWrite }
+type LogRecord = RecordedStoreCall & { readonly [WRITE_STATE_KEY]: StoreWrite }
 
 export class WriteLog {
   private readonly check: ReplayCheck
   /** The last recorded call for each store method and key, such as `put log`. The next such call reuses its unchanged arguments. */
-  private readonly lastCalls = new Map<string, RecordedCall>()
+  private readonly lastCalls = new Map<string, RecordedStoreCall>()
 
   constructor(
     private readonly site: MemberContext,
@@ -77,7 +77,7 @@ export class WriteLog {
     run: (values: unknown[]) => unknown,
   ): unknown {
     const { store, site, context } = this
-    const nestedCalls: NestedCall[] = []
+    const nestedCalls: CallInTransaction[] = []
     const transaction: StoreCall = { store, nestedCalls, transactionOf: write }
     const index = write.callbackResults.push(undefined) - 1
     const isHandle = (one: unknown): one is StoreMethods =>
@@ -109,7 +109,7 @@ export class WriteLog {
     original: StoreMethod,
   ): unknown {
     const { context } = this
-    const nested: NestedCall = { target, ...recordCall(this.site, method, given) }
+    const nested: CallInTransaction = { target, ...recordCall(this.site, method, given) }
     const call: StoreCall = { store: this.store, write: transaction.transactionOf }
     transaction.nestedCalls!.push(nested)
     const result = observeOutcome(
@@ -123,7 +123,7 @@ export class WriteLog {
   /** Rebuilds the in-memory store after a restart, by replaying the writes that reached the disk, one after the other. */
   async restore(records: readonly LogRecord[]): Promise<void> {
     const { context, store, check } = this
-    const durable = new Map<RecordedCall, StoreWrite>()
+    const durable = new Map<RecordedStoreCall, StoreWrite>()
     for (const { [WRITE_STATE_KEY]: write } of records) {
       // A transaction may be logged while it runs and again when it ends. It takes effect at its end, so it is replayed at the later position.
       if (write.callbackResults.some((result) => result?.nestedCalls.length)) durable.delete(write.call)
@@ -183,7 +183,7 @@ export class WriteLog {
   }
 }
 
-function restoreArguments({ given, callbacks = [] }: RecordedCall, callback: StoreMethod): unknown[] {
+function restoreArguments({ given, callbacks = [] }: RecordedStoreCall, callback: StoreMethod): unknown[] {
   const values = unpackValue(given) as unknown[]
   for (const i of callbacks) values[i] = callback
   return values

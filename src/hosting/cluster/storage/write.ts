@@ -1,12 +1,12 @@
 /** The record of one write of a persisted store. */
 import type { ObservedWriteEffect } from './replay-check.js'
-import type { RecordedCall } from './values.js'
+import type { RecordedStoreCall } from './values.js'
 
 /** The clock readings and random numbers that a store's write method used. Its replay after a restart gets the same values. */
 export type NondeterministicInputs = Partial<Record<'now' | 'random', number[]>>
 
 /** A call made inside a store transaction's callback, such as `tx.put(…)` in `store.transaction((tx) => …)`. */
-export interface NestedCall extends RecordedCall {
+export interface CallInTransaction extends RecordedStoreCall {
   /** The object whose method was called: an index into the transaction callback's arguments, or -1 for the store itself. */
   readonly target: number
   isAsync?: boolean
@@ -14,7 +14,7 @@ export interface NestedCall extends RecordedCall {
 
 /** The recorded effects of a callback passed to a store write, such as `fn` in `update(key, fn)`. Values are serialised to plain data. */
 export interface CallbackResult {
-  readonly nestedCalls: readonly NestedCall[]
+  readonly nestedCalls: readonly CallInTransaction[]
   readonly hasFailed: boolean
   readonly value: unknown
   /** The index of the argument that the callback returned, or -1. */
@@ -23,7 +23,7 @@ export interface CallbackResult {
 }
 
 export interface StoreWrite {
-  readonly call: RecordedCall
+  readonly call: RecordedStoreCall
   readonly inputs: NondeterministicInputs
   /** The results of the write's callback invocations; undefined for one that has not finished. */
   readonly callbackResults: (CallbackResult | undefined)[]

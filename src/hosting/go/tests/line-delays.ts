@@ -4,7 +4,7 @@ import {
   GO_TEST,
   type GoDelay,
   toDelaySettingName,
-  getHarmlessDelay,
+  getMaxTolerableDelay,
 } from '../../../engine/faults/kinds/settings.js'
 import { type RandomStream, setting } from '../../../engine/kernel/index.js'
 import type { Effects } from '../../machine/effects.js'
@@ -187,7 +187,8 @@ export class LineDelays {
   private limitFor(now: number, locks: number, points: number, creator: number): number {
     const { period, tasks } = this.scale
     const isOwn = creator !== OF_TESTER
-    if (locks > 0 || creator === OF_TEST || (isOwn && now !== this.testerAt)) return getHarmlessDelay(period)
+    if (locks > 0 || creator === OF_TEST || (isOwn && now !== this.testerAt))
+      return getMaxTolerableDelay(period)
     return points > FEW_POINTS || (isOwn && !tasks.includes(this.starts[creator])) ? period : Infinity
   }
 

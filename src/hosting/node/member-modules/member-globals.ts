@@ -1,16 +1,16 @@
 import type { HostEnv } from '../../../engine/kernel/index.js'
-import { GLOBALS_USE, type GlobalsUse } from '../../../engine/kernel/member-state.js'
+import { GLOBALS_ISOLATION_KEY, type GlobalsIsolationState } from '../../../engine/kernel/member-state.js'
 import { OwnBuiltIns, restoreAfterRun } from '../own-built-ins.js'
 import { OwnGlobals, OwnSettings, settingsOfTest } from '../own-globals.js'
 
 /** The changes that the modules of one member have made to globals and built-in objects. They are in place only while its code runs. */
 export class MemberGlobals {
-  private readonly use: GlobalsUse
+  private readonly use: GlobalsIsolationState
   private readonly settings: OwnSettings
   private readonly builtIns: OwnBuiltIns | undefined
 
   constructor(env: HostEnv) {
-    this.use = (env.belongingsOf(env.id).get(GLOBALS_USE) as GlobalsUse | undefined) ?? {
+    this.use = (env.belongingsOf(env.id).get(GLOBALS_ISOLATION_KEY) as GlobalsIsolationState | undefined) ?? {
       skipsIsolation: false,
     }
     this.use.hasChanges ??= false
@@ -43,7 +43,7 @@ export class MemberGlobals {
 }
 
 /** Reports and undoes the changes of a run without isolation, at its end. */
-function compareAfterRun(env: HostEnv, use: GlobalsUse): void {
+function compareAfterRun(env: HostEnv, use: GlobalsIsolationState): void {
   const belongings = env.belongingsOf(env.nodes('server')[0])
   if (belongings.has('globals')) return
   const known = new Set(Reflect.ownKeys(globalThis))

@@ -1,5 +1,5 @@
 /** Lets a program load packages that cannot run in a simulation. They fail when the program uses them. */
-import { reportUnavailable } from '../../../engine/kernel/guard/context.js'
+import { reportUnsimulatedCall } from '../../../engine/kernel/guard/context.js'
 import { loggedRefusal, unsupportedCall } from '../../machine/refusal.js'
 import type { Incarnation } from '../incarnation.js'
 import { hasFallback } from './fallbacks.js'
@@ -60,7 +60,7 @@ export class Unusable {
       return failingOnUse(packageOf(file) ?? 'a native add-on', (call) =>
         unsupportedCall(thread, call, obstacle.because),
       )
-    if (!thread.effects.over && thread.effects.uptime() > 0) reportUnavailable(obstacle.sentence)
+    if (!thread.effects.over && thread.effects.uptime() > 0) reportUnsimulatedCall(obstacle.sentence)
     return undefined
   }
 }

@@ -1,13 +1,13 @@
 /** Lets functions of a test run as programs. Its runner has loaded their modules, which may hold the real `process`, and may have other globals. */
 import realProcess from 'node:process'
 import { isObjectOrArray } from '../../../engine/input/is-object.js'
-import { outsideHandlers, runUncounted } from '../../../engine/kernel/guard/context.js'
+import { outsideHandlers, runIgnoringAsyncResources } from '../../../engine/kernel/guard/context.js'
 import { simulateClocks } from '../../../engine/kernel/guard/simulated-clocks.js'
 import { current, type Incarnation } from '../incarnation.js'
 import { routeOwnGlobals } from './globals.js'
 import { routeLanguageOf } from './language.js'
 import { type AnyFunction, type Realm, route } from './route.js'
-import { isOrWraps } from '../../../engine/kernel/guard/wrappers.js'
+import { isOrWrapsAnyOf } from '../../../engine/kernel/guard/wrappers.js'
 import { withMemberFrames } from '../portable-stack.js'
 
 const TIMERS = ['Timeout', 'Interval', 'Immediate'].flatMap((kind) => [`set${kind}`, `clear${kind}`])
@@ -48,7 +48,7 @@ const adapted = new WeakSet<object>()
 
 /** Keeps a module that has imported `node:process` from ending the test. vitest puts the real `exit` back after each test file. */
 export function routeSavedProcess(): void {
-  if (isOrWraps(Reflect.get(realProcess, 'exit'), adapted)) return
+  if (isOrWrapsAnyOf(Reflect.get(realProcess, 'exit'), adapted)) return
   route(realProcess, { exit: (incarnation, code?: number) => ownProcess(incarnation).exit(code) })
   adapted.add(Reflect.get(realProcess, 'exit'))
 }
@@ -62,7 +62,7 @@ export function variablesOfTest(): NodeJS.ProcessEnv {
 /** Wraps the parts of the process that a runner may have replaced since the last call. Call it at each start of a function of the test. */
 export function adaptToRunner(): void {
   const realm = sandbox?.deref() ?? globalThis
-  runUncounted(() =>
+  runIgnoringAsyncResources(() =>
     outsideHandlers(() => {
       routeSavedProcess()
       for (const { Error } of new Set([globalThis, realm])) hideStackFormatting(Error)

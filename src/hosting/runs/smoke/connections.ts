@@ -1,6 +1,6 @@
 import { PROGRAM_RECORD, type ProgramRecord } from './expectations.js'
 import { type SimNode, toMillis, type World } from '../../../engine/kernel/index.js'
-import { type CallCounter, getHttp2Format } from '../../../engine/trace/message-format.js'
+import { type Http2RequestTracker, getHttp2Format } from '../../../engine/trace/message-format.js'
 import { HttpStream } from './http-stream.js'
 import { READ, reasonOf } from './reasons.js'
 import { routeOf } from './traffic.js'
@@ -223,7 +223,7 @@ class Exchange {
   /** Whether the client's first bytes were an HTTP request. */
   private isHttp = false
   /** The calls of the connection, if its client speaks HTTP/2. */
-  private http2: CallCounter | undefined
+  private http2: Http2RequestTracker | undefined
   /** The last bytes of the client, because a request may be split between two segments. */
   private tail = ''
   private answers = 0

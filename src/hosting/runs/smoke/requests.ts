@@ -1,5 +1,5 @@
 import { getHttpStatus } from '../../../checks/check/confirmed.js'
-import { formatRecorded } from '../../../checks/check/values.js'
+import { formatHistoryValue } from '../../../checks/check/values.js'
 import type { Operation } from '../../../checks/history/index.js'
 import { statusesText } from './traffic.js'
 import { type Traffic, type RouteAnswers, OTHER_ROUTES } from '../../../runs/run/traffic.js'
@@ -116,7 +116,7 @@ export class Requests {
         ? `status ${status}, ${body}`
         : typeof output === 'string'
           ? output
-          : formatRecorded(output)
+          : formatHistoryValue(output)
     const line = text.replace(/\s+/g, ' ').trim()
     return [`${String(process).split('.')[0]} got: ${line.length > 400 ? `${line.slice(0, 399)}…` : line}`]
   }

@@ -1,4 +1,8 @@
-import { requireData, wrapDataCallback, InvalidReturnValue } from '../../../checks/check/return-values.js'
+import {
+  requireDataReturnValue,
+  wrapDataCallback,
+  InvalidReturnValue,
+} from '../../../checks/check/return-values.js'
 import { isConfirmed } from '../../../checks/check/confirmed.js'
 import { type Check, PASS, type RunView, type Sometimes } from '../../../checks/check/index.js'
 import { canJudge } from '../../../checks/check/check-coverage.js'
@@ -63,7 +67,7 @@ const isKey = (key: unknown): boolean => key !== undefined && key !== null
 
 /** @throws InvalidReturnValue for an object without a text of its own, because all of these would be equal */
 export function textOfKey(key: unknown): string {
-  const text = String(requireData(key, KEY))
+  const text = String(requireDataReturnValue(key, KEY))
   if (text === '[object Object]') throw new InvalidReturnValue(key, KEY)
   return text
 }

@@ -1,11 +1,11 @@
 import { isMap, isSet } from '../../../engine/input/any-realm.js'
 import type { LocalState } from './local-state.js'
-import type { WorldSpace } from './world-space.js'
+import type { WorldStateTables } from './world-space.js'
 import type { WorldAction, WorldState } from './world-state.js'
 
 /** Describes actions and states as text. */
 export class WorldFormatter {
-  constructor(private readonly space: WorldSpace) {}
+  constructor(private readonly space: WorldStateTables) {}
 
   action(action: WorldAction): string {
     const { sites, messages } = this.space

@@ -1,22 +1,22 @@
 import { seal } from '../../../engine/kernel/index.js'
-import { requireData } from '../../../checks/check/return-values.js'
+import { requireDataReturnValue } from '../../../checks/check/return-values.js'
 import { readModelResult } from '../model-validation.js'
-import type { OrderSensitivityProbe } from './order-sensitivity.js'
+import type { IterationOrderDetector } from './order-sensitivity.js'
 import type { ValueKeyEncoder } from './keys.js'
 import type { LocalState } from './local-state.js'
-import type { LocalOutcome } from './local-state.js'
-import type { Ghosts, InternedGhosts, WorldNode } from './world-state.js'
+import type { NodeEventOutcome } from './local-state.js'
+import type { Ghosts, InternedGhostVariables, WorldNode } from './world-state.js'
 
 /** Interns the values of the ghost (history) variables. */
-export class GhostMemory {
-  readonly initial: InternedGhosts
-  private readonly known = new Map<string, InternedGhosts>()
-  private readonly next = new Map<string, InternedGhosts>()
+export class GhostVariableTable {
+  readonly initial: InternedGhostVariables
+  private readonly known = new Map<string, InternedGhostVariables>()
+  private readonly next = new Map<string, InternedGhostVariables>()
 
   constructor(
     private readonly ghosts: Ghosts | undefined,
     private readonly keys: ValueKeyEncoder,
-    private readonly mirror: OrderSensitivityProbe,
+    private readonly mirror: IterationOrderDetector,
     private readonly viewOf: (node: LocalState, isMirrored: boolean) => WorldNode,
   ) {
     this.initial = this.of(ghosts?.initial)
@@ -26,7 +26,7 @@ export class GhostMemory {
     return this.ghosts !== undefined
   }
 
-  after(before: InternedGhosts, { node, notes }: LocalOutcome): InternedGhosts {
+  after(before: InternedGhostVariables, { node, notes }: NodeEventOutcome): InternedGhostVariables {
     if (this.ghosts === undefined) return before
     const key = `${before.index}/${node.index}/${notes.length === 0 ? '' : this.keys.of(notes)}`
     let after = this.next.get(key)
@@ -34,7 +34,7 @@ export class GhostMemory {
       const { ghosts, keys, mirror } = this
       const value: unknown = ghosts.after(before.value, this.viewOf(node, false), notes)
       after = this.of(
-        readModelResult('ghosts.after', () => requireData(value, 'the next value of the ghosts')),
+        readModelResult('ghosts.after', () => requireDataReturnValue(value, 'the next value of the ghosts')),
       )
       keys.isMirrored = true
       mirror.compare(after, () =>
@@ -47,7 +47,7 @@ export class GhostMemory {
   }
 
   /** Deep-freezes and interns a value of the ghost variables: equal values get the same object and index. */
-  of(value: unknown): InternedGhosts {
+  of(value: unknown): InternedGhostVariables {
     seal(value)
     const key = this.keys.of(value)
     let remembered = this.known.get(key)

@@ -5,7 +5,7 @@ import type { Snapshots } from './snapshots.js'
 /**
  * Serialises process snapshots and messages to key strings, which are equal only for equal values. Primitives are compared by value, arrays
  * in order, objects by class and fields. The order of fields, Map entries and Set items counts only with `keepsOrder`; see
- * `OrderSensitivityProbe`. Aliasing counts too: for a mutable object `a`, `[a, a]` and `[a, { ...a }]` have different keys.
+ * `IterationOrderDetector`. Aliasing counts too: for a mutable object `a`, `[a, a]` and `[a, { ...a }]` have different keys.
  */
 export class ValueKeyEncoder {
   private readonly texts = new WeakMap<object, string>()
@@ -15,7 +15,7 @@ export class ValueKeyEncoder {
   /** Whether two values with the same key have differed in the order of their fields, Map entries or Set items. */
   hasMerged = false
   /**
-   * True while encoding the order-reversed copies that `OrderSensitivityProbe` makes. They are not real states, so they must not set
+   * True while encoding the order-reversed copies that `IterationOrderDetector` makes. They are not real states, so they must not set
    * `hasMerged`.
    */
   isMirrored = false

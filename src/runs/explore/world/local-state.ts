@@ -1,7 +1,7 @@
 import type { ClientEvent, DiskContents, Note } from './handler-execution.js'
 
 /** The result of an event at a node. */
-export interface LocalOutcome {
+export interface NodeEventOutcome {
   readonly node: LocalState
   /** The messages that the handler sent, in order, as indexes into `MessageTable.all`. */
   readonly sent: readonly number[]
@@ -12,7 +12,7 @@ export interface LocalOutcome {
 }
 
 /** The state of one node. */
-export interface LocalContent {
+export interface LocalStateFields {
   /** The index of the node. */
   readonly node: number
   /** The process, which is never modified; null while the node is down. */
@@ -34,7 +34,7 @@ export interface LocalContent {
  * A state of one node. It is stored once, even if many states of the world contain it. The result of a handler depends only on this state
  * and the event, so each result is computed once and stored.
  */
-export class LocalState implements LocalContent {
+export class LocalState implements LocalStateFields {
   declare readonly node: number
   declare readonly process: object | null
   declare readonly timers: readonly string[]
@@ -44,11 +44,11 @@ export class LocalState implements LocalContent {
   declare readonly open: boolean
   declare readonly failure: string | null
   /** Caches the outcomes of each event in this state, by event key. */
-  readonly outcomes = new Map<string, readonly LocalOutcome[]>()
+  readonly outcomes = new Map<string, readonly NodeEventOutcome[]>()
 
   constructor(
     readonly index: number,
-    content: LocalContent,
+    content: LocalStateFields,
   ) {
     Object.assign(this, content)
   }

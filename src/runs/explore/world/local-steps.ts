@@ -3,8 +3,8 @@ import { DiskError, type Process } from '../../../engine/kernel/index.js'
 import { EMPTY_DISK, HandlerExecution } from './handler-execution.js'
 import type { HandlerDispatcher, LocalEvent, ExploredNode } from './handlers.js'
 import type { ValueKeyEncoder } from './keys.js'
-import { type LocalContent, type LocalOutcome, LocalState } from './local-state.js'
-import type { OrderSensitivityProbe } from './order-sensitivity.js'
+import { type LocalStateFields, type NodeEventOutcome, LocalState } from './local-state.js'
+import type { IterationOrderDetector } from './order-sensitivity.js'
 import type { MessageTable } from './messages.js'
 import { PLAIN_STATE_ADVICE, PlainStyleError, type Snapshots } from './snapshots.js'
 
@@ -17,7 +17,7 @@ export interface TimerLimits {
 }
 
 /** Runs handlers once for each combination of a node's state and an event. */
-export class LocalSteps {
+export class NodeTransitions {
   private readonly known = new Map<string, LocalState>()
 
   constructor(
@@ -29,7 +29,7 @@ export class LocalSteps {
     /** The number of values that are explored for each random number. */
     private readonly choices: number,
     private readonly handlers: HandlerDispatcher,
-    private readonly mirror: OrderSensitivityProbe,
+    private readonly mirror: IterationOrderDetector,
   ) {}
 
   /** The number of distinct per-node states found so far. */
@@ -54,18 +54,23 @@ export class LocalSteps {
   /** Returns the state after a crash: the process and all unflushed writes are lost. */
   crashed(local: LocalState): LocalState {
     const { safe } = local.disk
-    return this.intern({ ...getLocalContent(local), process: null, timers: [], disk: { seen: safe, safe } })
+    return this.intern({
+      ...getLocalStateFields(local),
+      process: null,
+      timers: [],
+      disk: { seen: safe, safe },
+    })
   }
 
   /** Returns all possible results of an event. There are several if the process draws random numbers. */
-  outcomes(local: LocalState, event: LocalEvent): readonly LocalOutcome[] {
+  outcomes(local: LocalState, event: LocalEvent): readonly NodeEventOutcome[] {
     return this.remembered(local, getEventKey(event), () => this.runAll(local, event, Infinity))
   }
 
   /** Returns the outcomes of an event if the node crashes in the middle of the handler, after each of its sends, writes or flushes. */
-  crashOutcomes(local: LocalState, event: LocalEvent): readonly LocalOutcome[] {
+  crashOutcomes(local: LocalState, event: LocalEvent): readonly NodeEventOutcome[] {
     return this.remembered(local, `${getEventKey(event)}!`, () => {
-      const found: LocalOutcome[] = []
+      const found: NodeEventOutcome[] = []
       for (let fuse = 1; ; fuse++) {
         const crashes = this.runAll(local, event, fuse).filter(
           ({ crashedAfter }) => crashedAfter !== undefined,
@@ -79,16 +84,16 @@ export class LocalSteps {
   private remembered(
     local: LocalState,
     key: string,
-    work: () => readonly LocalOutcome[],
-  ): readonly LocalOutcome[] {
+    work: () => readonly NodeEventOutcome[],
+  ): readonly NodeEventOutcome[] {
     let outcomes = local.outcomes.get(key)
     if (outcomes === undefined) local.outcomes.set(key, (outcomes = work()))
     return outcomes
   }
 
   /** Runs a handler once for each combination of random results. */
-  private runAll(local: LocalState, event: LocalEvent, fuse: number): LocalOutcome[] {
-    const outcomes: LocalOutcome[] = []
+  private runAll(local: LocalState, event: LocalEvent, fuse: number): NodeEventOutcome[] {
+    const outcomes: NodeEventOutcome[] = []
     let choices: number[] | null = []
     while (choices !== null) {
       const { outcome, taken } = this.run(local, event, choices, fuse)
@@ -107,7 +112,7 @@ export class LocalSteps {
     choices: readonly number[],
     fuse: number,
     isMirrored = false,
-  ): { outcome: LocalOutcome; taken: readonly number[] } {
+  ): { outcome: NodeEventOutcome; taken: readonly number[] } {
     const site = this.sites[local.node]
     const copy = <T>(value: T): T => (isMirrored ? this.mirror.copy(value) : value)
     const step = new HandlerExecution(new Set(local.timers), copy(local.disk), local.open, choices, fuse)
@@ -151,9 +156,9 @@ export class LocalSteps {
    * Checks that a handler is deterministic: reruns it with fields, Maps and Sets in reverse order, and, if order has ever changed a result,
    * with the original order. Outcomes are cached, so they must depend only on the state and the event.
    */
-  private confirm(one: LocalOutcome, again: (isMirrored: boolean) => LocalOutcome): void {
+  private confirm(one: NodeEventOutcome, again: (isMirrored: boolean) => NodeEventOutcome): void {
     const { keys, sites, mirror } = this
-    const textOf = ({ node, sent, clientEvents, notes }: LocalOutcome): string =>
+    const textOf = ({ node, sent, clientEvents, notes }: NodeEventOutcome): string =>
       keys.of([node.index, [...sent].sort(), clientEvents, notes])
     const text = textOf(one)
     if (!mirror.orderMatters) {
@@ -198,7 +203,7 @@ export class LocalSteps {
   }
 
   /** Returns the one shared `LocalState` object with this content, and creates it if it is new. */
-  intern(content: LocalContent): LocalState {
+  intern(content: LocalStateFields): LocalState {
     const { node, process, timers, fired, disk, asked, open, failure } = content
     const { keys } = this
     const safe = keys.of(disk.safe)
@@ -214,7 +219,7 @@ export class LocalSteps {
 }
 
 /** Returns the content of a state, so that a changed copy can be made. */
-export function getLocalContent(local: LocalState): LocalContent {
+export function getLocalStateFields(local: LocalState): LocalStateFields {
   const { node, process, timers, fired, disk, asked, open, failure } = local
   return { node, process, timers, fired, disk, asked, open, failure }
 }

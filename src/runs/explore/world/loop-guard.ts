@@ -1,7 +1,7 @@
 import { findThrowLocation } from '../../../engine/input/index.js'
 import { counter, CRASH_SIGNAL, type NodeId, type RandomStream } from '../../../engine/kernel/index.js'
 import { CrashUnwinder } from '../../../engine/kernel/crash-unwinder.js'
-import { STEPS_PER_EFFECT, MAX_STEPS, StepLimit } from '../../../engine/kernel/steps.js'
+import { STEP_COST_PER_SIDE_EFFECT, MAX_STEPS, StepLimit } from '../../../engine/kernel/steps.js'
 import { PlainStyleError } from './snapshots.js'
 import { HandlerExecution } from './handler-execution.js'
 
@@ -14,7 +14,7 @@ const MAX_EFFECTS = 10_000
  * The maximum number of random draws in one handler call. The model checker branches on each value of a draw, so a loop that draws until it
  * gets a certain value would never end.
  */
-const MAX_DRAWS = 1_000
+const MAX_RANDOM_DRAWS_PER_EVENT = 1_000
 
 /** Stops infinite loops in a node's handlers by counting steps. Such a loop is an error of the exploration, because its event leads to no state. */
 export class LoopGuard {
@@ -69,10 +69,10 @@ export class LoopGuard {
     if (step.isOver) return this.afterEnd(step)
     if (step.effects > MAX_EFFECTS)
       step.refuse(this.endless(`sent or written more than ${MAX_EFFECTS} times`))
-    if (this.hasChoices && step.taken.length > MAX_DRAWS)
-      step.refuse(this.endless(`drawn more than ${MAX_DRAWS} random numbers`))
+    if (this.hasChoices && step.taken.length > MAX_RANDOM_DRAWS_PER_EVENT)
+      step.refuse(this.endless(`drawn more than ${MAX_RANDOM_DRAWS_PER_EVENT} random numbers`))
     // Charge steps for each `env` call, so that uninstrumented code is stopped too.
-    if ((counter.left -= STEPS_PER_EFFECT) < 0) this.limit.refill(Infinity)
+    if ((counter.left -= STEP_COST_PER_SIDE_EFFECT) < 0) this.limit.refill(Infinity)
     return step
   }
 

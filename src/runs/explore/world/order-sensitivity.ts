@@ -7,7 +7,7 @@ import type { Snapshots } from './snapshots.js'
  * saves most states of a protocol that collects votes. That is sound only if the order is irrelevant, so handlers and properties are also
  * run on an order-reversed copy of each state, and the results are compared.
  */
-export class OrderSensitivityProbe {
+export class IterationOrderDetector {
   /** Whether a handler or a property has given a different result for a state with reversed iteration order. */
   orderMatters = false
   private readonly known = new WeakMap<object, unknown>()

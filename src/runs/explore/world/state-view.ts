@@ -2,14 +2,14 @@ import type { Operation } from '../../../checks/history/index.js'
 import type { WorldNode, WorldState, WorldView } from './world-state.js'
 import type { LocalState } from './local-state.js'
 import type { ExploredNode } from './handlers.js'
-import type { OrderSensitivityProbe } from './order-sensitivity.js'
+import type { IterationOrderDetector } from './order-sensitivity.js'
 import type { MessageTable } from './messages.js'
 
 /** The lookup tables that resolve the node and message indexes in a `WorldState`. */
 interface StateTables {
   readonly sites: readonly ExploredNode[]
   readonly messages: MessageTable
-  readonly mirror: OrderSensitivityProbe
+  readonly mirror: IterationOrderDetector
   nodeView(local: LocalState, isMirrored: boolean): WorldNode
 }
 

@@ -7,10 +7,10 @@ import {
   LOSS_BUDGET,
   type WorldModelOptions,
 } from './world-options.js'
-import type { LocalOutcome, LocalState } from './local-state.js'
+import type { NodeEventOutcome, LocalState } from './local-state.js'
 import type { LocalEvent } from './handlers.js'
 import { type InFlightIndexes, addInFlight, removeInFlight } from './messages.js'
-import type { WorldSpace } from './world-space.js'
+import type { WorldStateTables } from './world-space.js'
 
 /**
  * Generates the successors of a state: first messages, in the order in which they were first sent, and then events of nodes, in the order
@@ -22,7 +22,7 @@ export class Successors {
   private readonly actions = new Map<string, WorldAction>()
 
   constructor(
-    private readonly space: WorldSpace,
+    private readonly space: WorldStateTables,
     private readonly budgets: Budgets,
     { network = 'multiset', timing = 'asynchronous' }: WorldModelOptions,
   ) {
@@ -68,7 +68,13 @@ export class Successors {
       const duplicates = !this.asSet && budgets.left(state.spent, DUPLICATION_BUDGET)
       this.each(node, event, state, (outcome, choice, spent) => {
         const { crashedAfter } = outcome
-        const action = { kind: 'deliver', node: to, message, choice, ...toCrashField(crashedAfter) } as const
+        const action = {
+          kind: 'deliver',
+          node: to,
+          message,
+          choice,
+          ...toCrashAfterField(crashedAfter),
+        } as const
         visit(this.action({ ...action, copy: false }), this.next(state, outcome, flight, spent))
         if (!duplicates) return
         const twice = budgets.spend(spent, DUPLICATION_BUDGET)
@@ -92,7 +98,7 @@ export class Successors {
           kind: 'restart',
           node: site.index,
           choice,
-          ...toCrashField(outcome.crashedAfter),
+          ...toCrashAfterField(outcome.crashedAfter),
         } as const
         visit(this.action(action), this.next(state, outcome, state.flight, spent))
       })
@@ -108,7 +114,7 @@ export class Successors {
           node: site.index,
           timer,
           choice,
-          ...toCrashField(outcome.crashedAfter),
+          ...toCrashAfterField(outcome.crashedAfter),
         } as const
         visit(this.action(action), this.next(state, outcome, flight, budgets.spend(spent, budget)))
       })
@@ -121,7 +127,12 @@ export class Successors {
         ),
       )
     if (site.role === 'server' && budgets.left(state.spent, CRASH_BUDGET)) {
-      const outcome: LocalOutcome = { node: space.steps.crashed(node), sent: [], clientEvents: [], notes: [] }
+      const outcome: NodeEventOutcome = {
+        node: space.steps.crashed(node),
+        sent: [],
+        clientEvents: [],
+        notes: [],
+      }
       const spent = budgets.spend(state.spent, CRASH_BUDGET)
       visit(this.action({ kind: 'crash', node: site.index }), this.next(state, outcome, state.flight, spent))
     }
@@ -142,7 +153,7 @@ export class Successors {
     node: LocalState,
     event: LocalEvent,
     { spent }: WorldState,
-    found: (outcome: LocalOutcome, choice: number, spent: readonly number[]) => void,
+    found: (outcome: NodeEventOutcome, choice: number, spent: readonly number[]) => void,
   ): void {
     const { space, budgets } = this
     space.steps.outcomes(node, event).forEach((outcome, choice) => {
@@ -156,7 +167,7 @@ export class Successors {
 
   private next(
     state: WorldState,
-    outcome: LocalOutcome,
+    outcome: NodeEventOutcome,
     flight: InFlightIndexes = state.flight,
     spent: readonly number[] = state.spent,
   ): WorldState {
@@ -187,11 +198,11 @@ export class Successors {
  * Returns whether an event has no effect. An ignored message can stay in flight, as if it were late. Starts and timers always count as
  * steps.
  */
-function isNoOp(before: LocalState, { node, sent, clientEvents, notes }: LocalOutcome): boolean {
+function isNoOp(before: LocalState, { node, sent, clientEvents, notes }: NodeEventOutcome): boolean {
   return node === before && sent.length === 0 && clientEvents.length === 0 && notes.length === 0
 }
 
-const toCrashField = (crashedAfter: number | undefined): { crashAfter?: number } =>
+const toCrashAfterField = (crashedAfter: number | undefined): { crashAfter?: number } =>
   crashedAfter === undefined ? {} : { crashAfter: crashedAfter }
 
 /**
@@ -206,7 +217,7 @@ const toCrashField = (crashedAfter: number | undefined): { crashAfter?: number }
  */
 export class IndependenceRelation {
   constructor(
-    private readonly space: WorldSpace,
+    private readonly space: WorldStateTables,
     private readonly budgets: Budgets,
     private readonly timing: WorldModelOptions['timing'],
   ) {}

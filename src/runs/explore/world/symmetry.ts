@@ -1,20 +1,20 @@
 import { isMap, isSet } from '../../../engine/input/any-realm.js'
 import { type NodeId, RandomStream, seal } from '../../../engine/kernel/index.js'
 import { PlainStyleError } from './snapshots.js'
-import type { WorldSpace } from './world-space.js'
+import type { WorldStateTables } from './world-space.js'
 import { InputError, formatValue, unknownWord } from '../../../engine/input/index.js'
-import { getLocalContent } from './local-steps.js'
+import { getLocalStateFields } from './local-steps.js'
 import type { LocalState } from './local-state.js'
 import { encodeStateKey, type WorldState } from './world-state.js'
 
 type RenamedFields = Record<string, unknown>
 
 /** Replaces the names of nodes in values. */
-class RenamedValues {
+class NodeNamePermuter {
   private readonly known = new WeakMap<object, object>()
 
   constructor(
-    private readonly space: WorldSpace,
+    private readonly space: WorldStateTables,
     private readonly names: ReadonlyMap<NodeId, NodeId>,
   ) {}
 
@@ -102,7 +102,7 @@ const MAX_PERMUTATIONS = 720
 interface Permutation {
   /** The new index of each node's state. */
   readonly to: readonly number[]
-  readonly values: RenamedValues
+  readonly values: NodeNamePermuter
   readonly locals: Map<LocalState, LocalState>
   readonly messages: Map<number, number>
 }
@@ -116,7 +116,7 @@ export class SymmetryReducer {
 
   /** @throws InputError if the groups do not consist of servers of this world, each in one group */
   constructor(
-    private readonly space: WorldSpace,
+    private readonly space: WorldStateTables,
     groups: readonly (readonly NodeId[])[],
     betweenEffects: boolean,
   ) {
@@ -125,7 +125,7 @@ export class SymmetryReducer {
       const index = (id: NodeId): number => space.sites.findIndex((site) => site.id === id)
       return {
         to: space.sites.map(({ id }) => index(names.get(id) ?? id)),
-        values: new RenamedValues(space, names),
+        values: new NodeNamePermuter(space, names),
         locals: new Map(),
         messages: new Map(),
       }
@@ -173,7 +173,7 @@ export class SymmetryReducer {
       const { seen, safe } = local.disk
       const renamedSafe = values.of(safe)
       renamed = this.space.steps.intern({
-        ...getLocalContent(local),
+        ...getLocalStateFields(local),
         node,
         process: values.process(local.process, local.node, node),
         disk: { seen: seen === safe ? renamedSafe : values.of(seen), safe: renamedSafe },
@@ -195,7 +195,7 @@ export class SymmetryReducer {
 }
 
 function validateSymmetryGroups(
-  { sites }: WorldSpace,
+  { sites }: WorldStateTables,
   groups: readonly (readonly NodeId[])[],
   betweenEffects: boolean,
 ): void {

@@ -6,7 +6,7 @@ import { Budgets, checkWorldOptions, type WorldModelOptions } from './world-opti
 import { WorldFormatter } from './describe.js'
 import { IndependenceRelation, Successors } from './successors.js'
 import { SymmetryReducer } from './symmetry.js'
-import { WorldSpace } from './world-space.js'
+import { WorldStateTables } from './world-space.js'
 import { DefinitionSite } from '../../../checks/check/definition-site.js'
 
 /** A model whose transitions are computed by running real process code. Pass it to `explore`. @public */
@@ -40,7 +40,7 @@ export function worldModel(options: WorldModelOptions): WorldModel {
   const properties = validateProperties(options.properties, new DefinitionSite())
   const budgets = new Budgets(options.budgets ?? {})
   const partsOf = (keepsOrder: boolean): WorldModelParts => {
-    const space = new WorldSpace(options, budgets, keepsOrder)
+    const space = new WorldStateTables(options, budgets, keepsOrder)
     return {
       space,
       successors: new Successors(space, budgets, options),
@@ -87,7 +87,7 @@ export function worldModel(options: WorldModelOptions): WorldModel {
 
 /** The components of a world model. They share state and message indexes, so they must be replaced together. */
 interface WorldModelParts {
-  readonly space: WorldSpace
+  readonly space: WorldStateTables
   readonly successors: Successors
   readonly describer: WorldFormatter
   readonly independence: IndependenceRelation

@@ -5,27 +5,27 @@ import type { Budgets, WorldModelOptions } from './world-options.js'
 import { ClientHistories } from './client-history.js'
 import { ExploredEnv, type ExploredEnvOptions } from './explored-env.js'
 import { EMPTY_DISK, HandlerExecution } from './handler-execution.js'
-import { GhostMemory } from './ghost-memory.js'
+import { GhostVariableTable } from './ghost-memory.js'
 import { HandlerDispatcher, type ExploredNode } from './handlers.js'
 import { ValueKeyEncoder } from './keys.js'
 import type { LocalState } from './local-state.js'
-import { LocalSteps } from './local-steps.js'
+import { NodeTransitions } from './local-steps.js'
 import { MessageTable } from './messages.js'
-import { OrderSensitivityProbe } from './order-sensitivity.js'
+import { IterationOrderDetector } from './order-sensitivity.js'
 import { Snapshots } from './snapshots.js'
 import { StateView } from './state-view.js'
 import type { WorldNode, WorldState, WorldView } from './world-state.js'
 
 /** Holds the nodes of a model, and the tables that intern the components of its states: node states, messages, histories and ghost values. */
-export class WorldSpace {
+export class WorldStateTables {
   readonly sites: readonly ExploredNode[]
   readonly snapshots = new Snapshots()
-  readonly mirror = new OrderSensitivityProbe(this.snapshots)
+  readonly mirror = new IterationOrderDetector(this.snapshots)
   readonly keys: ValueKeyEncoder
   readonly messages: MessageTable
-  readonly steps: LocalSteps
+  readonly steps: NodeTransitions
   readonly histories: ClientHistories
-  readonly ghosts: GhostMemory
+  readonly ghosts: GhostVariableTable
   readonly keepsHistory: boolean
   private readonly views = new WeakMap<LocalState, WorldNode>()
   private readonly mirroredViews = new WeakMap<LocalState, WorldNode>()
@@ -44,7 +44,7 @@ export class WorldSpace {
       this.snapshots.share(env.disk)
     }
     for (const site of this.sites) this.learnConstants(site)
-    this.steps = new LocalSteps(
+    this.steps = new NodeTransitions(
       this.sites,
       this.snapshots,
       this.keys,
@@ -57,7 +57,7 @@ export class WorldSpace {
     this.keepsHistory = options.history ?? clients !== undefined
     const clientIds = this.sites.filter(({ role }) => role === 'client').map(({ id }) => id)
     this.histories = new ClientHistories(clientIds, this.keys)
-    this.ghosts = new GhostMemory(options.ghosts, this.keys, this.mirror, (node, isMirrored) =>
+    this.ghosts = new GhostVariableTable(options.ghosts, this.keys, this.mirror, (node, isMirrored) =>
       this.nodeView(node, isMirrored),
     )
   }

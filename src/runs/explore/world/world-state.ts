@@ -49,7 +49,7 @@ export interface Ghosts<G = any> {
 }
 
 /** An interned value of the ghost (history) variables. */
-export interface InternedGhosts {
+export interface InternedGhostVariables {
   readonly index: number
   readonly value: unknown
 }
@@ -59,7 +59,7 @@ export interface WorldState {
   readonly nodes: readonly LocalState[]
   readonly flight: InFlightIndexes
   readonly history: ClientHistory
-  readonly ghosts: InternedGhosts
+  readonly ghosts: InternedGhostVariables
   /** How many losses, duplications and crashes have happened so far, followed by the firings for each timer budget. */
   readonly spent: readonly number[]
 }

@@ -9,7 +9,7 @@ import { findTooManyDown } from '../../../engine/faults/most-down.js'
 import type { NemesisOptions } from '../../../engine/faults/nemesis.js'
 import { clientIds, type ScenarioOptions, serverIds } from '../../scenario/index.js'
 import { getMaxServersDown } from '../../scenario/node-ids.js'
-import { canAddLiveFaults } from '../live-faults.js'
+import { canAddFaultsDuringRun } from '../live-faults.js'
 import { memoiseByScenario } from '../memoise-by-scenario.js'
 import { drawPlan, type PlannedOperation } from '../plan.js'
 import { shiftFault } from '../story/plan-times.js'
@@ -18,7 +18,7 @@ import { profileTrialRun } from '../trial-run.js'
 import { type WeightedFault, listFaultsAtStep, type ExtraFault } from './step-faults.js'
 import { type ScenarioTiming, FaultDurations } from './fault-durations.js'
 import type { NodeStep } from './steps.js'
-import type { RunSurvey } from './survey.js'
+import type { RunObservations } from './survey.js'
 
 /**
  * The number of seeds whose fault plans are generated to collect examples of user-defined faults: operator commands, `defineFault` faults
@@ -56,8 +56,8 @@ const MAX_REQUESTS = 500
  * Returns the seed's client operations, for a rerun to send at times of its own choice. Returns none if the workload fixes its times, or if
  * a check needs all operations in advance for a comparison run.
  */
-export const getMovableOperations = (parts: ScenarioOptions, seed: number): readonly PlannedOperation[] =>
-  parts.clients?.workload.keepsTimes || !canAddLiveFaults(parts)
+export const getReschedulableRequests = (parts: ScenarioOptions, seed: number): readonly PlannedOperation[] =>
+  parts.clients?.workload.keepsTimes || !canAddFaultsDuringRun(parts)
     ? []
     : drawPlan({ ...parts, faults: [] }, seed).operations.slice(0, MAX_REQUESTS)
 
@@ -82,7 +82,7 @@ export class AllowedFaults {
   }
 
   /** Returns the faults that may be injected at one step of a node, in addition to the `planned` ones. */
-  at(step: NodeStep, planned: readonly Fault[], run: RunSurvey): WeightedFault[] {
+  at(step: NodeStep, planned: readonly Fault[], run: RunObservations): WeightedFault[] {
     const sizes = new FaultDurations(this.scale, run)
     const listed = this.nemeses.flatMap((options) =>
       listFaultsAtStep(step, this.scopeOf(options, []), sizes).flatMap(({ further, weight }) => {
@@ -98,8 +98,8 @@ export class AllowedFaults {
    * Returns one plan entry for each untried value of each setting (a seed-chosen configuration value) that the run has read. Skips settings
    * that the scenario fixes, and goroutine delays, which are part of scheduling.
    */
-  settingsOf({ untried }: RunSurvey): ExtraFault[] {
-    if (!canAddLiveFaults(this.parts)) return []
+  settingsOf({ untried }: RunObservations): ExtraFault[] {
+    if (!canAddFaultsDuringRun(this.parts)) return []
     const fixed = listSettingFaults(this.parts.faults).map(({ name }) => name)
     const varies = (name: string): boolean =>
       !fixed.includes(name) && !Object.values(GOROUTINE_DELAYS).some((delay) => name.startsWith(delay))
@@ -177,11 +177,11 @@ export class AllowedFaults {
 /** Returns the faults as the nemesis would generate them; undefined if the nemesis forbids any of them. */
 function admitFaults(scope: FaultScope, further: ExtraFault): ExtraFault | undefined {
   const admitted = further.flatMap((fault) => scope.admit(fault) ?? [])
-  return admitted.length < further.length ? undefined : admitted.map(withDowntime)
+  return admitted.length < further.length ? undefined : admitted.map(extendCrashByRestartDelay)
 }
 
 /** Extends a crash by its `restartAfter`, so that the fault's end does not shorten the downtime that the nemesis guarantees. */
-const withDowntime = (fault: Fault): Fault =>
+const extendCrashByRestartDelay = (fault: Fault): Fault =>
   fault.fault === 'crash' && fault.restartAfter !== undefined && fault.until !== undefined
     ? { ...fault, until: roundToThousandths(fault.until + fault.restartAfter) }
     : fault

@@ -172,7 +172,7 @@ function getMessageName(message: unknown): string | undefined {
  * How often an event such as `c1 begins get` or `n1 crashes` may repeat and still count as distinctive. Later repetitions are mostly
  * requests that test recovery.
  */
-const MAX_EQUAL_EVENTS = 3
+const MAX_REPEATS_PER_EVENT = 3
 
 /** Returns the events that distinguish this run from others: `last`, then operations and fault effects, then the rarest events. */
 export function rankDistinctiveEvents(
@@ -198,7 +198,7 @@ function withoutRepetitions(
     const { text, event, disturbs } = one
     const count = counts.get(text) ?? 0
     const countsOnce = event.kind === 'write' || (disturbs && event.peer !== undefined)
-    const isNew = countsOnce ? count === 0 : disturbs ? count < MAX_EQUAL_EVENTS : !lately.has(text)
+    const isNew = countsOnce ? count === 0 : disturbs ? count < MAX_REPEATS_PER_EVENT : !lately.has(text)
     if (!(isNew || one === last) || news.at(-1)?.event === event) continue
     if (disturbs) lately.clear()
     news.push(one)

@@ -6,7 +6,7 @@ import type { Fault } from '../../../engine/faults/index.js'
 import { RandomStreams } from '../../../engine/kernel/index.js'
 import { serverIds } from '../../scenario/index.js'
 import type { ScenarioInstance } from '../scenario-instance.js'
-import { PROBE_PERIOD } from '../live-clients.js'
+import { PROBE_INTERVAL_IN_TIMEOUTS } from '../live-clients.js'
 import type { Plan } from '../plan.js'
 import type { RunResult } from '../run-result.js'
 import { shiftFault } from '../story/plan-times.js'
@@ -14,7 +14,7 @@ import type { AllowedFaults } from './allowed-faults.js'
 import type { WeightedFault, ExtraFault } from './step-faults.js'
 import { type EventDescription, DescribedRun } from './described-run.js'
 import { countSteps, type NodeStep, selectNodeSteps } from './steps.js'
-import { runPlanVariant, type RunSurvey, surveyRun } from './survey.js'
+import { runPlanVariant, type RunObservations, runAndObserve } from './survey.js'
 import type { ExtraFaultCounts } from './extra-fault-counts.js'
 
 /** The passing run to which faults are added: a scripted test, or the replay of a fixed failure, extended past its original end. */
@@ -41,10 +41,10 @@ export interface FaultSearchBase {
  * How long a run continues after its last additional fault begins, in multiples of the servers' failure-detection timeout. This leaves time
  * for one round of client requests during the fault, and one after it.
  */
-const TIMEOUTS_AFTER_LAST_FAULT = 2 * PROBE_PERIOD + 1
+const TIMEOUTS_AFTER_LAST_FAULT = 2 * PROBE_INTERVAL_IN_TIMEOUTS + 1
 
 /** For fault pairs: the maximum number of points in the servers' response to the first fault at which a second fault is tried. */
-const MAX_CAUSED_STEPS = 8
+const MAX_SECOND_FAULT_POINTS = 8
 
 /**
  * The maximum number of injection points that resemble earlier ones, but are kept because the node writes to disk or changes its role. It
@@ -53,7 +53,7 @@ const MAX_CAUSED_STEPS = 8
 const MAX_REPEATED_STEPS = 100
 
 /** The maximum number of node restarts and of alternative configuration values that `runSample` tries. */
-const SAMPLE_LIMITS = { restarts: 48, settings: 8 }
+const MAX_SAMPLED_RERUNS = { restarts: 48, settings: 8 }
 
 export class ExtraFaultSearch {
   /** The fault injection points. Those nearest in time to the original failure, or to the end of the test script, come first. */
@@ -78,7 +78,7 @@ export class ExtraFaultSearch {
   /** @param base - the run of the base plan, without additional faults */
   constructor(
     private readonly centre: FaultSearchBase,
-    base: RunSurvey,
+    base: RunObservations,
   ) {
     const { plan, timeout, mostSteps, allowed } = centre
     const { run, result } = base
@@ -158,8 +158,8 @@ export class ExtraFaultSearch {
     )
     const ofKinds = new Map(this.singles.toReversed().map((further) => [further[0].fault, further]))
     const sample = [
-      ...restarts.slice(0, SAMPLE_LIMITS.restarts),
-      ...this.settings.slice(0, SAMPLE_LIMITS.settings),
+      ...restarts.slice(0, MAX_SAMPLED_RERUNS.restarts),
+      ...this.settings.slice(0, MAX_SAMPLED_RERUNS.settings),
     ]
     for (const further of new Set([...sample, ...ofKinds.values()]))
       yield runPlanVariant(this.centre, this.planWith(further), false)
@@ -179,7 +179,7 @@ export class ExtraFaultSearch {
     const turns = Math.max(0, ...groups.map(({ length }) => length))
     for (let turn = 0; turn < turns; turn++)
       for (const first of groups.flatMap((group) => group.slice(turn, turn + 1))) {
-        const disturbed = await surveyRun(this.centre, this.planWith(first))
+        const disturbed = await runAndObserve(this.centre, this.planWith(first))
         const times = new Set(this.causedIn(disturbed.run, disturbed.result).map(({ event }) => event.at))
         const from = Math.max(first[0].at, this.centre.plan.furtherFaults ? 0 : this.storyEnd)
         const planned = [...this.planned, ...first]
@@ -188,7 +188,7 @@ export class ExtraFaultSearch {
         ])
           .filter(({ at }) => times.has(at))
           .sort((a, b) => a.at - b.at)
-          .slice(0, MAX_CAUSED_STEPS)
+          .slice(0, MAX_SECOND_FAULT_POINTS)
           .map((step) => this.faultsAt(step, planned, disturbed).filter(({ weight }) => weight <= 1))
         for (const second of rankFaults(seconds)) yield [...first, ...second]
       }
@@ -216,7 +216,7 @@ export class ExtraFaultSearch {
   }
 
   /** Returns the faults that are allowed at a node's step, except those that would begin after the fault injection period. */
-  private faultsAt(step: NodeStep, planned: readonly Fault[], run: RunSurvey): WeightedFault[] {
+  private faultsAt(step: NodeStep, planned: readonly Fault[], run: RunObservations): WeightedFault[] {
     const all = this.centre.allowed.at(step, planned, run)
     return all.filter(({ further }) => further.every(({ at }) => at < this.lastTime + 0.005))
   }
@@ -251,7 +251,7 @@ export class ExtraFaultSearch {
     const own = [...plan.faults.filter(isKept), ...settings]
     const ends = faults.flatMap((one) => [
       one.at + TIMEOUTS_AFTER_LAST_FAULT * timeout,
-      getLastEffectTime(one) + PROBE_PERIOD * timeout,
+      getLastEffectTime(one) + PROBE_INTERVAL_IN_TIMEOUTS * timeout,
     ])
     const duration = Math.min(longest, Math.max(plan.duration, Math.ceil(Math.max(...ends) - this.storyEnd)))
     if (plan.furtherFaults)

@@ -1,6 +1,6 @@
 /** Derives the durations of additional faults from the run into which they are injected. */
 import type { TraceEvent } from '../../../engine/trace/index.js'
-import type { RoleFieldChange, RunSurvey } from './survey.js'
+import type { RoleFieldChange, RunObservations } from './survey.js'
 
 /** The scenario's timing, from which fault durations are derived, ms. */
 export interface ScenarioTiming {
@@ -39,7 +39,7 @@ export class FaultDurations {
 
   constructor(
     readonly scale: ScenarioTiming,
-    private readonly survey: RunSurvey,
+    private readonly survey: RunObservations,
   ) {
     this.outage = Math.ceil(OUTAGE_IN_TIMEOUTS * scale.timeout)
     this.longest = scale.duration / 2

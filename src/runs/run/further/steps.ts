@@ -1,7 +1,7 @@
 /** Selects the fault injection points of a run. Each is a step: everything that one node does at one instant. */
 import type { Trace, TraceEvent } from '../../../engine/trace/index.js'
 import { rankDistinctiveEvents } from './described-run.js'
-import type { RunSurvey } from './survey.js'
+import type { RunObservations } from './survey.js'
 
 /** Everything that one node does at one instant of virtual time. Additional faults are injected at such steps. */
 export interface NodeStep {
@@ -39,7 +39,7 @@ const SIDE_EFFECT_KINDS: ReadonlySet<TraceEvent['kind']> = new Set(['send', 'wri
 const PASSIVE_EVENT_KINDS: ReadonlySet<TraceEvent['kind']> = new Set(['drop', 'fault'])
 
 /** If sampling would skip at most this many injection points of a time range, all are used instead. */
-const MAX_LEFTOVER_STEPS = 4
+const MAX_STEPS_OVER_SAMPLE_LIMIT = 4
 
 const getStepKey = ({ node, at }: StepPosition): string => `${at} ${node}`
 
@@ -47,10 +47,10 @@ const isNodeActivity = ({ node, kind }: TraceEvent): boolean =>
   node !== undefined && !PASSIVE_EVENT_KINDS.has(kind)
 
 /** Selects the fault injection points in consecutive time ranges. Skips repeated events that change nothing, such as most heartbeats. */
-export function selectNodeSteps(survey: RunSurvey, spans: readonly StepRange[]): NodeStep[] {
+export function selectNodeSteps(survey: RunObservations, spans: readonly StepRange[]): NodeStep[] {
   const { events, names } = survey.run
   const steps = new Map<string, NodeStep & { effects: TraceEvent[]; received: ReceivedMessage[] }>()
-  for (const { node, at } of spans.flatMap((span) => selectPositions(survey, span)))
+  for (const { node, at } of spans.flatMap((span) => selectInjectionPoints(survey, span)))
     steps.set(getStepKey({ node, at }), { node: node!, at, effects: [], received: [] })
   for (const event of events) {
     if (SIDE_EFFECT_KINDS.has(event.kind)) steps.get(getStepKey(event))?.effects.push(event)
@@ -61,8 +61,8 @@ export function selectNodeSteps(survey: RunSurvey, spans: readonly StepRange[]):
   return [...steps.values()]
 }
 
-function selectPositions(
-  { run, roleChanges }: RunSurvey,
+function selectInjectionPoints(
+  { run, roleChanges }: RunObservations,
   { from, until, mostNew, mostRepeated }: StepRange,
 ): StepPosition[] {
   const isWithin = ({ at }: StepPosition): boolean => at >= from && at <= until
@@ -81,7 +81,9 @@ function selectPositions(
   )
   const all = dedupePositions(run.events.filter((event) => isNodeActivity(event) && isWithin(event)))
   const some = [...chosen, ...sampleEvenly(repeated, mostRepeated)]
-  return all.length - some.length <= Math.min(MAX_LEFTOVER_STEPS, mostRepeated) ? [...some, ...all] : some
+  return all.length - some.length <= Math.min(MAX_STEPS_OVER_SAMPLE_LIMIT, mostRepeated)
+    ? [...some, ...all]
+    : some
 }
 
 const dedupePositions = (places: readonly StepPosition[]): StepPosition[] => [

@@ -1,18 +1,18 @@
 /** Reruns a passing story (scripted test) with additional faults injected at the moments when nodes run code. */
 import type { ScenarioOptions } from '../../scenario/index.js'
 import { getHosting } from '../hosting.js'
-import { PROBE_PERIOD } from '../live-clients.js'
+import { PROBE_INTERVAL_IN_TIMEOUTS } from '../live-clients.js'
 import type { Plan } from '../plan.js'
-import { type RunResult, isBlockingPass } from '../run-result.js'
+import { type RunResult, preventsCampaignPass } from '../run-result.js'
 import { simulate, type SimulateOptions } from '../simulate.js'
 import type { ScenarioInstance } from '../scenario-instance.js'
 import { MAX_WORK, estimateWork } from '../work.js'
-import { getMovableOperations, getExtraFaultContext } from './allowed-faults.js'
+import { getReschedulableRequests, getExtraFaultContext } from './allowed-faults.js'
 import { type FaultSearchBase, ExtraFaultSearch } from './extra-fault-search.js'
-import { surveyRun } from './survey.js'
+import { runAndObserve } from './survey.js'
 
 /** The work budget (estimated CPU time) per seed for runs with two additional faults. */
-const MAX_FAULT_PAIR_WORK = 2 * MAX_WORK
+const MAX_FAULT_PAIR_SEARCH_COST = 2 * MAX_WORK
 
 /**
  * Reruns a scripted test with additional faults, and returns the first run that does not pass. If all pass, returns `passed` with the fault
@@ -26,11 +26,11 @@ export async function rerunWithExtraFaults(
   passed: RunResult,
   options: SimulateOptions,
 ): Promise<RunResult> {
-  const centre = await createSearchBase(subject, passed)
-  const base = await surveyRun(centre, centre.plan)
+  const centre = await createFaultSearchBase(subject, passed)
+  const base = await runAndObserve(centre, centre.plan)
   const around = new ExtraFaultSearch(centre, base)
   for await (const result of runFaultVariants(base.result, around, subject().parts)) {
-    if (!isBlockingPass(result)) continue
+    if (!preventsCampaignPass(result)) continue
     const again = await simulate(subject(), result.plan, passed.seed, options)
     return again.verdict === 'pass'
       ? { ...again, verdict: 'undecided', undecided: [NOT_REPRODUCIBLE_REASON] }
@@ -51,7 +51,7 @@ async function* runFaultVariants(
   let work = 0
   for await (const result of hasPairs ? around.runPairs() : []) {
     yield result
-    if ((work += estimateWork(result, getHosting(parts).isCostly)) >= MAX_FAULT_PAIR_WORK) return
+    if ((work += estimateWork(result, getHosting(parts).isCostly)) >= MAX_FAULT_PAIR_SEARCH_COST) return
   }
 }
 
@@ -61,7 +61,7 @@ const NOT_REPRODUCIBLE_REASON =
 const NO_ALLOWED_FAULT_REASON =
   'the story has the option furtherFaults, but the scenario allows none at its steps. Widen its nemesis or its faultModel, or remove the option'
 
-async function createSearchBase(
+async function createFaultSearchBase(
   subject: () => ScenarioInstance,
   { seed, plan }: RunResult,
 ): Promise<FaultSearchBase> {
@@ -77,9 +77,9 @@ async function createSearchBase(
       ...same,
       faults: plan.faults.filter(({ fault }) => fault === 'setting'),
       furtherFaults: [],
-      operations: getMovableOperations(parts, seed),
+      operations: getReschedulableRequests(parts, seed),
       supply: { ...requests, from: 0 },
-      duration: Math.min(parts.duration, Math.ceil(PROBE_PERIOD * requests.timeout)),
+      duration: Math.min(parts.duration, Math.ceil(PROBE_INTERVAL_IN_TIMEOUTS * requests.timeout)),
     },
     longest: parts.duration,
     timeout: requests.timeout,

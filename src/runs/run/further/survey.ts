@@ -23,7 +23,7 @@ export interface RoleFieldChange {
   readonly field: string
 }
 
-export interface RunSurvey {
+export interface RunObservations {
   readonly result: RunResult
   readonly run: DescribedRun
   readonly roleChanges: readonly RoleFieldChange[]
@@ -53,10 +53,10 @@ export function runPlanVariant(
   return simulate(one, plan, seed, { quiet: true, outsideModel: true, events, stacks, ...more })
 }
 
-export async function surveyRun(centre: SeededScenario, plan: Plan): Promise<RunSurvey> {
+export async function runAndObserve(centre: SeededScenario, plan: Plan): Promise<RunObservations> {
   const timers = new Map<string, Set<number>>()
   const readings = new Map<string, number[]>()
-  let untried: RunSurvey['untried'] = new Map()
+  let untried: RunObservations['untried'] = new Map()
   const observe = ({ world, parts }: RunComponents): void => {
     untried = (world.listener.settings as SeededSettings).untried
     const { onSet } = world.timers

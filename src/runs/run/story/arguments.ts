@@ -43,25 +43,25 @@ export function validateTime(field: string, ms: number): number {
   throw invalidValue(field, 'a non-negative number of milliseconds', ms)
 }
 
-const ONE_NODE_ADVICE =
+const SINGLE_NODE_ARGUMENT_HINT =
   'it takes only one node. To end the fault later, await sim.advance(ms) and call end() on the fault'
-const CALL_END_ADVICE = 'it lasts until you call end() on the return value'
+const END_FAULT_HINT = 'it lasts until you call end() on the return value'
 
 /** The `sim` methods for which an extra argument is a likely mistake: the argument count, the name of the last argument, and advice. */
-const LAST_ARGUMENTS: Readonly<Record<string, readonly [count: number, last: string, advice: string]>> = {
-  crash: [1, 'the node', ONE_NODE_ADVICE],
-  pause: [1, 'the node', ONE_NODE_ADVICE],
-  restart: [1, 'the node', ONE_NODE_ADVICE],
-  hold: [1, 'the filter', CALL_END_ADVICE],
-  loseAll: [1, 'the filter', CALL_END_ADVICE],
-  inject: [2, 'the fields', CALL_END_ADVICE],
+const SIM_METHOD_ARITIES: Readonly<Record<string, readonly [count: number, last: string, advice: string]>> = {
+  crash: [1, 'the node', SINGLE_NODE_ARGUMENT_HINT],
+  pause: [1, 'the node', SINGLE_NODE_ARGUMENT_HINT],
+  restart: [1, 'the node', SINGLE_NODE_ARGUMENT_HINT],
+  hold: [1, 'the filter', END_FAULT_HINT],
+  loseAll: [1, 'the filter', END_FAULT_HINT],
+  inject: [2, 'the fields', END_FAULT_HINT],
   assume: [1, 'the premise', 'it takes only one argument'],
   heal: [0, '', 'it takes no arguments. To end one fault, call end() on that fault'],
 }
 
 function rejectExtraArguments(method: string, given: readonly unknown[]): void {
-  if (!Object.hasOwn(LAST_ARGUMENTS, method)) return
-  const [count, last, advice] = LAST_ARGUMENTS[method]
+  if (!Object.hasOwn(SIM_METHOD_ARITIES, method)) return
+  const [count, last, advice] = SIM_METHOD_ARITIES[method]
   if (given[count] !== undefined)
     throw new InputError(
       `sim.${method}`,
@@ -103,7 +103,7 @@ export function withInputErrorReporting<S extends object>(sim: S, report: (error
 }
 
 /** Rejects arguments of `sim.assume` that look like a condition but are always truthy. */
-export function checkPremise(premise: unknown): void {
+export function validateAssumeArgument(premise: unknown): void {
   const found =
     typeof premise === 'function'
       ? 'a function; call it'
@@ -124,7 +124,7 @@ export function checkFaultFields(fields: unknown): void {
       )
 }
 
-export function checkGroupCount({ length }: readonly unknown[]): void {
+export function checkPartitionGroupCount({ length }: readonly unknown[]): void {
   if (length < 2)
     throw new InputError('sim.partition', `at least two arrays of nodes are required, but got ${length}`)
 }

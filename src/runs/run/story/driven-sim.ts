@@ -2,7 +2,7 @@ import { assertFunction } from '../../../checks/check/return-values.js'
 import type { NodeView, Note } from '../../../checks/check/index.js'
 import type { Operation } from '../../../checks/history/index.js'
 import { at, type FaultDefinition, type FaultKind, type Written } from '../../../engine/faults/index.js'
-import { InputError, invalidArgument, formatValue, withCode } from '../../../engine/input/index.js'
+import { InputError, invalidArgument, formatValue, appendWarningCode } from '../../../engine/input/index.js'
 import {
   type Process,
   type RandomStream,
@@ -24,8 +24,8 @@ import {
   validateTime,
   checkFaultFields,
   checkFields,
-  checkGroupCount,
-  checkPremise,
+  checkPartitionGroupCount,
+  validateAssumeArgument,
   checkSecondArgument,
   checkString,
   readTimeout,
@@ -88,7 +88,7 @@ export class DrivenSim implements Sim {
   }
 
   assume<T>(premise: T): Truthy<T> {
-    checkPremise(premise)
+    validateAssumeArgument(premise)
     const call = this.#controls.called('assume')
     return premise ? (premise as Truthy<T>) : this.#controls.discard(call)
   }
@@ -153,7 +153,7 @@ export class DrivenSim implements Sim {
       // array to exist: accept it with a warning. A new array each time, as from `filter`, gets no such exception.
       if (!Array.isArray(value) || value.length > 0 || condition() !== value) return value
       this.#controls.site.monitors.storyWarnings.doubts.add(
-        withCode('until-empty-array', call.withLocation(EMPTY_ARRAY_WARNING)),
+        appendWarningCode('until-empty-array', call.withLocation(EMPTY_ARRAY_WARNING)),
       )
       return true
     }
@@ -252,7 +252,7 @@ export class DrivenSim implements Sim {
   }
 
   partition(...groups: readonly (readonly NodeRef[])[]): FaultHandle {
-    checkGroupCount(groups)
+    checkPartitionGroupCount(groups)
     const ids = groups.map((group) => this.#nodes.ids(group, 'partition'))
     return this.#inject('partition', at(this.now).partition(...ids))
   }

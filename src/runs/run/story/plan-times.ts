@@ -7,7 +7,7 @@ import { roundToThousandths } from '../../../engine/faults/kinds/kind.js'
 import { InputError, invalidValue } from '../../../engine/input/index.js'
 import type { ScenarioOptions } from '../../scenario/index.js'
 import { getPlanBounds } from '../../scenario/node-ids.js'
-import { withOperationsMoved } from '../pending-operations.js'
+import { mapOperationTimes } from '../pending-operations.js'
 import { getPlanFields, type Plan, createPlan } from '../plan.js'
 
 /** Shifts a time. A non-numeric value is returned unchanged, so that plan validation can report it. */
@@ -31,7 +31,7 @@ export function shiftPlan(plan: Plan, ms: number): Plan {
   return createPlan({
     ...fields,
     faults: fields.faults.map((fault) => shiftFault(fault, ms)),
-    operations: withOperationsMoved(fields.operations, (at) => shiftTime(at, ms)),
+    operations: mapOperationTimes(fields.operations, (at) => shiftTime(at, ms)),
     ...(fields.duration !== undefined && { duration: shiftTime(fields.duration, ms) }),
     ...(storyEnd + ms > 0 && { storyEnd: storyEnd + ms }),
   })

@@ -1,6 +1,10 @@
 import { DEFAULT_MESSAGES } from '../../../checks/check/default-message.js'
-import { requireData, asInputError, InvalidReturnValue } from '../../../checks/check/return-values.js'
-import { formatValue, withCode } from '../../../engine/input/index.js'
+import {
+  requireDataReturnValue,
+  asInputError,
+  InvalidReturnValue,
+} from '../../../checks/check/return-values.js'
+import { formatValue, appendWarningCode } from '../../../engine/input/index.js'
 
 const EXPECTED_RETURN_VALUE = 'nothing. A story fails by throwing, as assert and expect do'
 
@@ -20,13 +24,13 @@ export function validateStoryResult(returned: unknown, results: ReadonlySet<unkn
   if (own.includes(false)) throw new Error(`${DEFAULT_MESSAGES.story} in the list ${formatValue(returned)}`)
   try {
     for (const value of own.filter((one) => !isAssertion(one)))
-      if (isVerdict(requireData(value, EXPECTED_RETURN_VALUE)))
+      if (looksLikeCheckFailure(requireDataReturnValue(value, EXPECTED_RETURN_VALUE)))
         throw new InvalidReturnValue(value, EXPECTED_RETURN_VALUE)
   } catch (error) {
     throw asInputError(error, 'story', 'the story')
   }
   return own.some((value) => typeof value === 'string' && value !== '')
-    ? withCode(
+    ? appendWarningCode(
         'story-returns-string',
         `the story returned a string, which does not affect the verdict. Return ${EXPECTED_RETURN_VALUE}`,
       )
@@ -40,7 +44,7 @@ const getFieldValues = (value: unknown): unknown[] =>
   typeof value === 'object' && value !== null ? Object.values(value) : []
 
 /** Returns whether a value looks like a check's violation: an error message or a result object. */
-function isVerdict(value: unknown): boolean {
+function looksLikeCheckFailure(value: unknown): boolean {
   if (typeof value === 'string') return /\s/.test(value)
   const { verdict } = Object(value) as { readonly verdict?: unknown }
   return verdict === 'fail' || verdict === 'undecided'

@@ -1,8 +1,13 @@
 import { interpretAsBoolean, isUnusableCheck } from '../../../checks/check/return-values.js'
 import type { Note } from '../../../checks/check/index.js'
 import { isAmbiguousString, TRUTHY_STRING_WARNING } from '../../../checks/check/predicate.js'
-import { formatRecorded } from '../../../checks/check/values.js'
-import { InputError, findThrowLocation, withCode, appendLocation } from '../../../engine/input/index.js'
+import { formatHistoryValue } from '../../../checks/check/values.js'
+import {
+  InputError,
+  findThrowLocation,
+  appendWarningCode,
+  appendLocation,
+} from '../../../engine/input/index.js'
 import { NondeterminismError, outsideHandlers, StoryGuard } from '../../../engine/kernel/guard/index.js'
 import { type SimNode, toMillis } from '../../../engine/kernel/index.js'
 import type { Recorder } from '../../../engine/trace/index.js'
@@ -157,7 +162,7 @@ export class StoryRun implements StoryControls {
       }
     const unanswered = [...this.filters.values()].flatMap((call) =>
       call
-        ? withCode(
+        ? appendWarningCode(
             'filter-returns-undefined',
             `the filter of ${call.withLocation()} has only returned undefined. Return true or false`,
           )
@@ -167,7 +172,10 @@ export class StoryRun implements StoryControls {
       ...this.spelling.describeUnmatched((method) => method !== 'expire'),
       ...this.spelling.hints(),
     ]
-    for (const warning of [...unanswered, ...unmatched.map((text) => withCode('story-unmatched-name', text))])
+    for (const warning of [
+      ...unanswered,
+      ...unmatched.map((text) => appendWarningCode('story-unmatched-name', text)),
+    ])
       monitors.storyWarnings.idle.add(warning)
     const idleRules = [
       ...this.idleRules(),
@@ -256,7 +264,7 @@ function formatComparedValues(error: unknown): string[] {
   if (!/…|Array\(|Object \(/.test(String(message)) || actual === undefined) return []
   try {
     return Object.entries({ expected, received: actual }).map(
-      ([name, value]) => `${name}: ${formatRecorded(value).slice(0, MAX_VALUE_LENGTH)}`,
+      ([name, value]) => `${name}: ${formatHistoryValue(value).slice(0, MAX_VALUE_LENGTH)}`,
     )
   } catch {
     // The value may be a process, which has circular references.

@@ -1,11 +1,11 @@
-import { canFollowEffects } from '../../../engine/faults/fault.js'
+import { supportsAfterEffects } from '../../../engine/faults/fault.js'
 import type { Fault } from '../../../engine/faults/index.js'
 import { limitServersDown, limitPermanentLosses } from '../../../engine/faults/most-down.js'
 import { clientIds, type ScenarioOptions, serverIds } from '../../scenario/index.js'
 import { getRecoveryQuorum } from '../../scenario/node-ids.js'
 import { drawLogUniform } from '../../../engine/faults/kinds/kind.js'
 import { type RandomStream, RandomStreams } from '../../../engine/kernel/index.js'
-import { withOperationsMoved } from '../pending-operations.js'
+import { mapOperationTimes } from '../pending-operations.js'
 import { getPlanFields, type Plan, type PlanFields, createPlan } from '../plan.js'
 import { canDelayMessages, drawSchedule, swarm } from './scheduled.js'
 import type { Lesson, Strategy, StrategySite } from './strategy.js'
@@ -74,7 +74,7 @@ function clusterOperations(
 ): PlanFields['operations'] {
   const centre = site.parts.duration * random.next()
   const pull = random.between(0.2, 0.9)
-  return withOperationsMoved(operations, (at) => Math.round(at + pull * (centre - at)))
+  return mapOperationTimes(operations, (at) => Math.round(at + pull * (centre - at)))
 }
 
 /** Draws the time by which a mutation moves a fault, forwards or backwards: from 2 ms to a quarter of the run. */
@@ -113,7 +113,7 @@ const stretchFault = mutateOneFault((fault, { random }) =>
 
 /** Changes the number of side effects after which a crash happens. */
 const moveCrashPoint: FaultMutation = (faults, by) => {
-  const crashes = faults.filter(canFollowEffects)
+  const crashes = faults.filter(supportsAfterEffects)
   if (crashes.length === 0) return moveFault(faults, by)
   const chosen = by.random.pick(crashes)
   return faults.map((fault) => (fault === chosen ? { ...chosen, afterEffects: by.random.int(1, 12) } : fault))
@@ -164,7 +164,7 @@ export function createGuidedStrategy(base: Strategy, block: number, fresh: numbe
       const { lessons } = site
       if (!learns(seed) || lessons.length === 0) return base.plan(seed, site)
       const random = new RandomStreams(seed).get('plan/guided')
-      const parent = drawParent(random, lessons)
+      const parent = pickRunToMutate(random, lessons)
       const plan = mutatePlan(parent, { random, seed, site })
       // If the mutation changed nothing, generate a fresh plan. Strategies of earlier releases, which have no `usage`, keep the duplicate,
       // so that their seeds still give the same runs.
@@ -189,7 +189,7 @@ function isSameAsParent(plan: Plan, parent: Lesson): boolean {
 export const guided = createGuidedStrategy(swarm, 20, 10)
 
 /** Chooses the earlier run whose plan is mutated. Runs with rare coverage are more likely. */
-function drawParent(random: RandomStream, lessons: readonly Lesson[]): Lesson {
+function pickRunToMutate(random: RandomStream, lessons: readonly Lesson[]): Lesson {
   const runs = new Map<number, number>()
   for (const { coverage } of lessons)
     for (const feature of coverage) runs.set(feature, (runs.get(feature) ?? 0) + 1)

@@ -3,7 +3,7 @@ import { type DeferrableNemesis, getAllowedKinds } from '../../../engine/faults/
 import type { ScenarioOptions } from '../../scenario/index.js'
 import type { GeneratorName } from '../../../engine/faults/live/generators.js'
 import { RandomStreams } from '../../../engine/kernel/index.js'
-import { getLiveNemeses } from '../live-faults.js'
+import { getDeferrableNemeses } from '../live-faults.js'
 import { drawTargetedPlan, getPlanFields, createPlan } from '../plan.js'
 import { swarm } from './scheduled.js'
 import type { Strategy } from './strategy.js'
@@ -41,7 +41,7 @@ export function createLiveStrategy(generator: GeneratorName): Strategy {
     name: generator,
     plan(seed, site) {
       const { parts, usage } = site
-      const open = getLiveNemeses(parts)
+      const open = getDeferrableNemeses(parts)
       if (open.length === 0) return swarm.plan(seed, site)
       const random = new RandomStreams(seed).get('plan/generator')
       const nemesis = random.int(0, open.length - 1)

@@ -4,7 +4,7 @@ import { probingStrategy } from './probing.js'
 import { roundsStrategy } from './rounds.js'
 import { pct, pos, random, swarm } from './scheduled.js'
 import type { Strategy } from './strategy.js'
-import { getLiveNemeses } from '../live-faults.js'
+import { getDeferrableNemeses } from '../live-faults.js'
 import type { ScenarioOptions } from '../../scenario/index.js'
 import { unknownWord } from '../../../engine/input/index.js'
 import { getHosting } from '../hosting.js'
@@ -35,7 +35,7 @@ export function createRoundRobin(name: string, table: readonly Strategy[], first
  * Strategies that plan a few separate faults before the run. Those that find deliberately planted bugs sooner are listed more often
  * (docs/explanations/strategies.md).
  */
-export const SPARSE_STRATEGIES: readonly Strategy[] = [
+export const FEW_FAULT_STRATEGIES: readonly Strategy[] = [
   swarm,
   swarm,
   swarm,
@@ -57,7 +57,7 @@ export const reactiveStrategy = createLiveStrategy('reactive')
  * Strategies that generate many faults during the run. Those that find published protocol bugs sooner are listed more often
  * (docs/explanations/strategies.md).
  */
-export const DENSE_STRATEGIES: readonly Strategy[] = [
+export const MANY_FAULT_STRATEGIES: readonly Strategy[] = [
   stormStrategy,
   reactiveStrategy,
   linksStrategy,
@@ -71,8 +71,8 @@ export const DENSE_STRATEGIES: readonly Strategy[] = [
 ]
 
 /** The default strategies of earlier releases. They are kept because saved results and shared links rely on each seed giving the same run. */
-const firstPortfolio = createRoundRobin('portfolio-1', SPARSE_STRATEGIES)
-const secondPortfolio = createRoundRobin('portfolio-2', [...SPARSE_STRATEGIES, ...DENSE_STRATEGIES])
+const portfolioV1 = createRoundRobin('portfolio-1', FEW_FAULT_STRATEGIES)
+const portfolioV2 = createRoundRobin('portfolio-2', [...FEW_FAULT_STRATEGIES, ...MANY_FAULT_STRATEGIES])
 
 /**
  * Creates a rotation of strategies that aim their faults at the network links used in a profiling run. Seeds 0 to 19 use strategies that
@@ -82,10 +82,10 @@ const createTargetedPortfolio = (name: string, table: readonly Strategy[]): Stra
   createRoundRobin(
     name,
     table.map((strategy) => ({ ...strategy, needsUsage: true })),
-    [...SPARSE_STRATEGIES, ...DENSE_STRATEGIES],
+    [...FEW_FAULT_STRATEGIES, ...MANY_FAULT_STRATEGIES],
   )
 
-const TARGETED_SPARSE_STRATEGIES = [
+const TARGETED_FEW_FAULT_STRATEGIES = [
   swarm,
   swarm,
   swarm,
@@ -99,7 +99,7 @@ const TARGETED_SPARSE_STRATEGIES = [
 ]
 
 /**
- * Replaces `DENSE_STRATEGIES` if the servers send each other nothing. Such servers elect no leader, so the `reactive` strategy, which
+ * Replaces `MANY_FAULT_STRATEGIES` if the servers send each other nothing. Such servers elect no leader, so the `reactive` strategy, which
  * injects faults at role changes, gets fewer seeds.
  */
 const LEADERLESS_STRATEGIES = [
@@ -118,24 +118,24 @@ const LEADERLESS_STRATEGIES = [
 /** The values of `seed % 20` that use the `probing` strategy, which times client requests to expose bad states. */
 const PROBING_SEED_POSITIONS = [1, 2, 9, 16, 18, 19]
 
-const withProbing = (table: readonly Strategy[]): Strategy[] =>
+const insertProbingStrategy = (table: readonly Strategy[]): Strategy[] =>
   table.map((strategy, i) => (PROBING_SEED_POSITIONS.includes(i) ? probingStrategy : strategy))
 
-const thirdPortfolio = createTargetedPortfolio('portfolio-3', [
-  ...TARGETED_SPARSE_STRATEGIES,
-  ...DENSE_STRATEGIES,
+const portfolioV3 = createTargetedPortfolio('portfolio-3', [
+  ...TARGETED_FEW_FAULT_STRATEGIES,
+  ...MANY_FAULT_STRATEGIES,
 ])
 
 /** An earlier default strategy. It generates the same plans as `portfolio`, but gets no extra client traffic after the faults. */
-const fourthPortfolio = createTargetedPortfolio(
+const portfolioV4 = createTargetedPortfolio(
   'portfolio-4',
-  withProbing([...TARGETED_SPARSE_STRATEGIES, ...DENSE_STRATEGIES]),
+  insertProbingStrategy([...TARGETED_FEW_FAULT_STRATEGIES, ...MANY_FAULT_STRATEGIES]),
 )
 
 /** The default strategy. It rotates through the other search strategies by seed, because none of them finds every bug first. @public */
 export const portfolio: Strategy = createTargetedPortfolio(
   'portfolio',
-  withProbing([...TARGETED_SPARSE_STRATEGIES, ...DENSE_STRATEGIES]),
+  insertProbingStrategy([...TARGETED_FEW_FAULT_STRATEGIES, ...MANY_FAULT_STRATEGIES]),
 )
 
 /** Maps each default strategy to its variant for systems whose servers send each other no messages. */
@@ -144,19 +144,19 @@ export const leaderlessPortfolios: ReadonlyMap<Strategy, Strategy> = new Map([
     portfolio,
     createTargetedPortfolio(
       'portfolio',
-      withProbing([...TARGETED_SPARSE_STRATEGIES, ...LEADERLESS_STRATEGIES]),
+      insertProbingStrategy([...TARGETED_FEW_FAULT_STRATEGIES, ...LEADERLESS_STRATEGIES]),
     ),
   ],
   [
-    fourthPortfolio,
+    portfolioV4,
     createTargetedPortfolio(
       'portfolio-4',
-      withProbing([...TARGETED_SPARSE_STRATEGIES, ...LEADERLESS_STRATEGIES]),
+      insertProbingStrategy([...TARGETED_FEW_FAULT_STRATEGIES, ...LEADERLESS_STRATEGIES]),
     ),
   ],
   [
-    thirdPortfolio,
-    createTargetedPortfolio('portfolio-3', [...TARGETED_SPARSE_STRATEGIES, ...LEADERLESS_STRATEGIES]),
+    portfolioV3,
+    createTargetedPortfolio('portfolio-3', [...TARGETED_FEW_FAULT_STRATEGIES, ...LEADERLESS_STRATEGIES]),
   ],
 ])
 
@@ -165,9 +165,9 @@ export const leaderlessPortfolios: ReadonlyMap<Strategy, Strategy> = new Map([
  * the run, all seeds use strategies that plan faults in advance.
  */
 export function adaptStrategy(strategy: Strategy, parts: ScenarioOptions): Strategy {
-  if (![portfolio, secondPortfolio, thirdPortfolio, fourthPortfolio].includes(strategy)) return strategy
-  if (getLiveNemeses(parts).length === 0) return firstPortfolio
-  return strategy === secondPortfolio ? strategy : (getHosting(parts).portfolio?.(parts) ?? strategy)
+  if (![portfolio, portfolioV2, portfolioV3, portfolioV4].includes(strategy)) return strategy
+  if (getDeferrableNemeses(parts).length === 0) return portfolioV1
+  return strategy === portfolioV2 ? strategy : (getHosting(parts).portfolio?.(parts) ?? strategy)
 }
 
 /** Injects one typical production outage per seed. It applies only to real programs; other scenarios get the plans of `swarm`. */
@@ -189,7 +189,7 @@ export const strategies: readonly Strategy[] = [
     probingStrategy,
     incidentsStrategy,
   ],
-  ...[firstPortfolio, secondPortfolio, thirdPortfolio, fourthPortfolio],
+  ...[portfolioV1, portfolioV2, portfolioV3, portfolioV4],
 ]
 
 /** Returns the strategy of that name. @throws InputError for an unknown name @public */

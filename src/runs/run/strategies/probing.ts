@@ -1,7 +1,7 @@
 import { PendingOperations } from '../pending-operations.js'
 import { getPlanFields, createPlan } from '../plan.js'
 import { createLiveStrategy } from './live.js'
-import { canMoveOperations } from './scheduled.js'
+import { canRescheduleRequests } from './scheduled.js'
 import type { Strategy } from './strategy.js'
 
 const faultStrategy = createLiveStrategy('probing')
@@ -14,7 +14,8 @@ export const probingStrategy: Strategy = {
     const plan = faultStrategy.plan(seed, site)
     const fields = getPlanFields(plan)
     const { parts, usage, sendsAll } = site
-    const isFree = !sendsAll && canMoveOperations(parts) && !(fields.operations instanceof PendingOperations)
+    const isFree =
+      !sendsAll && canRescheduleRequests(parts) && !(fields.operations instanceof PendingOperations)
     if (usage === undefined || !fields.live || !isFree) return plan
     return createPlan({ ...fields, supply: { ...usage.requests, from: 0 } })
   },

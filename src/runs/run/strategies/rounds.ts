@@ -1,10 +1,10 @@
 import { drawLogUniform } from '../../../engine/faults/kinds/kind.js'
 import type { LinkUsage } from '../../../engine/faults/link-usage.js'
 import { type RandomStream, RandomStreams } from '../../../engine/kernel/index.js'
-import { withOperationsMoved } from '../pending-operations.js'
+import { mapOperationTimes } from '../pending-operations.js'
 import { getPlanFields, createPlan } from '../plan.js'
 import { createLiveStrategy } from './live.js'
-import { canMoveOperations } from './scheduled.js'
+import { canRescheduleRequests } from './scheduled.js'
 import type { Strategy } from './strategy.js'
 
 const faultStrategy = createLiveStrategy('rounds')
@@ -23,10 +23,10 @@ export const roundsStrategy: Strategy = {
     const { parts, usage } = site
     const plan = faultStrategy.plan(seed, site)
     const random = new RandomStreams(seed).get('plan/bursts')
-    if (usage === undefined || !canMoveOperations(parts) || !random.chance(BURST_PROBABILITY)) return plan
+    if (usage === undefined || !canRescheduleRequests(parts) || !random.chance(BURST_PROBABILITY)) return plan
     const fields = getPlanFields(plan)
     const move = drawBursts(random, usage, parts.duration, fields.operations.length)
-    return createPlan({ ...fields, operations: withOperationsMoved(fields.operations, move) })
+    return createPlan({ ...fields, operations: mapOperationTimes(fields.operations, move) })
   },
 }
 

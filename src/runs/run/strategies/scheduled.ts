@@ -44,7 +44,7 @@ export const pct = scheduled(swarm, 'pct')
 export const pos = scheduled(swarm, 'pos')
 
 /** The maximum delay that a schedule adds to a message, as a multiple of the median latency. */
-const MAX_WINDOW_IN_LATENCIES = 8
+const MAX_DELAY_TO_LATENCY_RATIO = 8
 
 const MAX_PCT_DEPTH = 6
 
@@ -61,7 +61,7 @@ export function canDelayMessages(parts: ScenarioOptions): boolean {
 }
 
 /** Returns whether strategies may send the requests of a workload at other times. */
-export const canMoveOperations = (parts: ScenarioOptions): boolean =>
+export const canRescheduleRequests = (parts: ScenarioOptions): boolean =>
   canDelayMessages(parts) && parts.clients?.workload.keepsTimes !== true
 
 /**
@@ -71,7 +71,7 @@ export const canMoveOperations = (parts: ScenarioOptions): boolean =>
 export function drawSchedule(random: RandomStream, parts: ScenarioOptions, kind: Schedule['kind']): Schedule {
   const window =
     Math.round(
-      Math.max(1, getMedianLatency(parts)) * drawLogUniform(random, 1, MAX_WINDOW_IN_LATENCIES) * 10,
+      Math.max(1, getMedianLatency(parts)) * drawLogUniform(random, 1, MAX_DELAY_TO_LATENCY_RATIO) * 10,
     ) / 10
   if (kind === 'pos') return { kind, window }
   const isLarge = parts.servers.count + (parts.clients?.count ?? 0) > MAX_NODES_FOR_PRIORITY_CHANGES

@@ -1,5 +1,5 @@
 import { formatValue } from '../../../engine/input/index.js'
-import { DIGEST_RECORDS_KEY } from '../../../engine/kernel/disk.js'
+import { RECORDS_TO_HASH_KEY } from '../../../engine/kernel/disk.js'
 import { type Disk, type Env, seal } from '../../../engine/kernel/index.js'
 import { ON_DISK_LABEL, DISPLAY_VALUE, PREVIOUS_VALUE_KEY } from '../../../engine/kernel/shown-as.js'
 import { executeOnce, type SessionTable } from './session-table.js'
@@ -8,7 +8,7 @@ import {
   type StoredResults,
   createEmptyResults,
   readStoredResults,
-  serializeRecent,
+  serializeRecentSessions,
   addSession,
 } from './stored-results.js'
 
@@ -138,8 +138,8 @@ export class Durable<T> {
 
 function buildRecords(value: unknown, answers: StoredResults | undefined): unknown[] {
   if (answers === undefined) return [value]
-  const { whole, plain } = serializeRecent(answers)
-  return Object.defineProperty([value, whole], DIGEST_RECORDS_KEY, { value: [value, plain] })
+  const { whole, plain } = serializeRecentSessions(answers)
+  return Object.defineProperty([value, whole], RECORDS_TO_HASH_KEY, { value: [value, plain] })
 }
 
 function assertSoleWriter(durable: object, file: string): void {

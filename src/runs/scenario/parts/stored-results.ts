@@ -67,7 +67,7 @@ interface TableMetadata {
 }
 
 /** Returns the record that stores the recent sessions (`whole`), and the same record in the format of version 1.1 (`plain`). */
-export function serializeRecent({ recent, written }: StoredResults): {
+export function serializeRecentSessions({ recent, written }: StoredResults): {
   readonly whole: object
   readonly plain: SessionTable
 } {

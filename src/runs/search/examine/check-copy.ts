@@ -4,7 +4,7 @@ import {
   type ObservedRead,
   type ReadObserver,
 } from '../../../checks/check/altered/read-interceptor.js'
-import { NODE_LABEL, PropertyPath } from '../../../checks/check/altered/property-path.js'
+import { NODE_PATH_DESCRIPTION, PropertyPath } from '../../../checks/check/altered/property-path.js'
 import { isUnusableCheck } from '../../../checks/check/return-values.js'
 import type { Check, Monitor, NodeView, Note, RunEnd, RunView } from '../../../checks/check/index.js'
 
@@ -15,7 +15,7 @@ export type EventHookName = 'changed' | 'wrote' | 'noted' | 'sent' | 'received' 
  * one-element array, so that falsifying the array can drop or duplicate the event.
  */
 export class FieldPathRoots {
-  readonly node = new PropertyPath('node', undefined, NODE_LABEL)
+  readonly node = new PropertyPath('node', undefined, NODE_PATH_DESCRIPTION)
   readonly run = new PropertyPath('run', undefined, 'the run')
   readonly moment = new PropertyPath('moment', undefined, 'the moment')
   readonly end = new PropertyPath('end', undefined, 'the end of the run')

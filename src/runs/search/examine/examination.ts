@@ -1,9 +1,9 @@
 import { formatCount } from '../../../engine/input/format-count.js'
-import { NO_HINTS } from '../../../checks/check/altered/alterations.js'
+import { NO_ALTERATION_HINTS } from '../../../checks/check/altered/alterations.js'
 import type { ReadObserver } from '../../../checks/check/altered/read-interceptor.js'
 import type { PropertyPath } from '../../../checks/check/altered/property-path.js'
 import type { Check, Monitor, NodeView, RunEnd, RunView } from '../../../checks/check/index.js'
-import { withCode } from '../../../engine/input/index.js'
+import { appendWarningCode } from '../../../engine/input/index.js'
 import { RandomStreams } from '../../../engine/kernel/index.js'
 import type { OuterStateSnapshot } from '../verify/outer-state.js'
 import { type AlterationAttempt, AlterationPlanner } from './alteration-planner.js'
@@ -37,7 +37,10 @@ export class CheckExamination {
   readonly misuses: DataMisuseDetector
   private readonly roots = new FieldPathRoots()
   private readonly changes = new StateChangeDetector()
-  private readonly attempts = new AlterationPlanner(new RandomStreams(0).get('altered data'), NO_HINTS)
+  private readonly attempts = new AlterationPlanner(
+    new RandomStreams(0).get('altered data'),
+    NO_ALTERATION_HINTS,
+  )
   /** The field paths that the check has read with real data. */
   private readonly read = new Set<PropertyPath>()
   private hasFailed = false
@@ -158,7 +161,7 @@ export class CheckExamination {
       check.origin?.functions.some((one) => /\basync\b/.test(Function.prototype.toString.call(one)))
     )
       return [
-        withCode(
+        appendWarningCode(
           'async-in-check',
           `the check ${check.name} contains an async function. Its promise counts as true, and checks must be synchronous${place}`,
         ),
@@ -179,7 +182,7 @@ export class CheckExamination {
           : `: it has passed with ${formatCount(attempts.count, 'alteration')} of its data`
       const answer = this.wrongAnswer === undefined ? '' : `. With altered data, it ${this.wrongAnswer}`
       return [
-        withCode(
+        appendWarningCode(
           'check-cannot-fail',
           `the check ${check.name} may be unable to fail${tried}. ${hasRead}${answer}${place}`,
         ),
@@ -188,7 +191,7 @@ export class CheckExamination {
     if (!this.seemsConstant || this.runs < this.mostRuns || (this.mostRuns < 5 && this.system.hasActed))
       return []
     return [
-      withCode(
+      appendWarningCode(
         'check-sees-no-change',
         `the check ${check.name} has seen no change in ${this.runs} runs, so they may test nothing. ${hasRead}${place}`,
       ),

@@ -1,12 +1,16 @@
 /** Detects checks that read nonexistent fields or otherwise misuse their data. Each misuse can make a check pass, but may be intended. */
-import type { DataUseKind } from '../../../checks/check/altered/read-interceptor.js'
-import { ITEMS_SEGMENT, NODE_LABEL, type PropertyPath } from '../../../checks/check/altered/property-path.js'
+import type { SpecialAccessKind } from '../../../checks/check/altered/read-interceptor.js'
+import {
+  ANY_ITEM_PATH_SEGMENT,
+  NODE_PATH_DESCRIPTION,
+  type PropertyPath,
+} from '../../../checks/check/altered/property-path.js'
 import type { NodeView } from '../../../checks/check/index.js'
 import {
   parseStackFrame,
   findSimilarWord,
   formatFrameLocation,
-  withCode,
+  appendWarningCode,
 } from '../../../engine/input/index.js'
 import { isOwnCode, findPackageFolder } from '../../../engine/kernel/own-code.js'
 import { OPTIONAL_FIELDS, type SystemCode } from './source-hints.js'
@@ -16,7 +20,7 @@ const NODE_FIELDS_HINT =
 
 /** A data access that the user's check has made. */
 interface DataAccess {
-  readonly use: DataUseKind
+  readonly use: SpecialAccessKind
   readonly path: PropertyPath
   readonly key: string
   readonly place: string
@@ -38,11 +42,11 @@ export class DataMisuseDetector {
     private readonly system: SystemCode,
   ) {}
 
-  used(use: DataUseKind, path: PropertyPath, holder: object, key: string, trap: object): void {
+  used(use: SpecialAccessKind, path: PropertyPath, holder: object, key: string, trap: object): void {
     if (use === 'opaque') return void (this.isOpaque = true)
     let seen = this.seen.get(path)
     if (seen === undefined) this.seen.set(path, (seen = new Set()))
-    const id = path.key === ITEMS_SEGMENT && use === 'missing' ? use : `${use} ${key}`
+    const id = path.key === ANY_ITEM_PATH_SEGMENT && use === 'missing' ? use : `${use} ${key}`
     if (seen.has(id)) return
     seen.add(id)
     const place = findAccessLocation(trap)
@@ -82,12 +86,12 @@ export class DataMisuseDetector {
         return this.problemOfField(found)
       case 'disk':
         if (this.written.has(key) || this.system.hasText(key)) return undefined
-        return [`reads "${key}"`, withCode('check-unknown-file', '. No node has written this file')]
+        return [`reads "${key}"`, appendWarningCode('check-unknown-file', '. No node has written this file')]
       case 'method':
         if (!this.system.isProcess(path) || this.seen.get(path)!.has(`call ${key}`)) return undefined
         return [
           `reads the method ${key}`,
-          withCode(
+          appendWarningCode(
             'check-method-not-called',
             '. It never calls the method, so it gets the function instead of the return value',
           ),
@@ -96,18 +100,21 @@ export class DataMisuseDetector {
         return path.isProcess || path.isState
           ? [
               `changes ${name}`,
-              withCode('check-mutates-state', '. A check must only read, so work on a copy'),
+              appendWarningCode('check-mutates-state', '. A check must only read, so work on a copy'),
             ]
           : undefined
       case 'keys':
         return [
           `lists the fields of ${name}`,
-          withCode('check-collection-fields', '. A Map or a Set has no fields; call its values() method'),
+          appendWarningCode(
+            'check-collection-fields',
+            '. A Map or a Set has no fields; call its values() method',
+          ),
         ]
       case 'promise':
         return [
           `gives an async function to ${key}`,
-          withCode('async-in-check', '. Its promise counts as true, and checks must be synchronous'),
+          appendWarningCode('async-in-check', '. Its promise counts as true, and checks must be synchronous'),
         ]
       default:
         return undefined
@@ -116,14 +123,14 @@ export class DataMisuseDetector {
 
   private problemOfField({ path, key, others }: DataAccess): [string, string] | undefined {
     const parent = path.parent!
-    if (path.exists || path.key === ITEMS_SEGMENT) return undefined
+    if (path.exists || path.key === ANY_ITEM_PATH_SEGMENT) return undefined
     if (parent.what !== undefined) {
       if (OPTIONAL_FIELDS.has(key)) return undefined
       return [
         `reads "${key}" of ${parent.what}`,
-        withCode(
+        appendWarningCode(
           'check-unknown-field',
-          `. It has only ${parent.what === NODE_LABEL ? NODE_FIELDS_HINT : others.join(', ')}`,
+          `. It has only ${parent.what === NODE_PATH_DESCRIPTION ? NODE_FIELDS_HINT : others.join(', ')}`,
         ),
       ]
     }
@@ -133,14 +140,14 @@ export class DataMisuseDetector {
       if (!near || this.system.maySet(path)) return undefined
       return [
         `reads the unknown field "${path.text}"`,
-        withCode('check-unknown-field', `. Did you mean "${near}"?`),
+        appendWarningCode('check-unknown-field', `. Did you mean "${near}"?`),
       ]
     }
     if (this.system.fields.has(path.text) || this.system.maySet(path)) return undefined
     const known = [...this.system.fieldsOfServers].slice(0, 12).join(', ')
     return [
       `reads "${path.text}"`,
-      withCode(
+      appendWarningCode(
         'check-unknown-field',
         `, and no process has had this field${known && ` (servers have: ${known})`}. Correct the name, or give the field a value when the process is created`,
       ),

@@ -2,7 +2,7 @@
 import type { ExtraFaultContext } from '../../run/further/allowed-faults.js'
 import type { FaultSearchBase } from '../../run/further/extra-fault-search.js'
 import type { Plan } from '../../run/index.js'
-import { PROBE_PERIOD } from '../../run/live-clients.js'
+import { PROBE_INTERVAL_IN_TIMEOUTS } from '../../run/live-clients.js'
 import { getFixedSettings, applyFixedSettings } from '../../scenario/fixed-settings.js'
 import { findLaterRequests } from './later-requests.js'
 
@@ -35,7 +35,7 @@ export function extendPlan(
       ),
       operations: [...own, ...later.map((operation) => ({ ...operation, at: from }))],
       supply: { ...requests, from, onlyProbes: true },
-      duration: Math.min(longest, Math.ceil(end + PROBE_PERIOD * timeout)),
+      duration: Math.min(longest, Math.ceil(end + PROBE_INTERVAL_IN_TIMEOUTS * timeout)),
     },
   }
 }

@@ -4,9 +4,9 @@ import { clientIds, type ScenarioOptions } from '../../scenario/index.js'
 import { MAX_EXTRA_CLIENTS, addExtraClients } from '../../scenario/node-ids.js'
 
 /** The first sequence number for regenerated requests. It is high to avoid collisions with the other requests of a run. */
-const FIRST_RENEWED_REQUEST = 100_000
+const FIRST_REGENERATED_REQUEST_ID = 100_000
 /** The first sequence number for the requests of duplicated clients. It is separate, because their operation ids may repeat those of regenerated requests. */
-const FIRST_DUPLICATE_REQUEST = 2 * FIRST_RENEWED_REQUEST
+const FIRST_DUPLICATE_REQUEST_ID = 2 * FIRST_REGENERATED_REQUEST_ID
 
 /** The extra clients of a stored plan (`plan.crowd`). The workload generates no operations for them, so similar plans keep the stored operations. */
 export class ExtraClients {
@@ -27,7 +27,7 @@ export class ExtraClients {
    * Returns the operation with a newly generated, unique input. The input is generated under the name of a regular client, because the
    * workload may not know the extra clients.
    */
-  renewed(operation: PlannedOperation, first = FIRST_RENEWED_REQUEST): PlannedOperation {
+  renewed(operation: PlannedOperation, first = FIRST_REGENERATED_REQUEST_ID): PlannedOperation {
     const { parts, own } = this
     const { id } = operation
     const input = parts.clients!.workload.probe({
@@ -52,7 +52,7 @@ export class ExtraClients {
       const client = ids.at(ids.indexOf(one.client) + this.own.length + size)
       return client === undefined
         ? []
-        : this.renewed({ ...one, client, id: lastId + 1 + i }, FIRST_DUPLICATE_REQUEST)
+        : this.renewed({ ...one, client, id: lastId + 1 + i }, FIRST_DUPLICATE_REQUEST_ID)
     })
     return { ...plan, crowd, operations: [...plan.operations, ...added] }
   }

@@ -3,7 +3,7 @@
  * in its workload is found by comparing request inputs.
  */
 import { isSameData } from '../../../engine/trace/same-data.js'
-import { getMovableOperations } from '../../run/further/allowed-faults.js'
+import { getReschedulableRequests } from '../../run/further/allowed-faults.js'
 import type { PlannedOperation } from '../../run/index.js'
 import { clientIds, type ScenarioOptions } from '../../scenario/index.js'
 import { SAMPLED_SEEDS } from './similar-plans.js'
@@ -22,7 +22,7 @@ export function findLaterRequests(
   parts: ScenarioOptions,
   seed: number,
 ): PlannedOperation[] {
-  const own = getMovableOperations(parts, seed)
+  const own = getReschedulableRequests(parts, seed)
   if (own.length === 0) return []
   const plans = new Map([[seed, own]])
   const clients = clientIds(parts)
@@ -30,7 +30,7 @@ export function findLaterRequests(
     const earlier = filterByClient(sent, client)
     const mayBeSimplified = parts.clients?.workload.simpler !== undefined
     for (const origin of mayBeSimplified ? [seed] : listSourceSeeds(seed)) {
-      if (!plans.has(origin)) plans.set(origin, getMovableOperations(parts, origin))
+      if (!plans.has(origin)) plans.set(origin, getReschedulableRequests(parts, origin))
       const drawn = plans.get(origin)!
       // Shrinking may have renamed the client.
       for (const name of new Set([client, ...clients])) {

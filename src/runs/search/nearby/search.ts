@@ -2,7 +2,7 @@
 import * as v from 'valibot'
 import type { Violation } from '../../../checks/check/index.js'
 import { InputError, toSchemaError } from '../../../engine/input/index.js'
-import { runWithTrapsKept } from '../../../engine/kernel/guard/guard.js'
+import { runWithGlobalsPatched } from '../../../engine/kernel/guard/guard.js'
 import { waitForMacrotask } from '../../../engine/kernel/macrotask.js'
 import type { Plan, RunResult } from '../../run/index.js'
 import { planSchema } from '../../run/plan.js'
@@ -16,7 +16,7 @@ import { createViolationMatcher } from '../shrink/same-violation.js'
 import { digestOf } from '../../../engine/trace/index.js'
 import { getExtraFaultContext } from '../../run/further/allowed-faults.js'
 import { ExtraFaultSearch } from '../../run/further/extra-fault-search.js'
-import { surveyRun } from '../../run/further/survey.js'
+import { runAndObserve } from '../../run/further/survey.js'
 import { addExtraFaultCounts, type ExtraFaultCounts } from '../../run/further/extra-fault-counts.js'
 import { toStoryRelativeTimes } from '../../run/story/plan-times.js'
 import { MAX_WORK, estimateWork } from '../../run/work.js'
@@ -95,7 +95,7 @@ const REPEAT_SEARCH_WORK = MAX_WORK / 6
  * Multiplies the estimated cost of runs of a `cluster` scenario. Its nodes load modules and await storage, which the event count does
  * not reflect.
  */
-const MEMBER_WORK_FACTOR = 4
+const CLUSTER_RUN_COST_FACTOR = 4
 /** The number of runs that regenerate a full, unshrunk plan from the failure's original seed before new seeds are tried. */
 const ORIGINAL_SEED_RUNS = 2
 /** The maximum number of steps at which additional faults are tried, before and after the last step of the original failure. */
@@ -177,7 +177,7 @@ class RegressionSearch {
     const first = [await this.attempt(withCurrentStorage(storedPlan(this.failure)))]
     if (fix?.plan !== undefined) first.push(...(await this.attemptIfItFits(fix.plan)))
     const isUnchanged = fix !== undefined && (await this.isUnchanged(fix, first))
-    if (!isUnchanged) await runWithTrapsKept(() => this.search(first))
+    if (!isUnchanged) await runWithGlobalsPatched(() => this.search(first))
     const tally = [...this.around.values()].reduce<ExtraFaultCounts | undefined>(
       (sum, one) => (one?.faults.tally.singles ? addExtraFaultCounts(sum, one.faults.tally) : sum),
       undefined,
@@ -338,7 +338,7 @@ class RegressionSearch {
       subject: this.subject,
       mostSteps: MAX_STEPS,
     }
-    const base = await surveyRun(centre, centre.plan)
+    const base = await runAndObserve(centre, centre.plan)
     // If faults and requests may be combined freely, a shrunk plan is as valid as a generated one. A violation of any check is then a real
     // bug.
     const mixes = typeof parts.faults === 'function' && parts.faults.mixes === true
@@ -393,7 +393,7 @@ class RegressionSearch {
   private async evaluate(result: RunResult, countsAll: boolean): Promise<void> {
     const { confirms, onRun } = this.options
     const hasMembers = !this.isCostly && result.plan.nodeDefaults !== undefined
-    const work = estimateWork(result, this.isCostly) * (hasMembers ? MEMBER_WORK_FACTOR : 1)
+    const work = estimateWork(result, this.isCostly) * (hasMembers ? CLUSTER_RUN_COST_FACTOR : 1)
     this.work += work
     this.runs++
     onRun?.(this.runs, Math.min(1, this.work / this.mostWork))

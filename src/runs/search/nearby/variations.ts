@@ -1,5 +1,5 @@
 /** Random mutations of a stored failure's plan. They produce the similar plans that test whether a bug is really fixed. */
-import { canFollowEffects } from '../../../engine/faults/fault.js'
+import { supportsAfterEffects } from '../../../engine/faults/fault.js'
 import type { Fault } from '../../../engine/faults/index.js'
 import { drawLogUniform } from '../../../engine/faults/kinds/kind.js'
 import type { RandomStream } from '../../../engine/kernel/index.js'
@@ -98,7 +98,7 @@ const moveOperation: PlanVariation = (plan, site) => {
 }
 
 const moveCrashPoint: PlanVariation = (plan, site) => {
-  const fault = pickNearFocus(plan.faults.filter(canFollowEffects), ({ at }) => at, site)
+  const fault = pickNearFocus(plan.faults.filter(supportsAfterEffects), ({ at }) => at, site)
   if (fault === undefined || (fault.afterEffects === undefined && !site.claims.mixes)) return undefined
   const afterEffects = Math.max(1, (fault.afterEffects ?? 2) + site.random.int(-2, 4))
   return { ...plan, faults: replaceItem<Fault>(plan.faults, fault, { ...fault, afterEffects }) }

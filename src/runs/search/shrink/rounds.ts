@@ -1,5 +1,5 @@
 /** The order of the passes of shrinking, and their shares of the budget. */
-import { getMinimalLoad } from '../../run/under-load.js'
+import { getFallbackLoadMode } from '../../run/under-load.js'
 import type { Fault } from '../../../engine/faults/index.js'
 import { GO_TEST } from '../../../engine/faults/kinds/settings.js'
 import { MAX_WORK } from '../../run/work.js'
@@ -12,7 +12,12 @@ import {
   retryWithLongerRun,
 } from './passes/large-pieces.js'
 import { keepOnlyCauses } from './passes/causes.js'
-import { removeRandomTiming, reduceRandomDecisions, reduceSplitWrites, reseed } from './passes/decisions.js'
+import {
+  removeRandomTiming,
+  reduceRandomDecisions,
+  reduceSplitWrites,
+  shrinkWithOtherSeeds,
+} from './passes/decisions.js'
 import { shrinkGoroutineDelays } from './passes/go-delays.js'
 import { removeIdleEvents } from './passes/idle-events.js'
 import {
@@ -56,7 +61,7 @@ export async function shrinkAndVerify(
   }
   // First try to minimise the client traffic that continues after the faults end. It makes every run longer, and few failures need it.
   const { load } = reduction.plan
-  const least = getMinimalLoad(reduction.parts)
+  const least = getFallbackLoadMode(reduction.parts)
   if (load !== undefined && load !== least) await reduction.takePlan({ load: least })
   const ending = await (runs < MIN_RUNS_FOR_WALK ? reduceFully : reduceWithWalks)(reduction, attempts)
   return verifyMinimal(ending, reduction, attempts)
@@ -157,7 +162,7 @@ async function simplifyWalkResult(reduction: ShrinkState, attempts: ShrinkAttemp
   for (;;) {
     const ending = await reduceFully(reduction, attempts, false)
     const { steps } = reduction
-    if (isReadable(reduction.plan)) await reseed(reduction)
+    if (isReadable(reduction.plan)) await shrinkWithOtherSeeds(reduction)
     if (attempts.stopped) return STOPPED_STATUS
     if (reduction.steps === steps) return ending
   }
@@ -243,11 +248,11 @@ async function runShrinkRound(
     await reduceEvents(reduction)
   } else await keepOnlyCauses(reduction, attempts)
   await shortenLongPlan(reduction)
-  if (reseeds) await reseed(reduction)
+  if (reseeds) await shrinkWithOtherSeeds(reduction)
   await reduceEvents(reduction)
   // Remove random message timing first, so that the simplification passes below have less to do.
   await removeRandomTiming(reduction)
-  if (reseeds) await reseed(reduction)
+  if (reseeds) await shrinkWithOtherSeeds(reduction)
   attempts.grant(REMOVAL_BUDGET_SHARE)
   await simplifyPlan(reduction)
   await reduceRandomDecisions(reduction)

@@ -1,6 +1,6 @@
 import type { Violation } from '../../../checks/check/index.js'
 import { invalidValue } from '../../../engine/input/index.js'
-import { runWithTrapsKept } from '../../../engine/kernel/guard/guard.js'
+import { runWithGlobalsPatched } from '../../../engine/kernel/guard/guard.js'
 import { realClock } from '../../../engine/kernel/guard/fake-timers.js'
 import type { Plan, RunResult } from '../../run/index.js'
 import type { Mutant, Parameters, Scenario } from '../../scenario/index.js'
@@ -179,7 +179,7 @@ export async function shrinkTraced(
     const reducing = (): Promise<ShrinkStatus> => shrinkAndVerify(own, attempts, runs)
     // For speed, the patches that detect calls such as `Date.now()` stay installed between runs. Real programs modify built-in objects too,
     // so with them each run installs the patches again.
-    const ending = await (attempts.isCostly ? reducing() : runWithTrapsKept(reducing))
+    const ending = await (attempts.isCostly ? reducing() : runWithGlobalsPatched(reducing))
     return record((ending.stopped ? own.smallest : own).current, ending)
   }
   const confirmed = await shrinking()

@@ -4,7 +4,7 @@
  * see what these extra runs change.
  */
 import type { Violation } from '../../../checks/check/index.js'
-import { withCode } from '../../../engine/input/index.js'
+import { appendWarningCode } from '../../../engine/input/index.js'
 import { createProcess, type Env } from '../../../engine/kernel/index.js'
 import { type BatchHooks, runInOwnMacrotasks } from '../../../engine/kernel/macrotask.js'
 import { getClusterMetadata, isHosted } from '../../../engine/kernel/member-state.js'
@@ -82,7 +82,7 @@ export class MemberSharingDetector implements BatchHooks {
     const untested = [...this.unassignable, ...this.state.tooLarge]
     return untested.length === 0
       ? undefined
-      : withCode(
+      : appendWarningCode(
           'shared-state-untested',
           `members change ${formatVariables(untested)}. Whether that carries data between them could not be tested. To be sure, ${LOAD_MODULE_REMEDY}`,
         )
@@ -95,7 +95,7 @@ export class MemberSharingDetector implements BatchHooks {
       changed.length === 0
         ? 'a module or a package may keep'
         : formatVariablesWithVerb(changed, 'keeps', 'keep')
-    return withCode(
+    return appendWarningCode(
       'module-keeps-state',
       `${what} state from one run to the next. If that changes the runs of members, ${LOAD_MODULE_REMEDY}`,
     )

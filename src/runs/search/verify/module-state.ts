@@ -1,6 +1,6 @@
 /** Finds the module variables and objects that given functions can reach and have changed, including those in packages. */
 import { isObjectOrFunction } from '../../../engine/input/is-object.js'
-import { isSavedClockOrRandom } from '../../../engine/kernel/guard/saved-calls.js'
+import { isClockOrRandomReference } from '../../../engine/kernel/guard/saved-calls.js'
 import { unwrapFunction } from '../../../engine/kernel/guard/wrappers.js'
 import { SnapshotBudget, takeFullSnapshot, type ObjectSnapshot, takeSnapshot } from './object-snapshot.js'
 import { isModule, ScopeInspector, type ScopeVariables } from './scopes.js'
@@ -236,7 +236,7 @@ export class ModuleState {
   }
 
   private lookForSaved(value: unknown, holder?: object): void {
-    this.hasSavedClock ||= unwrapFunction(value) === value && isSavedClockOrRandom(value, holder)
+    this.hasSavedClock ||= unwrapFunction(value) === value && isClockOrRandomReference(value, holder)
   }
 }
 

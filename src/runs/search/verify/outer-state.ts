@@ -1,5 +1,5 @@
 import { isObjectOrFunction } from '../../../engine/input/is-object.js'
-import { isSavedClockOrRandom } from '../../../engine/kernel/guard/saved-calls.js'
+import { isClockOrRandomReference } from '../../../engine/kernel/guard/saved-calls.js'
 import { configure, type Parameters, type Scenario } from '../../scenario/index.js'
 import { SnapshotBudget, type ObjectSnapshot, takeSnapshot } from './object-snapshot.js'
 import { IsolatedObjectView } from './private-view.js'
@@ -242,7 +242,7 @@ export class OuterStateSnapshot {
         this.holders.set(value, { name, by, parent, contents })
         for (const [key, inner] of contents.entries)
           if (isObjectOrFunction(inner)) waiting.push([inner, formatFieldPath(name, key, inner), by, value])
-        this.reachesSaved ||= contents.entries.some(([, inner]) => isSavedClockOrRandom(inner, value))
+        this.reachesSaved ||= contents.entries.some(([, inner]) => isClockOrRandomReference(inner, value))
         continue
       }
       const source = Function.prototype.toString.call(value)
@@ -258,7 +258,7 @@ export class OuterStateSnapshot {
   private lookForSaved(mentioned: readonly unknown[], source: string): void {
     for (const value of mentioned) {
       if (typeof value !== 'function') continue
-      this.reachesSaved ||= isSavedClockOrRandom(value)
+      this.reachesSaved ||= isClockOrRandomReference(value)
       for (const key of Object.keys(value))
         if (source.includes(`.${key}(`)) this.methods.push(Object.getOwnPropertyDescriptor(value, key)?.value)
     }

@@ -1,7 +1,7 @@
 /** Tests that passing runs are reproducible. A pass that depends on more than its seed says nothing about the next run of that seed. */
-import { findSavedCall } from '../../../engine/kernel/guard/saved-calls.js'
+import { findNondeterministicCall } from '../../../engine/kernel/guard/saved-calls.js'
 import { run, tracingRunner } from '../../run/run.js'
-import { isStacklessSeed } from '../../run/stack-sampling.js'
+import { skipsStackTraces } from '../../run/stack-sampling.js'
 import { type RunSummary, summarize } from '../../run/run-result.js'
 import type { Scenario } from '../../scenario/index.js'
 import type { CampaignResult } from '../campaign-result.js'
@@ -153,7 +153,7 @@ export class Repetition {
       if (runs.every(({ digest, verdict }) => digest === runs[0].digest && verdict === runs[0].verdict))
         continue
       // This seed first ran with stack traces off, for speed. That alone changes a run that sends or logs a stack, so retry in the same mode.
-      if (isStacklessSeed(seed) && (await this.repeatsWithoutStacks(first))) continue
+      if (skipsStackTraces(seed) && (await this.repeatsWithoutStacks(first))) continue
       const failure = await this.explained(first, origin)
       if (failure !== undefined) return failure
     }
@@ -167,7 +167,7 @@ export class Repetition {
   /** Looks for a handler that calls a real clock or random source through a saved reference. Equal runs do not rule that out: a clock may change the run only once a minute. */
   private async calling(): Promise<RunSummary | undefined> {
     let last: RunSummary | undefined
-    const call = await findSavedCall(async (isFound) => {
+    const call = await findNondeterministicCall(async (isFound) => {
       for (const seed of [...this.early].sort((a, b) => a - b))
         if (!isFound() && !this.options.signal?.aborted) last = await this.run(seed)
     })
@@ -178,7 +178,7 @@ export class Repetition {
   private async explained(first: RunSummary, origin: RunProvenance): Promise<RunSummary | undefined> {
     const { seed, software } = first
     const head = 'a second run of this seed differed'
-    const call = await findSavedCall(() => this.run(seed))
+    const call = await findNondeterministicCall(() => this.run(seed))
     if (call?.byHandler) return markNondeterministic(first, `${head}: ${call.sentence}`)
     const { differences, result } = await runTwice(this.scenario, this.optionsOf(seed))
     const [difference] = differences

@@ -1,5 +1,5 @@
 import { type Env, type Process, type ProcessFactory, RandomStream } from '../../../engine/kernel/index.js'
-import { findSavedCall } from '../../../engine/kernel/guard/saved-calls.js'
+import { findNondeterministicCall } from '../../../engine/kernel/guard/saved-calls.js'
 import { getClusterMetadata } from '../../../engine/kernel/member-state.js'
 import { createProcess } from '../../../engine/kernel/process.js'
 import {
@@ -139,7 +139,9 @@ export async function verifyRun(scenario: Scenario, options: VerifyOptions): Pro
     differences.length > 0 ||
     (OuterStateSnapshot.latest(scenario, options.parameters)?.reachesSaved === true &&
       !getHosting(scenario.options(result.parameters)).isIsolated)
-  const call = isSuspected ? await findSavedCall(() => run(scenario, { ...options, quiet: true })) : undefined
+  const call = isSuspected
+    ? await findNondeterministicCall(() => run(scenario, { ...options, quiet: true }))
+    : undefined
   const reasons = [
     ...result.violations.flatMap(({ check, message }) => (check === 'determinism' ? message : [])),
     ...(call?.byHandler ? [call.sentence] : []),

@@ -1,6 +1,6 @@
 /** Describes the outcomes of Go tests: in the words of `go test`, as JSON and as JUnit XML. */
 import { stripVTControlCharacters } from 'node:util'
-import { getDelayLocation, getHarmlessDelay } from '../../../engine/faults/kinds/settings.js'
+import { getDelayLocation, getMaxTolerableDelay } from '../../../engine/faults/kinds/settings.js'
 import type { SavedFailure } from '../../../tools/campaign/saved-failure.js'
 import { replayCommand } from '../../../tools/files/quoted.js'
 import { junitXml, type TestCase } from '../../../tools/report/junit.js'
@@ -37,7 +37,7 @@ function delaysOf({ failure, shrunk }: SavedFailure): {
   const lines = plan.faults.flatMap((one) =>
     one.fault === 'setting' ? { place: getDelayLocation(one), ms: Number(one.value) } : [],
   )
-  return { lines, isLong: lines.some(({ ms }) => ms > getHarmlessDelay(Number(parameters.period))) }
+  return { lines, isLong: lines.some(({ ms }) => ms > getMaxTolerableDelay(Number(parameters.period))) }
 }
 
 function delayLines(kept: SavedFailure): string[] {
@@ -48,7 +48,7 @@ function delayLines(kept: SavedFailure): string[] {
     return [
       `Goroutines could be delayed at ${amount(lines.length, 'line')}. Shrinking finds those that matter.`,
     ]
-  const short = getHarmlessDelay(Number(failure.parameters.period))
+  const short = getMaxTolerableDelay(Number(failure.parameters.period))
   const more = lines.length - MAX_NAMED
   return [
     `The test fails when goroutines are delayed at ${amount(lines.length, 'line')} (of ${shrunk.before.faults}; shrunk in ${amount(shrunk.runs, 'run')}):`,

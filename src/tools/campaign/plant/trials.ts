@@ -5,7 +5,7 @@ import { seedPlanner, seedRunner } from 'seedbed/search'
 import { InputError } from '../../../engine/input/index.js'
 import { waitForMacrotask } from '../../../engine/kernel/macrotask.js'
 import { getHosting } from '../../../runs/run/hosting.js'
-import { isBlockingPass } from '../../../runs/run/run-result.js'
+import { preventsCampaignPass } from '../../../runs/run/run-result.js'
 import { getRunReasons } from '../../../runs/search/verdict.js'
 import { cannotRun } from '../../files/bad-input.js'
 import { loaded, type Subject } from '../../load/subject.js'
@@ -93,7 +93,7 @@ export async function survey(task: MutationTestTask): Promise<MutationBaseline> 
       : await planOf(seed).catch(cannotRun(seed))
     const again = (): Promise<RunResult> => run(scenario, { ...options, seed, plan, quiet: true })
     const result = await again().catch(cannotRun(seed))
-    if (isBlockingPass(result))
+    if (preventsCampaignPass(result))
       throw new InputError(
         '',
         `the scenario must pass before it is mutated, but ${getRunReasons([result])[0].message}`,
@@ -131,7 +131,7 @@ export async function judge({ number }: { readonly number: number }): Promise<Mu
     const result = switches.has(number) ? await again().catch((error: unknown) => ({ error })) : correct
     if ('error' in result) return { caughtBy: 'an error that ends the campaign', seed, changedRuns }
     if (result.digest !== digest) changedRuns++
-    if ('verdict' in result && isBlockingPass(result))
+    if ('verdict' in result && preventsCampaignPass(result))
       return { caughtBy: result.violations[0]?.check ?? 'an undecided run', seed, changedRuns }
     isVacuous &&= 'vacuousChecks' in result
     for (const state of result.reached) states.add(state)

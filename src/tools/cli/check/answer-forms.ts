@@ -1,6 +1,6 @@
 import type { Operation } from 'seedbed/history'
 import { isObjectOrArray } from '../../../engine/input/is-object.js'
-import { isStepArray } from '../../../checks/check/response-steps.js'
+import { isTransactionStepArray } from '../../../checks/check/response-steps.js'
 import { isCollection } from '../../../checks/check/values.js'
 import { InputError, formatValue } from '../../../engine/input/index.js'
 
@@ -16,7 +16,7 @@ const STEPS: Form = [
   'its steps, with the values that were read',
   (output, asked) =>
     output !== undefined ||
-    !isStepArray(asked) ||
+    !isTransactionStepArray(asked) ||
     asked.every(([f, , value]) => f !== 'r' || (value ?? null) !== null),
 ]
 
@@ -34,13 +34,14 @@ const forms: Readonly<Record<string, Readonly<Record<string, Form | undefined>> 
     send: [
       'its offset',
       (output, asked) =>
-        output === undefined || (isStepArray(asked) ? isStepArray(output) : isNumber(output)),
+        output === undefined ||
+        (isTransactionStepArray(asked) ? isTransactionStepArray(output) : isNumber(output)),
     ],
     poll: [
       'a list of [offset value]',
       (output, asked) =>
-        isStepArray(asked)
-          ? isStepArray(output)
+        isTransactionStepArray(asked)
+          ? isTransactionStepArray(output)
           : output === null || (Array.isArray(output) && output.every(isEntry)),
     ],
   },

@@ -1,7 +1,7 @@
 /** Sentences about the likely reason of a violation. */
 import { sameValue } from 'seedbed/check'
 import type { Operation } from 'seedbed/history'
-import { isStepArray } from '../../../checks/check/response-steps.js'
+import { isTransactionStepArray } from '../../../checks/check/response-steps.js'
 import { isCollection } from '../../../checks/check/values.js'
 import { hasResponseValue } from '../../../checks/history/import/operation-names.js'
 import { formatValue } from '../../../engine/input/index.js'
@@ -145,7 +145,7 @@ function accessesOf({ input, output, outcome }: Operation<any, unknown>): {
 }[] {
   const { f, key, value, to } = input as { f: string; key?: unknown; value?: unknown; to?: unknown }
   if (f === 'txn') {
-    const steps = outcome === 'ok' && isStepArray(output) ? output : (value as unknown[][])
+    const steps = outcome === 'ok' && isTransactionStepArray(output) ? output : (value as unknown[][])
     return steps.map(([step, name, found]) => ({ key: name, reads: step === 'r', value: found }))
   }
   if (f === 'read' || f === 'get') return [{ key, reads: true, value: output }]

@@ -1,5 +1,5 @@
 import { type CampaignResult, ENOUGH_RUNS, neverReached, unjudged, unreached } from 'seedbed/search'
-import { DEFAULT_STATES } from '../../../runs/scenario/default-checks.js'
+import { DEFAULT_COVERAGE_GOALS } from '../../../runs/scenario/default-checks.js'
 import { describeSkipped } from '../../../runs/scenario/index.js'
 import type { Reason } from '../../../runs/search/verdict.js'
 import type { CampaignOutcome } from '../../campaign/judge.js'
@@ -7,7 +7,7 @@ import type { SavedFailure } from '../../campaign/saved-failure.js'
 import { SHARED_STATE_CHECK } from '../../../runs/search/verify/sharing.js'
 import type { Cause } from '../causes/find-causes.js'
 import { EXIT_OF, Exit } from '../exit-code.js'
-import { FIRST_STACKLESS_SEED } from '../../../runs/run/stack-sampling.js'
+import { MIN_SEED_WITHOUT_STACK_TRACES } from '../../../runs/run/stack-sampling.js'
 import { keptJson } from '../files/keep-failures.js'
 import {
   verdictWord,
@@ -174,7 +174,7 @@ const outageLines = (outages: readonly SavedOutage[]): string[] => extension()?.
 
 function tableLines(job: Job, { result, outages }: Shown): string[] {
   const states = Object.entries(result.reached)
-  const isSample = !job.hasPrograms && result.from + result.runs > FIRST_STACKLESS_SEED
+  const isSample = !job.hasPrograms && result.from + result.runs > MIN_SEED_WITHOUT_STACK_TRACES
   return [
     ...outageLines(outages),
     faultsTable(result.faults),
@@ -315,7 +315,7 @@ function stateLines(shown: Shown): string[] {
       : ofKind(shown, 'idle-check').length > 0
         ? 'a check had nothing to judge: compare its options with what the programs do, or run more seeds'
         : `a whole campaign of ${ENOUGH_RUNS} runs or more must reach every state`
-  const defaults = missing.filter((name) => DEFAULT_STATES.includes(name))
+  const defaults = missing.filter((name) => DEFAULT_COVERAGE_GOALS.includes(name))
   const byDefault = `  ${defaults.map((name) => `"${name}"`).join(' and ')}: required by default; \`defaultChecks: false\` turns this off`
   return [
     ...lines,

@@ -1,6 +1,6 @@
 import type { CampaignResult } from 'seedbed/search'
 import { describeTriedFaults } from '../../../runs/run/further/extra-fault-counts.js'
-import { getLiveNemeses } from '../../../runs/run/live-faults.js'
+import { getDeferrableNemeses } from '../../../runs/run/live-faults.js'
 import { PORTFOLIO_CYCLE_SEEDS } from '../../../runs/search/check-warnings.js'
 import { describeSearchDepth } from '../../campaign/pass-line.js'
 import { formatUnreachedLines } from '../../campaign/plant/lines-text.js'
@@ -14,7 +14,7 @@ export function depthLines(job: Job, result: CampaignResult): string[] {
   // Without a nemesis, seeds differ only in latencies and operations.
   if (typeof parts.faults !== 'function') return []
   const { from, runs } = result
-  const isOpen = getLiveNemeses(parts).length > 0
+  const isOpen = getDeferrableNemeses(parts).length > 0
   const more = `--from ${from + runs} --seeds ${10 * Math.max(runs, PORTFOLIO_CYCLE_SEEDS)}`
   const advice =
     isOpen || job.subject.reference.program !== undefined

@@ -1,4 +1,4 @@
-import type { ViewBox } from '../../../engine/trace/view.js'
+import type { ViewLogEntry } from '../../../engine/trace/view.js'
 import type { LogLine } from '../html/states.js'
 import { section } from '../views/draw.js'
 import { logsView } from '../views/logs.js'
@@ -33,7 +33,7 @@ export function showLogs(
   root.innerHTML = section('logs', logsView(servers, MOST))
 }
 
-function entriesOf(line: LogLine | undefined): ViewBox[] {
+function entriesOf(line: LogLine | undefined): ViewLogEntry[] {
   const [, , first = 1, terms = [], committed = 0] = line ?? []
   return terms
     .flatMap(([term, count]) => Array.from({ length: count }, () => term))

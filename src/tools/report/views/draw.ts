@@ -1,7 +1,7 @@
 /** Draws the views of a scene as HTML. Lessons and reports show the same ones. */
 import {
-  isBoxes,
-  isChoice,
+  isLogEntryList,
+  isEnumState,
   isLease,
   isQuorum,
   type ViewValue,
@@ -23,7 +23,7 @@ interface Drawn {
 /** The views that draw some values of a process, which the view `state` then leaves out. */
 const TAKES: Partial<Record<ViewName, (value: ViewValue) => boolean>> = {
   logs: isLog,
-  states: isChoice,
+  states: isEnumState,
   clocks: isLease,
 }
 
@@ -97,7 +97,7 @@ function stateView(servers: readonly Server[], names: readonly ViewName[]): Draw
 }
 
 const valueHtml = (value: ViewValue): string =>
-  isBoxes(value)
+  isLogEntryList(value)
     ? `${value.length > MAX_BOXES ? '… ' : ''}${value.slice(-MAX_BOXES).map(entryBox).join(' ')}`
     : `<b>${escape(formatViewValue(value))}</b>`
 
@@ -136,7 +136,7 @@ const quorumsView = (servers: readonly Server[]): Drawn => ({
 
 const statesView = (servers: readonly Server[]): Drawn => ({
   hint: 'Filled: the present one.',
-  body: rowsOf(servers, isChoice, ({ state, of }) => `<td class="large">${chips(of, [state])}</td>`),
+  body: rowsOf(servers, isEnumState, ({ state, of }) => `<td class="large">${chips(of, [state])}</td>`),
 })
 
 function clocksView(servers: readonly Server[]): Drawn {

@@ -1,5 +1,5 @@
 /** Draws the logs of servers: a column for each index, and a colour for each term. */
-import { type ViewBox, isBoxes, type ViewValue } from '../../../engine/trace/view.js'
+import { type ViewLogEntry, isLogEntryList, type ViewValue } from '../../../engine/trace/view.js'
 import { escape } from '../html/escape.js'
 import { progressRow } from './progress.js'
 import { leads, type Server } from './scene.js'
@@ -8,18 +8,19 @@ const COLOURS = 6
 /** The characters of entries that fit side by side, next to the columns that only the indexes of a leader need. */
 const MAX_CHARACTERS = 15
 
-export const isLog = (value: ViewValue): value is readonly ViewBox[] =>
-  isBoxes(value) && value[0].index !== undefined
+export const isLog = (value: ViewValue): value is readonly ViewLogEntry[] =>
+  isLogEntryList(value) && value[0].index !== undefined
 
-const entriesOf = (values: Server['values'] = {}): readonly ViewBox[] =>
+const entriesOf = (values: Server['values'] = {}): readonly ViewLogEntry[] =>
   Object.values(values).find(isLog) ?? []
 
 /** Entries of one value may differ in their terms, as in Paxos. */
-const agree = (a: ViewBox, b: ViewBox): boolean => (a.text && b.text ? a.text === b.text : a.term === b.term)
+const agree = (a: ViewLogEntry, b: ViewLogEntry): boolean =>
+  a.text && b.text ? a.text === b.text : a.term === b.term
 
 /** Returns the first index at which the servers have committed different entries, or one has replaced a committed entry. */
 function conflictIn(servers: readonly Server[]): number | undefined {
-  const first = new Map<number | undefined, ViewBox>()
+  const first = new Map<number | undefined, ViewLogEntry>()
   const conflicts = servers.flatMap(({ values, committed = [] }) => {
     const entries = entriesOf(values)
     const own = new Map(committed.map((entry) => [entry.index, entry]))
@@ -57,9 +58,9 @@ export function logsView(servers: readonly Server[], most: number): { hint: stri
   const rows = servers.map(({ id, role = '', isDown, values, before, committed = [] }) => {
     const entries = entriesOf(values)
     const earlier = entriesOf(before)
-    const at = (list: readonly ViewBox[], index: number): ViewBox | undefined =>
+    const at = (list: readonly ViewLogEntry[], index: number): ViewLogEntry | undefined =>
       list.find((one) => one.index === index)
-    const isSame = (a: ViewBox | undefined, b: ViewBox | undefined): boolean =>
+    const isSame = (a: ViewLogEntry | undefined, b: ViewLogEntry | undefined): boolean =>
       a?.term === b?.term && a?.text === b?.text
     const cells = indexes.map((index) => {
       const entry = at(entries, index)
@@ -99,7 +100,7 @@ export function logsView(servers: readonly Server[], most: number): { hint: stri
   }
 }
 
-export function entryBox({ text, term, isFinal }: ViewBox): string {
+export function entryBox({ text, term, isFinal }: ViewLogEntry): string {
   const colour = term === undefined ? '' : ` term-${Math.abs(term) % COLOURS}`
   const words = [term === undefined ? '' : `t${term}`, text && `<b>${escape(text)}</b>`, isFinal ? '✓' : '']
   return `<span class="box${colour}${isFinal ? ' final' : ''}">${words.filter(Boolean).join(' ')}</span>`

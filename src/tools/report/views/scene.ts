@@ -1,5 +1,5 @@
 /** The data of the views, which lessons and reports share. */
-import { type ViewBox, isBoxes, type ViewValue } from '../../../engine/trace/view.js'
+import { type ViewLogEntry, isLogEntryList, type ViewValue } from '../../../engine/trace/view.js'
 import type { HistoryShown } from './history.js'
 
 export interface Server {
@@ -12,7 +12,7 @@ export interface Server {
   /** The reading of its clock, ms. */
   readonly clock?: number | undefined
   /** The entries of its log that it has ever shown as committed. */
-  readonly committed?: readonly ViewBox[] | undefined
+  readonly committed?: readonly ViewLogEntry[] | undefined
   /** Its values at an earlier moment. The differences are marked. */
   readonly before?: Readonly<Record<string, ViewValue>> | undefined
   /** The indexes that a leader keeps for its followers. At most one server of a scene has them. */
@@ -29,11 +29,12 @@ export const leads = (role = ''): boolean => /^(lead|primary)/.test(role)
 
 /** Returns the values that survive a crash. A log loses its marks, because servers keep in memory how far it is committed. */
 export function keptOnDisk(values: Server['values'], onDisk: readonly string[] = []): Server['values'] {
-  const unmarked = (box: ViewBox): ViewBox => (box.index === undefined ? box : { ...box, isFinal: false })
+  const unmarked = (box: ViewLogEntry): ViewLogEntry =>
+    box.index === undefined ? box : { ...box, isFinal: false }
   return Object.fromEntries(
     Object.entries(values)
       .filter(([name]) => onDisk.includes(name))
-      .map(([name, value]) => [name, isBoxes(value) ? value.map(unmarked) : value]),
+      .map(([name, value]) => [name, isLogEntryList(value) ? value.map(unmarked) : value]),
   )
 }
 

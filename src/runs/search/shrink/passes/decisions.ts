@@ -9,7 +9,7 @@ import { cutAfterViolation } from './large-pieces.js'
  * The most per-message delays or pinned random values that a shrunk plan may list. If more are needed, the plan keeps its random timing,
  * which is shorter to describe.
  */
-const MAX_DECISIONS = 6
+const MAX_EXPLICIT_TIMING_ENTRIES = 6
 /** The preferred values for overridden random numbers: the minimum, two quartiles, and nearly the maximum. */
 const SIMPLE_RANDOM_VALUES = [0, 0.25, 0.75, 0.999]
 
@@ -72,8 +72,8 @@ async function acceptIfFewDecisions(
 ): Promise<void> {
   const before = reduction.checkpoint()
   if (!(await reduction.takeWhole(plan))) return
-  await reduction.without(list, {}, (pieces) => pieces <= MAX_DECISIONS)
-  if ((reduction.plan[list]?.length ?? 0) > MAX_DECISIONS) before.restore()
+  await reduction.without(list, {}, (pieces) => pieces <= MAX_EXPLICIT_TIMING_ENTRIES)
+  if ((reduction.plan[list]?.length ?? 0) > MAX_EXPLICIT_TIMING_ENTRIES) before.restore()
 }
 
 async function useMedianLatencies(reduction: ShrinkState): Promise<void> {
@@ -130,7 +130,7 @@ const SEEDS_BY_PLAN_SIZE = [
 const MAX_RUNS = 100
 
 /** Removes more faults and operations by retrying each removal with other seeds. Faults and operations form one list, sorted by time. */
-export async function reseed(reduction: ShrinkState): Promise<void> {
+export async function shrinkWithOtherSeeds(reduction: ShrinkState): Promise<void> {
   for (const { seeds, above } of SEEDS_BY_PLAN_SIZE) {
     if (listPlanEntries(reduction.plan).length <= above) return
     await minimiseAcrossSeeds(reduction, seeds)

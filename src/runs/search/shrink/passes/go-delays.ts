@@ -4,7 +4,7 @@ import {
   type GoTestDetails,
   toDelaySettingName,
   type SettingFault,
-  getHarmlessDelay,
+  getMaxTolerableDelay,
 } from '../../../../engine/faults/kinds/settings.js'
 import type { ShrinkAttempts } from '../attempts.js'
 import type { ShrinkState } from '../shrink-state.js'
@@ -72,7 +72,7 @@ function tryFewerLines(reduction: ShrinkState): Promise<boolean> {
 /** Tries short delays. A failure that they cause can also occur on a busy machine. */
 async function tryShortDelays(reduction: ShrinkState): Promise<boolean> {
   const value = GO_TEST.limits.findLast(
-    (ms) => ms <= getHarmlessDelay(Number(reduction.current.parameters.period)),
+    (ms) => ms <= getMaxTolerableDelay(Number(reduction.current.parameters.period)),
   )!
   const lines = findDelayedLines(reduction)
   const shorter = lines.map((one) => ({ ...one, value: Math.min(value, Number(one.value)) }))

@@ -118,7 +118,7 @@ async function runWithRecording(
     found = await attempt(plan, before.tape)
   }
   if (found === undefined)
-    for (const tape of listTieVariants(before.tape, latest)) found ??= await attempt(plan, tape)
+    for (const tape of listRecordingsWithoutDraws(before.tape, latest)) found ??= await attempt(plan, tape)
   return found
 }
 
@@ -150,7 +150,7 @@ const MAX_TIE_VARIANTS = 4
  * Handles an ambiguity after removing an event: several random values were drawn at one instant, and now fewer are. It is unknown which
  * of them belonged to the removed event, so this returns copies of the recording that each omit different ones.
  */
-function listTieVariants(before: RandomTape, after: RandomTape): RandomTape[] {
+function listRecordingsWithoutDraws(before: RandomTape, after: RandomTape): RandomTape[] {
   const ties = [...before.tracks].flatMap(([name, { times, values }]) => {
     const now = after.tracks.get(name)?.times ?? []
     const first = times.findIndex((time, i) => time !== now[i])

@@ -1,6 +1,6 @@
 import { getMessageImpact, getFaultSpec } from '../../../../engine/faults/fault.js'
 import type { Fault } from '../../../../engine/faults/index.js'
-import { findLinkKinds } from '../../../../engine/faults/live/roles.js'
+import { findLinkFaultKinds } from '../../../../engine/faults/live/roles.js'
 import type { RandomStream } from '../../../../engine/kernel/index.js'
 import { constant, type Cut } from '../../../../engine/network/index.js'
 import { isCommand } from '../operator-tasks.js'
@@ -107,7 +107,7 @@ function addCoveringFault(draft: DraftPlan, wide: Fault, nodes: readonly string[
   return { ...draft, faults: [...draft.faults.filter((fault) => !isCovered(fault)), wide] }
 }
 
-const LINK_BLOCKING_KINDS = findLinkKinds('blocks links')
+const LINK_BLOCKING_KINDS = findLinkFaultKinds('blocks links')
 
 /** Returns a fault on these links: a partition or loss, a copy of the fault `model`, or a fault that blocks the links. */
 function createLinkFault(
