@@ -244,6 +244,7 @@ describe.skipIf(installed === undefined)('a published course in a browser', () =
       const [shown, printed] = await Promise.all([grade(text), pointsOf(lab, 'mistake/mine.js')])
       expect(shown).toBe(printed)
       expect(shown).not.toBe('100 of 100 points')
+      expect(await page.innerText('.sheet')).not.toContain('provisional')
     },
   )
 })

@@ -426,7 +426,7 @@ afterAll(() => rmSync(cwd, { recursive: true, force: true }))
 describe('bad input', () => {
   it.concurrent.each(cases)('%s', async (_what, args, sentence) => {
     const { code, stdout, stderr } = await seedbed(args, cwd)
-    expect(stderr).toMatch(/^seedbed: [^\n]+\n$/)
+    expect(stderr).toMatch(/^seedbed: [^\n]+[^.\n]\n$/)
     expect(stderr).toMatch(sentence)
     expect(stderr).not.toMatch(/\bat .*:\d+:\d+|node_modules|dist\//)
     expect({ code, stdout }).toEqual({ code: 2, stdout: '' })

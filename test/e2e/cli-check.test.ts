@@ -288,7 +288,7 @@ describe('bad input', { tags: 'long' }, () => {
 
   it.concurrent.each(cases)('%s', async (_what, args, sentence) => {
     const { code, stdout, stderr } = await seedbed(['check', ...args], cwd)
-    expect(stderr).toMatch(/^seedbed: [^\n]+\n$/)
+    expect(stderr).toMatch(/^seedbed: [^\n]+[^.\n]\n$/)
     expect(stderr).toMatch(sentence)
     expect({ code, stdout }).toEqual({ code: 2, stdout: '' })
   })

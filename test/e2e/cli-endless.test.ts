@@ -108,7 +108,7 @@ describe('a handler that never returns from code whose steps are not counted', {
       })
       expect({ code, stdout }).toEqual({ code: 2, stdout: '' })
       expect(stderr).toBe(
-        'seedbed: SEEDBED_PATIENCE must be an integer from 1 to 86400000, but got "a while".\n',
+        'seedbed: SEEDBED_PATIENCE must be an integer from 1 to 86400000, but got "a while"\n',
       )
     },
   )

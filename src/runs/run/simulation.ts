@@ -23,11 +23,8 @@ import {
   toMicros,
   toMillis,
   World,
-  type NodeId,
-  type SimNode,
-  type WorldListener,
-  type Watch,
 } from '../../engine/kernel/index.js'
+import type { NodeId, SimNode, Watch, WorldListener } from '../../engine/kernel/index.js'
 import { InputError } from '../../engine/input/index.js'
 import { Network } from '../../engine/network/index.js'
 import { Coverage, Recorder, StateLog, type Trace } from '../../engine/trace/index.js'
@@ -140,10 +137,8 @@ export class Simulation implements WorldListener {
     const site = Object.assign(createFaultSite(this.world, network, disks), { duration: 0 })
     this.injector = new Injector(site, faultModel)
     const warmUp = WarmUp.of(parts)
-    this.injector.$skips = combineFaultFilters(
-      warmUp,
-      (this.orchestrator = createOrchestrator(site, parts, warmUp)),
-    )
+    this.orchestrator = createOrchestrator(site, parts, warmUp)
+    this.injector.$skips = combineFaultFilters(warmUp, this.orchestrator)
     this.live = new LiveFaults(plan, parts, faults, this.world, this.injector)
     this.states =
       options.states &&

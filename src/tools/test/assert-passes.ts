@@ -352,7 +352,10 @@ async function runCampaign(
 async function reportUnreachedLines({ job, files }: TestContext, result: CampaignResult): Promise<string> {
   const { parameters, strategy, mutant } = job.code
   if (typeof strategy !== 'string')
-    throw new InputError('lines', 'cannot be used with a strategy that is an object')
+    throw new InputError(
+      'lines',
+      'line coverage cannot be used with a custom strategy. Pass the name of a built-in strategy, or remove this option',
+    )
   const ofTest = {
     reference: { file: files.testFile, test: files.test },
     parameters,

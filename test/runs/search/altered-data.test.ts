@@ -150,7 +150,7 @@ describe('a check that cannot fail gets a warning with what it has read', { tags
     [
       'a predicate that is always true',
       eventually('c', ({ nodes }) => nodes.length >= 0, within),
-      'no number or text',
+      'no number or string',
     ],
     [
       'settles with || for &&',

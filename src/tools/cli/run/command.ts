@@ -102,7 +102,10 @@ export function runCommand(done: (exit: Exit) => void): Command {
     .addOption(campaignOption('outages'))
     .optionsGroup('Failures:')
     .addOption(campaignOption('accepted'))
-    .option('--accept', 'record the failures of this campaign as known, in the file of --accepted')
+    .option(
+      '--accept',
+      'record the failures of this campaign as known, so that they do not fail later campaigns',
+    )
     .option('--causes', 'repeat the runs to group the failures by the code that probably causes them')
     .option('--verify', 'run each seed twice and report differences')
   return withSettings(command)
@@ -133,7 +136,10 @@ export async function runScenario(
   const job = await prepare(scenario, options)
   const many = seedsOf(options, job)
   if (options.lines && (job.hasPrograms || job.subject.reference.file === undefined))
-    throw new InputError('--lines', 'it needs the file of a scenario whose processes use Env')
+    throw new InputError(
+      '--lines',
+      'line coverage needs a scenario from your own file. It does not work for built-in scenarios, or for Node and Go programs that run from their files',
+    )
   if (typeof many.seeds === 'number' && many.seeds <= DEFAULT_SEEDS) delayV8Optimisation()
   else if (!job.hasPrograms) reduceV8BackgroundWork()
   if (options.verify) {
