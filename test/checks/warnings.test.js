@@ -141,7 +141,7 @@ it.each([
     'next is not awaited',
   ],
   [conversation(async () => 'n1 does not answer'), 'n1 does not answer'],
-  [[], 'a list of one or more parts'],
+  [[], 'an array of one or more parts'],
 ])('a property of a lab gives no points without a test of the solution: %#', async (test, problem) => {
   const { message } = await judge({ name: 'own', points: 1, rule: '', test }, shop).catch((error) => error)
   expect(message).toContain(problem)

@@ -300,7 +300,7 @@ describe('a mistake in a definition', () => {
     expect(() => caches({ customFaults: [defineFault({ ...evict, nodes: ['n4'] })] })).toThrow(
       '"n4" is not a node or group',
     )
-    expect(() => caches({ faults: [nemesis(), evict as never] })).toThrow('list it in customFaults')
+    expect(() => caches({ faults: [nemesis(), evict as never] })).toThrow('Move it to customFaults')
     expect(() => onlyFaults(evict as never)).toThrow('list "evict" in the customFaults')
     await expect(traced({ customFaults: [], faults: nemesis({ only: [evict] }) })).rejects.toThrow(
       '(it has none)',
