@@ -16,6 +16,17 @@ import { Unreadable } from './process-reader.js'
 /** Runs in which a check has already reported an unreadable process. Other checks would report the same. */
 const reportedRuns = new WeakSet<RunView>()
 
+/** Copies a monitor with its methods bound to it. `{ ...monitor }` would lose the hooks of a class instance. */
+function copyMonitor<M extends Monitor | SometimesMonitor>(monitor: M): M {
+  const copy = { ...monitor }
+  for (const name of ['changed', 'wrote', 'noted', 'kinds', 'sent', 'received', 'waits', 'end']) {
+    const value: unknown = Reflect.get(monitor, name)
+    if (value !== undefined)
+      Reflect.set(copy, name, typeof value === 'function' ? value.bind(monitor) : value)
+  }
+  return copy
+}
+
 /**
  * Returns the same monitor for processes by other authors. If a process cannot be read, the run fails with a message
  * that names the field. A field may have no value for some time, but not until the end of the run. If a field in the view of a
@@ -37,7 +48,7 @@ export function readingMonitor(run: RunView, watching: Monitor): Monitor {
   // eslint-disable-next-line @typescript-eslint/unbound-method -- it is called with its monitor
   const { changed } = watching
   return {
-    ...watching,
+    ...copyMonitor(watching),
     changed(node: NodeView) {
       try {
         const sentence = changed?.call(watching, node) ?? undefined
@@ -91,7 +102,7 @@ export function readingSometimes(name: string, monitor: (run: RunView) => Someti
     const watching = monitor(run)
     if (watching.changed === undefined) return watching
     return {
-      ...watching,
+      ...copyMonitor(watching),
       changed(node: NodeView) {
         try {
           return watching.changed!(node)
@@ -116,7 +127,7 @@ export function reportedLast(check: Check): Check {
       const watching = check.monitor(run)
       let found: string | undefined
       return {
-        ...watching,
+        ...copyMonitor(watching),
         ...withheld(watching, (finding) => (found = finding)),
         // Findings about writes and notes end the run at once.
         ...(watching.wrote && { wrote: watching.wrote.bind(watching) }),

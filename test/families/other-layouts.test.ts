@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { createProcess, invariant, run, variant, type Check, type Env, type Scenario } from 'seedbed'
+import { reachesAll } from 'seedbed/check'
 import { flashSale, mutants, sagaOrders, streamLateData } from 'seedbed/scenarios'
 import { describeSkipped } from '../../src/runs/scenario/index.js'
 
@@ -78,6 +79,12 @@ describe('guarantees that read our files', () => {
     const mine: Check = invariant('mine', () => (node) => node.readDisk('my-log').length > 0 && 'written')
     const { violations } = await run(variant(withFiles(sagaOrders, other), { checks: [mine] }), short)
     expect(violations).toMatchObject([{ check: 'mine' }])
+  })
+
+  it('leave a check of client operations in force', async () => {
+    const checks = [reachesAll(() => false, { isDurable: true })]
+    const { violations } = await run(variant(withFiles(sagaOrders, other), { checks, faults: [] }), short)
+    expect(violations).toMatchObject([{ check: 'reaches-all' }])
   })
 })
 

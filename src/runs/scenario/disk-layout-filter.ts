@@ -91,6 +91,8 @@ export class DiskLayoutFilter {
       ...(inner.sent && { sent: (message) => ask(() => inner.sent!(message)) }),
       ...(inner.received && { received: (message) => ask(() => inner.received!(message)) }),
       ...(inner.waits && { waits: () => ask(() => inner.waits!()) ?? false }),
+      ...(inner.operates && { operates: inner.operates.bind(inner) }),
+      detailsOfFinding: () => inner.detailsOfFinding?.(),
       doubts: () => (this.excuses(name) ? [] : (inner.doubts?.() ?? [])),
       idle: () => (this.excuses(name) ? [] : (inner.idle?.() ?? [])),
       end: (end) => {
