@@ -39,6 +39,10 @@ export function resolveFaultNodes(faults: readonly Fault[], nodes: NamedNodes): 
       const [first, second] = fault.groups
       return ids([fault.node]).map((node) => ({ ...fault, node, groups: [ids(first), ids(second)] }))
     }
+    if ('client' in fault && fault.client !== undefined) {
+      const clients = ids([fault.client])
+      return ids([fault.node]).flatMap((node) => clients.map((client) => ({ ...fault, node, client })))
+    }
     if ('node' in fault) return ids([fault.node]).map((node) => ({ ...fault, node }))
     if (fault.fault === 'partition') return { ...fault, groups: fault.groups.map(ids) }
     if (fault.fault === 'rule') {
@@ -60,6 +64,7 @@ export function resolveFaultNodes(faults: readonly Fault[], nodes: NamedNodes): 
 /** Returns the names of nodes in a fault. */
 function listNamesInFault(fault: Fault): readonly string[] {
   if (fault.fault === 'twins') return [fault.node, ...fault.groups.flat()]
+  if ('client' in fault && fault.client !== undefined) return [fault.node, fault.client]
   if ('node' in fault) return [fault.node]
   if (fault.fault === 'partition') return fault.groups.flat()
   if (fault.fault === 'rule') return [fault.rule.from, fault.rule.to].filter((name) => name !== undefined)

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { at, run, scenario, type ScenarioOptions } from 'seedbed'
-import { combine, type Fault, type Nemesis, onlyFaults, validateFaults } from 'seedbed/faults'
+import { combine, type Fault, type Nemesis, onlyFaults, readFaults, validateFaults } from 'seedbed/faults'
 
 const runWith = (parts: Partial<ScenarioOptions>) =>
   run(
@@ -38,6 +38,16 @@ describe('a fault that is written by hand', () => {
     await expect(runWith({ faults: [fault], faultModel: onlyFaults('loss') })).rejects.toThrow(
       "name it in the scenario's faultModel",
     )
+  })
+
+  it('may name a group as the client of a connection', () => {
+    const nodes = { servers: ['db', 'web1', 'web2'], clients: [], groups: { web: ['web1', 'web2'] } }
+    expect(
+      readFaults([at(10).fault('close-connections', { node: 'db', client: 'web' })], nodes, 100),
+    ).toEqual([
+      { fault: 'close-connections', at: 10, node: 'db', client: 'web1' },
+      { fault: 'close-connections', at: 10, node: 'db', client: 'web2' },
+    ])
   })
 
   it('is plain data in the plan, also if a nemesis returns it', async () => {
