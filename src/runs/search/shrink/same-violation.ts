@@ -70,8 +70,8 @@ function getComparableMessage(violation: Violation): string {
 /** Returns the words of a message in the singular, without quoted text and numbers. */
 function extractWords(text: string): readonly string[] {
   const words = text.replace(/"[^"]*"/g, '').match(/\p{L}{3,}/gu) ?? []
-  const singular = words.map((word) => word.toLowerCase().replace(/(?<!s)s$/, ''))
-  return [...new Set(singular)].filter((word) => !STOP_WORDS.includes(word))
+  const significant = words.map((word) => word.toLowerCase()).filter((word) => !STOP_WORDS.includes(word))
+  return [...new Set(significant.map((word) => word.replace(/(?<!s)s$/, '')))]
 }
 
 function joinStringValues(input: unknown): string {

@@ -19,6 +19,13 @@ describe('two violations are the same', () => {
     )
   })
 
+  it('when one is in the singular, and the other in the plural with more words', () => {
+    expect(same('orders', 'order 3 was charged twice', 'orders 3 and 4 were charged twice by shop')).toBe(
+      true,
+    )
+    expect(same('orders', 'order 3 has no invoice', 'orders 3 and 4 have no invoice in shop')).toBe(true)
+  })
+
   it('but not when one check reports several bugs in different words', () => {
     expect(same('orders', 'c1-3 was charged twice', 'c1-3 was never shipped')).toBe(false)
     expect(same('stock', 'the stock of 5 is negative', 'the stock of 5 was never counted')).toBe(false)
