@@ -11,7 +11,8 @@ import type { Explanation } from './explanation.js'
 import { type Effect, joinEffects, Priority, priorityOf } from './effects.js'
 import { isNameless, kindOf } from './step-kinds.js'
 import { changesSomething } from './step-list.js'
-import type { Message, TraceStep, Write } from './steps.js'
+import type { Write } from './disk-contents.js'
+import type { Message, TraceStep } from './steps.js'
 import { getStorageLabel } from '../../../engine/kernel/storage-event.js'
 
 /** `compact` is for rows that would not fit on one line. `all` leaves out no effect of a step. */

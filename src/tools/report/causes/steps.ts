@@ -1,8 +1,8 @@
-import { PREVIOUS_VALUE_KEY } from '../../../engine/kernel/shown-as.js'
 import type { Trace, TraceEvent } from '../../../engine/trace/index.js'
 import type { ProcessSnapshot } from '../../../engine/trace/process-log.js'
 import { isOfConnection, messageContent, messageName, sentIn } from '../messages.js'
-import { type Change, changesOf, isRecord, ofStored } from './changes.js'
+import { type Change, changesOf } from './changes.js'
+import { DiskContents, type Write } from './disk-contents.js'
 import { LogEntries, type LogEntry } from './log-entries.js'
 import { PolicyNotes } from './policy-notes.js'
 import type { Wire } from '../trace-reader.js'
@@ -31,18 +31,6 @@ export interface Message {
   /** The event of its arrival or its loss. Absent if the run ended first. */
   arrival?: TraceEvent
   receiver?: TraceStep
-}
-
-/** A write to a file, and its difference from the former content if it replaces that. */
-export interface Write {
-  readonly operation: string
-  readonly file: string
-  readonly payload?: unknown
-  readonly changes?: readonly Change[] | undefined
-  /** Whether a `Durable` has written. Its changes are those of its value. */
-  readonly isDurable?: true
-  /** The key, if a member has called `store.set` or `store.delete`. */
-  readonly key?: string
 }
 
 /** One call of a process: what reached it, what it changed, and what it sent. A fault is a step without a process. */
@@ -90,18 +78,12 @@ const SOON = 20
 /** The notes of SQL servers that repeat what their messages say, and those that only the checks of this package read. */
 const REDUNDANT_NOTE = /^seedbed\/|^(?:postgres|mysql)\/(?:statement|waits|committed)$/
 
-/** The names of the timer that starts the code of a member, and of the file of its `store`. */
+/** The name of the timer that starts the code of a member. */
 const MEMBER_START = 'to start'
-const MEMBER_STORE = 'store'
 
 /** Returns whether a timer only continues a program, or starts the code of a member. */
 const isInternalTimer = (name: unknown, cause: TraceStep | undefined): boolean =>
   /^of 0 ms/.test(String(name)) || (name === MEMBER_START && cause?.event.kind === 'start')
-
-const isStoreRecord = (record: unknown): record is { readonly key: string; readonly value?: unknown } =>
-  isRecord(record) &&
-  typeof record.key === 'string' &&
-  Object.keys(record).every((name) => name === 'key' || name === 'value')
 
 /** Divides the events of a run into steps. */
 export class Steps {
@@ -130,9 +112,7 @@ export class Steps {
   /** The arrival of the unanswered request of each connection. */
   private readonly requests = new Map<string, TraceEvent>()
   private readonly calls = new Map<string, Message>()
-  private readonly files = new Map<string | undefined, Map<string, unknown>>()
-  /** The second files of `Durable`s, which hold only their answers. */
-  private readonly internalFiles = new Set<string>()
+  private readonly disks = new DiskContents()
   private readonly flushing = new Set<TraceStep | undefined>()
   private readonly logs: LogEntries
 
@@ -181,7 +161,7 @@ export class Steps {
       return void ((event.kind === 'deliver' || event.kind === 'drop') && this.arrive(event))
     // After a lost write, the last recorded content is no longer that of the disk.
     if (event.kind === 'crash' && (event.payload as { readonly lost?: unknown[] } | undefined)?.lost?.length)
-      this.files.delete(event.node)
+      this.disks.forget(event.node)
     const cause = event.cause === undefined ? undefined : this.ofEvent[event.cause]
     const step = EFFECTS.has(event.kind) ? this.addEffect(event, cause) : this.begin(event, cause)
     this.ofEvent[event.id] = step
@@ -369,34 +349,8 @@ export class Steps {
     const { node } = step.event
     // The files of programs and servers consist of pages and bytes. Their messages show the content.
     if (this.hosts.has(node)) return
-    const key = `${node} ${write.file}`
-    if (this.internalFiles.has(key)) return
-    if (Array.isArray(write.payload) && PREVIOUS_VALUE_KEY in write.payload) {
-      const [payload] = write.payload as unknown[]
-      const changes = ofStored(write.payload[PREVIOUS_VALUE_KEY], payload, write.file)
-      this.internalFiles.add(`${key}.answers`)
-      return void step.writes.push({ ...write, payload, changes, isDurable: true })
-    }
-    const isSingle = Array.isArray(write.payload) && write.payload.length === 1
-    const content = isSingle ? (write.payload as unknown[])[0] : write.payload
-    if (write.operation === 'append' && write.file === MEMBER_STORE && isStoreRecord(content))
-      return void step.writes.push({
-        ...write,
-        key: content.key,
-        payload: content.value,
-        changes: this.replace(node, `${write.file} ${content.key}`, content.value, content.key),
-      })
-    const replaces = write.operation === 'replace'
-    const changes = this.replace(node, write.file, replaces ? content : undefined)
-    step.writes.push(replaces ? { ...write, payload: content, changes } : write)
-  }
-
-  /** Records the new content of a file or key. Returns its differences from the old content; undefined if that is unknown. */
-  private replace(node: string | undefined, name: string, content: unknown, path = ''): Change[] | undefined {
-    if (!this.files.has(node)) this.files.set(node, new Map())
-    const before = this.files.get(node)!.get(name)
-    this.files.get(node)!.set(name, content)
-    return before === undefined ? undefined : changesOf(before, content, path)
+    const described = this.disks.apply(node, write)
+    if (described !== undefined) step.writes.push(described)
   }
 
   private addChanges({ node, fields }: ProcessSnapshot): void {
