@@ -68,6 +68,7 @@ prepare_debian() {
   [ -d /usr/share/gocode/src/go.etcd.io/bbolt ] || missing+=(golang-github-coreos-bbolt-dev)
   command -v wine || missing+=(wine wine64)
   command -v objcopy || missing+=(binutils)
+  command -v ps || missing+=(procps)
   command -v git || missing+=(git)
   apt-get update
   [ ${#missing[@]} -eq 0 ] || apt-get install -y --no-install-recommends "${missing[@]}"

@@ -8,6 +8,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest'
 import { root } from '../../scripts/entries.mjs'
 import { attachDebugger } from '../e2e/debugger.js'
 import { recordEarlierFix } from '../e2e/earlier-fix.js'
+import { killAfter } from '../time-limit.js'
 
 /** Without the fix, it books a repeated bill again after a restart. */
 const till = (fix = '') => `import type { Env } from 'seedbed'
@@ -249,6 +250,9 @@ beforeAll(() => {
 })
 afterAll(() => (SEEDBED_KEEP_PROJECTS ? console.warn(`kept: ${work}`) : rmSync(work, { recursive: true })))
 
+/** On a busy machine, an installation can take five minutes. */
+const MAX_COMMAND_MS = 480_000
+
 class Project {
   readonly folder: string
   private readonly env: NodeJS.ProcessEnv
@@ -292,12 +296,14 @@ class Project {
   /** Runs a command line, requires its exit code, and returns both streams. */
   run(code: number, command: string, onStart?: (child: ChildProcess) => void): Promise<string> {
     return new Promise((done, fail) => {
+      let hang = ''
       const child = exec(command, { cwd: this.folder, env: this.env }, (_error, stdout, stderr) => {
-        const text = stdout + stderr
+        const text = stdout + stderr + hang
         writeFileSync(`${this.folder}.log`, `$ ${command}\n${text}\n`, { flag: 'a' })
         if (child.exitCode === code) done(text)
         else fail(new Error(`${command}: found exit code ${child.exitCode}; expected ${code}\n${text}`))
       })
+      killAfter(child, MAX_COMMAND_MS, (text) => (hang = text))
       onStart?.(child)
     })
   }
@@ -387,7 +393,6 @@ async function findAndFix(row: Row): Promise<void> {
   expect(await project.run(0, isJest ? `${test} -- --runInBand` : test)).not.toMatch(/warning/i)
 }
 
-// On a busy machine, an installation alone can take five minutes.
 for (const row of ROWS)
   it.concurrent(row.name, { timeout: 1_800_000 }, async ({ skip }) => {
     if (row.needs === 'newest Node' && !SEEDBED_NEWEST_NODE) {
