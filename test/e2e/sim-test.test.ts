@@ -104,6 +104,7 @@ describe.skipIf(lacksUnix('a POSIX shell'))('a project of a user: a bug,', () =>
     expect(text).toContain('"linearizable" failed before; now all checks pass')
     expect(code).toBe(0)
     // The file of a release has no steps that show whether its situation still occurs, so similar plans decide.
+    project.write('released.test.ts.seedbed.json', released)
     expect(await project.shell('node_modules/.bin/seedbed replay released.test.ts.seedbed.json')).toEqual({
       code: 0,
       text: expect.stringMatching(/differs from the stored run.*\n +nearby +passes "linearizable"/),
