@@ -1,4 +1,4 @@
-// Measures the cost of a seed for one Raft class: as a process with `Env`, as a function of a cluster, and as a file.
+// Measures the cost of a seed for one Raft class: as a process with `Env`, as a function with and without `loadModule`, and as a file.
 //   npm run bench -- members [ROUNDS] [FORM…]    compares the forms in turns of 40 seeds
 //   npm run bench -- members memory              shows the heap during 5,000 seeds with loadModule
 import { resolve } from 'node:path'
