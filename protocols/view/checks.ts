@@ -45,13 +45,11 @@ export function readingMonitor(run: RunView, watching: Monitor): Monitor {
     reportedRuns.add(run)
     return sentence
   }
-  // eslint-disable-next-line @typescript-eslint/unbound-method -- it is called with its monitor
-  const { changed } = watching
   return {
     ...copyMonitor(watching),
     changed(node: NodeView) {
       try {
-        const sentence = changed?.call(watching, node) ?? undefined
+        const sentence = watching.changed?.(node) ?? undefined
         if (lacking.size > 0 && node.process !== null) lacking.delete(node)
         return sentence
       } catch (error) {
