@@ -1,11 +1,9 @@
 import { isObjectOrArray } from '../../../engine/input/is-object.js'
-import { inContext } from '../../machine/effects.js'
 import { classesOfFetch } from '../fetch-globals.js'
 import { globalDefined } from '../global-names.js'
 import { current, type Incarnation } from '../incarnation.js'
 import { isBuiltIn } from '../own-built-ins.js'
 import { type AnyFunction, type Realm, replace, route, routeProperties } from './route.js'
-import { AsyncLocalStorage } from 'node:async_hooks'
 import buffer from 'node:buffer'
 import crypto from 'node:crypto'
 import http from 'node:http'
@@ -96,46 +94,6 @@ export function routeOwnGlobals(realm: Realm): void {
       enumerable: before.enumerable,
     })
   }
-}
-
-/** Whether a function of the test has used an `AsyncLocalStorage` in a run. */
-let hasSharedContexts = false
-
-/** Does the same as `inContext`, but saves its cost for functions of the test as long as they use no `AsyncLocalStorage`. */
-export function inContextOf({ sharesModules, effects }: Incarnation, act: () => void): () => void {
-  const bound = effects.$recorder?.bind(act) ?? act
-  return sharesModules && !hasSharedContexts ? bound : inContext(bound)
-}
-
-/**
- * Disables each `AsyncLocalStorage` when its program ends. Otherwise Node would keep tracking all promises of the process.
- */
-export function routeContexts(): void {
-  const used = (name: 'run' | 'enterWith') =>
-    function (this: AsyncLocalStorage<unknown>, incarnation: Incarnation, ...given: unknown[]) {
-      // Other nodes may still use one of a shared module.
-      if (incarnation.sharesModules) hasSharedContexts = true
-      else if (!incarnation.effects.over) incarnation.leftovers.add(this)
-      if (incarnation.loadedClasses !== undefined) disableAfterRun(incarnation, this)
-      return originals[name].apply(this, given)
-    }
-  const originals: Record<'run' | 'enterWith', AnyFunction> = route(AsyncLocalStorage.prototype, {
-    run: used('run'),
-    enterWith: used('enterWith'),
-  })
-}
-
-function disableAfterRun({ effects: { env, over } }: Incarnation, storage: AsyncLocalStorage<unknown>): void {
-  if (over) return
-  const belongings = env.belongingsOf(env.id)
-  if (!belongings.has('contexts')) {
-    const storages = new Set<AsyncLocalStorage<unknown>>()
-    belongings.set(
-      'contexts',
-      Object.assign(storages, { release: () => storages.forEach((one) => one.disable()) }),
-    )
-  }
-  ;(belongings.get('contexts') as unknown as Set<unknown>).add(storage)
 }
 
 /** Replaces the functions for URLs of blobs. The seed determines the random part of a URL. */

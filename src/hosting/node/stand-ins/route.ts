@@ -32,11 +32,13 @@ export function replace(holder: object, name: string, property: PropertyDescript
 /**
  * Replaces functions of an object. Code of a simulated program calls the replacement with its own incarnation. All other code calls the original function.
  *
+ * @param onHostCall - receives the `this` of each call by other code
  * @returns the original functions, by name
  */
 export function route<K extends string>(
   holder: object,
   answers: Readonly<Record<K, Answer>>,
+  onHostCall?: (self: object) => void,
 ): Record<K, AnyFunction> {
   const originals: Partial<Record<K, AnyFunction>> = {}
   for (const [name, answer] of Object.entries<Answer>(answers) as [K, Answer][]) {
@@ -46,7 +48,7 @@ export function route<K extends string>(
     // Some versions of Node lack a function, or do not allow to replace it: see `modulesOfNode`.
     if (typeof original !== 'function' || !configurable) continue
     originals[name] = original
-    const value = registerWrapper(original, routed(original, answer))
+    const value = registerWrapper(original, routed(original, answer, onHostCall))
     replace(holder, name, { value, writable: true, enumerable })
   }
   return originals as Record<K, AnyFunction>
@@ -95,13 +97,14 @@ function targetOf(original: AnyFunction): AnyFunction {
   return Object.setPrototypeOf(target, original) as AnyFunction
 }
 
-function routed(original: AnyFunction, answer: Answer): AnyFunction {
+function routed(original: AnyFunction, answer: Answer, onHostCall?: (self: object) => void): AnyFunction {
   return new Proxy(targetOf(original), {
     apply(target, self, given) {
       const incarnation = current()
-      return incarnation === null
-        ? Reflect.apply(target, self, given)
-        : counter.spend(COST.call, answer.call(self, incarnation, ...(given as unknown[])))
+      if (incarnation !== null)
+        return counter.spend(COST.call, answer.call(self, incarnation, ...(given as unknown[])))
+      onHostCall?.(self as object)
+      return Reflect.apply(target, self, given)
     },
     construct(target, given, asked) {
       const incarnation = current()

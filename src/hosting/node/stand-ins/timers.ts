@@ -5,7 +5,7 @@ import { findThrowLocation } from '../../../engine/input/index.js'
 import { current, type Incarnation } from '../incarnation.js'
 import { dispose, Timeout } from '../../machine/timers.js'
 import { AbortError } from '../../machine/errors.js'
-import { inContextOf } from './globals.js'
+import { inContextOf } from './async-context.js'
 import { route, type Answer, type AnyFunction } from './route.js'
 
 interface WaitOptions {

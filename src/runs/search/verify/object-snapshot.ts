@@ -1,6 +1,7 @@
 import { isObjectOrArray } from '../../../engine/input/is-object.js'
 import { isArrayBuffer, isMap, isSet } from '../../../engine/input/any-realm.js'
 import { formatValue } from '../../../engine/input/index.js'
+import { loadBuiltinModule } from '../../../engine/kernel/guard/host.js'
 import { type Check, type NodeView, PASS } from '../../../checks/check/index.js'
 
 /** A read limit shared by many object snapshots. It keeps snapshotting fast even if a scenario references a huge amount of data. */
@@ -101,6 +102,12 @@ function countEntries(object: object): number {
   return Array.isArray(object) ? object.length : Object.getOwnPropertyNames(object).length
 }
 
+const asyncHooks = loadBuiltinModule<{ AsyncLocalStorage: new () => object }>('node:async_hooks')
+
+/** Returns whether a field mirrors Node's internal list of enabled storages. It is no program state, and restoring it would corrupt that list. */
+const isManagedByNode = (object: object, key: unknown): boolean =>
+  key === 'enabled' && asyncHooks !== undefined && object instanceof asyncHooks.AsyncLocalStorage
+
 class EntriesSnapshot implements ObjectSnapshot {
   readonly entries: readonly SnapshotEntry[]
   readonly isWhole: boolean
@@ -125,7 +132,10 @@ class EntriesSnapshot implements ObjectSnapshot {
     const now = listEntries(object, most)
     return (
       now.length === entries.length &&
-      now.every(([key, value], i) => Object.is(key, entries[i][0]) && Object.is(value, entries[i][1]))
+      now.every(
+        ([key, value], i) =>
+          Object.is(key, entries[i][0]) && (Object.is(value, entries[i][1]) || isManagedByNode(object, key)),
+      )
     )
   }
 
@@ -150,7 +160,7 @@ class EntriesSnapshot implements ObjectSnapshot {
     for (const key of Object.keys(object))
       if (!before.has(key) && 'value' in Object.getOwnPropertyDescriptor(object, key)!)
         Reflect.deleteProperty(object, key)
-    for (const [key, value] of before) Reflect.set(object, key, value)
+    for (const [key, value] of before) if (!isManagedByNode(object, key)) Reflect.set(object, key, value)
   }
 }
 
