@@ -13,8 +13,8 @@ type Storage = AsyncLocalStorage<unknown> & { readonly enabled?: boolean }
 /** The key of a member's `MemberStorages` among the resources of its node. */
 const MEMBER_STORAGES = 'async-local-storages'
 
-/** Whether a cluster member has used a storage in any run. */
-let hasMemberStorages = false
+/** The incarnations of cluster members that have used a storage. */
+const storageUsers = new WeakSet<Incarnation>()
 
 /** The number of members that use each storage. Concurrent runs share the storages of statically imported modules. */
 const memberCounts = new WeakMap<Storage, number>()
@@ -45,10 +45,11 @@ class MemberStorages {
   }
 }
 
-function disableAtEnd({ sharesModules, leftovers, effects }: Incarnation, storage: Storage): void {
+function disableAtEnd(incarnation: Incarnation, storage: Storage): void {
+  const { sharesModules, leftovers, effects } = incarnation
   if (effects.over) return
   if (!sharesModules) return void leftovers.add(storage)
-  hasMemberStorages = true
+  storageUsers.add(incarnation)
   const resources = effects.env.belongingsOf(effects.env.id)
   const storages = (resources.get(MEMBER_STORAGES) as MemberStorages | undefined) ?? new MemberStorages()
   resources.set(MEMBER_STORAGES, storages)
@@ -69,8 +70,8 @@ export function routeContexts(): void {
   )
 }
 
-/** Does the same as `inContext`, but saves its cost in cluster members until one of them uses a storage. */
-export function inContextOf({ sharesModules, effects }: Incarnation, act: () => void): () => void {
-  const bound = effects.$recorder?.bind(act) ?? act
-  return sharesModules && !hasMemberStorages ? bound : inContext(bound)
+/** Does the same as `inContext`, but saves its cost in a cluster member until it uses a storage. */
+export function inContextOf(incarnation: Incarnation, act: () => void): () => void {
+  const bound = incarnation.effects.$recorder?.bind(act) ?? act
+  return incarnation.sharesModules && !storageUsers.has(incarnation) ? bound : inContext(bound)
 }

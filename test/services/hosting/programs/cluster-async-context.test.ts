@@ -5,7 +5,7 @@ import { nemesis } from 'seedbed'
 import { judgeCampaign } from 'seedbed/campaign'
 import { cluster } from 'seedbed/node'
 import { hasPromiseAsyncIds } from '../../../../src/engine/kernel/guard/host.js'
-import { notesOf, of, restart } from './members.js'
+import { alone, notesOf, of, restart } from './members.js'
 
 type Storage = AsyncLocalStorage<string>
 
@@ -65,4 +65,28 @@ it.each(['before', 'during'])('the test keeps a context that it enters %s the ru
   })
   shared.disable()
   expect(context).toBe('test')
+})
+
+it('a storage of an earlier run does not make another cluster run twice', async () => {
+  await notesOf(membersUsing(() => new AsyncLocalStorage()))
+  let starts = 0
+  await notesOf(alone(() => void setTimeout(() => starts++, 1)))
+  expect(starts).toBe(1)
+})
+
+it('enterWith reaches neither an earlier timer nor another member', async () => {
+  const shared: Storage = new AsyncLocalStorage()
+  const servers = cluster(({ id, peers, note, send, onMessage }) => {
+    const enter = () => {
+      if (shared.getStore() !== undefined) note('leaked', `${id} sees ${shared.getStore()}`)
+      if (id === 'n1') shared.enterWith(id)
+    }
+    onMessage(enter)
+    for (let time = 1; time <= 200; time++)
+      setTimeout(() => {
+        enter()
+        send(peers[0], time)
+      }, time)
+  })
+  expect(await notesOf(servers)).toEqual([])
 })
