@@ -15,7 +15,7 @@ import { run, type RunOptions } from '../../run/run.js'
 import { describeFirstDifference, type Divergence, findDivergence } from './divergence.js'
 import { outlives } from './confirm.js'
 import { OuterStateSnapshot, type Outliving } from './outer-state.js'
-import { SharedStateDetector } from './object-snapshot.js'
+import { SharedStateDetector } from './shared-objects.js'
 import { getHosting } from '../../run/hosting.js'
 
 /** A random number that a process has drawn. */
