@@ -22,7 +22,7 @@ const memberCounts = new WeakMap<Storage, number>()
 /** The storages that code outside the simulation uses. Disabling one would erase the context of that code. */
 const hostStorages = new WeakSet<object>()
 
-/** The storages that one member has used. They are released at the end of the run. */
+/** Records the storages that a member uses, and releases them at the end of the run. */
 class MemberStorages {
   private readonly storages = new Set<Storage>()
 
