@@ -209,6 +209,9 @@ const likeUsers = '^((?:servers|protocols)/[^/]+|scenarios)/'
 const shared = [
   '^servers/common/',
   '^protocols/common/',
+  // Ready factories report invalid input like the core, and state their requirements to it.
+  '^src/engine/input/',
+  '^src/runs/scenario/factory-traits\\.ts$',
   '^protocols/family\\.ts$',
   '^protocols/[^/]+/(family|scenarios)\\.ts$',
   '^protocols/[^/]+/scenarios/',

@@ -124,7 +124,7 @@ it('docs/guides/troubleshooting.md has each SEEDBED_ variable of the sources, an
 
 it('docs/reference/warnings.md has each warning code of the sources, and no other', () => {
   const used = files()
-    .filter((file) => file.startsWith('src/'))
+    .filter((file) => /^(src|protocols\/common)\//.test(file))
     .flatMap((file) => textOf(file).match(/(?<=\bappendWarningCode\(\s*')[^']+/g) ?? [])
   const listed = textOf('docs/reference/warnings.md').match(/(?<=^\| `)[a-z-]+/gm)
   expect(listed?.sort()).toEqual([...new Set(used)].sort())

@@ -1,6 +1,8 @@
-import { adaptable, type ClientEnv, type ClientProcess, type NodeId, type ProcessFactory } from 'seedbed'
+import { type ClientEnv, type ClientProcess, type NodeId, type ProcessFactory } from 'seedbed'
 import type { RegisterInput } from 'seedbed/check'
 import type { Json } from 'seedbed/protocols/state-machines'
+import * as rule from '../common/option-rules.js'
+import { readyFactory } from '../common/ready-factory.js'
 import type { RegisterMessage, RegisterReply, RegisterRequest } from './single-copy-register.js'
 
 /** Options of `registerClient`, ms. @public */
@@ -80,7 +82,7 @@ const DEFAULTS: Required<RegisterClientOptions> = { retry: 200, timeout: 2_000 }
  * ```
  * @public
  */
-export const registerClient = adaptable(
+export const registerClient = readyFactory(
   'registerClient',
   (
     options: RegisterClientOptions = {},
@@ -89,4 +91,5 @@ export const registerClient = adaptable(
     const filled = { ...DEFAULTS, ...options }
     return (env: ClientEnv<RegisterMessage>) => new client(env, filled)
   },
+  { options: { retry: rule.orNull(rule.milliseconds), timeout: rule.orNull(rule.milliseconds) } },
 )

@@ -37,6 +37,7 @@ import { LiveClients } from './live-clients.js'
 import { LiveFaults } from './live-faults.js'
 import { Monitors } from './monitors.js'
 import { DiskLayoutFilter, clientIds, serverIds, type ScenarioOptions } from '../scenario/index.js'
+import { listSkippedRules } from '../scenario/factory-traits.js'
 import { getNamesForFaults, getPlanBounds } from '../scenario/node-ids.js'
 import { validateDate } from '../scenario/validate-parts.js'
 import { reportUnsentMessageTypes, tagConformanceViolation } from './violations.js'
@@ -212,7 +213,7 @@ export class Simulation implements WorldListener {
     if (unusable !== undefined) throw unusable
     const { missing, used } = this.world.software
     if (missing !== undefined) throw new InputError('plan.software', missing)
-    const skipped = [...(this.parts.skippedRules ?? []).map(({ name }) => name), ...this.layout.skipped()]
+    const skipped = [...listSkippedRules(this.parts), ...this.layout.skipped()]
     return {
       verdict: violations.length > 0 ? 'fail' : undecided.length > 0 ? 'undecided' : 'pass',
       violations: violations.map((one) => tagConformanceViolation(one, this.parts.checks)),

@@ -7,6 +7,7 @@ import { copyCheck, isConformanceRule, selectConformanceRules } from './conforma
 import { createCustomFaultGoals, DEFAULT_COVERAGE_GOALS, addDefaultChecks } from './default-checks.js'
 import type { Parameters, ScenarioOptions } from './options.js'
 import { checkScenario, checkScenarioName, configure, type Scenario } from './scenario.js'
+import { replaceServerFactory } from './factory-traits.js'
 import { replaceFaults, normalizeFaultOptions } from './fault-options.js'
 import type { ClientProtocol, ParameterOverrides, NameOf, NodesOf, ProcessOf } from './types.js'
 import { validateScenarioOptions } from './validate-parts.js'
@@ -175,7 +176,7 @@ export function applyReplacement(
     ...(faults === undefined ? parts : replaceFaults(parts, faults)),
     ...(checks !== undefined && { checks, skippedRules: [] }),
     ...(sometimes !== undefined && { sometimes }),
-    servers: { ...servers, process: adapted(servers.process, server) },
+    servers: replaceServerFactory(servers, adapted(servers.process, server)),
     ...(clients && {
       clients: {
         ...clients,

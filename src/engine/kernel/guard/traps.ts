@@ -1,3 +1,4 @@
+import { isPrintingWarning } from '../../input/warn-once.js'
 import { formatValue } from '../../input/input-error.js'
 import { actingHost, actingTurn } from '../active-turn.js'
 import { formatConsoleLine } from './console-line.js'
@@ -34,7 +35,7 @@ export class ConsoleSilencer {
 
   /** Returns whether to suppress the current console call, and passes its text to `onLine` if so. @param given - the call's arguments */
   static drops(given?: readonly unknown[]): boolean {
-    if (ConsoleSilencer.present === null || isPossiblyWebPageCode()) return false
+    if (ConsoleSilencer.present === null || isPrintingWarning() || isPossiblyWebPageCode()) return false
     if (given !== undefined)
       ConsoleSilencer.present.onLine?.(
         runIgnoringAsyncResources(() => outsideHandlers(() => formatConsoleLine(given))) as string,

@@ -1,0 +1,35 @@
+import type { ProcessFactory } from '../../engine/kernel/index.js'
+import type { ScenarioOptions, Servers } from './options.js'
+
+/** What the factory of a ready protocol states about its processes. These are plain properties, so that any copy of seedbed can read them. */
+export interface FactoryTraits {
+  /** Whether it creates the ready classes, and no subclass. Undefined for a factory of the user. */
+  readonly isUnchanged?: boolean
+  /** Returns how many of `count` servers the protocol needs for progress. */
+  readonly defaultQuorum?: (count: number) => number
+  /** The factories that `services` has combined. */
+  readonly processes?: Readonly<Record<string, ProcessFactory>>
+}
+
+const getTraits = (factory: unknown): FactoryTraits => factory ?? {}
+
+/** Returns the quorum that the scenario or its ready protocol states, if any. */
+export const getStatedQuorum = ({ quorum, process, count }: Servers): number | undefined =>
+  quorum ?? getTraits(process).defaultQuorum?.(count)
+
+/** Replaces the factory of the servers. A user's implementation of a ready protocol inherits the quorum of that protocol. */
+export function replaceServerFactory(servers: Servers, process: ProcessFactory): Servers {
+  const quorum = getTraits(process).isUnchanged === undefined ? getStatedQuorum(servers) : undefined
+  return { ...servers, process, ...(quorum !== undefined && { quorum }) }
+}
+
+function isUnchanged(factory: ProcessFactory): boolean {
+  const { processes, isUnchanged: own = false } = getTraits(factory)
+  return processes ? Object.values(processes).every(isUnchanged) : own
+}
+
+/** Returns the names of the skipped conformance rules. None are reported for unchanged ready classes, because they test only our code. */
+export function listSkippedRules({ servers, clients, skippedRules = [] }: ScenarioOptions): string[] {
+  const isOurCode = isUnchanged(servers.process) && getTraits(clients?.process).isUnchanged !== false
+  return isOurCode ? [] : skippedRules.map(({ name }) => name)
+}
