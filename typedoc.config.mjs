@@ -1,10 +1,16 @@
 import { entries } from './scripts/entries.mjs'
 
+/** The four main protocols, and the parts that their scenarios need. */
+const PROTOCOLS = [
+  ...['raft', 'paxos', 'two-phase-commit', 'circuit-breaker'],
+  ...['atomic-commit', 'register', 'replicated-log', 'service', 'state-machines'],
+].map((name) => `protocols/${name}/index.ts`)
+
 // The API reference in docs/api/, from the comments of the sources: `npm run fix`.
 export default {
   entryPoints: entries()
     .map(({ source }) => source)
-    .filter((source) => /^(src|servers)\//.test(source)),
+    .filter((source) => /^(src|servers)\//.test(source) || PROTOCOLS.includes(source)),
   tsconfig: 'tsconfig.json',
   plugin: ['typedoc-plugin-markdown', './scripts/api-names.mjs', './scripts/api-pages.mjs'],
   out: 'docs/api',

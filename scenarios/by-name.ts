@@ -54,9 +54,9 @@ export async function explorableNamed(name: string): Promise<Explorable | undefi
   return named(await beginningOf(name, models)?.(), name)
 }
 
-/** Returns the name of the protocol or system that has a scenario of the package. */
+/** Returns the name of the protocol or system that has a scenario of the package. The breaker's is in the folder of its gateway. */
 export const familyNameOf = (scenario: string): string =>
-  names[scenario as keyof typeof names].replace(/.*\//, '')
+  scenario === 'breaker-plain' ? 'circuit-breaker' : names[scenario as keyof typeof names].replace(/.*\//, '')
 
 async function familyOf(scenario: string): Promise<Family | undefined> {
   const folder = Object.hasOwn(names, scenario) ? names[scenario as keyof typeof names] : undefined

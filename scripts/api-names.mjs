@@ -15,10 +15,11 @@ const MAIN = {
   'Parts of a server': 'Durable Sessions Pending Refusal callQuorum'.split(' '),
 }
 
-/** Returns the name of the page of an entry: `check` for `seedbed/check`, and `index` for the root. @param {string} specifier */
-const pageOf = (specifier) => specifier.split('/')[1] ?? 'index'
+/** Returns the name of the page of an entry: `check` for `seedbed/check`, `protocols-raft` for a protocol, and `index` for the root. @param {string} specifier */
+const pageOf = (specifier) => specifier.split('/').slice(1).join('-') || 'index'
 /** @param {string} page */
-const specifierOf = (page) => (page === 'index' ? 'seedbed' : `seedbed/${page}`)
+const specifierOf = (page) =>
+  page === 'index' ? 'seedbed' : `seedbed/${page.replace('protocols-', 'protocols/')}`
 
 /** Returns the names in the `deprecated.ts` of an entry, each with the entry that has it now. @param {string} page */
 function deprecatedIn(page) {

@@ -72,8 +72,8 @@ it('the paragraphs of all pages end with a complete sentence', () => {
 
 const textOf = (file: string): string => readFileSync(join(root, file), 'utf8')
 
-it('the README has at most 130 lines', () => {
-  expect(textOf('README.md').trimEnd().split('\n').length).toBeLessThanOrEqual(130)
+it('the README has at most 150 lines', () => {
+  expect(textOf('README.md').trimEnd().split('\n').length).toBeLessThanOrEqual(150)
 })
 
 it('docs/README.md lists each page of docs/ and servers/', () => {

@@ -159,6 +159,7 @@ describe('what was released', () => {
     'exports-22554bad.json',
     'exports-2834dd13.json',
     'exports-9d0333df.json',
+    'exports-abd0ec63.json',
   ])('each name in %s is still exported', (file) => {
     const released = JSON.parse(read(`test/released/${file}`)) as Names
     const missing = Object.entries(released).flatMap(([specifier, { values, types }]) => {

@@ -21,7 +21,7 @@ describe('released: stored files (`sim-test.test.ts` runs a regression file)', (
   })
 
   // 22554bad wrote the same bytes as 924e5bdf.
-  it.concurrent.each(['journal-924e5bdf', 'journal-2834dd13', 'journal-9d0333df'])(
+  it.concurrent.each(['journal-924e5bdf', 'journal-2834dd13', 'journal-9d0333df', 'journal-abd0ec63'])(
     '%s continues',
     async (journal) => {
       copyFileSync(join(released, journal), join(cwd, journal))

@@ -6,11 +6,11 @@ const MAX_REMEMBERED_WARNINGS = 1000
 
 const state = shareAcrossCopies('warnings', { printed: new Set<string>(), isPrinting: false })
 
-/** Prints a warning unless this thread has already printed it. It also appears during a run that drops console output. */
-export function warnOnce(sentence: string): void {
-  if (state.printed.has(sentence)) return
+/** Prints a warning unless this thread has printed one with the same key. It also appears during a run that drops console output. */
+export function warnOnce(sentence: string, key = sentence): void {
+  if (state.printed.has(key)) return
   if (state.printed.size >= MAX_REMEMBERED_WARNINGS) state.printed.clear()
-  state.printed.add(sentence)
+  state.printed.add(key)
   state.isPrinting = true
   try {
     warn(sentence)

@@ -1,3 +1,4 @@
+import { formatValue } from '../../engine/input/index.js'
 import type { Parameters, Scenario } from '../../runs/scenario/index.js'
 import {
   afresh,
@@ -120,6 +121,12 @@ export class Trial {
   [toStringMethod](): string {
     const lines = describePlan(this.plan)
     const shownLines = lines.length === 0 ? ['no faults and no operations'] : lines
-    return [`${this.scenario.name}, seed ${this.seed}`, ...shownLines].join('\n  ')
+    return [formatTrialHeading(this), ...shownLines].join('\n  ')
   }
+}
+
+/** Returns the scenario, seed and parameters of a trial, as in `raft, seed 7, replicas=5`. */
+export function formatTrialHeading({ scenario, seed, parameters }: Trial): string {
+  const values = Object.entries(parameters).map(([name, value]) => `${name}=${formatValue(value)}`)
+  return [scenario.name, `seed ${seed}`, ...values].join(', ')
 }

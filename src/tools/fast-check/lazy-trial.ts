@@ -2,7 +2,7 @@ import { toStringMethod } from 'fast-check'
 import type { Plan, RunResult } from '../../runs/run/index.js'
 import { applyOptionRules } from '../../runs/run/option-rules.js'
 import { RUN_OPTION_RULES } from '../../runs/run/run.js'
-import { Trial } from './holds.js'
+import { formatTrialHeading, Trial } from './holds.js'
 import type { PlanShrinkStage } from './shrink-steps.js'
 import { warnOfEarlyRead } from './warnings.js'
 
@@ -92,6 +92,6 @@ export class LazyTrial extends Trial {
   /** Formats the trial without resolving its plan, because fast-check's `skipEqualValues` compares these strings before the run. */
   override [toStringMethod](): string {
     if (this.#stage.known !== undefined) return super[toStringMethod]()
-    return `${this.scenario.name}, seed ${this.seed}, not yet ${this.#search === undefined ? 'shrunk' : 'run'}`
+    return `${formatTrialHeading(this)}, not yet ${this.#search === undefined ? 'shrunk' : 'run'}`
   }
 }

@@ -1,9 +1,10 @@
 import { configure, type Parameters, type Scenario } from 'seedbed'
-import { InputError, unknownWord } from '../../engine/input/index.js'
+import { InputError } from '../../engine/input/index.js'
 import { isScenario } from '../../runs/scenario/scenario.js'
 import { isInputError } from '../files/bad-input.js'
 import { errorText } from '../files/error-text.js'
 import { exported, loadModule } from './module.js'
+import { createUnknownScenarioError } from './scenario-names.js'
 import type { Reference } from '../files/reference.js'
 
 const wanted = {
@@ -40,13 +41,7 @@ export async function loadScenario({ isRaces, ...reference }: Reference, field: 
   const { scenarioNamed } = await import('../../../scenarios/by-name.js')
   const found = await scenarioNamed(name!)
   if (found !== undefined) return found
-  const { scenarios } = await import('seedbed/scenarios')
-  throw unknownWord(
-    field,
-    name,
-    scenarios.map((scenario) => scenario.name),
-    'a scenario, nor the path of a file',
-  )
+  throw await createUnknownScenarioError(field, name!)
 }
 
 /** Returns the scenario with this name among a file's exports, or else the default or the only one. @throws InputError */

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { explorables, mutants, scenarios } from 'seedbed/scenarios'
 import { families } from '../../../scenarios/families-by-name.js'
 import { explorableNamed, mutantNamed, scenarioNamed } from '../../../scenarios/by-name.js'
+import { loadScenario } from '../../../src/tools/load/scenario.js'
 
 it('the names of all scenarios are listed with their folders', async () => {
   const names: Record<string, string> = {}
@@ -43,4 +44,14 @@ describe('the command finds by name', () => {
     expect(await explorableNamed('raft-kv')).toBeUndefined()
     expect(await mutantNamed('constructor', 'raft-kv')).toBeUndefined()
   })
+})
+
+it.each([
+  ['2pc', 'The scenarios of two-phase-commit are: two-phase-commit, '],
+  ['Paxos', 'The scenarios of paxos are: paxos-registers, paxos-two-majorities.'],
+  ['circuit-breaker', 'The scenarios of circuit-breaker are: breaker-plain.'],
+  ['raft-vk', 'did you mean "raft-kv"?'],
+  ['qqqq', 'nor the path of a file. "seedbed list" shows all scenarios.'],
+])('the error for the unknown scenario %s suggests only related ones', async (name, hint) => {
+  await expect(loadScenario({ name }, 'scenario')).rejects.toThrow(hint)
 })

@@ -59,7 +59,7 @@ describe('plans that fast-check draws', () => {
     for (const plan of without)
       expect(await passes(new Trial(broken, trial.seed, trial.parameters, plan))).toBe(true)
     expect((await check()).counterexample![0].plan).toEqual(trial.plan)
-    expect(fc.stringify(trial)).toMatch(/^adding, seed \d+\n {2}at \d+ ms /)
+    expect(fc.stringify(trial)).toMatch(/^adding, seed \d+.*\n {2}at \d+ ms /)
   })
 
   it('are drawn from seeds that do not shrink', () => {
@@ -70,4 +70,11 @@ describe('plans that fast-check draws', () => {
   it('reject unknown parameters', () => {
     expect(() => planFor(raftKv, { serverz: 3 })).toThrow('did you mean "servers"?')
   })
+})
+
+it('a trial shows its parameters before and after its plan is generated', () => {
+  const [trial] = fc.sample(planFor(raftKv, { servers: 4 }), { seed: 1, numRuns: 1 })
+  expect(fc.stringify(trial)).toMatch(/^raft-kv, seed \d+, servers=4.*not yet run$/)
+  void trial.plan
+  expect(fc.stringify(trial)).toMatch(/^raft-kv, seed \d+, servers=4.*\n/)
 })

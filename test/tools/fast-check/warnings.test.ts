@@ -51,3 +51,20 @@ it('a property warns once if it reads the plan before the run, and not if it doe
   expect(await warningsOf({}, 3, late)).toEqual([])
   expect(await warningsOf({}, 3, early)).toEqual([expect.stringContaining('was read before the run')])
 })
+
+it('a property that creates a scenario for each trial warns once of each dead check', async () => {
+  const warn = vi.spyOn(console, 'warn').mockImplementation(() => {})
+  const checks = ['first', 'second'].map((name) =>
+    ensure(name, (servers) => Object.values(servers).every(({ count }) => count < 2 || count > 0)),
+  )
+  const trials = fc
+    .integer({ min: 1, max: 5 })
+    .chain((count) =>
+      planFor(scenario({ name: 'sized', servers: { count, process: counter }, duration: 20, checks })),
+    )
+  await fc.assert(fc.asyncProperty(trials, holds), { seed: 1, numRuns: 8 })
+  expect(warn.mock.calls.flat()).toEqual([
+    expect.stringContaining('first'),
+    expect.stringContaining('second'),
+  ])
+})

@@ -1,4 +1,5 @@
 import { existsSync, readFileSync } from 'node:fs'
+import { listScenariosByFamily } from '../../load/scenario-names.js'
 import { colour, print } from '../output/print.js'
 import { wrapped } from '../output/table.js'
 
@@ -14,21 +15,13 @@ const stored = new URL('overview.json', import.meta.url)
 
 /** Loads all scenarios, models and mutants, and returns their overview. */
 export async function collectOverview(): Promise<Overview> {
-  const { explorables, mutants, scenarios } = await import('seedbed/scenarios')
-  const { familyNameOf } = await import('../../../../scenarios/by-name.js')
-  const names = scenarios.map(({ name }) => name)
-  const families = new Set([...names.map(familyNameOf), ...mutants.map(({ family }) => family)])
+  const { explorables, mutants } = await import('seedbed/scenarios')
   return {
-    families: [...families].map((family) => {
-      const own = names.filter((name) => familyNameOf(name) === family)
-      const known = mutants.filter((mutant) => mutant.family === family)
-      // A part such as the circuit breaker is tested in the scenarios of others.
-      return [
-        family,
-        own.length > 0 ? own : [...new Set(known.map(({ scenario }) => scenario))],
-        known.length,
-      ]
-    }),
+    families: Array.from(await listScenariosByFamily(), ([family, scenarios]) => [
+      family,
+      scenarios,
+      mutants.filter((mutant) => mutant.family === family).length,
+    ]),
     models: explorables.map(({ name }) => name),
   }
 }
