@@ -1,5 +1,10 @@
-import { adaptable, type ClientEnv, type Makes, type ClientFactory, type ClientProcess } from 'seedbed'
+import { type ClientEnv, type Makes, type ClientFactory, type ClientProcess } from 'seedbed'
 import type { BranchWork, Ended, WorkMessage } from './messages.js'
+import { readyFactory } from '../common/ready-factory.js'
+import { finiteInteger } from '../common/consensus-rules.js'
+import { isSimulated } from '../common/invalid-requests.js'
+import { unsupportedOperation } from '../common/operations.js'
+import { milliseconds } from '../common/option-rules.js'
 
 /** Options of `transactionClient`. Times in ms. @public */
 export interface TransactionClientOptions {
@@ -32,6 +37,8 @@ export class TransactionClient implements ClientProcess<WorkMessage, readonly Br
   ) {}
 
   invoke(branches: readonly BranchWork[], id: number): void {
+    // A real client may know only the coordinator.
+    if (isSimulated(this.env)) checkBranches(branches, this.env.nodes('server'))
     this.branches = branches
     this.request = id
     this.transaction = null
@@ -88,11 +95,19 @@ export class TransactionClient implements ClientProcess<WorkMessage, readonly Br
   }
 }
 
+/** @throws InputError unless each branch names a different server */
+function checkBranches(branches: readonly BranchWork[], servers: readonly string[]): void {
+  const unused = new Set(servers)
+  if (Array.isArray(branches) && branches.every((branch: BranchWork) => unused.delete(branch?.participant))) return
+  const supported = `an array of { participant, work }, with different participants among ${servers.join(', ')}`
+  throw unsupportedOperation('transactionClient', branches, supported)
+}
+
 /**
  * Makes clients of transactions. An operation is a list of branches, at most one for each participant. It returns the
  * results of their reads.
  *
- * @throws RangeError when the options make no sense
+ * @throws InputError for options that cannot work
  *
  * @example
  * ```ts
@@ -101,16 +116,14 @@ export class TransactionClient implements ClientProcess<WorkMessage, readonly Br
  * ```
  * @public
  */
-export const transactionClient = adaptable(
+export const transactionClient = readyFactory(
   'transactionClient',
   (
     options: TransactionClientOptions = {},
     client: typeof TransactionClient = TransactionClient,
   ): ClientFactory<WorkMessage> & Makes<TransactionClient> => {
     const filled = { retry: 100, timeout: 1_500, coordinators: 1, ...options }
-    const { coordinators } = filled
-    if (!(Number.isInteger(coordinators) && coordinators > 0))
-      throw new RangeError(`coordinators is ${coordinators}; it must be a whole number from 1 on`)
     return (env: ClientEnv<WorkMessage>) => new client(env, filled)
   },
+  { options: { retry: milliseconds, timeout: milliseconds, coordinators: finiteInteger(1) } },
 )

@@ -1,5 +1,7 @@
 import type { View } from 'seedbed'
 import type { Executed, Prepared, Resource } from './resource-manager.js'
+import { isObject } from '../../src/engine/input/is-object.js'
+import { unsupportedOperation } from '../common/operations.js'
 
 /** The work of a branch: records to read, and amounts to add. @public */
 export type RecordsWork = {
@@ -47,6 +49,12 @@ export class Records implements Resource<RecordsWork, Amounts, Amounts> {
     }
   }
 
+  /** Returns the error for work that `execute` would not carry out. A subclass that overrides `execute` defines its own work. @internal */
+  $findWorkError?(work: unknown): Error | undefined {
+    if (this.execute !== Records.prototype.execute || isRecordsWork(work)) return undefined
+    return unsupportedOperation('Records', work, '{ read: [name], add: { name: amount } }, or one of these fields')
+  }
+
   execute(transaction: string, { read = [], add = {} }: RecordsWork): Executed<Amounts> {
     const names = [...read, ...Object.keys(add)]
     if (names.some((name) => (this.locks.get(name) ?? transaction) !== transaction)) {
@@ -91,4 +99,12 @@ export class Records implements Resource<RecordsWork, Amounts, Amounts> {
   private lock(transaction: string, names: readonly string[]): void {
     for (const name of names) this.locks.set(name, transaction)
   }
+}
+
+function isRecordsWork(work: unknown): boolean {
+  if (!isObject(work)) return false
+  const { read = [], add = {}, ...others } = work
+  // A label such as `id: 7` may accompany the work. Any other field asks for something that would not be done.
+  const isLabel = (value: unknown): boolean => !isObject(value) && !Array.isArray(value) && ('read' in work || 'add' in work)
+  return Array.isArray(read) && isObject(add) && Object.values(add).every(Number.isFinite) && Object.values(others).every(isLabel)
 }

@@ -2,6 +2,7 @@ import type { Env, NodeId, Process, View } from 'seedbed'
 import type { Json } from 'seedbed/protocols/state-machines'
 import type { Outcome, Prepare, Vote, Work, WorkMessage } from './messages.js'
 import { WriteAheadLog } from './write-ahead-log.js'
+import { isSimulated } from '../common/invalid-requests.js'
 
 /**
  * The state of a branch. `precommitted` exists only in three-phase commit: the branch knows that all have voted yes. A
@@ -129,6 +130,9 @@ export abstract class ResourceManager<M extends { readonly type: string } = any>
   }
 
   private execute(transaction: string, work: Json, coordinator: NodeId): Branch | null {
+    const error = this.resource.$findWorkError?.(work)
+    if (error && isSimulated(this.env)) throw error
+    if (error) return null
     const id = `${this.env.id}.${this.life}.${this.begun + 1}`
     const executed = this.doWork(transaction, id, work)
     if (!executed.ok) return null
@@ -325,4 +329,6 @@ export interface Resource<W extends Json = any, R extends Json = any, C extends 
   rollback(transaction: string): void
   /** Returns what the studio and reports show of the data. */
   toView?(): View
+  /** Returns the error for unknown work, which ends a simulation. A real participant rejects the work. @internal */
+  $findWorkError?(work: unknown): Error | undefined
 }

@@ -1,32 +1,6 @@
-import { type Check, kvWorkload, PASS, type RunEnd, type Workload } from 'seedbed'
+import { type Check, PASS, type RunEnd, type Workload } from 'seedbed'
 import type { OperatorCommand } from 'seedbed/protocols/raft'
 import type { BranchWork, RecordsWork } from 'seedbed/protocols/atomic-commit'
-
-/**
- * Returns a workload in which clients write and read registers in the order of their creation, so that several clients
- * use each at the same time.
- */
-export function contended({ keys, operations }: { keys: number; operations: number }): Workload {
-  const workload = kvWorkload({ keys, operations, mix: { get: 2, put: 3, cas: 0, delete: 0 } })
-  return {
-    draw(site) {
-      const drawn = workload.draw(site)
-      return drawn.map(({ at, input }) => {
-        const newest = Math.floor((keys * at) / site.duration)
-        const key = `k${Math.max(0, Math.min(keys - 1, newest) - (site.random.chance(0.5) ? 0 : site.random.int(1, 2)))}`
-        return { at, input: { ...(input as object), key } }
-      })
-    },
-    // Every second client writes its own register, so that a value must be chosen. Half of the others read a register
-    // that no client has written.
-    probe: ({ client, random }) => {
-      const n = Number(client.slice(1)) % 4
-      if (n % 2 === 1)
-        return { f: 'put', key: `${client}.${random.int(0, 1_000_000)}`, value: `${client}.probe` }
-      return { f: 'get', key: `k${n === 2 ? keys : random.int(0, keys - 1)}` }
-    },
-  }
-}
 
 /** The commands of operators. Multi-Paxos uses the same one to change its members. */
 const operatorCommands: readonly unknown[] = [

@@ -1,9 +1,8 @@
 import { linearizable, recovers, seconds, uniform } from 'seedbed'
 import { kv as kvModel } from 'seedbed/check'
 import { fastPaxosInvariants, fastPaxosRegisters as registers, fastPaxosSometimes } from './index.js'
-import { registersClient, requestsPursued } from 'seedbed/protocols/paxos'
+import { registersClient, registersWorkload, requestsPursued } from 'seedbed/protocols/paxos'
 import { electionStorm } from '../common/faults.js'
-import { contended } from '../common/workloads.js'
 import { ownScenario } from '../common/own-scenario.js'
 import { honestDisks } from '../common/fault-models.js'
 
@@ -18,7 +17,7 @@ export const fastPaxosRegisters = ownScenario({
   parameters: { servers: 5, clients: 6, keys: 90, operations: 100, seconds: 6 },
   build: ({ servers, clients, keys, operations, seconds: length }) => ({
     servers: { count: servers, process: registers() },
-    clients: { count: clients, process: registersClient(), workload: contended({ keys, operations }) },
+    clients: { count: clients, process: registersClient(), workload: registersWorkload({ keys, operations }) },
     network: { latency: uniform(1, 10) },
     faults: electionStorm(),
     faultModel: honestDisks,

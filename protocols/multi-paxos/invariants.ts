@@ -414,8 +414,8 @@ export function multiPaxosInvariants(options: ElectorateOptions = {}): readonly 
   return [
     ...replicatedLogInvariants,
     oneValuePerBallot,
-    ...byOptionsOfServers({ window: 8, quorums: undefined as Quorums | undefined }, ({ window, quorums }) => {
-      const given = { window, ...(quorums && { quorum: () => quorums.phase2 }), ...options }
+    ...byOptionsOfServers({ window: 8, members: Infinity, quorums: undefined as Quorums | undefined }, ({ window, members, quorums }) => {
+      const given = { window, members, ...(quorums && { quorum: () => quorums.phase2 }), ...options }
       return [votesSafe(given), learnedIsChosen(given)]
     }),
     promisesKept,

@@ -5,6 +5,7 @@ import { type Quorums, quorumsOf } from './options.js'
 import { Replica } from './replica.js'
 import type { Snapshot, Value, Vote } from './storage.js'
 import { type MembershipChange, windowIn } from './configurations.js'
+import { withInputErrors } from '../common/ready-factory.js'
 
 /** The role of a server as proposer: none, phase 1 in its own ballot, or phase 2 as the leader. @internal */
 export type Role = 'follower' | 'preparing' | 'leader'
@@ -21,7 +22,7 @@ abstract class Proposer extends Replica {
 
   /** Returns how many of these acceptors are a quorum in each phase. */
   protected quorums(acceptors: readonly NodeId[]): Quorums {
-    return quorumsOf(acceptors.length, this.settings.quorums)
+    return withInputErrors('multiPaxos', () => quorumsOf(acceptors.length, this.settings.quorums))
   }
 
   /** Waits for a leader for a random time, so that proposers do not overtake each other forever (§2.4). */

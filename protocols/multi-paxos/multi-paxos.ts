@@ -1,4 +1,4 @@
-import { adaptable, type Env, type NodeId, type Process, type Makes, type ProcessFactory } from 'seedbed'
+import { type Env, type NodeId, type Process, type Makes, type ProcessFactory } from 'seedbed'
 import {
   answerOf,
   isKnown,
@@ -13,9 +13,10 @@ import {
 import { type Json, kv } from 'seedbed/protocols/state-machines'
 import { isMembershipChange, type MembershipChange, windowOf } from './configurations.js'
 import type { MultiPaxosMessage } from './messages.js'
-import { contending, multiPaxosSettings, type MultiPaxosOptions, type MultiPaxosSettings } from './options.js'
+import { contending, countNeededServers, MULTI_PAXOS_RULES, multiPaxosSettings, type MultiPaxosOptions, type MultiPaxosSettings } from './options.js'
 import { RecoveringServer } from './recovery.js'
 import { unhidden } from '../common/added-members.js'
+import { readyFactory } from '../common/ready-factory.js'
 
 const REQUESTS = ['clientRequest']
 
@@ -182,7 +183,7 @@ export type MultiPaxosClass = new (env: Env<MultiPaxosMessage>, settings: MultiP
  * Makes Multi-Paxos servers. Their clients are those of every replicated log: `logClient`.
  *
  * @param server - a subclass of `MultiPaxos`, to change a rule
- * @throws RangeError when the options make no sense; when a server starts, if its quorums need not meet
+ * @throws InputError for options that cannot work; during the run, if the quorums need not overlap
  *
  * @example
  * ```ts
@@ -193,7 +194,7 @@ export type MultiPaxosClass = new (env: Env<MultiPaxosMessage>, settings: MultiP
  * ```
  * @public
  */
-export const multiPaxos = adaptable(
+export const multiPaxos = readyFactory(
   'multiPaxos',
   (
     options: MultiPaxosOptions,
@@ -202,5 +203,5 @@ export const multiPaxos = adaptable(
     const filled = multiPaxosSettings(options)
     return (env: Env<MultiPaxosMessage>) => new server(env, filled)
   },
-  { usual: { stateMachine: kv, ...contending } },
+  { usual: { stateMachine: kv, ...contending }, options: MULTI_PAXOS_RULES, quorum: countNeededServers },
 )

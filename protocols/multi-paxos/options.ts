@@ -1,6 +1,8 @@
 import { LARGEST_MESSAGE } from 'seedbed/kernel'
-import { checkLeaderTimes, checkWholeNumber } from 'seedbed/protocols/replicated-log'
+import { checkLeaderTimes } from 'seedbed/protocols/replicated-log'
 import type { StateMachine } from 'seedbed/protocols/state-machines'
+import { finiteInteger, LOG_SERVER_RULES } from '../common/consensus-rules.js'
+import * as rule from '../common/option-rules.js'
 
 /** The sizes of the quorums in both phases (H. Howard, D. Malkhi, A. Spiegelman, "Flexible Paxos", 2016). @internal */
 export interface Quorums {
@@ -41,6 +43,19 @@ export interface MultiPaxosOptions {
   readonly quorums?: Quorums
 }
 
+const quorumSize = rule.required(finiteInteger(1))
+
+export const MULTI_PAXOS_RULES: rule.OptionRules<MultiPaxosOptions> = {
+  ...LOG_SERVER_RULES, window: finiteInteger(1), catchUpLimit: finiteInteger(1),
+  quorums: rule.objectOf<Quorums>({ phase1: quorumSize, phase2: quorumSize }),
+}
+
+/** Returns how many of `count` servers must be healthy. If only some are acceptors, any of the servers may be needed. */
+export function countNeededServers(count: number, { members = count, quorums }: MultiPaxosOptions): number {
+  if (members < count) return count
+  return quorums ? Math.min(count, Math.max(quorums.phase1, quorums.phase2)) : Math.floor(count / 2) + 1
+}
+
 /** Options with every default filled in, except the quorums, which depend on the number of servers. @internal */
 export type MultiPaxosSettings = Required<Omit<MultiPaxosOptions, 'quorums'>> &
   Pick<MultiPaxosOptions, 'quorums'>
@@ -58,11 +73,6 @@ export function multiPaxosSettings(options: MultiPaxosOptions): MultiPaxosSettin
     ...options,
   }
   checkLeaderTimes(filled)
-  checkWholeNumber('window', filled.window, 1)
-  checkWholeNumber('snapshotThreshold', filled.snapshotThreshold, 0)
-  checkWholeNumber('catchUpLimit', filled.catchUpLimit, 1)
-  checkWholeNumber('maxMessageBytes', filled.maxMessageBytes, 1000)
-  if (filled.members !== Infinity) checkWholeNumber('members', filled.members, 1)
   return filled
 }
 

@@ -26,6 +26,7 @@ export {
   RegistersClient,
   type RegistersInput,
 } from './registers.js'
+export { registersWorkload } from './workload.js'
 export { paxosSometimes } from './sometimes.js'
 export { paxosMutants } from './mutants/index.js'
 export { registersOn, type RegistersView, type Vote, WrittenVotes } from './paxos-view.js'

@@ -1,5 +1,4 @@
 import {
-  adaptable,
   type Env,
   type NodeId,
   type Process,
@@ -10,6 +9,9 @@ import {
 import type { Get, Put, RegisterRequest } from 'seedbed/protocols/register'
 import type { Ballot, Chosen, PaxosMessage, PeerMessage, Proposal } from './messages.js'
 import { Proposer } from './proposer.js'
+import { readyFactory } from '../common/ready-factory.js'
+import { intervalRange, workingNumber } from '../common/consensus-rules.js'
+import type { OptionRules } from '../common/option-rules.js'
 
 /** Options of `paxos` and `paxosRegisters`. @public */
 export interface PaxosOptions {
@@ -21,17 +23,18 @@ export interface PaxosOptions {
   readonly longestRetry?: number
 }
 
+export const PAXOS_RULES: OptionRules<PaxosOptions> = {
+  retry: intervalRange,
+  longestRetry: workingNumber('a finite number of at least 1', (factor) => factor >= 1 && factor < Infinity),
+}
+
 /** Options with every default filled in. @internal */
 export type PaxosSettings = Required<PaxosOptions>
 
 /** Fills in the defaults. */
 export function paxosSettings(options: PaxosOptions): PaxosSettings {
   const filled: PaxosSettings = { retry: [30, 90], longestRetry: 8, ...options }
-  const [min, max] = filled.retry
-  if (!(min > 0 && max >= min && max < Infinity))
-    throw new RangeError(`retry is [${min}, ${max}]; it must be [min, max] in ms with 0 < min <= max`)
-  if (!(filled.longestRetry >= 1 && filled.longestRetry < Infinity))
-    throw new RangeError(`longestRetry is ${filled.longestRetry}; it must be a number from 1 on`)
+  if (filled.retry[1] === Infinity) throw new RangeError('retry must have a finite maximum')
   return filled
 }
 
@@ -294,7 +297,7 @@ export type PaxosClass = new (env: Env<PaxosMessage>, settings: PaxosSettings) =
  * Makes servers of one register, which is written once.
  *
  * @param server - a subclass of `Paxos`, to change a rule
- * @throws RangeError when the options make no sense
+ * @throws InputError for options that cannot work
  *
  * @example
  * ```ts
@@ -303,12 +306,13 @@ export type PaxosClass = new (env: Env<PaxosMessage>, settings: PaxosSettings) =
  * ```
  * @public
  */
-export const paxos = adaptable(
+export const paxos = readyFactory(
   'paxos',
   (options: PaxosOptions = {}, server: PaxosClass = Paxos): ProcessFactory<PaxosMessage> & Makes<Paxos> => {
     const filled = paxosSettings(options)
     return (env: Env<PaxosMessage>) => new server(env, filled)
   },
+  { options: PAXOS_RULES },
 )
 
 const ballotText = ({ round, node }: Ballot): string => `${round}.${node}`

@@ -1,5 +1,4 @@
 import {
-  adaptable,
   type CallOptions,
   type ClientEnv,
   type Disk,
@@ -10,9 +9,12 @@ import {
   type RandomStream,
 } from 'seedbed'
 import type { PaxosMessage } from './messages.js'
-import { Paxos, type PaxosClass, type PaxosOptions, paxosSettings, type PaxosSettings } from './paxos.js'
+import { Paxos, PAXOS_RULES, type PaxosClass, type PaxosOptions, paxosSettings, type PaxosSettings } from './paxos.js'
 import { RegisterClient, type RegisterClientOptions, type RegisterRequest } from 'seedbed/protocols/register'
 import type { Json } from 'seedbed/protocols/state-machines'
+import { readyFactory } from '../common/ready-factory.js'
+import { REGISTER_CLIENT_RULES } from '../common/consensus-rules.js'
+import { checkOperation, unsupportedOperation } from '../common/operations.js'
 
 /** A message about one of many registers. @internal */
 export type AboutRegister = PaxosMessage & { readonly register: string }
@@ -155,7 +157,7 @@ export class PaxosRegisters implements Process<AboutRegister> {
  * Makes servers of many registers, each of which is written once.
  *
  * @param server - a subclass of `Paxos`, to change a rule
- * @throws RangeError when the options make no sense
+ * @throws InputError for options that cannot work
  *
  * @example
  * ```ts
@@ -164,12 +166,13 @@ export class PaxosRegisters implements Process<AboutRegister> {
  * ```
  * @public
  */
-export const paxosRegisters = adaptable(
+export const paxosRegisters = readyFactory(
   'paxosRegisters',
   (options: PaxosOptions = {}, server: PaxosClass = Paxos): ProcessFactory<AboutRegister> => {
     const filled = paxosSettings(options)
     return (env: Env<AboutRegister>) => new PaxosRegisters(env, filled, server)
   },
+  { options: PAXOS_RULES },
 )
 
 /** The requests of clients: the operations of a key-value store, whose keys are the names of the registers. @internal */
@@ -183,9 +186,12 @@ export class RegistersClient extends RegisterClient<AboutRegister> {
   register = ''
 
   override invoke(input: any, id: number): void {
-    const { f, key, value } = input as RegistersInput & { readonly value: Json }
-    this.register = key
-    super.invoke(f === 'put' ? { f: 'write', value } : { f: 'read' }, id)
+    checkOperation('registersClient', input, ['put', 'get', 'write', 'read'])
+    const { key, ...operation } = input as RegistersInput
+    if (typeof key !== 'string' && typeof key !== 'number')
+      throw unsupportedOperation('registersClient', input, "{ f: 'put', key, value } and { f: 'get', key }")
+    this.register = String(key)
+    super.invoke(operation, id)
   }
 
   protected override ask(server: NodeId, request: RegisterRequest): void {
@@ -193,8 +199,12 @@ export class RegistersClient extends RegisterClient<AboutRegister> {
   }
 }
 
-/** Makes clients of many registers. @public */
-export const registersClient = adaptable(
+/**
+ * Makes clients of `paxosRegisters`, with the operations `{ f: 'put', key, value }` and `{ f: 'get', key }`. A put fails if another value was
+ * chosen. By default, a client retries after 150 ms and gives up after 1,500 ms.
+ * @public
+ */
+export const registersClient = readyFactory(
   'registersClient',
   (
     options: RegisterClientOptions = {},
@@ -203,4 +213,5 @@ export const registersClient = adaptable(
     const filled = { retry: 150, timeout: 1_500, ...options }
     return (env: ClientEnv<AboutRegister>) => new client(env, filled)
   },
+  { options: REGISTER_CLIENT_RULES },
 )

@@ -4,10 +4,9 @@ import {
   paxosInvariants,
   paxosRegisters as registers,
   paxosSometimes,
-  registersClient,
+  registersClient, registersWorkload,
   requestsPursued,
 } from './index.js'
-import { contended } from '../common/workloads.js'
 import { slowInboxes } from '../common/faults.js'
 import { ownScenario } from '../common/own-scenario.js'
 import { honestDisks } from '../common/fault-models.js'
@@ -22,7 +21,7 @@ export const paxosRegisters = ownScenario({
   parameters: { servers: 5, clients: 4, keys: 30, operations: 60, seconds: 6 },
   build: ({ servers, clients, keys, operations, seconds: length }) => ({
     servers: { count: servers, process: registers() },
-    clients: { count: clients, process: registersClient(), workload: contended({ keys, operations }) },
+    clients: { count: clients, process: registersClient(), workload: registersWorkload({ keys, operations }) },
     network: { latency: uniform(1, 10) },
     faults: [nemesis(), slowInboxes],
     // An acceptor relies on its disk to keep flushed data (§2.5). It detects damaged records and stops, but cannot
@@ -65,7 +64,7 @@ export const paxosTwoMajorities = ownScenario({
     clients: {
       count: clients,
       process: registersClient({ retry: 40, timeout: 1_000 }),
-      workload: contended({ keys, operations }),
+      workload: registersWorkload({ keys, operations }),
     },
     network: { latency: uniform(1, 10) },
     faults: crossingMajorities,

@@ -1,4 +1,4 @@
-import { adaptable, type ClientEnv, type NodeId, type ProcessFactory } from 'seedbed'
+import { type ClientEnv, type NodeId, type ProcessFactory } from 'seedbed'
 import {
   LogClient,
   LogSessionClient,
@@ -9,6 +9,8 @@ import {
 import type { Json } from 'seedbed/protocols/state-machines'
 import type { ConfigurationChange } from './extensions/configuration.js'
 import type { OperatorRequest } from './messages.js'
+import { readyFactory } from '../common/ready-factory.js'
+import { LOG_CLIENT_RULES } from '../common/consensus-rules.js'
 
 /** A command to the cluster itself. The result says whether it was carried out. @public */
 export type OperatorCommand =
@@ -45,18 +47,19 @@ function operatorRequest(client: NodeId, serial: number, command: OperatorComman
 }
 
 /** Makes clients that also send the commands of an operator. @public */
-export const raftOperator = adaptable(
+export const raftOperator = readyFactory(
   'raftOperator',
   (options: LogClientOptions = {}, client: typeof LogClient = RaftOperator): ProcessFactory<ClientAnswer> => {
     return (env: ClientEnv<NumberedRequest>) => new client(env, options)
   },
+  { options: LOG_CLIENT_RULES },
 )
 
 /**
  * Makes clients that open sessions, for servers with a `sessionTimeout`, and also send the commands of an operator.
  * @internal
  */
-export const raftSessionOperator = adaptable(
+export const raftSessionOperator = readyFactory(
   'raftSessionOperator',
   (
     options: LogClientOptions = {},
@@ -64,4 +67,5 @@ export const raftSessionOperator = adaptable(
   ): ProcessFactory<ClientAnswer> => {
     return (env: ClientEnv<NumberedRequest>) => new client(env, options)
   },
+  { options: LOG_CLIENT_RULES },
 )

@@ -1,6 +1,10 @@
 import { LARGEST_MESSAGE } from 'seedbed/kernel'
-import { checkLeaderTimes, checkWholeNumber } from 'seedbed/protocols/replicated-log'
+import { checkLeaderTimes } from 'seedbed/protocols/replicated-log'
 import type { StateMachine } from 'seedbed/protocols/state-machines'
+import { finiteInteger, LOG_SERVER_RULES, workingNumber } from '../common/consensus-rules.js'
+import * as rule from '../common/option-rules.js'
+import { OptionError, readOptions } from '../common/read-options.js'
+import { withInputErrors } from '../common/ready-factory.js'
 
 /** Options of `raft`. Times in ms. @public */
 export interface RaftOptions {
@@ -70,14 +74,30 @@ export interface RaftOptions {
   readonly membership?: 'fixed' | 'single' | 'joint'
   /**
    * How many servers are voters at the beginning. They are the first of their role; the others can be added later.
-   * Default: all.
+   * It has no effect with `membership: 'fixed'`. Default: all.
    */
   readonly members?: number
   /**
    * How long a client's session lasts after its last command, ms by the clock of the log (dissertation §6.3). Use
-   * clients of `raftSessionClient`. Another value holds only for new entries. Default: 0, clients need no session.
+   * clients of `logSessionClient`. Another value holds only for new entries. Default: 0, clients need no session.
    */
   readonly sessionTimeout?: number
+}
+
+const delay = workingNumber('a non-negative number of milliseconds', (ms) => ms >= 0)
+
+export const RAFT_RULES: rule.OptionRules<RaftOptions> = {
+  ...LOG_SERVER_RULES,
+  maxEntriesPerMessage: finiteInteger(1),
+  preVote: rule.boolean, checkQuorum: rule.boolean, noOpOnElection: rule.boolean,
+  snapshotChunk: finiteInteger(1),
+  reads: rule.oneOf('log', 'readIndex', 'lease'),
+  followerReads: rule.boolean, leaderStickiness: rule.boolean,
+  clockDriftBound: workingNumber('a ratio of at least 1', (ratio) => ratio >= 1),
+  fastBacktracking: rule.boolean,
+  batchDelay: delay, pipeline: finiteInteger(0), diskWriteDelay: delay,
+  membership: rule.oneOf('fixed', 'single', 'joint'),
+  sessionTimeout: rule.milliseconds,
 }
 
 /** Options with every default filled in. @internal */
@@ -109,27 +129,18 @@ export function settings(options: RaftOptions): RaftSettings {
     sessionTimeout: 0,
     ...options,
   }
-  const { heartbeat, maxEntriesPerMessage } = filled
+  const { heartbeat } = filled
   checkLeaderTimes(filled)
-  checkWholeNumber('maxEntriesPerMessage', maxEntriesPerMessage, 1)
-  checkWholeNumber('maxMessageBytes', filled.maxMessageBytes, 1000)
   if (reads !== 'log' && !filled.noOpOnElection) needs(`reads: '${reads}'`, 'noOpOnElection')
   if (membership !== 'fixed' && !filled.noOpOnElection) needs(`membership: '${membership}'`, 'noOpOnElection')
   if (reads === 'lease' && !filled.leaderStickiness) needs(`reads: 'lease'`, 'leaderStickiness')
-  if (!(filled.clockDriftBound >= 1)) {
-    throw new RangeError(`clockDriftBound is ${filled.clockDriftBound}; it must be a ratio from 1 on`)
-  }
   for (const name of ['batchDelay', 'diskWriteDelay'] as const) {
-    if (!(filled[name] >= 0 && filled[name] < heartbeat)) {
+    if (filled[name] >= heartbeat) {
       throw new RangeError(
         `${name} is ${filled[name]} ms; it must be from 0 to below the heartbeat, ${heartbeat} ms`,
       )
     }
   }
-  checkWholeNumber('pipeline', filled.pipeline, 0)
-  if (filled.members !== Infinity) checkWholeNumber('members', filled.members, 1)
-  checkWholeNumber('snapshotThreshold', filled.snapshotThreshold, 0)
-  checkWholeNumber('snapshotChunk', filled.snapshotChunk, 1)
   return filled
 }
 
@@ -138,13 +149,14 @@ const PLAIN_OPTIONS = ['stateMachine', 'electionTimeout', 'heartbeat', 'maxEntri
 /** The options that switch on no extension. */
 export type PlainOptions = Pick<RaftOptions, (typeof PLAIN_OPTIONS)[number]>
 
-/** Returns the settings of Figure 2: every extension is off. @throws RangeError for an option that `PlainRaft` lacks. */
+/** Returns the settings of Figure 2: every extension is off. @throws InputError for an option that `PlainRaft` lacks. */
 export function plainSettings(options: PlainOptions): RaftSettings {
   const other = Object.keys(options).find((name) => !PLAIN_OPTIONS.some((plain) => plain === name))
   if (other !== undefined) {
-    throw new RangeError(`${other} is not an option of PlainRaft; it has ${PLAIN_OPTIONS.join(', ')}`)
+    throw new OptionError(`PlainRaft.${other}`, `${other} is not an option of PlainRaft; it has ${PLAIN_OPTIONS.join(', ')}`)
   }
-  return settings({ ...options, preVote: false, checkQuorum: false, fastBacktracking: false })
+  const valid = readOptions<RaftOptions>('PlainRaft', options, RAFT_RULES)
+  return withInputErrors('PlainRaft', () => settings({ ...valid, preVote: false, checkQuorum: false, fastBacktracking: false }))
 }
 
 function needs(option: string, needed: string): never {

@@ -27,10 +27,10 @@ export class PlainRaft extends RaftClients implements Process<RaftMessage> {
 
   /**
    * @param options - `stateMachine` (default: `kv`), `electionTimeout`, `heartbeat` and `maxEntriesPerMessage`, as for `raft`
-   * @throws RangeError for any other option, and when the times cannot work together
+   * @throws InputError for any other option, and when the times cannot work together
    */
   constructor(env: Env<RaftMessage>, options: Partial<PlainOptions> = {}) {
-    super(env, plainSettings({ stateMachine: kv, ...options }))
+    super(env, plainSettings({ ...options, stateMachine: options?.stateMachine ?? kv }))
   }
 
   start(): void {

@@ -1,11 +1,12 @@
-import { adaptable, type Env, type Process, type Makes, type ProcessFactory, type View } from 'seedbed'
+import { type Env, type Process, type Makes, type ProcessFactory, type View } from 'seedbed'
 import { kv } from 'seedbed/protocols/state-machines'
 import { hasTerm } from './core/clients.js'
 import type { RaftMessage } from './messages.js'
-import { hasty, settings, type RaftOptions, type RaftSettings } from './options.js'
+import { hasty, RAFT_RULES, settings, type RaftOptions, type RaftSettings } from './options.js'
 import { RaftRecovery } from './extensions/recovery.js'
 import { labelOf, viewOf } from './view.js'
 import { unhidden } from '../common/added-members.js'
+import { readyFactory } from '../common/ready-factory.js'
 
 /**
  * A Raft server (Ongaro & Ousterhout, "In Search of an Understandable Consensus Algorithm", extended version): Figure 2 and
@@ -146,7 +147,7 @@ export type RaftClass = new (env: Env<RaftMessage>, settings: RaftSettings) => R
  * Makes Raft servers.
  *
  * @param server - a subclass of `Raft`, to change a rule
- * @throws RangeError when the options cannot work together
+ * @throws InputError for options that cannot work
  *
  * @example
  * ```ts
@@ -155,11 +156,14 @@ export type RaftClass = new (env: Env<RaftMessage>, settings: RaftSettings) => R
  * ```
  * @public
  */
-export const raft = adaptable(
+export const raft = readyFactory(
   'raft',
   (options: RaftOptions, server: RaftClass = Raft): ProcessFactory<RaftMessage> & Makes<Raft> => {
     const filled = settings(options)
     return (env: Env<RaftMessage>) => new server(env, filled)
   },
-  { usual: { stateMachine: kv, ...hasty } },
+  {
+usual: { stateMachine: kv, ...hasty }, options: RAFT_RULES,
+// After membership changes, any one server may be the only voter.
+quorum: (count, { membership = 'fixed' }) => membership === 'fixed' ? Math.floor(count / 2) + 1 : count },
 )

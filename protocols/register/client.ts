@@ -1,7 +1,8 @@
 import { type ClientEnv, type ClientProcess, type NodeId, type ProcessFactory } from 'seedbed'
 import type { RegisterInput } from 'seedbed/check'
 import type { Json } from 'seedbed/protocols/state-machines'
-import * as rule from '../common/option-rules.js'
+import { REGISTER_CLIENT_RULES } from '../common/consensus-rules.js'
+import { checkOperation, unsupportedOperation } from '../common/operations.js'
 import { readyFactory } from '../common/ready-factory.js'
 import type { RegisterMessage, RegisterReply, RegisterRequest } from './single-copy-register.js'
 
@@ -19,6 +20,8 @@ export class RegisterClient<M = RegisterMessage> implements ClientProcess<M> {
   request: RegisterRequest | null = null
   /** The number of sent requests, plus the position of the first server. */
   protected turn: number
+  /** The key by which the workload names the register, if any. */
+  declare private $key?: unknown
 
   constructor(
     protected readonly env: ClientEnv<M>,
@@ -27,8 +30,14 @@ export class RegisterClient<M = RegisterMessage> implements ClientProcess<M> {
     this.turn = env.nodes('client').indexOf(env.id)
   }
 
-  invoke(input: RegisterInput<Json>, id: number): void {
-    this.request = input.f === 'write' ? { type: 'put', id, value: input.value } : { type: 'get', id }
+  /** Writes (`write` or `put`) or reads (`read` or `get`) the register. @throws InputError for any other operation, or a second key */
+  invoke(input: RegisterInput<Json> | { f: 'put'; value: Json } | { f: 'get' }, id: number): void {
+    checkOperation('registerClient', input, ['write', 'read', 'put', 'get'])
+    const { key } = input as { key?: unknown }
+    // A subclass that overrides `ask` may send the key.
+    if (key !== undefined && key !== (this.$key ??= key) && this.ask === RegisterClient.prototype.ask)
+      throw unsupportedOperation('registerClient', input, 'writes and reads of a single register, not of several keys')
+    this.request = input.f === 'write' || input.f === 'put' ? { type: 'put', id, value: input.value } : { type: 'get', id }
     const { timeout } = this.options
     if (timeout !== null) this.env.setTimer('timeout', timeout)
     this.sendRequest()
@@ -91,5 +100,5 @@ export const registerClient = readyFactory(
     const filled = { ...DEFAULTS, ...options }
     return (env: ClientEnv<RegisterMessage>) => new client(env, filled)
   },
-  { options: { retry: rule.orNull(rule.milliseconds), timeout: rule.orNull(rule.milliseconds) } },
+  { options: REGISTER_CLIENT_RULES },
 )

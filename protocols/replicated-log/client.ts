@@ -1,5 +1,4 @@
 import {
-  adaptable,
   type ClientEnv,
   type ClientProcess,
   type Env,
@@ -8,6 +7,10 @@ import {
 } from 'seedbed'
 import type { Json } from 'seedbed/protocols/state-machines'
 import type { ClientAnswer, ClientRequest, NumberedRequest, RegisterClient } from './messages.js'
+import { readyFactory } from '../common/ready-factory.js'
+import { LOG_CLIENT_RULES } from '../common/consensus-rules.js'
+import { isSimulated, UNKNOWN_COMMAND } from '../common/invalid-requests.js'
+import { unsupportedOperation } from '../common/operations.js'
 
 /** Options of `logClient`, ms. @public */
 export interface LogClientOptions {
@@ -84,7 +87,12 @@ export class LogClient implements ClientProcess<ClientAnswer, Json> {
     this.env.ok(result)
   }
 
+  /** Ends the operation as `fail`. @throws InputError in a simulation, if a ready state machine does not know the command */
   protected refused(reason: string): void {
+    if (isSimulated(this.env) && String(reason).startsWith(UNKNOWN_COMMAND)) {
+      const commands = `the commands of the state machine, whose field f is one of ${reason.slice(UNKNOWN_COMMAND.length)}`
+      throw unsupportedOperation(`client ${this.env.id}`, (this.request as ClientRequest | null)?.command, commands)
+    }
     this.finish()
     this.env.fail(reason)
   }
@@ -130,11 +138,12 @@ export class LogClient implements ClientProcess<ClientAnswer, Json> {
  * ```
  * @public
  */
-export const logClient = adaptable(
+export const logClient = readyFactory(
   'logClient',
   (options: LogClientOptions = {}, client: typeof LogClient = LogClient): ProcessFactory<ClientAnswer> => {
     return (env: ClientEnv<NumberedRequest>) => new client(env, options)
   },
+  { options: LOG_CLIENT_RULES },
 )
 
 /**
@@ -188,7 +197,7 @@ export class LogSessionClient extends LogClient {
 }
 
 /** Makes clients that open sessions, for servers whose sessions expire. @public */
-export const logSessionClient = adaptable(
+export const logSessionClient = readyFactory(
   'logSessionClient',
   (
     options: LogClientOptions = {},
@@ -196,6 +205,7 @@ export const logSessionClient = adaptable(
   ): ProcessFactory<ClientAnswer> => {
     return (env: ClientEnv<NumberedRequest>) => new client(env, options)
   },
+  { options: LOG_CLIENT_RULES },
 )
 
 /**

@@ -5,6 +5,8 @@ import type { LogCommand, ReplicatedLog } from './replicated-log.js'
 import { sameJson, type StateMachine } from 'seedbed/protocols/state-machines'
 import { sameJsonText } from '../common/same-json-text.js'
 import { guarantee } from '../common/kinds.js'
+import { LOG_SERVER_RULES } from '../common/consensus-rules.js'
+import { readOptions } from '../common/read-options.js'
 
 /** Returns the log of a running server. */
 export function logOn<P extends ReplicatedLog>(node: NodeView<P>): P | null {
@@ -119,6 +121,7 @@ export const validity = guarantee(
  * @public
  */
 export function integrity(stateMachine: () => StateMachine): Check {
+  readOptions('integrity', { stateMachine }, { stateMachine: LOG_SERVER_RULES.stateMachine })
   return guarantee(
     readingInvariant<ReplicatedLog>('log-integrity', () => {
       const states = new States(stateMachine())

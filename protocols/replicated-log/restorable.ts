@@ -2,6 +2,8 @@
 import type { Env } from 'seedbed'
 import { decodeSnapshot, encodeSnapshot, rejectionOf } from 'seedbed/kernel'
 import { type Json, sameJson, type StateMachine } from 'seedbed/protocols/state-machines'
+import { MODEL_HINT } from '../common/consensus-rules.js'
+import { OptionError } from '../common/read-options.js'
 
 interface Settings {
   readonly stateMachine: () => StateMachine
@@ -19,6 +21,10 @@ const refusedAt = new WeakMap<StateMachine, number>()
 export function newStateMachine({ stateMachine, snapshotThreshold }: Settings): StateMachine {
   const spare = snapshotThreshold > 0 ? stateMachine() : undefined
   const machine = stateMachine()
+  if (typeof machine?.apply !== 'function' || typeof machine === 'function') {
+    const hint = 'init' in Object(machine) ? ` ${MODEL_HINT}` : ''
+    throw new OptionError('stateMachine', `stateMachine must return an object with the methods apply, snapshot and restore.${hint}`)
+  }
   if (spare !== undefined) spares.set(machine, spare)
   return machine
 }

@@ -1,4 +1,5 @@
 import { type Disk, Refusal } from 'seedbed'
+import { UNKNOWN_COMMAND } from '../common/invalid-requests.js'
 
 /** Plain data, as JSON has it. @public */
 export type Json = null | boolean | number | string | readonly Json[] | { readonly [key: string]: Json }
@@ -77,7 +78,7 @@ export function refuseUnless(forms: Forms, command: unknown): void {
   const fields = Object(command) as Record<string, unknown>
   const { f } = fields
   if (typeof f !== 'string' || !Object.hasOwn(forms, f))
-    throw new Refusal(`expected a command whose field f is one of ${Object.keys(forms).join(', ')}`)
+    throw new Refusal(UNKNOWN_COMMAND + Object.keys(forms).join(', '))
   const form = forms[f]
   for (const name in form)
     if (!form[name].includes(typeof fields[name]) || Number.isNaN(fields[name]))
@@ -93,7 +94,9 @@ export type KvCommand =
   | { readonly f: 'delete'; readonly key: string }
 
 /**
- * A key-value store. A key that is not there reads as null, and a compare-and-set from null finds it equal.
+ * Creates a key-value store for the option `stateMachine`. For `linearizable`, use the model `kv` of `seedbed/check` instead.
+ *
+ * A key that is not there reads as null, and a compare-and-set from null finds it equal.
  *
  * | command | result |
  * |---|---|

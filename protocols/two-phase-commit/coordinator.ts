@@ -4,8 +4,11 @@ import {
   TransactionManager,
   type Outcome,
   type Transaction,
+  type Work,
 } from 'seedbed/protocols/atomic-commit'
 import type { CommitMessage, CoordinatorRecord, VoteMessage } from './messages.js'
+import { isSimulated } from '../common/invalid-requests.js'
+import { unsupportedOperation } from '../common/operations.js'
 
 /**
  * The coordinator of two-phase commit (J. Gray & L. Lamport, "Consensus on Transaction Commit", 2006, §3). It asks all
@@ -17,6 +20,7 @@ export class TwoPhaseCoordinator extends TransactionManager<CommitMessage, Coord
   protected handle(message: CommitMessage, from: NodeId): void {
     if (message.type === 'vote') this.handleVote(message, from)
     else if (message.type === 'inquiry') this.handleInquiry(message.transaction, from)
+    else if (from === this.env.id && isSimulated(this.env)) rejectOwnWork(message, from)
   }
 
   protected beginCommit(transaction: Transaction): void {
@@ -107,6 +111,13 @@ export class TwoPhaseCoordinator extends TransactionManager<CommitMessage, Coord
     transaction.outcome = outcome
     return transaction
   }
+}
+
+/** @throws InputError if a transaction has work for a coordinator that is not a participant */
+function rejectOwnWork(message: CommitMessage | Work, participant: NodeId): void {
+  if (message.type !== 'work') return
+  const supported = `work for the other servers, because ${participant} only coordinates without colocated: true`
+  throw unsupportedOperation('twoPhaseCommit', { participant, work: message.work }, supported)
 }
 
 /**

@@ -1,15 +1,15 @@
 import type {
   Outcome,
   Resource,
-  ResourceManagerSettings,
   Results,
-  TransactionManagerSettings,
   Vote,
   WorkMessage,
 } from 'seedbed/protocols/atomic-commit'
 import type { Json } from 'seedbed/protocols/state-machines'
 import type { XaCode } from './xa/codes.js'
 import type { NodeId } from 'seedbed'
+import { creatorOf, finiteInteger, interval } from '../common/consensus-rules.js'
+import * as rule from '../common/option-rules.js'
 
 /** A participant's vote. @internal */
 export interface VoteMessage {
@@ -96,10 +96,17 @@ export interface HeuristicReport {
 }
 
 /** Options of `twoPhaseCommit`. Times in ms. @public */
-export interface TwoPhaseOptions
-  extends Partial<ResourceManagerSettings>, Partial<TransactionManagerSettings> {
+export interface TwoPhaseOptions {
   /** Creates the resource of a participant, at each start. */
   readonly resource: (node: NodeId) => Resource
+  /** How long the coordinator waits for the work, and then for the votes, before it aborts. Default: 120. */
+  readonly patience?: number
+  /** How long finished work waits for a prepare message before it is rolled back. Default: 100. */
+  readonly workTimeout?: number
+  /** How long a prepared participant waits before each inquiry about the decision. Default: 80. */
+  readonly inquiry?: number
+  /** With `participant`, the last participant to do its work votes without being asked. Default: `coordinator`. */
+  readonly initiator?: 'coordinator' | 'participant'
   /**
    * The outcome that the coordinator presumes for unknown transactions, which it therefore need not remember. Default:
    * it remembers all commits forever.
@@ -114,6 +121,15 @@ export interface TwoPhaseOptions
    * AC1. Such participants access their resource through XA. Default: never.
    */
   readonly heuristicAfter?: number | null
+}
+
+export const TWO_PHASE_RULES: rule.OptionRules<TwoPhaseOptions> = {
+  resource: rule.required(creatorOf('resource')),
+  workTimeout: interval, inquiry: interval, patience: interval,
+  initiator: rule.oneOf('coordinator', 'participant'),
+  presumes: rule.strict(rule.oneOf('nothing', 'abort', 'commit', null)),
+  cooperative: rule.boolean, colocated: rule.boolean,
+  heuristicAfter: rule.orNull(finiteInteger(1)),
 }
 
 /** Options with every default filled in. @internal */
@@ -132,14 +148,7 @@ export function twoPhaseSettings(options: TwoPhaseOptions): TwoPhaseSettings {
     heuristicAfter: null,
     ...options,
   }
-  for (const name of ['workTimeout', 'inquiry', 'patience'] as const) {
-    const ms = filled[name]
-    if (!(ms > 0 && ms < Infinity))
-      throw new RangeError(`${name} is ${ms}; it must be a number of ms above 0`)
-  }
   const { heuristicAfter, presumes } = filled
-  if (heuristicAfter !== null && !(Number.isInteger(heuristicAfter) && heuristicAfter > 0))
-    throw new RangeError(`heuristicAfter is ${heuristicAfter}; it must be a whole number from 1 on, or null`)
   if (heuristicAfter !== null && presumes !== null)
     throw new RangeError(
       `presumes is '${presumes}'; with heuristicAfter it must be null, because heuristic decisions are compared with the decisions that the coordinator remembers`,

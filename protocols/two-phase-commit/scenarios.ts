@@ -41,8 +41,11 @@ import { transfers } from '../common/workloads.js'
 import { crashesBetweenEffects, lateMessages, together } from '../common/faults.js'
 import { ownScenarioOf } from '../common/own-scenario.js'
 import { serversReturn } from '../common/fault-models.js'
+import { byOptionsOfServers } from '../common/options-of-servers.js'
 
 const ownScenario = ownScenarioOf('two-phase-commit')
+
+const asksByItsInterval = byOptionsOfServers({ inquiry: 80 }, ({ inquiry }) => [asksInTime({ within: Math.max(seconds(1), 4 * inquiry) })])
 
 /** Returns whether the coordinator is down and participants that have voted yes know no outcome. */
 const blocked = ({ nodes }: RunView): boolean =>
@@ -153,7 +156,6 @@ export const twoPhaseCommitHeuristic = ownScenario({
     servers: {
       count: participants + 1,
       process: servers({ resource: () => new Records(), heuristicAfter }),
-      quorum: participants + 1,
     },
     clients: {
       count: clients,
@@ -209,7 +211,6 @@ function variantOf({ name, summary, options, sometimes, faults = () => [] }: Var
       servers: {
         count: coordinators + participants,
         process: servers({ resource: () => new Records(), ...options }),
-        quorum: coordinators + participants,
       },
       clients: {
         count: clients,
@@ -226,7 +227,7 @@ function variantOf({ name, summary, options, sometimes, faults = () => [] }: Var
         answersShowReads,
         ...(options.presumes === undefined ? [] : [allIsForgotten]),
         recovers({ within: seconds(5) }),
-        asksInTime({ within: seconds(1) }),
+        ...asksByItsInterval,
       ],
       sometimes,
     }),
@@ -284,12 +285,9 @@ export const twoPhaseCommit = ownScenario({
   parameters: { participants: 3, records: 3, clients: 3, operations: 25, seconds: 6 },
   shrinks: { clients: 1 },
   build: ({ participants, records, clients, operations, seconds: length }) => ({
-    // Prepared participants wait for the coordinator, and every transaction needs all its participants. Therefore, the
-    // quorum is all servers.
     servers: {
       count: participants + 1,
       process: servers({ resource: () => new Records() }),
-      quorum: participants + 1,
     },
     clients: {
       count: clients,
@@ -306,7 +304,7 @@ export const twoPhaseCommit = ownScenario({
       ...recordsInvariants,
       answersShowReads,
       recovers({ within: seconds(5) }),
-      asksInTime({ within: seconds(1) }),
+      ...asksByItsInterval,
     ],
     sometimes: twoPhaseSometimes,
   }),

@@ -1,6 +1,7 @@
-import { adaptable, type Env, type Process, type ProcessFactory } from 'seedbed'
+import { type Env, type Process, type ProcessFactory } from 'seedbed'
 import { Colocated, Records } from 'seedbed/protocols/atomic-commit'
 import {
+  TWO_PHASE_RULES,
   type TwoPhaseMessage,
   type TwoPhaseOptions,
   type TwoPhaseSettings,
@@ -11,6 +12,7 @@ import { TwoPhaseCoordinator } from './coordinator.js'
 import { HeuristicCoordinator } from './xa/heuristic-coordinator.js'
 import { XaParticipant } from './xa/xa-participant.js'
 import { TwoPhaseParticipant } from './participant.js'
+import { allServers, readyFactory } from '../common/ready-factory.js'
 
 /** The classes of two-phase commit. Subclasses can change a rule. @internal */
 export interface TwoPhaseClasses {
@@ -19,9 +21,10 @@ export interface TwoPhaseClasses {
 }
 
 /**
- * Makes the servers of two-phase commit: the first node coordinates, all others are participants.
+ * Makes the servers of two-phase commit: the first node coordinates, all others are participants. Progress needs all of them, so that
+ * is the default `quorum` of the scenario.
  *
- * @throws RangeError when the options make no sense
+ * @throws InputError for options that cannot work
  *
  * @example
  * ```ts
@@ -31,7 +34,7 @@ export interface TwoPhaseClasses {
  * ```
  * @public
  */
-export const twoPhaseCommit = adaptable(
+export const twoPhaseCommit = readyFactory(
   'twoPhaseCommit',
   (options: TwoPhaseOptions, classes: TwoPhaseClasses = {}): ProcessFactory => {
     const settings = twoPhaseSettings(options)
@@ -43,7 +46,7 @@ export const twoPhaseCommit = adaptable(
       return settings.colocated ? new Colocated(coordinates, takesPart()) : coordinates
     }
   },
-  { usual: { resource: () => new Records() }, classes: ['coordinator', 'participant'] },
+  { usual: { resource: () => new Records() }, classes: ['coordinator', 'participant'], options: TWO_PHASE_RULES, quorum: allServers },
 )
 
 function participantThat({ heuristicAfter }: TwoPhaseSettings): typeof TwoPhaseParticipant {

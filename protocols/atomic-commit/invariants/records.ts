@@ -12,9 +12,29 @@ import { nodeOf } from '../../common/nodes.js'
 export type RecordsView = Pick<Records, 'values' | 'locks' | 'changes'>
 
 /** Returns the records of a running participant; null for other nodes and other resources. */
-export function recordsOn({ process }: NodeView): RecordsView | null {
+export function recordsOn({ process }: Pick<NodeView, 'process'>): RecordsView | null {
   const resource = (process as { readonly resource?: Partial<RecordsView> } | null)?.resource
   return resource?.values && resource.locks && resource.changes ? (resource as RecordsView) : null
+}
+
+/** The difference that sums of fractions may have because of their order. */
+const MAX_ROUNDING_ERROR = 1e-6
+
+/** The values with which the records of each participant begin. */
+class OpeningBalances {
+  private readonly byNode = new Map<string, ReadonlyMap<string, number>>()
+
+  /** Copies the records after a node's first start, when nothing can have been committed yet. */
+  observe({ id, process }: NodeView): void {
+    if (process === null || this.byNode.has(id)) return
+    const { participant } = process as { readonly participant?: NodeView['process'] }
+    const records = recordsOn({ process }) ?? recordsOn({ process: participant ?? null })
+    this.byNode.set(id, new Map(records?.values))
+  }
+
+  of(node: string): ReadonlyMap<string, number> {
+    return this.byNode.get(node) ?? new Map()
+  }
 }
 
 /** Returns the transaction of a lock or of work. With XA, branches have longer names. */
@@ -29,8 +49,8 @@ export function transactionsOn({ process }: NodeView): ReadonlyMap<string, Trans
 
 /**
  * Checks that at the end, the records of each participant contain the sum of all committed changes, each counted once,
- * and that no record was ever negative. So the check sees what was done, not only what was decided. Records must begin
- * with 0. A heuristic decision counts as the participant made it.
+ * and that no record was ever negative. So the check sees what was done, not only what was decided. Sums begin with the
+ * initial values. A heuristic decision counts as the participant made it.
  * @internal
  */
 export const recordsAddUp: Check = {
@@ -38,6 +58,7 @@ export const recordsAddUp: Check = {
   kind: 'guarantee',
   monitor: (run) => {
     const works = new Map<string, readonly BranchWork<RecordsWork>[]>()
+    const opening = new OpeningBalances()
     const committed = new Set<string>()
     /** The outcomes that participants report as their own (heuristic) decisions, by transaction and participant. */
     const alone = new Map<string, Outcome>()
@@ -53,7 +74,7 @@ export const recordsAddUp: Check = {
     }
     const due = (node: NodeView): Map<string, number> => {
       const branches = branchesOn(node)
-      const sums = new Map<string, number>()
+      const sums = new Map(opening.of(node.id))
       for (const [transaction, work] of works) {
         const branch = branches.get(transaction)
         const waits = branch !== undefined && isInDoubt(branch)
@@ -75,9 +96,10 @@ export const recordsAddUp: Check = {
       },
       noted: (...note) => decisions.noted!(...note),
       changed(node) {
+        opening.observe(node)
         decisions.changed!(node)
         for (const [name, value] of recordsOn(node)?.values ?? [])
-          if (value < 0) return `${name} of ${node.id} is ${value}, below 0`
+          if (value < 0 && value !== opening.of(node.id).get(name)) return `${name} of ${node.id} is ${value}, below 0`
         return
       },
       end(end) {
@@ -90,10 +112,11 @@ export const recordsAddUp: Check = {
           for (const name of new Set([...values.keys(), ...sums.keys()])) {
             const is = values.get(name) ?? 0
             const should = sums.get(name) ?? 0
-            if (is !== should)
+            const initial = opening.of(node.id).get(name)
+            if (is !== should && !(Math.abs(is - should) < MAX_ROUNDING_ERROR))
               return {
                 verdict: 'fail',
-                message: `${node.id} has ${is} in ${name}, but the sum of the committed changes is ${should}`,
+                message: `${node.id} has ${is} in ${name}, but the sum of ${initial ? `the initial ${initial} and ` : ''}the committed changes is ${should}`,
               }
           }
         }
@@ -167,7 +190,10 @@ type Shown = Readonly<Record<string, Readonly<Record<string, number>> | null>>
 export const readsSeeCommits: Check = {
   name: 'reads-see-commits',
   kind: 'guarantee',
-  monitor: () => ({
+  monitor: () => {
+ const opening = new OpeningBalances()
+ return {
+ changed: (node) => void opening.observe(node),
     end({ history, faults }) {
       const operations = history as readonly RecordsOperation[]
       const calm = Object.values(faults).every(({ injected }) => injected === 0)
@@ -177,8 +203,9 @@ export const readsSeeCommits: Check = {
           for (const name of work.read ?? []) {
             const shown = operation.output?.[participant]?.[name]
             if (shown === undefined && !calm) continue
-            const [least, most] = range(operations, operation, participant, name)
-            if (shown !== undefined && shown >= least && shown <= most) continue
+            const initial = opening.of(participant).get(name) ?? 0
+const [least, most] = range(operations, operation, participant, name).map((sum) => initial + sum)
+            if (shown !== undefined && shown >= least - MAX_ROUNDING_ERROR && shown <= most + MAX_ROUNDING_ERROR) continue
             const fits = least === most ? `${least}` : `${least} to ${most}`
             return {
               verdict: 'fail',
@@ -188,10 +215,10 @@ export const readsSeeCommits: Check = {
       }
       return { verdict: 'pass' }
     },
-  }),
+  }},
 }
 
-/** Returns the possible values of a record when an operation read it. */
+/** Returns the possible sums of the changes to a record when an operation read it. */
 function range(
   operations: readonly RecordsOperation[],
   reader: RecordsOperation,

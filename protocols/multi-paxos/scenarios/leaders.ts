@@ -51,7 +51,7 @@ export const multiPaxosLeaders = ownScenario({
   }),
 })
 
-const { phase1, phase2 } = flexible.quorums
+const { phase2 } = flexible.quorums
 
 /**
  * Two of four servers choose a value. A new leader asks three, so at least one of them knows the value (Howard et al.,
@@ -64,7 +64,7 @@ export const multiPaxosFlexible = ownScenario({
   parameters: { clients: 4, keys: 2, operations: 100, seconds: 15, latency: 20 },
   shrinks: { clients: 1 },
   build: (sizes) => ({
-    servers: { count: 4, process: multiPaxos({ stateMachine: kv, ...flexible }), quorum: phase1 },
+    servers: { count: 4, process: multiPaxos({ stateMachine: kv, ...flexible }) },
     ...kvUnderElections(sizes),
     checks: [
       ...multiPaxosInvariants({ quorum: () => phase2 }),

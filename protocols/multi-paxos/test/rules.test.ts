@@ -294,11 +294,11 @@ describe('a change of the acceptors (§3, at its end)', () => {
 
 describe('options', () => {
   it.each([
-    [{ electionTimeout: [0, 1] }, 'electionTimeout is [0, 1]'],
+    [{ electionTimeout: [0, 1] }, 'electionTimeout must be an array [min, max]'],
     [{ heartbeat: 150 }, 'heartbeat is 150 ms'],
-    [{ window: 0 }, 'window is 0'],
-    [{ snapshotThreshold: -1 }, 'snapshotThreshold is -1'],
-    [{ members: 0 }, 'members is 0'],
+    [{ window: 0 }, 'window must be an integer of at least 1'],
+    [{ snapshotThreshold: -1 }, 'snapshotThreshold must be an integer of at least 0'],
+    [{ members: 0 }, 'members must be an integer of at least 1'],
   ] as const)('%j are refused', (options, message) => {
     expect(() => multiPaxos({ stateMachine: kv, ...options })).toThrow(message)
   })

@@ -29,7 +29,7 @@ describe('Paxos Commit with several acceptors that answer clients', () => {
 
   it('has clients that ask at least one', () => {
     expect(() => transactionClient({ coordinators: 0 })).toThrow(
-      'coordinators is 0; it must be a whole number from 1 on',
+      'coordinators must be an integer of at least 1',
     )
   })
 })

@@ -303,9 +303,9 @@ describe('options', () => {
   })
 
   it.each([
-    [{ electionTimeout: [300, 150] as [number, number] }, /electionTimeout is \[300, 150\]/],
+    [{ electionTimeout: [300, 150] as [number, number] }, /electionTimeout must be .* 0 < min <= max/],
     [{ heartbeat: 150 }, /heartbeat is 150 ms; it must be above 0 and below the shortest election timeout/],
-    [{ maxEntriesPerMessage: 0 }, /maxEntriesPerMessage is 0; it must be a whole number from 1 on/],
+    [{ maxEntriesPerMessage: 0 }, /maxEntriesPerMessage must be an integer of at least 1/],
   ])('times that cannot work are refused: %o', (options, message) => {
     expect(() => new OneServer(options)).toThrow(message)
   })

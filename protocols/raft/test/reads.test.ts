@@ -198,7 +198,7 @@ describe('options of reads', () => {
       /reads: 'readIndex' is unsafe without noOpOnElection: true/,
     ],
     [{ reads: 'lease', leaderStickiness: false }, /reads: 'lease' is unsafe without leaderStickiness: true/],
-    [{ clockDriftBound: 0.9 }, /clockDriftBound is 0.9; it must be a ratio from 1 on/],
+    [{ clockDriftBound: 0.9 }, /clockDriftBound must be a ratio of at least 1/],
   ] as const)('what cannot be safe is refused: %o', (options, message) => {
     expect(() => new OneServer(options)).toThrow(message)
   })

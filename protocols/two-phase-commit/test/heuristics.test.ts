@@ -100,7 +100,7 @@ describe('participants in doubt that decide alone', () => {
 
 describe('heuristicAfter', () => {
   it.each([
-    [{ heuristicAfter: 0 }, 'heuristicAfter is 0; it must be a whole number from 1 on, or null'],
+    [{ heuristicAfter: 0 }, 'heuristicAfter must be an integer of at least 1, or null'],
     [
       { heuristicAfter: 2, presumes: 'abort' as const },
       "presumes is 'abort'; with heuristicAfter it must be null",

@@ -31,7 +31,6 @@ export const raftMembershipPartition = raftStory({
   name: 'raft-membership-partition',
   summary: 'two leaders in a partition change the members: one adds a server, the other removes one',
   options: { ...hasty, membership: 'single', members: 4 },
-  quorum: 5,
   seconds: 3,
   clients: 4,
   operations: 20,
@@ -74,7 +73,6 @@ export const raftChangeUndone = raftStory({
   summary:
     'an uncommitted membership change is rolled back; the server it added must not count towards a quorum',
   options: { ...hasty, membership: 'single', members: 4 },
-  quorum: 5,
   seconds: 3,
   clients: 4,
   operations: 40,
@@ -139,7 +137,6 @@ export const raftExchange = raftStory({
   name: 'raft-exchange',
   summary: 'Figure 10: two voters are replaced by two others, and both sides of a partition hold an election',
   options: { ...hasty, membership: 'joint', members: 3 },
-  quorum: 5,
   seconds: 3,
   operations: 40,
   workload: (plain) => ({
@@ -198,7 +195,6 @@ export const raftReplacement = raftStory({
   name: 'raft-replacement',
   summary: 'three servers are replaced; clients that only know those find the new ones',
   options: { ...hasty, membership: 'joint', members: 4 },
-  quorum: 5,
   clients: 4,
   operations: 60,
   workload: (plain) => ({

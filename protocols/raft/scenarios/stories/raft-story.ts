@@ -34,8 +34,6 @@ interface Story {
   readonly retry?: readonly [min: number, max: number]
   /** How long clients wait before they give up a request, ms. Default: 1,000. */
   readonly patience?: number
-  /** How many servers must recover at the end. Default: a majority. */
-  readonly quorum?: number
   /** The types of messages that the faults select. Default: `requestVote`. */
   readonly messages?: readonly string[]
   /** The states that a campaign must reach, or it has not tested this problem. */
@@ -52,7 +50,6 @@ export function raftStory(story: Story): Scenario {
     gets = 5,
     messages = ['requestVote'],
     patience = 1_000,
-    quorum,
     retry = [60, 120],
     sometimes,
     workload = (plain) => plain,
@@ -69,7 +66,6 @@ export function raftStory(story: Story): Scenario {
       servers: {
         count: 5,
         process: raft({ stateMachine: kv, ...options }),
-        ...(quorum !== undefined && { quorum }),
       },
       clients: {
         count: clients,
