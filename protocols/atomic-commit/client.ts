@@ -98,7 +98,8 @@ export class TransactionClient implements ClientProcess<WorkMessage, readonly Br
 /** @throws InputError unless each branch names a different server */
 function checkBranches(branches: readonly BranchWork[], servers: readonly string[]): void {
   const unused = new Set(servers)
-  if (Array.isArray(branches) && branches.every((branch: BranchWork) => unused.delete(branch?.participant))) return
+  if (Array.isArray(branches) && branches.every((branch: BranchWork) => unused.delete(branch?.participant)))
+    return
   const supported = `an array of { participant, work }, with different participants among ${servers.join(', ')}`
   throw unsupportedOperation('transactionClient', branches, supported)
 }

@@ -52,7 +52,11 @@ export class Records implements Resource<RecordsWork, Amounts, Amounts> {
   /** Returns the error for work that `execute` would not carry out. A subclass that overrides `execute` defines its own work. @internal */
   $findWorkError?(work: unknown): Error | undefined {
     if (this.execute !== Records.prototype.execute || isRecordsWork(work)) return undefined
-    return unsupportedOperation('Records', work, '{ read: [name], add: { name: amount } }, or one of these fields')
+    return unsupportedOperation(
+      'Records',
+      work,
+      '{ read: [name], add: { name: amount } }, or one of these fields',
+    )
   }
 
   execute(transaction: string, { read = [], add = {} }: RecordsWork): Executed<Amounts> {
@@ -105,6 +109,12 @@ function isRecordsWork(work: unknown): boolean {
   if (!isObject(work)) return false
   const { read = [], add = {}, ...others } = work
   // A label such as `id: 7` may accompany the work. Any other field asks for something that would not be done.
-  const isLabel = (value: unknown): boolean => !isObject(value) && !Array.isArray(value) && ('read' in work || 'add' in work)
-  return Array.isArray(read) && isObject(add) && Object.values(add).every(Number.isFinite) && Object.values(others).every(isLabel)
+  const isLabel = (value: unknown): boolean =>
+    !isObject(value) && !Array.isArray(value) && ('read' in work || 'add' in work)
+  return (
+    Array.isArray(read) &&
+    isObject(add) &&
+    Object.values(add).every(Number.isFinite) &&
+    Object.values(others).every(isLabel)
+  )
 }

@@ -24,7 +24,9 @@ export const intervalRange: OptionRule = {
 }
 
 export const finiteInteger = (min: number): OptionRule =>
-  rule.strict(rule.numberWhere(`an integer of at least ${min}`, (value) => Number.isInteger(value) && value >= min))
+  rule.strict(
+    rule.numberWhere(`an integer of at least ${min}`, (value) => Number.isInteger(value) && value >= min),
+  )
 
 /** A function that can be called without `new`. Only a class has a read-only prototype. */
 export const creatorOf = (what: string): OptionRule => ({
@@ -45,7 +47,9 @@ const stateMachine: OptionRule = rule.required({
   ...machineCreator,
   accepts: (value) => machineCreator.accepts(value) && !MODELS.includes(value),
   suggest: (value) =>
-    MODELS.includes(value) ? MODEL_HINT : (machineCreator.suggest!(value) ?? 'For example: { stateMachine: kv }.'),
+    MODELS.includes(value)
+      ? MODEL_HINT
+      : (machineCreator.suggest!(value) ?? 'For example: { stateMachine: kv }.'),
 })
 
 export const LOG_SERVER_RULES = {
@@ -59,4 +63,7 @@ export const LOG_SERVER_RULES = {
 
 export const LOG_CLIENT_RULES = { retry: rule.timeRange, timeout: rule.milliseconds }
 
-export const REGISTER_CLIENT_RULES = { retry: rule.orNull(rule.milliseconds), timeout: rule.orNull(rule.milliseconds) }
+export const REGISTER_CLIENT_RULES = {
+  retry: rule.orNull(rule.milliseconds),
+  timeout: rule.orNull(rule.milliseconds),
+}

@@ -17,7 +17,11 @@ export const fastPaxosRegisters = ownScenario({
   parameters: { servers: 5, clients: 6, keys: 90, operations: 100, seconds: 6 },
   build: ({ servers, clients, keys, operations, seconds: length }) => ({
     servers: { count: servers, process: registers() },
-    clients: { count: clients, process: registersClient(), workload: registersWorkload({ keys, operations }) },
+    clients: {
+      count: clients,
+      process: registersClient(),
+      workload: registersWorkload({ keys, operations }),
+    },
     network: { latency: uniform(1, 10) },
     faults: electionStorm(),
     faultModel: honestDisks,

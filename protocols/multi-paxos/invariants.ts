@@ -414,10 +414,13 @@ export function multiPaxosInvariants(options: ElectorateOptions = {}): readonly 
   return [
     ...replicatedLogInvariants,
     oneValuePerBallot,
-    ...byOptionsOfServers({ window: 8, members: Infinity, quorums: undefined as Quorums | undefined }, ({ window, members, quorums }) => {
-      const given = { window, members, ...(quorums && { quorum: () => quorums.phase2 }), ...options }
-      return [votesSafe(given), learnedIsChosen(given)]
-    }),
+    ...byOptionsOfServers(
+      { window: 8, members: Infinity, quorums: undefined as Quorums | undefined },
+      ({ window, members, quorums }) => {
+        const given = { window, members, ...(quorums && { quorum: () => quorums.phase2 }), ...options }
+        return [votesSafe(given), learnedIsChosen(given)]
+      },
+    ),
     promisesKept,
     votesKept,
   ]

@@ -13,7 +13,14 @@ import {
 import { type Json, kv } from 'seedbed/protocols/state-machines'
 import { isMembershipChange, type MembershipChange, windowOf } from './configurations.js'
 import type { MultiPaxosMessage } from './messages.js'
-import { contending, countNeededServers, MULTI_PAXOS_RULES, multiPaxosSettings, type MultiPaxosOptions, type MultiPaxosSettings } from './options.js'
+import {
+  contending,
+  countNeededServers,
+  MULTI_PAXOS_RULES,
+  multiPaxosSettings,
+  type MultiPaxosOptions,
+  type MultiPaxosSettings,
+} from './options.js'
 import { RecoveringServer } from './recovery.js'
 import { unhidden } from '../common/added-members.js'
 import { readyFactory } from '../common/ready-factory.js'

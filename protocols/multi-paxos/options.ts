@@ -46,7 +46,9 @@ export interface MultiPaxosOptions {
 const quorumSize = rule.required(finiteInteger(1))
 
 export const MULTI_PAXOS_RULES: rule.OptionRules<MultiPaxosOptions> = {
-  ...LOG_SERVER_RULES, window: finiteInteger(1), catchUpLimit: finiteInteger(1),
+  ...LOG_SERVER_RULES,
+  window: finiteInteger(1),
+  catchUpLimit: finiteInteger(1),
   quorums: rule.objectOf<Quorums>({ phase1: quorumSize, phase2: quorumSize }),
 }
 

@@ -1,11 +1,4 @@
-import {
-  type Env,
-  type NodeId,
-  type Process,
-  type Makes,
-  type ProcessFactory,
-  type View,
-} from 'seedbed'
+import { type Env, type NodeId, type Process, type Makes, type ProcessFactory, type View } from 'seedbed'
 import type { Get, Put, RegisterRequest } from 'seedbed/protocols/register'
 import type { Ballot, Chosen, PaxosMessage, PeerMessage, Proposal } from './messages.js'
 import { Proposer } from './proposer.js'

@@ -9,7 +9,14 @@ import {
   type RandomStream,
 } from 'seedbed'
 import type { PaxosMessage } from './messages.js'
-import { Paxos, PAXOS_RULES, type PaxosClass, type PaxosOptions, paxosSettings, type PaxosSettings } from './paxos.js'
+import {
+  Paxos,
+  PAXOS_RULES,
+  type PaxosClass,
+  type PaxosOptions,
+  paxosSettings,
+  type PaxosSettings,
+} from './paxos.js'
 import { RegisterClient, type RegisterClientOptions, type RegisterRequest } from 'seedbed/protocols/register'
 import type { Json } from 'seedbed/protocols/state-machines'
 import { readyFactory } from '../common/ready-factory.js'

@@ -4,7 +4,8 @@ import {
   paxosInvariants,
   paxosRegisters as registers,
   paxosSometimes,
-  registersClient, registersWorkload,
+  registersClient,
+  registersWorkload,
   requestsPursued,
 } from './index.js'
 import { slowInboxes } from '../common/faults.js'
@@ -21,7 +22,11 @@ export const paxosRegisters = ownScenario({
   parameters: { servers: 5, clients: 4, keys: 30, operations: 60, seconds: 6 },
   build: ({ servers, clients, keys, operations, seconds: length }) => ({
     servers: { count: servers, process: registers() },
-    clients: { count: clients, process: registersClient(), workload: registersWorkload({ keys, operations }) },
+    clients: {
+      count: clients,
+      process: registersClient(),
+      workload: registersWorkload({ keys, operations }),
+    },
     network: { latency: uniform(1, 10) },
     faults: [nemesis(), slowInboxes],
     // An acceptor relies on its disk to keep flushed data (§2.5). It detects damaged records and stops, but cannot

@@ -16,7 +16,9 @@ import { readOptions } from '../common/read-options.js'
  * ```
  * @public
  */
-export function registersWorkload(options: { readonly keys?: number; readonly operations?: number } = {}): Workload {
+export function registersWorkload(
+  options: { readonly keys?: number; readonly operations?: number } = {},
+): Workload {
   const rules = { keys: finiteInteger(1), operations: finiteInteger(0) }
   const { keys = 30, operations = 60 } = readOptions('registersWorkload', options, rules)
   const workload = kvWorkload({ keys, operations, mix: { get: 2, put: 3, cas: 0, delete: 0 } })
@@ -39,4 +41,3 @@ export function registersWorkload(options: { readonly keys?: number; readonly op
     },
   }
 }
-

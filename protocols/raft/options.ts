@@ -89,13 +89,18 @@ const delay = workingNumber('a non-negative number of milliseconds', (ms) => ms 
 export const RAFT_RULES: rule.OptionRules<RaftOptions> = {
   ...LOG_SERVER_RULES,
   maxEntriesPerMessage: finiteInteger(1),
-  preVote: rule.boolean, checkQuorum: rule.boolean, noOpOnElection: rule.boolean,
+  preVote: rule.boolean,
+  checkQuorum: rule.boolean,
+  noOpOnElection: rule.boolean,
   snapshotChunk: finiteInteger(1),
   reads: rule.oneOf('log', 'readIndex', 'lease'),
-  followerReads: rule.boolean, leaderStickiness: rule.boolean,
+  followerReads: rule.boolean,
+  leaderStickiness: rule.boolean,
   clockDriftBound: workingNumber('a ratio of at least 1', (ratio) => ratio >= 1),
   fastBacktracking: rule.boolean,
-  batchDelay: delay, pipeline: finiteInteger(0), diskWriteDelay: delay,
+  batchDelay: delay,
+  pipeline: finiteInteger(0),
+  diskWriteDelay: delay,
   membership: rule.oneOf('fixed', 'single', 'joint'),
   sessionTimeout: rule.milliseconds,
 }
@@ -153,10 +158,15 @@ export type PlainOptions = Pick<RaftOptions, (typeof PLAIN_OPTIONS)[number]>
 export function plainSettings(options: PlainOptions): RaftSettings {
   const other = Object.keys(options).find((name) => !PLAIN_OPTIONS.some((plain) => plain === name))
   if (other !== undefined) {
-    throw new OptionError(`PlainRaft.${other}`, `${other} is not an option of PlainRaft; it has ${PLAIN_OPTIONS.join(', ')}`)
+    throw new OptionError(
+      `PlainRaft.${other}`,
+      `${other} is not an option of PlainRaft; it has ${PLAIN_OPTIONS.join(', ')}`,
+    )
   }
   const valid = readOptions<RaftOptions>('PlainRaft', options, RAFT_RULES)
-  return withInputErrors('PlainRaft', () => settings({ ...valid, preVote: false, checkQuorum: false, fastBacktracking: false }))
+  return withInputErrors('PlainRaft', () =>
+    settings({ ...valid, preVote: false, checkQuorum: false, fastBacktracking: false }),
+  )
 }
 
 function needs(option: string, needed: string): never {

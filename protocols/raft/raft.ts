@@ -163,7 +163,9 @@ export const raft = readyFactory(
     return (env: Env<RaftMessage>) => new server(env, filled)
   },
   {
-usual: { stateMachine: kv, ...hasty }, options: RAFT_RULES,
-// After membership changes, any one server may be the only voter.
-quorum: (count, { membership = 'fixed' }) => membership === 'fixed' ? Math.floor(count / 2) + 1 : count },
+    usual: { stateMachine: kv, ...hasty },
+    options: RAFT_RULES,
+    // After membership changes, any one server may be the only voter.
+    quorum: (count, { membership = 'fixed' }) => (membership === 'fixed' ? Math.floor(count / 2) + 1 : count),
+  },
 )

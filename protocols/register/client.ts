@@ -36,8 +36,13 @@ export class RegisterClient<M = RegisterMessage> implements ClientProcess<M> {
     const { key } = input as { key?: unknown }
     // A subclass that overrides `ask` may send the key.
     if (key !== undefined && key !== (this.$key ??= key) && this.ask === RegisterClient.prototype.ask)
-      throw unsupportedOperation('registerClient', input, 'writes and reads of a single register, not of several keys')
-    this.request = input.f === 'write' || input.f === 'put' ? { type: 'put', id, value: input.value } : { type: 'get', id }
+      throw unsupportedOperation(
+        'registerClient',
+        input,
+        'writes and reads of a single register, not of several keys',
+      )
+    this.request =
+      input.f === 'write' || input.f === 'put' ? { type: 'put', id, value: input.value } : { type: 'get', id }
     const { timeout } = this.options
     if (timeout !== null) this.env.setTimer('timeout', timeout)
     this.sendRequest()
@@ -50,6 +55,11 @@ export class RegisterClient<M = RegisterMessage> implements ClientProcess<M> {
   timeout(name: string): void {
     if (name === 'retry') this.sendRequest()
     else this.end(() => this.env.info('timeout'))
+  }
+
+  /** Returns the register of an operation that failed because another value was chosen. The recovery phase calls it. @internal */
+  $findLostRegister({ key = '' }: { readonly key?: string }, reason: unknown): string | undefined {
+    return reason === LOST ? key : undefined
   }
 
   protected sendRequest(): void {
@@ -68,7 +78,7 @@ export class RegisterClient<M = RegisterMessage> implements ClientProcess<M> {
     if (reply.id !== this.request?.id) return
     if (reply.type === 'putOk') this.end(() => this.env.ok())
     else if (reply.type === 'getOk') this.end(() => this.env.ok(reply.value))
-    else this.end(() => this.env.fail('another value was chosen'))
+    else this.end(() => this.env.fail(LOST))
   }
 
   private end(say: () => void): void {
@@ -78,6 +88,8 @@ export class RegisterClient<M = RegisterMessage> implements ClientProcess<M> {
     say()
   }
 }
+
+const LOST = 'another value was chosen'
 
 const DEFAULTS: Required<RegisterClientOptions> = { retry: 200, timeout: 2_000 }
 

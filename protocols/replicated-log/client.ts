@@ -1,16 +1,9 @@
-import {
-  type ClientEnv,
-  type ClientProcess,
-  type Env,
-  type NodeId,
-  type ProcessFactory,
-} from 'seedbed'
+import { type ClientEnv, type ClientProcess, type Env, type NodeId, type ProcessFactory } from 'seedbed'
 import type { Json } from 'seedbed/protocols/state-machines'
 import type { ClientAnswer, ClientRequest, NumberedRequest, RegisterClient } from './messages.js'
 import { readyFactory } from '../common/ready-factory.js'
 import { LOG_CLIENT_RULES } from '../common/consensus-rules.js'
-import { isSimulated, UNKNOWN_COMMAND } from '../common/invalid-requests.js'
-import { unsupportedOperation } from '../common/operations.js'
+import { isSimulated, reportUnknownCommand, UNKNOWN_COMMAND } from '../common/invalid-requests.js'
 
 /** Options of `logClient`, ms. @public */
 export interface LogClientOptions {
@@ -34,6 +27,8 @@ export class LogClient implements ClientProcess<ClientAnswer, Json> {
   target: NodeId
   /** The number of redirects since the last retry, because redirects may lead in a circle. */
   protected hints = 0
+  /** The number of commands since the last success that a ready state machine did not know. */
+  declare private $unknownCommands?: number
   protected readonly servers: readonly NodeId[]
   protected readonly options: Required<LogClientOptions>
 
@@ -82,16 +77,16 @@ export class LogClient implements ClientProcess<ClientAnswer, Json> {
   }
 
   protected answered(result: Json, from: NodeId): void {
+    this.$unknownCommands &&= 0
     this.target = from
     this.finish()
     this.env.ok(result)
   }
 
-  /** Ends the operation as `fail`. @throws InputError in a simulation, if a ready state machine does not know the command */
   protected refused(reason: string): void {
     if (isSimulated(this.env) && String(reason).startsWith(UNKNOWN_COMMAND)) {
-      const commands = `the commands of the state machine, whose field f is one of ${reason.slice(UNKNOWN_COMMAND.length)}`
-      throw unsupportedOperation(`client ${this.env.id}`, (this.request as ClientRequest | null)?.command, commands)
+      this.$unknownCommands = (this.$unknownCommands ?? 0) + 1
+      reportUnknownCommand((this.request as ClientRequest | null)?.command, reason, this.$unknownCommands)
     }
     this.finish()
     this.env.fail(reason)

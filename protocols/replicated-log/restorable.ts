@@ -23,7 +23,10 @@ export function newStateMachine({ stateMachine, snapshotThreshold }: Settings): 
   const machine = stateMachine()
   if (typeof machine?.apply !== 'function' || typeof machine === 'function') {
     const hint = 'init' in Object(machine) ? ` ${MODEL_HINT}` : ''
-    throw new OptionError('stateMachine', `stateMachine must return an object with the methods apply, snapshot and restore.${hint}`)
+    throw new OptionError(
+      'stateMachine',
+      `stateMachine must return an object with the methods apply, snapshot and restore.${hint}`,
+    )
   }
   if (spare !== undefined) spares.set(machine, spare)
   return machine

@@ -1,10 +1,4 @@
-import type {
-  Outcome,
-  Resource,
-  Results,
-  Vote,
-  WorkMessage,
-} from 'seedbed/protocols/atomic-commit'
+import type { Outcome, Resource, Results, Vote, WorkMessage } from 'seedbed/protocols/atomic-commit'
 import type { Json } from 'seedbed/protocols/state-machines'
 import type { XaCode } from './xa/codes.js'
 import type { NodeId } from 'seedbed'
@@ -125,10 +119,13 @@ export interface TwoPhaseOptions {
 
 export const TWO_PHASE_RULES: rule.OptionRules<TwoPhaseOptions> = {
   resource: rule.required(creatorOf('resource')),
-  workTimeout: interval, inquiry: interval, patience: interval,
+  workTimeout: interval,
+  inquiry: interval,
+  patience: interval,
   initiator: rule.oneOf('coordinator', 'participant'),
   presumes: rule.strict(rule.oneOf('nothing', 'abort', 'commit', null)),
-  cooperative: rule.boolean, colocated: rule.boolean,
+  cooperative: rule.boolean,
+  colocated: rule.boolean,
   heuristicAfter: rule.orNull(finiteInteger(1)),
 }
 

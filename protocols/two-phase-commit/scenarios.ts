@@ -45,7 +45,9 @@ import { byOptionsOfServers } from '../common/options-of-servers.js'
 
 const ownScenario = ownScenarioOf('two-phase-commit')
 
-const asksByItsInterval = byOptionsOfServers({ inquiry: 80 }, ({ inquiry }) => [asksInTime({ within: Math.max(seconds(1), 4 * inquiry) })])
+const asksByItsInterval = byOptionsOfServers({ inquiry: 80 }, ({ inquiry }) => [
+  asksInTime({ within: Math.max(seconds(1), 4 * inquiry) }),
+])
 
 /** Returns whether the coordinator is down and participants that have voted yes know no outcome. */
 const blocked = ({ nodes }: RunView): boolean =>

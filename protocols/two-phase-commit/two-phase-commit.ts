@@ -46,7 +46,12 @@ export const twoPhaseCommit = readyFactory(
       return settings.colocated ? new Colocated(coordinates, takesPart()) : coordinates
     }
   },
-  { usual: { resource: () => new Records() }, classes: ['coordinator', 'participant'], options: TWO_PHASE_RULES, quorum: allServers },
+  {
+    usual: { resource: () => new Records() },
+    classes: ['coordinator', 'participant'],
+    options: TWO_PHASE_RULES,
+    quorum: allServers,
+  },
 )
 
 function participantThat({ heuristicAfter }: TwoPhaseSettings): typeof TwoPhaseParticipant {

@@ -8,6 +8,12 @@ const ENDED = new Set(['committed', 'aborted', 'read-only'])
 
 const within = 5_000
 
+/** Returns whether a server's options let a participant wait for longer than the check does. */
+function hasLongTimeout({ process }: NodeView): boolean {
+  const { settings } = Object(process) as { readonly settings?: Record<string, number> }
+  return ['patience', 'workTimeout', 'inquiry'].some((name) => (settings?.[name] ?? 0) >= within)
+}
+
 /**
  * Checks AC5: after the faults, every participant learns the outcome of all transactions for which it works or has
  * voted yes.
@@ -62,7 +68,14 @@ export const participantsDecide: Check = guarantee(
           return undefined
         },
         waits: () => settled.waits!(),
-        end: (end) => settled.end!(end),
+        end(end) {
+          const result = settled.end!(end)
+          if (result.verdict !== 'fail' || !run.nodes.some(hasLongTimeout)) return result
+          return {
+            verdict: 'undecided',
+            reason: `participants-decide waits only ${within} ms. Choose a shorter patience, workTimeout and inquiry, or use commitSafety`,
+          }
+        },
       }
     },
   }),

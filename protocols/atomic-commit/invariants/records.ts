@@ -12,7 +12,7 @@ import { nodeOf } from '../../common/nodes.js'
 export type RecordsView = Pick<Records, 'values' | 'locks' | 'changes'>
 
 /** Returns the records of a running participant; null for other nodes and other resources. */
-export function recordsOn({ process }: Pick<NodeView, 'process'>): RecordsView | null {
+export function recordsOn({ process }: { readonly process: unknown }): RecordsView | null {
   const resource = (process as { readonly resource?: Partial<RecordsView> } | null)?.resource
   return resource?.values && resource.locks && resource.changes ? (resource as RecordsView) : null
 }
@@ -25,10 +25,10 @@ class OpeningBalances {
   private readonly byNode = new Map<string, ReadonlyMap<string, number>>()
 
   /** Copies the records after a node's first start, when nothing can have been committed yet. */
-  observe({ id, process }: NodeView): void {
+  observe({ id, process }: NodeView<unknown>): void {
     if (process === null || this.byNode.has(id)) return
-    const { participant } = process as { readonly participant?: NodeView['process'] }
-    const records = recordsOn({ process }) ?? recordsOn({ process: participant ?? null })
+    const { participant } = process as { readonly participant?: unknown }
+    const records = recordsOn({ process }) ?? recordsOn({ process: participant })
     this.byNode.set(id, new Map(records?.values))
   }
 
@@ -99,7 +99,8 @@ export const recordsAddUp: Check = {
         opening.observe(node)
         decisions.changed!(node)
         for (const [name, value] of recordsOn(node)?.values ?? [])
-          if (value < 0 && value !== opening.of(node.id).get(name)) return `${name} of ${node.id} is ${value}, below 0`
+          if (value < 0 && value !== opening.of(node.id).get(name))
+            return `${name} of ${node.id} is ${value}, below 0`
         return
       },
       end(end) {
@@ -191,31 +192,39 @@ export const readsSeeCommits: Check = {
   name: 'reads-see-commits',
   kind: 'guarantee',
   monitor: () => {
- const opening = new OpeningBalances()
- return {
- changed: (node) => void opening.observe(node),
-    end({ history, faults }) {
-      const operations = history as readonly RecordsOperation[]
-      const calm = Object.values(faults).every(({ injected }) => injected === 0)
-      for (const operation of operations) {
-        if (operation.outcome !== 'ok') continue
-        for (const { participant, work } of operation.input)
-          for (const name of work.read ?? []) {
-            const shown = operation.output?.[participant]?.[name]
-            if (shown === undefined && !calm) continue
-            const initial = opening.of(participant).get(name) ?? 0
-const [least, most] = range(operations, operation, participant, name).map((sum) => initial + sum)
-            if (shown !== undefined && shown >= least - MAX_ROUNDING_ERROR && shown <= most + MAX_ROUNDING_ERROR) continue
-            const fits = least === most ? `${least}` : `${least} to ${most}`
-            return {
-              verdict: 'fail',
-              message: `operation ${operation.id} read ${shown ?? 'nothing'} in ${name} of ${participant}, where it should have read ${fits}`,
+    const opening = new OpeningBalances()
+    return {
+      changed: (node) => void opening.observe(node),
+      end({ history, faults }) {
+        const operations = history as readonly RecordsOperation[]
+        const calm = Object.values(faults).every(({ injected }) => injected === 0)
+        for (const operation of operations) {
+          if (operation.outcome !== 'ok') continue
+          for (const { participant, work } of operation.input)
+            for (const name of work.read ?? []) {
+              const shown = operation.output?.[participant]?.[name]
+              if (shown === undefined && !calm) continue
+              const initial = opening.of(participant).get(name) ?? 0
+              const [least, most] = range(operations, operation, participant, name).map(
+                (sum) => initial + sum,
+              )
+              if (
+                shown !== undefined &&
+                shown >= least - MAX_ROUNDING_ERROR &&
+                shown <= most + MAX_ROUNDING_ERROR
+              )
+                continue
+              const fits = least === most ? `${least}` : `${least} to ${most}`
+              return {
+                verdict: 'fail',
+                message: `operation ${operation.id} read ${shown ?? 'nothing'} in ${name} of ${participant}, where it should have read ${fits}`,
+              }
             }
-          }
-      }
-      return { verdict: 'pass' }
-    },
-  }},
+        }
+        return { verdict: 'pass' }
+      },
+    }
+  },
 }
 
 /** Returns the possible sums of the changes to a record when an operation read it. */

@@ -129,5 +129,7 @@ it('a snapshot keeps all plain data', async () => {
 })
 
 it('maxMessageBytes must leave room for a command', () => {
-  expect(() => multiPaxos({ stateMachine: kv, maxMessageBytes: 999 })).toThrow('maxMessageBytes must be an integer of at least 1000')
+  expect(() => multiPaxos({ stateMachine: kv, maxMessageBytes: 999 })).toThrow(
+    'maxMessageBytes must be an integer of at least 1000',
+  )
 })

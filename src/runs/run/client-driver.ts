@@ -37,6 +37,8 @@ export class ClientDriver {
   private open: number | null = null
   private nextProbe: (() => unknown) | null = null
   private probing = false
+  /** The write-once registers in which this client's probes have lost. */
+  private readonly lostRegisters = new Set<string>()
   private load: ClientLoad | undefined
   private input: unknown
   /** The id of the next probe (a request that tests recovery). Probes are not in the plan, and their ids exceed all planned ids. */
@@ -153,7 +155,7 @@ export class ClientDriver {
     this.operates(false, { client: this.node.id, outcome, output })
     this.request?.ended(outcome, output)
     if (outcome === 'info') this.incarnations++
-    if (outcome === 'ok' && this.probing) {
+    if (this.probing && (outcome === 'ok' || (outcome === 'fail' && this.hasLostAgain(output)))) {
       this.answered ??= toMillis(now)
       if (this.load === undefined) this.nextProbe = null
     }
@@ -162,6 +164,21 @@ export class ClientDriver {
     this.probeFrom = this.probing && now === this.begun ? now + RETRY_DELAY : now
     this.probing = false
     this.next()
+  }
+
+  /**
+   * Records a probe that failed because its write-once register has another value. Returns whether it is the second for that register. Such
+   * a write can never succeed, so its rejection counts as recovery. A first write must succeed, because its register may be unused.
+   */
+  private hasLostAgain(reason: unknown): boolean {
+    const client = this.node.process as {
+      $findLostRegister?(input: unknown, reason: unknown): string | undefined
+    } | null
+    const register = client?.$findLostRegister?.(this.input, reason)
+    if (register === undefined) return false
+    if (this.lostRegisters.has(register)) return true
+    this.lostRegisters.add(register)
+    return false
   }
 
   /** Called when the client has crashed. The outcome of its operation is unknown. */

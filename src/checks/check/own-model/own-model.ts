@@ -33,7 +33,10 @@ export function assertModel(field: string, model: unknown): void {
   if (typeof model === 'function')
     throw new InputError(field, `the model is a function. Call it, and pass its result: ${model.name}()`)
   if (isObject(model) && model.init === undefined && typeof model.apply === 'function')
-    throw new InputError(field, "expected a model, but got a state machine. Use a model of seedbed/check: import { kv as kvModel } from 'seedbed/check'")
+    throw new InputError(
+      field,
+      "expected a model, but got a state machine. Use a model of seedbed/check: import { kv as kvModel } from 'seedbed/check'",
+    )
   if (!isObject(model) || typeof model.init !== 'function')
     throw invalidArgument(field, 'the model', 'a sequential specification, such as kv() or register()', model)
   if (typeof (model.steps ?? model.step) !== 'function')
