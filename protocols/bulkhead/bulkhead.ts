@@ -8,6 +8,8 @@ import {
   type Policy,
   type Result,
 } from 'seedbed/protocols/service'
+import { readOptions } from '../common/read-options.js'
+import { CONCURRENCY_RULES } from '../common/service-rules.js'
 
 /** Noted as `bulkhead-queue` when a call begins to wait, has waited, or is rejected. @internal */
 export interface BulkheadQueueNote {
@@ -26,7 +28,9 @@ export class Bulkhead {
     protected readonly env: Env,
     limits: ConcurrencyLimits,
   ) {
-    this.limit = new ConcurrencyLimit(limits)
+    this.limit = new ConcurrencyLimit(
+      readOptions('bulkhead', limits, CONCURRENCY_RULES, new.target !== Bulkhead),
+    )
   }
 
   /** The bulkhead as a policy. */

@@ -1,13 +1,6 @@
 import type { CircuitBreakerOptions } from './presets.js'
-import type { Env, View } from 'seedbed'
-import {
-  type Context,
-  type ErrorCode,
-  failure,
-  type Operation,
-  type Policy,
-  type Result,
-} from 'seedbed/protocols/service'
+import { CallTimeoutError, type Env, type View } from 'seedbed'
+import { type Context, failure, type Operation, type Policy, type Result } from 'seedbed/protocols/service'
 import { SHOWN_AS } from '../common/shown-as.js'
 import {
   type BreakerEvent,
@@ -18,24 +11,11 @@ import {
   transitions,
   type Transitions,
 } from './transitions.js'
+import { type BreakerNote, type NoteDetails, noteDetails } from './note.js'
+import { readBreakerOptions } from './options.js'
 
 /** How a breaker counts an answer. @internal */
 export type Outcome = 'success' | 'failure' | 'ignored'
-
-/** Noted as `circuit-breaker` at each event of a breaker. @internal */
-export interface BreakerNote {
-  readonly breaker: string
-  /** The event, or how the breaker handled a call. */
-  readonly event: BreakerEvent['type'] | 'admit' | 'probe' | 'reject' | 'wait'
-  readonly state: BreakerState['name']
-  readonly era: number
-  /** The time by the monotonic clock of the node, ms. */
-  readonly at: number
-  /** The era of the answered call. */
-  readonly of?: number
-  /** The result of that call. */
-  readonly code?: ErrorCode | 'ok'
-}
 
 const THROWN = failure('internal')
 
@@ -46,20 +26,28 @@ const THROWN = failure('internal')
  * @public
  */
 export class CircuitBreaker {
+  protected readonly options: CircuitBreakerOptions
+  /** The current state, for reading. `state.name` is `closed`, `open`, `half-open`, `forced-open` or `disabled`. */
   state: BreakerState
   private turns: (() => void)[] = []
 
+  /**
+   * @param options - missing options default to those of `standard`
+   * @param table - the transition table. Replace a cell to try other rules
+   * @throws InputError for an option that cannot work
+   */
   constructor(
     protected readonly env: Env,
-    protected readonly options: CircuitBreakerOptions,
-    /** Tells the breakers of a node apart in notes. */
+    options?: Partial<CircuitBreakerOptions>,
+    /** The name in notes and violations. Default: `breaker`. */
     readonly name = 'breaker',
     protected readonly table: Transitions = transitions,
   ) {
-    this.state = { name: 'closed', era: 0, window: new CallWindow(options.window) }
+    this.options = readBreakerOptions(options, new.target !== CircuitBreaker || table !== transitions)
+    this.state = { name: 'closed', era: 0, window: new CallWindow(this.options.window) }
   }
 
-  /** The breaker as a policy. */
+  /** Wraps an operation in the breaker. Pass it as `through` to `remote`, or call `policy(operation)(context)`. */
   readonly policy: Policy = (next) => (context) => this.execute(next, context)
 
   /** Keeps the breaker open until `reset`. */
@@ -96,6 +84,7 @@ export class CircuitBreaker {
     this.note(type)
   }
 
+  /** Runs or rejects one call. An override must call this method, or the call is neither counted nor checked. */
   protected async execute<T>(next: Operation<T>, context: Context): Promise<Result<T>> {
     let effect = this.ask()
     while (effect === 'wait') {
@@ -108,19 +97,24 @@ export class CircuitBreaker {
     const began = this.clock()
     // A call that throws has failed. Without an answer, a probe would keep its place for ever.
     let result: Result<T> = THROWN
+    let threwTimeout = false
     try {
       return (result = await next(context))
+    } catch (error) {
+      threwTimeout = error instanceof CallTimeoutError
+      throw error
     } finally {
-      this.answered(result, era, this.clock() - began)
+      this.answered(result, era, this.clock() - began, threwTimeout)
     }
   }
 
-  /** Returns how a result counts. */
+  /** Classifies a result as `success`, `failure` or `ignored`. By default, `ok` and `failed` are successes, and `cancelled` is ignored. */
   protected outcomeOf(result: Result<unknown>): Outcome {
     if (result.ok || result.code === 'failed') return 'success'
     return result.code === 'cancelled' ? 'ignored' : 'failure'
   }
 
+  /** Returns the node's monotonic time, ms. */
   protected clock(): number {
     return this.env.uptime()
   }
@@ -131,11 +125,11 @@ export class CircuitBreaker {
     return effect
   }
 
-  private answered(result: Result<unknown>, era: number, took: number): void {
+  private answered(result: Result<unknown>, era: number, took: number, threwTimeout: boolean): void {
     const slow = this.options.slow !== undefined && took > this.options.slow.ms
     const type = this.outcomeOf(result)
     this.move({ type, at: this.clock(), era, slow })
-    this.note(type, { of: era, code: result.ok ? 'ok' : result.code })
+    this.note(type, { of: era, code: result.ok ? 'ok' : result.code }, { isSlow: slow, threwTimeout })
   }
 
   private move(event: BreakerEvent): Step['effect'] {
@@ -151,7 +145,11 @@ export class CircuitBreaker {
     for (const turn of this.turns.splice(0)) turn()
   }
 
-  private note(event: BreakerNote['event'], answer: Pick<BreakerNote, 'of' | 'code'> = {}): void {
+  private note(
+    event: BreakerNote['event'],
+    answer: Pick<BreakerNote, 'of' | 'code'> = {},
+    details?: Pick<NoteDetails, 'isSlow' | 'threwTimeout'>,
+  ): void {
     const { name, era } = this.state
     const note: BreakerNote = {
       breaker: this.name,
@@ -161,24 +159,27 @@ export class CircuitBreaker {
       at: this.env.uptime(),
       ...answer,
     }
+    noteDetails.set(note, { breaker: this, options: this.options, waiting: this.turns.length, ...details })
     this.env.note('circuit-breaker', note)
   }
 }
 
 /**
- * Returns a circuit breaker as a policy.
+ * Returns a circuit breaker as a policy. Missing options default to those of `standard`.
+ *
+ * @throws InputError for an option that cannot work
  *
  * @example
  * ```ts
  * import type { Env } from 'seedbed'
- * import { circuitBreaker, standard } from 'seedbed/protocols/circuit-breaker'
- * const careful = (env: Env) => circuitBreaker(env, { ...standard, openFor: 1_000 })
+ * import { circuitBreaker } from 'seedbed/protocols/circuit-breaker'
+ * const careful = (env: Env) => circuitBreaker(env, { openFor: 1_000 })
  * ```
  * @public
  */
 export function circuitBreaker(
   env: Omit<Env, 'send' | 'call'>,
-  options: CircuitBreakerOptions,
+  options?: Partial<CircuitBreakerOptions>,
   name?: string,
 ): Policy {
   return new CircuitBreaker(env as Env, options, name).policy

@@ -17,7 +17,9 @@ export {
   transitions,
   type Transitions,
 } from './transitions.js'
-export { CircuitBreaker, circuitBreaker, type BreakerNote, type Outcome } from './circuit-breaker.js'
+export { CircuitBreaker, circuitBreaker, type Outcome } from './circuit-breaker.js'
+export { breakerInvariants } from './invariants.js'
+export type { BreakerNote } from './note.js'
 export {
   type CircuitBreakerOptions,
   type WindowKind,

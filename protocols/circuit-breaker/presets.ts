@@ -9,39 +9,40 @@ export type WindowKind =
 
 /** Options of a `CircuitBreaker`. Rates are from 0 to 1. @public */
 export interface CircuitBreakerOptions {
+  /** The results that count: `{ kind: 'count', size }` or `{ kind: 'time', ms, buckets }`. Default: 10 s in 10 buckets. */
   readonly window: WindowKind
-  /** The number of calls in the window below which the breaker stays closed. With a smaller window by count, it never opens. */
+  /** The number of calls in the window below which the breaker stays closed. With a smaller window by count, it never opens. Default: 10. */
   readonly minimumCalls: number
-  /** The share of failed calls at which it opens. */
+  /** The share of failed calls at which it opens. Default: 0.5. */
   readonly failureRate: number
-  /** Whether the rate must exceed its threshold instead of reaching it. */
+  /** Whether the rate must exceed its threshold instead of reaching it. Default: false. */
   readonly strict: boolean
-  /** It also opens when this share of the calls took longer than `ms`. */
+  /** It also opens when this share of the calls took longer than `ms`. Default: none. */
   readonly slow?: { readonly ms: number; readonly rate: number }
-  /** The total for the rates: answered calls only, or all calls, including rejected and unanswered ones. */
+  /** The total for the rates: answered calls only, or all calls, including rejected and unanswered ones. Default: `answered`. */
   readonly rateOf: 'answered' | 'asked'
-  /** Whether a success can also open it, by bringing the window to its minimum or by being slow. */
+  /** Whether a success can also open it, by bringing the window to its minimum or by being slow. Default: true. */
   readonly judgesSuccesses: boolean
-  /** Whether the window keeps its contents when the breaker opens and closes again. */
+  /** Whether the window keeps its contents when the breaker opens and closes again. Default: false. */
   readonly keepsWindow: boolean
-  /** How long it stays open before it allows probes, ms. */
+  /** How long it stays open before it allows probes, ms. Default: 5000. */
   readonly openFor: number
-  /** The number of calls that a half-open breaker lets through. */
+  /** The number of calls that a half-open breaker lets through. Default: 3. */
   readonly probes: number
-  /** `each`: the first failed probe opens it again. `by-rate`: all probes are awaited and judged by the same rates. */
+  /** `each`: the first failed probe opens it again. `by-rate`: all probes are awaited and judged by the same rates. Default: `each`. */
   readonly probesJudged: 'each' | 'by-rate'
-  /** What happens to further calls during the probes. A waiting call is handled according to the result. */
+  /** What happens to further calls during the probes. A waiting call is handled according to the result. Default: `reject`. */
   readonly whileProbing: 'reject' | 'wait'
   /**
    * The time after which a half-open breaker without a decision opens again, ms. Otherwise a probe that never returns would block
-   * it for ever.
+   * it for ever. Default: 10000.
    */
   readonly halfOpenFor: number
-  /** How an answer counts if its call was made before the last change of state. */
+  /** How an answer counts if its call was made before the last change of state. Default: `ignored`. */
   readonly lateAnswers: 'ignored' | 'counted' | 'failures-counted'
 }
 
-/** The default settings of this library. @public */
+/** The default options: the breaker opens for 5 s when half of at least 10 calls in 10 s have failed, and closes after 3 probes. @public */
 export const standard: CircuitBreakerOptions = {
   window: { kind: 'time', ms: 10_000, buckets: 10 },
   minimumCalls: 10,

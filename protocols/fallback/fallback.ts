@@ -1,4 +1,6 @@
 import type { Context, Failure, Policy, Result } from 'seedbed/protocols/service'
+import * as rule from '../common/option-rules.js'
+import { readOptions } from '../common/read-options.js'
 
 /** Options of a `fallback`. @public */
 export interface FallbackOptions<T> {
@@ -7,6 +9,8 @@ export interface FallbackOptions<T> {
   /** Selects the failures that it replaces. Default: all except rejections by the service itself. */
   readonly on?: (failure: Failure) => boolean
 }
+
+const RULES: rule.OptionRules<FallbackOptions<unknown>> = { instead: rule.required(rule.func), on: rule.func }
 
 /**
  * Returns a replacement when an operation fails. The caller does not notice the failure, so the replacement must be correct, even
@@ -21,7 +25,8 @@ export interface FallbackOptions<T> {
  * ```
  * @public
  */
-export function fallback<T>({ instead, on = ({ code }) => code !== 'failed' }: FallbackOptions<T>): Policy {
+export function fallback<T>(options: FallbackOptions<T>): Policy {
+  const { instead, on = ({ code }: Failure) => code !== 'failed' } = readOptions('fallback', options, RULES)
   return (next) => async (context) => {
     const result = await next(context)
     if (result.ok || !on(result)) return result

@@ -1,4 +1,4 @@
-import { adaptable, type Env, type NodeId, type ProcessFactory } from 'seedbed'
+import { type Env, type NodeId, type ProcessFactory } from 'seedbed'
 import {
   type Context,
   failure,
@@ -12,8 +12,12 @@ import {
 } from 'seedbed/protocols/service'
 import type { Json } from 'seedbed/protocols/state-machines'
 import { Coalescing } from 'seedbed/protocols/cache'
-import { type CallLimitOptions, checkLimit, ClientLimits, type RateCounters } from './limits.js'
+import { type CallLimitOptions, checkLimit, LIMIT_RULES, ClientLimits, type RateCounters } from './limits.js'
 import { TokenVerifier, type TokenVerifierOptions } from './tokens.js'
+import * as rule from '../common/option-rules.js'
+import { readOptions } from '../common/read-options.js'
+import { readyFactory } from '../common/ready-factory.js'
+import { checkedNumber } from '../common/service-rules.js'
 
 /** The service that handles the requests for a path. @internal */
 export interface ApiRoute {
@@ -31,6 +35,15 @@ export interface ApiRoute {
   readonly shared?: boolean
 }
 
+const ROUTE_RULES: rule.OptionRules<ApiRoute> = {
+  path: rule.required(rule.string),
+  to: rule.required(rule.string),
+  method: rule.required(rule.string),
+  public: rule.boolean,
+  coalesced: rule.boolean,
+  shared: rule.boolean,
+}
+
 /** Options of `apiGateway`. Times in ms. @public */
 export interface ApiGatewayOptions extends TokenVerifierOptions {
   readonly routes: readonly ApiRoute[]
@@ -42,6 +55,18 @@ export interface ApiGatewayOptions extends TokenVerifierOptions {
   readonly timeout?: number
   /** Whether a shared call continues when the client that started it has left. Default: true. */
   readonly detached?: boolean
+}
+
+const RULES: rule.OptionRules<ApiGatewayOptions> = {
+  keys: rule.required(rule.array),
+  issuer: rule.required(rule.string),
+  audience: rule.required(rule.string),
+  leeway: { ...rule.milliseconds, tolerates: (value) => Number(value) >= 0 },
+  routes: rule.required(rule.array),
+  limit: rule.objectOf(LIMIT_RULES),
+  counters: rule.string,
+  timeout: checkedNumber,
+  detached: rule.boolean,
 }
 
 /** A request of a client to a gateway. @internal */
@@ -252,20 +277,20 @@ export interface ApiGatewayClasses extends ApiGatewayParts {
  * ```
  * @public
  */
-export const apiGateway = adaptable(
+export const apiGateway = readyFactory(
   'apiGateway',
   (
     options: ApiGatewayOptions,
     { gateway = ApiGateway, ...parts }: ApiGatewayClasses = {},
   ): ProcessFactory => {
     const settings = { timeout: 100, ...options, leeway: options.leeway ?? 0 }
-    const { timeout, leeway, limit } = settings
+    const { timeout, routes, limit } = settings
     if (!(timeout > 0 && timeout < Infinity))
       throw new RangeError(`timeout is ${timeout}; it must be above 0`)
-    if (!(leeway >= 0)) throw new RangeError(`leeway is ${leeway}; it must be 0 or more`)
+    for (const route of routes) readOptions('apiGateway.routes', route, ROUTE_RULES, gateway !== ApiGateway)
     if (limit !== undefined) checkLimit(limit)
     const all = { verifier: TokenVerifier, coalescing: Coalescing, connection: SharedConnection, ...parts }
     return (env: Env) => new gateway(env, settings, all)
   },
-  { classes: ['gateway', 'verifier', 'coalescing', 'connection'] },
+  { options: RULES, classes: ['gateway', 'verifier', 'coalescing', 'connection'] },
 )

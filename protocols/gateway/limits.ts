@@ -1,6 +1,10 @@
-import { adaptable, type Env, type ProcessFactory } from 'seedbed'
+import { type Env, type ProcessFactory } from 'seedbed'
 import { RateLimiter } from 'seedbed/protocols/rate-limiter'
 import { Service } from 'seedbed/protocols/service'
+import * as rule from '../common/option-rules.js'
+import { readOptions } from '../common/read-options.js'
+import { readyFactory, withInputErrors } from '../common/ready-factory.js'
+import { checkedNumber } from '../common/service-rules.js'
 
 /**
  * How many calls are admitted:
@@ -23,6 +27,15 @@ export type CallLimitOptions =
       /** ms. */
       readonly window: number
     }
+
+/** `checkLimit` checks the kind, and the numbers that it requires. */
+export const LIMIT_RULES = {
+  kind: rule.required(rule.string),
+  rate: checkedNumber,
+  burst: checkedNumber,
+  limit: checkedNumber,
+  window: checkedNumber,
+}
 
 /** Counts calls, and decides which are admitted. @internal */
 export interface CallLimit {
@@ -93,8 +106,9 @@ export class FixedWindow implements CallLimit {
  * @internal
  */
 export function callLimit(env: Env, options: CallLimitOptions): CallLimit {
-  checkLimit(options)
-  if (options.kind === 'token-bucket') return new RateLimiter(env, options)
+  withInputErrors('callLimit', () => checkLimit(readOptions('callLimit', options, LIMIT_RULES, true)))
+  if (options.kind === 'token-bucket')
+    return new RateLimiter(env, { rate: options.rate, burst: options.burst })
   return options.kind === 'sliding-log' ? new SlidingLog(env, options) : new FixedWindow(env, options)
 }
 
@@ -103,8 +117,10 @@ export function checkLimit({ kind, ...numbers }: CallLimitOptions): void {
   const kinds = ['token-bucket', 'sliding-log', 'fixed-window']
   if (!kinds.includes(kind))
     throw new RangeError(`limit.kind is ${JSON.stringify(kind)}; it must be one of ${kinds.join(', ')}`)
-  for (const [name, value] of Object.entries(numbers))
+  for (const name of kind === 'token-bucket' ? ['rate', 'burst'] : ['limit', 'window']) {
+    const value = (numbers as Record<string, number>)[name]
     if (!(value > 0)) throw new RangeError(`limit.${name} is ${value}; it must be above 0`)
+  }
 }
 
 /** Noted as `call-counted` when a call of a client is admitted. @internal */
@@ -169,11 +185,11 @@ export class RateCounters extends Service {
  * ```
  * @public
  */
-export const rateCounters = adaptable(
+export const rateCounters = readyFactory(
   'rateCounters',
   (limit: CallLimitOptions, counters: typeof RateCounters = RateCounters): ProcessFactory => {
     checkLimit(limit)
     return (env: Env) => new counters(env, limit)
   },
-  { usual: { kind: 'sliding-log', limit: 10, window: 1_000 } },
+  { options: LIMIT_RULES, usual: { kind: 'sliding-log', limit: 10, window: 1_000 } },
 )

@@ -2,8 +2,11 @@ import { hashes, sign, verify } from '@noble/ed25519'
 import { hmac } from '@noble/hashes/hmac.js'
 import { sha256, sha512 } from '@noble/hashes/sha2.js'
 import { base64urlnopad, utf8 } from '@scure/base'
-import { adaptable, type Env, type ProcessFactory } from 'seedbed'
+import { type Env, type ProcessFactory } from 'seedbed'
 import { failure, type Result, Service, success } from 'seedbed/protocols/service'
+import * as rule from '../common/option-rules.js'
+import { readyFactory } from '../common/ready-factory.js'
+import { positiveTime } from '../common/service-rules.js'
 
 /** The claims of a token (RFC 7519, 4.1). Times are seconds since 1970, and may have fractions. @internal */
 export interface TokenClaims {
@@ -50,6 +53,12 @@ export interface TokenIssuerOptions {
   readonly lifetime?: number
 }
 
+const ISSUER_RULES: rule.OptionRules<TokenIssuerOptions> = {
+  key: rule.required({ expected: 'a TokenKey', accepts: (key) => 'alg' in Object(key) }),
+  issuer: rule.string,
+  lifetime: positiveTime,
+}
+
 /** Issues signed tokens. Its clock determines when they are valid. @internal */
 export class TokenIssuer extends Service {
   constructor(
@@ -80,13 +89,13 @@ export class TokenIssuer extends Service {
  * ```
  * @public
  */
-export const tokenIssuer = adaptable(
+export const tokenIssuer = readyFactory(
   'tokenIssuer',
   (options: TokenIssuerOptions, issuer: typeof TokenIssuer = TokenIssuer): ProcessFactory => {
     const settings = { issuer: 'issuer', lifetime: 1_000, ...options }
-    if (!(settings.lifetime > 0)) throw new RangeError(`lifetime is ${settings.lifetime}; it must be above 0`)
     return (env: Env) => new issuer(env, settings)
   },
+  { options: ISSUER_RULES },
 )
 
 /**

@@ -1,5 +1,7 @@
 import type { Env } from 'seedbed'
 import type { Context, Operation, Policy, Result } from 'seedbed/protocols/service'
+import * as rule from '../common/option-rules.js'
+import { readOptions } from '../common/read-options.js'
 
 /** Options of a `Hedging`. @public */
 export interface HedgingOptions {
@@ -10,6 +12,11 @@ export interface HedgingOptions {
    * at 5 %.
    */
   readonly after: number
+}
+
+const RULES: rule.OptionRules<HedgingOptions> = {
+  copies: rule.required(rule.integer(1)),
+  after: rule.required(rule.milliseconds),
 }
 
 /** Noted as `hedging` at each event of a request. @internal */
@@ -34,7 +41,9 @@ export class Hedging {
   constructor(
     protected readonly env: Env,
     protected readonly options: HedgingOptions,
-  ) {}
+  ) {
+    this.options = readOptions('hedging', options, RULES, new.target !== Hedging)
+  }
 
   /** Hedging as a policy. */
   readonly policy: Policy = (next) => (context) => this.execute(next, context)

@@ -11,6 +11,9 @@ import {
 } from 'seedbed/protocols/service'
 import type { OutlierDetector } from './outlier-detector.js'
 import type { Picker, SlowStart, UpstreamHost } from './picker.js'
+import * as rule from '../common/option-rules.js'
+import { readOptions } from '../common/read-options.js'
+import { withInputErrors } from '../common/ready-factory.js'
 
 /** A host in the configuration or in a registry. @internal */
 export interface HostAddress {
@@ -44,6 +47,16 @@ export interface BalancedOptions {
   readonly panicThreshold?: number
   /** A policy around each call, such as a retry. Each attempt chooses a new host. Default: none. */
   readonly through?: Policy
+}
+
+const RULES: rule.OptionRules<BalancedOptions> = {
+  timeout: rule.required(rule.milliseconds),
+  picker: rule.required({ ...rule.object, expected: 'a Picker, such as new RoundRobin(random)' }),
+  key: rule.func,
+  outliers: rule.object,
+  slowStart: rule.object,
+  panicThreshold: rule.number,
+  through: rule.func,
 }
 
 /** Noted as `balanced` when a balancer has chosen a host. @internal */
@@ -252,5 +265,7 @@ export function balanced<S extends Service>(
   hosts: HostSource,
   options: BalancedOptions,
 ): Remote<S> {
-  return new Balancer(env, hosts, options).methods<S>()
+  const rules = options?.picker?.byKey === true ? { ...RULES, key: rule.required(rule.func) } : RULES
+  const settings = readOptions('balanced', options, rules)
+  return withInputErrors('balanced', () => new Balancer(env, hosts, settings)).methods<S>()
 }

@@ -1,5 +1,4 @@
 import {
-  adaptable,
   type Env,
   exponential,
   type NodeId,
@@ -22,8 +21,12 @@ import {
 } from 'seedbed/protocols/service'
 import { Balancer, type HostAddress } from './balancer.js'
 import { type Picker, SlowStart } from './picker.js'
-import { OutlierDetector, type OutlierOptions } from './outlier-detector.js'
+import { OUTLIER_RULES, OutlierDetector, outlierSettings, type OutlierOptions } from './outlier-detector.js'
 import { type PickerName, pickers } from './pickers.js'
+import * as rule from '../common/option-rules.js'
+import { unsupportedOperation } from '../common/operations.js'
+import { readOptions } from '../common/read-options.js'
+import { readyFactory } from '../common/ready-factory.js'
 
 /** Options of a front end. Times in ms. @public */
 export interface FrontEndOptions {
@@ -39,6 +42,16 @@ export interface FrontEndOptions {
   readonly slowStart?: number
   /** The number of requests that the front end makes itself, per second. They do not wait for each other. Default: none. */
   readonly load?: number
+}
+
+const FRONT_END_RULES: rule.OptionRules<FrontEndOptions> = {
+  picker: rule.string,
+  timeout: rule.milliseconds,
+  attempts: rule.integer(1),
+  outliers: rule.objectOf(OUTLIER_RULES),
+  panicThreshold: rule.strict(rule.fraction),
+  slowStart: { ...rule.milliseconds, tolerates: (value) => Number(value) >= 0 },
+  load: rule.nonNegative,
 }
 
 /** Replacements for parts of a front end, for mutants. */
@@ -124,19 +137,34 @@ export class FrontEnd extends Service {
 }
 
 /** Makes front ends. `frontEnd.with({ picker: MyPicker })` changes one of the parts. @public */
-export const frontEnd = adaptable(
+export const frontEnd = readyFactory(
   'frontEnd',
-  (options: FrontEndOptions, classes: FrontEndClasses = {}): ProcessFactory =>
-    (env: Env) =>
-      new FrontEnd(env, options, classes),
-  { usual: { picker: 'two-choices' }, classes: ['balancer', 'picker', 'outliers', 'slowStart'] },
+  (options: FrontEndOptions, classes: FrontEndClasses = {}): ProcessFactory => {
+    // A class of picker replaces the name.
+    if (classes.picker === undefined)
+      readOptions(
+        'frontEnd',
+        { picker: options.picker },
+        { picker: rule.required(rule.strict(rule.oneOf(...Object.keys(pickers)))) },
+      )
+    if (options.outliers) outlierSettings(options.outliers)
+    return (env: Env) => new FrontEnd(env, options, classes)
+  },
+  {
+    options: FRONT_END_RULES,
+    usual: { picker: 'two-choices' },
+    classes: ['balancer', 'picker', 'outliers', 'slowStart'],
+  },
 )
 
 /** Sends all requests to the same front end. @internal */
 export class BrowsingClient extends ServiceClient<LookOperation> {
   private readonly front = remote<FrontEnd>(this.env, this.frontEnd(), { timeout: 1_000 })
 
-  protected perform({ address, patience }: LookOperation, background: Context) {
+  protected perform(operation: LookOperation, background: Context) {
+    if (operation?.address === undefined)
+      throw unsupportedOperation('LookingClient', operation, '{ address, patience? }')
+    const { address, patience } = operation
     if (patience === undefined) return this.front.look({ address }, background)
     const context = background.within(2 * patience)
     void this.env.sleep(patience).then(() => context.cancel('left'))
@@ -175,6 +203,14 @@ export interface UpstreamServerOptions {
   readonly joinsAfter?: number
   /** When it answers every request with an error at once. Default: never. */
   readonly fails?: 'never' | 'at-times' | 'always'
+}
+
+const UPSTREAM_RULES: rule.OptionRules<UpstreamServerOptions> = {
+  serviceTime: rule.milliseconds,
+  places: rule.integer(1),
+  queue: rule.integer(0),
+  joinsAfter: rule.milliseconds,
+  fails: rule.oneOf('never', 'at-times', 'always'),
 }
 
 /** A server behind the balancers. @internal */
@@ -226,10 +262,10 @@ export class UpstreamServer extends Service {
 }
 
 /** Makes a server behind the balancers. @internal */
-export const upstreamServer =
-  (options: UpstreamServerOptions = {}): ProcessFactory =>
-  (env: Env) =>
-    new UpstreamServer(env, options)
+export const upstreamServer = (options: UpstreamServerOptions = {}): ProcessFactory => {
+  const settings = readOptions('upstreamServer', options, UPSTREAM_RULES)
+  return (env: Env) => new UpstreamServer(env, settings)
+}
 
 /** The regular announcement of a host. @internal */
 export interface HereIAm {

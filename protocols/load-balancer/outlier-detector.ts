@@ -1,5 +1,9 @@
 import { checkWholeNumber } from 'seedbed/protocols/replicated-log'
 import type { Env, NodeId } from 'seedbed'
+import * as rule from '../common/option-rules.js'
+import { readOptions } from '../common/read-options.js'
+import { withInputErrors } from '../common/ready-factory.js'
+import { checkedNumber } from '../common/service-rules.js'
 
 /** The conditions for judging hosts by their rates. @internal */
 export interface RateJudgement {
@@ -33,6 +37,17 @@ export interface OutlierOptions {
   readonly successRate?: (RateJudgement & { readonly factor: number }) | false
   /** Ejects hosts whose share of failures reaches `limit`. Default: off; Envoy uses 5 hosts, 50 requests, limit 0.85. */
   readonly failurePercentage?: (RateJudgement & { readonly limit: number }) | false
+}
+
+export const OUTLIER_RULES: rule.OptionRules<OutlierOptions> = {
+  consecutiveFailures: rule.strict(rule.number),
+  interval: checkedNumber,
+  baseEjection: checkedNumber,
+  maxEjection: checkedNumber,
+  maxEjected: rule.number,
+  alwaysEjectOne: rule.boolean,
+  successRate: rule.either(rule.object, rule.oneOf(false)),
+  failurePercentage: rule.either(rule.object, rule.oneOf(false)),
 }
 
 /** Options with every default filled in. @internal */
@@ -108,7 +123,8 @@ export class OutlierDetector {
     protected readonly env: Env,
     options: OutlierOptions = {},
   ) {
-    this.settings = outlierSettings(options)
+    const given = readOptions('OutlierDetector', options, OUTLIER_RULES, new.target !== OutlierDetector)
+    this.settings = withInputErrors('OutlierDetector', () => outlierSettings(given))
     this.nextSweep = env.uptime() + this.settings.interval
   }
 

@@ -1,5 +1,7 @@
-import { adaptable, type Env, type NodeId, type Process, type ProcessFactory } from 'seedbed'
+import { type Env, type NodeId, type Process, type ProcessFactory } from 'seedbed'
 import { ask } from 'seedbed/protocols/service'
+import * as rule from '../common/option-rules.js'
+import { readyFactory } from '../common/ready-factory.js'
 
 const HOUR = 3_600_000
 
@@ -75,11 +77,12 @@ export class CertificateAuthority implements Process<SigningRequest> {
 }
 
 /** Makes a certificate authority. @public */
-export const certificateAuthority = adaptable(
+export const certificateAuthority = readyFactory(
   'certificateAuthority',
   (_options: object = {}, authority: typeof CertificateAuthority = CertificateAuthority): ProcessFactory =>
     (env: Env) =>
       new authority(env),
+  { options: {} },
 )
 
 /** A request to a service. Other services show their certificates, visitors need none. @internal */
@@ -145,9 +148,10 @@ export class SecuredService implements Process<SecuredRequest> {
  * ```
  * @public
  */
-export const securedService = adaptable(
+export const securedService = readyFactory(
   'securedService',
   (options: SecuredServiceOptions = {}, service: typeof SecuredService = SecuredService): ProcessFactory =>
     (env: Env) =>
       new service(env, options),
+  { options: { calls: rule.string } },
 )

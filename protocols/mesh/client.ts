@@ -2,6 +2,7 @@ import type { ClientEnv, ClientProcess } from 'seedbed'
 import { ask } from 'seedbed/protocols/service'
 import type { SecuredAnswer, SecuredRequest } from './certificates.js'
 import type { WebAnswer, WebRequest } from './config.js'
+import { checkOperation, unsupportedOperation } from '../common/operations.js'
 
 /** How long a client waits for an answer, ms. */
 const TIMEOUT = 1_000
@@ -10,7 +11,8 @@ const TIMEOUT = 1_000
 export class MeshClient implements ClientProcess {
   constructor(private readonly env: ClientEnv) {}
 
-  async invoke(): Promise<void> {
+  async invoke(input?: unknown): Promise<void> {
+    if ('f' in Object(input)) checkOperation('MeshClient', input, ['get', 'read'])
     const { env } = this
     const proxies = env.nodes('server').filter((name) => name.startsWith('proxy'))
     const request: WebRequest = { type: 'get', port: 'web' }
@@ -32,6 +34,7 @@ export class SecuredVisitor implements ClientProcess {
   constructor(private readonly env: ClientEnv) {}
 
   async invoke(request: SecuredRequest | null): Promise<void> {
+    if ('f' in Object(request)) throw unsupportedOperation('SecuredVisitor', request, 'null, { certificate }')
     const answer = await this.env
       .call<SecuredAnswer>('shop', request ?? {}, { timeout: TIMEOUT })
       .catch(() => undefined)

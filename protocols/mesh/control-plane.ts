@@ -1,8 +1,10 @@
-import { adaptable, type Env, type NodeId, type Process, type ProcessFactory } from 'seedbed'
+import { type Env, type NodeId, type Process, type ProcessFactory } from 'seedbed'
 import { countStart, Journal } from 'seedbed/protocols/journal'
 import { ask } from 'seedbed/protocols/service'
 import type { ConfigPart, ConfigUpdate, MeshConfig, Subscribe, Weight } from './config.js'
 import type { RunVersions } from './host.js'
+import * as rule from '../common/option-rules.js'
+import { readyFactory } from '../common/ready-factory.js'
 
 /** The state of the application: its versions, and the progress of a rollout. @internal */
 export interface RolloutState {
@@ -239,10 +241,13 @@ export const differs = (part: ConfigPart, before: Partial<MeshConfig>, config: M
  * ```
  * @public
  */
-export const controlPlane = adaptable(
+export const controlPlane = readyFactory(
   'controlPlane',
   (options: ControlPlaneOptions, plane: typeof ControlPlane = ControlPlane): ProcessFactory =>
     (env: Env) =>
       new plane(env, options),
-  { usual: { proxies: ['proxy-1', 'proxy-2'], hosts: ['host-1', 'host-2'] } },
+  {
+    options: { proxies: rule.required(rule.array), hosts: rule.required(rule.array) },
+    usual: { proxies: ['proxy-1', 'proxy-2'], hosts: ['host-1', 'host-2'] },
+  },
 )

@@ -1,7 +1,8 @@
-import { adaptable, type Env, type NodeId, type Process, type ProcessFactory } from 'seedbed'
+import { type Env, type NodeId, type Process, type ProcessFactory } from 'seedbed'
 import { ask } from 'seedbed/protocols/service'
 import type { Cluster, ConfigUpdate, MeshConfig, Subscribe, WebAnswer, WebRequest } from './config.js'
 import type { HostRequest } from './host.js'
+import { readyFactory } from '../common/ready-factory.js'
 
 /** The time between two subscriptions, ms. */
 const SUBSCRIBE = 1_000
@@ -112,9 +113,10 @@ export class MeshProxy implements Process<WebRequest | ConfigUpdate> {
 }
 
 /** Makes a proxy that gets its configuration from the node `control`. @public */
-export const meshProxy = adaptable(
+export const meshProxy = readyFactory(
   'meshProxy',
   (_options: object = {}, proxy: typeof MeshProxy = MeshProxy): ProcessFactory =>
     (env: Env) =>
       new proxy(env),
+  { options: {} },
 )

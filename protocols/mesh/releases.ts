@@ -1,5 +1,4 @@
 import {
-  adaptable,
   type ClientEnv,
   type ClientProcess,
   type Env,
@@ -10,6 +9,9 @@ import {
 import { Journal } from 'seedbed/protocols/journal'
 import { ask } from 'seedbed/protocols/service'
 import type { Column, Migration, Query, Row } from './schema.js'
+import * as rule from '../common/option-rules.js'
+import { checkOperation } from '../common/operations.js'
+import { readyFactory } from '../common/ready-factory.js'
 
 /** The columns that a release uses, and the migrations before its programs start. @internal */
 export interface Release {
@@ -91,11 +93,12 @@ export class CustomerProgram implements Process<ProgramRequest> {
 }
 
 /** Makes a program that uses the node `database`. @internal */
-export const customerProgram = adaptable(
+export const customerProgram = readyFactory(
   'customerProgram',
   (_options: object = {}, program: typeof CustomerProgram = CustomerProgram): ProcessFactory =>
     (env: Env) =>
       new program(env),
+  { options: {} },
 )
 
 /** The progress of a deployment. @public */
@@ -182,12 +185,12 @@ export class ReleasePipeline implements Process<PipelineCommand> {
  * ```
  * @public
  */
-export const releasePipeline = adaptable(
+export const releasePipeline = readyFactory(
   'releasePipeline',
   (options: ReleasePipelineOptions, pipeline: typeof ReleasePipeline = ReleasePipeline): ProcessFactory =>
     (env: Env) =>
       new pipeline(env, options),
-  { usual: { programs: ['web-1', 'web-2', 'web-3'] } },
+  { options: { programs: rule.required(rule.array) }, usual: { programs: ['web-1', 'web-2', 'web-3'] } },
 )
 
 /** How long a client waits for an answer, ms. */
@@ -198,6 +201,7 @@ export class CustomerClient implements ClientProcess {
   constructor(private readonly env: ClientEnv) {}
 
   async invoke(input: ProgramRequest): Promise<void> {
+    checkOperation('CustomerClient', input, ['get', 'put', 'write', 'run'])
     const programs = this.env.nodes('server').filter((name) => name.startsWith('web'))
     try {
       this.env.ok(

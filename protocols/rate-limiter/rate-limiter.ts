@@ -1,5 +1,7 @@
 import type { Env } from 'seedbed'
 import { failure, type Policy } from 'seedbed/protocols/service'
+import * as rule from '../common/option-rules.js'
+import { readOptions } from '../common/read-options.js'
 
 /** Options of a `RateLimiter`. @public */
 export interface RateLimiterOptions {
@@ -7,6 +9,11 @@ export interface RateLimiterOptions {
   readonly rate: number
   /** The number of calls that may pass at once after a pause. */
   readonly burst: number
+}
+
+const RULES: rule.OptionRules<RateLimiterOptions> = {
+  rate: rule.required(rule.nonNegative),
+  burst: rule.required(rule.nonNegative),
 }
 
 /**
@@ -22,6 +29,7 @@ export class RateLimiter {
     protected readonly env: Env,
     protected readonly options: RateLimiterOptions,
   ) {
+    this.options = readOptions('rateLimiter', options, RULES, new.target !== RateLimiter)
     this.tokens = options.burst
     this.filledAt = this.clock()
   }

@@ -9,10 +9,11 @@ import type {
 import {
   healthCheckSettings,
   type RegistryAgentOptions,
+  AGENT_RULES,
   registryAgentSettings,
   type RegistryAgentSettings,
 } from './options.js'
-import { adaptable, type Env, type ProcessFactory } from 'seedbed'
+import { type Env, type ProcessFactory } from 'seedbed'
 import { countStart } from 'seedbed/protocols/journal'
 import {
   Context,
@@ -24,6 +25,7 @@ import {
   Service,
 } from 'seedbed/protocols/service'
 import type { RegistryCatalogue } from './catalogue.js'
+import { readyFactory } from '../common/ready-factory.js'
 
 /** The state of an instance that is registered with an agent. @internal */
 export class InstanceHealth {
@@ -252,10 +254,11 @@ export class RegistryAgent extends Service {
  * ```
  * @public
  */
-export const registryAgent = adaptable(
+export const registryAgent = readyFactory(
   'registryAgent',
   (options: RegistryAgentOptions = {}, agent: typeof RegistryAgent = RegistryAgent): ProcessFactory => {
     const settings = registryAgentSettings(options)
     return (env: Env) => new agent(env, settings)
   },
+  { options: AGENT_RULES },
 )

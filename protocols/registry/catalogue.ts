@@ -1,4 +1,4 @@
-import { adaptable, type Env, type NodeId, type ProcessFactory } from 'seedbed'
+import { type Env, type NodeId, type ProcessFactory } from 'seedbed'
 import { countStart } from 'seedbed/protocols/journal'
 import { failure, Service, type Context, type Failure } from 'seedbed/protocols/service'
 import type {
@@ -10,10 +10,12 @@ import type {
   ServiceInstance,
 } from './messages.js'
 import {
+  CATALOGUE_RULES,
   registryCatalogueSettings,
   type RegistryCatalogueOptions,
   type RegistryCatalogueSettings,
 } from './options.js'
+import { readyFactory } from '../common/ready-factory.js'
 
 interface Snapshot {
   readonly index: number
@@ -216,7 +218,7 @@ const isOlder = ({ version: [life, number] }: AgentList, { version: known }: Age
  * ```
  * @public
  */
-export const registryCatalogue = adaptable(
+export const registryCatalogue = readyFactory(
   'registryCatalogue',
   (
     options: RegistryCatalogueOptions = {},
@@ -225,4 +227,5 @@ export const registryCatalogue = adaptable(
     const settings = registryCatalogueSettings(options)
     return (env: Env) => new catalogue(env, settings)
   },
+  { options: CATALOGUE_RULES },
 )

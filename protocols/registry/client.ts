@@ -1,12 +1,17 @@
-import { adaptable, type ClientEnv, type ClientFactory } from 'seedbed'
+import { type ClientEnv, type ClientFactory } from 'seedbed'
 import { failure, request, ServiceClient, type Context, type Result } from 'seedbed/protocols/service'
 import {
   type Discovery,
+  DNS_RULES,
+  WATCH_RULES,
   DnsDiscovery,
   type DnsDiscoveryOptions,
   WatchDiscovery,
   type WatchDiscoveryOptions,
 } from './discovery.js'
+import * as rule from '../common/option-rules.js'
+import { checkOperation } from '../common/operations.js'
+import { readyFactory } from '../common/ready-factory.js'
 
 /** Options of `discoveringClient`. @internal */
 export interface DiscoveringClientOptions {
@@ -17,6 +22,14 @@ export interface DiscoveringClientOptions {
   readonly dns?: DnsDiscoveryOptions
   /** How long a call may take, ms. Default: 50. */
   readonly timeout?: number
+}
+
+const RULES: rule.OptionRules<DiscoveringClientOptions> = {
+  service: rule.required(rule.string),
+  by: rule.oneOf('watch', 'dns'),
+  watch: rule.objectOf(WATCH_RULES),
+  dns: rule.objectOf(DNS_RULES),
+  timeout: rule.milliseconds,
 }
 
 /** Replacements for parts of the client, for mutants. */
@@ -39,7 +52,8 @@ export class DiscoveringClient extends ServiceClient {
     return this.discovery.run()
   }
 
-  protected async perform(_input: unknown, context: Context): Promise<Result<unknown>> {
+  protected async perform(input: unknown, context: Context): Promise<Result<unknown>> {
+    if ('f' in Object(input)) checkOperation('discoveringClient', input, ['greet'])
     const { instances, service } = this.discovery
     if (instances.length === 0) return failure('unavailable', `no instance of ${service} is known`)
     const { id, address } = this.env.random('instance').pick(instances)
@@ -59,7 +73,7 @@ export class DiscoveringClient extends ServiceClient {
  * ```
  * @internal
  */
-export const discoveringClient = adaptable(
+export const discoveringClient = readyFactory(
   'discoveringClient',
   (
     { service, by = 'watch', watch, dns, timeout = 50 }: DiscoveringClientOptions,
@@ -69,5 +83,5 @@ export const discoveringClient = adaptable(
       const discovery = by === 'watch' ? new Watch(env, service, watch) : new Dns(env, service, dns)
       return new DiscoveringClient(env, discovery, timeout)
     },
-  { classes: ['watch', 'dns'] },
+  { options: RULES, classes: ['watch', 'dns'] },
 )

@@ -4,6 +4,9 @@ import { Context, remote } from 'seedbed/protocols/service'
 import type { RegistryCatalogue } from './catalogue.js'
 import { checkTimes } from './options.js'
 import { nameSource, type NameSource } from './name-resolver.js'
+import * as rule from '../common/option-rules.js'
+import { readOptions } from '../common/read-options.js'
+import { positiveTime } from '../common/service-rules.js'
 
 /** A change of the instances of a service. An instance with a new address or weight is in both lists. @internal */
 export interface DiscoveryChange {
@@ -88,6 +91,12 @@ export interface WatchDiscoveryOptions {
   readonly retry?: number
 }
 
+export const WATCH_RULES: rule.OptionRules<WatchDiscoveryOptions> = {
+  catalogue: rule.string,
+  wait: positiveTime,
+  retry: positiveTime,
+}
+
 /** How much longer than its wait a query may take before it fails, ms. */
 const GRACE = 100
 
@@ -121,7 +130,12 @@ export class WatchDiscovery extends Discovery {
 
   constructor(env: Env, service: string, options: WatchDiscoveryOptions = {}) {
     super(env, service)
-    this.settings = { catalogue: 'catalogue', wait: 3_000, retry: 50, ...options }
+    this.settings = {
+      catalogue: 'catalogue',
+      wait: 3_000,
+      retry: 50,
+      ...readOptions('WatchDiscovery', options, WATCH_RULES, new.target !== WatchDiscovery),
+    }
     const { catalogue, wait, retry } = this.settings
     checkTimes({ wait, retry })
     this.catalogue = remote<RegistryCatalogue>(env, catalogue, { timeout: wait * (1 + 1 / 16) + GRACE })
@@ -162,6 +176,12 @@ export interface DnsDiscoveryOptions {
   readonly timeout?: number
 }
 
+export const DNS_RULES: rule.OptionRules<DnsDiscoveryOptions> = {
+  server: rule.string,
+  refresh: positiveTime,
+  timeout: positiveTime,
+}
+
 /**
  * Learns of changes by DNS: it asks again when the TTL of the last answer is over.
  *
@@ -189,7 +209,11 @@ export class DnsDiscovery extends Discovery {
 
   constructor(env: Env, service: string, options: DnsDiscoveryOptions = {}) {
     super(env, service)
-    const { server = 'catalogue', refresh = 50, timeout = 100 } = options
+    const {
+      server = 'catalogue',
+      refresh = 50,
+      timeout = 100,
+    } = readOptions('DnsDiscovery', options, DNS_RULES, new.target !== DnsDiscovery)
     checkTimes({ refresh, timeout })
     this.refresh = refresh
     this.source = nameSource(env, server, timeout)

@@ -1,8 +1,11 @@
-import { adaptable, type Env, type NodeId, type ProcessFactory } from 'seedbed'
+import { type Env, type NodeId, type ProcessFactory } from 'seedbed'
 import { Context, type Remote, remote, Service } from 'seedbed/protocols/service'
 import type { RegistryAgent } from './agent.js'
 import type { CheckStatus, HealthCheck, ServiceDefinition } from './messages.js'
 import { checkTimes, healthCheckSettings } from './options.js'
+import * as rule from '../common/option-rules.js'
+import { readyFactory } from '../common/ready-factory.js'
+import { checkedNumber } from '../common/service-rules.js'
 
 /** Options of a `Registration`. Times in ms. @public */
 export interface RegistrationOptions {
@@ -100,6 +103,21 @@ export interface RegisteredInstanceOptions {
   readonly check: HealthCheck
 }
 
+const RULES: rule.OptionRules<RegisteredInstanceOptions> = {
+  service: rule.required(rule.string),
+  agent: rule.required(rule.string),
+  check: rule.required(
+    rule.objectOf<HealthCheck>({
+      kind: rule.required(rule.string),
+      every: checkedNumber,
+      timeout: checkedNumber,
+      successesBeforePassing: rule.integer(1),
+      failuresBeforeCritical: rule.integer(1),
+      deregisterAfter: checkedNumber,
+    }),
+  ),
+}
+
 /** An instance of a service that can leave and return. It answers each call with its own name. @internal */
 export class RegisteredInstance extends Service {
   readonly registration: Registration
@@ -144,12 +162,15 @@ export class RegisteredInstance extends Service {
  * ```
  * @internal
  */
-export const registeredInstance = adaptable(
+export const registeredInstance = readyFactory(
   'registeredInstance',
   (
     options: RegisteredInstanceOptions,
     instance: typeof RegisteredInstance = RegisteredInstance,
-  ): ProcessFactory =>
-    (env: Env) =>
-      new instance(env, options),
+  ): ProcessFactory => {
+    const { service, check } = options
+    healthCheckSettings({ id: service, service, address: service, check })
+    return (env: Env) => new instance(env, options)
+  },
+  { options: RULES },
 )

@@ -1,7 +1,10 @@
-import { adaptable, type Env, type NodeId, type ProcessFactory } from 'seedbed'
+import { type Env, type NodeId, type ProcessFactory } from 'seedbed'
 import { type Context, remote, type Result, Service, success } from 'seedbed/protocols/service'
 import type { NameAnswer } from './messages.js'
 import { checkTimes } from './options.js'
+import * as rule from '../common/option-rules.js'
+import { readyFactory } from '../common/ready-factory.js'
+import { checkedNumber } from '../common/service-rules.js'
 
 /** Asks the next cache or the catalogue for a name. @internal */
 export type NameSource = (name: string, context: Context) => Promise<Result<NameAnswer>>
@@ -118,6 +121,14 @@ export interface NameResolverOptions extends NameCacheOptions {
   readonly timeout?: number
 }
 
+const RULES: rule.OptionRules<NameResolverOptions> = {
+  source: rule.string,
+  timeout: checkedNumber,
+  staleFor: rule.number,
+  staleTtl: rule.number,
+  maxNegativeTtl: rule.number,
+}
+
 /** A service that answers names: a resolver or the catalogue. @internal */
 export abstract class NameServer extends Service {
   abstract resolve(question: { readonly name: string }, context: Context): Promise<Result<NameAnswer>>
@@ -155,7 +166,7 @@ export class NameResolver extends NameServer {
  * ```
  * @public
  */
-export const nameResolver = adaptable(
+export const nameResolver = readyFactory(
   'nameResolver',
   (options: NameResolverOptions = {}, cache: typeof NameCache = NameCache): ProcessFactory => {
     const { source = 'catalogue', timeout = 50 } = options
@@ -163,4 +174,5 @@ export const nameResolver = adaptable(
     checkTimes({ timeout })
     return (env: Env) => new NameResolver(env, new cache(env, nameSource(env, source, timeout), settings))
   },
+  { options: RULES },
 )

@@ -1,5 +1,7 @@
 import type { NodeId } from 'seedbed'
 import type { HealthCheck, ServiceDefinition } from './messages.js'
+import * as rule from '../common/option-rules.js'
+import { checkedNumber } from '../common/service-rules.js'
 
 /** Options of `registryCatalogue`. Times in ms; each default is a hundredth of that of Consul or Eureka. @public */
 export interface RegistryCatalogueOptions {
@@ -22,6 +24,15 @@ export interface RegistryCatalogueOptions {
   readonly negativeTtl?: number
 }
 
+export const CATALOGUE_RULES: rule.OptionRules<RegistryCatalogueOptions> = {
+  lease: checkedNumber,
+  evictEvery: checkedNumber,
+  preserveBelow: rule.number,
+  snapshotEvery: checkedNumber,
+  ttl: rule.number,
+  negativeTtl: rule.number,
+}
+
 /** Options with every default filled in. @internal */
 export type RegistryCatalogueSettings = Required<RegistryCatalogueOptions>
 
@@ -41,6 +52,16 @@ export interface RegistryAgentOptions {
   readonly reapEvery?: number
   /** How long a request to the catalogue may take. Default: 100. */
   readonly timeout?: number
+}
+
+export const AGENT_RULES: rule.OptionRules<RegistryAgentOptions> = {
+  catalogue: rule.string,
+  services: rule.array,
+  renewEvery: checkedNumber,
+  syncEvery: checkedNumber,
+  retry: { ...rule.timeRange, accepts: Array.isArray },
+  reapEvery: checkedNumber,
+  timeout: checkedNumber,
 }
 
 /** Options with every default filled in. @internal */

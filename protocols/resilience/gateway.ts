@@ -1,12 +1,4 @@
-import {
-  adaptable,
-  type Env,
-  exponential,
-  type ProcessFactory,
-  type Servers,
-  type Workload,
-  type View,
-} from 'seedbed'
+import { type Env, exponential, type ProcessFactory, type Servers, type Workload, type View } from 'seedbed'
 import {
   compose,
   type Context,
@@ -25,6 +17,9 @@ import { CircuitBreaker, type CircuitBreakerOptions, standard } from 'seedbed/pr
 import { Hedging } from 'seedbed/protocols/hedging'
 import { RateLimiter } from 'seedbed/protocols/rate-limiter'
 import { fullJitter, Retry, RetryBudget, type RetryOptions } from 'seedbed/protocols/retry'
+import * as rule from '../common/option-rules.js'
+import { unsupportedOperation } from '../common/operations.js'
+import { allServers, readyFactory } from '../common/ready-factory.js'
 
 /** A request to the backend. @internal */
 export interface Work {
@@ -107,8 +102,8 @@ export class Gateway extends Service {
   }
 
   protected retryOptions(): RetryOptions {
-    const { attempts, ratio, reserve } = retryLimits
-    return { attempts, backoff: fullJitter(retryLimits), budget: new RetryBudget({ ratio, reserve }) }
+    const { attempts, base, most, ratio, reserve } = retryLimits
+    return { attempts, backoff: fullJitter({ base, most }), budget: new RetryBudget({ ratio, reserve }) }
   }
 
   protected makeBreaker(): CircuitBreaker {
@@ -142,20 +137,25 @@ interface GatewayOptions {
 
 const withBreakerOnly = (gateway: new (env: Env) => Gateway): new (env: Env) => Gateway =>
   class PlainGateway extends gateway {
+    /** Tells checks that the limits of the other policies do not apply. */
+    get $isBreakerOnly(): boolean {
+      return true
+    }
+
     protected override $through(): Policy {
       return this.ownPolicies.breaker.policy
     }
   }
 
 /** The processes of both nodes. */
-export const gatewayServer = adaptable(
+export const gatewayServer = readyFactory(
   'behindGateway',
   (
     { breakerOnly }: GatewayOptions = {},
     { gateway = Gateway, backend = Backend }: GatewayClasses = {},
   ): ProcessFactory =>
     deploy({ gateway: breakerOnly ? withBreakerOnly(gateway) : gateway, backend }).servers.process,
-  { classes: ['gateway', 'backend'] },
+  { quorum: allServers, options: { breakerOnly: rule.boolean }, classes: ['gateway', 'backend'] },
 )
 
 /** Runs a gateway on n1 and its backend on n2. With `breakerOnly`, the gateway uses no other policy. @public */
@@ -164,7 +164,11 @@ export function behindGateway(
   backend?: GatewayClasses['backend'],
   options: GatewayOptions = {},
 ): Servers & { process: ProcessFactory } {
-  return { count: 2, quorum: 2, process: gatewayServer(options, { gateway, backend }) }
+  const subclasses = {
+    gateway: gateway === Gateway ? undefined : gateway,
+    backend: backend === Backend ? undefined : backend,
+  }
+  return { count: 2, quorum: 2, process: gatewayServer(options, subclasses) }
 }
 
 /** The requests that a visitor sends at once, and how long it waits for them, ms. @internal */
@@ -184,7 +188,10 @@ export interface VisitNote {
 export class Visitor extends ServiceClient<Visit> {
   private readonly gateway = remote<Gateway>(this.env, 'n1', { timeout: 400 })
 
-  protected async perform({ works, patience }: Visit, background: Context): Promise<Result<unknown>> {
+  protected async perform(visit: Visit, background: Context): Promise<Result<unknown>> {
+    if (!Array.isArray(visit?.works) || visit.works.length === 0 || visit.patience === undefined)
+      throw unsupportedOperation('Visitor', visit, '{ works: [{ n, missing }, …], patience }')
+    const { works, patience }: Visit = visit
     const context = background.within(400)
     this.env.sleep(patience).then(
       () => context.cancel('left'),

@@ -14,6 +14,7 @@ import {
 } from './index.js'
 import { breakerSometimes } from './invariants/sometimes.js'
 import { ownScenario } from '../common/own-scenario.js'
+import { BREAKER_CHECKS } from './invariants/calls.js'
 
 const faultsOfCalls = onlyFaults(
   ...(['latency', 'loss', 'duplicate', 'reorder', 'clog', 'partitions'] as const),
@@ -48,20 +49,6 @@ export const resilientCalls = ownScenario({
   }),
 })
 
-/** The checks that need no other policy than the breaker. */
-const OF_BREAKER: ReadonlySet<string> = new Set([
-  'bounded-probes',
-  'open-rejects',
-  'late-answers-change-nothing',
-  'opens-by-its-rate',
-  'closes-by-its-probes',
-  'breaker-rejects-only-for-cause',
-  'failing-backend-is-spared',
-  'breaker-tries-again',
-  'requests-end-in-time',
-  'answers-are-the-backends',
-])
-
 /** A gateway with a circuit breaker and no other policy, with the clients and faults of `resilient-calls`. @public */
 export const breakerPlain = ownScenario({
   name: 'breaker-plain',
@@ -76,7 +63,7 @@ export const breakerPlain = ownScenario({
     faultModel: faultsOfCalls,
     duration: seconds(length),
     checks: [
-      ...resilienceInvariants.filter(({ name }) => OF_BREAKER.has(name)),
+      ...resilienceInvariants.filter(({ name }) => BREAKER_CHECKS.has(name)),
       recovers({ within: seconds(5) }),
     ],
     sometimes: breakerSometimes,

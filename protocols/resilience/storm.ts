@@ -1,4 +1,4 @@
-import { adaptable, exponential, type Env, type ProcessFactory, type Servers } from 'seedbed'
+import { exponential, type Env, type ProcessFactory, type Servers } from 'seedbed'
 import { fixed, Retry, RetryBudget } from 'seedbed/protocols/retry'
 import {
   Context,
@@ -9,6 +9,8 @@ import {
   Service,
   type ServiceOptions,
 } from 'seedbed/protocols/service'
+import * as rule from '../common/option-rules.js'
+import { readyFactory } from '../common/ready-factory.js'
 
 /** The measures against a retry storm, of the clients and of the server. @internal */
 export interface StormOptions {
@@ -18,6 +20,12 @@ export interface StormOptions {
   readonly shedding: boolean
   /** The number of requests per second. */
   readonly load: number
+}
+
+const RULES: rule.OptionRules<StormOptions> = {
+  budget: rule.boolean,
+  shedding: rule.boolean,
+  load: rule.required(rule.strict(rule.numberWhere('a positive number', (load) => load > 0))),
 }
 
 /** The server can handle 50 requests a second. This is well above the load, but far below four times the load. */
@@ -74,14 +82,14 @@ interface StormClasses {
 }
 
 /** The processes of both nodes. */
-export const stormServer = adaptable(
+export const stormServer = readyFactory(
   'storm',
   (options: StormOptions, { crowd = Crowd, shop = Shop }: StormClasses = {}): ProcessFactory =>
     deploy({
       crowd: (env: Env) => new crowd(env, options),
       shop: (env: Env) => new shop(env, options.shedding),
     }).servers.process,
-  { usual: { budget: true, shedding: true, load: 32 }, classes: ['crowd', 'shop'] },
+  { options: RULES, usual: { budget: true, shedding: true, load: 32 }, classes: ['crowd', 'shop'] },
 )
 
 /** Runs the crowd on n1 and the shop on n2. @internal */

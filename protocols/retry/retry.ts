@@ -1,5 +1,7 @@
 import type { Env, RandomStream } from 'seedbed'
 import type { Context, Failure, Operation, Policy, Result } from 'seedbed/protocols/service'
+import * as rule from '../common/option-rules.js'
+import { readOptions } from '../common/read-options.js'
 
 /** Options of a `Retry`. @public */
 export interface RetryOptions {
@@ -10,6 +12,13 @@ export interface RetryOptions {
   readonly budget?: RetryBudget
   /** Selects the failures that are retried. Default: `transient`. If a request may run twice, its method must be idempotent. */
   readonly retries?: (failure: Failure) => boolean
+}
+
+const RULES: rule.OptionRules<RetryOptions> = {
+  attempts: rule.required(rule.integer(1)),
+  backoff: rule.required({ ...rule.func, expected: 'a function, such as fixed(50)' }),
+  budget: { expected: 'a RetryBudget', accepts: (value) => 'withdraw' in Object(value) },
+  retries: rule.func,
 }
 
 /** Noted as `retry` when an attempt begins. @internal */
@@ -45,7 +54,9 @@ export class Retry {
   constructor(
     protected readonly env: Env,
     protected readonly options: RetryOptions,
-  ) {}
+  ) {
+    this.options = readOptions('retry', options, RULES, new.target !== Retry)
+  }
 
   /** The retry as a policy. */
   readonly policy: Policy = (next) => (context) => this.execute(next, context)
@@ -138,6 +149,11 @@ export interface GrowingBackoff {
   readonly most: number
 }
 
+const BACKOFF_RULES: rule.OptionRules<GrowingBackoff> = {
+  base: rule.required(rule.milliseconds),
+  most: rule.required(rule.milliseconds),
+}
+
 /** Always the same pause, ms. Clients that failed together retry together. @public */
 export function fixed(ms: number): Backoff {
   return () => ms
@@ -156,7 +172,8 @@ export function fixed(ms: number): Backoff {
  * ```
  * @public
  */
-export function exponential({ base, most }: GrowingBackoff): Backoff {
+export function exponential(options: GrowingBackoff): Backoff {
+  const { base, most } = readOptions('exponential', options, BACKOFF_RULES)
   return (attempt) => doubled(base, attempt - 1, most)
 }
 
@@ -165,12 +182,14 @@ export function exponential({ base, most }: GrowingBackoff): Backoff {
  * Backoff and Jitter", AWS Architecture Blog 2015: full jitter).
  * @public
  */
-export function fullJitter({ base, most }: GrowingBackoff): Backoff {
+export function fullJitter(options: GrowingBackoff): Backoff {
+  const { base, most } = readOptions('fullJitter', options, BACKOFF_RULES)
   return (attempt, _previous, random) => random.between(0, doubled(base, attempt - 1, most))
 }
 
 /** Draws a pause between the base and three times the last pause (decorrelated jitter, from the same article). @public */
-export function decorrelatedJitter({ base, most }: GrowingBackoff): Backoff {
+export function decorrelatedJitter(options: GrowingBackoff): Backoff {
+  const { base, most } = readOptions('decorrelatedJitter', options, BACKOFF_RULES)
   return (_attempt, previous, random) => Math.min(most, random.between(base, Math.max(base, previous) * 3))
 }
 
@@ -192,6 +211,11 @@ export interface RetryBudgetOptions {
   readonly reserve?: number
 }
 
+const BUDGET_RULES: rule.OptionRules<RetryBudgetOptions> = {
+  ratio: rule.nonNegative,
+  reserve: rule.nonNegative,
+}
+
 /**
  * A budget for retries. Each request adds a small amount, and each retry costs 1; without enough budget nothing is retried. So n
  * requests cause at most n + reserve + ratio · n attempts, whatever fails (Finagle's RetryBudget; "Handling Overload", Site
@@ -211,7 +235,13 @@ export class RetryBudget {
   private readonly reserve: number
   private balance: number
 
-  constructor({ ratio = 0.2, reserve = 10 }: RetryBudgetOptions = {}) {
+  constructor(options: RetryBudgetOptions = {}) {
+    const { ratio = 0.2, reserve = 10 } = readOptions(
+      'RetryBudget',
+      options,
+      BUDGET_RULES,
+      new.target !== RetryBudget,
+    )
     this.ratio = ratio
     this.reserve = reserve
     this.balance = reserve

@@ -1,6 +1,9 @@
 import { toMillis } from 'seedbed/kernel'
 import type { Env, Latency, RandomStream } from 'seedbed'
 import { samplerOf } from 'seedbed/network'
+import * as rule from '../common/option-rules.js'
+import { readOptions } from '../common/read-options.js'
+import { latency } from '../common/service-rules.js'
 
 /** Returns a random time until the next request, ms. @internal */
 export type Arrivals = (random: RandomStream) => number
@@ -55,6 +58,11 @@ export interface OpenLoopOptions {
   readonly until?: number
 }
 
+const OPEN_LOOP_RULES: rule.OptionRules<OpenLoopOptions> = {
+  arrivals: rule.required(rule.func),
+  until: rule.milliseconds,
+}
+
 /**
  * Sends requests at random times, whether or not earlier ones have been answered, like the many users of a public service. A slow
  * server gets no relief. Resolves at the end of the load; rejects when `ask` throws.
@@ -62,9 +70,10 @@ export interface OpenLoopOptions {
  */
 export function openLoop(
   env: Env,
-  { arrivals, until = Infinity }: OpenLoopOptions,
+  options: OpenLoopOptions,
   ask: (n: number) => Promise<unknown>,
 ): Promise<void> {
+  const { arrivals, until = Infinity } = readOptions('openLoop', options, OPEN_LOOP_RULES)
   return new Promise((resolve, reject) => {
     const arrive = async (): Promise<void> => {
       const random = env.random('arrivals')
@@ -89,15 +98,22 @@ export interface ClosedLoopOptions {
   readonly until?: number
 }
 
+const CLOSED_LOOP_RULES: rule.OptionRules<ClosedLoopOptions> = {
+  users: rule.required(rule.integer(0)),
+  thinkTime: rule.required(latency),
+  until: rule.milliseconds,
+}
+
 /**
  * Simulates a fixed number of users who wait for an answer before they send the next request. A slow server slows them down.
  * @public
  */
 export async function closedLoop(
   env: Env,
-  { users, thinkTime, until = Infinity }: ClosedLoopOptions,
+  options: ClosedLoopOptions,
   ask: (user: number, n: number) => Promise<unknown>,
 ): Promise<void> {
+  const { users, thinkTime, until = Infinity } = readOptions('closedLoop', options, CLOSED_LOOP_RULES)
   const think = every(thinkTime)
   const use = async (user: number): Promise<void> => {
     const random = env.random(`user ${user}`)

@@ -18,6 +18,8 @@ import {
   type ServiceRequest,
 } from './context.js'
 import type { Service } from './service.js'
+import * as rule from '../common/option-rules.js'
+import { readOptions } from '../common/read-options.js'
 
 /** Work on behalf of a request, usually a call. @internal */
 export type Operation<T = any> = (context: Context) => Promise<Result<T>>
@@ -74,6 +76,11 @@ export interface RemoteOptions {
   readonly through?: Policy
 }
 
+const RULES: rule.OptionRules<RemoteOptions> = {
+  timeout: rule.required(rule.milliseconds),
+  through: { ...rule.func, expected: 'a policy, such as breaker.policy' },
+}
+
 /** The last request number of each incarnation of a node. */
 const sent = new WeakMap<Env, RequestName>()
 
@@ -107,7 +114,7 @@ function nextName(env: Env): RequestName {
  * @public
  */
 export function remote<S extends Service>(env: Env, to: NodeId, options: RemoteOptions): Remote<S> {
-  const { timeout, through = (next) => next } = options
+  const { timeout, through = (next) => next } = readOptions<RemoteOptions>('remote', options, RULES)
   const methodOf = (method: string) => (input: unknown, context: Context) =>
     through((within) => request(env, to, method, input, within, timeout))(context)
   const unknown = new Proxy({} as Remote<S>, {

@@ -12,6 +12,9 @@ import {
 import { createProcess, queued, toMillis } from 'seedbed/kernel'
 import type { Env, Latency, NodeId, Process, ProcessFactory, Servers } from 'seedbed'
 import { type Sampler, samplerOf } from 'seedbed/network'
+import * as rule from '../common/option-rules.js'
+import { readOptions } from '../common/read-options.js'
+import { CONCURRENCY_RULES, latency } from '../common/service-rules.js'
 
 /** The limits of a `ConcurrencyLimit`. @public */
 export interface ConcurrencyLimits {
@@ -102,6 +105,8 @@ export interface ServiceOptions extends ConcurrencyLimits {
   readonly serviceTime?: Latency
 }
 
+const RULES: rule.OptionRules<ServiceOptions> = { ...CONCURRENCY_RULES, serviceTime: latency }
+
 type Handler = (input: unknown, context: Context) => unknown
 
 /**
@@ -143,8 +148,9 @@ export abstract class Service implements Process<ServiceMessage> {
     protected readonly env: Env,
     options: ServiceOptions = {},
   ) {
-    this.admission = new ConcurrencyLimit(options)
-    this.#workTime = options.serviceTime && samplerOf(options.serviceTime)
+    const settings = readOptions('Service', options, RULES, true)
+    this.admission = new ConcurrencyLimit(settings)
+    this.#workTime = settings.serviceTime && samplerOf(settings.serviceTime)
   }
 
   /**

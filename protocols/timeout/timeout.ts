@@ -1,5 +1,7 @@
 import type { Env } from 'seedbed'
 import { failure, type Context, type Operation, type Policy, type Result } from 'seedbed/protocols/service'
+import * as rule from '../common/option-rules.js'
+import { readOptions } from '../common/read-options.js'
 
 /** Options of a `Timeout`. @public */
 export interface TimeoutOptions {
@@ -13,12 +15,19 @@ export interface TimeoutOptions {
   readonly strategy?: 'aggressive' | 'cooperative'
 }
 
+const RULES: rule.OptionRules<TimeoutOptions> = {
+  ms: rule.required(rule.milliseconds),
+  strategy: rule.oneOf('aggressive', 'cooperative'),
+}
+
 /** Ends an operation that takes too long. Its outcome is then unknown. @public */
 export class Timeout {
   constructor(
     protected readonly env: Env,
     protected readonly options: TimeoutOptions,
-  ) {}
+  ) {
+    this.options = readOptions('timeout', options, RULES, new.target !== Timeout)
+  }
 
   /** The timeout as a policy. */
   readonly policy: Policy = (next) => (context) => this.execute(next, context)

@@ -47,7 +47,7 @@ describe('options', () => {
   const options = { keys: [], issuer: 'i', audience: 'a', routes: [] }
   it.each([
     [{ timeout: 0 }, /timeout is 0; it must be above 0/],
-    [{ leeway: -1 }, /leeway is -1/],
+    [{ leeway: -1 }, /leeway must be a non-negative/],
     [{ limit: { kind: 'leaky' } as never }, /limit.kind is "leaky"; it must be one of token-bucket/],
     [{ limit: { kind: 'sliding-log', limit: 0, window: 1 } as const }, /limit.limit is 0/],
   ])('%j is refused', (wrong, message) => {

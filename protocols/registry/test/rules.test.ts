@@ -205,7 +205,7 @@ describe('options', () => {
     [() => registryCatalogue({ lease: 0 }), /lease is 0; it must be a number of ms above 0/],
     [() => registryCatalogue({ ttl: -1 }), /ttl is -1; it must be a number of ms from 0 on/],
     [() => registryCatalogue({ preserveBelow: 85 }), /preserveBelow is 85; it must be a share/],
-    [() => registryAgent({ syncEvery: NaN }), /syncEvery is NaN/],
+    [() => registryAgent({ syncEvery: NaN }), /syncEvery must be a number/],
     [
       () => agentOf('web', { kind: 'http' as 'probe' }),
       /the check of web is of the kind "http"; it must be one of/,

@@ -6,6 +6,16 @@ import { CLOCK_GRAIN, nodeOf } from '../../common/nodes.js'
 const GATEWAY = 'n1'
 const BACKEND = 'n2'
 
+/** Returns whether a message is a request of the protocol of `Gateway` and `Backend`. */
+function isWorkRequest(body: unknown): body is ServiceRequest {
+  const { method, input } = (body ?? {}) as Partial<ServiceRequest>
+  return method === 'look' && (input as Partial<Work> | undefined)?.n !== undefined
+}
+
+/** Returns whether a message shows that the run has a gateway, which may be the user's own implementation. */
+export const isRequestToGateway = ({ to, body }: MessageView): boolean =>
+  to === GATEWAY && isWorkRequest(body)
+
 /** A request of a client that the gateway has not answered yet. Times in ms. */
 export interface Asked {
   readonly work: Work
@@ -84,7 +94,9 @@ export class CallLog {
   handled = 0
   incarnation = 0
   startedAt = 0
-  private readonly gateway: NodeView
+  /** Whether the gateway uses no policy except its breaker. */
+  isBreakerOnly = false
+  private readonly gateway: NodeView | undefined
   private readonly copies = new Map<number, Copy>()
   private readonly tallies = new Map<number, Tally>()
   /** The times at which requests and replies to the gateway were sent. */
@@ -148,9 +160,9 @@ export class CallLog {
       if (from !== GATEWAY) return undefined
       if (to !== BACKEND)
         return kind === 'reply' ? this.answered(`${to} ${call}`, resultOf(body, error)) : undefined
-      if (kind === 'request') return this.called(call!, body as ServiceRequest)
+      if (kind === 'request') return isWorkRequest(body) ? this.called(call!, body) : undefined
       for (const [number, copy] of this.copies)
-        if (kind === 'message' && copy.name === (body as ServiceMessage).name) this.end(number, copy)
+        if (kind === 'message' && copy.name === (body as ServiceMessage | null)?.name) this.end(number, copy)
       return undefined
     })
   }
@@ -162,17 +174,22 @@ export class CallLog {
       this.handled++
       this.newest = { sent: this.departures.get(`${kind} ${from} ${call}`) ?? -Infinity, at: this.now }
       if (from === BACKEND) return this.replied(call!, resultOf(body, error))
-      if (kind === 'request') return this.asked(`${from} ${call}`, from, body as ServiceRequest)
+      if (kind === 'request')
+        return isWorkRequest(body) ? this.asked(`${from} ${call}`, from, body) : undefined
       for (const asked of this.open.values())
-        if (asked.client === from && asked.name === (body as ServiceMessage).name) asked.cancelled = true
+        if (asked.client === from && asked.name === (body as ServiceMessage | null)?.name)
+          asked.cancelled = true
       return undefined
     })
   }
 
   private once(message: MessageView, take: (message: MessageView) => Step | undefined): Step | undefined {
+    if (this.gateway === undefined) return undefined
     if (message === this.last) return this.step
     this.last = message
-    if (this.gateway.incarnation !== this.incarnation) this.restart()
+    if (this.gateway.incarnation !== this.incarnation) this.restart(this.gateway)
+    this.isBreakerOnly ||=
+      (this.gateway.process as { $isBreakerOnly?: boolean } | null)?.$isBreakerOnly === true
     if (this.load >= this.crowd) this.lastCrowded = this.now
     if (this.calls.size > 0) this.lastCall = this.now
     // Messages that the gateway sent in the meantime may leave a slow node at the same instant.
@@ -185,8 +202,8 @@ export class CallLog {
     return (this.step = take(message))
   }
 
-  private restart(): void {
-    this.incarnation = this.gateway.incarnation
+  private restart({ incarnation }: NodeView): void {
+    this.incarnation = incarnation
     this.startedAt = this.now
     for (const map of [this.open, this.calls, this.copies, this.tallies]) map.clear()
     this.load = this.failuresInRow = 0

@@ -47,6 +47,20 @@ const GUARANTEES: ReadonlySet<string> = new Set([
   'answers-are-the-backends',
 ])
 
+/** The checks that need no other policy than the breaker. */
+export const BREAKER_CHECKS: ReadonlySet<string> = new Set([
+  'bounded-probes',
+  'open-rejects',
+  'late-answers-change-nothing',
+  'opens-by-its-rate',
+  'closes-by-its-probes',
+  'breaker-rejects-only-for-cause',
+  'failing-backend-is-spared',
+  'breaker-tries-again',
+  'requests-end-in-time',
+  'answers-are-the-backends',
+])
+
 const ms = (time: number): string => `${time.toFixed(0)} ms`
 
 /**
@@ -68,6 +82,7 @@ export function callsKeepLimits(limits: CallLimits): readonly Check[] {
       let found: { readonly message: string; readonly work: Work | undefined } | undefined
       const look = (step: Step | undefined): undefined => {
         if (step === undefined || found !== undefined) return
+        if (log.isBreakerOnly && !BREAKER_CHECKS.has(name)) return
         if (log.incarnation !== incarnation) [incarnation, memory] = [log.incarnation, begin()]
         const wrong = rule(step, log, memory)
         if (wrong === undefined) return
@@ -81,7 +96,7 @@ export function callsKeepLimits(limits: CallLimits): readonly Check[] {
           if (found === undefined) return PASS
           const { message, work } = found
           const operations = history.filter(({ input }) =>
-            (input as Partial<Visit>).works?.some(({ n }) => n === work?.n),
+            (input as Partial<Visit> | null)?.works?.some(({ n }) => n === work?.n),
           )
           return { verdict: 'fail', message, details: { operations } }
         },

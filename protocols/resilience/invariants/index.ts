@@ -109,6 +109,8 @@ export {
   onlyTransientRetried,
   timesOutWhenDue,
 } from './notes.js'
+import { appendWarningCode } from '../../../src/engine/input/warn.js'
+import { isRequestToGateway } from './call-log.js'
 
 /** The limits of the policies of `Gateway`. */
 const usual = {
@@ -143,31 +145,52 @@ function limitsOf(gateway: { ownPolicies?: ShownPolicies; callTimeout(): number 
   }
 }
 
+/** Returns the number of consecutive failures that is certain to open a breaker. A window of time has no such number. */
+function countFailuresToOpen({ window, minimumCalls, failureRate, strict }: typeof usual.breaker): number {
+  const canOpen = strict ? failureRate < 1 : failureRate <= 1
+  return canOpen && window.kind === 'count' && window.size >= minimumCalls ? window.size : Infinity
+}
+
+/** Applies a check of the gateway's limits only to runs with a gateway, because the policies of other services have other limits. */
+const restrictToGateway = (check: Check): Check => ({
+  ...check,
+  monitor(run) {
+    const monitor = check.monitor(run)
+    let hasGateway = false
+    const warning =
+      'had nothing to check: no request reached a Gateway. For a breaker in your own service, use breakerInvariants'
+    return {
+      ...monitor,
+      received(message) {
+        hasGateway ||= isRequestToGateway(message)
+      },
+      noted(node, kind, data) {
+        hasGateway ||= 'ownPolicies' in Object(node.process)
+        return hasGateway ? monitor.noted?.(node, kind, data) : undefined
+      },
+      idle: () => (hasGateway ? [] : [appendWarningCode('check-state-unreached', warning)]),
+    }
+  },
+})
+
 const checksOf = ({ timeout, breaker, retry, rate, bulkhead, hedging }: typeof usual): readonly Check[] => [
-  boundedProbes(breaker),
-  openRejects(breaker),
-  lateAnswersChangeNothing,
-  opensByItsRate(usual.breaker),
-  closesByItsProbes(breaker),
-  rejectsOnlyForCause(breaker),
-  boundedAmplification(retry),
-  boundedAttempts(retry),
+  restrictToGateway(boundedAmplification(retry)),
+  restrictToGateway(boundedAttempts(retry)),
   onlyTransientRetried,
   noAttemptAfterDeadline,
-  timesOutWhenDue({ timeout }),
-  boundedConcurrency(bulkhead),
-  bulkheadRejectsWhenFull(bulkhead),
-  boundedRate(rate),
-  limitedOnlyAboveRate(rate),
-  hedgesWhenDue(hedging),
+  restrictToGateway(timesOutWhenDue({ timeout })),
+  restrictToGateway(boundedConcurrency(bulkhead)),
+  restrictToGateway(bulkheadRejectsWhenFull(bulkhead)),
+  restrictToGateway(boundedRate(rate)),
+  restrictToGateway(limitedOnlyAboveRate(rate)),
+  restrictToGateway(hedgesWhenDue(hedging)),
   losersAreCancelled,
   failuresWaitForCopies,
   onlyCallersCancel,
   ...callsKeepLimits({
     timeout,
     retry,
-    // No number of failures in a row must open a breaker whose window is a time.
-    breaker: { ...breaker, size: breaker.window.kind === 'count' ? breaker.window.size : Infinity },
+    breaker: { ...breaker, size: countFailuresToOpen(breaker) },
     rate,
     bulkhead,
     hedging,
@@ -176,13 +199,34 @@ const checksOf = ({ timeout, breaker, retry, rate, bulkhead, hedging }: typeof u
 
 const usualChecks = checksOf(usual)
 
+const byOwnLimits = byOptionsOfServers(
+  usual,
+  (limits) => (limits === usual ? usualChecks : checksOf(limits)),
+  limitsOf,
+)
+const byOwnBreaker = byOptionsOfServers(
+  { breaker: usual.breaker },
+  ({ breaker }) => (breaker === usual.breaker ? usualChecks : checksOf({ ...usual, breaker })),
+  limitsOf,
+)
+
+/** The conformance rules for messages that depend on the options of the breaker. */
+const USES_BREAKER_OPTIONS: ReadonlySet<string> = new Set(['breaker-tries-again', 'queue-within-limit'])
+
 /**
- * The checks of the gateway's policies. The guarantees take their limits from these policies. The conformance rules require the usual limits,
- * because a wrong limit is a mistake that they must find.
+ * The checks of the gateway's policies. The guarantees take their limits from these policies, and all checks use the breaker's own options.
+ * The conformance rules of the other policies require the usual limits, because a wrong limit is a mistake that they must find.
  * @public
  */
-export const resilienceInvariants: readonly Check[] = checkList(
-  byOptionsOfServers(usual, (limits) => (limits === usual ? usualChecks : checksOf(limits)), limitsOf).map(
-    (check, i) => (check.kind === 'guarantee' ? check : usualChecks[i]),
-  ),
-)
+export const resilienceInvariants: readonly Check[] = checkList([
+  boundedProbes(),
+  openRejects(),
+  lateAnswersChangeNothing,
+  opensByItsRate(),
+  closesByItsProbes(),
+  rejectsOnlyForCause(),
+  ...usualChecks.map((check, i) => {
+    if (check.kind === 'guarantee') return byOwnLimits[i]
+    return USES_BREAKER_OPTIONS.has(check.name) ? byOwnBreaker[i] : check
+  }),
+])

@@ -1,6 +1,11 @@
 import {
   CircuitBreaker,
   closed,
+  step,
+  type BreakerEvent,
+  type BreakerState,
+  type CircuitBreakerOptions,
+  type Step,
   transitions,
   type Outcome,
   type Transitions,
@@ -23,7 +28,9 @@ const halfOpen = (cells: Partial<Transitions['half-open']>): Transitions => ({
 })
 
 /** Treats the answer to an old call as an answer to a current one. */
-const asIfOfNow = { ...breakerOptions, lateAnswers: 'counted' } as const
+const countLateAnswer = (state: BreakerState, event: BreakerEvent, options: CircuitBreakerOptions): Step =>
+  step(state, event, { ...options, lateAnswers: 'counted' })
+const lateAnswersCounted = { success: countLateAnswer, failure: countLateAnswer }
 
 export const halfOpenAdmitsAll = mutant(
   {
@@ -112,11 +119,7 @@ export const lateAnswerCounts = mutant(
     caughtBy: 'late-answers-change-nothing',
     difficulty: 'd2',
   },
-  class extends Gateway {
-    protected override makeBreaker(): CircuitBreaker {
-      return new CircuitBreaker(this.env, asIfOfNow)
-    }
-  },
+  withTable({ ...halfOpen(lateAnswersCounted), closed: { ...transitions.closed, ...lateAnswersCounted } }),
 )
 
 export const breakerByWallClock = mutant(

@@ -150,7 +150,7 @@ export const withoutBudget = mutant(
   class extends Gateway {
     protected override retryOptions(): RetryOptions {
       const { attempts } = retryLimits
-      return { attempts, backoff: fullJitter(retryLimits) }
+      return { attempts, backoff: fullJitter({ base: retryLimits.base, most: retryLimits.most }) }
     }
   },
 )
@@ -185,7 +185,10 @@ export const budgetForEachRequest = mutant(
         private budgets = new WeakMap<Context, RetryBudget>()
 
         protected override execute<T>(next: Operation<T>, context: Context): Promise<Result<T>> {
-          this.budgets.set(context, new RetryBudget(retryLimits))
+          this.budgets.set(
+            context,
+            new RetryBudget({ ratio: retryLimits.ratio, reserve: retryLimits.reserve }),
+          )
           return super.execute(next, context)
         }
 
