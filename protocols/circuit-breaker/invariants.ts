@@ -1,6 +1,5 @@
-import type { Check } from 'seedbed'
+import { type Check, sometimes } from 'seedbed'
 import { PASS } from 'seedbed/check'
-import { appendWarningCode } from '../../src/engine/input/warn.js'
 import { guarantee } from '../common/kinds.js'
 import { perIncarnation } from '../common/per-incarnation.js'
 import { BreakerLog } from './breaker-log.js'
@@ -32,7 +31,12 @@ export function createBreakerCheck(
     const key = details?.breaker ?? note.breaker
     let log = logs.get(key)
     if (log === undefined) logs.set(key, (log = new BreakerLog(options)))
-    const seen = { note, details, options, outcome: note.of === undefined ? undefined : classify(note, details) }
+    const seen = {
+      note,
+      details,
+      options,
+      outcome: note.of === undefined ? undefined : classify(note, details),
+    }
     log.count(seen)
     const message = rule(seen, log)
     log.advance(seen)
@@ -52,24 +56,24 @@ const BY_OWN_OPTIONS: Interpretation = {
   showsName: true,
 }
 
-/** Prevents a pass if the other checks had nothing to evaluate. */
+const breakerOpens = sometimes('a breaker is open', () => ({
+  kinds: ['circuit-breaker'],
+  noted: (_node, _kind, note?: BreakerNote) => note?.state === 'open',
+}))
+
+/** Prevents a pass if the other checks had nothing to evaluate. It has no `kind`, so that its unreached state gets a warning. */
 const breakerIsUsed: Check = {
   name: 'breaker-is-used',
+  reaches: [{ ...breakerOpens, isOptional: true }],
   monitor() {
     let isUsed = false
-    let hasOpened = false
     const reason =
       'breakerInvariants had nothing to check: no CircuitBreaker handled a call. Send calls through its policy. A subclass that overrides execute must call super.execute.'
-    const warning =
-      'saw no breaker open, so only the closed state was tested. Add requests or faults, or lower minimumCalls'
     return {
       kinds: ['circuit-breaker'],
       noted(_node, _kind, note: BreakerNote) {
-        if (!noteDetails.has(note)) return
-        isUsed = true
-        hasOpened ||= note.state !== 'closed'
+        isUsed ||= noteDetails.has(note)
       },
-      idle: () => (isUsed && !hasOpened ? [appendWarningCode('check-state-unreached', warning)] : []),
       end: () => (isUsed ? PASS : { verdict: 'undecided', reason, isVacuous: true }),
     }
   },
@@ -93,6 +97,6 @@ export const breakerInvariants: readonly Check[] = [
     'probes-decide': rules.probesDecide,
     'waits-only-for-probes': rules.waitsOnlyForProbes,
     'breaker-obeys-commands': rules.obeysCommands,
-  }).map(([name, rule]) => createBreakerCheck(name, rule, BY_OWN_OPTIONS)),
+  }).map(([name, rule]) => guarantee(createBreakerCheck(name, rule, BY_OWN_OPTIONS))),
   breakerIsUsed,
-].map(guarantee)
+]

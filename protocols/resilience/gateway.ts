@@ -191,13 +191,13 @@ export class Visitor extends ServiceClient<Visit> {
   protected async perform(visit: Visit, background: Context): Promise<Result<unknown>> {
     if (!Array.isArray(visit?.works) || visit.works.length === 0 || visit.patience === undefined)
       throw unsupportedOperation('Visitor', visit, '{ works: [{ n, missing }, …], patience }')
-    const { works, patience }: Visit = visit
+    const { works, patience } = visit
     const context = background.within(400)
     this.env.sleep(patience).then(
       () => context.cancel('left'),
       () => undefined,
     )
-    const results = await Promise.all(works.map((work) => this.look(work, context)))
+    const results = await Promise.all(works.map((work: Work) => this.look(work, context)))
     const brought = results.filter(({ ok }) => ok).length
     return brought > 0 ? success(brought) : results[0]
   }

@@ -12,7 +12,7 @@ import {
 import { createProcess, queued, toMillis } from 'seedbed/kernel'
 import type { Env, Latency, NodeId, Process, ProcessFactory, Servers } from 'seedbed'
 import { type Sampler, samplerOf } from 'seedbed/network'
-import * as rule from '../common/option-rules.js'
+import type { OptionRules } from '../common/option-rules.js'
 import { readOptions } from '../common/read-options.js'
 import { CONCURRENCY_RULES, latency } from '../common/service-rules.js'
 
@@ -105,7 +105,7 @@ export interface ServiceOptions extends ConcurrencyLimits {
   readonly serviceTime?: Latency
 }
 
-const RULES: rule.OptionRules<ServiceOptions> = { ...CONCURRENCY_RULES, serviceTime: latency }
+const RULES: OptionRules<ServiceOptions> = { ...CONCURRENCY_RULES, serviceTime: latency }
 
 type Handler = (input: unknown, context: Context) => unknown
 
