@@ -1,5 +1,8 @@
-import { adaptable, type Env, type NodeId, type Process, type Makes, type ProcessFactory } from 'seedbed'
+import type { Env, NodeId, Process, Makes, ProcessFactory } from 'seedbed'
 import type { Put, RegisterRequest } from 'seedbed/protocols/register'
+import * as rule from '../common/option-rules.js'
+import { positiveTime } from '../common/number-limits.js'
+import { readyFactory } from '../common/ready-factory.js'
 import {
   type AbdMessage,
   compareTimestamps,
@@ -198,7 +201,7 @@ function newestOf(values: readonly StampedValue[]): StampedValue {
  * Makes servers of a register that can be read and written while a majority of them is up.
  *
  * @param server - a subclass of `AbdRegister` that changes a rule
- * @throws RangeError when `resend` is not a valid time
+ * @throws InputError when `resend` is not a valid time
  *
  * @example
  * ```ts
@@ -207,15 +210,14 @@ function newestOf(values: readonly StampedValue[]): StampedValue {
  * ```
  * @public
  */
-export const abdRegister = adaptable(
+export const abdRegister = readyFactory(
   'abdRegister',
   (
     options: AbdOptions = {},
     server: typeof AbdRegister = AbdRegister,
   ): ProcessFactory<AbdMessage> & Makes<AbdRegister> => {
     const settings = { resend: 50, oneRoundReads: false, ...options }
-    if (!(settings.resend > 0 && settings.resend < Infinity))
-      throw new RangeError(`resend is ${settings.resend}; it must be a time in ms above 0`)
     return (env: Env<AbdMessage>) => new server(env, settings)
   },
+  { options: { resend: positiveTime, oneRoundReads: rule.boolean } },
 )

@@ -7,6 +7,7 @@ import { votesFollowTheRules } from './hotstuff-rules.js'
 import { viewsKeepTheirTimeouts } from './hotstuff-timeouts.js'
 import { agreement, correctServers, quorumOf, transactionsCommitOnce, votesOnce } from './invariants.js'
 import { checkList } from '../common/kinds.js'
+import { byOptionsOfServers } from '../common/options-of-servers.js'
 
 type Sent = MessageView<HotStuffMessage>
 
@@ -105,12 +106,26 @@ const preparedBlocksStay = (byzantine: readonly NodeId[]): Check => ({
 /**
  * Returns the checks of HotStuff. They read messages and disks.
  *
- * @param options - the options of the servers
+ * @param options - the options of servers that do not extend `HotStuff`. For all others, the checks read the options themselves
  * @public
  */
 export function hotStuffInvariants(options: HotStuffOptions = {}): readonly Check[] {
-  const byzantine = Object.keys(options.byzantine ?? {})
-  return checkList([
+  const read = ({ timeout = 1_500, emptyBlocks = true, leaders = [], byzantine }: HotStuffOptions) => ({
+    timeout,
+    emptyBlocks,
+    leaders,
+    byzantine: Object.keys({ ...options.byzantine, ...byzantine }),
+  })
+  const checks = byOptionsOfServers(
+    read(options),
+    ({ byzantine, ...rest }) => createChecks(rest, byzantine),
+    ({ options: own }: { options?: HotStuffOptions }) => (own?.leaders === undefined ? undefined : read(own)),
+  )
+  return checkList(checks)
+}
+
+function createChecks(options: HotStuffOptions, byzantine: readonly NodeId[]): Check[] {
+  return [
     agreement,
     votesOnce(voteOf, byzantine),
     viewsIncrease(byzantine),
@@ -121,5 +136,5 @@ export function hotStuffInvariants(options: HotStuffOptions = {}): readonly Chec
     votesFollowTheRules(options.leaders ?? [], byzantine),
     viewsKeepTheirTimeouts(options, byzantine),
     answersMatchChain(byzantine),
-  ])
+  ]
 }

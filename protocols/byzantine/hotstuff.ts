@@ -1,4 +1,7 @@
-import { adaptable, type Env, type NodeId, type Makes, type ProcessFactory } from 'seedbed'
+import type { Env, NodeId, Makes, ProcessFactory } from 'seedbed'
+import * as rule from '../common/option-rules.js'
+import { readyFactory } from '../common/ready-factory.js'
+import { finiteTime } from '../common/number-limits.js'
 import { BlockReplica, type Committed, type Submit } from './block-replica.js'
 import {
   BlockTree,
@@ -9,6 +12,7 @@ import {
   type StoredView,
   type TimeoutCertificate,
 } from './hotstuff-messages.js'
+import { getByzantineQuorum, serverClasses } from './requirements.js'
 
 /** Options of `hotStuff`. @public */
 export interface HotStuffOptions {
@@ -20,6 +24,13 @@ export interface HotStuffOptions {
   readonly leaders?: readonly NodeId[]
   /** Servers that run another class, such as a Byzantine leader. Default: none. */
   readonly byzantine?: Readonly<Record<NodeId, typeof HotStuff>>
+}
+
+const RULES: rule.OptionRules<HotStuffOptions> = {
+  timeout: finiteTime,
+  emptyBlocks: rule.boolean,
+  leaders: rule.array,
+  byzantine: serverClasses,
 }
 
 /** The factors of the timeout after 0 to 6 views without a commit: 1.2ᵏ. */
@@ -275,11 +286,12 @@ export class HotStuff extends BlockReplica<HotStuffMessage, ChainedBlock> {
  * ```
  * @public
  */
-export const hotStuff = adaptable(
+export const hotStuff = readyFactory(
   'hotStuff',
   (options: HotStuffOptions = {}, server: typeof HotStuff = HotStuff): ProcessFactory & Makes<HotStuff> => {
     const filled = { timeout: 1_500, emptyBlocks: true, leaders: [], byzantine: {}, ...options }
     const classes: Required<HotStuffOptions>['byzantine'] = filled.byzantine
     return (env: Env<HotStuffMessage | Submit | Committed>) => new (classes[env.id] ?? server)(env, filled)
   },
+  { options: RULES, quorum: getByzantineQuorum },
 )

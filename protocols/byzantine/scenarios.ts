@@ -118,11 +118,7 @@ interface Size {
 }
 
 const parts = ({ servers, clients, transactions }: Size, { process, checks } = protocols.tendermint()) => ({
-  servers: {
-    count: servers,
-    process,
-    quorum: servers - Math.floor((servers - 1) / 3),
-  },
+  servers: { count: servers, process },
   clients: { count: clients, process: BlockClient, workload: transactionsOf(transactions) },
   network: { latency: uniform(1, 20) },
   checks,
@@ -189,8 +185,6 @@ export const bftLyingServer = ownScenario({
     const protocol = protocols.tendermint({ byzantine: { n4: LyingServer } })
     return {
       ...parts({ ...size, servers: 4 }, protocol),
-      // n4 stays Byzantine in the fair phase, so all others are needed.
-      servers: { count: 4, process: protocol.process, quorum: 4 },
       faults: [lateMessages, restarts()],
       faultModel: onlyFaults('rule', 'crash'),
       duration: seconds(length),
@@ -247,8 +241,6 @@ export const bftWithheldCertificates = ownScenario({
     })
     return {
       ...parts({ ...size, servers: 4 }, { process, checks }),
-      // n4 stays Byzantine in the fair phase, so all others are needed.
-      servers: { count: 4, process, quorum: 4 },
       // The two branches are complete after a second.
       faults: restarts(seconds(1)),
       faultModel: onlyFaults('crash'),

@@ -1,3 +1,6 @@
+import * as rule from '../common/option-rules.js'
+import { finiteTime } from '../common/number-limits.js'
+
 /** Options of `tendermint`, ms. The defaults are those of CometBFT. @public */
 export interface TendermintOptions {
   /** The time to wait for a proposal in round 0. Default: 3000. */
@@ -12,6 +15,15 @@ export interface TendermintOptions {
   readonly forward?: number
   /** Whether servers begin the next height while no transaction waits. Default: true. */
   readonly emptyBlocks?: boolean
+}
+
+export const TENDERMINT_RULES: rule.OptionRules<TendermintOptions> = {
+  propose: finiteTime,
+  vote: finiteTime,
+  delta: rule.milliseconds,
+  commit: finiteTime,
+  forward: finiteTime,
+  emptyBlocks: rule.boolean,
 }
 
 /** The timeouts of CometBFT (config.go). */

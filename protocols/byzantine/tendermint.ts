@@ -1,4 +1,5 @@
-import { adaptable, type Env, type NodeId, type Makes, type ProcessFactory } from 'seedbed'
+import type { Env, NodeId, Makes, ProcessFactory } from 'seedbed'
+import { readyFactory } from '../common/ready-factory.js'
 import { BlockReplica, type Committed, type Submit } from './block-replica.js'
 import {
   type CertifiedBlock,
@@ -12,7 +13,8 @@ import {
   type Vote,
 } from './tendermint-messages.js'
 
-import { cometBft, type TendermintOptions } from './tendermint-options.js'
+import { cometBft, type TendermintOptions, TENDERMINT_RULES } from './tendermint-options.js'
+import { getByzantineQuorum, serverClasses } from './requirements.js'
 
 /** The most blocks in one message. */
 const MOST_BLOCKS = 20
@@ -311,7 +313,7 @@ export interface ByzantineServers {
  * ```
  * @public
  */
-export const tendermint = adaptable(
+export const tendermint = readyFactory(
   'tendermint',
   (
     options: TendermintOptions & ByzantineServers = {},
@@ -321,4 +323,5 @@ export const tendermint = adaptable(
     return (env: Env<TendermintMessage | Submit | Committed>) =>
       new (options.byzantine?.[env.id] ?? server)(env, filled)
   },
+  { options: { ...TENDERMINT_RULES, byzantine: serverClasses }, quorum: getByzantineQuorum },
 )

@@ -1,4 +1,4 @@
-import { adaptable, type Env, type NodeId, type Process, type ProcessFactory } from 'seedbed'
+import type { Env, NodeId, Process, ProcessFactory } from 'seedbed'
 import { ConfigurationService } from 'seedbed/protocols/primary-backup'
 import {
   type Chain,
@@ -7,8 +7,10 @@ import {
   type ChainReplicationOptions,
   type ChainReplicationSettings,
   chainReplicationSettings,
+  CHAIN_RULES,
 } from './messages.js'
 import { kv } from 'seedbed/protocols/state-machines'
+import { allServers, readyFactory } from '../common/ready-factory.js'
 import { ChainServer } from './chain-server.js'
 import { CraqServer } from './craq-server.js'
 
@@ -96,7 +98,7 @@ export interface ChainReplicationClasses {
 /**
  * Makes the servers of chain replication: the first node is the master, the others are the chain.
  *
- * @throws RangeError when the options make no sense
+ * @throws InputError for invalid options
  *
  * @example
  * ```ts
@@ -106,7 +108,7 @@ export interface ChainReplicationClasses {
  * ```
  * @public
  */
-export const chainReplication = adaptable(
+export const chainReplication = readyFactory(
   'chainReplication',
   (
     options: ChainReplicationOptions,
@@ -117,5 +119,5 @@ export const chainReplication = adaptable(
     return (env: Env<ChainMessage>): Process<ChainMessage> =>
       env.id === env.nodes('server')[0] ? new master(env, settings) : new link(env, settings)
   },
-  { usual: { stateMachine: kv }, classes: ['master', 'server'] },
+  { options: CHAIN_RULES, quorum: allServers, usual: { stateMachine: kv }, classes: ['master', 'server'] },
 )

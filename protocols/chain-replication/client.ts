@@ -1,4 +1,4 @@
-import { adaptable, type ClientEnv, type NodeId, type ProcessFactory } from 'seedbed'
+import type { ClientEnv, NodeId, ProcessFactory } from 'seedbed'
 import {
   LogClient,
   type ClientAnswer,
@@ -6,6 +6,9 @@ import {
   type NumberedRequest,
 } from 'seedbed/protocols/replicated-log'
 import { kv, type Json, type KvCommand } from 'seedbed/protocols/state-machines'
+import * as rule from '../common/option-rules.js'
+import { LOG_CLIENT_RULES } from '../common/consensus-rules.js'
+import { readyFactory } from '../common/ready-factory.js'
 
 /** Options of `chainClient`. @public */
 export interface ChainClientOptions extends LogClientOptions {
@@ -62,7 +65,7 @@ export class ChainClient extends LogClient {
  * ```
  * @public
  */
-export const chainClient = adaptable(
+export const chainClient = readyFactory(
   'chainClient',
   (
     options: ChainClientOptions = {},
@@ -70,4 +73,5 @@ export const chainClient = adaptable(
   ): ProcessFactory<ClientAnswer> => {
     return (env: ClientEnv<NumberedRequest>) => new client(env, options)
   },
+  { options: { ...LOG_CLIENT_RULES, reads: rule.oneOf('tail', 'anywhere') } },
 )

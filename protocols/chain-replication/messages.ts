@@ -1,7 +1,10 @@
 import type { NodeId } from 'seedbed'
 import type { CatchUp, NewView, Ping, Transfer, Update } from 'seedbed/protocols/primary-backup'
-import { checkWholeNumber, type ClientMessage } from 'seedbed/protocols/replicated-log'
+import type { ClientMessage } from 'seedbed/protocols/replicated-log'
 import type { StateMachine } from 'seedbed/protocols/state-machines'
+import * as rule from '../common/option-rules.js'
+import { positiveTime, finiteInteger } from '../common/number-limits.js'
+import { LOG_SERVER_RULES } from '../common/consensus-rules.js'
 
 /** The servers of a chain in order, as the master has decided. A later chain has a higher number. @internal */
 export interface Chain {
@@ -80,10 +83,19 @@ export interface ChainReplicationOptions {
   readonly logLength?: number
 }
 
+export const CHAIN_RULES: rule.OptionRules<ChainReplicationOptions> = {
+  stateMachine: LOG_SERVER_RULES.stateMachine,
+  reads: rule.strict(rule.oneOf('tail', 'anywhere')),
+  ping: positiveTime,
+  silence: positiveTime,
+  lease: positiveTime,
+  logLength: finiteInteger(1),
+}
+
 /** Options with every default filled in. @internal */
 export type ChainReplicationSettings = Required<ChainReplicationOptions>
 
-/** Fills in the defaults. @throws RangeError when an option makes no sense. */
+/** Fills in the defaults. @throws RangeError if options contradict each other. */
 export function chainReplicationSettings(options: ChainReplicationOptions): ChainReplicationSettings {
   const filled: ChainReplicationSettings = {
     reads: 'tail',
@@ -93,14 +105,11 @@ export function chainReplicationSettings(options: ChainReplicationOptions): Chai
     logLength: 40,
     ...options,
   }
-  const { reads, ping, silence, lease, logLength } = filled
-  if (reads !== 'tail' && reads !== 'anywhere')
-    throw new RangeError(`reads is ${JSON.stringify(reads)}; it must be one of tail, anywhere`)
-  if (!(ping > 0 && ping < lease && lease < silence && silence < Infinity))
+  const { ping, silence, lease } = filled
+  if (!(ping < lease && lease < silence))
     throw new RangeError(
-      `ping is ${ping} ms, lease ${lease} ms and silence ${silence} ms; each must be above the one before, and ping above 0: ` +
+      `ping is ${ping} ms, lease ${lease} ms and silence ${silence} ms; each must be above the one before: ` +
         'a lease is renewed by pings, and must end before the server is replaced',
     )
-  checkWholeNumber('logLength', logLength, 1)
   return filled
 }

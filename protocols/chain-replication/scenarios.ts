@@ -37,11 +37,9 @@ const store = (name: string, summary: string, parameters: Chain) =>
     choices: { reads: ['tail', 'anywhere'] },
     shrinks: { clients: 1 },
     build: ({ reads, chain, clients, keys, operations, seconds: length }) => ({
-      // There is one master, and writes wait for every server of the chain. Therefore, the quorum is all servers.
       servers: {
         count: 1 + chain,
         process: servers({ stateMachine: kv, reads }),
-        quorum: 1 + chain,
         groups: { master: 'n1' },
       },
       clients: {

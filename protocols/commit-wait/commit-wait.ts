@@ -1,10 +1,12 @@
-import { adaptable, type Env, type ProcessFactory } from 'seedbed'
+import type { Env, ProcessFactory } from 'seedbed'
+import { allServers, readyFactory } from '../common/ready-factory.js'
 import type { CommitRequest, Committed, CommitWaitRequest } from './messages.js'
 import {
   type CommitWaitOptions,
   commitWaitSettings,
   TimestampServer,
   type Version,
+  COMMIT_WAIT_RULES,
 } from './timestamp-server.js'
 
 /** A lock for each key. Waiting transactions get it in the order of their requests. @internal */
@@ -61,7 +63,7 @@ export class CommitWaitServer extends TimestampServer<CommitRequest> {
 /**
  * Makes servers that delay the answer to a transaction until its timestamp has passed.
  *
- * @throws RangeError when the options make no sense
+ * @throws InputError for invalid options
  *
  * @example
  * ```ts
@@ -70,7 +72,7 @@ export class CommitWaitServer extends TimestampServer<CommitRequest> {
  * ```
  * @public
  */
-export const commitWait = adaptable(
+export const commitWait = readyFactory(
   'commitWait',
   (
     options: CommitWaitOptions = {},
@@ -79,4 +81,5 @@ export const commitWait = adaptable(
     const settings = commitWaitSettings(options)
     return (env: Env) => new server(env, settings)
   },
+  { options: COMMIT_WAIT_RULES, quorum: allServers },
 )

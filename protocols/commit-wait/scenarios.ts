@@ -87,8 +87,7 @@ export const commitWait = ownScenario({
   choices: { wait: [true, false] },
   shrinks: { clients: 1 },
   build: ({ wait, clients, keys, operations, seconds: length, bound, error }) => ({
-    // Each key is on one server, so all servers count for the quorum.
-    servers: { count: 3, quorum: 3, process: server({ bound, wait }) },
+    servers: { count: 3, process: server({ bound, wait }) },
     clients: { count: clients, process: CommitWaitClient, workload: kvWorkload({ keys, operations }) },
     network: { latency: uniform(1, 5) },
     faults: [
@@ -152,8 +151,7 @@ export const commitWaitTransfers = ownScenario({
   build: ({ wait, clients, servers, accounts, operations, seconds: length, bound, error }) => {
     const names = Array.from({ length: accounts }, (_, i) => `a${i}`)
     return {
-      // Each account is on one server, so all servers count for the quorum.
-      servers: { count: servers, quorum: servers, process: transactionServer({ bound, wait }) },
+      servers: { count: servers, process: transactionServer({ bound, wait }) },
       clients: {
         count: clients,
         process: timestampAccountsClient({ opening: OPENING }),
@@ -277,7 +275,7 @@ export const commitWaitCausalReverse = ownScenario({
   choices: { wait: [true, false] },
   shrinks: { clients: 2 },
   build: ({ wait, strict, clients, operations, seconds: length, bound }) => ({
-    servers: { count: 2, quorum: 2, process: transactionServer({ bound, wait }) },
+    servers: { count: 2, process: transactionServer({ bound, wait }) },
     clients: { count: clients, process: PairClient, workload: oneWrites(operations) },
     network: { latency: uniform(1, 3) },
     faults: wrongClocks(bound),

@@ -1,5 +1,7 @@
 import type { Disk, Env, Process } from 'seedbed'
 import { type Json, kv, type KvCommand } from 'seedbed/protocols/state-machines'
+import * as rule from '../common/option-rules.js'
+import { finiteTime } from '../common/number-limits.js'
 import type { Committed, SnapshotRead, TimeRequest } from './messages.js'
 
 /** Options of `commitWait`. Times in ms. @public */
@@ -10,17 +12,17 @@ export interface CommitWaitOptions {
   readonly wait?: boolean
 }
 
+export const COMMIT_WAIT_RULES: rule.OptionRules<CommitWaitOptions> = {
+  bound: finiteTime,
+  wait: rule.strict(rule.boolean),
+}
+
 /** Options with every default filled in. @internal */
 export type CommitWaitSettings = Required<CommitWaitOptions>
 
-/** Fills in the defaults. @throws RangeError when an option makes no sense. */
+/** Fills in the defaults. */
 export function commitWaitSettings(options: CommitWaitOptions): CommitWaitSettings {
-  const filled = { bound: 20, wait: true, ...options }
-  const { bound, wait } = filled
-  if (!(bound >= 0 && bound < Infinity)) throw new RangeError(`bound is ${bound}; it must be 0 ms or more`)
-  if (typeof wait !== 'boolean')
-    throw new RangeError(`wait is ${JSON.stringify(wait)}; it must be true or false`)
-  return filled
+  return { bound: 20, wait: true, ...options }
 }
 
 /** An interval that contains the true time, ms. @internal */

@@ -16,6 +16,8 @@ import type {
 import { PhiAccrual } from './heartbeats.js'
 import type { SwimOptions } from './swim/messages.js'
 import { ask } from 'seedbed/protocols/service'
+import { checkOperation } from '../common/operations.js'
+import { isReadyDetector, readDetectorOptions } from './detector-options.js'
 
 /** Asks a server which servers it considers up, including itself. @internal */
 export interface WhoIsUp {
@@ -67,7 +69,7 @@ export class DetectorServer implements Process {
 /**
  * Makes servers that watch each other with any detector.
  *
- * @throws RangeError when the options make no sense
+ * @throws InputError for invalid options
  *
  * @example
  * ```ts
@@ -81,9 +83,12 @@ export const detectorServer = adaptable(
   (
     options: FixedTimeoutOptions & PhiAccrualOptions & SwimOptions = {},
     detector: FailureDetectorClass = PhiAccrual,
-  ): ProcessFactory =>
-    (env: Env) =>
-      new DetectorServer(env, new detector(env, options)),
+  ): ProcessFactory => {
+    // `readyFactory` would take a ready detector, such as `Swim`, for a subclass with options of its own.
+    const valid = readDetectorOptions(options, detector)
+    const factory = (env: Env) => new DetectorServer(env, new detector(env, valid))
+    return Object.assign(factory, { isUnchanged: isReadyDetector(detector) })
+  },
 )
 
 /** How long the client waits for an answer, ms. */
@@ -100,7 +105,9 @@ const ATTEMPTS = 3
 export class DetectorClient implements ClientProcess {
   constructor(protected readonly env: ClientEnv) {}
 
-  async invoke(): Promise<void> {
+  async invoke(input?: unknown): Promise<void> {
+    // The question has no arguments, so an input without a name also asks it.
+    if ('f' in Object(input)) checkOperation('DetectorClient', input, ['who-is-up', 'read', 'get'])
     const servers = this.env.nodes('server')
     for (const asked of this.env.random('server').shuffle(servers)) {
       const up = await this.ask(asked, { type: 'who-is-up' })

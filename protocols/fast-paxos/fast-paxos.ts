@@ -11,6 +11,8 @@ import {
   type Proposal,
 } from 'seedbed/protocols/paxos'
 import type { RegisterRequest } from 'seedbed/protocols/register'
+import * as rule from '../common/option-rules.js'
+import { readOptions } from '../common/read-options.js'
 
 /**
  * The fast round, which comes before all others. It needs no phase 1, because there are no earlier votes, so any value
@@ -176,7 +178,7 @@ export type FastPaxosMessage = PaxosMessage | Propose | Voted
  * Makes servers of many registers, each of which is written once, and decided by Fast Paxos. Their clients are those of Paxos.
  *
  * @param server - a subclass of `FastPaxos`, to change a rule
- * @throws RangeError when the options make no sense
+ * @throws InputError for invalid options
  *
  * @example
  * ```ts
@@ -190,5 +192,9 @@ export function fastPaxosRegisters(
   options: PaxosOptions = {},
   server: typeof FastPaxos = FastPaxos,
 ): ProcessFactory<AboutRegister> {
-  return paxosRegisters(options, server)
+  const isUnchanged = server === FastPaxos
+  // `paxosRegisters` validates the values, but accepts any name for a subclass.
+  const names = { retry: rule.anything, longestRetry: rule.anything }
+  const factory = paxosRegisters(readOptions('fastPaxosRegisters', options, names, !isUnchanged), server)
+  return Object.assign(factory, { isUnchanged })
 }

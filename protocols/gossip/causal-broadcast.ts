@@ -1,5 +1,7 @@
-import { adaptable, type Env, type ProcessFactory } from 'seedbed'
-import { Gossip, type GossipOptions, gossipSettings } from './gossip.js'
+import { type Env, type ProcessFactory, Refusal } from 'seedbed'
+import { readyFactory } from '../common/ready-factory.js'
+import { UNKNOWN_COMMAND } from '../common/unknown-command.js'
+import { Gossip, type GossipOptions, gossipSettings, GOSSIP_RULES } from './gossip.js'
 import type { BroadcastRequest, Message } from './messages.js'
 import { includes, joined, tick, type VectorClock } from './vector-clock.js'
 
@@ -25,8 +27,10 @@ export class CausalBroadcast extends Gossip<Message> {
     super.start()
   }
 
-  serve({ text }: BroadcastRequest): string {
-    return this.broadcast(text)
+  serve(request: BroadcastRequest): string {
+    if (request?.f !== 'broadcast' && request?.text === undefined)
+      throw new Refusal(`${UNKNOWN_COMMAND}broadcast`)
+    return this.broadcast(request.text)
   }
 
   protected broadcast(text: string): string {
@@ -94,7 +98,7 @@ export class CausalBroadcast extends Gossip<Message> {
  * Makes servers that broadcast the texts of clients to all servers, in causal order.
  *
  * @param server - a subclass of `CausalBroadcast` that changes a rule
- * @throws RangeError when the options make no sense
+ * @throws InputError for invalid options
  *
  * @example
  * ```ts
@@ -103,10 +107,11 @@ export class CausalBroadcast extends Gossip<Message> {
  * ```
  * @public
  */
-export const causalBroadcast = adaptable(
+export const causalBroadcast = readyFactory(
   'causalBroadcast',
   (options: GossipOptions = {}, server: typeof CausalBroadcast = CausalBroadcast): ProcessFactory => {
     const settings = gossipSettings(options)
     return (env: Env) => new server(env, settings)
   },
+  { options: GOSSIP_RULES },
 )

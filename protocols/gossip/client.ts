@@ -1,5 +1,8 @@
-import { adaptable, type ClientEnv, type ClientFactory, type ClientProcess } from 'seedbed'
+import type { ClientEnv, ClientFactory, ClientProcess } from 'seedbed'
 import { unanswered } from '../common/unanswered.js'
+import { readyFactory } from '../common/ready-factory.js'
+import { finiteTime } from '../common/number-limits.js'
+import { checkServerKnows } from '../common/unknown-command.js'
 
 /** Options of `gossipClient`. @public */
 export interface GossipClientOptions {
@@ -27,6 +30,7 @@ export class GossipClient implements ClientProcess {
     try {
       env.ok(await env.call(servers[this.turn % servers.length], request, { timeout }))
     } catch (error) {
+      checkServerKnows('gossipClient', request, error)
       if (!unanswered(error)) throw error
       this.turn++
       env.info('no answer')
@@ -44,9 +48,10 @@ export class GossipClient implements ClientProcess {
  * ```
  * @public
  */
-export const gossipClient = adaptable(
+export const gossipClient = readyFactory(
   'gossipClient',
   ({ timeout = 100 }: GossipClientOptions = {}, client: typeof GossipClient = GossipClient): ClientFactory =>
     (env: ClientEnv) =>
       new client(env, timeout),
+  { options: { timeout: finiteTime } },
 )

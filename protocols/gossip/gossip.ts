@@ -1,4 +1,6 @@
 import type { Env, NodeId, Process } from 'seedbed'
+import * as rule from '../common/option-rules.js'
+import { positiveTime, finiteInteger } from '../common/number-limits.js'
 import type { Difference, Digest, Feedback, GossipMessage, Remainder, Rumours } from './messages.js'
 import type { VectorClock } from './vector-clock.js'
 
@@ -10,6 +12,12 @@ export interface GossipOptions {
   readonly antiEntropy?: number
   /** A server drops a rumour when this many servers in a row already knew it. Default: 2. */
   readonly interest?: number
+}
+
+export const GOSSIP_RULES: rule.OptionRules<GossipOptions> = {
+  rumours: positiveTime,
+  antiEntropy: positiveTime,
+  interest: finiteInteger(1),
 }
 
 /** Options with every default filled in. @internal */

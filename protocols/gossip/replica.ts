@@ -1,4 +1,7 @@
-import { adaptable, type Env, type ProcessFactory } from 'seedbed'
+import { type Env, type ProcessFactory, Refusal } from 'seedbed'
+import * as rule from '../common/option-rules.js'
+import { readyFactory } from '../common/ready-factory.js'
+import { UNKNOWN_COMMAND } from '../common/unknown-command.js'
 import {
   type Crdt,
   lwwRegister,
@@ -11,7 +14,7 @@ import {
   type PNCounter,
   type Site,
 } from './crdts.js'
-import { Gossip, type GossipOptions, gossipSettings, type GossipSettings } from './gossip.js'
+import { Gossip, type GossipOptions, gossipSettings, type GossipSettings, GOSSIP_RULES } from './gossip.js'
 import { includes, joined, tick, type VectorClock } from './vector-clock.js'
 
 /** A request that changes nothing. The answer is the value at the replica that gets it. @internal */
@@ -70,7 +73,7 @@ export class CrdtReplica<S = any, V = any, R = any> extends Gossip<Copy<S>> {
   }
 
   serve(request: R | ReadRequest): V | typeof REFUSED | Promise<V | typeof REFUSED> {
-    if ((request as ReadRequest).f === 'read') return this.value
+    if ((request as ReadRequest | null)?.f === 'read') return this.value
     if (this.type.permits?.(this.state, request as R) === false) return REFUSED
     this.update(request as R)
     return this.value
@@ -78,6 +81,9 @@ export class CrdtReplica<S = any, V = any, R = any> extends Gossip<Copy<S>> {
 
   protected update(request: R): void {
     const clock = tick(this.clock, this.env.id)
+    // A CRDT such as `gCounter` defines no requests.
+    if (this.type.update === undefined && this.carryOut === CrdtReplica.prototype.carryOut)
+      throw new Refusal(`${UNKNOWN_COMMAND}read (the type has no function update)`)
     this.env.note('update', { replica: this.env.id, clock, request })
     this.keep({ clock, state: this.carryOut(request) })
   }
@@ -135,11 +141,19 @@ export interface ReplicaOptions extends GossipOptions {
   readonly type: Replicated
 }
 
+const RULES: rule.OptionRules<ReplicaOptions> = {
+  ...GOSSIP_RULES,
+  type: rule.required({
+    expected: 'an object with a function merge, such as account',
+    accepts: (type) => typeof (type as Partial<Replicated> | null)?.merge === 'function',
+  }),
+}
+
 /**
  * Makes replicas of a CRDT.
  *
  * @param server - a subclass of `CrdtReplica` that changes a rule
- * @throws RangeError when the options make no sense
+ * @throws InputError for invalid options
  *
  * @example
  * ```ts
@@ -148,14 +162,13 @@ export interface ReplicaOptions extends GossipOptions {
  * ```
  * @public
  */
-export const replicas = adaptable(
+export const replicas = readyFactory(
   'replicas',
   ({ type, ...options }: ReplicaOptions, server: ReplicaClass = CrdtReplica): ProcessFactory => {
-    if (typeof type?.merge !== 'function')
-      throw new RangeError('replicas need the option type, an object with a function merge, such as account')
     const settings = gossipSettings(options)
     return (env: Env) => new server(env, settings, type)
   },
+  { options: RULES },
 )
 
 /** Deposits or withdraws money. @internal */
@@ -171,7 +184,12 @@ export interface AccountRequest {
  */
 export const account: Replicated<PNCounter, number, AccountRequest> = {
   ...pnCounter,
-  permits: (copy, { f, value }) => f === 'add' || value <= pnCounter.value(copy),
+  permits(copy, request) {
+    // A type that copies this one and replaces `update` may have more operations.
+    if (this?.update === account.update && !['add', 'withdraw'].includes(request?.f))
+      throw new Refusal(`${UNKNOWN_COMMAND}add, withdraw, read`)
+    return request.f === 'add' || request.value <= pnCounter.value(copy)
+  },
   update: (copy, { f, value }, { replica }) =>
     f === 'add' ? pnCounter.increment(copy, replica, value) : pnCounter.decrement(copy, replica, value),
 }
@@ -216,7 +234,7 @@ export const shoppingList: Replicated<ShoppingList, ShoppingListValue, ShoppingL
   }),
   update(list, request, site) {
     const { title, shoppers, items } = list
-    switch (request.f) {
+    switch (request?.f) {
       case 'name':
         return { ...list, title: lwwRegister.write(title, request.value, site.time) }
       case 'join':
@@ -227,6 +245,8 @@ export const shoppingList: Replicated<ShoppingList, ShoppingListValue, ShoppingL
         return { ...list, items: orMap.put(items, request.key, request.value, site) }
       case 'remove':
         return { ...list, items: orMap.remove(items, request.key) }
+      default:
+        throw new Refusal(`${UNKNOWN_COMMAND}name, join, leave, put, remove, read`)
     }
   },
 }

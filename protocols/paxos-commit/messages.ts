@@ -9,6 +9,9 @@ import type {
 } from 'seedbed/protocols/atomic-commit'
 import type { Ballot } from 'seedbed/protocols/paxos'
 import type { Json } from 'seedbed/protocols/state-machines'
+import * as rule from '../common/option-rules.js'
+import { positiveTime, finiteInteger } from '../common/number-limits.js'
+import { creatorOf } from '../common/consensus-rules.js'
 
 /** The value that is chosen for one participant: its vote, and the result of its work. @internal */
 export interface Choice {
@@ -97,6 +100,20 @@ export interface PaxosCommitOptions
   readonly coordinators?: number
 }
 
+export const PAXOS_COMMIT_RULES: rule.OptionRules<PaxosCommitOptions> = {
+  resource: rule.required(creatorOf('resource')),
+  workTimeout: positiveTime,
+  inquiry: positiveTime,
+  patience: positiveTime,
+  initiator: rule.oneOf('coordinator', 'participant'),
+  f: finiteInteger(0),
+  takeover: {
+    ...rule.timeRange,
+    tolerates: (value) => Array.isArray(value) && value.length >= 2 && value.every(positiveTime.tolerates!),
+  },
+  coordinators: finiteInteger(1),
+}
+
 /** Options with every default filled in. @internal */
 export type PaxosCommitSettings = Required<PaxosCommitOptions>
 
@@ -113,20 +130,14 @@ export function paxosCommitSettings(options: PaxosCommitOptions): PaxosCommitSet
     ...options,
   }
   const { f, takeover, coordinators } = filled
-  if (!(Number.isInteger(f) && f >= 0)) throw new RangeError(`f is ${f}; it must be a whole number from 0 on`)
   const acceptors = 2 * f + 1
-  if (!(Number.isInteger(coordinators) && coordinators >= 1 && coordinators <= acceptors))
+  if (coordinators > acceptors)
     throw new RangeError(
       `coordinators is ${coordinators}; it must be a whole number from 1 to ${acceptors}, the number of acceptors`,
     )
   const [min, max] = takeover
   if (!(min > 0 && max >= min && max < Infinity))
     throw new RangeError(`takeover is [${min}, ${max}]; it must be [min, max] in ms with 0 < min <= max`)
-  for (const name of ['workTimeout', 'inquiry', 'patience'] as const) {
-    const ms = filled[name]
-    if (!(ms > 0 && ms < Infinity))
-      throw new RangeError(`${name} is ${ms}; it must be a number of ms above 0`)
-  }
   return filled
 }
 

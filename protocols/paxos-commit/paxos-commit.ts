@@ -1,11 +1,13 @@
-import { adaptable, type Env, type Process, type ProcessFactory } from 'seedbed'
+import type { Env, Process, ProcessFactory } from 'seedbed'
 import { Records } from 'seedbed/protocols/atomic-commit'
+import { allServers, readyFactory } from '../common/ready-factory.js'
 import { CommitLeader, PaxosCommitCoordinator } from './coordinator.js'
 import {
   acceptorsOf,
   type PaxosCommitMessage,
   type PaxosCommitOptions,
   paxosCommitSettings,
+  PAXOS_COMMIT_RULES,
 } from './messages.js'
 import { PaxosCommitParticipant } from './participant.js'
 
@@ -20,7 +22,7 @@ export interface PaxosCommitClasses {
  * Makes the servers of Paxos Commit. The first 2F+1 nodes are acceptors, and the first of them (or `coordinators` of
  * them) also answers clients. All others are participants.
  *
- * @throws RangeError when the options make no sense
+ * @throws InputError for invalid options
  *
  * @example
  * ```ts
@@ -30,7 +32,7 @@ export interface PaxosCommitClasses {
  * ```
  * @public
  */
-export const paxosCommit = adaptable(
+export const paxosCommit = readyFactory(
   'paxosCommit',
   (options: PaxosCommitOptions, classes: PaxosCommitClasses = {}): ProcessFactory => {
     const settings = paxosCommitSettings(options)
@@ -47,5 +49,10 @@ export const paxosCommit = adaptable(
       return answers ? new coordinator(env, settings, leads) : leads
     }
   },
-  { usual: { resource: () => new Records() }, classes: ['leader', 'coordinator', 'participant'] },
+  {
+    options: PAXOS_COMMIT_RULES,
+    quorum: allServers,
+    usual: { resource: () => new Records() },
+    classes: ['leader', 'coordinator', 'participant'],
+  },
 )

@@ -35,7 +35,6 @@ export const paxosCommitCalm = ownScenario({
     servers: {
       count: 2 * f + 1 + participants,
       process: servers({ resource: () => new Records(), f, initiator: 'participant' }),
-      quorum: 2 * f + 1 + participants,
     },
     clients: {
       count: clients,
@@ -161,7 +160,6 @@ export const paxosCommitTwoMajorities = ownScenario({
     servers: {
       count: 3 + participants,
       process: servers({ resource: () => new Records(), f: 1 }),
-      quorum: 3 + participants,
     },
     clients: {
       count: clients,
@@ -208,11 +206,9 @@ export const paxosCommit = ownScenario({
   parameters: { f: 1, coordinators: 1, participants: 3, records: 3, clients: 3, operations: 25, seconds: 6 },
   shrinks: { clients: 1 },
   build: ({ f, coordinators, participants, records, clients, operations, seconds: length }) => ({
-    // Every transaction needs all its participants. Therefore, the quorum is all servers.
     servers: {
       count: 2 * f + 1 + participants,
       process: servers({ resource: () => new Records(), f, coordinators }),
-      quorum: 2 * f + 1 + participants,
     },
     clients: {
       count: clients,

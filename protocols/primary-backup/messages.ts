@@ -1,7 +1,9 @@
 import type { NodeId } from 'seedbed'
-import { checkWholeNumber, type ClientMessage, type ClientRequest } from 'seedbed/protocols/replicated-log'
+import type { ClientMessage, ClientRequest } from 'seedbed/protocols/replicated-log'
 import type { Json, StateMachine } from 'seedbed/protocols/state-machines'
-import { checkWord } from '../common/check-word.js'
+import * as rule from '../common/option-rules.js'
+import { positiveTime, finiteInteger } from '../common/number-limits.js'
+import { LOG_SERVER_RULES } from '../common/consensus-rules.js'
 
 /**
  * The primary and the backups, as the view service has decided. A later view has a higher number, its epoch.
@@ -140,10 +142,19 @@ export interface PrimaryBackupOptions {
   readonly logLength?: number
 }
 
+export const PRIMARY_BACKUP_RULES: rule.OptionRules<PrimaryBackupOptions> = {
+  stateMachine: LOG_SERVER_RULES.stateMachine,
+  replication: rule.strict(rule.oneOf('synchronous', 'semi-synchronous', 'asynchronous')),
+  failover: rule.strict(rule.oneOf('automatic', 'operator')),
+  ping: positiveTime,
+  silence: positiveTime,
+  logLength: finiteInteger(1),
+}
+
 /** Options with every default filled in. @internal */
 export type PrimaryBackupSettings = Required<PrimaryBackupOptions>
 
-/** Fills in the defaults. @throws RangeError when an option makes no sense. */
+/** Fills in the defaults. @throws RangeError if options contradict each other. */
 export function primaryBackupSettings(options: PrimaryBackupOptions): PrimaryBackupSettings {
   const filled: PrimaryBackupSettings = {
     replication: 'synchronous',
@@ -153,13 +164,10 @@ export function primaryBackupSettings(options: PrimaryBackupOptions): PrimaryBac
     logLength: 40,
     ...options,
   }
-  const { replication, failover, ping, silence, logLength } = filled
-  checkWord('replication', replication, ['synchronous', 'semi-synchronous', 'asynchronous'])
-  checkWord('failover', failover, ['automatic', 'operator'])
-  if (!(ping > 0 && ping < silence && silence < Infinity))
+  const { ping, silence } = filled
+  if (ping >= silence)
     throw new RangeError(
       `ping is ${ping} ms and silence ${silence} ms; ping must be above 0 and below silence, or every server counts as dead`,
     )
-  checkWholeNumber('logLength', logLength, 1)
   return filled
 }

@@ -1,4 +1,4 @@
-import { adaptable, type Env, type NodeId, type Process, type ProcessFactory } from 'seedbed'
+import type { Env, NodeId, Process, ProcessFactory } from 'seedbed'
 import type { ClientRequest } from 'seedbed/protocols/replicated-log'
 import { Copy } from './copy.js'
 import {
@@ -14,9 +14,11 @@ import {
   type Transfer,
   type Update,
   type View,
+  PRIMARY_BACKUP_RULES,
 } from './messages.js'
 import { ViewMember } from './view-member.js'
 import { kv } from 'seedbed/protocols/state-machines'
+import { allServers, readyFactory } from '../common/ready-factory.js'
 import { ViewService } from './view-service.js'
 
 const NO_VIEW: View = { number: 0, primary: '', backups: [] }
@@ -171,7 +173,7 @@ export interface PrimaryBackupClasses {
 /**
  * Makes the servers of primary–backup replication: the first node is the view service, all others have a copy of the data.
  *
- * @throws RangeError when the options make no sense
+ * @throws InputError for invalid options
  *
  * @example
  * ```ts
@@ -181,7 +183,7 @@ export interface PrimaryBackupClasses {
  * ```
  * @public
  */
-export const primaryBackup = adaptable(
+export const primaryBackup = readyFactory(
   'primaryBackup',
   (
     options: PrimaryBackupOptions,
@@ -191,5 +193,10 @@ export const primaryBackup = adaptable(
     return (env: Env<PrimaryBackupMessage>): Process<PrimaryBackupMessage> =>
       env.id === env.nodes('server')[0] ? new viewService(env, settings) : new replica(env, settings)
   },
-  { usual: { stateMachine: kv }, classes: ['viewService', 'replica'] },
+  {
+    options: PRIMARY_BACKUP_RULES,
+    quorum: allServers,
+    usual: { stateMachine: kv },
+    classes: ['viewService', 'replica'],
+  },
 )

@@ -73,7 +73,6 @@ export const primaryBackup43Seconds = ownScenario({
     servers: {
       count: 5,
       process: servers({ stateMachine: kv, replication, ping: 500, silence: seconds(3) }),
-      quorum: 5,
     },
     clients: {
       count: clients,
@@ -105,7 +104,6 @@ export const primaryBackupAsync = ownScenario({
     servers: {
       count: 1 + replicas,
       process: servers({ stateMachine: kv, replication: 'asynchronous' }),
-      quorum: 1 + replicas,
     },
     clients: {
       count: clients,
@@ -169,7 +167,6 @@ export const primaryBackupEmptyRestart = ownScenario({
         { stateMachine: kv, replication: 'asynchronous' },
         { replica: persistence ? ExactCopy : InMemory },
       ),
-      quorum: 4,
     },
     clients: {
       count: clients,
@@ -256,12 +253,9 @@ export const primaryBackup = ownScenario({
   shrinks: { clients: 1 },
   choices: { failover: ['automatic', 'operator'] },
   build: ({ replicas, clients, keys, operations, seconds: length, failover }) => ({
-    // There is one view service, and the primary waits for every member of a view. Therefore, the quorum is all
-    // servers.
     servers: {
       count: 1 + replicas,
       process: servers({ stateMachine: kv, failover }),
-      quorum: 1 + replicas,
       groups: { 'view-service': 'n1' },
     },
     clients: {

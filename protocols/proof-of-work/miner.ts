@@ -1,5 +1,8 @@
-import { adaptable, type Env, exponential, type NodeId, type Process, type ProcessFactory } from 'seedbed'
+import { type Env, exponential, type NodeId, type Process, type ProcessFactory } from 'seedbed'
 import { samplerOf } from 'seedbed/network'
+import * as rule from '../common/option-rules.js'
+import { readyFactory } from '../common/ready-factory.js'
+import { positiveTime } from '../common/number-limits.js'
 import {
   type ChainMessage,
   type ChainState,
@@ -196,7 +199,7 @@ export class Miner implements Process<ChainMessage> {
  * ```
  * @public
  */
-export const miner = adaptable(
+export const miner = readyFactory(
   'miner',
   (
     options: MinerOptions = {},
@@ -207,5 +210,8 @@ export const miner = adaptable(
       const filled = { interval: 600_000, depth: 6, first: 1 / miners.length, ...options }
       return new (env.id === miners[0] ? attacker : honest)(env, filled)
     },
-  { classes: ['honest', 'attacker'] },
+  {
+    options: { interval: positiveTime, first: rule.fraction, depth: rule.integer(0) },
+    classes: ['honest', 'attacker'],
+  },
 )

@@ -1,12 +1,18 @@
-import { adaptable, type ClientEnv, type NodeId, type ProcessFactory } from 'seedbed'
+import type { ClientEnv, NodeId, ProcessFactory } from 'seedbed'
 import {
   type ClientAnswer,
   LogClient,
   type LogClientOptions,
   type NumberedRequest,
+  type ClientRequest,
 } from 'seedbed/protocols/replicated-log'
 import type { Json } from 'seedbed/protocols/state-machines'
+import { LOG_CLIENT_RULES } from '../common/consensus-rules.js'
+import { readyFactory } from '../common/ready-factory.js'
+import { unsupportedOperation } from '../common/operations.js'
+import { isSimulated } from '../common/invalid-requests.js'
 import type { SiblingsCommand, SiblingsRead } from './siblings.js'
+import { isUnknownCommand } from './quorum-coordinator.js'
 
 /** A client that sends each request to the next server. Any server can answer. @internal */
 export class QuorumClient extends LogClient {
@@ -19,6 +25,17 @@ export class QuorumClient extends LogClient {
 
   /** Does nothing. Another server would give a repeated write a new time, so that it could overwrite newer writes of others. */
   protected override retry(): void {}
+
+  /** The server decides which commands exist, because a subclass may add some. */
+  protected override refused(reason: string): void {
+    if (isSimulated(this.env) && isUnknownCommand(reason))
+      throw unsupportedOperation(
+        'quorumClient',
+        (this.request as ClientRequest).command,
+        "get, put and delete, such as { f: 'get', key: 'k' }",
+      )
+    super.refused(reason)
+  }
 }
 
 /**
@@ -31,7 +48,7 @@ export class QuorumClient extends LogClient {
  * ```
  * @public
  */
-export const quorumClient = adaptable(
+export const quorumClient = readyFactory(
   'quorumClient',
   (
     options: Pick<LogClientOptions, 'timeout'> = {},
@@ -39,6 +56,7 @@ export const quorumClient = adaptable(
   ): ProcessFactory<ClientAnswer> => {
     return (env: ClientEnv<NumberedRequest>) => new client(env, { timeout: 1_000, ...options })
   },
+  { options: { timeout: LOG_CLIENT_RULES.timeout } },
 )
 
 /** An operation on the cart. `read` returns the items. @public */
@@ -56,7 +74,9 @@ export class CartClient extends LogClient {
 
   override invoke(input: Json, id: number): void {
     const operation = input as unknown as CartOperation
-    this.adding = operation.f === 'add' ? operation.value : undefined
+    this.adding = operation?.f === 'add' ? operation.value : undefined
+    if (this.adding === undefined && !['read', 'get'].includes(operation?.f))
+      throw unsupportedOperation('cartClient', input, "{ f: 'add', value }, { f: 'read' }")
     this.target = this.env.random('server').pick(this.servers)
     const read: SiblingsCommand = { f: 'get', key: KEY }
     super.invoke(read, 2 * id)
@@ -88,10 +108,11 @@ export class CartClient extends LogClient {
  * ```
  * @public
  */
-export const cartClient = adaptable(
+export const cartClient = readyFactory(
   'cartClient',
   (options: LogClientOptions = {}, client: typeof LogClient = CartClient): ProcessFactory<ClientAnswer> => {
     return (env: ClientEnv<NumberedRequest>) =>
       new client(env, { retry: [150, 250], timeout: 1_000, ...options })
   },
+  { options: LOG_CLIENT_RULES },
 )

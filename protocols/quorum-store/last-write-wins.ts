@@ -1,7 +1,13 @@
-import { adaptable, type Env, type ProcessFactory } from 'seedbed'
+import type { Env, ProcessFactory } from 'seedbed'
 import { lwwRegister, type LwwRegister } from 'seedbed/protocols/gossip'
 import type { Json, KvCommand } from 'seedbed/protocols/state-machines'
-import { quorumStoreSettings, type QuorumStoreOptions } from './options.js'
+import { readyFactory } from '../common/ready-factory.js'
+import {
+  quorumStoreSettings,
+  type QuorumStoreOptions,
+  getStoreQuorum,
+  QUORUM_STORE_RULES,
+} from './options.js'
 import { QuorumCoordinator, unknownCommand } from './quorum-coordinator.js'
 import { ringsOf } from './ring-server.js'
 
@@ -54,7 +60,7 @@ function valueOf(record: LwwRegister | null): Json {
  * Makes servers of a quorum store in which the last write wins. Use the clients of replicated logs, or `quorumClient`.
  *
  * @param server - a subclass of `LastWriteWinsStore` that changes a rule
- * @throws RangeError when the options make no sense
+ * @throws InputError for invalid options
  *
  * @example
  * ```ts
@@ -63,7 +69,7 @@ function valueOf(record: LwwRegister | null): Json {
  * ```
  * @public
  */
-export const quorumStore = adaptable(
+export const quorumStore = readyFactory(
   'quorumStore',
   (
     options: QuorumStoreOptions = {},
@@ -73,4 +79,5 @@ export const quorumStore = adaptable(
     const rings = ringsOf(settings.virtualNodes)
     return (env: Env) => new server(env, settings, rings)
   },
+  { options: QUORUM_STORE_RULES, quorum: getStoreQuorum },
 )

@@ -1,6 +1,6 @@
 import type { RandomStream } from 'seedbed'
-import { checkWholeNumber } from 'seedbed/protocols/replicated-log'
-import { checkWord } from '../common/check-word.js'
+import * as rule from '../common/option-rules.js'
+import { finiteTime, finiteInteger, limited } from '../common/number-limits.js'
 
 /**
  * The steps of a request: a write to a replica and its confirmation, a read and its answer (P. Bailis et al., "PBS", 2012, §5.1:
@@ -52,13 +52,32 @@ export interface QuorumStoreOptions {
   readonly virtualNodes?: number
 }
 
+const timeLimit = limited('a positive number of milliseconds', (ms) => ms > 0)
+
+export const QUORUM_STORE_RULES: rule.OptionRules<QuorumStoreOptions> = {
+  n: finiteInteger(1),
+  r: finiteInteger(1),
+  w: finiteInteger(1),
+  readRepair: rule.strict(rule.oneOf('blocking', 'background', 'none')),
+  sloppy: rule.boolean,
+  handoff: finiteTime,
+  antiEntropy: finiteTime,
+  grace: timeLimit,
+  timeout: timeLimit,
+  contact: rule.strict(rule.oneOf('all', 'quorum')),
+  delay: rule.func,
+  outdated: finiteInteger(0),
+  members: rule.integer(1),
+  virtualNodes: finiteInteger(1),
+}
+
 /** Options with every default filled in. @internal */
 export type QuorumStoreSettings = Required<Omit<QuorumStoreOptions, 'delay'>> &
   Pick<QuorumStoreOptions, 'delay'>
 
 const DAY = 86_400_000
 
-/** Fills in the defaults. @throws RangeError when an option makes no sense. */
+/** Fills in the defaults. @throws RangeError if options contradict each other. */
 export function quorumStoreSettings(options: QuorumStoreOptions): QuorumStoreSettings {
   const filled: QuorumStoreSettings = {
     n: 3,
@@ -76,17 +95,9 @@ export function quorumStoreSettings(options: QuorumStoreOptions): QuorumStoreSet
     virtualNodes: 32,
     ...options,
   }
-  const { n, r, w, handoff, antiEntropy, grace, timeout } = filled
-  checkWholeNumber('n', n, 1)
-  checkWholeNumber('outdated', filled.outdated, 0)
+  const { n, r, w } = filled
   checkNeeded('r', r, n)
   checkNeeded('w', w, n)
-  checkWord('readRepair', filled.readRepair, ['blocking', 'background', 'none'])
-  checkWord('contact', filled.contact, ['all', 'quorum'])
-  for (const [name, ms] of Object.entries({ handoff, antiEntropy }))
-    if (!(ms >= 0 && ms < Infinity)) throw new RangeError(`${name} is ${ms}; it must be a number of ms, or 0`)
-  for (const [name, ms] of Object.entries({ grace, timeout }))
-    if (!(ms > 0)) throw new RangeError(`${name} is ${ms}; it must be a number of ms above 0`)
   return filled
 }
 
@@ -98,4 +109,12 @@ export function quorumStoreSettings(options: QuorumStoreOptions): QuorumStoreSet
 export function checkNeeded(option: string, value: number, n: number): void {
   if (!(Number.isInteger(value) && value >= 1 && value <= n))
     throw new RangeError(`${option} is ${value}; it must be a whole number from 1 to n, which is ${n}`)
+}
+
+/** Returns how many servers must be connected so that every key has enough replicas. It is at least a majority. */
+export function getStoreQuorum(count: number, options: QuorumStoreOptions): number {
+  const { n, r, w, sloppy, contact, members } = quorumStoreSettings(options)
+  if (contact === 'quorum' && !sloppy) return count
+  const candidates = Math.min(count, members, sloppy ? Infinity : n)
+  return Math.min(count, Math.max(count - candidates + Math.max(r, w), Math.floor(count / 2) + 1))
 }

@@ -16,11 +16,18 @@ export class RefusedError extends Error {
   override readonly name = 'RefusedError'
 }
 
+const UNKNOWN_COMMAND = 'is no command of a quorum store'
+const INVALID_KEY = 'a record is named by a text'
+
+/** Returns whether a server has refused a request because it could not interpret it. */
+export const isUnknownCommand = (reason: string): boolean =>
+  reason.includes(UNKNOWN_COMMAND) || reason.includes(INVALID_KEY)
+
 /** Returns the error for commands other than `get`, `put` and `delete`. */
 export function unknownCommand({ f }: { readonly f: string }): RefusedError {
   const why = ['cas', 'append'].includes(f)
     ? 'is not supported: it depends on the current value, on which the servers of a quorum store do not agree'
-    : 'is no command of a quorum store'
+    : UNKNOWN_COMMAND
   return new RefusedError(`${f} ${why}; use get, put or delete`)
 }
 
@@ -68,8 +75,7 @@ export abstract class QuorumCoordinator<S extends Timed> extends QuorumReplica<S
     if (latest !== undefined && serial < latest.serial) return
     const time = serial === latest?.serial ? latest.time : Math.floor(this.env.now())
     const { f, key } = (command ?? {}) as { readonly f?: string; readonly key?: unknown }
-    if (typeof key !== 'string')
-      throw new RefusedError(`key is ${JSON.stringify(key)}; a record is named by a text`)
+    if (typeof key !== 'string') throw new RefusedError(`key is ${JSON.stringify(key)}; ${INVALID_KEY}`)
     const coordinator = this.coordinatorOf(f, key)
     if (coordinator !== this.env.id)
       return this.env.send(client, { type: 'notLeader', serial, leader: coordinator })

@@ -121,7 +121,7 @@ export const quorumStoreMembers = ownScenario({
   parameters: { servers: 6, members: 4, clients: 4, keys: 6, operations: 60, seconds: 3 },
   shrinks: { clients: 1 },
   build: ({ servers: count, members, clients, keys, operations, seconds: length }) => ({
-    servers: { count, process: servers({ members }), quorum: count - 1 },
+    servers: { count, process: servers({ members }) },
     clients: {
       count: clients,
       process: quorumClient({ timeout: 300 }),

@@ -1,7 +1,13 @@
-import { adaptable, type Env, type NodeId, type ProcessFactory } from 'seedbed'
+import type { Env, NodeId, ProcessFactory } from 'seedbed'
 import { orSet, type OrSet, type VectorClock } from 'seedbed/protocols/gossip'
 import type { Json } from 'seedbed/protocols/state-machines'
-import { quorumStoreSettings, type QuorumStoreOptions } from './options.js'
+import { readyFactory } from '../common/ready-factory.js'
+import {
+  quorumStoreSettings,
+  type QuorumStoreOptions,
+  getStoreQuorum,
+  QUORUM_STORE_RULES,
+} from './options.js'
 import { QuorumCoordinator, unknownCommand } from './quorum-coordinator.js'
 import type { Timed } from './quorum-replica.js'
 import { ringsOf } from './ring-server.js'
@@ -139,7 +145,7 @@ function resultOf(record: Siblings | null): SiblingsRead {
  * Makes servers of a quorum store that keeps concurrent writes as siblings.
  *
  * @param server - a subclass of `SiblingsStore` that changes a rule
- * @throws RangeError when the options make no sense
+ * @throws InputError for invalid options
  *
  * @example
  * ```ts
@@ -148,11 +154,12 @@ function resultOf(record: Siblings | null): SiblingsRead {
  * ```
  * @public
  */
-export const siblingsStore = adaptable(
+export const siblingsStore = readyFactory(
   'siblingsStore',
   (options: QuorumStoreOptions = {}, server: typeof SiblingsStore = SiblingsStore): ProcessFactory => {
     const settings = quorumStoreSettings(options)
     const rings = ringsOf(settings.virtualNodes)
     return (env: Env) => new server(env, settings, rings)
   },
+  { options: QUORUM_STORE_RULES, quorum: getStoreQuorum },
 )

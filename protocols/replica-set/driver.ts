@@ -1,7 +1,8 @@
-import { adaptable, type ClientEnv, type NodeId, type ProcessFactory } from 'seedbed'
+import type { ClientEnv, NodeId, ProcessFactory } from 'seedbed'
 import { countStart } from 'seedbed/protocols/journal'
 import { type ClientAnswer, LogClient, type NumberedRequest } from 'seedbed/protocols/replicated-log'
 import type { Json } from 'seedbed/protocols/state-machines'
+import { readyFactory } from '../common/ready-factory.js'
 import { isBefore, type OpTime, type ReplicaSetAnswer, type ReplicaSetCommand } from './member.js'
 
 /** An operation of an application. @public */
@@ -28,7 +29,7 @@ export class Driver extends LogClient {
   }
 
   override invoke(input: Json): void {
-    const { fromSecondary = false, ...command } = input as unknown as ReplicaSetOperation
+    const { fromSecondary = false, ...command } = (input ?? {}) as unknown as ReplicaSetOperation
     if (fromSecondary) this.target = this.env.random('secondary').pick(this.servers)
     super.invoke(this.inSession(command) as unknown as Json, ++this.serial)
   }
@@ -46,9 +47,10 @@ export class Driver extends LogClient {
 }
 
 /** Creates the clients of a replica set. @public */
-export const driver = adaptable(
+export const driver = readyFactory(
   'driver',
   (_options: object = {}, client: typeof Driver = Driver): ProcessFactory<ClientAnswer> =>
     (env: ClientEnv<NumberedRequest>) =>
       new client(env, { retry: [1_000, 1_500], timeout: 20_000 }),
+  { options: {} },
 )

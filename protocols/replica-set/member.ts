@@ -8,6 +8,9 @@ import {
   type RaftMessage,
   type RaftOptions,
 } from 'seedbed/protocols/raft'
+import * as rule from '../common/option-rules.js'
+import { readOptions } from '../common/read-options.js'
+import { UNKNOWN_COMMAND } from '../common/invalid-requests.js'
 
 /** How many members must have a write before the client gets the answer. @public */
 export type WriteConcern = number | 'majority'
@@ -45,6 +48,32 @@ export interface ReplicaSetOptions extends Partial<RaftOptions> {
   readonly priorities?: Readonly<Record<NodeId, number>>
 }
 
+const RULES: rule.OptionRules<ReplicaSetOptions> = {
+  priorities: { ...rule.object, expected: 'an object such as { n1: 2 }', tolerates: () => true },
+  // `raft` validates the values of its options.
+  stateMachine: rule.anything,
+  electionTimeout: rule.anything,
+  heartbeat: rule.anything,
+  maxEntriesPerMessage: rule.anything,
+  maxMessageBytes: rule.anything,
+  preVote: rule.anything,
+  checkQuorum: rule.anything,
+  noOpOnElection: rule.anything,
+  snapshotThreshold: rule.anything,
+  snapshotChunk: rule.anything,
+  reads: rule.anything,
+  followerReads: rule.anything,
+  leaderStickiness: rule.anything,
+  clockDriftBound: rule.anything,
+  fastBacktracking: rule.anything,
+  batchDelay: rule.anything,
+  pipeline: rule.anything,
+  diskWriteDelay: rule.anything,
+  membership: rule.anything,
+  members: rule.anything,
+  sessionTimeout: rule.anything,
+}
+
 /** A request that cannot be answered yet. */
 interface Waiting {
   readonly request: ClientRequest
@@ -57,6 +86,9 @@ interface Waiting {
 /** Returns whether `a` is earlier than `b`. */
 export const isBefore = (a: OpTime, b: OpTime): boolean =>
   a.term < b.term || (a.term === b.term && a.index < b.index)
+
+const isKnown = (command: ReplicaSetCommand): boolean =>
+  command?.f === 'get' || (command?.f === 'put' && (command.w === 'majority' || command.w >= 0))
 
 /**
  * A member of a MongoDB replica set. Its elections and its oplog are those of Raft, on which MongoDB's protocol is based. Unlike in Raft, an entry takes effect as
@@ -103,6 +135,12 @@ export class ReplicaSetMember extends Raft {
 
   protected override handleClientRequest(request: ClientRequest): void {
     const command = request.command as unknown as ReplicaSetCommand
+    // A subclass that changes how the oplog is written or read may have more commands.
+    const ready = ReplicaSetMember.prototype
+    if (this.write === ready.write && this.valueAt === ready.valueAt && !isKnown(command)) {
+      const reason = `${UNKNOWN_COMMAND}get, put (which requires w: a number or "majority")`
+      return this.env.send(request.client, { type: 'refused', serial: request.serial, reason })
+    }
     if (command.f === 'get' && command.readConcern !== 'linearizable') return this.find(request, command)
     if (this.role !== 'leader' || this.transfer !== null) return this.redirect(request)
     if (command.f === 'get') this.findLinearizable(request, command.key)
@@ -216,14 +254,16 @@ export class ReplicaSetMember extends Raft {
  * ```
  * @public
  */
-export const replicaSet = (options: ReplicaSetOptions = {}): ProcessFactory<RaftMessage> =>
-  raft(
+export const replicaSet = (options: ReplicaSetOptions = {}): ProcessFactory<RaftMessage> => {
+  const factory = raft(
     {
       stateMachine: kv,
       electionTimeout: [10_000, 11_500],
       heartbeat: 2_000,
       noOpOnElection: true,
-      ...options,
+      ...readOptions('replicaSet', options, RULES),
     },
     ReplicaSetMember,
   )
+  return Object.assign(factory, { isUnchanged: true })
+}

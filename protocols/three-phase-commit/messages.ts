@@ -6,6 +6,9 @@ import type {
 } from 'seedbed/protocols/atomic-commit'
 import type { CommitMessage, TwoPhaseMessage } from 'seedbed/protocols/two-phase-commit'
 import type { NodeId } from 'seedbed'
+import * as rule from '../common/option-rules.js'
+import { positiveTime, finiteTime } from '../common/number-limits.js'
+import { creatorOf } from '../common/consensus-rules.js'
 
 /** Phase 2: reports that all participants have voted yes. @internal */
 export interface Precommit {
@@ -57,14 +60,21 @@ export interface ThreePhaseOptions
   readonly bound?: number
 }
 
+export const THREE_PHASE_RULES: rule.OptionRules<ThreePhaseOptions> = {
+  resource: rule.required(creatorOf('resource')),
+  workTimeout: finiteTime,
+  inquiry: finiteTime,
+  patience: finiteTime,
+  initiator: rule.oneOf('coordinator', 'participant'),
+  bound: positiveTime,
+}
+
 /** Options with every default filled in. @internal */
 export type ThreePhaseSettings = Required<ThreePhaseOptions>
 
-/** Fills in the defaults. @throws RangeError when the bound makes no sense. */
+/** Fills in the defaults. */
 export function threePhaseSettings(options: ThreePhaseOptions): ThreePhaseSettings {
   const { bound = 10 } = options
-  if (!(bound > 0 && bound < Infinity))
-    throw new RangeError(`bound is ${bound}; it must be a number of ms above 0`)
   return {
     workTimeout: 12 * bound,
     // Longer than a running coordinator can be silent, while it waits for votes and then for acknowledgements.

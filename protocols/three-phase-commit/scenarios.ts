@@ -81,7 +81,6 @@ export const threePhaseCommit = ownScenario({
     servers: {
       count: participants + 1,
       process: servers({ resource: () => new Records(), bound: 10 }),
-      quorum: participants + 1,
     },
     clients: {
       count: clients,

@@ -1,4 +1,4 @@
-import { adaptable, type Env, type NodeId, type Process, type ProcessFactory } from 'seedbed'
+import type { Env, NodeId, Process, ProcessFactory } from 'seedbed'
 import {
   type Branch,
   type BranchWork,
@@ -15,6 +15,7 @@ import {
   TwoPhaseCoordinator,
   TwoPhaseParticipant,
 } from 'seedbed/protocols/two-phase-commit'
+import { allServers, readyFactory } from '../common/ready-factory.js'
 import {
   roundTrip,
   type State,
@@ -25,6 +26,7 @@ import {
   type ThreePhaseOptions,
   type ThreePhaseSettings,
   threePhaseSettings,
+  THREE_PHASE_RULES,
 } from './messages.js'
 
 /**
@@ -294,7 +296,7 @@ export interface ThreePhaseClasses {
 /**
  * Makes the servers of three-phase commit: the first node coordinates, all others are participants.
  *
- * @throws RangeError when the options make no sense
+ * @throws InputError for invalid options
  *
  * @example
  * ```ts
@@ -304,7 +306,7 @@ export interface ThreePhaseClasses {
  * ```
  * @public
  */
-export const threePhaseCommit = adaptable(
+export const threePhaseCommit = readyFactory(
   'threePhaseCommit',
   (options: ThreePhaseOptions, classes: ThreePhaseClasses = {}): ProcessFactory => {
     const settings = threePhaseSettings(options)
@@ -312,5 +314,10 @@ export const threePhaseCommit = adaptable(
     return (env: Env<ThreePhaseMessage>): Process =>
       env.id === env.nodes('server')[0] ? new coordinator(env, settings) : new participant(env, settings)
   },
-  { usual: { resource: () => new Records() }, classes: ['coordinator', 'participant'] },
+  {
+    options: THREE_PHASE_RULES,
+    quorum: allServers,
+    usual: { resource: () => new Records() },
+    classes: ['coordinator', 'participant'],
+  },
 )

@@ -1,9 +1,4 @@
-import {
-  checkWholeNumber,
-  type ClientReply,
-  type ClientRequest,
-  type NotLeader,
-} from 'seedbed/protocols/replicated-log'
+import type { ClientReply, ClientRequest, NotLeader } from 'seedbed/protocols/replicated-log'
 import type { Numbered, OnChannel } from './channel.js'
 import type { Transaction, ZabSnapshot, Zxid } from './history.js'
 import type { StateMachine } from 'seedbed/protocols/state-machines'
@@ -161,9 +156,9 @@ export interface ZabOptions {
 /** Options with every default filled in. @internal */
 export type ZabSettings = Required<ZabOptions>
 
-/** Fills in the defaults. @throws RangeError when an option makes no sense. */
+/** Fills in the defaults. */
 export function zabSettings(options: ZabOptions): ZabSettings {
-  const filled: ZabSettings = {
+  return {
     tickTime: 100,
     initLimit: 5,
     syncLimit: 3,
@@ -172,18 +167,6 @@ export function zabSettings(options: ZabOptions): ZabSettings {
     receiveWindow: 1_000,
     ...options,
   }
-  checkTime('tickTime', filled.tickTime)
-  checkTime('finalizeWait', filled.finalizeWait)
-  checkWholeNumber('initLimit', filled.initLimit, 1)
-  checkWholeNumber('syncLimit', filled.syncLimit, 1)
-  checkWholeNumber('snapshotThreshold', filled.snapshotThreshold, 0)
-  checkWholeNumber('receiveWindow', filled.receiveWindow, 0)
-  return filled
-}
-
-function checkTime(name: string, value: number): void {
-  if (!(value > 0 && value < Infinity))
-    throw new RangeError(`${name} is ${value}; it must be a number of ms above 0`)
 }
 
 /** Timeouts near the latency of a network: leaders change often, and must synchronise different histories. @internal */

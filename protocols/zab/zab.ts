@@ -1,6 +1,9 @@
-import { adaptable, type Env, type NodeId, type Process, type Makes, type ProcessFactory } from 'seedbed'
+import type { Env, NodeId, Process, Makes, ProcessFactory } from 'seedbed'
 import { redirect, type ClientRequest, type Session } from 'seedbed/protocols/replicated-log'
 import { kv } from 'seedbed/protocols/state-machines'
+import { LOG_SERVER_RULES } from '../common/consensus-rules.js'
+import { readyFactory } from '../common/ready-factory.js'
+import { ZAB_RULES } from '../common/zab-rules.js'
 import type { Numbered } from './channel.js'
 import { Leader } from './leader.js'
 import {
@@ -148,7 +151,7 @@ export type ZabClass = new (env: Env<ZabMessage>, settings: ZabSettings) => Zab
  * Makes ZAB servers. Their clients are those of every replicated log: `logClient`.
  *
  * @param server - a subclass of `Zab`, to change a rule
- * @throws RangeError when the options make no sense
+ * @throws InputError for invalid options
  *
  * @example
  * ```ts
@@ -159,11 +162,11 @@ export type ZabClass = new (env: Env<ZabMessage>, settings: ZabSettings) => Zab
  * ```
  * @public
  */
-export const zab = adaptable(
+export const zab = readyFactory(
   'zab',
   (options: ZabOptions, server: ZabClass = Zab): ProcessFactory<ZabMessage> & Makes<Zab> => {
     const filled = zabSettings(options)
     return (env: Env<ZabMessage>) => new server(env, filled)
   },
-  { usual: { stateMachine: kv } },
+  { options: { stateMachine: LOG_SERVER_RULES.stateMachine, ...ZAB_RULES }, usual: { stateMachine: kv } },
 )

@@ -1,9 +1,12 @@
-import { adaptable, CallTimeoutError, type ClientEnv, type NodeId, type ProcessFactory } from 'seedbed'
+import { CallTimeoutError, type ClientEnv, type NodeId, type ProcessFactory } from 'seedbed'
 import type { StorageAnswer, StorageRequest } from 'seedbed/protocols/locks'
+import * as rule from '../common/option-rules.js'
+import { readyFactory } from '../common/ready-factory.js'
+import { checkOperation } from '../common/operations.js'
 import type { ConnectionMessage } from './messages.js'
 import { Lock } from './recipes.js'
 import { isError, ZooKeeperError } from './operations.js'
-import { ZooKeeperProcess, type ZooKeeperClientOptions } from './zookeeper-process.js'
+import { ZooKeeperProcess, type ZooKeeperClientOptions, CLIENT_RULES } from './zookeeper-process.js'
 
 /** Options of `zookeeperLock`. @internal */
 export interface ZooKeeperLockOptions extends ZooKeeperClientOptions {
@@ -46,8 +49,9 @@ export class ZooKeeperLock extends ZooKeeperProcess<LockOperation> {
     return held?.session === zookeeper?.session && zookeeper.state !== 'expired' ? held : null
   }
 
-  protected override async perform({ f }: LockOperation): Promise<unknown> {
-    switch (f) {
+  protected override async perform(operation: LockOperation): Promise<unknown> {
+    checkOperation('zookeeperLock', operation, ['acquire', 'write', 'release', 'use'])
+    switch (operation.f) {
       case 'acquire':
         return this.acquire()
       case 'write':
@@ -119,7 +123,7 @@ export class ZooKeeperLock extends ZooKeeperProcess<LockOperation> {
  * ```
  * @internal
  */
-export const zookeeperLock = adaptable(
+export const zookeeperLock = readyFactory(
   'zookeeperLock',
   (
     options: ZooKeeperLockOptions,
@@ -127,5 +131,8 @@ export const zookeeperLock = adaptable(
   ): ProcessFactory<ConnectionMessage> =>
     (env: ClientEnv) =>
       new client(env, options, lock),
-  { classes: ['client', 'lock'] },
+  {
+    options: { ...CLIENT_RULES, storage: rule.required(rule.strict(rule.string)) },
+    classes: ['client', 'lock'],
+  },
 )

@@ -1,5 +1,8 @@
 import { checkWholeNumber } from 'seedbed/protocols/replicated-log'
 import { type ZabOptions, type ZabSettings } from 'seedbed/protocols/zab'
+import * as rule from '../common/option-rules.js'
+import { finiteInteger } from '../common/number-limits.js'
+import { ZAB_RULES } from '../common/zab-rules.js'
 import { DataTree } from './data-tree.js'
 
 /**
@@ -16,6 +19,13 @@ export interface ZooKeeperOptions extends Omit<ZabOptions, 'stateMachine'> {
   readonly ensemble?: number
 }
 
+export const ZOOKEEPER_RULES: rule.OptionRules<ZooKeeperOptions> = {
+  ...ZAB_RULES,
+  minSessionTicks: finiteInteger(1),
+  maxSessionTicks: finiteInteger(1),
+  ensemble: finiteInteger(1),
+}
+
 /** Options with every default filled in. @internal */
 export interface ZooKeeperSettings extends ZabSettings {
   readonly minSessionTicks: number
@@ -23,7 +33,7 @@ export interface ZooKeeperSettings extends ZabSettings {
   readonly ensemble?: number
 }
 
-/** Fills in the defaults of what ZAB does not know. @throws RangeError when an option makes no sense. */
+/** Fills in the defaults of what ZAB does not know. @throws RangeError if options contradict each other. */
 export function sessionSettings(
   options: ZooKeeperOptions,
 ): ZabOptions & Pick<ZooKeeperSettings, SessionOption> {
@@ -35,10 +45,7 @@ export function sessionSettings(
     maxSessionTicks: 20,
     ...options,
   }
-  const { minSessionTicks, maxSessionTicks, ensemble } = filled
-  checkWholeNumber('minSessionTicks', minSessionTicks, 1)
-  checkWholeNumber('maxSessionTicks', maxSessionTicks, minSessionTicks)
-  if (ensemble !== undefined) checkWholeNumber('ensemble', ensemble, 1)
+  checkWholeNumber('maxSessionTicks', filled.maxSessionTicks, filled.minSessionTicks)
   return { ...filled, stateMachine: () => new DataTree() }
 }
 

@@ -1,9 +1,12 @@
-import { adaptable, type ClientEnv, type ProcessFactory } from 'seedbed'
+import type { ClientEnv, ProcessFactory } from 'seedbed'
 import type { Json, KvCommand } from 'seedbed/protocols/state-machines'
+import * as rule from '../common/option-rules.js'
+import { readyFactory } from '../common/ready-factory.js'
+import { unsupportedOperation } from '../common/operations.js'
 import type { ConnectionMessage } from './messages.js'
 import { Membership } from './recipes.js'
 import { isError, ZooKeeperError, type ZooKeeperErrorCode } from './operations.js'
-import { ZooKeeperProcess, type ZooKeeperClientOptions } from './zookeeper-process.js'
+import { ZooKeeperProcess, type ZooKeeperClientOptions, CLIENT_RULES } from './zookeeper-process.js'
 
 /** Options of `zookeeperStore`. @public */
 export interface ZooKeeperStoreOptions extends ZooKeeperClientOptions {
@@ -54,8 +57,8 @@ export class ZooKeeperStore extends ZooKeeperProcess<KvCommand> {
   }
 
   private carryOut(command: KvCommand): Promise<unknown> {
-    const path = `/${command.key}`
-    switch (command.f) {
+    const path = `/${command?.key}`
+    switch (command?.f) {
       case 'get':
         return this.get(path)
       case 'put':
@@ -63,7 +66,11 @@ export class ZooKeeperStore extends ZooKeeperProcess<KvCommand> {
       case 'cas':
         return this.compareAndSet(path, command.from, command.to)
       default:
-        throw new TypeError(`this store has no operation ${command.f}; use get, put or cas`)
+        throw unsupportedOperation(
+          'zookeeperStore',
+          command,
+          "{ f: 'get', key }, { f: 'put', key, value }, { f: 'cas', key, from, to }",
+        )
     }
   }
 
@@ -133,7 +140,7 @@ export class ZooKeeperStore extends ZooKeeperProcess<KvCommand> {
  * ```
  * @public
  */
-export const zookeeperStore = adaptable(
+export const zookeeperStore = readyFactory(
   'zookeeperStore',
   (
     options: ZooKeeperStoreOptions = {},
@@ -144,5 +151,8 @@ export const zookeeperStore = adaptable(
   ): ProcessFactory<ConnectionMessage> =>
     (env: ClientEnv) =>
       new client(env, options, membership),
-  { classes: ['client', 'membership'] },
+  {
+    options: { ...CLIENT_RULES, sync: rule.boolean, watch: rule.boolean, member: rule.boolean },
+    classes: ['client', 'membership'],
+  },
 )

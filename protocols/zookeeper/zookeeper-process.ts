@@ -1,4 +1,5 @@
 import type { ClientEnv, ClientProcess, NodeId } from 'seedbed'
+import * as rule from '../common/option-rules.js'
 import type { ConnectionMessage } from './messages.js'
 import { ZooKeeper } from './zookeeper-client.js'
 import { ZooKeeperError } from './operations.js'
@@ -16,6 +17,15 @@ export interface ZooKeeperClientOptions {
    * servers may keep the old session longer. Default: false, as in ZooKeeper, where only a server can end a session.
    */
   readonly givesUp?: boolean
+}
+
+export const CLIENT_RULES: rule.OptionRules<ZooKeeperClientOptions> = {
+  timeout: rule.milliseconds,
+  connectsTo: {
+    expected: 'a non-empty array of servers',
+    accepts: (value) => Array.isArray(value) && value.length > 0,
+  },
+  givesUp: rule.boolean,
 }
 
 /** A client of a scenario. It carries out one operation at a time, and opens a new session when the old one has ended. @public */

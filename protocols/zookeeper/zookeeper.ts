@@ -1,14 +1,15 @@
 import { zab, type ZabClass } from 'seedbed/protocols/zab'
-import { adaptable, type ProcessFactory } from 'seedbed'
+import type { ProcessFactory } from 'seedbed'
+import { readyFactory } from '../common/ready-factory.js'
 import type { ZooKeeperMessage } from './messages.js'
 import { ZooKeeperServer } from './zookeeper-server.js'
-import { type ZooKeeperOptions, sessionSettings } from './options.js'
+import { type ZooKeeperOptions, sessionSettings, ZOOKEEPER_RULES } from './options.js'
 
 /**
  * Creates ZooKeeper servers.
  *
  * @param server - a subclass of `ZooKeeperServer` with a changed rule
- * @throws RangeError when an option is invalid
+ * @throws InputError for invalid options
  *
  * @example
  * ```ts
@@ -18,10 +19,11 @@ import { type ZooKeeperOptions, sessionSettings } from './options.js'
  * ```
  * @public
  */
-export const zookeeper = adaptable(
+export const zookeeper = readyFactory(
   'zookeeper',
   (
     options: ZooKeeperOptions = {},
     server: typeof ZooKeeperServer = ZooKeeperServer,
   ): ProcessFactory<ZooKeeperMessage> => zab(sessionSettings(options), server as unknown as ZabClass),
+  { options: ZOOKEEPER_RULES },
 )

@@ -171,6 +171,8 @@ describe('a register through majorities', () => {
   })
 
   it('rejects an invalid time', () => {
-    expect(() => abdRegister({ resend: 0 })).toThrow('resend is 0; it must be a time in ms above 0')
+    expect(() => abdRegister({ resend: 0 })).toThrow(
+      'resend must be a positive, finite number of milliseconds',
+    )
   })
 })

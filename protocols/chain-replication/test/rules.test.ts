@@ -224,7 +224,7 @@ describe('what is not claimed', () => {
 describe('options of chainReplication', () => {
   it.each([
     [{ lease: 300 }, /ping is 25 ms, lease 300 ms and silence 200 ms; each must be above the one before/],
-    [{ reads: 'head' as never }, /reads is "head"; it must be one of tail, anywhere/],
+    [{ reads: 'head' as never }, /reads must be one of "tail", "anywhere"/],
     [{ logLength: 0 }, /logLength/],
   ])('%o are refused', (options, message) => {
     expect(() => chainReplication({ stateMachine: kv, ...options })).toThrow(message)

@@ -90,8 +90,8 @@ describe('a server that restarts', () => {
 
 describe('options', () => {
   it.each([
-    [{ bound: -1 }, 'bound is -1; it must be 0 ms or more'],
-    [{ wait: 'no' as never }, 'wait is "no"; it must be true or false'],
+    [{ bound: -1 }, 'bound must be a non-negative, finite number of milliseconds'],
+    [{ wait: 'no' as never }, 'wait must be true or false'],
   ])('%j is refused', (options, message) => {
     expect(() => commitWait(options)).toThrow(message)
   })

@@ -125,6 +125,6 @@ describe('wound-wait', () => {
 
 it('a patience of 0 ms is rejected', () => {
   expect(() => commitWaitTransactions({ patience: 0 })).toThrow(
-    'patience is 0; it must be a number of ms above 0',
+    'patience must be a positive, finite number of milliseconds',
   )
 })

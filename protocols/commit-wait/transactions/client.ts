@@ -1,10 +1,13 @@
-import { adaptable, type ClientEnv, type ClientFactory, type ClientProcess, type NodeId } from 'seedbed'
+import type { ClientEnv, ClientFactory, ClientProcess, NodeId } from 'seedbed'
 import { ask } from 'seedbed/protocols/service'
 import type { Json } from 'seedbed/protocols/state-machines'
 import { PATIENCE, serverOf } from '../client.js'
 import type { SnapshotRead } from '../messages.js'
 import type { CommitTimestamp, Locked, TransactionBranch, TransactionRequest, Writes } from './messages.js'
 import type { AccountOperation } from 'seedbed/protocols/shards'
+import * as rule from '../../common/option-rules.js'
+import { readyFactory } from '../../common/ready-factory.js'
+import { unsupportedOperation } from '../../common/operations.js'
 
 /** How long it repeats a transaction that is aborted, ms. */
 const RETRY_FOR = 1_500
@@ -165,6 +168,17 @@ export class TimestampAccountsClient implements ClientProcess<never, AccountOper
   }
 
   invoke(operation: AccountOperation, id: number): Promise<void> {
+    const { accounts, from, to, amount } = Object(operation) as Record<string, unknown>
+    const isComplete =
+      operation?.f === 'read'
+        ? Array.isArray(accounts)
+        : typeof from === 'string' && typeof to === 'string' && typeof amount === 'number'
+    if (!isComplete)
+      throw unsupportedOperation(
+        'timestampAccountsClient',
+        operation,
+        "{ f: 'read', accounts }, { f: 'transfer', from, to, amount }",
+      )
     return operation.f === 'read' ? this.audit(operation.accounts) : this.transfer(operation, id)
   }
 
@@ -175,7 +189,8 @@ export class TimestampAccountsClient implements ClientProcess<never, AccountOper
     const end = await this.transactions.readWrite(`${this.env.id}.${id}`, [from, to], (values) => {
       const balances = this.balances(values)
       if (balances[from] < amount) return undefined
-      return { [from]: balances[from] - amount, [to]: balances[to] + amount }
+      const debited = { ...balances, [from]: balances[from] - amount }
+      return { [from]: debited[from], [to]: debited[to] + amount }
     })
     if (end === 'unknown') this.env.info('the transaction was not answered')
     else if (end === 'aborted') this.env.fail('aborted')
@@ -204,7 +219,7 @@ export class TimestampAccountsClient implements ClientProcess<never, AccountOper
  * ```
  * @internal
  */
-export const timestampAccountsClient = adaptable(
+export const timestampAccountsClient = readyFactory(
   'timestampAccountsClient',
   (
     { opening }: { readonly opening: number },
@@ -212,4 +227,5 @@ export const timestampAccountsClient = adaptable(
   ): ClientFactory<never> => {
     return (env: ClientEnv) => new client(env, opening)
   },
+  { options: { opening: rule.required(rule.number) } },
 )

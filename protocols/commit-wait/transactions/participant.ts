@@ -13,7 +13,14 @@ import type {
 import { WriteAheadLog } from 'seedbed/protocols/atomic-commit'
 import { ask } from 'seedbed/protocols/service'
 import type { Json } from 'seedbed/protocols/state-machines'
-import { type CommitWaitOptions, commitWaitSettings, TimestampServer } from '../timestamp-server.js'
+import {
+  type CommitWaitOptions,
+  commitWaitSettings,
+  TimestampServer,
+  COMMIT_WAIT_RULES,
+} from '../timestamp-server.js'
+import * as rule from '../../common/option-rules.js'
+import { positiveTime } from '../../common/number-limits.js'
 import { WoundWaitLocks } from './wound-wait-locks.js'
 
 /** Options of `commitWaitTransactions`. Times in ms. @public */
@@ -26,16 +33,19 @@ export interface CommitWaitTransactionsOptions extends CommitWaitOptions {
   readonly inquiry?: number
 }
 
+export const TRANSACTIONS_RULES: rule.OptionRules<CommitWaitTransactionsOptions> = {
+  ...COMMIT_WAIT_RULES,
+  abandonAfter: positiveTime,
+  patience: positiveTime,
+  inquiry: positiveTime,
+}
+
 /** Options with every default filled in. @internal */
 export type CommitWaitTransactionsSettings = Required<CommitWaitTransactionsOptions>
 
-/** Fills in the defaults. @throws RangeError when an option makes no sense. */
+/** Fills in the defaults. */
 export function transactionsSettings(options: CommitWaitTransactionsOptions): CommitWaitTransactionsSettings {
-  const filled = { abandonAfter: 300, patience: 120, inquiry: 150, ...options }
-  for (const name of ['abandonAfter', 'patience', 'inquiry'] as const)
-    if (!(filled[name] > 0 && filled[name] < Infinity))
-      throw new RangeError(`${name} is ${filled[name]}; it must be a number of ms above 0`)
-  return { ...filled, ...commitWaitSettings(options) }
+  return { abandonAfter: 300, patience: 120, inquiry: 150, ...commitWaitSettings(options) }
 }
 
 /** The promise of a participant to follow the decision of its coordinator. @internal */

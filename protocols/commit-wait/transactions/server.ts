@@ -1,11 +1,13 @@
-import { adaptable, type Env, type NodeId, type ProcessFactory } from 'seedbed'
+import type { Env, NodeId, ProcessFactory } from 'seedbed'
 import { ask } from 'seedbed/protocols/service'
+import { allServers, readyFactory } from '../../common/ready-factory.js'
 import {
   type CommittedRecord,
   type CommitWaitTransactionsOptions,
   TimestampParticipant,
   type TransactionRecord,
   transactionsSettings,
+  TRANSACTIONS_RULES,
 } from './participant.js'
 import type { CommitTimestamp, CoordinateRequest, TransactionBranch, TransactionRequest } from './messages.js'
 
@@ -116,7 +118,7 @@ export class TimestampCoordinator extends TimestampParticipant {
 /**
  * Makes servers for transactions over several keys and servers.
  *
- * @throws RangeError when the options make no sense
+ * @throws InputError for invalid options
  *
  * @example
  * ```ts
@@ -125,7 +127,7 @@ export class TimestampCoordinator extends TimestampParticipant {
  * ```
  * @public
  */
-export const commitWaitTransactions = adaptable(
+export const commitWaitTransactions = readyFactory(
   'commitWaitTransactions',
   (
     options: CommitWaitTransactionsOptions = {},
@@ -134,4 +136,5 @@ export const commitWaitTransactions = adaptable(
     const settings = transactionsSettings(options)
     return (env: Env) => new server(env, settings)
   },
+  { options: TRANSACTIONS_RULES, quorum: allServers },
 )

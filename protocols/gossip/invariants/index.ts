@@ -10,6 +10,7 @@ import {
 } from './broadcast.js'
 import { checkList } from '../../common/kinds.js'
 import { byOptionsOfServers } from '../../common/options-of-servers.js'
+import { requireAntiEntropy } from '../../common/anti-entropy-limit.js'
 
 export {
   addsWin,
@@ -29,7 +30,8 @@ export {
 export const gossipInvariants: readonly Check[] = checkList([
   ...byOptionsOfServers({ interest: 2 }, ({ interest }) => [rumoursAreToldOn(interest)]),
   comparisonsComplete,
-  eventualDelivery,
+  // Partners are random, so a server may be missed for several rounds.
+  requireAntiEntropy(eventualDelivery, () => 10),
 ])
 
 /** The checks of causal broadcast. @public */

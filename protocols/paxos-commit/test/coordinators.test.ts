@@ -23,7 +23,9 @@ describe('Paxos Commit with several acceptors that answer clients', () => {
 
   it.each([0, 4, 1.5])('has from 1 to all of them, not %d', (coordinators) => {
     expect(() => servers({ resource, coordinators })).toThrow(
-      `coordinators is ${coordinators}; it must be a whole number from 1 to 3, the number of acceptors`,
+      coordinators === 4
+        ? 'from 1 to 3, the number of acceptors'
+        : 'coordinators must be an integer of at least 1',
     )
   })
 

@@ -168,8 +168,8 @@ describe('without the view service', () => {
 describe('options of primaryBackup', () => {
   it.each([
     [{ ping: 200 }, /ping is 200 ms and silence 150 ms; ping must be above 0 and below silence/],
-    [{ replication: 'sync' as never }, /replication is "sync"; it must be one of synchronous, /],
-    [{ failover: 'manual' as never }, /failover is "manual"; it must be one of automatic, operator/],
+    [{ replication: 'sync' as never }, /replication must be one of "synchronous", /],
+    [{ failover: 'manual' as never }, /failover must be one of "automatic", "operator"/],
     [{ logLength: 0 }, /logLength/],
   ])('%o are refused', (options, message) => {
     expect(() => primaryBackup({ stateMachine: kv, ...options })).toThrow(message)

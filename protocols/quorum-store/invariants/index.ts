@@ -9,6 +9,7 @@ import {
   tombstonesArePurged,
 } from './convergence.js'
 import { checkList, guarantee } from '../../common/kinds.js'
+import { requireAntiEntropy } from '../../common/anti-entropy-limit.js'
 
 /** Checks that a quorum read shows the record of an earlier read or a newer one. This needs repair before the answer. @internal */
 export const readsNeverGoBack: Check = guarantee(neverOlder('reads-never-go-back', (f) => f === 'get'))
@@ -44,7 +45,7 @@ export const eventualInvariants: readonly Check[] = checkList([
   quorumWritesSurvive,
   quorumRequestsAsAsked,
   exchangesGoBothWays,
-  replicasConverge,
+  requireAntiEntropy(replicasConverge, (count) => 2 * (count - 1)),
   replicasKeepComparing,
 ])
 

@@ -204,9 +204,9 @@ describe('a leader', () => {
 
 it('options that make no sense are refused', () => {
   expect(() => zab({ stateMachine: kv, tickTime: 0 })).toThrow(
-    'tickTime is 0; it must be a number of ms above 0',
+    'tickTime must be a positive, finite number of milliseconds',
   )
   expect(() => zab({ stateMachine: kv, syncLimit: 0.5 })).toThrow(
-    'syncLimit is 0.5; it must be a whole number',
+    'syncLimit must be an integer of at least 1',
   )
 })

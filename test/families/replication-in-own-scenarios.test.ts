@@ -1,0 +1,141 @@
+import { afterEach, describe, expect, it, vi } from 'vitest'
+import { at, InputError, type ProcessFactory, run, scenario, type ScenarioOptions, workloadOf } from 'seedbed'
+import { BlockClient, HotStuff, hotStuff, hotStuffInvariants, tendermint } from 'seedbed/protocols/byzantine'
+import {
+  commitWait,
+  CommitWaitClient,
+  commitWaitTransactions,
+  timestampAccountsClient,
+} from 'seedbed/protocols/commit-wait'
+import { detectorServer, Swim } from 'seedbed/protocols/failure-detection'
+import {
+  account,
+  CausalBroadcast,
+  causalBroadcast,
+  gossipClient,
+  gossipInvariants,
+  replicas,
+  shoppingList,
+} from 'seedbed/protocols/gossip'
+import {
+  cartClient,
+  eventualInvariants,
+  quorumClient,
+  quorumStore,
+  siblingsStore,
+} from 'seedbed/protocols/quorum-store'
+import { driver, replicaSet } from 'seedbed/protocols/replica-set'
+import { getStatedQuorum } from '../../src/runs/scenario/factory-traits.js'
+
+type Client = NonNullable<ScenarioOptions['clients']>['process']
+
+function runOperations(
+  server: ProcessFactory,
+  client: Client,
+  inputs: readonly unknown[],
+  more: Partial<ScenarioOptions> = {},
+) {
+  const workload = {
+    draw: () => inputs.map((input) => ({ at: 10, input })),
+    probe: () => ({ f: 'get', key: 'other' }),
+  }
+  const parts = {
+    servers: { count: 3, process: server, quorum: 3 },
+    clients: { count: 1, process: client, workload },
+  }
+  return run(scenario({ name: 'own', ...parts, duration: 500, checks: [], defaultChecks: false, ...more }), {
+    seed: 1,
+  })
+}
+
+afterEach(() => void vi.restoreAllMocks())
+
+it.each([
+  ['Tendermint', 5, 7, tendermint()],
+  ['HotStuff with a Byzantine server', 6, 7, hotStuff({ byzantine: { n1: HotStuff } })],
+  ['commit wait', 3, 3, commitWait()],
+  ['a quorum store', 6, 7, quorumStore()],
+  ['a quorum store that writes to all replicas', 7, 7, quorumStore({ w: 3 })],
+  ['a sloppy quorum store', 4, 7, quorumStore({ sloppy: true })],
+])('%s needs %d of %d servers', (_name, quorum, count, process) => {
+  expect(getStatedQuorum({ count, process })).toBe(quorum)
+})
+
+it('detectorServer validates the options of a ready detector at the call', () => {
+  const warn = vi.spyOn(console, 'warn').mockImplementation(() => {})
+  expect(() => detectorServer({ probeInterval: 100 }, Swim)).toThrow(InputError)
+  detectorServer({ probeIntervall: 100 } as object, Swim)
+  expect(warn.mock.calls).toEqual([[expect.stringContaining('"probeInterval"')]])
+})
+
+describe('operations', () => {
+  it.each<[unknown, ProcessFactory, Client]>([
+    [{ f: 'deposit', value: 1 }, replicas({ type: account }), gossipClient()],
+    [{ f: 'delete', key: 'milk' }, replicas({ type: shoppingList }), gossipClient()],
+    [{ f: 'remove', value: 'milk' }, siblingsStore(), cartClient()],
+    [{ f: 'write', key: 'k', value: 1 }, quorumStore(), quorumClient()],
+    [{ f: 'increment', key: 'k' }, commitWait(), CommitWaitClient],
+    [{ f: 'delete', key: 'k', w: 1 }, replicaSet(), driver()],
+    [{ f: 'put', key: 'k', value: 1 }, replicaSet(), driver()],
+  ])('%j is an input error', async (input, server, client) => {
+    await expect(runOperations(server, client, [input])).rejects.toThrow(/cannot carry out the operation/)
+  })
+
+  it('a type that is derived from account may add one', async () => {
+    const type: typeof account = {
+      ...account,
+      update: (copy, _request, site) => account.update(copy, { f: 'add', value: 7 }, site),
+    }
+    const { history } = await runOperations(replicas({ type }), gossipClient(), [{ f: 'bonus', value: 0 }])
+    expect(history[0].output).toBe(7)
+  })
+
+  it('a transfer within one account keeps its balance', async () => {
+    const { history } = await runOperations(
+      commitWaitTransactions(),
+      timestampAccountsClient({ opening: 10 }),
+      [
+        { f: 'transfer', from: 'a', to: 'a', amount: 3 },
+        { f: 'read', accounts: ['a'] },
+      ],
+    )
+    expect(history.map(({ output }) => output)).toEqual([true, { a: 10 }])
+  })
+})
+
+describe('checks read the options of the servers', () => {
+  it('for the leaders and timeouts of HotStuff', async () => {
+    const process = hotStuff({ timeout: 80, leaders: ['n1', 'n3', 'n3'], emptyBlocks: false })
+    const { violations } = await runOperations(process, BlockClient, ['a', 'b'], {
+      servers: { count: 4, process },
+      faults: [at(20).crash('n3').lasting(300)],
+      checks: hotStuffInvariants(),
+      conformance: true,
+    })
+    expect(violations).toEqual([])
+  })
+
+  class Deaf extends CausalBroadcast {
+    protected override learn(): boolean {
+      return false
+    }
+  }
+
+  it.each([
+    ['undecided', causalBroadcast({ rumours: 60_000, antiEntropy: 60_000 })],
+    ['pass', causalBroadcast({ antiEntropy: 60_000, interest: 20 })],
+    ['fail', causalBroadcast({ antiEntropy: 1_000 }, Deaf)],
+  ])('for the convergence of gossip: %s', async (verdict, server) => {
+    const workload = workloadOf(({ n }) => ({ f: 'broadcast', text: `${n}` }), { requests: 1 })
+    const more = { checks: gossipInvariants, clients: { count: 1, process: gossipClient(), workload } }
+    expect((await runOperations(server, gossipClient(), [], more)).verdict).toBe(verdict)
+  })
+
+  it('for a quorum store without anti-entropy', async () => {
+    const server = quorumStore({ antiEntropy: 0, contact: 'quorum' })
+    const { verdict } = await runOperations(server, quorumClient(), [{ f: 'put', key: 'k', value: 1 }], {
+      checks: eventualInvariants,
+    })
+    expect(verdict).toBe('undecided')
+  })
+})
