@@ -1,8 +1,6 @@
 import { RemoteError } from 'seedbed'
 import { unsupportedOperation } from './operations.js'
-
-/** The words with which a ready server or state machine rejects an unknown command. The names of its commands follow. */
-export const UNKNOWN_COMMAND = 'expected a command whose field f is one of '
+import { UNKNOWN_COMMAND } from './invalid-requests.js'
 
 /**
  * Rejects an operation that the server does not know. A client cannot check this earlier, because a subclass of the server may add operations.

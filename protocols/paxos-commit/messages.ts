@@ -11,7 +11,7 @@ import type { Ballot } from 'seedbed/protocols/paxos'
 import type { Json } from 'seedbed/protocols/state-machines'
 import * as rule from '../common/option-rules.js'
 import { positiveTime, finiteInteger } from '../common/number-limits.js'
-import { creatorOf } from '../common/consensus-rules.js'
+import { creatorOf, intervalRange } from '../common/consensus-rules.js'
 
 /** The value that is chosen for one participant: its vote, and the result of its work. @internal */
 export interface Choice {
@@ -107,10 +107,7 @@ export const PAXOS_COMMIT_RULES: rule.OptionRules<PaxosCommitOptions> = {
   patience: positiveTime,
   initiator: rule.oneOf('coordinator', 'participant'),
   f: finiteInteger(0),
-  takeover: {
-    ...rule.timeRange,
-    tolerates: (value) => Array.isArray(value) && value.length >= 2 && value.every(positiveTime.tolerates!),
-  },
+  takeover: intervalRange,
   coordinators: finiteInteger(1),
 }
 
@@ -129,15 +126,12 @@ export function paxosCommitSettings(options: PaxosCommitOptions): PaxosCommitSet
     coordinators: 1,
     ...options,
   }
-  const { f, takeover, coordinators } = filled
+  const { f, coordinators } = filled
   const acceptors = 2 * f + 1
   if (coordinators > acceptors)
     throw new RangeError(
       `coordinators is ${coordinators}; it must be a whole number from 1 to ${acceptors}, the number of acceptors`,
     )
-  const [min, max] = takeover
-  if (!(min > 0 && max >= min && max < Infinity))
-    throw new RangeError(`takeover is [${min}, ${max}]; it must be [min, max] in ms with 0 < min <= max`)
   return filled
 }
 

@@ -4,6 +4,7 @@ import type { Json, StateMachine } from 'seedbed/protocols/state-machines'
 import * as rule from '../common/option-rules.js'
 import { positiveTime, finiteInteger } from '../common/number-limits.js'
 import { LOG_SERVER_RULES } from '../common/consensus-rules.js'
+import { applyClientCommand } from '../common/apply-command.js'
 
 /**
  * The primary and the backups, as the view service has decided. A later view has a higher number, its epoch.
@@ -112,7 +113,12 @@ export class AppliedState {
     if (request === null) return
     const { client, serial, command } = request
     const write = !(this.machine.isRead?.(command) ?? false)
-    this.answers.set(client, { serial, result: this.machine.apply(command), index, write })
+    this.answers.set(client, {
+      serial,
+      result: applyClientCommand(this.machine, client, command),
+      index,
+      write,
+    })
   }
 
   snapshot(): Snapshot {

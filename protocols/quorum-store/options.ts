@@ -1,6 +1,6 @@
 import type { RandomStream } from 'seedbed'
 import * as rule from '../common/option-rules.js'
-import { finiteTime, finiteInteger, limited } from '../common/number-limits.js'
+import { finiteTime, finiteInteger, limited, positiveTime } from '../common/number-limits.js'
 
 /**
  * The steps of a request: a write to a replica and its confirmation, a read and its answer (P. Bailis et al., "PBS", 2012, §5.1:
@@ -52,8 +52,6 @@ export interface QuorumStoreOptions {
   readonly virtualNodes?: number
 }
 
-const timeLimit = limited('a positive number of milliseconds', (ms) => ms > 0)
-
 export const QUORUM_STORE_RULES: rule.OptionRules<QuorumStoreOptions> = {
   n: finiteInteger(1),
   r: finiteInteger(1),
@@ -62,8 +60,8 @@ export const QUORUM_STORE_RULES: rule.OptionRules<QuorumStoreOptions> = {
   sloppy: rule.boolean,
   handoff: finiteTime,
   antiEntropy: finiteTime,
-  grace: timeLimit,
-  timeout: timeLimit,
+  grace: limited('a positive number of milliseconds', (ms) => ms > 0),
+  timeout: positiveTime,
   contact: rule.strict(rule.oneOf('all', 'quorum')),
   delay: rule.func,
   outdated: finiteInteger(0),

@@ -2,6 +2,7 @@ import type { Env, NodeId } from 'seedbed'
 import { decodeSnapshot, encodeSnapshot } from 'seedbed/kernel'
 import { Sessions, type LogCommand, type ReplicatedLog, type Session } from 'seedbed/protocols/replicated-log'
 import { asLogged, type Json, type StateMachine } from 'seedbed/protocols/state-machines'
+import { applyClientCommand } from '../common/apply-command.js'
 import { History, type Transaction, type ZabSnapshot, ZabStorage } from './history.js'
 import type { ZabMessage, ZabSettings } from './messages.js'
 
@@ -81,7 +82,10 @@ export abstract class Replica implements ReplicatedLog {
 
   protected apply(command: LogCommand): Session {
     const { client, serial, input } = command
-    const session: Session = { serial, result: asLogged(command, () => this.stateMachine.apply(input)) }
+    const session: Session = {
+      serial,
+      result: asLogged(command, () => applyClientCommand(this.stateMachine, command.client, input)),
+    }
     this.sessions.record(client, session)
     return session
   }

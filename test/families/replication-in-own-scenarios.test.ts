@@ -23,8 +23,13 @@ import {
   quorumClient,
   quorumStore,
   siblingsStore,
+  quorumInvariants,
 } from 'seedbed/protocols/quorum-store'
 import { driver, replicaSet } from 'seedbed/protocols/replica-set'
+import { primaryBackup } from 'seedbed/protocols/primary-backup'
+import { logClient } from 'seedbed/protocols/replicated-log'
+import { kv } from 'seedbed/protocols/state-machines'
+import { zab } from 'seedbed/protocols/zab'
 import { getStatedQuorum } from '../../src/runs/scenario/factory-traits.js'
 
 type Client = NonNullable<ScenarioOptions['clients']>['process']
@@ -43,9 +48,12 @@ function runOperations(
     servers: { count: 3, process: server, quorum: 3 },
     clients: { count: 1, process: client, workload },
   }
-  return run(scenario({ name: 'own', ...parts, duration: 500, checks: [], defaultChecks: false, ...more }), {
-    seed: 1,
-  })
+  return run(
+    scenario({ name: 'own', ...parts, duration: 1_500, checks: [], defaultChecks: false, ...more }),
+    {
+      seed: 1,
+    },
+  )
 }
 
 afterEach(() => void vi.restoreAllMocks())
@@ -74,6 +82,8 @@ describe('operations', () => {
     [{ f: 'delete', key: 'milk' }, replicas({ type: shoppingList }), gossipClient()],
     [{ f: 'remove', value: 'milk' }, siblingsStore(), cartClient()],
     [{ f: 'write', key: 'k', value: 1 }, quorumStore(), quorumClient()],
+    [{ f: 'write' }, primaryBackup({ stateMachine: kv }), logClient()],
+    [{ f: 'read' }, zab({ stateMachine: kv }), logClient()],
     [{ f: 'increment', key: 'k' }, commitWait(), CommitWaitClient],
     [{ f: 'delete', key: 'k', w: 1 }, replicaSet(), driver()],
     [{ f: 'put', key: 'k', value: 1 }, replicaSet(), driver()],
@@ -129,6 +139,25 @@ describe('checks read the options of the servers', () => {
     const workload = workloadOf(({ n }) => ({ f: 'broadcast', text: `${n}` }), { requests: 1 })
     const more = { checks: gossipInvariants, clients: { count: 1, process: gossipClient(), workload } }
     expect((await runOperations(server, gossipClient(), [], more)).verdict).toBe(verdict)
+  })
+
+  it('for a quorum store without hints', async () => {
+    const more = {
+      checks: quorumInvariants,
+      conformance: true,
+      faults: [
+        at(0)
+          .fault('loss', { from: ['server'], to: ['server'], rate: 1 })
+          .lasting(400),
+      ],
+    }
+    const { verdict } = await runOperations(
+      quorumStore({ handoff: 0 }),
+      quorumClient(),
+      [{ f: 'put', key: 'k', value: 1 }],
+      more,
+    )
+    expect(verdict).toBe('pass')
   })
 
   it('for a quorum store without anti-entropy', async () => {

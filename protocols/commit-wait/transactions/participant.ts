@@ -19,7 +19,7 @@ import {
   TimestampServer,
   COMMIT_WAIT_RULES,
 } from '../timestamp-server.js'
-import * as rule from '../../common/option-rules.js'
+import type * as rule from '../../common/option-rules.js'
 import { positiveTime } from '../../common/number-limits.js'
 import { WoundWaitLocks } from './wound-wait-locks.js'
 

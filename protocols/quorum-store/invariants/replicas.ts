@@ -6,6 +6,7 @@ import { isOlder, show } from './requests.js'
 import { MerkleTree } from '../record-store.js'
 import { settles } from 'seedbed/protocols/journal'
 import { nodeOf } from '../../common/nodes.js'
+import { settingOf } from '../../common/setting-of.js'
 
 type Replica = NodeView<QuorumReplica<LwwRegister>>
 type Message = MessageView<ReplicaRequest<LwwRegister> | true>
@@ -258,7 +259,10 @@ export const hintsArrive: Check = {
   fairPhase: 10_000,
   monitor(run) {
     const hints = new Hints(run)
-    const left = settles('hints-arrive', { within: 10_000 }, (nodes) => hints.left(nodes.map(({ id }) => id)))
+    const isOff = (): boolean => run.nodes.some((node) => settingOf(node, 'handoff') === 0)
+    const left = settles('hints-arrive', { within: 10_000 }, (nodes) =>
+      isOff() ? undefined : hints.left(nodes.map(({ id }) => id)),
+    )
     return {
       ...left.monitor(run),
       sent(message: Message) {

@@ -245,10 +245,7 @@ describe('options of quorumStore', () => {
   it.each([
     [{ r: 4 }, 'r is 4; it must be a whole number from 1 to n, which is 3'],
     [{ n: 5, w: 0 }, 'w must be an integer of at least 1'],
-    [
-      { readRepair: 'always' as never },
-      'readRepair is "always"; it must be one of blocking, background, none',
-    ],
+    [{ readRepair: 'always' as never }, 'readRepair must be one of "blocking", "background", "none"'],
     [{ contact: 'some' as never }, 'contact must be one of "all", "quorum"'],
     [{ grace: 0 }, 'grace must be a positive number of milliseconds'],
     [{ handoff: -1 }, 'handoff must be a non-negative, finite number of milliseconds'],
