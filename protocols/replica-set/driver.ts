@@ -1,8 +1,15 @@
 import type { ClientEnv, NodeId, ProcessFactory } from 'seedbed'
 import { countStart } from 'seedbed/protocols/journal'
-import { type ClientAnswer, LogClient, type NumberedRequest } from 'seedbed/protocols/replicated-log'
+import {
+  type ClientAnswer,
+  LogClient,
+  type NumberedRequest,
+  type ClientRequest,
+} from 'seedbed/protocols/replicated-log'
 import type { Json } from 'seedbed/protocols/state-machines'
 import { readyFactory } from '../common/ready-factory.js'
+import { isSimulated } from '../common/invalid-requests.js'
+import { checkServerKnows } from '../common/unknown-command.js'
 import { isBefore, type OpTime, type ReplicaSetAnswer, type ReplicaSetCommand } from './member.js'
 
 /** An operation of an application. @public */
@@ -43,6 +50,11 @@ export class Driver extends LogClient {
     const { value, operationTime } = result as unknown as ReplicaSetAnswer
     if (isBefore(this.operationTime, operationTime)) this.operationTime = operationTime
     super.answered(value, from)
+  }
+
+  protected override refused(reason: string): void {
+    if (isSimulated(this.env)) checkServerKnows('driver', (this.request as ClientRequest).command, reason)
+    super.refused(reason)
   }
 }
 
