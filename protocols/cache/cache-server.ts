@@ -1,8 +1,14 @@
-import { adaptable, type Env, type NodeId, type ProcessFactory } from 'seedbed'
+import type { Env, NodeId, ProcessFactory } from 'seedbed'
 import { remote, Service, type Context } from 'seedbed/protocols/service'
 import type { Json } from 'seedbed/protocols/state-machines'
+import { readyFactory } from '../common/ready-factory.js'
 import type { CacheMessage } from './messages.js'
-import { cacheSettings, type CacheServerOptions, type ReadThroughCacheOptions } from './options.js'
+import {
+  cacheServerRules,
+  cacheSettings,
+  type CacheServerOptions,
+  type ReadThroughCacheOptions,
+} from './options.js'
 import type { OriginStore } from './origin-store.js'
 import { ReadThroughCache, type CacheLoad } from './read-through-cache.js'
 
@@ -54,7 +60,7 @@ export interface CacheServerClasses {
 /**
  * Makes nodes that cache the values of a store.
  *
- * @throws RangeError when the options make no sense
+ * @throws InputError when an option is invalid
  *
  * @example
  * ```ts
@@ -64,7 +70,7 @@ export interface CacheServerClasses {
  * ```
  * @public
  */
-export const cacheServer = adaptable(
+export const cacheServer = readyFactory(
   'cacheServer',
   (
     options: CacheServerOptions = {},
@@ -73,5 +79,5 @@ export const cacheServer = adaptable(
     cacheSettings(options)
     return (env: Env) => new server(env, options, cache)
   },
-  { classes: ['server', 'cache'] },
+  { options: cacheServerRules, classes: ['server', 'cache'] },
 )

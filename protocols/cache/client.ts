@@ -1,6 +1,11 @@
-import { adaptable, type ClientEnv, type ClientFactory, type NodeId } from 'seedbed'
+import type { ClientEnv, ClientFactory, NodeId } from 'seedbed'
 import { remote, ServiceClient, success, type Context, type Result } from 'seedbed/protocols/service'
 import type { KvCommand } from 'seedbed/protocols/state-machines'
+import { unsupportedOperation } from '../common/operations.js'
+import * as rule from '../common/option-rules.js'
+import { readyFactory } from '../common/ready-factory.js'
+import { checkServerKnows } from '../common/unknown-command.js'
+import { isSimulated } from '../common/invalid-requests.js'
 import type { CacheServer } from './cache-server.js'
 import type { OriginStore } from './origin-store.js'
 
@@ -25,7 +30,12 @@ export class CacheClient extends ServiceClient<KvCommand> {
 
   protected async perform(command: KvCommand, context: Context): Promise<Result<unknown>> {
     const { store, timeout } = this.settings
-    if (command.f !== 'get') return remote<OriginStore>(this.env, store, { timeout }).write(command, context)
+    if (command?.f === undefined) throw unsupportedOperation('cacheClient', command, 'those of kvWorkload()')
+    if (command.f !== 'get') {
+      const written = await remote<OriginStore>(this.env, store, { timeout }).write(command, context)
+      if (!written.ok && isSimulated(this.env)) checkServerKnows('cacheClient', command, written.reason)
+      return written
+    }
     const source = remote<CacheServer>(this.env, this.source(), { timeout })
     const read = await source.read({ key: command.key }, context)
     return read.ok ? success(read.value.value) : read
@@ -48,9 +58,10 @@ export class CacheClient extends ServiceClient<KvCommand> {
  * ```
  * @public
  */
-export const cacheClient = adaptable(
+export const cacheClient = readyFactory(
   'cacheClient',
   (options: CacheClientOptions = {}, client: typeof CacheClient = CacheClient): ClientFactory =>
     (env: ClientEnv) =>
       new client(env, { caches: ['cache'], store: 'store', timeout: 250, ...options }),
+  { options: { caches: rule.array, store: rule.string, timeout: rule.milliseconds } },
 )

@@ -2,11 +2,13 @@ import { type Check, sometimes, type Sometimes } from 'seedbed'
 import { PASS } from 'seedbed/check'
 import type { KvCommand } from 'seedbed/protocols/state-machines'
 import type { Operation } from 'seedbed/history'
+import { byOptionsOfServers } from '../common/options-of-servers.js'
 import type { CacheAnswerNote, CacheFillNote, CacheLoadNote, InvalidationNote } from './messages.js'
-import { cacheSettings, type ReadThroughCacheOptions } from './options.js'
+import { type ReadThroughCacheSettings, cacheSettings, type ReadThroughCacheOptions } from './options.js'
 import { checkList, conformance, guarantee } from '../common/kinds.js'
 import { perIncarnation } from '../common/per-incarnation.js'
 import { CLOCK_GRAIN } from '../common/nodes.js'
+import { ReadThroughCache } from './read-through-cache.js'
 
 /**
  * Checks that after an invalidation a cache answers with that version or a newer one, as long as it remembers the invalidation.
@@ -182,18 +184,26 @@ export function readsAreRecent(options: ReadThroughCacheOptions = {}): Check {
 }
 
 /**
- * Returns the checks for a cache with these options, with or without invalidations. `freshAfterInvalidation` also needs
- * `lateFills`.
+ * Returns the conformance rules of a cache, with or without invalidations.
+ *
+ * @param options - the limits to check. Default: the options of the running caches
  * @public
  */
 export function cacheInvariants(options: ReadThroughCacheOptions = {}): readonly Check[] {
-  const settings = cacheSettings(options)
-  return checkList([
+  const make = (settings: ReadThroughCacheSettings): Check[] => [
     oneLoadAtATime,
     failedLoadsSpaced(settings),
     answersWithinTtl(settings),
     ...(settings.jitter > 0 ? [expiriesSpread] : []),
-  ])
+  ]
+  const usual = cacheSettings(options)
+  if (Object.keys(usual).every((name) => name in options)) return checkList(make(usual))
+  return checkList(
+    byOptionsOfServers(usual, make, (server: object) => {
+      const cache = Object.values(server).find((field) => field instanceof ReadThroughCache)
+      return cache && { ...cache['settings'], ...options }
+    }),
+  )
 }
 
 const answered = (name: string, is: (note: CacheAnswerNote) => boolean): Sometimes =>

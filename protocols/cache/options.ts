@@ -1,5 +1,7 @@
 import type { Latency, NodeId } from 'seedbed'
 import { checkWholeNumber } from 'seedbed/protocols/replicated-log'
+import { cacheRules, latency } from '../common/cache-rules.js'
+import * as rule from '../common/option-rules.js'
 import type { Eviction } from './entries.js'
 import { checkWord } from '../common/check-word.js'
 
@@ -44,6 +46,12 @@ export interface CacheServerOptions extends ReadThroughCacheOptions {
   readonly replica?: NodeId
 }
 
+export const cacheServerRules: rule.OptionRules<CacheServerOptions> = {
+  ...cacheRules,
+  store: rule.string,
+  replica: rule.string,
+}
+
 /** Options of `originStore`. @public */
 export interface OriginStoreOptions {
   /** The caches that get an invalidation after each write. Default: none. */
@@ -52,6 +60,12 @@ export interface OriginStoreOptions {
   readonly replicas?: readonly NodeId[]
   /** The duration of a write. Default: from 1 to 5 ms. */
   readonly commitTime?: Latency
+}
+
+export const originStoreRules: rule.OptionRules<OriginStoreOptions> = {
+  caches: rule.array,
+  replicas: rule.array,
+  commitTime: latency,
 }
 
 /** Fills in the defaults. @throws RangeError when an option makes no sense. */

@@ -1,10 +1,11 @@
-import { adaptable, uniform, type Env, type NodeId, type ProcessFactory } from 'seedbed'
+import { uniform, type Env, type NodeId, type ProcessFactory } from 'seedbed'
 import { toMillis } from 'seedbed/kernel'
 import { samplerOf } from 'seedbed/network'
 import { Service } from 'seedbed/protocols/service'
 import { kv, type Json, type KvCommand } from 'seedbed/protocols/state-machines'
+import { readyFactory } from '../common/ready-factory.js'
 import type { CacheMessage, StoreCopy } from './messages.js'
-import type { OriginStoreOptions } from './options.js'
+import { originStoreRules, type OriginStoreOptions } from './options.js'
 import type { Versioned } from './read-through-cache.js'
 
 interface WrittenRecord {
@@ -99,9 +100,10 @@ export class OriginReplica extends Service {
  * ```
  * @public
  */
-export const originStore = adaptable(
+export const originStore = readyFactory(
   'originStore',
   (options: OriginStoreOptions = {}, store: typeof OriginStore = OriginStore): ProcessFactory =>
     (env: Env) =>
       new store(env, { caches: [], replicas: [], commitTime: uniform(1, 5), ...options }),
+  { options: originStoreRules },
 )

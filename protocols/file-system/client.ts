@@ -1,5 +1,7 @@
-import { adaptable, type ClientEnv, type ClientProcess, type NodeId, type ProcessFactory } from 'seedbed'
+import type { ClientEnv, ClientProcess, NodeId, ProcessFactory } from 'seedbed'
 import { ask } from 'seedbed/protocols/service'
+import { unsupportedOperation } from '../common/operations.js'
+import { readyFactory } from '../common/ready-factory.js'
 import type { DataRequest, Written } from './data-node.js'
 import type { FileRecord, NameRequest } from './name-node.js'
 
@@ -32,6 +34,12 @@ export class FileClient implements ClientProcess<never, FileOperation> {
   constructor(protected readonly env: ClientEnv) {}
 
   async invoke(operation: FileOperation): Promise<void> {
+    if (operation?.file === undefined || (operation.f !== 'read' && operation.values === undefined))
+      throw unsupportedOperation(
+        'fileClient',
+        operation,
+        "{ f: 'append', file, values, pause }, { f: 'read', file }",
+      )
     if (operation.f === 'read') return this.read(operation.file)
     const file = await this.open(operation.file)
     const isWritten =
@@ -135,9 +143,10 @@ export class FileClient implements ClientProcess<never, FileOperation> {
 }
 
 /** Creates a client. @public */
-export const fileClient = adaptable(
+export const fileClient = readyFactory(
   'fileClient',
   (_options: object = {}, client: typeof FileClient = FileClient): ProcessFactory<never> =>
     (env: ClientEnv) =>
       new client(env),
+  { options: {} },
 )

@@ -1,6 +1,7 @@
-import { adaptable, type Env, type NodeId, type Process, type ProcessFactory } from 'seedbed'
+import type { Env, NodeId, Process, ProcessFactory } from 'seedbed'
 import { Journal } from 'seedbed/protocols/journal'
 import { ask } from 'seedbed/protocols/service'
+import { readyFactory } from '../common/ready-factory.js'
 
 /** The requests to a data node. Each file has one block. A stamp says to which generation of the block a request belongs. @internal */
 export type DataRequest = { readonly file: string; readonly stamp: number } &
@@ -216,9 +217,10 @@ export class DataNode implements Process<DataRequest> {
 }
 
 /** Creates a data node. @public */
-export const dataNode = adaptable(
+export const dataNode = readyFactory(
   'dataNode',
   (_options: object = {}, node: typeof DataNode = DataNode): ProcessFactory =>
     (env: Env) =>
       new node(env),
+  { options: {} },
 )

@@ -1,6 +1,9 @@
-import { adaptable, type Env, InputError, type NodeId, type Process, type ProcessFactory } from 'seedbed'
+import { type Env, InputError, type NodeId, type Process, type ProcessFactory } from 'seedbed'
 import { Journal } from 'seedbed/protocols/journal'
 import { ask } from 'seedbed/protocols/service'
+import { limited } from '../common/number-limits.js'
+import * as rule from '../common/option-rules.js'
+import { readyFactory } from '../common/ready-factory.js'
 import type { DataRequest, Recovered } from './data-node.js'
 
 /** A file, as the name node knows it. @internal */
@@ -48,6 +51,8 @@ export interface NameNodeOptions {
   /** After this time without a heartbeat, the blocks of a data node are copied. Default: 630,000. */
   readonly deadAfter?: number
 }
+
+const replicaCount = limited('a number of at least 1', (count) => count >= 1)
 
 /** Has the lease while the replicas are made equal. */
 const RECOVERY = 'recovery'
@@ -229,7 +234,7 @@ export class NameNode implements Process {
  * @throws InputError if `minReplication` is not between 1 and `replication`
  * @public
  */
-export const nameNode = adaptable(
+export const nameNode = readyFactory(
   'nameNode',
   (options: NameNodeOptions, node: typeof NameNode = NameNode): ProcessFactory => {
     const { replication = 3, minReplication = Math.min(2, replication) } = options
@@ -241,5 +246,15 @@ export const nameNode = adaptable(
     const times = { softLimit: 60_000, hardLimit: 1_200_000, deadAfter: 630_000 }
     const filled = { ...times, ...options, replication, minReplication }
     return (env: Env) => new node(env, filled)
+  },
+  {
+    options: {
+      dataNodes: rule.required(rule.array),
+      replication: replicaCount,
+      minReplication: replicaCount,
+      softLimit: rule.milliseconds,
+      hardLimit: rule.milliseconds,
+      deadAfter: rule.milliseconds,
+    },
   },
 )

@@ -1,5 +1,7 @@
-import { adaptable, type Env, type Process, type ProcessFactory } from 'seedbed'
+import type { Env, Process, ProcessFactory } from 'seedbed'
 import type { Json } from 'seedbed/protocols/state-machines'
+import * as rule from '../common/option-rules.js'
+import { readyFactory } from '../common/ready-factory.js'
 import type { Fence, StorageAnswer, StorageRequest } from './messages.js'
 
 const FILE = 'storage'
@@ -77,9 +79,10 @@ export class FencedStorage implements Process<StorageRequest> {
  * ```
  * @public
  */
-export const fencedStorage = adaptable(
+export const fencedStorage = readyFactory(
   'fencedStorage',
   (options: FencedStorageOptions = {}, storage: typeof FencedStorage = FencedStorage): ProcessFactory =>
     (env: Env) =>
       new storage(env, { fencing: true, ...options }),
+  { options: { fencing: rule.boolean } },
 )

@@ -1,9 +1,16 @@
-import { adaptable, type Env, type NodeId, type Process, type ProcessFactory } from 'seedbed'
+import type { Env, NodeId, Process, ProcessFactory } from 'seedbed'
 import type { ClientRequest } from 'seedbed/protocols/replicated-log'
 import type { Json, KvCommand } from 'seedbed/protocols/state-machines'
 import { ask } from 'seedbed/protocols/service'
+import { readyFactory } from '../common/ready-factory.js'
 import { LeaseLock } from './lease-lock.js'
-import { type Lease, type LockClientOptions, lockClientSettings, type LockClientSettings } from './lease.js'
+import {
+  lockClientRules,
+  type Lease,
+  type LockClientOptions,
+  lockClientSettings,
+  type LockClientSettings,
+} from './lease.js'
 import { carriedOut } from './lock-client.js'
 import type { StorageAnswer, StorageRequest } from './messages.js'
 
@@ -159,7 +166,7 @@ export class LeaseLeader implements Process<ClientRequest | Leads> {
 /**
  * Creates servers that elect a leader by a lease. Use `logClient` for their clients, as for a replicated log.
  *
- * @throws RangeError when an option is invalid
+ * @throws InputError when an option is invalid
  *
  * @example
  * ```ts
@@ -168,11 +175,11 @@ export class LeaseLeader implements Process<ClientRequest | Leads> {
  * ```
  * @public
  */
-export const leaseLeader = adaptable(
+export const leaseLeader = readyFactory(
   'leaseLeader',
   (options: LockClientOptions, server: typeof LeaseLeader = LeaseLeader): ProcessFactory => {
     const settings = lockClientSettings(options)
     return (env: Env) => new server(env, settings)
   },
-  { usual: { servers: ['lock'], storage: 'storage' } },
+  { options: lockClientRules, usual: { servers: ['lock'], storage: 'storage' } },
 )

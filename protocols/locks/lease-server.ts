@@ -1,4 +1,6 @@
-import { adaptable, type Env, type Process, type ProcessFactory } from 'seedbed'
+import type { Env, Process, ProcessFactory } from 'seedbed'
+import * as rule from '../common/option-rules.js'
+import { readyFactory } from '../common/ready-factory.js'
 import type { LeaseAnswer, LeaseRequest } from './messages.js'
 
 const FILE = 'token'
@@ -106,9 +108,10 @@ export class LeaseServer implements Process<LeaseRequest> {
  * ```
  * @public
  */
-export const leaseServer = adaptable(
+export const leaseServer = readyFactory(
   'leaseServer',
   (options: LeaseServerOptions = {}, server: typeof LeaseServer = LeaseServer): ProcessFactory =>
     (env: Env) =>
       new server(env, { longestTtl: 300, ...options }),
+  { options: { longestTtl: rule.milliseconds } },
 )

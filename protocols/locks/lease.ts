@@ -1,4 +1,6 @@
 import type { ClientEnv, NodeId } from 'seedbed'
+import { belowOne, positiveTime } from '../common/number-limits.js'
+import * as rule from '../common/option-rules.js'
 
 /** A lock that is held for a limited time. @public */
 export interface Lease {
@@ -74,6 +76,19 @@ export interface LockClientOptions {
   readonly drafts?: boolean
 }
 
+export const lockClientRules: rule.OptionRules<LockClientOptions> = {
+  servers: rule.array,
+  storage: rule.string,
+  ttl: positiveTime,
+  clockError: belowOne,
+  lockDelay: rule.milliseconds,
+  timeout: positiveTime,
+  retry: rule.timeRange,
+  patience: rule.milliseconds,
+  work: rule.milliseconds,
+  drafts: rule.boolean,
+}
+
 /** Options with every default filled in. @public */
 export type LockClientSettings = Required<Omit<LockClientOptions, 'servers' | 'storage'>> &
   Pick<LockClientOptions, 'servers' | 'storage'>
@@ -91,10 +106,8 @@ export function lockClientSettings(options: LockClientOptions): LockClientSettin
     drafts: false,
     ...options,
   }
-  const { ttl, clockError, timeout } = filled
-  if (!(clockError >= 0 && clockError < 1))
-    throw new RangeError(`clockError is ${clockError}; it must be at least 0 and less than 1`)
-  if (!(timeout > 0 && 2 * timeout < ttl && ttl < Infinity))
+  const { ttl, timeout } = filled
+  if (2 * timeout >= ttl)
     throw new RangeError(
       `timeout is ${timeout} ms and ttl ${ttl} ms; ttl must be more than twice the timeout, otherwise a lock ends before it can be extended`,
     )

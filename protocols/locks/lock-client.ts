@@ -1,9 +1,12 @@
-import { adaptable, type ClientEnv, type ClientProcess, type NodeId, type ProcessFactory } from 'seedbed'
+import type { ClientEnv, ClientProcess, NodeId, ProcessFactory } from 'seedbed'
 import type { ClientAnswer } from 'seedbed/protocols/replicated-log'
 import { kv, type Json, type KvCommand } from 'seedbed/protocols/state-machines'
 import { ask } from 'seedbed/protocols/service'
+import { checkOperation } from '../common/operations.js'
+import { readyFactory } from '../common/ready-factory.js'
 import { LeaseLock } from './lease-lock.js'
 import {
+  lockClientRules,
   type Lease,
   type LockClientOptions,
   lockClientSettings,
@@ -43,6 +46,9 @@ export class LockClient implements ClientProcess<ClientAnswer, KvCommand> {
   }
 
   async invoke(command: KvCommand, id: number): Promise<void> {
+    // A subclass may add operations in `workOn`.
+    if (this.workOn === LockClient.prototype.workOn)
+      checkOperation('lockClient', command, ['get', 'put', 'append', 'cas', 'delete'])
     this.locks.begin?.(id)
     if (command.f === 'get' && this.settings.storage !== undefined) return this.read(command.key)
     if (!(await this.acquire(command.key))) return this.env.fail('the lock could not be acquired')
@@ -163,7 +169,7 @@ export interface LockClientClasses {
 /**
  * Creates clients that work under locks.
  *
- * @throws RangeError when an option is invalid
+ * @throws InputError when an option is invalid
  *
  * @example
  * ```ts
@@ -173,7 +179,7 @@ export interface LockClientClasses {
  * ```
  * @public
  */
-export const lockClient = adaptable(
+export const lockClient = readyFactory(
   'lockClient',
   (
     options: LockClientOptions = {},
@@ -182,5 +188,5 @@ export const lockClient = adaptable(
     const settings = lockClientSettings(options)
     return (env: ClientEnv) => new client(env, settings, locks)
   },
-  { classes: ['client', 'locks'] },
+  { options: lockClientRules, classes: ['client', 'locks'] },
 )

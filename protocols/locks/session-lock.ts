@@ -1,4 +1,4 @@
-import { adaptable, type ClientEnv, type NodeId, type ProcessFactory } from 'seedbed'
+import type { ClientEnv, NodeId, ProcessFactory } from 'seedbed'
 import {
   type ClientAnswer,
   type ClientRequest,
@@ -6,6 +6,8 @@ import {
   type NumberedRequest,
 } from 'seedbed/protocols/replicated-log'
 import { type LockCommand, LockService } from 'seedbed/protocols/state-machines'
+import * as rule from '../common/option-rules.js'
+import { readyFactory } from '../common/ready-factory.js'
 import { type Lease, type LockClientSettings, type LockKeeper, validity } from './lease.js'
 import { type Command, Raft, raft, type RaftOptions } from 'seedbed/protocols/raft'
 
@@ -157,12 +159,36 @@ export class LockCellServer extends Raft {
  * ```
  * @public
  */
-export const lockCell = adaptable(
+export const lockCell = readyFactory(
   'lockCell',
   (
     options: LockCellOptions = {},
     { server = LockCellServer, locks = LockService }: LockCellClasses = {},
   ): ProcessFactory =>
     raft({ members: 3, ...options, membership: 'single', stateMachine: () => new locks() }, server),
-  { classes: ['server', 'locks'] },
+  {
+    // `raft` validates the values.
+    options: {
+      electionTimeout: rule.anything,
+      heartbeat: rule.anything,
+      maxEntriesPerMessage: rule.anything,
+      maxMessageBytes: rule.anything,
+      preVote: rule.anything,
+      checkQuorum: rule.anything,
+      noOpOnElection: rule.anything,
+      snapshotThreshold: rule.anything,
+      snapshotChunk: rule.anything,
+      reads: rule.anything,
+      followerReads: rule.anything,
+      leaderStickiness: rule.anything,
+      clockDriftBound: rule.anything,
+      fastBacktracking: rule.anything,
+      batchDelay: rule.anything,
+      pipeline: rule.anything,
+      diskWriteDelay: rule.anything,
+      members: rule.anything,
+      sessionTimeout: rule.anything,
+    },
+    classes: ['server', 'locks'],
+  },
 )

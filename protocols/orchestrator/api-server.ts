@@ -1,4 +1,4 @@
-import { adaptable, type Env, type NodeId, type ProcessFactory } from 'seedbed'
+import type { Env, NodeId, ProcessFactory } from 'seedbed'
 import {
   ask,
   Context,
@@ -9,6 +9,8 @@ import {
   type Result,
   Service,
 } from 'seedbed/protocols/service'
+import * as rule from '../common/option-rules.js'
+import { readyFactory } from '../common/ready-factory.js'
 import {
   type Change,
   type Kind,
@@ -238,9 +240,10 @@ export class ApiServer extends Service {
  * ```
  * @public
  */
-export const orchestratorApi = adaptable(
+export const orchestratorApi = readyFactory(
   'orchestratorApi',
   ({ store = 'store', webhook }: ApiServerOptions = {}, api: typeof ApiServer = ApiServer): ProcessFactory =>
     (env: Env) =>
       new api(env, store, webhook),
+  { options: { store: rule.string, webhook: rule.string } },
 )

@@ -1,6 +1,8 @@
-import { adaptable, type ClientEnv, type ClientFactory } from 'seedbed'
+import type { ClientEnv, ClientFactory } from 'seedbed'
 import { ask } from 'seedbed/protocols/service'
-import { Follower, type FollowerOptions } from './controller.js'
+import * as rule from '../common/option-rules.js'
+import { readyFactory } from '../common/ready-factory.js'
+import { followerRules, Follower, type FollowerOptions } from './controller.js'
 import type { PodAnswer } from './kubelet.js'
 import type { Address } from './objects.js'
 
@@ -54,9 +56,17 @@ export class ProxyClient extends Follower {
  * ```
  * @internal
  */
-export const proxyClient = adaptable(
+export const proxyClient = readyFactory(
   'proxyClient',
   (options: ProxyClientOptions, client: typeof ProxyClient = ProxyClient): ClientFactory =>
     (env: ClientEnv) =>
       new client(env, options),
+  {
+    options: {
+      ...followerRules,
+      app: rule.required(rule.string),
+      proxyDelay: rule.milliseconds,
+      timeout: rule.milliseconds,
+    },
+  },
 )

@@ -1,6 +1,13 @@
-import { adaptable, type Env, type Process, type ProcessFactory } from 'seedbed'
+import type { Env, Process, ProcessFactory } from 'seedbed'
+import { readyFactory } from '../common/ready-factory.js'
 import { Autoscaler, autoscalerTimes } from './autoscaler.js'
-import { apiServers, type ClusterController, Follower, type FollowerOptions } from './controller.js'
+import {
+  followerRules,
+  apiServers,
+  type ClusterController,
+  Follower,
+  type FollowerOptions,
+} from './controller.js'
 import { DeploymentController } from './deployments.js'
 import { ControllerElection } from './leader-election.js'
 import { NodeLifecycle, nodeTimes } from './node-lifecycle.js'
@@ -109,12 +116,13 @@ export class ControllerManager implements Process {
  * ```
  * @public
  */
-export const controllerManager = adaptable(
+export const controllerManager = readyFactory(
   'controllerManager',
   (options: FollowerOptions = {}, classes: ControllerClasses = {}): ProcessFactory =>
     (env: Env) =>
       new ControllerManager(env, options, classes),
   {
+    options: followerRules,
     classes: ['election', 'endpoints', 'deployments', 'statefulSets', 'scheduler', 'lifecycle', 'autoscaler'],
   },
 )

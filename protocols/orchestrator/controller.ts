@@ -1,4 +1,5 @@
 import type { Env, NodeId } from 'seedbed'
+import * as rule from '../common/option-rules.js'
 import { ApiServerClient, Informer } from './informer.js'
 import type { Kind, ObjectMap, ObjectOf } from './objects.js'
 
@@ -13,6 +14,11 @@ export interface FollowerOptions {
    * The first list after a start: `current`, or `any` state that the API server has in its cache, as with client-go before 1.35. Default: `current`.
    */
   readonly firstRead?: 'current' | 'any'
+}
+
+export const followerRules: rule.OptionRules<FollowerOptions> = {
+  servers: rule.array,
+  firstRead: rule.oneOf('current', 'any'),
 }
 
 /** Has an informer for some kinds of objects, and calls `sync` after changes and every few seconds. @public */

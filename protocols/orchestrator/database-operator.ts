@@ -1,5 +1,6 @@
-import { adaptable, type Env, type ProcessFactory } from 'seedbed'
-import { Follower, type FollowerOptions } from './controller.js'
+import type { Env, ProcessFactory } from 'seedbed'
+import { readyFactory } from '../common/ready-factory.js'
+import { followerRules, Follower, type FollowerOptions } from './controller.js'
 import { type ObjectOf, type ObjectRef, refusals } from './objects.js'
 
 type Database = ObjectOf<'Database'>
@@ -73,9 +74,10 @@ export class DatabaseOperator extends Follower {
  * ```
  * @internal
  */
-export const databaseOperator = adaptable(
+export const databaseOperator = readyFactory(
   'databaseOperator',
   (options: FollowerOptions = {}, operator: typeof DatabaseOperator = DatabaseOperator): ProcessFactory =>
     (env: Env) =>
       new operator(env, options),
+  { options: followerRules },
 )

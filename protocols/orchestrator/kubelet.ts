@@ -1,6 +1,8 @@
-import { adaptable, type Env, type NodeId, type ProcessFactory } from 'seedbed'
+import type { Env, NodeId, ProcessFactory } from 'seedbed'
 import { ask } from 'seedbed/protocols/service'
-import { Follower, type FollowerOptions } from './controller.js'
+import * as rule from '../common/option-rules.js'
+import { readyFactory } from '../common/ready-factory.js'
+import { followerRules, Follower, type FollowerOptions } from './controller.js'
 import type { ObjectOf } from './objects.js'
 
 type Pod = ObjectOf<'Pod'>
@@ -200,9 +202,18 @@ export class Kubelet extends Follower {
  * ```
  * @public
  */
-export const kubelet = adaptable(
+export const kubelet = readyFactory(
   'kubelet',
   (options: KubeletOptions = {}, machine: typeof Kubelet = Kubelet): ProcessFactory =>
     (env: Env) =>
       new machine(env, options),
+  {
+    options: {
+      ...followerRules,
+      preStop: rule.milliseconds,
+      database: rule.string,
+      capacity: rule.integer(0),
+      storage: rule.string,
+    },
+  },
 )

@@ -1,5 +1,7 @@
-import { adaptable, type Env, type ProcessFactory } from 'seedbed'
+import type { Env, ProcessFactory } from 'seedbed'
 import { type Context, failure, type Failure, Service } from 'seedbed/protocols/service'
+import * as rule from '../common/option-rules.js'
+import { readyFactory } from '../common/ready-factory.js'
 import {
   type Change,
   type Kind,
@@ -110,7 +112,7 @@ export class Store extends Service {
  * ```
  * @public
  */
-export const orchestratorStore = adaptable(
+export const orchestratorStore = readyFactory(
   'orchestratorStore',
   (
     { manifests = [] }: { readonly manifests?: readonly Manifest[] } = {},
@@ -118,4 +120,5 @@ export const orchestratorStore = adaptable(
   ): ProcessFactory =>
     (env: Env) =>
       new store(env, manifests),
+  { options: { manifests: rule.array } },
 )

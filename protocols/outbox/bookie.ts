@@ -1,6 +1,7 @@
-import { adaptable, type Env, type Process, type ProcessFactory } from 'seedbed'
+import type { Env, Process, ProcessFactory } from 'seedbed'
 import { Journal } from 'seedbed/protocols/journal'
 import { ask } from 'seedbed/protocols/service'
+import { readyFactory } from '../common/ready-factory.js'
 import type { MetadataRequest } from './ledger-metadata.js'
 
 /** An entry of a ledger. @internal */
@@ -107,9 +108,10 @@ export class Bookie implements Process<BookieRequest> {
 }
 
 /** Creates a bookie. @public */
-export const bookie = adaptable(
+export const bookie = readyFactory(
   'bookie',
   (_options: object = {}, server: typeof Bookie = Bookie): ProcessFactory =>
     (env: Env) =>
       new server(env),
+  { options: {} },
 )

@@ -1,6 +1,8 @@
-import { adaptable, type Env, type Process, type ProcessFactory } from 'seedbed'
+import type { Env, Process, ProcessFactory } from 'seedbed'
 import { Journal, Outbox } from 'seedbed/protocols/journal'
 import { ask } from 'seedbed/protocols/service'
+import * as rule from '../common/option-rules.js'
+import { readyFactory } from '../common/ready-factory.js'
 import type { OrderPlaced } from './inbox.js'
 
 /** The outcome of a local transaction, as far as the producer knows it. @internal */
@@ -147,7 +149,7 @@ export class TransactionBroker implements Process {
  * ```
  * @public
  */
-export const transactionBroker = adaptable(
+export const transactionBroker = readyFactory(
   'transactionBroker',
   (
     options: TransactionBrokerOptions = {},
@@ -155,5 +157,12 @@ export const transactionBroker = adaptable(
   ): ProcessFactory => {
     const filled = { transactionTimeout: 6_000, checkInterval: 30_000, checkMax: 15, ...options }
     return (env: Env) => new broker(env, filled)
+  },
+  {
+    options: {
+      transactionTimeout: rule.milliseconds,
+      checkInterval: rule.milliseconds,
+      checkMax: rule.integer(0),
+    },
   },
 )

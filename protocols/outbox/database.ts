@@ -1,7 +1,9 @@
-import { adaptable, type Env, exponential, type Process, type ProcessFactory } from 'seedbed'
+import { type Env, exponential, type Process, type ProcessFactory } from 'seedbed'
 import { toMillis } from 'seedbed/kernel'
 import { samplerOf } from 'seedbed/network'
 import { Journal } from 'seedbed/protocols/journal'
+import * as rule from '../common/option-rules.js'
+import { readyFactory } from '../common/ready-factory.js'
 
 /** Requests a transaction that places an order. @internal */
 export interface PlaceOrder {
@@ -156,10 +158,11 @@ export class OutboxDatabase implements Process<PlaceOrder | RelayRequest> {
  * ```
  * @public
  */
-export const outboxDatabase = adaptable(
+export const outboxDatabase = readyFactory(
   'outboxDatabase',
   (options: OutboxDatabaseOptions = {}, database: typeof OutboxDatabase = OutboxDatabase): ProcessFactory => {
     const filled = { transaction: 20, ...options }
     return (env: Env) => new database(env, filled)
   },
+  { options: { transaction: rule.milliseconds } },
 )

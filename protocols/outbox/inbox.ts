@@ -1,5 +1,6 @@
-import { adaptable, type Env, type Process, type ProcessFactory } from 'seedbed'
+import type { Env, Process, ProcessFactory } from 'seedbed'
 import { Journal } from 'seedbed/protocols/journal'
+import { readyFactory } from '../common/ready-factory.js'
 
 /** A message to a consumer. All copies of a message have the same ID. @internal */
 export interface OrderPlaced {
@@ -42,9 +43,10 @@ export class Inbox implements Process<OrderPlaced> {
 }
 
 /** Creates a consumer with an inbox. @public */
-export const inbox = adaptable(
+export const inbox = readyFactory(
   'inbox',
   (_options: object = {}, consumer: typeof Inbox = Inbox): ProcessFactory =>
     (env: Env) =>
       new consumer(env),
+  { options: {} },
 )

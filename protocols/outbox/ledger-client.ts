@@ -1,5 +1,6 @@
 import type { ClientEnv, ClientProcess } from 'seedbed'
 import { ask } from 'seedbed/protocols/service'
+import { unsupportedOperation } from '../common/operations.js'
 import type { Append, Appended } from './ledger-writer.js'
 
 /** A value for the log. @internal */
@@ -26,7 +27,9 @@ export class LedgerClient implements ClientProcess<Append, LogValue> {
 
   constructor(protected readonly env: ClientEnv) {}
 
-  async invoke({ value, moves }: LogValue): Promise<void> {
+  async invoke(input: LogValue): Promise<void> {
+    if (input?.value === undefined) throw unsupportedOperation('LedgerClient', input, '{ value, moves }')
+    const { value, moves } = input
     if (moves) this.writer = 1 - this.writer
     for (let attempt = 1; attempt <= ATTEMPTS; attempt++) {
       // After two attempts, one writer may be fenced, and the other one down.

@@ -1,5 +1,7 @@
-import { adaptable, type Env, type NodeId, type Process, type ProcessFactory } from 'seedbed'
+import type { Env, NodeId, Process, ProcessFactory } from 'seedbed'
 import { ask } from 'seedbed/protocols/service'
+import * as rule from '../common/option-rules.js'
+import { readyFactory } from '../common/ready-factory.js'
 import type { AddAnswer, BookieRequest, LedgerEntry, ReadAnswer } from './bookie.js'
 import type { MetadataRequest } from './ledger-metadata.js'
 
@@ -165,11 +167,18 @@ export class LedgerWriter implements Process<Append> {
  * ```
  * @public
  */
-export const ledgerWriter = adaptable(
+export const ledgerWriter = readyFactory(
   'ledgerWriter',
   (options: LedgerWriterOptions, writer: typeof LedgerWriter = LedgerWriter): ProcessFactory => {
     const filled = { timeout: 100, ...options }
     return (env: Env) => new writer(env, filled)
   },
-  { usual: { bookies: ['bookie-1', 'bookie-2', 'bookie-3'], ackQuorum: 2 } },
+  {
+    options: {
+      bookies: rule.required(rule.array),
+      ackQuorum: rule.required(rule.integer(1)),
+      timeout: rule.milliseconds,
+    },
+    usual: { bookies: ['bookie-1', 'bookie-2', 'bookie-3'], ackQuorum: 2 },
+  },
 )

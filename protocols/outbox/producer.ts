@@ -1,8 +1,10 @@
-import { adaptable, type Env, exponential, type Process, type ProcessFactory } from 'seedbed'
+import { type Env, exponential, type Process, type ProcessFactory } from 'seedbed'
 import { toMillis } from 'seedbed/kernel'
 import { samplerOf } from 'seedbed/network'
 import { countStart, Journal } from 'seedbed/protocols/journal'
 import { ask } from 'seedbed/protocols/service'
+import * as rule from '../common/option-rules.js'
+import { readyFactory } from '../common/ready-factory.js'
 import type { CheckBack, EndTransaction, HalfMessage, LocalTransactionState } from './broker.js'
 import type { Placed, PlaceOrder } from './database.js'
 
@@ -104,7 +106,7 @@ export class TransactionProducer implements Process {
  * ```
  * @public
  */
-export const transactionProducer = adaptable(
+export const transactionProducer = readyFactory(
   'transactionProducer',
   (
     options: TransactionProducerOptions = {},
@@ -113,4 +115,5 @@ export const transactionProducer = adaptable(
     const filled = { transaction: 20, timeout: 100, ...options }
     return (env: Env) => new producer(env, filled)
   },
+  { options: { transaction: rule.milliseconds, timeout: rule.milliseconds } },
 )

@@ -1,5 +1,7 @@
-import { adaptable, type Env, type Process, type ProcessFactory } from 'seedbed'
+import type { Env, Process, ProcessFactory } from 'seedbed'
 import { ask } from 'seedbed/protocols/service'
+import * as rule from '../common/option-rules.js'
+import { readyFactory } from '../common/ready-factory.js'
 import type { Changes, OutboxRow, RelayRequest } from './database.js'
 import type { OrderPlaced } from './inbox.js'
 
@@ -93,10 +95,11 @@ export class ChangeCapture extends OutboxRelay {
  * ```
  * @public
  */
-export const outboxRelay = adaptable(
+export const outboxRelay = readyFactory(
   'outboxRelay',
   (options: OutboxRelayOptions = {}, relay: typeof OutboxRelay = OutboxRelay): ProcessFactory => {
     const filled = { interval: 50, timeout: 100, ...options }
     return (env: Env) => new relay(env, filled)
   },
+  { options: { interval: rule.milliseconds, timeout: rule.milliseconds } },
 )

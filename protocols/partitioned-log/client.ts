@@ -1,15 +1,13 @@
-import {
-  adaptable,
-  type ClientEnv,
-  type ClientFactory,
-  type ClientProcess,
-  type Env,
-  type NodeId,
-} from 'seedbed'
+import type { ClientEnv, ClientFactory, ClientProcess, Env, NodeId } from 'seedbed'
 import { ask } from 'seedbed/protocols/service'
 import type { Json } from 'seedbed/protocols/state-machines'
+import { checkOperation } from '../common/operations.js'
+import * as rule from '../common/option-rules.js'
+import { readyFactory } from '../common/ready-factory.js'
+import { checkServerKnows } from '../common/unknown-command.js'
 import type { Acks, LogAnswer, LogRequest, OutOfRange, Polled } from './messages.js'
 import { offsetAfter, type Reset } from './options.js'
+import { OFFSETS, OUTPUT } from './controller.js'
 
 /** Timeouts of clients, ms. @internal */
 export interface ConnectionOptions {
@@ -88,7 +86,13 @@ export class PartitionClient implements ClientProcess<never, PartitionOperation>
   }
 
   async invoke(operation: PartitionOperation, id: number): Promise<void> {
-    const answer = await this.connection.ask(this.requestFor(operation, id))
+    let answer: Json | undefined
+    try {
+      answer = await this.connection.ask(this.requestFor(operation, id))
+    } catch (error) {
+      checkServerKnows('partitionClient', operation, error)
+      throw error
+    }
     if (answer === undefined) return this.env.info('timeout')
     if (operation.f === 'poll' && !Array.isArray(answer))
       return this.skip(operation.key, answer as unknown as OutOfRange)
@@ -100,7 +104,10 @@ export class PartitionClient implements ClientProcess<never, PartitionOperation>
    * Returns the request for an operation. All attempts have the same sequence number, so that the leader writes the message once.
    */
   protected requestFor(operation: PartitionOperation, id: number): LogRequest {
-    const { key } = operation
+    const key = operation?.key
+    // The leader of a partition rejects an unknown operation, but other keys have no leader.
+    if (!/^p\d+$/.test(key) && key !== OFFSETS && key !== OUTPUT)
+      checkOperation('partitionClient', operation, ['send', 'poll'])
     if (operation.f === 'poll') return { f: 'poll', key, offset: this.positions.get(key) ?? 0 }
     return { ...operation, sequence: id, acks: this.options.acks }
   }
@@ -130,7 +137,7 @@ export class PartitionClient implements ClientProcess<never, PartitionOperation>
  * ```
  * @public
  */
-export const partitionClient = adaptable(
+export const partitionClient = readyFactory(
   'partitionClient',
   (options: PartitionClientOptions = {}, client: typeof PartitionClient = PartitionClient): ClientFactory => {
     const filled = {
@@ -142,5 +149,14 @@ export const partitionClient = adaptable(
       ...options,
     } as const
     return (env: ClientEnv<LogRequest>) => new client(env, filled)
+  },
+  {
+    options: {
+      retry: rule.milliseconds,
+      timeout: rule.milliseconds,
+      acks: rule.oneOf('all', 'leader'),
+      brokers: rule.integer(1),
+      reset: rule.oneOf('earliest', 'latest'),
+    },
   },
 )

@@ -1,6 +1,6 @@
-import { checkWholeNumber } from 'seedbed/protocols/replicated-log'
+import { finiteInteger, finiteTime, limited, positiveTime } from '../common/number-limits.js'
+import * as rule from '../common/option-rules.js'
 import type { OutOfRange } from './messages.js'
-import { checkWord } from '../common/check-word.js'
 
 /** Options of `partitionedLog`. Times in ms. @public */
 export interface PartitionedLogOptions extends CleanupOptions {
@@ -35,6 +35,30 @@ export interface PartitionedLogOptions extends CleanupOptions {
   readonly work?: number
   /** The time without a heartbeat after which a consumer loses its partitions. Default: 200. */
   readonly session?: number
+}
+
+const age = limited('a non-negative number of milliseconds', (ms) => ms >= 0)
+
+export const partitionedLogRules: rule.OptionRules<PartitionedLogOptions> = {
+  partitions: finiteInteger(1),
+  brokers: rule.strict(rule.integer(1)),
+  minInSync: finiteInteger(1),
+  uncleanElection: rule.boolean,
+  eligibleLeaders: rule.boolean,
+  flushInterval: finiteTime,
+  ping: positiveTime,
+  silence: positiveTime,
+  lag: positiveTime,
+  commit: rule.strict(rule.oneOf('before', 'after', 'with-output')),
+  work: finiteTime,
+  session: positiveTime,
+  cleanup: rule.strict(rule.oneOf('none', 'delete', 'compact')),
+  segment: finiteInteger(1),
+  retention: age,
+  retained: rule.strict(rule.integer(0)),
+  reset: rule.strict(rule.oneOf('earliest', 'latest')),
+  compactionLag: age,
+  deleteRetention: age,
 }
 
 /** Options with all defaults filled in. @internal */
@@ -88,38 +112,15 @@ export function partitionedLogSettings(options: PartitionedLogOptions = {}): Par
     deleteRetention: 1_000,
     ...options,
   }
-  const { partitions, brokers, minInSync, flushInterval, ping, commit, work } = filled
-  checkWholeNumber('partitions', partitions, 1)
-  if (brokers !== Infinity) checkWholeNumber('brokers', brokers, 1)
-  checkWholeNumber('minInSync', minInSync, 1)
+  const { brokers, minInSync, ping } = filled
   if (minInSync > brokers)
     throw new RangeError(
       `minInSync is ${minInSync}, but there are ${brokers} brokers: nothing would ever be acknowledged`,
     )
-  if (!(ping > 0)) throw new RangeError(`ping is ${ping}; it must be a number of ms above 0`)
   for (const name of ['silence', 'lag', 'session'] as const)
-    if (!(filled[name] > ping && filled[name] < Infinity))
+    if (filled[name] <= ping)
       throw new RangeError(`${name} is ${filled[name]} ms; it must be above ping, which is ${ping} ms`)
-  for (const [name, ms] of Object.entries({ flushInterval, work }))
-    if (!(ms >= 0 && ms < Infinity)) throw new RangeError(`${name} is ${ms}; it must be a number of ms, or 0`)
-  if (!['before', 'after', 'with-output'].includes(commit))
-    throw new RangeError(`commit is ${JSON.stringify(commit)}; it must be one of before, after, with-output`)
-  checkCleanup(filled)
   return filled
-}
-
-/**
- * Checks the options for removing messages. @throws RangeError when an option is invalid.
- * @throws RangeError when an option makes no sense.
- */
-function checkCleanup(options: Required<CleanupOptions>): void {
-  const { cleanup, segment, retention, retained, reset, compactionLag, deleteRetention } = options
-  checkWord('cleanup', cleanup, ['none', 'delete', 'compact'])
-  checkWord('reset', reset, ['earliest', 'latest'])
-  checkWholeNumber('segment', segment, 1)
-  if (retained !== Infinity) checkWholeNumber('retained', retained, 0)
-  for (const [name, ms] of Object.entries({ retention, compactionLag, deleteRetention }))
-    if (!(ms >= 0)) throw new RangeError(`${name} is ${ms}; it must be a number of ms, or 0`)
 }
 
 /** Returns the offset at which a reader continues if its own has expired. */

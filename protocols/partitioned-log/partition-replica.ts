@@ -1,5 +1,6 @@
-import type { Env, NodeId } from 'seedbed'
+import { Refusal, type Env, type NodeId } from 'seedbed'
 import type { Json } from 'seedbed/protocols/state-machines'
+import { UNKNOWN_COMMAND } from '../common/invalid-requests.js'
 import type {
   AskOutcomes,
   Diverged,
@@ -241,7 +242,8 @@ export class PartitionReplica {
   protected async carryOut(request: LogRequest, client: NodeId): Promise<Json | undefined> {
     if (request.f === 'send') return this.handleSend(request, client)
     if (request.f === 'poll') return this.poll(request.offset)
-    return undefined
+    if (request.f === 'read' || request.f === 'heartbeat') return undefined
+    throw new Refusal(`${UNKNOWN_COMMAND}send, poll`)
   }
 
   protected async handleSend(request: Send, producer: NodeId): Promise<Json | undefined> {

@@ -1,11 +1,12 @@
-import { adaptable, type Env, type Process, type ProcessFactory } from 'seedbed'
+import type { Env, Process, ProcessFactory } from 'seedbed'
+import { allServers, readyFactory } from '../common/ready-factory.js'
 import { Broker } from './broker.js'
 import { CompactedReplica, ExpiringReplica } from './cleaned-replica.js'
 import { Consumer, TransactionalConsumer } from './consumer.js'
 import { Controller, EligibleLeaders } from './controller.js'
 import { GroupCoordinator } from './group-coordinator.js'
 import type { LogRequest, PartitionedLogMessage } from './messages.js'
-import { partitionedLogSettings, type PartitionedLogOptions } from './options.js'
+import { partitionedLogRules, partitionedLogSettings, type PartitionedLogOptions } from './options.js'
 import { OutputReplica } from './output-replica.js'
 import { PartitionReplica } from './partition-replica.js'
 
@@ -38,7 +39,7 @@ const kinds = {
  * Creates the servers of a partitioned log. The first node is the controller, and the next ones are brokers. With the option
  * `brokers`, the remaining nodes are consumers of a group.
  *
- * @throws RangeError when an option is invalid
+ * @throws InputError when an option is invalid
  *
  * @example
  * ```ts
@@ -48,7 +49,7 @@ const kinds = {
  * ```
  * @public
  */
-export const partitionedLog = adaptable(
+export const partitionedLog = readyFactory(
   'partitionedLog',
   (options: PartitionedLogOptions = {}, classes: PartitionedLogClasses = {}): ProcessFactory => {
     const settings = partitionedLogSettings(options)
@@ -67,5 +68,9 @@ export const partitionedLog = adaptable(
       return new consumer(env, settings)
     }
   },
-  { classes: ['controller', 'broker', 'replica', 'coordinator', 'output', 'consumer'] },
+  {
+    options: partitionedLogRules,
+    quorum: allServers,
+    classes: ['controller', 'broker', 'replica', 'coordinator', 'output', 'consumer'],
+  },
 )

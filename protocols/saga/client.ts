@@ -1,9 +1,21 @@
-import { adaptable, type ClientEnv, type ClientFactory, type ClientProcess, type NodeId } from 'seedbed'
+import type { ClientEnv, ClientFactory, ClientProcess, NodeId } from 'seedbed'
 import { untilAnswered } from '../common/unanswered.js'
+import { unsupportedOperation } from '../common/operations.js'
+import * as rule from '../common/option-rules.js'
+import { readyFactory } from '../common/ready-factory.js'
 import type { ReadReply, SagaOutcome, SagaStep, Start } from './messages.js'
 
 /** An operation of a client: run a saga, or read the state of a participant. @public */
 export type SagaInput = { readonly steps: readonly SagaStep[] } | { readonly read: NodeId }
+
+function isSagaInput(input: SagaInput): boolean {
+  if (typeof input !== 'object' || input === null) return false
+  if ('read' in input) return typeof input.read === 'string'
+  return (
+    Array.isArray(input.steps) &&
+    input.steps.every((step?: SagaStep) => typeof step?.participant === 'string')
+  )
+}
 
 /** Options of `sagaClient`, ms. @public */
 export interface SagaClientOptions {
@@ -23,6 +35,12 @@ export class SagaClient implements ClientProcess<any, SagaInput> {
   ) {}
 
   async invoke(input: SagaInput, id: number): Promise<void> {
+    if (!isSagaInput(input))
+      throw unsupportedOperation(
+        'sagaClient',
+        input,
+        '{ steps: [{ participant, kind, action }, …] }, { read: participant }',
+      )
     if ('read' in input) return this.look(input.read)
     const saga = `${this.env.id}.${id}`
     const { steps } = input
@@ -57,10 +75,11 @@ export class SagaClient implements ClientProcess<any, SagaInput> {
  * ```
  * @public
  */
-export const sagaClient = adaptable(
+export const sagaClient = readyFactory(
   'sagaClient',
   (options: SagaClientOptions = {}, client: typeof SagaClient = SagaClient): ClientFactory => {
     const filled = { orchestrated: true, callTimeout: 600, attempts: 4, ...options }
     return (env: ClientEnv) => new client(env, filled)
   },
+  { options: { orchestrated: rule.boolean, callTimeout: rule.milliseconds, attempts: rule.integer(1) } },
 )

@@ -1,4 +1,7 @@
 import type { NodeId } from 'seedbed'
+import { positiveTime } from '../common/number-limits.js'
+import * as rule from '../common/option-rules.js'
+import { creatorOf } from '../common/consensus-rules.js'
 import type { SagaResource } from './resource.js'
 
 /** The reaction of a saga to missing answers. Times in ms. @internal */
@@ -18,6 +21,13 @@ export interface SagaRecovery {
 export interface SagaOptions extends SagaRecovery {
   /** Returns the resource of each participant. */
   readonly resource: (node: NodeId) => SagaResource
+}
+
+export const sagaRules: rule.OptionRules<SagaOptions> = {
+  resource: rule.required(creatorOf('resource')),
+  recovery: rule.strict(rule.oneOf('forward', 'backward')),
+  stepTimeout: positiveTime,
+  retry: positiveTime,
 }
 
 /** Options of an orchestrator with all defaults filled in. @internal */

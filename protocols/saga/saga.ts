@@ -1,8 +1,9 @@
-import { adaptable, type Env, type Process, type ProcessFactory } from 'seedbed'
+import type { Env, Process, ProcessFactory } from 'seedbed'
+import { allServers, readyFactory } from '../common/ready-factory.js'
 import { ChoreographedParticipant } from './choreography.js'
 import { SagaOrchestrator } from './orchestrator.js'
 import { OrchestratedParticipant } from './participant.js'
-import { sagaSettings, type SagaOptions } from './options.js'
+import { sagaRules, sagaSettings, type SagaOptions } from './options.js'
 import { units } from './resource.js'
 
 /** The classes of orchestrated sagas. A mutant replaces one with a subclass. @internal */
@@ -14,7 +15,7 @@ export interface OrchestratedClasses {
 /**
  * Creates the servers of orchestrated sagas. The first node is the orchestrator, all others are participants.
  *
- * @throws RangeError when an option is invalid
+ * @throws InputError when an option is invalid
  *
  * @example
  * ```ts
@@ -23,7 +24,7 @@ export interface OrchestratedClasses {
  * ```
  * @public
  */
-export const orchestratedSaga = adaptable(
+export const orchestratedSaga = readyFactory(
   'orchestratedSaga',
   (options: SagaOptions, classes: OrchestratedClasses = {}): ProcessFactory => {
     const settings = sagaSettings(options)
@@ -33,13 +34,18 @@ export const orchestratedSaga = adaptable(
         ? new orchestrator(env as Env<never>, settings)
         : new participant(env, options.resource(env.id))
   },
-  { usual: { resource: () => units(60) }, classes: ['orchestrator', 'participant'] },
+  {
+    options: sagaRules,
+    quorum: allServers,
+    usual: { resource: () => units(60) },
+    classes: ['orchestrator', 'participant'],
+  },
 )
 
 /**
  * Creates the servers of choreographed sagas. All nodes are participants.
  *
- * @throws RangeError when an option is invalid
+ * @throws InputError when an option is invalid
  *
  * @example
  * ```ts
@@ -48,7 +54,7 @@ export const orchestratedSaga = adaptable(
  * ```
  * @public
  */
-export const choreographedSaga = adaptable(
+export const choreographedSaga = readyFactory(
   'choreographedSaga',
   (
     options: SagaOptions,
@@ -57,5 +63,5 @@ export const choreographedSaga = adaptable(
     const settings = sagaSettings(options)
     return (env: Env): Process => new participant(env, options.resource(env.id), settings)
   },
-  { usual: { resource: () => units(60) } },
+  { options: sagaRules, quorum: allServers, usual: { resource: () => units(60) } },
 )

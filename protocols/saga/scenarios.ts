@@ -120,11 +120,9 @@ function sagaScenario(story: SagaStory): Scenario {
     parameters: { units: byDefault, clients: 3, operations: story.operations ?? 20, seconds: 6 },
     shrinks: { clients: 1 },
     build: ({ units, clients, operations, seconds: length }) => ({
-      // A saga needs all its participants, so the quorum is all servers.
       servers: {
         count: nodes.length + first - 1,
         process: process(units, nodes),
-        quorum: nodes.length + first - 1,
       },
       clients: {
         count: clients,

@@ -1,7 +1,12 @@
-import { adaptable, type ClientEnv, type ClientProcess, type NodeId, type ProcessFactory } from 'seedbed'
+import type { ClientEnv, ClientProcess, NodeId, ProcessFactory } from 'seedbed'
 import { envWith, LogClient, type NumberedRequest } from 'seedbed/protocols/replicated-log'
 import type { Json } from 'seedbed/protocols/state-machines'
+import { unsupportedOperation } from '../common/operations.js'
+import * as rule from '../common/option-rules.js'
+import { readyFactory, withInputErrors } from '../common/ready-factory.js'
+import { isSimulated } from '../common/invalid-requests.js'
 import {
+  layoutRules,
   CONTROLLER,
   firstConfiguration,
   type GroupId,
@@ -25,6 +30,13 @@ export interface ShardClientOptions extends Partial<ShardLayout> {
   readonly patience?: number
   /** The time after which it gives up, with an unknown outcome. Default: 1500. */
   readonly timeout?: number
+}
+
+export const shardClientRules: rule.OptionRules<ShardClientOptions> = {
+  ...layoutRules,
+  retry: rule.timeRange,
+  patience: rule.milliseconds,
+  timeout: rule.milliseconds,
 }
 
 /** The largest number of requests for one operation. */
@@ -55,13 +67,20 @@ export class ShardClient implements ClientProcess<ShardMessage, Json> {
     const filled = shardLayout(layout)
     this.options = { retry, patience, timeout }
     this.configuration = firstConfiguration(filled)
-    this.groups = replicaGroups(env.nodes('server'), filled.replicas)
+    this.groups = withInputErrors('shardClient', () => replicaGroups(env.nodes('server'), filled.replicas))
   }
 
   invoke(command: Json, id: number): void {
     const key = (command as { readonly key?: unknown } | null)?.key
-    if (typeof key !== 'string')
-      return this.env.fail(`key is ${JSON.stringify(key)}; it must be a text, by which the shard is found`)
+    if (typeof key !== 'string') {
+      if (!isSimulated(this.env))
+        return this.env.fail(`key is ${JSON.stringify(key)}; it must be a text, by which the shard is found`)
+      throw unsupportedOperation(
+        'shardClient',
+        command,
+        'the commands of the state machine, each with a string in the field key',
+      )
+    }
     this.operation = { id, command }
     this.asked = []
     this.env.setTimer('give up', this.options.timeout)
@@ -129,6 +148,10 @@ export class ShardClient implements ClientProcess<ShardMessage, Json> {
       nodes: () => this.groups[group],
       ok: (served) => this.answered(served as Served),
       info: () => this.lookUp(),
+      fail: (reason) => {
+        this.finish()
+        this.env.fail(reason)
+      },
     })
     return new LogClient(env, { retry: this.options.retry, timeout: this.options.patience })
   }
@@ -144,7 +167,7 @@ export class ShardClient implements ClientProcess<ShardMessage, Json> {
  * ```
  * @public
  */
-export const shardClient = adaptable(
+export const shardClient = readyFactory(
   'shardClient',
   (
     options: ShardClientOptions = {},
@@ -152,4 +175,5 @@ export const shardClient = adaptable(
   ): ProcessFactory<ShardMessage> => {
     return (env: ClientEnv<ConfigurationQuery | NumberedRequest>) => new client(env, options)
   },
+  { options: shardClientRules },
 )

@@ -2,6 +2,9 @@ import type { NodeId, ProcessFactory } from 'seedbed'
 import { raft } from 'seedbed/protocols/raft'
 import { checkWholeNumber } from 'seedbed/protocols/replicated-log'
 import type { StateMachine } from 'seedbed/protocols/state-machines'
+import { finiteInteger, positiveTime } from '../common/number-limits.js'
+import * as rule from '../common/option-rules.js'
+import { LOG_SERVER_RULES } from '../common/consensus-rules.js'
 
 /** The name of a replica group, such as `g1`. @internal */
 export type GroupId = string
@@ -73,6 +76,12 @@ export interface ShardLayout {
   readonly joined: number
 }
 
+export const layoutRules: rule.OptionRules<ShardLayout> = {
+  shards: finiteInteger(1),
+  replicas: finiteInteger(1),
+  joined: finiteInteger(1),
+}
+
 /** Options of `shards`. Times in ms. @public */
 export interface ShardsOptions extends Partial<ShardLayout> {
   /** Makes the state machine of a shard. Its commands have a field `key`. */
@@ -85,6 +94,13 @@ export interface ShardsOptions extends Partial<ShardLayout> {
   readonly pace?: number
 }
 
+export const shardsRules: rule.OptionRules<ShardsOptions> = {
+  ...layoutRules,
+  stateMachine: LOG_SERVER_RULES.stateMachine,
+  log: rule.func,
+  pace: positiveTime,
+}
+
 /** Options with every default filled in. @internal */
 export type ShardsSettings = Required<ShardsOptions>
 
@@ -95,9 +111,9 @@ export function shardLayout({ shards = 5, replicas = 3, joined = 2 }: Partial<Sh
   return layout
 }
 
-/** Fills in the defaults. @throws RangeError when an option makes no sense. */
+/** Fills in the defaults. */
 export function shardsSettings(options: ShardsOptions): ShardsSettings {
-  const filled: ShardsSettings = {
+  return {
     // Without a first entry of its own, a new leader of the controller would not know the last decisions until the next command
     // of an operator.
     log: (stateMachine) =>
@@ -112,9 +128,6 @@ export function shardsSettings(options: ShardsOptions): ShardsSettings {
     ...options,
     ...shardLayout(options),
   }
-  if (!(filled.pace > 0 && filled.pace < Infinity))
-    throw new RangeError(`pace is ${filled.pace} ms; it must be above 0`)
-  return filled
 }
 
 /** The name of the group that assigns the shards. @internal */

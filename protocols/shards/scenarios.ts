@@ -35,8 +35,7 @@ import { serversReturn } from '../common/fault-models.js'
 function serversOf(groups: number, replicas: number) {
   const count = (1 + groups) * replicas
   const ids = Array.from({ length: count }, (_, i) => `n${i + 1}`)
-  // Each group needs its own majority, so all servers count for the quorum.
-  return { count, quorum: count, groups: replicaGroups(ids, replicas) }
+  return { count, groups: replicaGroups(ids, replicas) }
 }
 
 /** Operators let groups join and leave, and move single shards, as fast as the groups can follow. */

@@ -1,8 +1,16 @@
-import { adaptable, type Env, type Process, type ProcessFactory } from 'seedbed'
+import type { Env, Process, ProcessFactory } from 'seedbed'
 import { kv } from 'seedbed/protocols/state-machines'
+import { OptionError } from '../common/read-options.js'
+import { allServers, readyFactory, withInputErrors } from '../common/ready-factory.js'
 import { ControllerServer } from './controller-server.js'
 import type { ShardMessage } from './messages.js'
-import { CONTROLLER, replicaGroups, type ShardsOptions, shardsSettings } from './configuration.js'
+import {
+  shardsRules,
+  CONTROLLER,
+  replicaGroups,
+  type ShardsOptions,
+  shardsSettings,
+} from './configuration.js'
 import { ShardServer, type ShardStoreClass } from './shard-server.js'
 import { ShardStore } from './shard-store.js'
 
@@ -16,7 +24,7 @@ export interface ShardsClasses {
 /**
  * Makes the servers of a sharded store. The first group is the shard controller, the others have the shards.
  *
- * @throws RangeError when the options make no sense
+ * @throws InputError when an option is invalid
  *
  * @example
  * ```ts
@@ -26,7 +34,7 @@ export interface ShardsClasses {
  * ```
  * @public
  */
-export const shards = adaptable(
+export const shards = readyFactory(
   'shards',
   (
     options: ShardsOptions,
@@ -34,15 +42,21 @@ export const shards = adaptable(
   ): ProcessFactory<ShardMessage> => {
     const settings = shardsSettings(options)
     return (env: Env<ShardMessage>): Process<ShardMessage> => {
-      const groups = replicaGroups(env.nodes('server'), settings.replicas)
+      const groups = withInputErrors('shards', () => replicaGroups(env.nodes('server'), settings.replicas))
       const { length: others } = Object.keys(groups).slice(1)
       if (others < settings.joined)
-        throw new RangeError(
-          `joined is ${settings.joined}, but there are only servers for the controller and ${others} groups of ${settings.replicas}`,
+        throw new OptionError(
+          'shards.joined',
+          `shards: joined is ${settings.joined}, but there are only servers for the controller and ${others} groups of ${settings.replicas}`,
         )
       const group = Object.keys(groups).find((name) => groups[name].includes(env.id))!
       return group === CONTROLLER ? new controller(env, settings) : new server(env, settings, group, store)
     }
   },
-  { usual: { stateMachine: kv }, classes: ['controller', 'server', 'store'] },
+  {
+    options: shardsRules,
+    quorum: allServers,
+    usual: { stateMachine: kv },
+    classes: ['controller', 'server', 'store'],
+  },
 )

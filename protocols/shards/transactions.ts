@@ -1,7 +1,11 @@
 import type { Json, StateMachine } from 'seedbed/protocols/state-machines'
-import { adaptable, type ClientEnv, type ClientProcess, type NodeId, type ProcessFactory } from 'seedbed'
+import type { ClientEnv, ClientProcess, NodeId, ProcessFactory } from 'seedbed'
 import { envWith, type NumberedRequest } from 'seedbed/protocols/replicated-log'
-import { ShardClient, type ShardClientOptions } from './client.js'
+import { unsupportedOperation } from '../common/operations.js'
+import * as rule from '../common/option-rules.js'
+import { readOptions } from '../common/read-options.js'
+import { readyFactory } from '../common/ready-factory.js'
+import { shardClientRules, ShardClient, type ShardClientOptions } from './client.js'
 import type { ConfigurationQuery, ShardMessage } from './messages.js'
 
 /** A transaction that holds an account, and the place of its decision. @internal */
@@ -116,10 +120,10 @@ export class Accounts implements StateMachine<AccountCommand> {
  * ```
  * @public
  */
-export const accounts =
-  ({ opening }: { readonly opening: number }): (() => StateMachine<AccountCommand>) =>
-  () =>
-    new Accounts(opening)
+export const accounts = (options: { readonly opening: number }): (() => StateMachine<AccountCommand>) => {
+  const { opening } = readOptions('accounts', options, { opening: rule.required(rule.number) })
+  return () => new Accounts(opening)
+}
 
 /**
  * An operation on several accounts: a transfer, which returns whether the balance was sufficient, or a read of all balances.
@@ -253,9 +257,19 @@ export class TransferClient implements ClientProcess<ShardMessage, AccountOperat
 }
 
 function changesOf(operation: AccountOperation): Readonly<Record<string, number>> {
+  const isValid =
+    operation?.f === 'read'
+      ? Array.isArray(operation.accounts)
+      : operation?.from !== undefined && operation.to !== undefined && typeof operation.amount === 'number'
+  if (!isValid)
+    throw unsupportedOperation(
+      'transferClient',
+      operation,
+      "{ f: 'transfer', from, to, amount }, { f: 'read', accounts }",
+    )
   if (operation.f === 'read') return Object.fromEntries(operation.accounts.map((account) => [account, 0]))
   const { from, to, amount } = operation
-  return { [from]: -amount, [to]: amount }
+  return from === to ? { [from]: 0 } : { [from]: -amount, [to]: amount }
 }
 
 /**
@@ -268,7 +282,7 @@ function changesOf(operation: AccountOperation): Readonly<Record<string, number>
  * ```
  * @public
  */
-export const transferClient = adaptable(
+export const transferClient = readyFactory(
   'transferClient',
   (
     options: TransferClientOptions = {},
@@ -276,4 +290,5 @@ export const transferClient = adaptable(
   ): ProcessFactory<ShardMessage> => {
     return (env: ClientEnv<ConfigurationQuery | NumberedRequest>) => new client(env, options)
   },
+  { options: { ...shardClientRules, holdsLast: rule.milliseconds } },
 )

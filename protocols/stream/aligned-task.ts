@@ -1,10 +1,16 @@
 import type { Env, NodeId } from 'seedbed'
+import * as rule from '../common/option-rules.js'
 import { type StreamElement, Task } from './task.js'
 
 /** The neighbours of a task. @internal */
 export interface Neighbours {
   readonly inputs: readonly NodeId[]
   readonly output: NodeId
+}
+
+export const neighbourRules: rule.OptionRules<Neighbours> = {
+  inputs: rule.required(rule.array),
+  output: rule.required(rule.string),
 }
 
 /** A task with several inputs. It aligns their barriers, so that its state belongs to one position in each of them. @internal */

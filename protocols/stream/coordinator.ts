@@ -1,6 +1,8 @@
-import { adaptable, type Env, type NodeId, type Process, type ProcessFactory } from 'seedbed'
+import type { Env, NodeId, Process, ProcessFactory } from 'seedbed'
 import { Journal } from 'seedbed/protocols/journal'
 import { ask } from 'seedbed/protocols/service'
+import * as rule from '../common/option-rules.js'
+import { readyFactory } from '../common/ready-factory.js'
 import type { CoordinatorMessage, Restore, TaskMessage } from './task.js'
 
 /** The states of all tasks at one barrier. @internal */
@@ -101,7 +103,7 @@ export class CheckpointCoordinator implements Process<CoordinatorMessage> {
 }
 
 /** Creates the coordinator of a job. @public */
-export const checkpointCoordinator = adaptable(
+export const checkpointCoordinator = readyFactory(
   'checkpointCoordinator',
   (
     options: CoordinatorOptions,
@@ -109,5 +111,12 @@ export const checkpointCoordinator = adaptable(
   ): ProcessFactory => {
     const filled = { interval: 200, ...options }
     return (env: Env) => new coordinator(env, filled)
+  },
+  {
+    options: {
+      sources: rule.required(rule.array),
+      others: rule.required(rule.array),
+      interval: rule.milliseconds,
+    },
   },
 )

@@ -1,5 +1,6 @@
-import { adaptable, type Env, type ProcessFactory } from 'seedbed'
-import { AlignedTask, type Neighbours } from './aligned-task.js'
+import type { Env, ProcessFactory } from 'seedbed'
+import { readyFactory } from '../common/ready-factory.js'
+import { neighbourRules, AlignedTask, type Neighbours } from './aligned-task.js'
 import type { StreamElement } from './task.js'
 
 /** The number of records by key. @internal */
@@ -27,9 +28,10 @@ export class StreamCounter extends AlignedTask<Counts> {
 }
 
 /** Creates a task that counts records. @public */
-export const streamCounter = adaptable(
+export const streamCounter = readyFactory(
   'streamCounter',
   (neighbours: Neighbours, counter: typeof StreamCounter = StreamCounter): ProcessFactory =>
     (env: Env) =>
       new counter(env, neighbours),
+  { options: neighbourRules },
 )

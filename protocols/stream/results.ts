@@ -1,5 +1,7 @@
-import { adaptable, type Env, type Process, type ProcessFactory } from 'seedbed'
+import type { Env, Process, ProcessFactory } from 'seedbed'
 import { Journal } from 'seedbed/protocols/journal'
+import * as rule from '../common/option-rules.js'
+import { readyFactory } from '../common/ready-factory.js'
 import type { StreamRecord } from './task.js'
 
 /** A record with the number of records of its key so far. @internal */
@@ -64,7 +66,7 @@ export class StreamResults implements Process<ResultsRequest> {
 }
 
 /** Creates a log for the results of a job. @public */
-export const streamResults = adaptable(
+export const streamResults = readyFactory(
   'streamResults',
   (
     { transactionTimeout = 900_000 }: { readonly transactionTimeout?: number } = {},
@@ -72,4 +74,5 @@ export const streamResults = adaptable(
   ): ProcessFactory =>
     (env: Env) =>
       new results(env, transactionTimeout),
+  { options: { transactionTimeout: rule.milliseconds } },
 )

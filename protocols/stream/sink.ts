@@ -1,5 +1,6 @@
-import { adaptable, type Env, type ProcessFactory } from 'seedbed'
+import type { Env, ProcessFactory } from 'seedbed'
 import { ask } from 'seedbed/protocols/service'
+import { readyFactory } from '../common/ready-factory.js'
 import type { Result, ResultsRequest } from './results.js'
 import { type StreamElement, Task } from './task.js'
 
@@ -72,9 +73,10 @@ export class StreamSink extends Task<readonly PendingCommit[]> {
 }
 
 /** Creates a task that writes to `results`. @public */
-export const streamSink = adaptable(
+export const streamSink = readyFactory(
   'streamSink',
   (_options: object = {}, sink: typeof StreamSink = StreamSink): ProcessFactory =>
     (env: Env) =>
       new sink(env),
+  { options: {} },
 )

@@ -1,5 +1,7 @@
-import { adaptable, type Env, type NodeId, type ProcessFactory } from 'seedbed'
+import type { Env, NodeId, ProcessFactory } from 'seedbed'
 import { Journal } from 'seedbed/protocols/journal'
+import * as rule from '../common/option-rules.js'
+import { readyFactory } from '../common/ready-factory.js'
 import { type Restore, type StreamRecord, Task } from './task.js'
 
 /** A request of a producer. @internal */
@@ -60,9 +62,10 @@ export class StreamSource extends Task<number> {
 }
 
 /** Creates a source whose records go to `output`. @public */
-export const streamSource = adaptable(
+export const streamSource = readyFactory(
   'streamSource',
   ({ output }: { readonly output: NodeId }, source: typeof StreamSource = StreamSource): ProcessFactory =>
     (env: Env) =>
       new source(env, output),
+  { options: { output: rule.required(rule.string) } },
 )

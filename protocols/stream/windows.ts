@@ -1,5 +1,7 @@
-import { adaptable, type Env, type NodeId, type ProcessFactory } from 'seedbed'
-import { AlignedTask, type Neighbours } from './aligned-task.js'
+import type { Env, NodeId, ProcessFactory } from 'seedbed'
+import * as rule from '../common/option-rules.js'
+import { readyFactory } from '../common/ready-factory.js'
+import { neighbourRules, AlignedTask, type Neighbours } from './aligned-task.js'
 import { StreamSource } from './source.js'
 import type { StreamElement, Watermark } from './task.js'
 
@@ -57,11 +59,18 @@ export class TimedSource extends StreamSource {
 }
 
 /** Creates a source with watermarks. @public */
-export const timedSource = adaptable(
+export const timedSource = readyFactory(
   'timedSource',
   (options: TimedSourceOptions, source: typeof TimedSource = TimedSource): ProcessFactory => {
     const filled = { outOfOrderness: 100, idleTimeout: 1_000, ...options }
     return (env: Env) => new source(env, filled)
+  },
+  {
+    options: {
+      output: rule.required(rule.string),
+      outOfOrderness: rule.milliseconds,
+      idleTimeout: rule.milliseconds,
+    },
   },
 )
 
@@ -133,9 +142,10 @@ export interface WindowsOptions extends Neighbours {
 }
 
 /** Creates a task that counts the records of each window. @public */
-export const streamWindows = adaptable(
+export const streamWindows = readyFactory(
   'streamWindows',
   (options: WindowsOptions, windows: typeof StreamWindows = StreamWindows): ProcessFactory =>
     (env: Env) =>
       new windows(env, options),
+  { options: { ...neighbourRules, size: rule.required(rule.milliseconds) } },
 )

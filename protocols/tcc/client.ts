@@ -1,5 +1,8 @@
-import { adaptable, type ClientEnv, type ClientProcess, type ClientFactory } from 'seedbed'
+import type { ClientEnv, ClientProcess, ClientFactory } from 'seedbed'
 import { untilAnswered } from '../common/unanswered.js'
+import { unsupportedOperation } from '../common/operations.js'
+import * as rule from '../common/option-rules.js'
+import { readyFactory } from '../common/ready-factory.js'
 import type { Branch, Outcome, TccMessage } from './messages.js'
 
 /** Options of `tccClient`, ms. @public */
@@ -18,6 +21,11 @@ export class TccClient implements ClientProcess<TccMessage, readonly Branch[]> {
   ) {}
 
   async invoke(branches: readonly Branch[], id: number): Promise<void> {
+    if (
+      !Array.isArray(branches) ||
+      !branches.every((branch?: Branch) => typeof branch?.participant === 'string')
+    )
+      throw unsupportedOperation('tccClient', branches, 'an array of { participant, wants }')
     const { env } = this
     const { callTimeout: timeout, attempts } = this.options
     const [coordinator] = env.nodes('server')
@@ -47,10 +55,11 @@ export class TccClient implements ClientProcess<TccMessage, readonly Branch[]> {
  * ```
  * @public
  */
-export const tccClient = adaptable(
+export const tccClient = readyFactory(
   'tccClient',
   (options: TccClientOptions = {}, client: typeof TccClient = TccClient): ClientFactory<TccMessage> => {
     const filled = { callTimeout: 400, attempts: 5, ...options }
     return (env: ClientEnv<TccMessage>) => new client(env, filled)
   },
+  { options: { callTimeout: rule.milliseconds, attempts: rule.integer(1) } },
 )

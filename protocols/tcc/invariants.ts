@@ -1,5 +1,6 @@
 import { type NodeView, type RunView, type Check, type MessageView, recordInvariant } from 'seedbed'
 import { written, type WrittenReader, doneAsAsked, settles, JournalReader } from 'seedbed/protocols/journal'
+import { TimedCalls } from '../common/timed-calls.js'
 import { branchKey, type FenceRecord, type TccResource } from './resource.js'
 import type { Branch, BranchReply, BranchRequest, LogEntry, Outcome, TccTransaction } from './messages.js'
 import { checkList, guarantee } from '../common/kinds.js'
@@ -206,8 +207,8 @@ export const conservation: Check = guarantee(
 )
 
 /**
- * Checks that no transaction is cancelled in the fair phase unless a Try was refused, because then every Try gets an answer. Only
- * transactions that begin in this phase count.
+ * Checks that no transaction is cancelled in the fair phase unless a Try was refused, or delayed by the network beyond `tryTimeout`.
+ * A timeout that no Try has ever met is no cause. Only transactions that begin in this phase count.
  * @internal
  */
 export const cancelledOnlyForCause: Check = {
@@ -217,12 +218,16 @@ export const cancelledOnlyForCause: Check = {
     const log = new JournalReader<LogEntry>('log', () => undefined)
     /** The number of refusals before each transaction began. */
     const begun = new Map<string, number>()
+    const calls = new TimedCalls(run, { type: 'try', field: 'transaction', option: 'tryTimeout' })
     let refusals = 0
     let listening = false
     return {
-      sent({ kind, body }: MessageView<Partial<BranchReply> | undefined>) {
-        if (kind === 'reply' && body?.done === false) refusals++
+      sent(message) {
+        calls.sent(message)
+        if (message.kind === 'reply' && (message.body as Partial<BranchReply> | undefined)?.done === false)
+          refusals++
       },
+      received: (message) => void calls.received(message),
       changed(node) {
         if (run.fairPhase === undefined || coordinatorOn(node) === null) return undefined
         const entries = log.next(node)
@@ -231,7 +236,8 @@ export const cancelledOnlyForCause: Check = {
           for (const entry of entries) {
             const { type, transaction } = entry
             if (type === 'begun') begun.set(transaction, refusals)
-            if (type === 'decided' && entry.decision === 'cancel' && begun.get(transaction) === refusals)
+            const isCancelled = type === 'decided' && entry.decision === 'cancel'
+            if (isCancelled && begun.get(transaction) === refusals && !calls.isDelayed(transaction))
               return `${transaction} was cancelled, although the faults had ended and no Try was refused`
           }
         listening = true

@@ -1,4 +1,7 @@
-import { type NodeId } from 'seedbed'
+import type { NodeId } from 'seedbed'
+import { positiveTime } from '../common/number-limits.js'
+import * as rule from '../common/option-rules.js'
+import { creatorOf } from '../common/consensus-rules.js'
 import { type TccResource } from './resource.js'
 
 /** The timeouts of a coordinator, ms. @internal */
@@ -15,6 +18,13 @@ export interface TccPatience {
 export interface TccOptions extends TccPatience {
   /** Returns the resource of each participant. */
   readonly resource: (node: NodeId) => TccResource
+}
+
+export const tccRules: rule.OptionRules<TccOptions> = {
+  resource: rule.required(creatorOf('resource')),
+  tryTimeout: positiveTime,
+  callTimeout: positiveTime,
+  retry: positiveTime,
 }
 
 /** Options of a coordinator with all defaults filled in. @internal */

@@ -13,11 +13,9 @@ export const tccBookings = ownScenario({
   parameters: { participants: 3, units: 40, clients: 3, operations: 20, seconds: 6 },
   shrinks: { clients: 1 },
   build: ({ participants, units, clients, operations, seconds: length }) => ({
-    // A transaction needs all its participants, so the quorum is all servers.
     servers: {
       count: participants + 1,
       process: tcc({ resource: () => stock(units) }),
-      quorum: participants + 1,
     },
     clients: { count: clients, process: tccClient(), workload: journeys({ participants, operations }) },
     network: { latency: uniform(1, 10) },

@@ -1,9 +1,10 @@
-import { adaptable, type Env, type Process, type ProcessFactory } from 'seedbed'
+import type { Env, Process, ProcessFactory } from 'seedbed'
+import { allServers, readyFactory } from '../common/ready-factory.js'
 import { stock } from './resource.js'
 import { TccCoordinator } from './coordinator.js'
 import type { TccMessage } from './messages.js'
 import { TccParticipant } from './participant.js'
-import { type TccOptions, tccSettings } from './options.js'
+import { tccRules, type TccOptions, tccSettings } from './options.js'
 
 /** The classes of TCC. A mutant replaces one with a subclass. @internal */
 export interface TccClasses {
@@ -14,7 +15,7 @@ export interface TccClasses {
 /**
  * Creates the servers of TCC. The first node is the coordinator, all others are participants.
  *
- * @throws RangeError when an option is invalid
+ * @throws InputError when an option is invalid
  *
  * @example
  * ```ts
@@ -23,7 +24,7 @@ export interface TccClasses {
  * ```
  * @public
  */
-export const tcc = adaptable(
+export const tcc = readyFactory(
   'tcc',
   (options: TccOptions, classes: TccClasses = {}): ProcessFactory => {
     const settings = tccSettings(options)
@@ -33,5 +34,10 @@ export const tcc = adaptable(
         ? new coordinator(env, settings)
         : new participant(env, options.resource(env.id))
   },
-  { usual: { resource: () => stock(40) }, classes: ['coordinator', 'participant'] },
+  {
+    options: tccRules,
+    quorum: allServers,
+    usual: { resource: () => stock(40) },
+    classes: ['coordinator', 'participant'],
+  },
 )

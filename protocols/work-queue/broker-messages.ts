@@ -1,4 +1,4 @@
-import { type MessageView, type NodeId, type NodeView, type RunView } from 'seedbed'
+import type { MessageView, NodeId, NodeView, RunView } from 'seedbed'
 import type { QueueBroker } from './broker.js'
 import type { QueueDelivery, QueuedJob, Settlement, Subscription } from './messages.js'
 import { queueBrokerSettings, type QueueBrokerSettings } from './options.js'
@@ -32,7 +32,7 @@ export class BrokerMessages {
   constructor(private readonly run: RunView) {}
 
   get broker(): NodeView<QueueBroker> | undefined {
-    return this.run.nodes.find(({ id }) => id === 'broker')
+    return this.run.nodes.find(({ id }) => id === findBroker(this.run))
   }
 
   get settings(): QueueBrokerSettings {
@@ -45,7 +45,7 @@ export class BrokerMessages {
 
   received(message: MessageView<QueuedJob | Subscription | Settlement>): void {
     const { from, to, kind, body } = message
-    if (to !== 'broker') return
+    if (to !== findBroker(this.run)) return
     const now = this.now()
     if (now - this.receivedAt > PAUSE) this.steadySince = now
     this.receivedAt = now
@@ -212,5 +212,18 @@ interface Heard {
 const PAUSE = 100
 
 /** Returns whether a message is a delivery of the broker. */
-export const isDelivery = ({ from, kind, body }: MessageView): boolean =>
-  from === 'broker' && kind === 'message' && (body as QueueDelivery).type === 'delivery'
+export const isDelivery = ({ from, kind, body }: MessageView, run: RunView): boolean =>
+  from === findBroker(run) && kind === 'message' && (body as QueueDelivery).type === 'delivery'
+
+const brokers = new WeakMap<RunView, NodeId>()
+
+/** Returns the name of the broker's node: `broker` if there is one, or else the option `broker` of the workers and publishers. */
+export function findBroker(run: RunView): NodeId | undefined {
+  if (brokers.has(run)) return brokers.get(run)
+  const nodes = run.nodes as readonly NodeView<{ readonly settings?: { readonly broker?: NodeId } }>[]
+  const name = nodes.some(({ id }) => id === 'broker')
+    ? 'broker'
+    : nodes.map(({ process }) => process?.settings?.broker).find(Boolean)
+  if (name !== undefined) brokers.set(run, name)
+  return name
+}

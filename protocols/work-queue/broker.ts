@@ -1,5 +1,6 @@
-import { adaptable, type Env, type NodeId, type Process, type ProcessFactory } from 'seedbed'
+import type { Env, NodeId, Process, ProcessFactory } from 'seedbed'
 import { countStart } from 'seedbed/protocols/journal'
+import { readyFactory } from '../common/ready-factory.js'
 import { DurableQueue, type QueuedMessage } from './durable-queue.js'
 import type {
   Acknowledge,
@@ -10,7 +11,12 @@ import type {
   Subscription,
   WorkQueueMessage,
 } from './messages.js'
-import { queueBrokerSettings, type QueueBrokerOptions, type QueueBrokerSettings } from './options.js'
+import {
+  queueBrokerRules,
+  queueBrokerSettings,
+  type QueueBrokerOptions,
+  type QueueBrokerSettings,
+} from './options.js'
 
 /** The broker's state of a worker. @internal */
 export interface QueueConsumer {
@@ -185,7 +191,7 @@ export class QueueBroker implements Process {
 /**
  * Creates the broker of a work queue.
  *
- * @throws RangeError when an option is invalid
+ * @throws InputError when an option is invalid
  *
  * @example
  * ```ts
@@ -194,10 +200,11 @@ export class QueueBroker implements Process {
  * ```
  * @public
  */
-export const queueBroker = adaptable(
+export const queueBroker = readyFactory(
   'queueBroker',
   (options: QueueBrokerOptions = {}, broker: typeof QueueBroker = QueueBroker): ProcessFactory => {
     const settings = queueBrokerSettings(options)
     return (env: Env<WorkQueueMessage>) => new broker(env, settings)
   },
+  { options: queueBrokerRules },
 )

@@ -1,6 +1,9 @@
-import { adaptable, type ClientEnv, type ClientFactory, type ClientProcess } from 'seedbed'
+import type { ClientEnv, ClientFactory, ClientProcess } from 'seedbed'
 import { ask } from 'seedbed/protocols/service'
 import type { KvCommand } from 'seedbed/protocols/state-machines'
+import { unsupportedOperation } from '../common/operations.js'
+import * as rule from '../common/option-rules.js'
+import { readyFactory } from '../common/ready-factory.js'
 import type { JobDone, PublisherConfirm, QueuedJob } from './messages.js'
 
 /** Options of `jobPublisher`. Times in ms. @public */
@@ -27,6 +30,8 @@ export class JobPublisher implements ClientProcess<JobDone, KvCommand> {
   ) {}
 
   async invoke(command: KvCommand, id: number): Promise<void> {
+    if (command === null || command === undefined)
+      throw unsupportedOperation('jobPublisher', command, 'those of kvWorkload()')
     if (command.f === 'get') return this.read(command)
     const job = `${this.env.id}.${id}`
     this.waitsFor = job
@@ -73,7 +78,7 @@ export class JobPublisher implements ClientProcess<JobDone, KvCommand> {
  * ```
  * @public
  */
-export const jobPublisher = adaptable(
+export const jobPublisher = readyFactory(
   'jobPublisher',
   (
     options: JobPublisherOptions = {},
@@ -88,5 +93,14 @@ export const jobPublisher = adaptable(
       ...options,
     }
     return (env: ClientEnv) => new publisher(env, filled)
+  },
+  {
+    options: {
+      broker: rule.string,
+      store: rule.string,
+      timeout: rule.milliseconds,
+      attempts: rule.integer(1),
+      patience: rule.milliseconds,
+    },
   },
 )

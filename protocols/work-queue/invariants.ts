@@ -1,4 +1,4 @@
-import { type MessageView, type NodeView, type Check } from 'seedbed'
+import type { MessageView, NodeView, Check } from 'seedbed'
 import { leadsToRecord, recordedOnce } from 'seedbed/check'
 import { settles } from 'seedbed/protocols/journal'
 import { reportedLast } from 'seedbed/protocols/view'
@@ -10,7 +10,7 @@ import type {
   Subscription,
   PublisherConfirm,
 } from './messages.js'
-import { BrokerMessages, isDelivery } from './broker-messages.js'
+import { findBroker, BrokerMessages, isDelivery } from './broker-messages.js'
 import { checkList, conformance } from '../common/kinds.js'
 
 /** The time limit for confirmed messages after the end of the faults, ms. */
@@ -31,7 +31,7 @@ export const confirmedMessagesKept: Check = {
     /** The messages that a worker has received under a tag. A broker may use a tag again after a restart. */
     const received = new Map<string, string[]>()
     const lost = settles('confirmed-messages-kept', { within: KEPT_WITHIN }, (nodes) => {
-      const broker = nodes.find(({ id }) => id === 'broker')
+      const broker = nodes.find(({ id }) => id === findBroker(run))
       if (broker === undefined || owed.size === 0) return undefined
       for (const { message } of broker.readDisk<{ readonly message: string }>('dead-letters'))
         owed.delete(message)
@@ -43,15 +43,15 @@ export const confirmedMessagesKept: Check = {
     return {
       ...lost.monitor(run),
       received(message: MessageView<QueueDelivery>) {
-        if (!isDelivery(message)) return
+        if (!isDelivery(message, run)) return
         const delivery = `${message.to} ${message.body.tag}`
         received.set(delivery, [...(received.get(delivery) ?? []), message.body.message])
       },
       sent({ from, to, kind, body }: MessageView<PublisherConfirm | Settlement | undefined>) {
         if (body === undefined) return
-        if (from === 'broker' && kind === 'reply' && 'message' in body) owed.add(body.message)
+        if (from === findBroker(run) && kind === 'reply' && 'message' in body) owed.add(body.message)
         else if (
-          to === 'broker' &&
+          to === findBroker(run) &&
           'type' in body &&
           body.type === 'settle' &&
           body.outcome === 'acknowledge'
@@ -90,7 +90,7 @@ export const deliveredInTurn: Check = {
     return {
       received(message: MessageView<QueuedJob | Subscription | Settlement>) {
         const { from, to, kind, call, body } = message
-        if (to !== 'broker') return
+        if (to !== findBroker(run)) return
         const now = run.now()
         if (kind === 'request') requests.set(`${from} ${call}`, now)
         else if ('type' in body && body.type === 'settle' && body.outcome === 'requeue') {
@@ -101,7 +101,7 @@ export const deliveredInTurn: Check = {
       },
       sent(sent: MessageView<QueueDelivery | PublisherConfirm | undefined>) {
         const { from, to, kind, call, body } = sent
-        if (from !== 'broker' || body === undefined) return undefined
+        if (from !== findBroker(run) || body === undefined) return undefined
         const broker = messages.broker!
         if (broker.incarnation !== incarnation) {
           incarnation = broker.incarnation
@@ -111,7 +111,7 @@ export const deliveredInTurn: Check = {
         const { message } = body
         if (kind === 'reply' && !messages.last.has(message))
           waiting.set(message, { from: requests.get(`${to} ${call}`)!, until: run.now() })
-        if (!isDelivery(sent)) return undefined
+        if (!isDelivery(sent, run)) return undefined
         messages.sent(body as QueueDelivery, to)
         const joined = waiting.get(message)
         waiting.delete(message)
@@ -139,7 +139,7 @@ export const redeliveredForCause: Check = {
       received: (message: MessageView<QueuedJob | Subscription | Settlement>) =>
         void messages.received(message),
       sent(sent: MessageView<QueueDelivery>) {
-        if (!isDelivery(sent)) return undefined
+        if (!isDelivery(sent, run)) return undefined
         const { message, job, redelivered } = sent.body
         const before = messages.last.get(message)
         messages.sent(sent.body, sent.to)
@@ -170,14 +170,14 @@ export const deadLettersForCause = (isPoison: (job: QueuedJob) => boolean = () =
     let judged = 0
     return {
       sent(sent: MessageView<QueueDelivery>) {
-        if (isDelivery(sent)) messages.sent(sent.body, sent.to)
+        if (isDelivery(sent, run)) messages.sent(sent.body, sent.to)
         return undefined
       },
       wrote(node: NodeView) {
         const { id, incarnation } = node
         // The broker may crash after it has recorded a delivery and before it sends the message.
         const lost = (job: string) => incarnation - (messages.published.get(job) ?? 1)
-        if (id !== 'broker') return undefined
+        if (id !== findBroker(run)) return undefined
         const letters = node.readDisk<QueuedJob & { readonly message: string }>('dead-letters')
         const fresh = letters.slice(judged)
         judged = letters.length
@@ -208,7 +208,7 @@ export const prefetchKept: Check = {
       received: (message: MessageView<QueuedJob | Subscription | Settlement>) =>
         void messages.received(message),
       sent(sent: MessageView<QueueDelivery>) {
-        if (!isDelivery(sent)) return undefined
+        if (!isDelivery(sent, run)) return undefined
         messages.sent(sent.body, sent.to)
         return messages.excessOf(sent.to)
       },
@@ -229,7 +229,8 @@ export const silentWorkersGivenUp: Check = {
     return {
       received(message: MessageView<QueuedJob | Subscription | Settlement>) {
         const { from, to, kind, body } = message
-        const asks = to === 'broker' && kind === 'message' && 'type' in body && body.type === 'subscribe'
+        const asks =
+          to === findBroker(run) && kind === 'message' && 'type' in body && body.type === 'subscribe'
         const kept = asks ? messages.keptForSilent(from) : undefined
         messages.received(message)
         return kept === undefined
@@ -237,7 +238,7 @@ export const silentWorkersGivenUp: Check = {
           : `message ${kept.message} stays with ${kept.to}, which was restarted or silent for more than twice the ${messages.settings.silence} ms allowed, although ${from} has room for it`
       },
       sent(sent: MessageView<QueueDelivery>) {
-        if (isDelivery(sent)) messages.sent(sent.body, sent.to)
+        if (isDelivery(sent, run)) messages.sent(sent.body, sent.to)
         return undefined
       },
     }
@@ -252,13 +253,13 @@ export const silentWorkersGivenUp: Check = {
 export const resultsReported: Check = conformance(
   reportedLast({
     name: 'results-reported',
-    monitor() {
+    monitor(run) {
       /** The jobs that workers have received, by worker and tag. */
       const deliveries = new Map<string, QueueDelivery>()
       const reported = new Set<string>()
       return {
         received(message: MessageView<QueueDelivery>) {
-          if (isDelivery(message)) deliveries.set(`${message.to} ${message.body.tag}`, message.body)
+          if (isDelivery(message, run)) deliveries.set(`${message.to} ${message.body.tag}`, message.body)
         },
         sent({ from, to, kind, body }: MessageView<Settlement | JobDone>) {
           if (kind !== 'message') return undefined
@@ -278,11 +279,11 @@ export const resultsReported: Check = conformance(
 export const redeliveriesFlagged: Check = {
   name: 'redeliveries-flagged',
   kind: 'guarantee',
-  monitor() {
+  monitor(run) {
     const unflagged = new Map<string, string>()
     return {
       sent(sent: MessageView<QueueDelivery>) {
-        if (!isDelivery(sent) || sent.body.redelivered) return undefined
+        if (!isDelivery(sent, run) || sent.body.redelivered) return undefined
         const { message, tag } = sent.body
         const first = unflagged.get(message) ?? tag
         unflagged.set(message, first)
@@ -302,7 +303,7 @@ export const deliveryLimitKept: Check = {
     const times = new Map<string, number>()
     return {
       sent(sent: MessageView<QueueDelivery>) {
-        if (!isDelivery(sent)) return undefined
+        if (!isDelivery(sent, run)) return undefined
         const { message } = sent.body
         const count = (times.get(message) ?? 0) + 1
         times.set(message, count)

@@ -1,5 +1,6 @@
-import { checkWholeNumber } from 'seedbed/protocols/replicated-log'
 import type { KvCommand } from 'seedbed/protocols/state-machines'
+import { finiteInteger, limited, positiveTime } from '../common/number-limits.js'
+import * as rule from '../common/option-rules.js'
 import type { Acknowledge } from './messages.js'
 
 /** Options of `queueBroker`. Times in ms. @public */
@@ -10,6 +11,12 @@ export interface QueueBrokerOptions {
   readonly silence?: number
   /** The time after which a worker loses an unacknowledged message, even if it is alive. Default: 1000. */
   readonly ackTimeout?: number
+}
+
+export const queueBrokerRules: rule.OptionRules<QueueBrokerOptions> = {
+  deliveryLimit: finiteInteger(0),
+  silence: positiveTime,
+  ackTimeout: limited('a positive number of milliseconds', (ms) => ms > 0),
 }
 
 /** Options with all defaults filled in. @internal */
@@ -35,22 +42,28 @@ export interface QueueWorkerOptions {
   readonly failsAt?: (command: KvCommand) => boolean
 }
 
+export const queueWorkerRules: rule.OptionRules<QueueWorkerOptions> = {
+  broker: rule.string,
+  store: rule.string,
+  acknowledge: rule.strict(rule.oneOf('after-work', 'automatic')),
+  prefetch: finiteInteger(1),
+  heartbeat: positiveTime,
+  work: rule.timeRange,
+  timeout: rule.milliseconds,
+  failsAt: rule.func,
+}
+
 /** Options with all defaults filled in. @internal */
 export type QueueWorkerSettings = Required<QueueWorkerOptions>
 
-/** Returns the options with their defaults. @throws RangeError when an option is invalid. */
+/** Returns the options with their defaults. */
 export function queueBrokerSettings(options: QueueBrokerOptions): QueueBrokerSettings {
-  const filled = { deliveryLimit: 20, silence: 200, ackTimeout: 1_000, ...options }
-  const { deliveryLimit, silence, ackTimeout } = filled
-  checkWholeNumber('deliveryLimit', deliveryLimit, 0)
-  if (!(silence > 0 && silence < Infinity)) throw new RangeError(`silence is ${silence}; it must be above 0`)
-  if (!(ackTimeout > 0)) throw new RangeError(`ackTimeout is ${ackTimeout}; it must be above 0`)
-  return filled
+  return { deliveryLimit: 20, silence: 200, ackTimeout: 1_000, ...options }
 }
 
-/** Returns the options with their defaults. @throws RangeError when an option is invalid. */
+/** Returns the options with their defaults. */
 export function queueWorkerSettings(options: QueueWorkerOptions): QueueWorkerSettings {
-  const filled: QueueWorkerSettings = {
+  return {
     broker: 'broker',
     store: 'store',
     acknowledge: 'after-work',
@@ -61,13 +74,4 @@ export function queueWorkerSettings(options: QueueWorkerOptions): QueueWorkerSet
     failsAt: () => false,
     ...options,
   }
-  const { acknowledge, prefetch, heartbeat } = filled
-  if (acknowledge !== 'after-work' && acknowledge !== 'automatic')
-    throw new RangeError(
-      `acknowledge is ${JSON.stringify(acknowledge)}; it must be one of after-work, automatic`,
-    )
-  checkWholeNumber('prefetch', prefetch, 1)
-  if (!(heartbeat > 0 && heartbeat < Infinity))
-    throw new RangeError(`heartbeat is ${heartbeat}; it must be above 0`)
-  return filled
 }

@@ -1,5 +1,7 @@
-import { adaptable, type Env, type NodeId, type Process, type ProcessFactory } from 'seedbed'
+import type { Env, NodeId, Process, ProcessFactory } from 'seedbed'
 import { kv, type Json } from 'seedbed/protocols/state-machines'
+import * as rule from '../common/option-rules.js'
+import { readyFactory } from '../common/ready-factory.js'
 import type { QueuedJob, ResultQuery } from './messages.js'
 
 /** Options of `resultStore`. @public */
@@ -58,9 +60,10 @@ export class ResultStore implements Process<QueuedJob | ResultQuery> {
  * ```
  * @public
  */
-export const resultStore = adaptable(
+export const resultStore = readyFactory(
   'resultStore',
   (options: ResultStoreOptions = {}, store: typeof ResultStore = ResultStore): ProcessFactory =>
     (env: Env) =>
       new store(env, { idempotent: true, ...options }),
+  { options: { idempotent: rule.boolean } },
 )

@@ -1,9 +1,16 @@
-import { adaptable, type Env, type NodeId, type Process, type ProcessFactory } from 'seedbed'
+import type { Env, NodeId, Process, ProcessFactory } from 'seedbed'
 import { countStart } from 'seedbed/protocols/journal'
 import { ask } from 'seedbed/protocols/service'
 import type { Json } from 'seedbed/protocols/state-machines'
+import { readyFactory } from '../common/ready-factory.js'
+import { checkServerKnows } from '../common/unknown-command.js'
 import type { QueueDelivery, SettlementOutcome, WorkQueueMessage } from './messages.js'
-import { queueWorkerSettings, type QueueWorkerOptions, type QueueWorkerSettings } from './options.js'
+import {
+  queueWorkerRules,
+  queueWorkerSettings,
+  type QueueWorkerOptions,
+  type QueueWorkerSettings,
+} from './options.js'
 
 /** Carries out the jobs from the broker, and writes their results to the result store. @public */
 export class QueueWorker implements Process<WorkQueueMessage> {
@@ -43,7 +50,12 @@ export class QueueWorker implements Process<WorkQueueMessage> {
     const { work, store, timeout, failsAt } = this.settings
     await this.env.sleep(this.env.random('work').between(...work))
     if (failsAt(command)) return undefined
-    return ask<Json>(this.env, store, { job, client, command }, timeout)
+    try {
+      return await ask<Json>(this.env, store, { job, client, command }, timeout)
+    } catch (error) {
+      checkServerKnows('jobPublisher', command, error)
+      throw error
+    }
   }
 
   protected settle({ message, tag }: QueueDelivery, broker: NodeId, outcome: SettlementOutcome): void {
@@ -56,7 +68,7 @@ export class QueueWorker implements Process<WorkQueueMessage> {
 /**
  * Creates workers.
  *
- * @throws RangeError when an option is invalid
+ * @throws InputError when an option is invalid
  *
  * @example
  * ```ts
@@ -65,7 +77,7 @@ export class QueueWorker implements Process<WorkQueueMessage> {
  * ```
  * @public
  */
-export const queueWorker = adaptable(
+export const queueWorker = readyFactory(
   'queueWorker',
   (
     options: QueueWorkerOptions = {},
@@ -74,4 +86,5 @@ export const queueWorker = adaptable(
     const settings = queueWorkerSettings(options)
     return (env: Env) => new worker(env, settings)
   },
+  { options: queueWorkerRules },
 )

@@ -1,6 +1,7 @@
 import type { ClientEnv, ClientFactory, Workload, WorkloadSite } from 'seedbed'
 import { TransactionClient, type WorkMessage } from 'seedbed/protocols/atomic-commit'
 import { poisson } from 'seedbed/protocols/service'
+import { checkOperation } from '../../protocols/common/operations.js'
 import { accounts } from './ledgers.js'
 import {
   audit,
@@ -21,6 +22,9 @@ export class Teller extends TransactionClient {
   private seen: Seen | null = null
 
   override invoke(input: any, id: number): void {
+    const steps: unknown = (input as BankInput | undefined)?.value
+    const isRead = Array.isArray(steps) && steps.every((step: unknown[]) => step?.[0] === 'r')
+    if (!isRead) checkOperation('teller', input, ['transfer', 'settle', 'audit', 'look'])
     this.input = input as BankInput
     const branches = branchesOf(this.input, this.seen)
     if (branches === null) this.env.fail('nothing to settle')

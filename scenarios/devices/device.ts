@@ -1,6 +1,7 @@
-import { adaptable, type Env, type ProcessFactory } from 'seedbed'
+import type { Env, ProcessFactory } from 'seedbed'
 import { Outbox } from 'seedbed/protocols/journal'
 import { Context, remote, Service } from 'seedbed/protocols/service'
+import { readyFactory } from '../../protocols/common/ready-factory.js'
 import type { Ingest, Reading } from './ingest.js'
 
 /** The interval between two readings, ms. */
@@ -41,9 +42,10 @@ export class Device extends Service {
 }
 
 /** Creates meters. @public */
-export const meterDevice = adaptable(
+export const meterDevice = readyFactory(
   'meterDevice',
   (_options?: object, device: typeof Device = Device): ProcessFactory =>
     (env: Env) =>
       new device(env),
+  { options: {} },
 )

@@ -1,6 +1,7 @@
-import { adaptable, type Env, type ProcessFactory } from 'seedbed'
+import type { Env, ProcessFactory } from 'seedbed'
 import { Journal } from 'seedbed/protocols/journal'
 import { Service } from 'seedbed/protocols/service'
+import { readyFactory } from '../../protocols/common/ready-factory.js'
 
 /** A reading of a meter. @public */
 export interface Reading {
@@ -102,9 +103,10 @@ export class Ingest extends Service {
 }
 
 /** Creates the service that stores readings. @public */
-export const ingestServer = adaptable(
+export const ingestServer = readyFactory(
   'ingestServer',
   (_options?: object, ingest: typeof Ingest = Ingest): ProcessFactory =>
     (env: Env) =>
       new ingest(env),
+  { options: {} },
 )

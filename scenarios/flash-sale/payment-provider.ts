@@ -1,6 +1,7 @@
-import { adaptable, type Env, type ProcessFactory } from 'seedbed'
+import type { Env, ProcessFactory } from 'seedbed'
 import { Journal, Outbox } from 'seedbed/protocols/journal'
 import { Context, failure, type Failure, remote, Service } from 'seedbed/protocols/service'
+import { readyFactory } from '../../protocols/common/ready-factory.js'
 
 /** The result of a payment. @internal */
 export interface PaymentNotice {
@@ -67,9 +68,10 @@ export class PaymentProvider extends Service {
 }
 
 /** Creates the payment provider. @public */
-export const paymentServer = adaptable(
+export const paymentServer = readyFactory(
   'paymentServer',
   (_options?: object, provider: typeof PaymentProvider = PaymentProvider): ProcessFactory =>
     (env: Env) =>
       new provider(env),
+  { options: {} },
 )

@@ -1,6 +1,8 @@
-import { adaptable, uniform, type Env, type NodeId, type ProcessFactory } from 'seedbed'
+import { uniform, type Env, type NodeId, type ProcessFactory } from 'seedbed'
 import { Journal, Outbox } from 'seedbed/protocols/journal'
 import { Context, remote, Service } from 'seedbed/protocols/service'
+import * as rule from '../../protocols/common/option-rules.js'
+import { readyFactory } from '../../protocols/common/ready-factory.js'
 import { type PaymentNotice, type PaymentProvider } from './payment-provider.js'
 
 /** A request for one piece. If there is no answer, the customer repeats it with the same cart. @internal */
@@ -180,9 +182,10 @@ export class SaleStock extends Service {
 }
 
 /** Creates the stock. @public */
-export const stockServer = adaptable(
+export const stockServer = readyFactory(
   'stockServer',
   (options: StockOptions, stock: typeof SaleStock = SaleStock): ProcessFactory =>
     (env: Env) =>
       new stock(env, options),
+  { options: { pieces: rule.required(rule.integer(0)), hold: rule.required(rule.milliseconds) } },
 )

@@ -1,5 +1,6 @@
-import { adaptable, type Env, type NodeId, type ProcessFactory } from 'seedbed'
+import type { Env, NodeId, ProcessFactory } from 'seedbed'
 import { remote, Service, type Context, type Result } from 'seedbed/protocols/service'
+import { readyFactory } from '../../protocols/common/ready-factory.js'
 import type { PaymentProvider } from './payment-provider.js'
 import type { OrderState, SaleCart, SaleOrder } from './stock.js'
 import type { SaleStock } from './stock.js'
@@ -36,9 +37,10 @@ export class StoreFront extends Service {
 }
 
 /** Creates front ends. @public */
-export const frontServer = adaptable(
+export const frontServer = readyFactory(
   'frontServer',
   (_options?: object, front: typeof StoreFront = StoreFront): ProcessFactory =>
     (env: Env) =>
       new front(env),
+  { options: {} },
 )

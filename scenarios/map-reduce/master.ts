@@ -1,6 +1,7 @@
-import { adaptable, type Env, type NodeId, type ProcessFactory } from 'seedbed'
+import type { Env, NodeId, ProcessFactory } from 'seedbed'
 import { Journal } from 'seedbed/protocols/journal'
 import { Service } from 'seedbed/protocols/service'
+import { readyFactory } from '../../protocols/common/ready-factory.js'
 import { PARTS, parts, type WordCount } from './word-count.js'
 
 /** A piece of a job. The map tasks of a job come before its reduce tasks. @internal */
@@ -122,9 +123,10 @@ export class Master extends Service {
 const isDone = ({ reduced }: JobState): boolean => reduced.length >= PARTS
 
 /** Creates the master. @public */
-export const masterServer = adaptable(
+export const masterServer = readyFactory(
   'masterServer',
   (_options?: object, master: typeof Master = Master): ProcessFactory =>
     (env: Env) =>
       new master(env),
+  { options: {} },
 )

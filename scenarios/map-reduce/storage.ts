@@ -1,6 +1,7 @@
-import { adaptable, type Env, type ProcessFactory } from 'seedbed'
+import type { Env, ProcessFactory } from 'seedbed'
 import { Journal } from 'seedbed/protocols/journal'
 import { Service } from 'seedbed/protocols/service'
+import { readyFactory } from '../../protocols/common/ready-factory.js'
 import { type Counts } from './word-count.js'
 
 /** The files of a folder, by name. @internal */
@@ -48,9 +49,10 @@ export class Storage extends Service {
 }
 
 /** Creates the shared file system. @public */
-export const storageServer = adaptable(
+export const storageServer = readyFactory(
   'storageServer',
   (_options?: object, storage: typeof Storage = Storage): ProcessFactory =>
     (env: Env) =>
       new storage(env),
+  { options: {} },
 )

@@ -1,6 +1,7 @@
-import { adaptable, type Env, type ProcessFactory } from 'seedbed'
+import type { Env, ProcessFactory } from 'seedbed'
 import { countStart } from 'seedbed/protocols/journal'
 import { Context, failure, remote, Service, type Failure } from 'seedbed/protocols/service'
+import { readyFactory } from '../../protocols/common/ready-factory.js'
 import type { Master, Task } from './master.js'
 import { type Storage } from './storage.js'
 import { type Counts, map, reduce } from './word-count.js'
@@ -95,9 +96,10 @@ interface Partition {
 }
 
 /** Creates workers. @public */
-export const workerServer = adaptable(
+export const workerServer = readyFactory(
   'workerServer',
   (_options?: object, worker: typeof Worker = Worker): ProcessFactory =>
     (env: Env) =>
       new worker(env),
+  { options: {} },
 )

@@ -1,6 +1,9 @@
-import { adaptable, type Env, type NodeId, type ProcessFactory } from 'seedbed'
+import type { Env, NodeId, ProcessFactory } from 'seedbed'
 import type { ReadThroughCacheOptions } from 'seedbed/protocols/cache'
 import { type Context, remote, type Remote, type Result, Service, success } from 'seedbed/protocols/service'
+import { cacheRules } from '../../protocols/common/cache-rules.js'
+import * as rule from '../../protocols/common/option-rules.js'
+import { readyFactory } from '../../protocols/common/ready-factory.js'
 import { type Page, type PageRequest, type PageSource, PageStore, type Path } from './page-store.js'
 
 /** Options of a cache of web pages. @public */
@@ -46,11 +49,12 @@ export class Edge extends Service {
 }
 
 /** Creates caches of web pages. @public */
-export const edgeServer = adaptable(
+export const edgeServer = readyFactory(
   'edgeServer',
   (options: EdgeOptions, store: typeof PageStore = PageStore): ProcessFactory =>
     (env: Env) =>
       new Edge(env, options, store),
+  { options: { ...cacheRules, from: rule.required(rule.string) } },
 )
 
 /** The caches that users connect to. @internal */

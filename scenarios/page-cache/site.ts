@@ -1,6 +1,9 @@
-import { adaptable, type Env, type NodeId, type ProcessFactory } from 'seedbed'
+import type { Env, NodeId, ProcessFactory } from 'seedbed'
 import { Journal } from 'seedbed/protocols/journal'
 import { remote, Service, type Context, type Failure, type ServiceOptions } from 'seedbed/protocols/service'
+import { latency } from '../../protocols/common/cache-rules.js'
+import * as rule from '../../protocols/common/option-rules.js'
+import { readyFactory } from '../../protocols/common/ready-factory.js'
 import { type Edge, edges, shield } from './edge.js'
 import { type Page, type PageRequest, type Path, personalPaths } from './page-store.js'
 
@@ -85,9 +88,18 @@ export class Site extends Service {
 }
 
 /** Creates the site. @public */
-export const siteServer = adaptable(
+export const siteServer = readyFactory(
   'siteServer',
   (options: ServiceOptions = {}, site: typeof Site = Site): ProcessFactory =>
     (env: Env) =>
       new site(env, options),
+  {
+    options: {
+      concurrency: rule.integer(1),
+      queue: rule.integer(0),
+      discipline: rule.oneOf('fifo', 'lifo'),
+      shedExpired: rule.boolean,
+      serviceTime: latency,
+    },
+  },
 )

@@ -1,6 +1,7 @@
-import { adaptable, type Env, type ProcessFactory } from 'seedbed'
+import type { Env, ProcessFactory } from 'seedbed'
 import { Journal } from 'seedbed/protocols/journal'
 import { Service } from 'seedbed/protocols/service'
+import { readyFactory } from '../../protocols/common/ready-factory.js'
 
 /** A mail to the recipient of a parcel. @internal */
 export interface Notice {
@@ -28,9 +29,10 @@ export class Mailer extends Service {
 }
 
 /** Creates the service that sends mails. @public */
-export const mailServer = adaptable(
+export const mailServer = readyFactory(
   'mailServer',
   (_options?: object, mailer: typeof Mailer = Mailer): ProcessFactory =>
     (env: Env) =>
       new mailer(env),
+  { options: {} },
 )

@@ -1,6 +1,7 @@
-import { adaptable, type Env, type ProcessFactory } from 'seedbed'
+import type { Env, ProcessFactory } from 'seedbed'
 import { Outbox } from 'seedbed/protocols/journal'
 import { Context, remote, Service } from 'seedbed/protocols/service'
+import { readyFactory } from '../../protocols/common/ready-factory.js'
 import { type Scan, type Tracking } from './tracking.js'
 
 /** Scans parcels, even while it is cut off from the other nodes. @public */
@@ -28,9 +29,10 @@ export class Terminal extends Service {
 }
 
 /** Creates terminals. @public */
-export const terminalServer = adaptable(
+export const terminalServer = readyFactory(
   'terminalServer',
   (_options?: object, terminal: typeof Terminal = Terminal): ProcessFactory =>
     (env: Env) =>
       new terminal(env),
+  { options: {} },
 )

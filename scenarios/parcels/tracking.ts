@@ -1,6 +1,7 @@
-import { adaptable, type Env, type NodeId, type ProcessFactory } from 'seedbed'
+import type { Env, NodeId, ProcessFactory } from 'seedbed'
 import { Journal, Outbox } from 'seedbed/protocols/journal'
 import { Context, remote, Service } from 'seedbed/protocols/service'
+import { readyFactory } from '../../protocols/common/ready-factory.js'
 import { type Notice, type Mailer } from './mailer.js'
 
 /** The event that a scan records. `returned` cancels a delivery. @internal */
@@ -87,9 +88,10 @@ export class Tracking extends Service {
 }
 
 /** Creates the tracking service. @public */
-export const trackingServer = adaptable(
+export const trackingServer = readyFactory(
   'trackingServer',
   (_options?: object, tracking: typeof Tracking = Tracking): ProcessFactory =>
     (env: Env) =>
       new tracking(env),
+  { options: {} },
 )

@@ -1,7 +1,8 @@
-import { adaptable, type Env, type ProcessFactory } from 'seedbed'
+import type { Env, ProcessFactory } from 'seedbed'
 import { OrchestratedParticipant, SagaOrchestrator, type OrchestratedMessage } from 'seedbed/protocols/saga'
 import { deploy } from 'seedbed/protocols/service'
 import { TccParticipant, type TccMessage } from 'seedbed/protocols/tcc'
+import { allServers, readyFactory } from '../../protocols/common/ready-factory.js'
 import { stock, WALLET } from './order.js'
 import { sagaBook, tccBook } from './book.js'
 import { SagaCart, TccCart } from './cart.js'
@@ -25,7 +26,7 @@ export interface TccServices {
 }
 
 /** Creates a shop whose orders are sagas. @public */
-export const sagaShop = adaptable(
+export const sagaShop = readyFactory(
   'sagaShop',
   (_options?: object, services: SagaServices = {}): ProcessFactory => {
     const {
@@ -42,11 +43,11 @@ export const sagaShop = adaptable(
       inventory: (env: Env) => new inventory(env, sagaGoods(stock)),
     }).servers.process
   },
-  { classes: ['cart', 'orchestrator', 'orders', 'payment', 'inventory'] },
+  { options: {}, quorum: allServers, classes: ['cart', 'orchestrator', 'orders', 'payment', 'inventory'] },
 )
 
 /** Creates a shop whose orders are TCC transactions. @public */
-export const tccShop = adaptable(
+export const tccShop = readyFactory(
   'tccShop',
   (_options?: object, services: TccServices = {}): ProcessFactory => {
     const {
@@ -62,5 +63,5 @@ export const tccShop = adaptable(
       inventory: (env: Env<TccMessage>) => new inventory(env, tccGoods(stock)),
     }).servers.process
   },
-  { classes: ['cart', 'orders', 'payment', 'inventory'] },
+  { options: {}, quorum: allServers, classes: ['cart', 'orders', 'payment', 'inventory'] },
 )

@@ -58,8 +58,7 @@ export const shop = ownScenario({
     const { process, checks }: { process: () => ProcessFactory; checks: readonly Check[] } =
       protocols[protocol]
     return {
-      // An order needs all four services, so the quorum is all servers.
-      servers: { count: 4, process: process(), quorum: 4, groups: at },
+      servers: { count: 4, process: process(), groups: at },
       clients: { count: clients, process: Customer, workload: shopping({ rate }) },
       network: { latency: uniform(1, 8) },
       faults: nemesis(),

@@ -1,8 +1,9 @@
 import type { Json, StateMachine } from 'seedbed/protocols/state-machines'
-import { adaptable, type Env, type ProcessFactory } from 'seedbed'
+import type { Env, ProcessFactory } from 'seedbed'
 import { createProcess } from 'seedbed/kernel'
 import { raft } from 'seedbed/protocols/raft'
 import { amongMembers } from 'seedbed/protocols/replicated-log'
+import { readyFactory } from '../../protocols/common/ready-factory.js'
 
 /** The side of an order. @internal */
 export type Side = 'buy' | 'sell'
@@ -159,7 +160,7 @@ export function advantage({ side, price: limit }: Pick<Order, 'side' | 'price'>,
 export const exchanges: readonly string[] = ['exchange-1', 'exchange-2', 'exchange-3']
 
 /** Creates the servers of the exchange. @public */
-export const exchangeServer = adaptable(
+export const exchangeServer = readyFactory(
   'exchangeServer',
   (_options?: object, exchange: typeof Exchange = Exchange): ProcessFactory => {
     // A snapshot fits in one chunk, so a server that was down for some time receives the whole exchange at once.
@@ -170,6 +171,7 @@ export const exchangeServer = adaptable(
     })
     return (env: Env) => createProcess(server, amongMembers(env, exchanges))
   },
+  { options: {} },
 )
 
 /** The servers of the broker. @internal */

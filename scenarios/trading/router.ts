@@ -1,7 +1,9 @@
-import { adaptable, type ClientEnv, type Env, type NodeId, type ProcessFactory } from 'seedbed'
+import type { ClientEnv, Env, NodeId, ProcessFactory } from 'seedbed'
 import { countStart, Journal } from 'seedbed/protocols/journal'
 import { type ClientAnswer, LogCalls, type NumberedRequest } from 'seedbed/protocols/replicated-log'
 import { Service, type ServiceMessage } from 'seedbed/protocols/service'
+import * as rule from '../../protocols/common/option-rules.js'
+import { readyFactory } from '../../protocols/common/ready-factory.js'
 import { exchanges, type Order, type Side } from './exchange.js'
 
 /** The order of an investor. It is larger than one order to the exchange, which would move the price. @internal */
@@ -171,7 +173,7 @@ export class OrderRouter extends Service {
 }
 
 /** Creates the servers of the broker. @public */
-export const orderRouter = adaptable(
+export const orderRouter = readyFactory(
   'orderRouter',
   (
     { cap = Infinity }: { readonly cap?: number } = {},
@@ -179,6 +181,7 @@ export const orderRouter = adaptable(
   ): ProcessFactory =>
     (env: Env) =>
       new router(env, cap),
+  { options: { cap: rule.nonNegative } },
 )
 
 /**

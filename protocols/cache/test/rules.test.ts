@@ -158,12 +158,12 @@ describe('a shared call', () => {
 
 describe('options', () => {
   it.each([
-    [{ ttl: 0 }, /ttl is 0; it must be above 0/],
-    [{ jitter: 1 }, /jitter is 1/],
+    [{ ttl: 0 }, /ttl must be a positive.*got 0/],
+    [{ jitter: 1 }, /jitter must be .*, but got 1/],
     [{ capacity: 0 }, /capacity/],
-    [{ eviction: 'random' as never }, /eviction is "random"; it must be one of lru, fifo/],
-    [{ lateFills: 'kept' as never }, /lateFills is "kept"/],
-    [{ staleFor: -1 }, /staleFor is -1/],
+    [{ eviction: 'random' as never }, /eviction must be .*, but got "random"/],
+    [{ lateFills: 'kept' as never }, /lateFills must be .*, but got "kept"/],
+    [{ staleFor: -1 }, /staleFor must be .*, but got -1/],
   ])('%j is refused', (options, message) => {
     expect(() => cacheServer(options)).toThrow(message)
   })

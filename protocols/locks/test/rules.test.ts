@@ -199,7 +199,7 @@ describe('a leader by lease', () => {
 
 describe('options of lockClient', () => {
   it.each([
-    [{ clockError: 1 }, /clockError is 1; it must be at least 0 and less than 1/],
+    [{ clockError: 1 }, /clockError must be .*less than 1, but got 1/],
     [{ ttl: 80 }, /timeout is 50 ms and ttl 80 ms; ttl must be more than twice the timeout/],
   ])('%o are refused', (options, message) => {
     expect(() => lockClient(options)).toThrow(message)

@@ -54,7 +54,9 @@ const cluster: TrialCluster<KubeObject> = {
  * ```
  * @public
  */
-export function controllerTrial({ servers, ...options }: ControllerTrialOptions): ScenarioOptions {
+export function controllerTrial(given: ControllerTrialOptions): ScenarioOptions {
+  // The copy lets `trialOf` report a missing argument as missing options.
+  const { servers, ...options } = { ...given }
   const all = services({
     store: orchestratorStore(),
     'api-1': TrialApiServer,

@@ -70,7 +70,6 @@ export const partitionedLogCompacted = ownScenario({
         { partitions, brokers: BROKERS, cleanup: 'compact', deleteRetention },
         { consumer: TableReader },
       ),
-      quorum: 1 + BROKERS + readers,
     },
     clients: {
       count: clients,
@@ -126,7 +125,6 @@ export const partitionedLogRetention = ownScenario({
     servers: {
       count: 1 + brokers,
       process: partitionedLog({ partitions, cleanup: 'delete', retention, retained }),
-      quorum: 1 + brokers,
       groups: { controller: 'n1' },
     },
     clients: {

@@ -81,7 +81,6 @@ export const consumerGroups = ownScenario({
     servers: {
       count: 1 + BROKERS + consumers,
       process: partitionedLog({ partitions, brokers: BROKERS, commit, work }),
-      quorum: 1 + BROKERS + consumers,
       groups: {
         controller: 'n1',
         consumers: Array.from({ length: consumers }, (_, i) => `n${2 + BROKERS + i}`),
@@ -158,7 +157,6 @@ export const consumerGroupsSlowMessage = ownScenario({
       servers: {
         count: 6,
         process: partitionedLog({ brokers: 3 }, { consumer: isBusy ? BusyConsumer : SlowConsumer }),
-        quorum: 6,
       },
       clients: {
         count: clients,
@@ -192,7 +190,6 @@ export const consumerGroupsTransactions = ownScenario({
     servers: {
       count: 1 + BROKERS + consumers,
       process: partitionedLog({ partitions, brokers: BROKERS, commit: 'with-output' }),
-      quorum: 1 + BROKERS + consumers,
     },
     clients: {
       count: clients,

@@ -30,11 +30,9 @@ export const partitionedLog = ownScenario({
   parameters: { brokers: 3, partitions: 2, minInSync: 2, clients: 4, operations: 60, seconds: 10 },
   shrinks: { clients: 1, partitions: 1 },
   build: ({ brokers, partitions, minInSync, clients, operations, seconds: length }) => ({
-    // There is only one controller, and a partition may wait for any of its replicas, so the quorum is all servers.
     servers: {
       count: 1 + brokers,
       process: servers({ partitions, minInSync }),
-      quorum: 1 + brokers,
       groups: { controller: 'n1' },
     },
     clients: {
@@ -84,7 +82,6 @@ export const partitionedLogElections = ownScenario({
     servers: {
       count: 1 + brokers,
       process: servers({ partitions: 1 }),
-      quorum: 1 + brokers,
       groups: { controller: 'n1' },
     },
     clients: {
@@ -147,7 +144,6 @@ export const partitionedLogLastReplica = ownScenario({
     servers: {
       count: 4,
       process: servers({ partitions: 1, flushInterval: seconds(3), eligibleLeaders: eligible }),
-      quorum: 4,
     },
     clients: {
       count: clients,

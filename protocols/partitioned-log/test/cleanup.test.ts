@@ -162,9 +162,9 @@ it('after a crash a log has the same start and the newest message of each produc
 })
 
 it.each([
-  [{ cleanup: 'both' as never }, /cleanup is "both"; it must be one of none, delete, compact/],
-  [{ reset: 'none' as never }, /reset is "none"; it must be one of earliest, latest/],
-  [{ retention: -1 }, /retention is -1; it must be a number of ms, or 0/],
+  [{ cleanup: 'both' as never }, /cleanup must be .*, but got "both"/],
+  [{ reset: 'none' as never }, /reset must be .*, but got "none"/],
+  [{ retention: -1 }, /retention must be .*, but got -1/],
   [{ segment: 0 }, /segment/],
 ])('options %o are refused', (options, message) => {
   expect(() => partitionedLog(options)).toThrow(message)

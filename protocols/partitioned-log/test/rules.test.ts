@@ -161,9 +161,9 @@ describe('options of partitionedLog', () => {
   it.each([
     [{ minInSync: 4, brokers: 3 }, /minInSync is 4, but there are 3 brokers/],
     [{ silence: 20 }, /silence is 20 ms; it must be above ping, which is 30 ms/],
-    [{ commit: 'never' as never }, /commit is "never"; it must be one of before, after, with-output/],
+    [{ commit: 'never' as never }, /commit must be .*, but got "never"/],
     [{ partitions: 0 }, /partitions/],
-    [{ flushInterval: -1 }, /flushInterval is -1/],
+    [{ flushInterval: -1 }, /flushInterval must be .*, but got -1/],
   ])('%o are refused', (options, message) => {
     expect(() => partitionedLog(options)).toThrow(message)
   })

@@ -1,8 +1,8 @@
-import { type Check, type MessageView, type NodeId, type NodeView, recordInvariant } from 'seedbed'
-import type { SagaOutcome, StepRequest } from '../messages.js'
+import { type Check, type NodeId, type NodeView, recordInvariant } from 'seedbed'
+import type { SagaOutcome } from '../messages.js'
 import { stepKey, type StepRecord } from '../participant.js'
 import { orchestratorOn, participantOn, recordsOf, stepsOnRecord, type StepsOnRecord } from './evidence.js'
-import { StepCalls } from './step-calls.js'
+import { TimedCalls } from '../../common/timed-calls.js'
 import { JournalReader, settles } from 'seedbed/protocols/journal'
 import type { SagaLogEntry } from '../orchestrator.js'
 import { conformance, guarantee } from '../../common/kinds.js'
@@ -126,11 +126,11 @@ export const abortedOnlyForCause: Check = {
   monitor(run) {
     const log = new JournalReader<SagaLogEntry>('log', () => undefined)
     const steps = stepsOnRecord(run)
-    const calls = new StepCalls(run)
+    const calls = new TimedCalls(run, { type: 'act', field: 'saga', option: 'stepTimeout' })
     const started = new Set<string>()
     let listening = false
     return {
-      sent: (message: MessageView<StepRequest | undefined>) => void calls.sent(message),
+      sent: (message) => void calls.sent(message),
       received: (message) => void calls.received(message),
       changed(node) {
         if (run.fairPhase === undefined || orchestratorOn(node) === null) return undefined

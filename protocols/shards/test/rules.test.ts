@@ -144,7 +144,7 @@ it('the last group cannot leave', async () => {
 
 describe('invalid input is rejected', () => {
   it('a command without a key', async () => {
-    expect((await ask([{ at: 500, input: { f: 'get' } }])).results).toEqual(['fail'])
+    await expect(ask([{ at: 500, input: { f: 'get' } }])).rejects.toThrow('a string in the field key')
   })
 
   it.each([

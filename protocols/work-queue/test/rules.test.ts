@@ -154,12 +154,9 @@ describe('a worker that settles nothing, or rejects', () => {
 describe('options', () => {
   it.each([
     [() => queueBroker({ deliveryLimit: -1 }), /deliveryLimit/],
-    [() => queueBroker({ silence: 0 }), /silence is 0; it must be above 0/],
+    [() => queueBroker({ silence: 0 }), /silence must be .*, but got 0/],
     [() => queueWorker({ prefetch: 0 }), /prefetch/],
-    [
-      () => queueWorker({ acknowledge: 'never' as never }),
-      /acknowledge is "never"; it must be one of after-work, automatic/,
-    ],
+    [() => queueWorker({ acknowledge: 'never' as never }), /acknowledge must be .*, but got "never"/],
   ])('%s is refused', (make, message) => {
     expect(make).toThrow(message)
   })

@@ -1,11 +1,9 @@
 import type { MessageView, NodeView, RunView } from 'seedbed'
-import type { StepRequest } from '../messages.js'
-import type { SagaRecovery } from '../options.js'
-import { nodeOf } from '../../common/nodes.js'
+import { nodeOf } from './nodes.js'
 
-/** The request for a step, until its reply has arrived. */
+/** A request, until its reply has arrived. */
 interface Call {
-  readonly saga: string
+  readonly transaction: string
   readonly caller: NodeView
   /** The time on the caller's monotonic clock at which it stops waiting, ms. */
   readonly deadline: number
@@ -13,22 +11,34 @@ interface Call {
   isInTransit: boolean
 }
 
-/** Follows the calls of orchestrators that show their `stepTimeout`. */
-export class StepCalls {
+/** Follows the calls of coordinators that show their timeout. */
+export class TimedCalls {
   private readonly open = new Map<string, Call>()
   private wasTimeoutMet = false
 
-  constructor(private readonly run: RunView) {}
+  /** @param names - the type of the requests, their field that names the transaction, and the caller's option with the timeout */
+  constructor(
+    private readonly run: RunView,
+    private readonly names: Readonly<Record<'type' | 'field' | 'option', string>>,
+  ) {}
 
-  sent({ kind, from, to, call, body }: MessageView<StepRequest | undefined>): void {
+  sent(message: MessageView): void {
+    const { kind, from, to, call, body } = message as MessageView<Record<string, string> | undefined>
     const answered = kind === 'reply' && this.open.get(`${to} ${call}`)
     if (answered) answered.isInTransit = true
-    if (kind !== 'request' || body?.type !== 'act') return
+    if (kind !== 'request' || body?.type !== this.names.type) return
     const caller = nodeOf(this.run.nodes, from)
-    const timeout = (caller.process as { settings?: SagaRecovery } | null)?.settings?.stepTimeout
+    const timeout = (caller.process as { settings?: Record<string, number> } | null)?.settings?.[
+      this.names.option
+    ]
     if (timeout === undefined) return
     const deadline = caller.monotonic!() + timeout
-    this.open.set(`${from} ${call}`, { saga: body.saga, caller, deadline, isInTransit: true })
+    this.open.set(`${from} ${call}`, {
+      transaction: body[this.names.field],
+      caller,
+      deadline,
+      isInTransit: true,
+    })
   }
 
   received({ kind, from, to, call }: MessageView): void {
@@ -41,9 +51,10 @@ export class StepCalls {
     this.open.delete(key)
   }
 
-  /** Returns whether the network has delayed a step of this saga beyond a timeout that other steps have met. */
-  isDelayed(saga: string): boolean {
-    const isLate = (call: Call): boolean => call.saga === saga && call.isInTransit && isOver(call)
+  /** Returns whether the network has delayed a call of this transaction beyond a timeout that other calls have met. */
+  isDelayed(transaction: string): boolean {
+    const isLate = (call: Call): boolean =>
+      call.transaction === transaction && call.isInTransit && isOver(call)
     return this.wasTimeoutMet && [...this.open.values()].some(isLate)
   }
 }
