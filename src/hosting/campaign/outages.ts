@@ -1,4 +1,5 @@
 import { type OutageResult, runOutages } from 'seedbed/search'
+import { exemptRun, withExemption } from '../../runs/run/run-record.js'
 import { isAccepted } from './findings/findings.js'
 import type { FailedOutage, SavedOutage } from '../../tools/campaign/findings.js'
 import { drawsIncidents } from '../runs/portfolio.js'
@@ -29,7 +30,7 @@ export async function keepOutages(
     return files.get(result)
   }
   const counts = countsOutages(job)
-  const results = await runOutages(scenario, {
+  const results = await runOutages(withExemption(scenario, counts ? undefined : 'outside-scenario'), {
     parameters,
     shard: job.shard,
     ...(mutant && { mutant }),
@@ -42,7 +43,10 @@ export async function keepOutages(
     async onFailed(result, run) {
       // Ctrl-C may end the command during a later outage.
       fileOf(result)
-      if (!counts || run.outsideModel.some((kind) => !OF_INCIDENTS.includes(kind))) return
+      if (!counts || run.outsideModel.some((kind) => !OF_INCIDENTS.includes(kind)))
+        return exemptRun(scenario, run, 'outside-scenario')
+      if (run.verdict !== 'fail') return
+      exemptRun(scenario, run, 'reported')
       const { causesIn } = await import('./findings/causes-in.js')
       const { createFailureRecord } = await import('../../tools/campaign/failure-record.js')
       const { node, outage } = result

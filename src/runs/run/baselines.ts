@@ -2,6 +2,7 @@ import type { Check, RunView } from '../../checks/check/index.js'
 import type { Mutant, Scenario, ScenarioOptions } from '../scenario/index.js'
 import { getPlanFields, type Plan, createPlan } from './plan.js'
 import type { ScenarioInstance } from './scenario-instance.js'
+import { type Exemption, getOriginalScenario } from './run-record.js'
 import type { RunResult } from './run-result.js'
 
 /** Transforms the scenario options for one run. */
@@ -24,7 +25,7 @@ const idleBaselineCache = new WeakMap<
 export async function runBaselines(
   { scenario, parameters, mutant, parts: { checks } }: ScenarioInstance,
   plan: Plan,
-  simulate: (plan: Plan, adapt: OptionsTransform) => Promise<RunResult>,
+  simulate: (plan: Plan, adapt: OptionsTransform, exemption: Exemption) => Promise<RunResult>,
 ): Promise<OptionsTransform> {
   if (checks.every(({ baseline }) => baseline === undefined)) return (parts) => parts
   const { faults, operations, software, nodeDefaults, startDate, crowd, duration = 0 } = getPlanFields(plan)
@@ -50,14 +51,14 @@ export async function runBaselines(
     })
     if (idleFor !== undefined) {
       const key = JSON.stringify([index, parameters, other])
-      const last = idleBaselineCache.get(scenario)
+      const last = idleBaselineCache.get(getOriginalScenario(scenario))
       if (last?.key === key && last.mutant === mutant) view = last.view
-      else await simulate(other, adapt)
-      idleBaselineCache.set(scenario, { key, mutant, view })
+      else await simulate(other, adapt, 'similar-plan')
+      idleBaselineCache.set(getOriginalScenario(scenario), { key, mutant, view })
       prepared.set(index, (check) => (run) => check.monitor(run, view))
       continue
     }
-    const { violations, undecided } = await simulate(other, adapt)
+    const { violations, undecided } = await simulate(other, adapt, 'reported')
     const where = 'in the run for comparison, '
     prepared.set(index, (check) => (run) => {
       if (violations.length > 0)

@@ -1,17 +1,30 @@
+import { getOriginalScenario, getRecording, type RecordedRun, RunRecord, withRecord } from './run-record.js'
 import type { ScenarioInstance } from './scenario-instance.js'
 
-/** Memoises `observe` by scenario, mutant (deliberately buggy variant) and parameters. The cache affects only speed. */
+type Results<T> = Map<string, { readonly value: T; readonly failed: readonly RecordedRun[] }>
+
+/**
+ * Memoises `observe` by scenario, mutant (deliberately buggy variant) and parameters. The cache affects only speed: if a run of `observe`
+ * fails, it counts for each campaign that uses the result.
+ */
 export function memoiseByScenario<T, S extends ScenarioInstance = ScenarioInstance>(
   observe: (subject: S) => Promise<T>,
 ): (subject: S) => Promise<T> {
-  const known = new WeakMap<object, WeakMap<object, Map<string, T>>>()
+  const known = new WeakMap<object, WeakMap<object, Results<T>>>()
   return async (subject) => {
-    const { scenario, mutant = scenario, parameters } = subject
-    const mutants = known.get(scenario) ?? new WeakMap<object, Map<string, T>>()
-    const results = mutants.get(mutant) ?? new Map<string, T>()
+    const scenario = getOriginalScenario(subject.scenario)
+    const { mutant = scenario, parameters } = subject
+    const mutants = known.get(scenario) ?? new WeakMap<object, Results<T>>()
+    const results = mutants.get(mutant) ?? (new Map() as Results<T>)
     known.set(scenario, mutants.set(mutant, results))
     const key = JSON.stringify(parameters)
-    if (!results.has(key)) results.set(key, await observe(subject))
-    return results.get(key)!
+    if (!results.has(key)) {
+      const record = new RunRecord()
+      const value = await observe({ ...subject, scenario: withRecord(scenario, record) })
+      results.set(key, { value, failed: record.take() })
+    }
+    const { value, failed } = results.get(key)!
+    for (const run of failed) getRecording(subject.scenario)?.record.add(run)
+    return value
   }
 }

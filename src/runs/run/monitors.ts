@@ -33,6 +33,7 @@ import {
   type RefusedConnection,
   createEndOfRunViolation,
 } from './violations.js'
+import { getFailureId } from './failure-id.js'
 import type { RunOutcome } from './run-outcome.js'
 import type { RunResult } from './run-result.js'
 import { createWaitPredicate } from './wait-predicate.js'
@@ -61,6 +62,8 @@ export class Monitors {
   /** The stack of the first violation, if it is an error of the user's code. */
   errorStack: string | undefined
   readonly undecided: string[] = []
+  /** One error for each ignored id and source line. */
+  readonly ignoredErrors = new Map<string, Violation>()
   readonly reached = new Set<string>()
   /** The coverage goals (`sometimes` states) that need not be reached, for example because they rely on optional `env.note` calls. */
   readonly optionalStates: string[] = []
@@ -246,16 +249,15 @@ export class Monitors {
     this.add({ check, message }, node)
   }
 
-  /** Reports an error of the user's code as a violation. The message names the line that threw. */
-  uncaught(check: string, who: string, error: unknown, node?: SimNode): void {
+  /** Reports an error of the user's code as a violation, unless `ignored` has its check or its id. The message names the line that threw. */
+  uncaught(who: string, error: unknown, node: SimNode, ignored: readonly string[] = []): void {
     // `isUnusable` marks a mistake in the test rather than a bug in the system, such as a predefined fault that cannot apply to its node.
     if ('isUnusable' in Object(error)) this.unusable ??= error as InputError
     // The first read of `error.stack` may run source map code, which must not count as the activity of a simulated node.
-    this.add(
-      outsideHandlers(() => createErrorViolation(check, who, error, node)),
-      node,
-      error,
-    )
+    const violation = outsideHandlers(() => createErrorViolation('no-uncaught-errors', who, error, node))
+    const id = getFailureId(violation)
+    if (ignored.includes(id)) this.ignoredErrors.set(`${id} ${violation.place}`, violation)
+    else if (!ignored.includes(violation.check)) this.add(violation, node, error)
   }
 
   /** Reports a handler that does not return. The message names the line of its loop. */

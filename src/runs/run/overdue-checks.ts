@@ -1,6 +1,7 @@
 /** Decides whether a liveness check missed its deadline only for lack of requests. For example, a circuit breaker needs traffic to close. */
 import { appendWarningCode } from '../../engine/input/index.js'
 import type { ScenarioOptions } from '../scenario/index.js'
+import type { PlanRuns } from './plan-runs.js'
 import type { RecoveryLoadOptions } from './recovery-load.js'
 import { type RunOutcome, withWarning, appendToViolation } from './run-outcome.js'
 import type { SimulationOptions } from './simulation-options.js'
@@ -18,6 +19,7 @@ export type PlanRerunner = (variation: RerunOptions) => Promise<RunOutcome>
  */
 export async function retryOverdueChecks(
   attempt: PlanRerunner,
+  runs: PlanRuns,
   parts: ScenarioOptions,
   load: RecoveryLoadOptions | undefined,
   excused: readonly string[] = [],
@@ -29,6 +31,7 @@ export async function retryOverdueChecks(
   const loaded = load && (await attempt({ load }).catch(() => undefined))
   if (load === undefined || loaded === undefined)
     return appendToViolation(quiet, '. Clients stop after their first answer, so it got no further requests')
+  if (loaded.verdict === 'undecided') runs.exempt(loaded, 'added-load')
   if (loaded.verdict !== 'pass') return appendToViolation(quiet, '. It also fails if the clients go on')
   if (overdue.load !== true) {
     // Test whether the check still holds once the traffic stops. A circuit breaker that has closed stays closed, which is fine. A batch
@@ -43,7 +46,8 @@ export async function retryOverdueChecks(
         '. More requests help only until they stop. If that is intended, give the check { load: true }',
       )
   }
-  const ofOtherChecks = await retryOverdueChecks(attempt, parts, load, [...excused, check])
+  runs.exempt(quiet, 'added-load')
+  const ofOtherChecks = await retryOverdueChecks(attempt, runs, parts, load, [...excused, check])
   if (ofOtherChecks.verdict === 'fail') return ofOtherChecks
   const passed = (ofOtherChecks.doubts ?? [])
     .filter((text) => !loaded.doubts?.includes(text))

@@ -78,7 +78,7 @@ export interface Plan {
    * used by the seedbed releases that did not record it. Default: those of the running Node.
    */
   readonly nodeDefaults?: NodeDefaults
-  /** The checks to disable, because a known bug would violate them and end the run before it reaches another bug. Default: none. */
+  /** The checks to disable, and the ids of uncaught errors to ignore. A known bug would otherwise end the run before it reaches another bug. Default: none. */
   readonly ignoredChecks?: readonly string[]
   /** The simulated date at the start of the run. Default: the scenario's `startDate`, or `2030-01-01` if that is a list of dates. */
   readonly startDate?: string
@@ -129,6 +129,12 @@ export function createPlan(fields: PlanFields): Plan {
   }
   set(fields.operations)
   return Object.defineProperty(plan, 'operations', { get, set })
+}
+
+/** Returns a plan that ignores only these checks and errors. */
+export function withIgnoredChecks(plan: Plan, ignoredChecks: readonly string[]): Plan {
+  const { ignoredChecks: _, ...fields } = getPlanFields(plan)
+  return createPlan(ignoredChecks.length === 0 ? fields : { ...fields, ignoredChecks })
 }
 
 /** Returns the fields of a plan. Unlike `{ ...plan }`, it does not generate lazy operations. */

@@ -54,6 +54,8 @@ export interface RunResult {
   readonly doubts?: readonly string[]
   /** Warnings about checks that had nothing to evaluate. @internal */
   readonly idleChecks?: readonly string[]
+  /** The uncaught errors whose ids the plan ignores, one for each source line. @internal */
+  readonly ignoredErrors?: readonly Violation[]
   /** Whether an assertion of the scripted test failed after seedbed injected an additional fault. That is not a violation. @internal */
   readonly failedAssertion?: true
   /** How many additional faults were tried in reruns of the scripted test, none of which failed. @internal */

@@ -1,9 +1,9 @@
 import { type RunResult, type RunSummary, summarize } from './run-result.js'
 import { rerunWithExtraFaults } from './further/story-reruns.js'
 import { canAddFaultsDuringRun } from './live-faults.js'
-import { drawTargetedPlan, getPlanFields, type Plan, createPlan } from './plan.js'
+import { drawTargetedPlan, getPlanFields, type Plan, createPlan, withIgnoredChecks } from './plan.js'
 import { skipsStackTraces } from './stack-sampling.js'
-import { simulate, type SimulateOptions } from './simulate.js'
+import { runWithStacksOnDemand, simulate, type SimulateOptions } from './simulate.js'
 import { chosen, type Lesson, memberOf, type Strategy, type StrategySite } from './strategies/index.js'
 import { adaptStrategy, portfolio, leaderlessPortfolios, strategies } from './strategies/portfolio.js'
 import { shiftPlan } from './story/plan-times.js'
@@ -174,14 +174,15 @@ export function tracingRunner(
   scenario: Scenario,
   options: Pick<RunOptions, 'parameters' | 'mutant' | 'strategy'>,
   events = false,
-): (seed: number) => Promise<RunResult> {
+): (seed: number, ignoredChecks?: Plan['ignoredChecks']) => Promise<RunResult> {
   const runner = new StrategyRunner(
     () => instantiateScenario(scenario, options),
     chosen(options.strategy),
     true,
   )
   const trace = getHosting(instantiateScenario(scenario, options).parts).isCostly
-  return (seed) => runner.run(seed, { quiet: true, events, ...(trace && { trace, traceAround: [Infinity] }) })
+  return (seed, ignoredChecks) =>
+    runner.run(seed, { quiet: true, events, ...(trace && { trace, traceAround: [Infinity] }) }, ignoredChecks)
 }
 
 /** Does the same as `seedRunner`, but the returned function only makes the plan of a seed. @internal */
@@ -237,16 +238,27 @@ export class StrategyRunner {
     return (this.fitted = adaptStrategy(this.given, parts))
   }
 
-  async run(seed: number, options: SimulateOptions): Promise<RunResult> {
+  /** @param ignoredChecks - the known failures past which the run continues */
+  async run(
+    seed: number,
+    options: SimulateOptions,
+    ignoredChecks?: Plan['ignoredChecks'],
+  ): Promise<RunResult> {
     const lessons = await this.lessonsFor(seed)
-    const teaches = this.remembers && lessons.length === 0 && this.teaches(seed)
+    const teaches = this.remembers && !ignoredChecks && lessons.length === 0 && this.teaches(seed)
     // State coverage (`situations`) is slow to record, so only two seeds in ten record it.
     const situations = seed % 10 === 3 || seed % 10 === 6
     const all = Object.assign({}, options, { situations, confirms: true }, teaches && { coverage: true })
     const quick =
-      this.remembers && skipsStackTraces(seed) && !options.trace && !options.events && !this.hostsPrograms
-    let result = await this.planned(seed, lessons, quick ? Object.assign({ stacks: false }, all) : all)
-    if (quick && result.verdict !== 'pass') result = await this.planned(seed, lessons, all)
+      this.remembers &&
+      !ignoredChecks &&
+      skipsStackTraces(seed) &&
+      !options.trace &&
+      !options.events &&
+      !this.hostsPrograms
+    const runPlan = (stacks: boolean): Promise<RunResult> =>
+      this.planned(seed, lessons, stacks ? all : Object.assign({ stacks }, all), ignoredChecks)
+    let result = await (quick ? runWithStacksOnDemand(this.subject, runPlan) : runPlan(true))
     if (teaches) this.remember(result)
     if (this.hasFurtherFaults && result.verdict === 'pass')
       result = await rerunWithExtraFaults(this.subject, result, all)
@@ -295,7 +307,12 @@ export class StrategyRunner {
     return lesson
   }
 
-  private planned(seed: number, lessons: readonly Lesson[], options: SimulateOptions): Promise<RunResult> {
+  private planned(
+    seed: number,
+    lessons: readonly Lesson[],
+    options: SimulateOptions,
+    ignoredChecks?: Plan['ignoredChecks'],
+  ): Promise<RunResult> {
     const subject = this.subject()
     const { faults } = this.drawsFrom ?? subject.parts
     const isOurs =
@@ -303,7 +320,7 @@ export class StrategyRunner {
     const plan = this.planOf(subject, seed, lessons)
     return simulate(
       subject,
-      plan,
+      ignoredChecks ? withIgnoredChecks(plan, ignoredChecks) : plan,
       seed,
       isOurs ? Object.assign({ readFaults: validateDrawnFaults }, options) : options,
     )

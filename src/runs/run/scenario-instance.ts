@@ -14,7 +14,22 @@ export interface ScenarioInstance {
   readonly parameters: Parameters
   readonly mutant?: Mutant
   readonly parts: ScenarioOptions
+  /** The options that an extra run replaces, such as its checks. A new instance for a rerun keeps them. */
+  readonly overrides?: Partial<ScenarioOptions>
 }
+
+export const withOverrides = (
+  subject: ScenarioInstance,
+  overrides: Partial<ScenarioOptions> = {},
+): ScenarioInstance => ({
+  ...subject,
+  parts: { ...subject.parts, ...overrides },
+  overrides,
+})
+
+/** Returns a new instance, so that a rerun shares no state with the first run. */
+export const renewInstance = (subject: ScenarioInstance): ScenarioInstance =>
+  withOverrides(instantiateScenario(subject.scenario, subject), subject.overrides)
 
 /** Applies parameters and a mutant to a scenario. @throws InputError for an invalid parameter, or a mutant of another protocol */
 export function instantiateScenario(

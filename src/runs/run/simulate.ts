@@ -8,11 +8,13 @@ import { type OptionsTransform, runBaselines } from './baselines.js'
 import { getHosting } from './hosting.js'
 import { type RunOutcome, toRunResult } from './run-outcome.js'
 import type { Plan } from './plan.js'
-import type { RunResult } from './run-result.js'
+import { PlanRuns } from './plan-runs.js'
+import { type Exemption, exemptRun, getOriginalScenario, isSameResult, withExemption } from './run-record.js'
+import { preventsCampaignPass, type RunResult } from './run-result.js'
 import { Simulation } from './simulation.js'
 import type { SimulationOptions } from './simulation-options.js'
 import { toStoryRelativeTimes } from './story/plan-times.js'
-import { type ScenarioInstance, instantiateScenario } from './scenario-instance.js'
+import { type ScenarioInstance, instantiateScenario, renewInstance } from './scenario-instance.js'
 import { runWithPlannedLoad } from './under-load.js'
 import { getClusterMetadata, type GlobalsIsolationState } from '../../engine/kernel/member-state.js'
 
@@ -30,6 +32,8 @@ export interface SimulateOptions extends SimulationOptions {
   /** Transforms the scenario options for a baseline run, with which a check compares the main run. If set, no further baselines are run. */
   readonly adapt?: OptionsTransform
 }
+
+type RecordedSimulation = Pick<Simulation, 'guard' | 'run'>
 
 /**
  * Scenarios for which the cheap (`light`) nondeterminism detection gives false alarms, for example because handlers use the real
@@ -52,12 +56,30 @@ export async function simulate(
   options: SimulateOptions,
 ): Promise<RunResult> {
   const plan = options.adapt ? given : toStoryRelativeTimes(given, subject.parts)
-  return toRunResult(
-    subject,
-    plan,
-    seed,
-    await runWithPlannedLoad(subject, plan, seed, options, runWithLazyGlobalIsolation),
+  const runs = new PlanRuns()
+  const outcome = await runWithPlannedLoad(
+    { subject, plan, seed, runs, run: runWithLazyGlobalIsolation },
+    options,
   )
+  runs.record(subject, plan, seed)
+  return toRunResult(subject, plan, seed, outcome)
+}
+
+/**
+ * Runs a plan without stack traces, which is faster, and again with them if it does not pass. If only the first run fails, it still counts,
+ * unless it fails each time: then the code reads stack traces.
+ */
+export async function runWithStacksOnDemand(
+  subject: () => ScenarioInstance,
+  runPlan: (stacks: boolean) => Promise<RunResult>,
+): Promise<RunResult> {
+  const quick = await runPlan(false)
+  if (quick.verdict === 'pass') return quick
+  const full = await runPlan(true)
+  if (!preventsCampaignPass(quick) || isSameResult(quick, full)) return full
+  if (!isSameResult(quick, await runPlan(false))) return quick
+  exemptRun(subject().scenario, quick, 'altered-system')
+  return full
 }
 
 /**
@@ -69,28 +91,37 @@ async function runWithLazyGlobalIsolation(
   plan: Plan,
   seed: number,
   options: SimulateOptions,
+  runs: PlanRuns,
 ): Promise<RunOutcome> {
-  const { scenario, parts } = subject
-  if (getClusterMetadata(parts.servers.process) === undefined)
-    return runWithDiagnostics(subject, plan, seed, options)
+  if (getClusterMetadata(subject.parts.servers.process) === undefined)
+    return runWithDiagnostics(subject, plan, seed, options, runs)
+  const scenario = getOriginalScenario(subject.scenario)
   const isRepeatable = options.quiet === true && !options.trace && !options.onStep
   const globalsUse: GlobalsIsolationState = {
     skipsIsolation: isRepeatable && changesGlobals.get(scenario) === false,
   }
-  const outcome = await runWithDiagnostics(subject, plan, seed, { ...options, globalsUse })
+  const outcome = await runWithDiagnostics(subject, plan, seed, { ...options, globalsUse }, runs)
   const { skipsIsolation, hasChanges } = globalsUse
   if (hasChanges !== undefined && !changesGlobals.get(scenario)) changesGlobals.set(scenario, hasChanges)
-  return skipsIsolation && hasChanges
-    ? runWithDiagnostics(instantiateScenario(scenario, subject), plan, seed, options)
-    : outcome
+  if (!skipsIsolation || !hasChanges) return outcome
+  const again = (changes?: SimulationOptions): Promise<RunOutcome> =>
+    runWithDiagnostics(renewInstance(subject), plan, seed, { ...options, ...changes }, runs)
+  // Shared globals explain only a failure that repeats.
+  if (preventsCampaignPass(outcome) && isSameResult(outcome, await again({ globalsUse: { skipsIsolation } })))
+    runs.exempt(outcome, 'altered-system')
+  return again()
 }
 
-/** Runs a plan, and repeats it where needed to diagnose or confirm a failure. Most runs need only step 3 below. */
+/**
+ * Runs a plan, and repeats it where needed to diagnose or confirm a failure. Most runs need only step 3 below. Every simulation is created
+ * here, and added to `runs`.
+ */
 async function runWithDiagnostics(
   subject: ScenarioInstance,
   plan: Plan,
   seed: number,
   options: SimulateOptions,
+  runs: PlanRuns,
 ): Promise<RunOutcome> {
   const { scenario, parts } = subject
   const { guard, onStep } = options
@@ -100,8 +131,8 @@ async function runWithDiagnostics(
   const beginning = await parts.servers.setUp?.run(subject, plan)
 
   // 2. Baselines. Some checks compare the run with another one, such as the same requests without faults.
-  const baseline = (other: Plan, adapt: OptionsTransform): Promise<RunResult> =>
-    simulate(instantiateScenario(scenario, subject), other, seed, {
+  const baseline = (other: Plan, adapt: OptionsTransform, exemption: Exemption): Promise<RunResult> =>
+    simulate(instantiateScenario(withExemption(scenario, exemption), subject), other, seed, {
       guard,
       quiet: true,
       adapt,
@@ -113,18 +144,19 @@ async function runWithDiagnostics(
   // origin, which takes 25 % more time.
   let watch = chooseGuardMode(subject, options)
   const placesOfCalls = options.placesOfCalls ?? (onStep !== undefined || hosting.isCostly)
-  const simulation = (of: ScenarioInstance, changes?: SimulationOptions): Simulation => {
+  const simulation = (of: ScenarioInstance, changes?: SimulationOptions): RecordedSimulation => {
     const adapted = withPlanDuration(addExtraClients(adapt(of.parts), plan.crowd), plan)
-    return new Simulation(
+    const created = new Simulation(
       adapted,
       plan,
       seed,
       watch,
       Object.assign({}, options, { beginning, placesOfCalls }, changes),
     )
+    return { guard: created.guard, run: async () => runs.add(await created.run()) }
   }
-  const again = (changes?: SimulationOptions): Simulation =>
-    simulation(instantiateScenario(scenario, subject), { quiet: true, ...changes })
+  const again = (changes?: SimulationOptions): RecordedSimulation =>
+    simulation(renewInstance(subject), { quiet: true, ...changes })
   const first = simulation(subject)
   let outcome = await first.run().catch((error: unknown) => {
     if (!first.guard.suspected) throw error
@@ -142,7 +174,8 @@ async function runWithDiagnostics(
       // that uses them is compared with a second thorough run instead.
       const other = second.guard.hasDeferred && light?.digest !== outcome.digest ? await again().run() : light
       if (other?.digest !== outcome.digest) return markNondeterministic(outcome)
-      scenariosNeedingFullGuard.add(scenario)
+      if (light && light !== other) runs.exempt(light, 'altered-system')
+      scenariosNeedingFullGuard.add(getOriginalScenario(scenario))
     }
   }
 
@@ -181,7 +214,9 @@ function chooseGuardMode(
   if (guard === false) return 'none'
   if (watchesClosely === true) return 'close'
   const isClose =
-    onStep !== undefined || getHosting(parts).isCostly || scenariosNeedingFullGuard.has(scenario)
+    onStep !== undefined ||
+    getHosting(parts).isCostly ||
+    scenariosNeedingFullGuard.has(getOriginalScenario(scenario))
   return isClose || !canUseLightGuard() ? 'close' : 'light'
 }
 

@@ -230,6 +230,7 @@ export class Simulation implements WorldListener {
       overdue: this.monitors.overdue,
       ...{ ...ofStory, ...this.monitors.collectWarnings(), ...(!doubted && this.monitors.vacuous()) },
       hasRealServers,
+      ...(this.plan.ignoredChecks && { ignoredErrors: [...this.monitors.ignoredErrors.values()] }),
       ...(Object.keys(used).length > 0 && { software: used }),
       ...collectProgramInfo(this.world.nodes, getStartDate(this.parts, this.plan)),
       ...observations,
@@ -322,8 +323,7 @@ export class Simulation implements WorldListener {
   uncaught(node: SimNode, error: unknown, who = describeThrower(node)): void {
     if (error instanceof EndlessError) this.monitors.endless(error, node)
     else if (error instanceof MissingHandlerError) this.monitors.missingHandler(error, node)
-    else if (!this.plan.ignoredChecks?.includes('no-uncaught-errors'))
-      this.monitors.uncaught('no-uncaught-errors', `${who} threw`, error, node)
+    else this.monitors.uncaught(`${who} threw`, error, node, this.plan.ignoredChecks)
   }
 
   refused(_node: SimNode, error: unknown): void {

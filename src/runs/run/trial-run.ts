@@ -10,8 +10,10 @@ import type { RunComponents } from './recovery-phase.js'
 import { PendingOperations } from './pending-operations.js'
 import { drawPlan, getPlanFields, type Plan, createPlan } from './plan.js'
 import { profileWorkload, type TrialRunProfile } from './trial-profile.js'
-import type { ScenarioInstance } from './scenario-instance.js'
+import { type ScenarioInstance, withOverrides } from './scenario-instance.js'
 import { memoiseByScenario } from './memoise-by-scenario.js'
+import { type Exemption, exemptRun, getFaultFreeExemption, withExemption } from './run-record.js'
+import { preventsCampaignPass, type RunResult } from './run-result.js'
 import { simulate } from './simulate.js'
 
 /** The number of round trips that are measured. */
@@ -41,10 +43,9 @@ export async function profileTrialRun(subject: ScenarioInstance): Promise<TrialR
   const faults: Fault[] = isCut ? [{ at, fault: 'partition', shape: 'custom', groups }] : []
   const traffic = new LinkTraffic(parts, isCut ? at : Infinity)
   const plan = createPlan({ faults, operations: getPlanFields(drawPlan(parts, 0)).operations })
-  const unchecked = {
-    ...subject,
-    parts: { ...parts, checks: [traffic.check], sometimes: [], story: undefined },
-  }
+  // The workload of a story may need what the story prepares.
+  const bare = withoutChecks(subject, parts.story && 'altered-system')
+  const unchecked = { ...bare, parts: { ...bare.parts, checks: [traffic.check] } }
   const longest = { server: 0, client: 0 }
   const timers = new Map<number, number>()
   const onSet = ({ role }: SimNode, delay: Micros): void => {
@@ -54,7 +55,8 @@ export async function profileTrialRun(subject: ScenarioInstance): Promise<TrialR
     timers.set(Math.clz32(ms), Math.max(timers.get(Math.clz32(ms)) ?? 0, ms))
   }
   const observe = ({ world }: RunComponents): void => void (world.timers.onSet = onSet)
-  const { history } = await simulate(unchecked, plan, 0, { quiet: true, outsideModel: true, observe })
+  const result = await simulate(unchecked, plan, 0, { quiet: true, outsideModel: true, observe })
+  if (preventsCampaignPass(result) && !parts.story) await exemptIfRepeatable(subject, result)
   const { patience } = traffic
   const times = traffic.roundTrips.sort((a, b) => a - b)
   // Any message in the opposite direction was counted as a response, so long samples are often wrong. Use the lower quartile.
@@ -66,8 +68,30 @@ export async function profileTrialRun(subject: ScenarioInstance): Promise<TrialR
     roundTrip,
     ...(patience !== undefined && { patience }),
     timers: [...timers.values()].sort((a, b) => a - b),
-    requests: { timeout, roundTrip, ...profileWorkload(history, sampleOperations(parts)) },
+    requests: { timeout, roundTrip, ...profileWorkload(result.history, sampleOperations(parts)) },
   }
+}
+
+/** Returns the system without its checks and its story. */
+const withoutChecks = (subject: ScenarioInstance, exemption?: Exemption): ScenarioInstance =>
+  withOverrides(
+    { ...subject, scenario: withExemption(subject.scenario, exemption) },
+    { checks: [], sometimes: [], story: undefined },
+  )
+
+/** Repeats a failed trial run with an exemption. The partition or the missing checks explain only a failure that repeats. */
+async function exemptIfRepeatable(subject: ScenarioInstance, failed: RunResult): Promise<void> {
+  const { parts, scenario } = subject
+  const faults = failed.plan.faults.filter(({ at }) => at <= failed.virtualMs)
+  const mayPartition = failed.outsideModel.length === 0 && typeof parts.faults === 'function'
+  const ofPartition = mayPartition ? 'similar-plan' : 'outside-scenario'
+  const exemption = faults.length > 0 ? ofPartition : (getFaultFreeExemption(parts) ?? 'altered-checks')
+  const plan = createPlan({ ...getPlanFields(failed.plan), faults })
+  const again = await simulate(withoutChecks(subject, exemption), plan, 0, {
+    quiet: true,
+    outsideModel: true,
+  })
+  if (preventsCampaignPass(again)) exemptRun(scenario, failed, 'reported')
 }
 
 /** Generates the client operations of seeds 0, 1, 2, … as a sample of the workload; none if it is too large to generate in advance. */

@@ -17,8 +17,11 @@ import { type RunOutcome, withWarning, appendToViolation } from './run-outcome.j
 import { type PlanRerunner, retryOverdueChecks, type RerunOptions } from './overdue-checks.js'
 import { memoiseByScenario } from './memoise-by-scenario.js'
 import { drawPlan, getPlanFields, type Plan, createPlan } from './plan.js'
+import { PlanRuns } from './plan-runs.js'
+import { getFaultFreeExemption, withExemption } from './run-record.js'
+import { preventsCampaignPass } from './run-result.js'
 import type { SimulationOptions } from './simulation-options.js'
-import { type ScenarioInstance, instantiateScenario } from './scenario-instance.js'
+import { type ScenarioInstance, instantiateScenario, withOverrides } from './scenario-instance.js'
 import { describeSuccesses } from './successes-over-time.js'
 
 type PlanExecutor = (
@@ -26,7 +29,16 @@ type PlanExecutor = (
   plan: Plan,
   seed: number,
   options: SimulationOptions,
+  runs: PlanRuns,
 ) => Promise<RunOutcome>
+
+interface PlannedRun {
+  readonly subject: ScenarioInstance
+  readonly plan: Plan
+  readonly seed: number
+  readonly run: PlanExecutor
+  readonly runs: PlanRuns
+}
 
 /** The number of requests from which the success rate after recovery is measured, and the minimum sample for judging one kind of request. */
 const SAMPLE_SIZE = 64
@@ -86,38 +98,42 @@ export function chooseLoadForSeed(parts: ScenarioOptions, seed: number): Plan['l
  * could hide a violation.
  */
 export async function runWithPlannedLoad(
-  subject: ScenarioInstance,
-  plan: Plan,
-  seed: number,
+  planned: PlannedRun,
   options: SimulationOptions,
-  run: PlanExecutor,
 ): Promise<RunOutcome> {
+  const { subject, plan, seed, run, runs } = planned
   const { scenario, parts } = subject
   const attempts: { readonly digest?: string; readonly variation: RerunOptions }[] = []
   const attempt: PlanRerunner = async (variation) => {
     const index = attempts.push({ variation }) - 1
     const outcome = await (index === 0
-      ? run(subject, plan, seed, Object.assign({}, options, variation))
-      : run(instantiateScenario(scenario, subject), plan, seed, {
-          ...options,
-          quiet: true,
-          onStep: undefined,
-          ...variation,
-        }))
+      ? run(subject, plan, seed, Object.assign({}, options, variation), runs)
+      : run(
+          instantiateScenario(scenario, subject),
+          plan,
+          seed,
+          {
+            ...options,
+            quiet: true,
+            onStep: undefined,
+            ...variation,
+          },
+          runs,
+        ))
     attempts[index] = { variation, digest: outcome.digest }
     return outcome
   }
   const order = getLoadOptions(parts, plan, 'before')
-  const loaded = order && (await runUnderLoad({ subject, plan, seed, run, order }, attempt))
+  const loaded = order && (await runUnderLoad({ ...planned, order }, attempt))
   // The run failed before any extra request was sent, so a rerun without them would fail in the same way.
   if (typeof loaded === 'object' && loaded.verdict === 'fail' && !loaded.hasAddedRequests) return loaded
   const plain = await (parts.clients
-    ? retryOverdueChecks(attempt, parts, getLoadOptions(parts, plan, 'during'))
+    ? retryOverdueChecks(attempt, runs, parts, getLoadOptions(parts, plan, 'during'))
     : attempt({}))
-  const outcome = loaded === undefined ? plain : combineOutcomes(plain, loaded)
+  const outcome = runs.conclude(loaded === undefined ? plain : combineOutcomes(plain, loaded))
   // The `observe` and `steering` callbacks remember only the latest simulation. If the result comes from an earlier one, repeat that one.
   if ((options.observe ?? options.steering) && attempts.at(-1)!.digest !== outcome.digest)
-    await attempt(attempts.find(({ digest }) => digest === outcome.digest)!.variation)
+    await attempt(attempts.find(({ digest }) => digest === outcome.digest)?.variation ?? {})
   return outcome
 }
 
@@ -127,17 +143,13 @@ export async function runWithPlannedLoad(
  */
 function combineOutcomes(plain: RunOutcome, loaded: RunOutcome | string): RunOutcome {
   if (typeof loaded === 'string') return plain.verdict === 'pass' ? withWarning(plain, loaded) : plain
-  if (loaded.verdict === 'pass') return plain.verdict === 'fail' ? plain : loaded
+  if (loaded.verdict === 'pass') return preventsCampaignPass(plain) ? plain : loaded
   return plain.violations[0]?.check === loaded.violations[0].check
     ? loaded
     : appendToViolation(loaded, ADDED_REQUESTS_HINT)
 }
 
-interface RunUnderLoadContext {
-  readonly subject: ScenarioInstance
-  readonly plan: Plan
-  readonly seed: number
-  readonly run: PlanExecutor
+interface RunUnderLoadContext extends PlannedRun {
   readonly order: RecoveryLoadOptions
 }
 
@@ -146,50 +158,73 @@ async function runUnderLoad(
   loadedRun: RunUnderLoadContext,
   attempt: PlanRerunner,
 ): Promise<RunOutcome | string> {
-  const { subject, plan, run, order } = loadedRun
-  const goal = await SUCCESS_RATE_MEASURERS[order.together ? 'together' : 'steady']({
+  const { subject, plan, run, runs, order } = loadedRun
+  const usual = await SUCCESS_RATE_MEASURERS[order.together ? 'together' : 'steady']({
     ...subject,
     order,
     run,
   })
   // Errors can be ignored here: unless the extra requests caused one, the following run without them throws it again.
-  const outcome = goal && (await attempt({ load: { ...order, goal } }).catch(() => undefined))
+  const outcome = usual && (await attempt({ load: { ...order, ...usual } }).catch(() => undefined))
   if (outcome === undefined) return LOAD_UNAVAILABLE_WARNING
+  const judged = plan.ignoredChecks?.includes('recovers') ? outcome : await judgeRecovery(loadedRun, outcome)
+  if (judged === outcome && outcome.verdict !== 'undecided') return outcome
+  runs.exempt(outcome, 'added-load')
+  return typeof judged === 'object' && judged.verdict === 'undecided' ? LOAD_UNAVAILABLE_WARNING : judged
+}
+
+/** Compares a run that has not recovered under load with the same run without faults. */
+async function judgeRecovery(
+  loadedRun: RunUnderLoadContext,
+  outcome: RunOutcome,
+): Promise<RunOutcome | string> {
   const check = outcome.violations.at(0)?.check
   const needsBaseline =
     check === undefined ? outcome.unrecovered : check === 'recovers' && outcome.hasAddedRequests
-  if (!needsBaseline) return warnIfUndecided(outcome)
-  const baseline = await runWithoutFaults({ ...loadedRun, plan: withoutFaults(plan, outcome) })
-  if (baseline === undefined) return LOAD_UNAVAILABLE_WARNING
-  if (baseline.violations[0]?.check === 'recovers') {
-    const violations = outcome.violations.slice(1)
-    return violations.length > 0 ? { ...outcome, violations } : RESOURCE_EXHAUSTED_WARNING
-  }
-  return warnIfUndecided(
-    check === undefined ? compareWithBaseline(outcome, baseline.unrecovered, order.within) : outcome,
-  )
+  if (!needsBaseline) return outcome
+  const baseline = await runWithoutFaults({ ...loadedRun, plan: withoutFaults(loadedRun.plan, outcome) })
+  if (baseline !== undefined && baseline.violations[0]?.check !== 'recovers')
+    return check === undefined
+      ? compareWithBaseline(outcome, baseline.unrecovered, loadedRun.order.within)
+      : outcome
+  const violations = outcome.violations.slice(1)
+  if (violations.length > 0) return { ...outcome, violations }
+  return baseline === undefined ? LOAD_UNAVAILABLE_WARNING : RESOURCE_EXHAUSTED_WARNING
 }
 
-const warnIfUndecided = (outcome: RunOutcome): RunOutcome | string =>
-  outcome.verdict === 'undecided' ? LOAD_UNAVAILABLE_WARNING : outcome
+/** Returns whether a run that has only the check `recovers` has failed in another way, such as by an uncaught error. */
+const hasCrashed = ({ violations }: RunOutcome): boolean =>
+  violations.some(({ check }) => check !== 'recovers')
 
 /** Runs a plan under load with `recovers` as its only check. Returns undefined if the workload has too few requests. */
-function runWithoutFaults({
+async function runWithoutFaults({
   run,
   subject,
   plan,
   seed,
   order,
-}: RunUnderLoadContext): Promise<RunOutcome | undefined> {
-  const fresh = instantiateScenario(subject.scenario, subject)
+}: Omit<RunUnderLoadContext, 'runs'>): Promise<RunOutcome | undefined> {
+  const fresh = instantiateScenario(
+    withExemption(subject.scenario, getFaultFreeExemption(subject.parts)),
+    subject,
+  )
   const checks = fresh.parts.checks.filter(({ recoversWithin }) => recoversWithin !== undefined)
-  const unchecked = { ...fresh, parts: { ...fresh.parts, checks, sometimes: [] } }
-  return run(unchecked, plan, seed, { quiet: true, outsideModel: true, load: order }).catch(() => undefined)
+  const unchecked = withOverrides(fresh, { checks, sometimes: [] })
+  const runs = new PlanRuns()
+  const options = { quiet: true, outsideModel: true, load: order }
+  const outcome = await run(unchecked, plan, seed, options, runs).catch(() => undefined)
+  if (outcome !== undefined && !hasCrashed(outcome)) runs.exempt(outcome, 'added-load')
+  runs.record(
+    fresh,
+    createPlan({ ...getPlanFields(plan), load: order.together ? 'together' : 'steady' }),
+    seed,
+  )
+  return outcome
 }
 
 /**
  * Returns a memoised function that measures a scenario's normal success rate, with seed 0 and no faults. A run counts as recovered once it
- * comes close to that rate.
+ * comes close to that rate. If the system crashes, there is no such goal, and runs get the whole load.
  */
 const createSuccessRateMeasurer = () =>
   memoiseByScenario(
@@ -199,8 +234,9 @@ const createSuccessRateMeasurer = () =>
       ...subject
     }: ScenarioInstance & { order: RecoveryLoadOptions; run: PlanExecutor }) => {
       const plan = withoutFaults(drawPlan(subject.parts, 0), {})
-      return (await runWithoutFaults({ run, subject, plan, seed: 0, order: { ...order, within: 0 } }))
-        ?.unrecovered?.late
+      const outcome = await runWithoutFaults({ run, subject, plan, seed: 0, order: { ...order, within: 0 } })
+      const goal = outcome?.unrecovered?.late
+      return goal || (outcome && hasCrashed(outcome)) ? { goal } : undefined
     },
   )
 

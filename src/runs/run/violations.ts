@@ -18,6 +18,16 @@ export function formatThrown(error: unknown): string {
   return isError(error) ? `${error.name}: ${getErrorMessage(error)}` : getErrorMessage(error)
 }
 
+/** Returns the primitive value that a failed assertion of Node, chai or jest has expected. */
+export function getExpectedValue(error: unknown): Violation['origin'] {
+  if (!isError(error)) return undefined
+  const { matcherResult = error } = error as { matcherResult?: unknown }
+  const { expected } = Object(matcherResult) as { expected?: string | number | boolean }
+  return ['string', 'number', 'boolean'].includes(typeof expected)
+    ? { expected: String(expected).slice(0, 40) }
+    : undefined
+}
+
 /** Returns the violation for an error of the user's code. The message names the line that threw. */
 export function createErrorViolation(check: string, who: string, error: unknown, node?: SimNode): Violation {
   const at = findThrowLocation(error)
@@ -28,7 +38,12 @@ export function createErrorViolation(check: string, who: string, error: unknown,
   const below = at ? { lines: [at.stack] } : getErrorDetails(error)
   const stack = [...(inside ? [`in ${inside.text}`] : []), ...below.lines].join('\n')
   const emitter = node && findEmitterClass(error)
-  const origin = { ...below.origin, ...(inside && { package: inside.name }), ...(emitter && { emitter }) }
+  const origin = {
+    ...below.origin,
+    ...getExpectedValue(error),
+    ...(inside && { package: inside.name }),
+    ...(emitter && { emitter }),
+  }
   return { check, message, ...at, ...(stack && { stack }), ...(Object.keys(origin).length > 0 && { origin }) }
 }
 

@@ -26,6 +26,8 @@ import { confirmFailures, runFromSnapshot } from './verify/confirm.js'
 import { OuterStateSnapshot } from './verify/outer-state.js'
 import { Repetition, withFailure } from './verify/repeat.js'
 import { instantiateScenario } from '../run/scenario-instance.js'
+import { RunRecord, withRecord } from '../run/run-record.js'
+import { addReview, type ReviewContext, reviewRecord, toRerunOptions } from './review-record.js'
 import { runSmokeTest } from './smoke-test.js'
 import { getHosting } from '../run/hosting.js'
 
@@ -126,23 +128,28 @@ const SEEDS_PER_BATCH = 10
  */
 export async function campaign(scenario: Scenario, given: CampaignOptions): Promise<CampaignResult> {
   checkScenario(scenario)
+  const record = new RunRecord()
+  const recorded = withRecord(scenario, record)
   const options = applyOptionRules('campaign', given, CAMPAIGN_OPTION_RULES)
   const { seeds, from = 0, parameters, mutant, strategy, signal, runner } = options
   const known = [...(options.known ?? [])]
   const outer = runner === undefined ? OuterStateSnapshot.take(scenario, parameters) : undefined
-  const repetition = new Repetition(scenario, from, { parameters, mutant, strategy, signal, outer })
+  const repetition = new Repetition(recorded, from, { parameters, mutant, strategy, signal, outer })
   for (const one of known)
     if (one.seed >= from && one.seed < from + seeds) repetition.look(one, 'any-version')
   const onRun: CampaignOptions['onRun'] = (summary, sofar) => {
     repetition.look(summary)
     options.onRun?.(summary, sofar)
   }
-  const result = await campaignRuns(scenario, { ...options, known, onRun })
+  const result = await campaignRuns(recorded, { ...options, known, onRun })
   if (seeds === 0 && (result.smokeTest?.verdict ?? 'skipped') === 'skipped')
     throw invalidValue('seeds', 'a positive integer', seeds)
-  const failure =
-    runner === undefined && result.failures.length === 0 ? await repetition.failure() : undefined
-  return failure === undefined ? result : withFailure(result, failure)
+  if (runner !== undefined || result.failures.length > 0) return result
+  const failure = await repetition.failure()
+  if (failure !== undefined) return withFailure(result, failure)
+  const rerun: ReviewContext['rerun'] = async (run) =>
+    (await runFromSnapshot(outer, scenario, toRerunOptions(run, mutant))).result
+  return addReview(result, await reviewRecord(record, { rerun }))
 }
 
 /** Runs a campaign's smoke test and seeds with validated options. It does not rerun passing seeds to test determinism. @internal */

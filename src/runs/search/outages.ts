@@ -42,7 +42,7 @@ export async function runOutages(
     readonly shard?: Shard | undefined
     /** Called before each run. */
     readonly onRun?: (of: { readonly outage: string; readonly node: string }) => void
-    /** Called for each outage that the system does not survive, with the failing run and its trace. @internal */
+    /** Called for each outage that fails or is undecided, with its run and its trace. @internal */
     readonly onFailed?: (result: OutageResult, run: RunResult) => Promise<void>
   } = {},
 ): Promise<readonly OutageResult[]> {
@@ -58,7 +58,7 @@ export async function runOutages(
     const { verdict, faults: counts } = await run(scenario, kept)
     const isNotApplied = !plan.faults.slice(0, 1).some((fault) => counts[countedAs(fault)]?.effective > 0)
     const traced = verdict === 'pass' ? undefined : await run(scenario, { ...kept, trace: true })
-    const failure = traced && failureOf(traced, scenario.name)
+    const failure = traced && traced.verdict !== 'pass' && failureOf(traced, scenario.name)
     results.push({
       outage,
       node,
@@ -66,7 +66,7 @@ export async function runOutages(
       ...(isNotApplied && { isNotApplied }),
       ...(failure && { failure }),
     })
-    if (traced?.verdict === 'fail') await onFailed?.(results.at(-1)!, traced)
+    if (failure) await onFailed?.(results.at(-1)!, traced)
   }
   return results
 }

@@ -1,18 +1,12 @@
 /** Tests a fix against a stored failure. The test adapters and `seedbed replay --nearby` display the result. */
-import { configure, type Mutant, type Parameters, type RunResult, type Scenario } from 'seedbed'
-import { type Failure, type Nearby, runAlone, searchNearby } from 'seedbed/search'
+import { configure, type Mutant, type Parameters, type Scenario, type Violation } from 'seedbed'
+import { type Failure, type Nearby, searchNearby } from 'seedbed/search'
 import { formatCount, formatThousands } from '../../engine/input/format-count.js'
 import { formatExtraFaultCounts } from '../../runs/run/further/extra-fault-counts.js'
-import { preventsCampaignPass } from '../../runs/run/run-result.js'
+import { withIgnoredChecks } from '../../runs/run/plan.js'
 import type { NearbyOptions } from '../../runs/search/nearby/search.js'
-import type { CampaignContext } from './job.js'
-import { getCampaignHooks } from './hooks.js'
-import type { ScenarioAndMutant } from './rerun-with-states.js'
-import { hasOnlyAccepted } from './known-failures.js'
-
-type FixCheckContext = Partial<Pick<CampaignContext, 'accepted' | 'source'>> & {
-  readonly code: ScenarioAndMutant
-}
+import type { Review } from '../../runs/search/review-record.js'
+import type { RunReviewer } from './run-reviewer.js'
 
 /**
  * Returns whether a stored failure belongs to the current test: it must have the same mutant and parameters, except for those that shrinking
@@ -36,52 +30,37 @@ export function isSameConfiguration(
   )
 }
 
-/** Runs a plan in isolation, with a trace. Returns undefined if the run passes, is discarded, or has only accepted failures. */
-export async function runForUnacceptedFailure(
-  { seed, parameters, plan, strategy }: Pick<Failure, 'seed' | 'parameters' | 'plan' | 'strategy'>,
-  { code: { scenario, mutant }, accepted, source }: FixCheckContext,
-): Promise<RunResult | undefined> {
-  const { result } = await (source?.runAlone ?? runAlone)(scenario, {
-    seed,
-    parameters,
-    plan,
-    mutant,
-    trace: true,
-    outsideModel: true,
-    quiet: true,
-  })
-  if (!preventsCampaignPass(result)) return undefined
-  const ids = result.verdict === 'fail' ? (accepted?.ids ?? []) : []
-  const programs = ids.length > 0 ? getCampaignHooks({ scenario, parameters: result.parameters }) : undefined
-  if (programs === undefined && hasOnlyAccepted(result, ids)) return undefined
-  return programs?.isAccepted({ ...result, causes: await programs.causesIn(result, scenario, mutant) }, ids)
-    ? undefined
-    : { ...result, ...(strategy && { strategy }) }
-}
-
-/** Tries plans similar to a stored failure that now passes. A failure in the result has a trace, and was confirmed in isolation. */
+/** Tries plans similar to a stored failure that now passes. A failure in the result was confirmed in isolation. */
 export async function checkFix(
   failure: Failure,
-  job: FixCheckContext,
+  reviewer: RunReviewer,
   options: NearbyOptions,
-): Promise<Nearby> {
-  let traced: RunResult | undefined
-  const confirms = async (failed: RunResult): Promise<boolean> => {
-    traced = await runForUnacceptedFailure({ strategy: failure.strategy, ...failed }, job)
-    return traced?.verdict === 'fail'
+): Promise<Nearby & Review> {
+  const { scenario, known, mutant } = reviewer
+  // Similar plans would end at the same known failures as the stored one, so they ignore these from the start.
+  const plan = withIgnoredChecks(failure.plan, (await known?.listIgnoredChecks(failure)) ?? [])
+  const findNewFailure = known?.findNewFailure.bind(known)
+  const nearby = await searchNearby({ ...failure, plan }, scenario, mutant, { ...options, findNewFailure })
+  const confirmed = nearby.failed && (await reviewer.confirm(nearby.failed))
+  const { failed, warnings } = confirmed ? { failed: confirmed, warnings: [] } : await reviewer.review()
+  if (failed === undefined) return { ...nearby, warnings }
+  const strategy = nearby.failed?.strategy ?? failure.strategy
+  return {
+    runs: nearby.runs,
+    answer: 'fails',
+    failed: { ...failed, ...(strategy && { strategy }) },
+    warnings,
   }
-  const nearby = await searchNearby(failure, job.code.scenario, job.code.mutant, { ...options, confirms })
-  return nearby.failed === undefined ? nearby : { ...nearby, failed: traced }
 }
 
 /** Describes the result of a search for similar failing plans. */
 export function describeNearbyResult(nearby: Nearby, { situation, violation }: Failure): string {
-  const { answer, runs, missing = 0 } = nearby
+  const { answer, missing = 0 } = nearby
   const passes = `passes "${violation.check}" with ${describeAttempts(nearby)}`
   const steps = situation?.steps ?? []
   switch (answer) {
     case 'fails':
-      return `still fails: a similar plan fails (attempt ${formatThousands(runs)})`
+      return `${hasSameCheck(nearby.failed, violation) ? 'still fails: ' : ''}${describeFailedAttempt(nearby, violation)}`
     case 'survived':
       return `its situation occurred again, and your code ${passes}. This does not prove the fix`
     case 'no-longer-occurs':
@@ -91,6 +70,15 @@ export function describeNearbyResult(nearby: Nearby, { situation, violation }: F
     default:
       return `${passes}. It has no stored steps that show whether its situation still occurs`
   }
+}
+
+const hasSameCheck = (failed: Nearby['failed'], { check }: Violation): boolean =>
+  failed?.violations.some((one) => one.check === check) ?? true
+
+/** Describes the run that has ended a search. */
+export function describeFailedAttempt({ failed, runs }: Nearby, stored: Violation): string {
+  const other = failed?.verdict === 'fail' ? 'violates another check' : 'is undecided'
+  return `${hasSameCheck(failed, stored) ? 'a similar plan fails' : `a run of the search ${other}`} (attempt ${formatThousands(runs)})`
 }
 
 function describeAttempts({ runs, tried, seeds = 0 }: Nearby): string {

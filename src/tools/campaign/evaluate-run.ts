@@ -31,6 +31,8 @@ export async function evaluateRun(job: CampaignContext, run: RunResult): Promise
     const judged = await checkForVacuousPass(job, run)
     return judged.result.verdict === 'pass' ? { result: await checkDeterminism(job, run) } : judged
   }
+  // A run that does not repeat has no trace, and a failure file would not replay.
+  if (run.trace === null) return { result: run }
   const found = new FoundFailures({ ...job, accepted: undefined }, run.seed)
   const summary = summarize(run)
   const isShrunk = run.verdict === 'fail' && job.shrink !== 0

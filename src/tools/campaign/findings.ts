@@ -2,7 +2,7 @@
 import type { Violation } from 'seedbed'
 import type { OutageResult } from 'seedbed/search'
 import type { FailureRecord } from './failure-record.js'
-import type { Frequency } from '../files/accepted.js'
+import type { AcceptedOwner, Frequency } from '../files/accepted.js'
 
 /** A cause of a failed run. It is plain data, which threads send and journals store. */
 export interface RunCause {
@@ -65,6 +65,8 @@ export interface AcceptedFailures {
   readonly ids: readonly string[]
   /** How often each known failure occurred when the user accepted it, by id. Entries written by 1.2.0 or earlier have none. */
   readonly frequencies?: ReadonlyMap<string, Frequency>
+  /** The test or command whose lines these are. */
+  readonly owner?: AcceptedOwner | undefined
 }
 
 /** The result of one predefined outage test, such as killing the database, with its failure file if the service did not survive. */

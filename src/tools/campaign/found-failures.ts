@@ -30,7 +30,7 @@ import { getTraceWidth } from './explanation-layout.js'
 import type { FailureRecord } from './failure-record.js'
 import { type CauseFinding, type SavedOutage, listFailedOutages } from './findings.js'
 import { type CampaignHooks, getCampaignHooks } from './hooks.js'
-import { hasOnlyAccepted, type KnownFailures } from './known-failures.js'
+import type { KnownFailures } from './known-failures.js'
 
 /** The number of failures that get a file. After them, only the first failure of each kind does. */
 export const MAX_FAILURE_FILES = 20
@@ -113,7 +113,7 @@ export class FoundFailures {
   /** Returns whether a run has failed, and all its causes are accepted. */
   private isTolerated(summary: RunSummary): boolean {
     const { ids = [] } = this.job.accepted ?? {}
-    return this.causes?.isAccepted(summary, ids) ?? hasOnlyAccepted(summary, this.known?.seen ?? [])
+    return this.causes?.isAccepted(summary, ids) ?? this.known?.tolerates(summary) ?? false
   }
 
   /** Returns whether the campaign stops at this run and ignores later seeds. */
@@ -139,7 +139,7 @@ export class FoundFailures {
     if (known?.isActive !== true) return job.executor.runSeeds(task, received, signal)
     let queue = Promise.resolve()
     const enqueue = (summary: AnnotatedRunSummary): void => {
-      queue = queue.then(() => known.continueRun(summary)).then(received)
+      queue = queue.then(() => known.continueSeed(summary)).then(received)
       queue.catch(() => undefined)
     }
     await job.executor.runSeeds(task, enqueue, signal)

@@ -9,6 +9,7 @@ import {
   seedsOfShard,
 } from 'seedbed/search'
 import { InputError } from '../../engine/input/index.js'
+import { withExemption } from '../../runs/run/run-record.js'
 import { countKeptRuns } from '../../runs/search/campaign-result.js'
 import { type Reason, getVerdictReasons, deriveVerdict } from '../../runs/search/verdict.js'
 import { withFailure } from '../../runs/search/verify/repeat.js'
@@ -25,7 +26,11 @@ import { getHosting } from '../../runs/run/hosting.js'
 import { type CauseFindings, listNewFindings, type SavedOutage, listFailedOutages } from './findings.js'
 import { type CampaignHooks, getCampaignHooks } from './hooks.js'
 import { DEFAULT_SEEDS, getDefaultSeedCount } from './declared-options.js'
-import { hasOnlyAccepted, KnownFailures } from './known-failures.js'
+import { addReview, type Review } from '../../runs/search/review-record.js'
+import { evaluateRun } from './evaluate-run.js'
+import { hasOnlyAccepted, type KnownFailures } from './known-failures.js'
+import { RunReviewer } from './run-reviewer.js'
+import type { AnnotatedRunSummary } from './runs.js'
 
 /** The complete outcome of a campaign, which the CLI, the test adapters and reports display. */
 export interface CampaignOutcome {
@@ -58,6 +63,12 @@ const UNLIMITED_SEEDS = 1e9
 
 const isNondeterministic = ({ violations }: RunSummary): boolean => violations[0]?.check === 'determinism'
 
+/** Returns the job for the runs that store, shrink and explain a failure. */
+const withExemptRuns = (job: CampaignJob): CampaignJob => ({
+  ...job,
+  code: { ...job.code, scenario: withExemption(job.code.scenario, 'reported') },
+})
+
 /** Runs all steps of a campaign, and gives its verdict. It prints nothing. */
 export class CampaignRunner {
   readonly found: FoundFailures
@@ -75,26 +86,31 @@ export class CampaignRunner {
   private readonly repetition: Repetition
   /** A run that passed, but gave a different result when it was repeated. */
   private unrepeated: RunSummary | undefined
+  /** The verdict on the extra runs. */
+  private review: Review = { warnings: [] }
   private outages: readonly SavedOutage[] = []
   private partial: CampaignResult | undefined
   private addedIds: readonly string[] = []
   private isOver = false
 
-  static async of(job: CampaignJob): Promise<CampaignRunner> {
+  /** @param reviewer - shared with the stored failures of a test */
+  static async of(given: CampaignJob, reviewer = new RunReviewer(given)): Promise<CampaignRunner> {
+    const job = { ...given, code: { ...given.code, scenario: reviewer.scenario } }
     const { seeds = UNLIMITED_SEEDS, shard, code } = job
-    if (seeds !== 'auto') return new CampaignRunner(job, seeds)
+    if (seeds !== 'auto') return new CampaignRunner(job, reviewer, seeds)
     const parts = code.scenario.options(code.parameters)
     // `'auto'` estimates CPU cost from event counts. That does not work for real programs or `furtherFaults`, so they get a fixed seed
     // count.
     if (getHosting(parts).isCostly || parts.story?.furtherFaults)
-      return new CampaignRunner(job, getDefaultSeedCount(parts))
+      return new CampaignRunner(job, reviewer, getDefaultSeedCount(parts))
     return shard === undefined
-      ? new CampaignRunner(job, DEFAULT_SEEDS, true)
-      : new CampaignRunner(job, await estimateTotalSeeds(job))
+      ? new CampaignRunner(job, reviewer, DEFAULT_SEEDS, true)
+      : new CampaignRunner(job, reviewer, await estimateTotalSeeds(job))
   }
 
   private constructor(
     private readonly job: CampaignJob,
+    private readonly reviewer: RunReviewer,
     private readonly allSeeds: number,
     private readonly grows = false,
   ) {
@@ -108,11 +124,11 @@ export class CampaignRunner {
     this.repetition = createDeterminismCheck(job, job.from)
     this.from = own.from
     this.seeds = own.seeds
-    this.knownFailures = job.accepted && new KnownFailures(job, job.accepted)
+    this.knownFailures = reviewer.known
     this.earlier = (job.known ?? []).filter(
       ({ verdict }) => verdict !== 'fail' || !this.knownFailures?.isActive,
     )
-    this.found = new FoundFailures(job, own.from, this.knownFailures)
+    this.found = new FoundFailures(withExemptRuns(job), own.from, this.knownFailures)
   }
 
   /** The time since the start, ms. */
@@ -141,12 +157,34 @@ export class CampaignRunner {
     }
     this.takeKnown(this.from)
     const whole = await this.withSharing(await this.runSeeds(this.seeds, smokeTest))
-    await this.acceptOrCompare(whole)
+    await this.knownFailures?.examine(whole)
+    this.addedIds = job.accept ? this.listFoundIds(whole) : []
+    const outcome = await this.conclude(whole)
+    if (job.accept === undefined) return outcome
+    // The file is written once and last, so that an interrupted command changes nothing.
+    const ids = [...new Set([...this.addedIds, ...this.knownFailures!.seen])]
+    if (!job.signal.aborted && job.accept(ids, this.knownFailures!.measure(whole))) return outcome
+    this.addedIds = []
+    return this.judgement(whole, job.signal.aborted ? 'interrupt' : outcome.ended)
+  }
+
+  /** Returns the ids to accept that the file lacks. */
+  private listFoundIds(whole: CampaignResult): string[] {
+    const ofCauses = listNewFindings(this.withCauses(whole).findings).flatMap(({ ids }) => [...ids])
+    return [...new Set([...ofCauses, ...this.knownFailures!.seen])].filter(
+      (id) => !this.job.accepted!.ids.includes(id),
+    )
+  }
+
+  /** Judges the seeds. If they pass, it examines them further, and judges all extra runs. */
+  private async conclude(whole: CampaignResult): Promise<CampaignOutcome> {
     const ended = this.endOf(whole)
     const ofRuns = this.judgement(whole, ended)
     if (ofRuns.verdict === 'fail' || ended === 'bail' || ended === 'interrupt') return ofRuns
     if (ofRuns.verdict === 'pass') await this.examinePass(whole)
-    return this.unrepeated === undefined ? this.withCoverage(whole, ended) : this.judgement(whole, ended)
+    return (this.unrepeated ?? this.review.failed)
+      ? this.judgement(whole, ended)
+      : this.withCoverage(whole, ended)
   }
 
   private async withCoverage(
@@ -171,6 +209,11 @@ export class CampaignRunner {
     })
     if (unknownFields.length > 0) whole.unknownFields = unknownFields
     if (doubts.length > 0) whole.doubts = [...(whole.doubts ?? []), ...doubts]
+    this.review = await this.reviewer.review()
+    if (this.review.failed === undefined) return
+    const { result, kept } = await evaluateRun(withExemptRuns(this.job), this.review.failed)
+    this.review = { ...this.review, failed: result }
+    if (kept !== undefined) this.found.kept.set(result.seed, kept)
   }
 
   /** Returns the outcome to report if the campaign were interrupted now, which is never a pass. Returns undefined before the first run. */
@@ -213,7 +256,8 @@ export class CampaignRunner {
     }).finally(() => (this.isOver = true))
   }
 
-  private look(summary: RunSummary): void {
+  private look(summary: AnnotatedRunSummary): void {
+    for (const run of summary.extraRuns ?? []) this.reviewer.record.add(run)
     if (summary.seed < this.from + MAX_SHARED_STATE_SEEDS) this.firstRuns.push(summary)
     this.found.addRun(summary)
   }
@@ -260,15 +304,6 @@ export class CampaignRunner {
       undecided: others.length,
       passed: countKeptRuns(whole) - failures.length,
     }
-  }
-
-  private async acceptOrCompare(whole: CampaignResult): Promise<void> {
-    const { job, knownFailures } = this
-    if (job.accept === undefined) return knownFailures?.compare(whole)
-    const ofCauses = listNewFindings(this.withCauses(whole).findings).flatMap(({ ids }) => [...ids])
-    const ids = [...new Set([...ofCauses, ...knownFailures!.seen])]
-    if (ids.length > 0 && job.accept(ids, await knownFailures!.measure(whole)))
-      this.addedIds = ids.filter((id) => !job.accepted!.ids.includes(id))
   }
 
   private withCauses(whole: CampaignResult): Pick<CampaignOutcome, 'result' | 'findings'> {
@@ -326,7 +361,9 @@ export class CampaignRunner {
   ): CampaignOutcome {
     const { result: unaccepted, findings } = this.withCauses(whole)
     const result = this.withWarning(
-      this.unrepeated === undefined ? unaccepted : withFailure(unaccepted, this.unrepeated),
+      this.unrepeated === undefined
+        ? addReview(unaccepted, this.review)
+        : withFailure(unaccepted, this.unrepeated),
     )
     const { found, known, outages, requested: seeds } = this
     const fresh = listNewFindings(findings)
@@ -335,9 +372,11 @@ export class CampaignRunner {
       cutShort: this.cutShort(result, ended),
       coverage,
     })
-    const { regressions = [] } = this.knownFailures ?? {}
+    const regressions = this.knownFailures?.listRegressions() ?? []
     reasons.unshift(...regressions)
-    const acceptedCounts = findings ? undefined : this.knownFailures?.countsIn(whole, result.failed > 0)
+    const acceptedCounts = findings
+      ? undefined
+      : this.knownFailures?.countsIn(whole, this.addedIds, result.failed > 0)
     const smokeRun = result.failures.find(
       ({ digest, strategy }) => digest === result.smokeTest?.run?.digest && strategy === undefined,
     )

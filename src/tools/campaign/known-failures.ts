@@ -1,24 +1,31 @@
-/** Prevents accepted bugs from hiding new bugs: runs continue past an accepted violation, and its frequency is compared with the recorded frequency. */
-import { run, type RunResult, type Violation } from 'seedbed'
-import { type CampaignResult, type RunSummary, seedPlanner, summarize } from 'seedbed/search'
-import { drawPlan, getPlanFields, type Plan, createPlan } from '../../runs/run/plan.js'
+/** Prevents accepted bugs from hiding new bugs: runs continue past an accepted violation, and it is compared with what was recorded. */
+import { run, type RunResult, type Scenario, type Violation } from 'seedbed'
+import { type CampaignResult, type Failure, storedPlan, summarize, tracingRunner } from 'seedbed/search'
+import { getFailureId, getLegacyFailureId } from '../../runs/run/failure-id.js'
+import { drawPlan, withIgnoredChecks } from '../../runs/run/plan.js'
+import {
+  exemptRun,
+  getFaultFreeExemption,
+  type RunIdentity,
+  withExemption,
+} from '../../runs/run/run-record.js'
+import { preventsCampaignPass } from '../../runs/run/run-result.js'
 import { instantiateScenario } from '../../runs/run/scenario-instance.js'
-import { getEagerMessage } from '../../runs/search/shrink/error-origin.js'
-import { isThrownError } from '../../runs/search/shrink/same-violation.js'
+import { type RunInput, toRerunOptions } from '../../runs/search/review-record.js'
 import type { Reason } from '../../runs/search/verdict.js'
 import type { Frequency } from '../files/accepted.js'
+import { idOf, type Regression } from '../files/regressions.js'
+import { ExceptionPlaces } from './exception-places.js'
+import { getTraceWidth } from './explanation-layout.js'
+import { isMoreFrequent } from './failure-rate.js'
 import type { AcceptedFailures } from './findings.js'
 import { type CampaignHooks, getCampaignHooks } from './hooks.js'
 import type { CampaignJob } from './job.js'
 import { type AnnotatedRunSummary, recordUnlessPassed } from './runs.js'
-import { getTraceWidth } from './explanation-layout.js'
 
 /** Violations of these checks cannot be accepted, because they make every run unreliable. */
 const NEVER_ACCEPTED_CHECKS = ['determinism', 'shared-state']
-
-/** A failure counts as more frequent if its rate has grown by `MIN_RATE_GROWTH`, with a p-value below `MAX_P_VALUE`. */
-const MIN_RATE_GROWTH = 1.5
-const MAX_P_VALUE = 0.001
+const UNCAUGHT = 'no-uncaught-errors'
 
 /**
  * How many fault-free runs test whether a known failure needs any fault. When the user accepts it, one failing run shows that it needs
@@ -26,43 +33,64 @@ const MAX_P_VALUE = 0.001
  */
 const FAULT_FREE_RUNS = { accepting: 20, acceptingPrograms: 5, later: 5 }
 
-/**
- * Returns the id under which a user can accept a failure, unless nodes run real programs. It has the check's name, and for a thrown
- * error also the message. Other messages vary too much.
- */
-export function getFailureId(violation: Violation): string {
-  const { check, place } = violation
-  if (!isThrownError(violation)) return `${check}: any violation`
-  const text = getEagerMessage(violation).split('\n', 1)[0].replace(` at ${place}`, '')
-  return `${check}: ${text
-    .replaceAll(/"[^"]*"|[\w-]*\d[\w-]*/g, '*')
-    .slice(0, 200)
-    .trim()}`
-}
+type Violations = Pick<RunResult, 'violations'>
+
+const findAcceptedId = (violation: Violation, ids: readonly string[]): string | undefined =>
+  [getFailureId(violation), getLegacyFailureId(violation)].find((id) => ids.includes(id))
 
 /** Returns whether a run has violations, and all of them are accepted. For scenarios without hosted programs. */
-export const hasOnlyAccepted = (
-  { violations }: Pick<RunSummary, 'violations'>,
-  ids: readonly string[],
-): boolean =>
+export const hasOnlyAccepted = ({ violations }: Violations, ids: readonly string[]): boolean =>
   violations.length > 0 &&
-  violations.every((one) => !NEVER_ACCEPTED_CHECKS.includes(one.check) && ids.includes(getFailureId(one)))
+  violations.every(
+    (one) => !NEVER_ACCEPTED_CHECKS.includes(one.check) && findAcceptedId(one, ids) !== undefined,
+  )
+
+/** Returns the input of a stored failure. Its plan ignores nothing, because other failures may be accepted by now. */
+export const getStoredInput = (failure: Failure): RunInput => ({
+  ...failure,
+  plan: withIgnoredChecks(storedPlan(failure), []),
+})
+
+/** Returns the name of a stored failure in the file of accepted causes. It changes with a fix, so that the bug is not excused if it returns. */
+const getStoredName = ({ failure, fixed }: Regression): string => idOf(failure) + (fixed ? ' fixed' : '')
+
+/** The occurrences of one known failure. */
+interface Occurrences {
+  /** The seeds of the campaign. */
+  readonly seeds: Set<number>
+  readonly places: ExceptionPlaces
+  readonly stored: Set<string>
+  /** The number of runs without faults. */
+  faultFree: number
+}
+
+interface Continuation {
+  /** The last rerun. Undefined if there was none. */
+  readonly last: RunResult | undefined
+  readonly summary: AnnotatedRunSummary
+  /** Whether it fails in a way that is not accepted, or is undecided. */
+  readonly isNew: boolean
+  /** The known failures on the way. */
+  readonly ids: ReadonlySet<string>
+}
+
+/** Returns whether the known failures with these ids may excuse a run. */
+type Excuse = (run: Violations, ids: readonly string[]) => boolean
 
 export class KnownFailures {
-  /** The seeds in which each accepted id has occurred. */
-  private readonly seeds = new Map<string, Set<number>>()
+  private readonly occurrences = new Map<string, Occurrences>()
   private readonly programs: CampaignHooks | undefined
-  private readonly planOfSeed: (seed: number) => Promise<Plan>
-  /** The accepted failures that have become worse. `compare` sets them. */
-  regressions: Reason[] = []
+  private readonly runSeed: ReturnType<typeof tracingRunner>
+  /** Describes each known failure whose rate has grown, by id. */
+  private readonly grown = new Map<string, string>()
 
   constructor(
-    private readonly job: CampaignJob,
+    private readonly job: Pick<CampaignJob, 'code' | 'accept' | 'signal'>,
     private readonly accepted: AcceptedFailures,
   ) {
     const { scenario, ...options } = job.code
     this.programs = getCampaignHooks(job.code)
-    this.planOfSeed = seedPlanner(scenario, options)
+    this.runSeed = tracingRunner(scenario, options)
   }
 
   /**
@@ -77,122 +105,269 @@ export class KnownFailures {
 
   /** The accepted failure ids that have occurred. With `--accept`, all ids that have occurred. */
   get seen(): string[] {
-    return [...this.seeds.keys()].sort()
+    return [...this.occurrences.keys()].sort()
   }
 
-  /** Reruns a seed that hit only accepted bugs, with the violated checks disabled. Returns the rerun if it reveals a new bug. */
-  async continueRun(first: AnnotatedRunSummary): Promise<AnnotatedRunSummary> {
-    const { seed, strategy } = first
-    const ignoredChecks: string[] = []
-    let last = first
-    while (this.isContinued(last)) {
-      for (const id of this.idsOf(last))
-        this.seeds.set(id, (this.seeds.get(id) ?? new Set<number>()).add(seed))
-      const checks = last.violations
-        .map(({ check }) => check)
-        .filter((check) => !ignoredChecks.includes(check))
-      if (checks.length === 0 || this.job.signal.aborted) break
-      ignoredChecks.push(...checks)
-      const plan = createPlan({
-        ...getPlanFields(await this.planOfSeed(seed)),
-        ignoredChecks: [...ignoredChecks],
-      })
-      last = await this.summaryOf(await this.runPlan(seed, plan))
-      if (last.verdict === 'fail' && !this.isContinued(last))
-        return {
-          ...last,
-          strategy,
-          recorded: await recordUnlessPassed(await this.runPlan(seed, plan, true), getTraceWidth()),
-        }
-    }
-    return last === first ? first : { ...first, reached: [...new Set([...first.reached, ...last.reached])] }
+  /** Returns whether a run without hosted programs has only known failures. */
+  tolerates(result: Violations): boolean {
+    return hasOnlyAccepted(result, this.job.accept ? result.violations.map(getFailureId) : this.accepted.ids)
   }
 
-  /** Returns the frequency of each id that has occurred. */
-  async measure(result: CampaignResult): Promise<Map<string, Frequency>> {
-    const faultFree = await this.runWithoutFaults(
-      FAULT_FREE_RUNS[this.programs ? 'acceptingPrograms' : 'accepting'],
+  /** Returns whether a recorded run has only known failures. It lacks the trace for the causes of programs, so its rerun decides for them. */
+  isKnown(recorded: RunIdentity, rerun: RunResult): boolean {
+    if (this.programs)
+      return rerun.verdict === 'fail' && rerun.violations[0].check === recorded.violations[0]?.check
+    return hasOnlyAccepted(recorded, [...this.accepted.ids, ...this.seen])
+  }
+
+  /** Returns the result of a seed after its known failures: a new failure, or else the first run. */
+  async continueSeed(first: AnnotatedRunSummary): Promise<AnnotatedRunSummary> {
+    const { seed, extraRuns } = first
+    const { scenario } = this.job.code
+    const { last, summary, isNew, ids } = await this.continuePast(first, scenario, (ignored) =>
+      this.runSeed(seed, ignored),
     )
+    for (const id of ids) this.occurrencesOf(id).seeds.add(seed)
+    if (last === undefined) return first
+    if (!isNew)
+      return {
+        ...first,
+        ...(last.tried && { tried: last.tried }),
+        reached: [...new Set([...first.reached, ...last.reached])],
+      }
+    const recorded = await recordUnlessPassed(await this.runPlan(last, scenario, true), getTraceWidth())
+    return { ...summary, extraRuns, recorded }
+  }
+
+  /** Continues a plan past its known failures. Returns undefined if it has no other failure. */
+  async findNewFailure(first: RunResult, scenario: Scenario): Promise<RunResult | undefined> {
+    const { last = first, isNew } = await this.continuePlan(first, scenario)
+    return isNew ? last : undefined
+  }
+
+  /** Continues a stored plan. Its own failure is excused only if it also failed when that failure was accepted. */
+  async continueStored(
+    first: RunResult,
+    line: Regression,
+    scenario: Scenario,
+  ): Promise<{ last: RunResult; isNew: boolean; isExcused: boolean }> {
+    let isExcused = false
+    const own = getFailureId(line.failure.violation)
+    const { last = first, isNew } = await this.continuePlan(first, scenario, ({ violations }, ids) => {
+      if (!violations.map(getFailureId).includes(own)) return true
+      if (this.job.accept === undefined) return (isExcused = ids.some((id) => this.excuses(id, line)))
+      for (const id of ids) this.occurrencesOf(id).stored.add(getStoredName(line))
+      return (isExcused = true)
+    })
+    return { last, isNew, isExcused }
+  }
+
+  /** Returns what a stored plan must ignore to get past its known failures. */
+  async listIgnoredChecks(failure: Failure): Promise<readonly string[] | undefined> {
+    if (this.accepted.ids.length === 0) return undefined
+    const scenario = withExemption(this.job.code.scenario, 'similar-plan')
+    const first = await this.runPlan(getStoredInput(failure), scenario)
+    return (await this.continuePlan(first, scenario)).last?.plan.ignoredChecks
+  }
+
+  /** Returns whether this stored failure failed when its test accepted its failures. */
+  hasAccepted(line: Regression): boolean {
+    const all = [...(this.accepted.frequencies?.values() ?? [])]
+    return this.job.accept !== undefined || all.some(({ stored }) => stored?.includes(getStoredName(line)))
+  }
+
+  /** Returns whether a stored failure is excused by a known failure that has occurred in this test. */
+  isStillPresent(line: Regression): boolean {
+    const own = findAcceptedId(line.failure.violation, this.seen)
+    return line.fixed === undefined && own !== undefined && this.excuses(own, line)
+  }
+
+  /** Makes the runs without faults, and finds the failures that have become clearly more frequent, or no longer need a fault. */
+  async examine(result: CampaignResult): Promise<void> {
+    if (this.job.accept)
+      return this.runWithoutFaults(FAULT_FREE_RUNS[this.programs ? 'acceptingPrograms' : 'accepting'])
+    // Do not compare frequencies for a single run. The user picked that seed, so it is not a random sample.
+    const { runs } = result
+    const found = [...(this.accepted.frequencies ?? [])].filter(
+      ([id]) => runs > 1 && this.countSeeds(id, result) > 0,
+    )
+    if (found.some(([, before]) => !before.occursWithoutFaults))
+      await this.runWithoutFaults(FAULT_FREE_RUNS.later)
+    for (const [id, before] of found) {
+      const count = this.countSeeds(id, result)
+      const isFaultFree =
+        !before.occursWithoutFaults && 2 * this.occurrencesOf(id).faultFree > FAULT_FREE_RUNS.later
+      if (isFaultFree || isMoreFrequent({ count, runs }, before))
+        this.grown.set(
+          id,
+          `${isFaultFree ? 'now occurs without faults' : 'has become more frequent'}: ${count} of ${runs} runs, but ${before.count} of ${before.runs}`,
+        )
+    }
+  }
+
+  /** Returns a reason for each known failure that has changed since it was accepted. */
+  listRegressions(): Reason[] {
+    const { file, frequencies = [] } = this.accepted
+    return (this.job.accept ? [] : [...frequencies]).flatMap(([id, { places }]): Reason[] => {
+      const change =
+        (places && this.occurrences.get(id)?.places.describeNewPlace(places)) ?? this.grown.get(id)
+      const message = `the known failure "${id}" ${change} when it was accepted\nTo see these failures, remove its line from ${file}. If the change is expected, accept it again`
+      return change === undefined ? [] : [{ kind: 'violation', verdict: 'fail', message }]
+    })
+  }
+
+  /** Returns what the file stores about each id that has occurred. */
+  measure(result: CampaignResult): Map<string, Frequency> {
     return new Map(
-      this.seen.map((id) => [
+      Array.from(this.occurrences, ([id, { places, stored, faultFree }]) => [
         id,
         {
-          count: this.seedsOf(id, result).length,
-          runs: result.runs,
-          occursWithoutFaults: faultFree.includes(id),
+          ...{ count: this.countSeeds(id, result), runs: result.runs, occursWithoutFaults: faultFree > 0 },
+          ...{ places: places.summarize(), stored: [...stored].sort() },
         },
       ]),
     )
   }
 
-  /** Finds the accepted failures that have become clearly more frequent, or now occur without faults. */
-  async compare(result: CampaignResult): Promise<void> {
-    const { file, frequencies = [] } = this.accepted
-    let faultFree: string[] | undefined
-    for (const [id, before] of frequencies) {
-      const seeds = this.seedsOf(id, result)
-      // Do not compare frequencies for a single run. The user picked that seed, so it is not a random sample.
-      if (seeds.length === 0 || result.runs === 1) continue
-      const isFaultFree =
-        !before.occursWithoutFaults &&
-        2 *
-          (faultFree ??= await this.runWithoutFaults(FAULT_FREE_RUNS.later)).filter((one) => one === id)
-            .length >
-          FAULT_FREE_RUNS.later
-      if (!isFaultFree && !isMoreFrequent({ count: seeds.length, runs: result.runs }, before)) continue
-      const message =
-        `the known failure "${id}" ${isFaultFree ? 'now occurs without faults' : 'has become more frequent'}: ` +
-        `${seeds.length} of ${result.runs} runs, but ${before.count} of ${before.runs} when it was accepted\n` +
-        `To see these failures, remove its line from ${file}. If the change is expected, accept it again`
-      this.regressions.push({ kind: 'violation', verdict: 'fail', message })
-    }
-  }
-
   /**
-   * Returns the number of runs per failure id. After a new failure, ids with a count of 0 are omitted: the runs and the campaign
-   * ended early, so their absence proves nothing.
+   * Returns the number of runs per failure id. An id with a count of 0 is omitted if its absence proves nothing: after a new failure, or if
+   * it has occurred in an extra run.
    */
-  countsIn(result: CampaignResult, hasNewFailure: boolean): Record<string, number> {
+  countsIn(
+    result: CampaignResult,
+    addedIds: readonly string[],
+    hasNewFailure: boolean,
+  ): Record<string, number> {
     return Object.fromEntries(
-      [...this.accepted.ids, ...this.seen]
-        .map((id) => [id, this.seedsOf(id, result).length] as const)
-        .filter(([, count]) => count > 0 || !hasNewFailure),
+      [...this.accepted.ids, ...addedIds]
+        .map((id) => [id, this.countSeeds(id, result)] as const)
+        .filter(([id, count]) => count > 0 || !(hasNewFailure || this.occurrences.has(id))),
     )
   }
 
-  /** Returns the seeds in which a failure id occurred, except those that workers ran past the campaign's end. */
-  private seedsOf(id: string, { from, runs }: CampaignResult): number[] {
-    return [...(this.seeds.get(id) ?? [])].filter((seed) => seed < from + runs)
+  /** Reruns with more and more checks disabled, until a run has no known failure. Seeds, stories, stored plans and searches all come here. */
+  private async continuePast(
+    first: AnnotatedRunSummary,
+    scenario: Scenario,
+    rerun: (ignored: readonly string[]) => Promise<RunResult>,
+    excuses: Excuse = () => true,
+  ): Promise<Continuation> {
+    const ids = new Set<string>()
+    const ignored = new Set<string>()
+    let [summary, last]: [AnnotatedRunSummary, RunResult?] = [first]
+    for (let own; (own = this.listKnownIds(summary)) && excuses(summary, own);) {
+      exemptRun(scenario, summary, 'known-failure')
+      const before = ignored.size
+      if (this.isContinued(summary, own)) {
+        for (const id of own) ids.add(id)
+        for (const id of own) this.occurrencesOf(id)
+        for (const violation of summary.violations) ignored.add(this.getIgnoredName(violation, own))
+      }
+      this.addPlaces(summary.violations, first.seed)
+      if (ignored.size === before || this.job.signal.aborted) return { last, summary, ids, isNew: false }
+      last = await rerun([...ignored])
+      this.addPlaces(last.ignoredErrors ?? [], first.seed)
+      summary = await this.summaryOf(last)
+    }
+    return { last, summary, ids, isNew: preventsCampaignPass(summary) }
   }
 
-  private idsOf({ violations, causes = [] }: AnnotatedRunSummary): string[] {
-    return this.programs ? causes.map(({ id }) => id) : violations.map(getFailureId)
-  }
-
-  private isContinued(summary: AnnotatedRunSummary): boolean {
-    const { ids, frequencies } = this.accepted
-    const own = this.idsOf(summary)
-    if (this.programs === undefined) return hasOnlyAccepted(summary, this.job.accept ? own : ids)
-    if (this.programs.isAccepted(summary, ids)) return own.some((id) => frequencies?.has(id))
-    return this.job.accept !== undefined && own.length > 0
-  }
-
-  /** Returns the ids of the failures in runs without faults, once for each run. */
-  private async runWithoutFaults(runs: number): Promise<string[]> {
-    const { code, signal } = this.job
-    const ids: string[] = []
-    for (let seed = 0; seed < runs && this.seeds.size > 0 && !signal.aborted; seed++) {
-      const { operations } = drawPlan(instantiateScenario(code.scenario, code).parts, seed)
-      ids.push(
-        ...new Set(this.idsOf(await this.summaryOf(await this.runPlan(seed, { faults: [], operations })))),
+  private async continuePlan(first: RunResult, scenario: Scenario, excuses?: Excuse): Promise<Continuation> {
+    const { plan } = first
+    const rerun = (ignored: readonly string[]): Promise<RunResult> => {
+      const all = new Set([...(plan.ignoredChecks ?? []), ...ignored])
+      return this.runPlan(
+        { ...first, plan: withIgnoredChecks(plan, [...all]) },
+        scenario,
+        first.trace !== null,
       )
     }
-    return ids
+    const mayBeKnown =
+      first.verdict === 'fail' && (this.accepted.ids.length > 0 || this.job.accept !== undefined)
+    if (!mayBeKnown || !this.programs) return this.continuePast(summarize(first), scenario, rerun, excuses)
+    // The causes of programs need a full trace.
+    const traced = await rerun([])
+    return this.continuePast(
+      await this.summaryOf(traced.verdict === 'fail' ? traced : first),
+      scenario,
+      rerun,
+      excuses,
+    )
   }
 
-  private runPlan(seed: number, plan: Plan, trace = this.programs !== undefined): Promise<RunResult> {
-    const { scenario, parameters, mutant } = this.job.code
-    return run(scenario, { seed, plan, parameters, mutant, trace, outsideModel: true, quiet: true })
+  /** Returns the ids of a run that has only known failures, and undefined for any other run. */
+  private listKnownIds(summary: AnnotatedRunSummary): string[] | undefined {
+    const { violations, causes = [] } = summary
+    if (this.programs === undefined)
+      return this.tolerates(summary) ? violations.map((one) => this.idOf(one)) : undefined
+    const isKnown =
+      this.programs.isAccepted(summary, this.accepted.ids) || (this.job.accept && causes.length > 0)
+    return isKnown ? causes.map(({ id }) => id) : undefined
+  }
+
+  private idOf(violation: Violation): string {
+    return findAcceptedId(violation, this.job.accept ? [] : this.accepted.ids) ?? getFailureId(violation)
+  }
+
+  /** Returns false for causes of programs whose lines have no counts. Such lines end the run. */
+  private isContinued(summary: AnnotatedRunSummary, own: readonly string[]): boolean {
+    const { ids, frequencies } = this.accepted
+    return !this.programs?.isAccepted(summary, ids) || own.some((id) => frequencies?.has(id))
+  }
+
+  /** Returns the entry for `plan.ignoredChecks`. A line of version 1.3.0 also covers all later errors of its run. */
+  private getIgnoredName(violation: Violation, own: readonly string[]): string {
+    const hasOwner =
+      this.job.accept !== undefined || own.some((id) => this.accepted.frequencies?.get(id)?.owner)
+    return violation.check === UNCAUGHT && hasOwner ? getFailureId(violation) : violation.check
+  }
+
+  /** The command does not see the stored failures of tests, so it excuses those without a fix. A line without an owner excuses all. */
+  private excuses(id: string, line: Regression): boolean {
+    const { owner, stored = [] } = this.accepted.frequencies?.get(id) ?? {}
+    if (owner === undefined) return true
+    return owner.test === undefined ? line.fixed === undefined : stored.includes(getStoredName(line))
+  }
+
+  private addPlaces(violations: readonly Violation[], seed: number): void {
+    for (const one of this.programs ? [] : violations)
+      this.occurrencesOf(this.idOf(one)).places.add(one, seed)
+  }
+
+  private occurrencesOf(id: string): Occurrences {
+    if (!this.occurrences.has(id))
+      this.occurrences.set(id, {
+        seeds: new Set(),
+        places: new ExceptionPlaces(),
+        stored: new Set(),
+        faultFree: 0,
+      })
+    return this.occurrences.get(id)!
+  }
+
+  /** Counts the seeds in which a failure id occurred, except those that workers ran past the campaign's end. */
+  private countSeeds(id: string, { from, runs }: CampaignResult): number {
+    return [...(this.occurrences.get(id)?.seeds ?? [])].filter((seed) => seed < from + runs).length
+  }
+
+  /** Counts the known failures in runs without faults. The record judges their other failures. */
+  private async runWithoutFaults(runs: number): Promise<void> {
+    const { code, signal } = this.job
+    for (let seed = 0; seed < runs && this.occurrences.size > 0 && !signal.aborted; seed++) {
+      const { parts, parameters } = instantiateScenario(code.scenario, code)
+      const scenario = withExemption(code.scenario, getFaultFreeExemption(parts))
+      const plan = { faults: [], operations: drawPlan(parts, seed).operations }
+      const summary = await this.summaryOf(await this.runPlan({ seed, parameters, plan }, scenario))
+      const ids = summary.causes?.map(({ id }) => id) ?? summary.violations.map((one) => this.idOf(one))
+      for (const [id, occurrences] of this.occurrences) if (ids.includes(id)) occurrences.faultFree++
+    }
+  }
+
+  private runPlan(input: RunInput, scenario: Scenario, trace = false): Promise<RunResult> {
+    return run(scenario, {
+      ...toRerunOptions(input, this.job.code.mutant),
+      trace: trace || this.programs !== undefined,
+    })
   }
 
   private async summaryOf(result: RunResult): Promise<AnnotatedRunSummary> {
@@ -202,35 +377,13 @@ export class KnownFailures {
   }
 }
 
-type FrequencySample = Pick<Frequency, 'count' | 'runs'>
-
-/** Applies Fisher's exact test, one-sided. */
-export function isMoreFrequent(now: FrequencySample, before: FrequencySample): boolean {
-  if (now.count * before.runs < MIN_RATE_GROWTH * before.count * now.runs) return false
-  const total = now.count + before.count
-  let probability = Math.exp(
-    logChoose(now.runs, now.count) +
-      logChoose(before.runs, before.count) -
-      logChoose(now.runs + before.runs, total),
-  )
-  let pValue = 0
-  for (let k = now.count; probability > 0; k++) {
-    pValue += probability
-    probability *= ((now.runs - k) * (total - k)) / ((k + 1) * (before.runs - total + k + 1))
-  }
-  return pValue < MAX_P_VALUE
-}
-
-function logChoose(n: number, k: number): number {
-  let sum = 0
-  for (let i = 1; i <= k; i++) sum += Math.log((n - k + i) / i)
-  return sum
-}
-
-/** Returns one line per accepted failure, which says how often it occurred. */
+/** Returns a text for each accepted failure, which says how often it occurred, and what accepting it costs. */
 export const describeKnownFailures = (counts: Readonly<Record<string, number>>, runs: number): string[] =>
-  Object.entries(counts).map(([id, count]) =>
-    count > 0
-      ? `"${id}" in ${count} of ${runs} runs`
-      : `"${id}" did not occur in ${runs} runs. If it is fixed, remove its line`,
-  )
+  Object.entries(counts).map(([id, count]) => {
+    const rate =
+      count > 0
+        ? `in ${count} of ${runs} runs`
+        : `did not occur in ${runs} runs. If it is fixed, remove its line`
+    const cost = '\nThis check is off: most new bugs that violate it pass too. If it is broad, split it'
+    return `"${id}" ${rate}${id.endsWith(': any violation') ? cost : ''}`
+  })

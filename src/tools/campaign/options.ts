@@ -3,7 +3,13 @@ import { dirname, resolve } from 'node:path'
 import { configure, type Scenario } from 'seedbed'
 import { chosen, strategies } from 'seedbed/search'
 import { InputError } from '../../engine/input/index.js'
-import { acceptedFileOf, addAccepted, readAcceptedCauses } from '../files/accepted.js'
+import {
+  type AcceptedOwner,
+  createAcceptedOwner,
+  acceptedFileOf,
+  addAccepted,
+  readAcceptedCauses,
+} from '../files/accepted.js'
 import { assertWritableFile, statOf } from '../files/write-whole.js'
 import { getDefaultWorkerCount, LocalExecutor } from './executor.js'
 import { InMemorySource } from './in-memory-source.js'
@@ -19,11 +25,17 @@ import { type JudgeOptions, pickSettings } from './declared-options.js'
 /** A campaign that was started from code instead of the CLI. The caller must call `source.close()` to end its worker threads. */
 export type ApiCampaignJob = CampaignJob & { readonly source: InMemorySource }
 
+interface Acceptance {
+  /** Whether the failures of the campaign are added to the accepted ones. */
+  readonly accepts: boolean
+  /** The name of the test to which the accepted failures belong. */
+  readonly test?: string
+}
+
 /**
  * Creates a campaign job from options that have already been validated individually.
  *
  * @param caller - the file to which paths are relative
- * @param accepts - whether the failures of the campaign are added to the accepted ones
  * @throws InputError
  */
 export async function createCampaignJob(
@@ -31,7 +43,7 @@ export async function createCampaignJob(
   options: JudgeOptions,
   caller: string | undefined,
   listener: CampaignListener = {},
-  accepts = false,
+  acceptance: Acceptance = { accepts: false },
 ): Promise<ApiCampaignJob> {
   if (servedFile === CAMPAIGN_WORKER_FILE)
     throw new InputError(
@@ -48,7 +60,7 @@ export async function createCampaignJob(
     ...{ ...pickSettings(options), code, source, seeds, from, signal, shrink, shard },
     executor: new LocalExecutor(code, source, workers),
     stopsAt: bail ? 'failure' : undefined,
-    ...(await resolveAcceptOptions(code, options, source, caller, accepts)),
+    ...(await resolveAcceptOptions(code, options, source, caller, acceptance)),
     listener: {
       ...listener,
       onRun(summary, sofar) {
@@ -88,11 +100,12 @@ async function resolveAcceptOptions(
   options: JudgeOptions,
   source: InMemorySource,
   caller: string | undefined,
-  accepts: boolean,
+  { accepts, test }: Acceptance,
 ): Promise<Pick<CampaignJob, 'accepted' | 'accept' | 'stopsAt' | 'shrink'>> {
   const accepted = await loadAcceptedFailures(options, source, {
     caller,
     name: code.scenario.name,
+    owner: createAcceptedOwner(code, test),
     accepts,
   }).finally(() => source.endThreads())
   if (!accepts) return getCampaignHooks(code) !== undefined || accepted.ids.length > 0 ? { accepted } : {}
@@ -103,7 +116,7 @@ async function resolveAcceptOptions(
     )
   assertWritableFile(accepted.file, 'SEEDBED_ACCEPT')
   const accept: CampaignJob['accept'] = (ids, frequencies) => {
-    addAccepted(accepted.file, ids, 'seedbed', frequencies)
+    addAccepted(accepted.file, ids, 'seedbed', frequencies, accepted.owner)
     return true
   }
   return { accepted, accept, stopsAt: undefined, shrink: 0 }
@@ -115,20 +128,26 @@ async function loadAcceptedFailures(
   {
     caller = '.',
     name,
+    owner,
     accepts,
-  }: { readonly caller: string | undefined; readonly name: string; readonly accepts: boolean },
+  }: {
+    readonly caller: string | undefined
+    readonly name: string
+    readonly owner: AcceptedOwner
+    readonly accepts: boolean
+  },
 ): Promise<AcceptedFailures> {
   if (typeof accepted === 'object') return { file: '', ids: accepted }
   if (accepted !== undefined) {
     const file = resolve(dirname(caller), toFilePath(accepted))
     if (!accepts && statOf(file) === undefined) throw new InputError('accepted', `there is no file ${file}`)
-    return readAcceptedCauses(file, 'accepted')
+    return readAcceptedCauses(file, owner, 'accepted')
   }
   const ofTest = acceptedFileOf(
     { file: caller, member: name.replaceAll(/[^\p{L}\d-]+/gu, '-').slice(0, 60) },
     'causes',
   )
-  if (statOf(ofTest) !== undefined) return readAcceptedCauses(ofTest, 'accepted')
+  if (statOf(ofTest) !== undefined) return readAcceptedCauses(ofTest, owner, 'accepted')
   // The accepted-causes file is named after the scenario's export. Finding that name needs a new thread, so first check whether such a
   // file can exist.
   const module = source.guess?.file
@@ -137,5 +156,5 @@ async function loadAcceptedFailures(
     statOf(module) &&
     (accepts || readdirSync(dirname(module)).some((one) => one.endsWith('.accepted-causes.txt')))
   const reference = mayExist && (await source.exported())?.reference
-  return readAcceptedCauses(reference ? acceptedFileOf(reference, 'causes') : ofTest, 'accepted')
+  return readAcceptedCauses(reference ? acceptedFileOf(reference, 'causes') : ofTest, owner, 'accepted')
 }

@@ -11,6 +11,7 @@ import {
   tracingRunner,
 } from 'seedbed/search'
 import { waitForMacrotask } from '../../engine/kernel/macrotask.js'
+import { exemptRun, type RecordedRun, RunRecord, withRecord } from '../../runs/run/run-record.js'
 import { cannotRun } from '../files/bad-input.js'
 import type { FileState } from '../load/file-states.js'
 import type { FailureRecord } from './failure-record.js'
@@ -34,6 +35,8 @@ export interface AnnotatedRunSummary extends RunSummary {
   readonly recorded?: FailureRecord
   readonly costly?: CostlyPackage
   readonly causes?: readonly RunCause[]
+  /** The other runs that this seed has needed, if they failed or were undecided. */
+  readonly extraRuns?: readonly RecordedRun[]
 }
 
 /** Runs seeds one after the other. Reports each result immediately. */
@@ -43,7 +46,9 @@ export async function runSeeds(
   onRun: (summary: AnnotatedRunSummary) => void,
   signal: Signal,
 ): Promise<void> {
-  const runSeed = tracingRunner(scenario, options)
+  const record = new RunRecord()
+  const recording = withRecord(scenario, record)
+  const runSeed = tracingRunner(recording, options)
   const programs = getCampaignHooks({ scenario, ...options })
   for (const seed of seeds) {
     // Let signals and timers be handled between runs. A run with synchronous handlers never yields the thread.
@@ -55,8 +60,11 @@ export async function runSeeds(
       records && result.trace?.gaps.length === 0 && (await recordUnlessPassed(result, records.width))
     const causes =
       notesCauses && result.verdict === 'fail' && (await programs?.causesIn(result, scenario, options.mutant))
+    exemptRun(recording, result, 'reported')
+    const extraRuns = record.take()
     onRun({
       ...summarize(result),
+      ...(extraRuns.length > 0 && { extraRuns }),
       ...(causes && { causes }),
       ...(recorded && { recorded }),
       ...(costly && { costly }),

@@ -1,11 +1,23 @@
 import { readFileSync, realpathSync } from 'node:fs'
 import { basename, dirname, join, relative, resolve } from 'node:path'
+import type { Mutant, Parameters, Scenario } from 'seedbed'
 import { InputError, formatValue } from '../../engine/input/index.js'
 import { visible } from '../report/text/safe-text.js'
+import {
+  type AcceptedLine,
+  type AcceptedOwner,
+  formatEntry,
+  formatHeading,
+  type Frequency,
+  parseLines,
+} from './accepted-lines.js'
+import { withLock } from './lock.js'
 import { refused } from './bad-input.js'
 import { assertWritableFile, statOf, writeWhole } from './write-whole.js'
 import { decoded } from './read-failure.js'
 import type { Reference } from './reference.js'
+
+export type { AcceptedOwner, Frequency }
 
 const OPTION = '--accepted'
 const LARGEST = 10_000_000
@@ -47,104 +59,101 @@ export function checkAcceptedFile(
   }
 }
 
-/** How often an accepted cause occurred in the campaign that accepted it. */
-export interface Frequency {
-  readonly count: number
-  readonly runs: number
-  readonly occursWithoutFaults: boolean
+/** Returns the owner of the failures that a campaign accepts. Default values are omitted, so that a new parameter changes nothing. */
+export function createAcceptedOwner(
+  {
+    scenario,
+    parameters,
+    mutant,
+  }: { scenario: Scenario; parameters: Parameters; mutant?: Mutant | undefined },
+  test?: string,
+): AcceptedOwner {
+  const changed = Object.keys(parameters).filter((name) => parameters[name] !== scenario.parameters[name])
+  const values = changed.sort().map((name) => `, ${name}=${JSON.stringify(parameters[name])}`)
+  return { test, configuration: visible(values.join('') + (mutant ? `, mutant ${mutant.name}` : '')) }
 }
 
-/** Matches the end of a line such as `one-leader: any violation  # 3 of 100 runs, only with faults`. */
-const FREQUENCY = /\s+# (\d{1,9}) of (\d{1,9}) runs, (only with|also without) faults$/
-
-const formatFrequency = ({ count, runs, occursWithoutFaults }: Frequency): string =>
-  `  # ${count} of ${runs} runs, ${occursWithoutFaults ? 'also without' : 'only with'} faults`
-
-interface Entry {
-  readonly id: string
-  readonly frequency?: Frequency
-}
-
-/** Returns undefined for a comment or an empty line. @throws InputError */
-function parseLine(given: string, place: string, option: string): Entry | undefined {
-  const line = given.trim()
-  if (line === '' || line.startsWith('#')) return undefined
-  if (/^(<{7}|={7}$|>{7})/.test(line))
-    throw new InputError(option, `${place} is the marker of a merge conflict; resolve it`)
-  const [, count, runs, faults] = FREQUENCY.exec(line) ?? []
-  if (Number(count) > Number(runs))
-    throw new InputError(option, `${place} has ${count} of ${runs} runs; expected at most ${runs}`)
-  const text = line.replace(FREQUENCY, '')
-  const frequency = {
-    count: Number(count),
-    runs: Number(runs),
-    occursWithoutFaults: faults === 'also without',
-  }
-  try {
-    return { id: text.startsWith('"') ? (JSON.parse(text) as string) : text, ...(faults && { frequency }) }
-  } catch {
-    throw new InputError(option, `${place} begins with a quote, but is not a JSON string`)
-  }
-}
-
-const readEntries = (file: string, option: string): Entry[] =>
-  textIn(file, option)
-    .split(/\r\n?|\n/)
-    .flatMap((line, i) => parseLine(line, `${file}, line ${i + 1}`, option) ?? [])
+const readLines = (file: string, option: string): AcceptedLine[] =>
+  parseLines(textIn(file, option), file, option)
 
 /** Returns the ids in a file of accepted findings; none if it does not exist. @throws InputError */
 export const readAccepted = (file: string, option = OPTION): string[] =>
-  readEntries(file, option).map(({ id }) => id)
+  readLines(file, option).flatMap(({ id }) => id ?? [])
 
-/** Reads a file of accepted causes, which need not exist. @throws InputError for a line that is no such id */
+const isSameOwner = (one: AcceptedOwner | undefined, other: AcceptedOwner | undefined): boolean =>
+  one?.test === other?.test && one?.configuration === other?.configuration
+
+/** Returns whether a line applies to a campaign. The command shares lines with the tests of its scenario, but two tests share none. */
+const appliesTo = ({ owner }: AcceptedLine, { test, configuration }: AcceptedOwner): boolean =>
+  owner === undefined ||
+  (owner.configuration === configuration &&
+    (owner.test === undefined || test === undefined || owner.test === test))
+
+/** Reads the lines of an owner from a file of accepted causes, which need not exist. @throws InputError for a line that is no such id */
 export function readAcceptedCauses(
   file: string,
+  owner: AcceptedOwner,
   option = OPTION,
-): { file: string; ids: string[]; frequencies: Map<string, Frequency> } {
-  const entries = readEntries(file, option)
-  const ids = entries.map(({ id }) => id)
-  const frequencies = new Map(entries.flatMap(({ id, frequency }) => (frequency ? [[id, frequency]] : [])))
-  const invalid = ids.find((id) => !/^\S.*?: \S/.test(id))
-  if (invalid === undefined) return { file, ids, frequencies }
-  throw new InputError(
-    option,
-    `${file} has the line ${formatValue(invalid)}, which is not the id of a cause; an id begins with a check and a colon, as --accept writes it`,
-  )
+): { file: string; owner: AcceptedOwner; ids: string[]; frequencies: Map<string, Frequency> } {
+  const all = readLines(file, option)
+  const invalid = all.find(({ id }) => id !== undefined && !/^\S.*?: \S/.test(id))
+  if (invalid !== undefined)
+    throw new InputError(
+      option,
+      `${file} has the line ${formatValue(invalid.id)}, which is not the id of a cause; an id begins with a check and a colon, as --accept writes it`,
+    )
+  const lines = all.filter((line) => appliesTo(line, owner))
+  // The owner's own counts come last, so they replace the others.
+  const ranked = [...lines, ...lines.filter((line) => isSameOwner(line.owner, owner))]
+  const frequencies = new Map(ranked.flatMap(({ id, frequency }) => (frequency ? [[id!, frequency]] : [])))
+  return { file, owner, ids: [...new Set(lines.flatMap(({ id }) => id ?? []))], frequencies }
 }
 
-/** Appends the ids that the file lacks, and updates the frequencies that it has. Its other lines stay. */
+/** Adds the ids that an owner lacks, and updates the frequencies that it has. All other lines stay. */
 export function addAccepted(
   file: string,
   ids: readonly string[],
   command = 'seedbed races',
-  frequencies?: ReadonlyMap<string, Frequency>,
+  frequencies: ReadonlyMap<string, Frequency> = new Map(),
+  owner?: AcceptedOwner,
 ): void {
-  const known = new Set(readAccepted(file))
-  const added = [...new Set(ids)].filter((id) => !known.has(id))
-  const format = (id: string): string =>
-    lineOf(id) + (frequencies?.has(id) ? formatFrequency(frequencies.get(id)!) : '')
-  const before = textIn(file)
-  const updated = before.replaceAll(/[^\r\n]+/g, (line) => {
-    const entry = parseLine(line, file, OPTION)
-    return entry?.frequency && frequencies?.has(entry.id) ? format(entry.id) : line
-  })
-  if (added.length === 0 && updated === before) return
-  const text =
-    updated ||
-    `# Findings that \`${command}\` accepts, one on each line. Give the reason in a comment above it.\n`
-  const end = text.includes('\r\n') ? '\r\n' : '\n'
-  const lines = added.map((id) => format(id) + end).join('')
+  if (ids.length === 0 && statOf(file) === undefined) return
   // A symbolic link stays one.
-  writeWhole(
-    statOf(file) === undefined ? file : realpathSync(file),
-    text + (text.endsWith('\n') ? '' : end) + lines,
-  )
+  const path = statOf(file) === undefined ? file : realpathSync(file)
+  withLock(path, () => {
+    const before = textIn(file)
+    const comment = `# Findings that \`${command}\` accepts, one on each line. Give the reason in a comment above it.`
+    const lines = parseLines(before || comment, file, OPTION)
+    const texts = mergeLines(lines, ids, frequencies, owner)
+    if (texts.every((text, i) => text === lines[i]?.text)) return
+    const end = before.includes('\r\n') ? '\r\n' : '\n'
+    writeWhole(path, texts.join(end) + end)
+  })
 }
 
-/** Returns an id as it is, or as a JSON string if it would not be read back the same. */
-function lineOf(id: string): string {
-  const isPlain = /^\w/.test(id) && id === visible(id).trim()
-  return isPlain ? id : visible(JSON.stringify(id))
+function mergeLines(
+  lines: readonly AcceptedLine[],
+  ids: readonly string[],
+  frequencies: ReadonlyMap<string, Frequency>,
+  owner: AcceptedOwner | undefined,
+): string[] {
+  const isOwn = (line: AcceptedLine): boolean => isSameOwner(line.owner, owner)
+  // A failure that has not occurred keeps its counts, but no longer excuses a stored failure.
+  const texts = lines.map((line) =>
+    line.frequency && isOwn(line)
+      ? formatEntry(line.id!, frequencies.get(line.id!) ?? { ...line.frequency, stored: [] })
+      : line.text,
+  )
+  // A line without an owner and counts accepts its failure everywhere, and at any rate.
+  const known = new Set(
+    lines.filter((line) => isOwn(line) || !(line.owner ?? line.frequency)).map(({ id }) => id),
+  )
+  const added = [...new Set(ids)]
+    .filter((id) => !known.has(id))
+    .map((id) => formatEntry(id, frequencies.get(id)))
+  if (added.length === 0 || owner === undefined) return [...texts, ...added]
+  const last = lines.findLastIndex((line) => isOwn(line) && /^\s*[^\s#]/.test(line.text))
+  return last === -1 ? [...texts, formatHeading(owner), ...added] : texts.toSpliced(last + 1, 0, ...added)
 }
 
 function textIn(file: string, option = OPTION): string {

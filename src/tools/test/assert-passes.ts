@@ -14,7 +14,7 @@ import {
 import { checkScenario } from '../../runs/scenario/scenario.js'
 import type { ParameterOverrides } from '../../runs/scenario/types.js'
 import { findCallingFile, toFilePath } from '../campaign/scenario-module.js'
-import { CampaignRunner } from '../campaign/judge.js'
+import { type CampaignOutcome, CampaignRunner } from '../campaign/judge.js'
 import { type ApiCampaignJob, createCampaignJob } from '../campaign/options.js'
 import { findImportMismatch } from '../campaign/import-mismatch.js'
 import { formatPassSummary } from '../campaign/pass-line.js'
@@ -24,7 +24,9 @@ import { TaskThread } from '../campaign/threads/thread.js'
 import { collectTestWarnings } from '../../runs/search/campaign-warnings.js'
 import { readStored, type StoredFailure } from '../files/stored-failures.js'
 import type { Subject } from '../load/subject.js'
-import { runRegressions } from './run-regressions.js'
+import { runStoredFailures } from './run-regressions.js'
+import { searchNearFixes } from './search-near-fixes.js'
+import { RunReviewer } from '../campaign/run-reviewer.js'
 import {
   reportCampaign,
   type FailedTestOutcome,
@@ -212,7 +214,7 @@ async function runTest(
     { ...options, ...selected, signal, workers },
     testFile,
     listener,
-    accepts,
+    { accepts, test: owner.uniqueName },
   )
   const job: ApiCampaignJob = { ...given, budget, seeds: selected.seeds }
   const place: TestContext = { job, files, report, source: options.source, rerun }
@@ -314,28 +316,35 @@ async function replayFile(
   return undefined
 }
 
-/** Runs the stored failures, then the campaign. `SEEDBED_ACCEPT` skips the stored failures, which would end the test before their bugs are accepted. */
+/** Runs the stored failures, then the seeds, and then the search near each fix, which takes longest. */
 async function runRegressionsAndCampaign(
   place: TestContext,
   options: AssertPassesOptions,
 ): Promise<FailedTestOutcome | undefined> {
-  const stored = place.job.accept ? undefined : await runRegressions(place, isEnvFlagSet('SEEDBED_NEARBY'))
-  return stored ?? runCampaign(place, options)
-}
-
-async function runCampaign(
-  place: TestContext,
-  { lines }: AssertPassesOptions,
-): Promise<FailedTestOutcome | undefined> {
   const { job, files } = place
-  const judgement = await (await CampaignRunner.of(job)).run()
+  const reviewer = new RunReviewer(job, (failure, name) => files.write(failure, undefined, name))
+  const { outcome, passing } = await runStoredFailures(place, reviewer)
+  if (outcome !== undefined) return outcome
+  const judgement = await (await CampaignRunner.of(job, reviewer)).run()
   await job.source.compareImports()
   for (const warning of collectTestWarnings(files.test, judgement.result, job.source.warnings))
     console.warn(`seedbed: ${warning}`)
+  const searches = judgement.verdict === 'pass' && job.accept === undefined
+  const ofSearch =
+    searches && (await searchNearFixes(passing, place, reviewer, isEnvFlagSet('SEEDBED_NEARBY')))
+  return ofSearch || reportOutcome(judgement, place, options)
+}
+
+async function reportOutcome(
+  judgement: CampaignOutcome,
+  place: TestContext,
+  { lines }: AssertPassesOptions,
+): Promise<FailedTestOutcome | undefined> {
+  const { files } = place
   const passes = judgement.verdict === 'pass' ? formatPassSummary(judgement.result) : undefined
   const unreached = passes && lines ? await reportUnreachedLines(place, judgement.result) : undefined
   const known = describeKnownFailures(judgement.acceptedCounts ?? {}, judgement.result.runs).map(
-    (line) => `known failure ${line}`,
+    (line) => `known failure ${line.replaceAll('\n', '\n  ')}`,
   )
   for (const text of [judgement.result.offer, passes, ...known, unreached])
     if (text) console.log(`seedbed: "${files.test}": ${text}`)

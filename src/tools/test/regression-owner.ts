@@ -117,6 +117,13 @@ export class RegressionOwner {
       .filter((one) => one.scenario !== this.scenario && one.mark !== this.mark)
   }
 
+  /** The name to which known failures belong. Tests that share a name are numbered in the order in which they start. */
+  get uniqueName(): string {
+    if (testFileStates.get(this.testFile)?.changed !== statOf(this.testFile)?.mtimeMs) return this.test
+    const earlier = new Set(this.namesakes.map(({ mark }) => mark)).size
+    return earlier === 0 ? this.test : `${this.test} (${earlier + 1})`
+  }
+
   /** Whether another test of the file is known to have this name. */
   get isShared(): boolean {
     const { tests = [] } = this.position

@@ -102,11 +102,16 @@ export class TestFiles {
    * Writes a failure to its own file, and returns its path.
    *
    * @param home - the reference with which `seedbed replay` loads the scenario. Default: the test
+   * @param label - a word to append to the file name
    */
-  write(failure: Failure, home: Reference = { file: this.testFile, test: this.test }): string | undefined {
+  write(
+    failure: Failure,
+    home: Reference = { file: this.testFile, test: this.test },
+    label?: string,
+  ): string | undefined {
     if (!this.writes) return undefined
     const own = { ...failure, test: this.foundBy(failure) }
-    const file = failurePath(own, home, FAILURES)
+    const file = failurePath(own, home, FAILURES).replace(/(?=\.json$)/, label ? `-${label}` : '')
     return this.attempt(file, () => writeFailure(file, own, home)) ? file : undefined
   }
 

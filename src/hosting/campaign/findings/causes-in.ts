@@ -2,12 +2,14 @@ import { type Mutant, run, type RunResult, type Scenario, type ScenarioOptions }
 import { clientIds, type Failure, serverIds } from 'seedbed/search'
 import { getClusterMetadata } from '../../../engine/kernel/member-state.js'
 import { DISABLE_SPLITS_HINT } from '../../../engine/kernel/splits.js'
+import { withExemption } from '../../../runs/run/run-record.js'
 import { Wire } from '../../report/wire/wire.js'
 import { causesOfRun, groupOf } from './causes-of-run.js'
 import type { RunCause } from '../../../tools/campaign/findings.js'
 
 /** Returns the causes of a failed run of a scenario with programs. The run needs a trace. */
-export async function causesIn(result: RunResult, scenario: Scenario, mutant?: Mutant): Promise<RunCause[]> {
+export async function causesIn(result: RunResult, given: Scenario, mutant?: Mutant): Promise<RunCause[]> {
+  const scenario = withExemption(given, 'reported')
   const { seed, parameters, plan } = result
   const same = { seed, parameters, outsideModel: true, quiet: true, ...(mutant && { mutant }) }
   const parts = scenario.options(parameters)

@@ -2,6 +2,7 @@ import type { Fault } from '../../../engine/faults/index.js'
 import { isHosting } from '../../../engine/kernel/index.js'
 import { memoiseByScenario } from '../../../runs/run/memoise-by-scenario.js'
 import { drawPlan, type Plan } from '../../../runs/run/plan.js'
+import { withExemption } from '../../../runs/run/run-record.js'
 import { simulate } from '../../../runs/run/simulate.js'
 import { burst, interlude } from './crowd.js'
 import { usualStart } from './incidents.js'
@@ -29,7 +30,10 @@ export const fullSurveyOf = memoiseByScenario(async (subject): Promise<Survey | 
 })
 
 async function observe(subject: ScenarioInstance, plan: Plan): Promise<Survey> {
-  const unchecked = { ...subject, parts: { ...subject.parts, checks: [], sometimes: [], story: undefined } }
+  const { parts } = subject
+  // The plan lasts longer than the scenario, and may have more clients. The workload of a story may need what the story prepares.
+  const scenario = withExemption(subject.scenario, parts.story ? 'altered-system' : 'similar-plan')
+  const unchecked = { ...subject, scenario, parts: { ...parts, checks: [], sometimes: [], story: undefined } }
   return observedIn(await simulate(unchecked, plan, 0, { quiet: true, observes: 'survey' })).survey!
 }
 

@@ -32,9 +32,9 @@ export async function rerunWithExtraFaults(
   for await (const result of runFaultVariants(base.result, around, subject().parts)) {
     if (!preventsCampaignPass(result)) continue
     const again = await simulate(subject(), result.plan, passed.seed, options)
-    return again.verdict === 'pass'
-      ? { ...again, verdict: 'undecided', undecided: [NOT_REPRODUCIBLE_REASON] }
-      : again
+    return preventsCampaignPass(again)
+      ? again
+      : { ...passed, verdict: 'undecided', undecided: [NOT_REPRODUCIBLE_REASON] }
   }
   if (around.tally.listed > 0) return { ...passed, tried: around.tally }
   return { ...passed, verdict: 'undecided', undecided: [NO_ALLOWED_FAULT_REASON] }
@@ -66,8 +66,9 @@ async function createFaultSearchBase(
   { seed, plan }: RunResult,
 ): Promise<FaultSearchBase> {
   const { allowed, requests, parts } = await getExtraFaultContext(subject())
-  const { software, nodeDefaults, startDate } = plan
+  const { software, nodeDefaults, startDate, ignoredChecks } = plan
   const same: Partial<Plan> = {
+    ...(ignoredChecks && { ignoredChecks }),
     ...(software && { software }),
     ...(nodeDefaults && { nodeDefaults }),
     ...(startDate !== undefined && { startDate }),

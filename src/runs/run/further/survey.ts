@@ -6,7 +6,7 @@ import type { RunComponents } from '../recovery-phase.js'
 import { getHosting } from '../hosting.js'
 import type { Plan } from '../plan.js'
 import type { RunResult } from '../run-result.js'
-import { simulate, type SimulateOptions } from '../simulate.js'
+import { runWithStacksOnDemand, simulate, type SimulateOptions } from '../simulate.js'
 import type { ScenarioInstance } from '../scenario-instance.js'
 import { DescribedRun } from './described-run.js'
 
@@ -48,9 +48,17 @@ export function runPlanVariant(
   events: boolean,
   more?: SimulateOptions,
 ): Promise<RunResult> {
-  const one = subject()
-  const stacks = getHosting(one.parts).isIsolated
-  return simulate(one, plan, seed, { quiet: true, outsideModel: true, events, stacks, ...more })
+  const first = subject()
+  let count = 0
+  const runPlan = (stacks: boolean): Promise<RunResult> =>
+    simulate(count++ === 0 ? first : subject(), plan, seed, {
+      quiet: true,
+      outsideModel: true,
+      events,
+      stacks,
+      ...more,
+    })
+  return getHosting(first.parts).isIsolated ? runPlan(true) : runWithStacksOnDemand(subject, runPlan)
 }
 
 export async function runAndObserve(centre: SeededScenario, plan: Plan): Promise<RunObservations> {

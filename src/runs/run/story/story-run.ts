@@ -13,7 +13,7 @@ import { type SimNode, toMillis } from '../../../engine/kernel/index.js'
 import type { Recorder } from '../../../engine/trace/index.js'
 import type { RunComponents } from '../recovery-phase.js'
 import type { RunResult } from '../run-result.js'
-import { formatThrown } from '../violations.js'
+import { formatThrown, getExpectedValue } from '../violations.js'
 import { isInputError, withInputErrorReporting } from './arguments.js'
 import { SimCall, ImpossibleCallError, AwaitTrackingPromise } from './sim-call.js'
 import type { StoryControls } from './controls.js'
@@ -245,7 +245,8 @@ export class StoryRun implements StoryControls {
     // eslint-disable-next-line no-control-regex -- the codes of colours begin with this character
     const text = formatThrown(error).replace(/^Error: |\x1b\[[\d;]*m/g, '')
     const message = [appendLocation(text, at), ...formatComparedValues(error), ...remarks].join('\n')
-    monitors.add({ check: 'story', message, ...at }, undefined, error)
+    const origin = getExpectedValue(error)
+    monitors.add({ check: 'story', message, ...at, ...(origin && { origin }) }, undefined, error)
   }
 }
 

@@ -5,6 +5,7 @@
 import type { Check } from '../../../checks/check/index.js'
 import { getHosting } from '../../run/hosting.js'
 import { drawPlan } from '../../run/plan.js'
+import { withExemption } from '../../run/run-record.js'
 import { simulate } from '../../run/simulate.js'
 import { type ScenarioInstance, instantiateScenario } from '../../run/scenario-instance.js'
 import type { Mutant, Parameters, Scenario } from '../../scenario/index.js'
@@ -41,7 +42,7 @@ export async function examineChecks(
   scenario: Scenario,
   options: ExamineChecksOptions,
 ): Promise<CheckWarnings> {
-  const first = instantiateScenario(scenario, options)
+  const first = instantiateScenario(withExemption(scenario, 'altered-checks'), options)
   const own = findUserChecks(first.parts.checks)
   if (own.length === 0) return { unknownFields: [], doubts: [] }
   // A check may collect values for its test, and the test must not see the values from these extra runs.

@@ -7,6 +7,8 @@ import { waitForMacrotask } from '../../../engine/kernel/macrotask.js'
 import type { Plan, RunResult } from '../../run/index.js'
 import { planSchema } from '../../run/plan.js'
 import { StrategyRunner } from '../../run/run.js'
+import { type Exemption, withExemption } from '../../run/run-record.js'
+import { preventsCampaignPass } from '../../run/run-result.js'
 import { simulate } from '../../run/simulate.js'
 import { portfolio, strategies } from '../../run/strategies/index.js'
 import { IMPLICIT_CHECKS } from '../../run/violations.js'
@@ -59,7 +61,7 @@ export interface Nearby {
   readonly tried?: ExtraFaultCounts | undefined
   /** The number of runs with fresh seeds. */
   readonly seeds?: number
-  /** The first run that showed the bug; absent if none did. */
+  /** The first run that showed the bug, or that is within the scenario and did not pass. */
   readonly failed?: RunResult
   /** `unknown` if the failure has no stored steps, and `unchecked` if the scenario no longer has its check. */
   readonly answer?: 'fails' | 'survived' | 'no-longer-occurs' | 'unknown' | 'unchecked'
@@ -81,6 +83,8 @@ export interface NearbyOptions {
   readonly only?: 'further faults' | 'similar plans' | 'fresh seeds'
   /** Returns whether a failed run ends the search. Default: every failed run does. */
   readonly confirms?: (failed: RunResult) => Promise<boolean>
+  /** Continues a failed run of this scenario past its known failures. Returns undefined if it has no other failure. */
+  readonly findNewFailure?: (failed: RunResult, scenario: Scenario) => Promise<RunResult | undefined>
   /** Ends the search early. The result is then meaningless, unless a run has failed. */
   readonly signal?: { readonly aborted: boolean }
   /** Called after each run, with the fraction of the budget that is spent. */
@@ -128,7 +132,8 @@ export function searchNearby(
 ): Promise<Nearby> {
   return new RegressionSearch(
     failure,
-    () => instantiateScenario(scenario, { parameters: failure.parameters, mutant }),
+    (exemption) =>
+      instantiateScenario(withExemption(scenario, exemption), { parameters: failure.parameters, mutant }),
     options,
   ).run()
 }
@@ -144,8 +149,7 @@ type SearchStage = AsyncGenerator<void, void>
 
 interface ExtraFaultStage {
   readonly faults: ExtraFaultSearch
-  /** Whether a violation of any check counts as finding the bug, and not only a violation of the check that originally failed. */
-  readonly countsAll: boolean
+  readonly exemption: Exemption | undefined
 }
 
 class RegressionSearch {
@@ -162,7 +166,7 @@ class RegressionSearch {
 
   constructor(
     private readonly failure: Failure,
-    private readonly subject: () => ScenarioInstance,
+    private readonly subject: (exemption?: Exemption) => ScenarioInstance,
     private readonly options: NearbyOptions,
   ) {
     this.parts = subject().parts
@@ -225,7 +229,7 @@ class RegressionSearch {
     if (around === undefined) return own
     const sample: string[] = []
     for await (const result of around.faults.runSample()) {
-      await this.evaluate(result, around.countsAll)
+      await this.evaluate(result, around.exemption)
       sample.push(result.digest)
     }
     return [...own, digestOf(sample)]
@@ -296,7 +300,7 @@ class RegressionSearch {
   ): SearchStage {
     const around = tried && (await this.aroundOf(tried))
     for await (const result of around ? runs(around.faults) : [])
-      yield this.evaluate(result, around!.countsAll)
+      yield this.evaluate(result, around!.exemption)
   }
 
   /**
@@ -313,10 +317,7 @@ class RegressionSearch {
       const n = this.seeds++
       const runner = runners[n % 2]
       const seed = n < ORIGINAL_SEED_RUNS ? this.failure.seed : FIRST_FRESH_SEED + (known ? n >> 1 : n)
-      yield this.evaluate(
-        await runner.run(seed, { quiet: true }),
-        this.options.isDeep === true && !this.isCostly,
-      )
+      yield this.evaluate(await runner.run(seed, { quiet: true }))
     }
   }
 
@@ -330,22 +331,22 @@ class RegressionSearch {
     const surroundings = await getExtraFaultContext(this.subject())
     const { allowed, requests, parts } = surroundings
     const accident = Math.min(tried.last ?? Infinity, tried.plan.duration)
+    // If faults and requests may be combined freely, a shrunk plan is as valid as a generated one.
+    const mixes = typeof parts.faults === 'function' && parts.faults.mixes === true
+    const exemption: Exemption | undefined =
+      mixes && requests.areIndependent && !this.isCostly && this.hasCheck ? undefined : 'similar-plan'
     const centre = {
       accident,
       ...extendPlan(toStoryRelativeTimes(tried.plan, parts), seed, surroundings),
       allowed,
       seed,
-      subject: this.subject,
+      subject: () => this.subject(exemption),
       mostSteps: MAX_STEPS,
     }
     const base = await runAndObserve(centre, centre.plan)
-    // If faults and requests may be combined freely, a shrunk plan is as valid as a generated one. A violation of any check is then a real
-    // bug.
-    const mixes = typeof parts.faults === 'function' && parts.faults.mixes === true
-    const countsAll = mixes && requests.areIndependent && !this.isCostly && this.hasCheck
-    await this.evaluate(base.result, countsAll)
-    const around =
-      base.result.verdict === 'pass' ? { faults: new ExtraFaultSearch(centre, base), countsAll } : undefined
+    await this.evaluate(base.result, exemption)
+    const passes = !preventsCampaignPass(base.result) && !base.result.discarded
+    const around = passes ? { faults: new ExtraFaultSearch(centre, base), exemption } : undefined
     this.around.set(tried, around)
     return around
   }
@@ -363,12 +364,12 @@ class RegressionSearch {
 
   private async attempt(plan: Plan): Promise<TriedPlan> {
     const { seed, situation = { steps: [], waits: {} } } = this.failure
-    const result = await simulate(this.subject(), plan, seed, {
+    const result = await simulate(this.subject('similar-plan'), plan, seed, {
       outsideModel: true,
       quiet: true,
       events: true,
     })
-    await this.evaluate(result, false)
+    await this.evaluate(result, 'similar-plan')
     const run = new DescribedRun(result.trace!)
     const tried = {
       plan: { ...plan, duration: plan.duration ?? this.parts.duration },
@@ -384,21 +385,18 @@ class RegressionSearch {
     return tried
   }
 
-  /**
-   * Charges a run to the budget, and records it if it shows the bug.
-   *
-   * @param countsAll - whether violations of other checks count too. They may be false alarms if shrinking removed requests that they rely
-   * on
-   */
-  private async evaluate(result: RunResult, countsAll: boolean): Promise<void> {
-    const { confirms, onRun } = this.options
+  /** Charges a run to the budget, and ends the search if it counts. An exempt run counts only if it shows the stored bug. */
+  private async evaluate(result: RunResult, exemption?: Exemption): Promise<void> {
+    const { confirms, findNewFailure, onRun } = this.options
     const hasMembers = !this.isCostly && result.plan.nodeDefaults !== undefined
     const work = estimateWork(result, this.isCostly) * (hasMembers ? CLUSTER_RUN_COST_FACTOR : 1)
     this.work += work
     this.runs++
     onRun?.(this.runs, Math.min(1, this.work / this.mostWork))
-    if (!result.violations.some((one) => countsAll || this.isOfBug(one))) return
-    if ((await confirms?.(result)) ?? true) this.failed ??= result
+    if (!preventsCampaignPass(result)) return
+    const failed = await (findNewFailure?.(result, this.subject(exemption).scenario) ?? result)
+    if (failed && exemption && !failed.violations.some((one) => this.isOfBug(one))) return
+    if (failed && ((await confirms?.(failed)) ?? true)) this.failed ??= failed
     else this.work += 4 * work
   }
 

@@ -12,7 +12,8 @@ import {
   CandidateRunner,
 } from './candidate-runner.js'
 import { type KeyedCandidate, type ShrinkWorkers, SpeculativeRunner } from './shrink-workers.js'
-import { isThrownError, createViolationMatcher, createStoredViolationMatcher } from './same-violation.js'
+import { isThrownError } from '../../run/error-origin.js'
+import { createViolationMatcher, createStoredViolationMatcher } from './same-violation.js'
 import { mapLazily } from './lookahead.js'
 import { getHosting } from '../../run/hosting.js'
 

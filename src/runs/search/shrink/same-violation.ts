@@ -1,6 +1,6 @@
 import type { Violation } from '../../../checks/check/index.js'
 import type { Plan } from '../../run/index.js'
-import { getEagerMessage, getErrorOrigin } from './error-origin.js'
+import { getCheckErrorClass, getEagerMessage, getErrorOrigin, isThrownError } from '../../run/error-origin.js'
 import { ADDED_REQUESTS_HINT } from '../../run/recovery-load.js'
 
 /** Words that may differ between a message about one item and a message about several. */
@@ -40,25 +40,6 @@ export function createStoredViolationMatcher(known: Violation): (other: Violatio
   const origin = { thrownByCheck: getCheckErrorClass(known) }
   return createViolationMatcher({ check, message: isThrownError(known) ? message : '', origin })
 }
-
-/** Returns the fields that `createViolationMatcher` compares, as plain data. */
-export function pickComparedFields(violation: Violation): Violation {
-  const { check, place } = violation
-  return {
-    check,
-    message: getEagerMessage(violation),
-    origin: getErrorOrigin(violation),
-    ...(place !== undefined && { place }),
-  }
-}
-
-export function isThrownError(violation: Violation): boolean {
-  return violation.check === 'no-uncaught-errors' || getCheckErrorClass(violation) !== undefined
-}
-
-/** Returns the class of the error that the check itself threw, if it did. */
-const getCheckErrorClass = (violation: Violation): string | undefined =>
-  getErrorOrigin(violation).thrownByCheck
 
 function getComparableMessage(violation: Violation): string {
   if (getCheckErrorClass(violation) !== undefined) return ''

@@ -6,7 +6,7 @@ import {
   type CandidateFindings,
   CandidateRunner,
 } from './candidate-runner.js'
-import { pickComparedFields } from './same-violation.js'
+import { pickComparedFields } from '../../run/error-origin.js'
 
 /** Worker threads that run shrink candidates. @internal */
 export interface ShrinkWorkers {

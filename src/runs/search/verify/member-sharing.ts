@@ -10,6 +10,7 @@ import { type BatchHooks, runInOwnMacrotasks } from '../../../engine/kernel/macr
 import { getClusterMetadata, isHosted } from '../../../engine/kernel/member-state.js'
 import { drawPlan, type Plan } from '../../run/plan.js'
 import type { RunResult } from '../../run/run-result.js'
+import { withExemption } from '../../run/run-record.js'
 import { simulate } from '../../run/simulate.js'
 import type { ScenarioInstance } from '../../run/scenario-instance.js'
 import type { ScenarioOptions } from '../../scenario/index.js'
@@ -208,7 +209,9 @@ export class MemberSharingDetector implements BatchHooks {
       return this.withValues(createProcess(parts.servers.process, env), members.get(env.id)!)
     }
     const servers = { ...parts.servers, process: Object.assign(made, parts.servers.process) }
-    const subject = { ...this.subject, parts: { ...parts, servers } }
+    const isAltered = owner !== 'all' || this.subject.parts.story !== undefined
+    const scenario = withExemption(this.subject.scenario, isAltered ? 'altered-system' : 'altered-checks')
+    const subject = { ...this.subject, scenario, parts: { ...parts, servers } }
     const options = { quiet: true, outsideModel: true, watchesClosely: true, placesOfCalls: true, trace }
     return runInOwnMacrotasks(() => simulate(subject, plan, seed, options), this)
   }

@@ -1,5 +1,6 @@
 import { isObjectOrFunction } from '../../../engine/input/is-object.js'
 import { isClockOrRandomReference } from '../../../engine/kernel/guard/saved-calls.js'
+import { getOriginalScenario } from '../../run/run-record.js'
 import { configure, type Parameters, type Scenario } from '../../scenario/index.js'
 import { SnapshotBudget, type ObjectSnapshot, takeSnapshot } from './object-snapshot.js'
 import { IsolatedObjectView } from './private-view.js'
@@ -60,19 +61,20 @@ export class OuterStateSnapshot {
       story: undefined,
     })
     if (state === undefined) return undefined
-    if (!firstSnapshots.has(scenario)) firstSnapshots.set(scenario, state)
-    latestSnapshots.set(scenario, state)
+    const key = getOriginalScenario(scenario)
+    if (!firstSnapshots.has(key)) firstSnapshots.set(key, state)
+    latestSnapshots.set(key, state)
     return state
   }
 
   /** Returns the scenario's latest snapshot, or takes one. It is for runs outside a campaign. */
   static latest(scenario: Scenario, parameters?: Parameters): OuterStateSnapshot | undefined {
-    return latestSnapshots.get(scenario) ?? OuterStateSnapshot.take(scenario, parameters)
+    return latestSnapshots.get(getOriginalScenario(scenario)) ?? OuterStateSnapshot.take(scenario, parameters)
   }
 
   /** Returns the scenario's first snapshot, or takes one. That snapshot identifies the scenario, because no campaign had changed the state yet. */
   static earliest(scenario: Scenario): OuterStateSnapshot | undefined {
-    return firstSnapshots.get(scenario) ?? OuterStateSnapshot.take(scenario)
+    return firstSnapshots.get(getOriginalScenario(scenario)) ?? OuterStateSnapshot.take(scenario)
   }
 
   /** Records the state that the functions in an object can reach. */

@@ -38,9 +38,11 @@ export async function loadFailure(
       mutant,
       async accepted() {
         const module = reference.file && { file: reference.file, export: reference.member }
+        // Known failures belong to the parameters of the campaign, which shrinking may have reduced.
+        const unshrunk = Object.entries(parameters).filter(([name]) => scenario.shrinks?.[name] === undefined)
         const job = await createCampaignJob(
           scenario,
-          { module, mutant, parameters, seeds: 1 },
+          { module, mutant, parameters: Object.fromEntries(unshrunk), seeds: 1 },
           reference.file,
         )
         await job.source.close()

@@ -2,6 +2,8 @@ import { join, resolve } from 'node:path'
 import type { RunResult } from 'seedbed'
 import type { Failure, Nearby } from 'seedbed/search'
 import { describeNearbyResult, checkFix } from '../../campaign/check-fix.js'
+import type { Review } from '../../../runs/search/review-record.js'
+import { RunReviewer } from '../../campaign/run-reviewer.js'
 import type { SavedFailure } from '../../campaign/saved-failure.js'
 import type { OutdatedFailure } from '../../campaign/outdated-plan.js'
 import { recordWithoutExplanation } from '../../campaign/runs.js'
@@ -20,19 +22,20 @@ import {
 } from '../../files/regressions.js'
 import type { StoredFailure } from '../../files/stored-failures.js'
 import { Exit } from '../exit-code.js'
-import { keepFailureAs, keptJson } from '../files/keep-failures.js'
+import { filesIn, keepFailureAs, keptJson } from '../files/keep-failures.js'
 import type { Loaded } from '../files/loaded.js'
 import { attempt } from '../files/unwritten.js'
-import { keptLines } from '../output/describe.js'
+import { exitOfRun, keptLines } from '../output/describe.js'
 import { label } from '../output/layout.js'
 import { jsonText, print, printJson } from '../output/print.js'
 import { Progress } from '../output/progress.js'
 import { amount, wrapped } from '../output/table.js'
+import { warningLines } from '../run/warning-lines.js'
 import { saveInterimResult } from '../supervised/known.js'
 
 /** The result of `replay --nearby`, as text and for `--json`. */
 export interface Searched {
-  readonly answer: Nearby['answer']
+  readonly exit: Exit
   readonly lines: readonly string[]
   readonly json: object
 }
@@ -68,8 +71,7 @@ export async function replayOutdated(
   const title = `${loaded.scenario.name} · seed ${failure.seed} · ${retired ? 'retired' : 'outdated'}`
   if (json) printJson({ file, outdated: reason, retired, nearby: nearby?.json })
   else print([title, `  ${reason}`, '', ...(nearby?.lines ?? hint)].join('\n'))
-  if (nearby?.answer === 'fails') return Exit.failed
-  return retired || (nearby && nearby.answer !== 'unchecked') ? Exit.passed : Exit.undecided
+  return retired ? Exit.passed : (nearby?.exit ?? Exit.undecided)
 }
 
 /** Searches deeply near a failure whose own plan passes or is outdated. */
@@ -80,9 +82,9 @@ export async function tryNearby(
 ): Promise<Searched> {
   const { failure } = stored
   saveInterimResult(json ? interruptedJson(stored) : '', Exit.interrupted)
-  const nearby = await search(renewed ?? failure, loaded)
+  const nearby = await search(renewed ?? failure, stored, loaded)
   const { runs, tried, answer, failed, fix, missing = -1 } = nearby
-  const kept = failed && (await keep(failed, stored, loaded, json))
+  const kept = failed?.trace ? await keep(failed, stored, loaded, json) : undefined
   const mark = renewed ? { retired: true as const } : { fixed: fix }
   const recorded = records && (kept ?? fix) ? record(stored, loaded, mark, kept?.failure) : undefined
   const effect = kept
@@ -91,14 +93,17 @@ export async function tryNearby(
       ? 'the outdated plan is retired'
       : 'its test now needs only a few runs for this failure'
   const lines = [
-    ...(kept ? ['', ...keptLines(kept), ''] : []),
+    ...(kept
+      ? ['', ...keptLines(kept), '']
+      : (failed?.undecided ?? []).map((text) => label('undecided') + text)),
+    ...warningLines(nearby.warnings),
     ...(recorded ? [`${label('commit')}${recorded}: ${effect}`] : []),
     ...wrapped(describeNearbyResult(nearby, failure).split(' '), WIDTH).map(
       (line, i) => label(i === 0 ? 'nearby' : '') + line,
     ),
   ]
   return {
-    answer,
+    exit: failed ? exitOfRun(failed) : answer === 'unchecked' ? Exit.undecided : Exit.passed,
     lines,
     json: {
       runs,
@@ -106,6 +111,7 @@ export async function tryNearby(
       answer,
       missing: failure.situation?.steps[missing]?.text,
       recorded,
+      ...(nearby.warnings.length > 0 && { warnings: nearby.warnings }),
       failure: kept ? foundJson(kept) : null,
     },
   }
@@ -122,15 +128,23 @@ function interruptedJson(
   return jsonText({ file, scenario, seed, interrupted: true, expected: { violation }, nearby })
 }
 
-async function search(failure: Failure, { scenario, mutant, accepted }: Loaded): Promise<Nearby> {
-  const job = { code: { scenario, mutant }, accepted: await accepted() }
+async function search(
+  failure: Failure,
+  { reference, test }: StoredFailure,
+  { scenario, mutant, accepted, cwd = '' }: Loaded,
+): Promise<Nearby & Review> {
+  const code = { scenario, mutant, parameters: failure.parameters, strategy: 'portfolio' }
+  const reviewer = new RunReviewer(
+    { code, accepted: await accepted(), signal: { aborted: false } },
+    (found, name) => filesIn(join(cwd, FAILURES), reference).keep({ ...found, test }, name),
+  )
   const progress = new Progress()
   const onRun = (runs: number, part: number): void =>
     progress.show(
       () => `further faults and similar plans · ${amount(runs, 'run')} · ${Math.floor(100 * part)} %`,
     )
   try {
-    return await checkFix(failure, job, { isDeep: true, onRun })
+    return await checkFix(failure, reviewer, { isDeep: true, onRun })
   } finally {
     progress.clear()
   }
@@ -155,7 +169,9 @@ async function keep(
   const whole = recordWithoutExplanation(failed).failure
   const early = write(whole)
   saveInterimResult(json ? interruptedJson(stored, early) : '', Exit.failed)
-  const small = (await shrinkWithinLimits(whole, scenario, mutant, {}, {})) ?? createFailureRecord(failed)
+  const small =
+    (failed.verdict === 'fail' && (await shrinkWithinLimits(whole, scenario, mutant, {}, {}))) ||
+    createFailureRecord(failed)
   return { ...write(small.failure), story: small.story }
 }
 

@@ -82,12 +82,7 @@ export async function replayLoaded(
   const nearby = searches
     ? await (await import('./nearby-plans.js')).tryNearby(stored, played, { records: isAsked, json })
     : undefined
-  const exit =
-    nearby?.answer === 'fails'
-      ? Exit.failed
-      : nearby?.answer === 'unchecked'
-        ? Exit.undecided
-        : exitOfRun(result)
+  const exit = nearby?.exit ?? exitOfRun(result)
   saveInterimResult('', exit)
   if (json) printJson({ ...asJson(file, failure, again), ...(nearby && { nearby: nearby.json }) })
   else {

@@ -242,7 +242,9 @@ function knownFailureLines(
   { accepted }: Job,
   { acceptedCounts = {}, regressions = [], result }: Shown,
 ): string[] {
-  const known = describeKnownFailures(acceptedCounts, result.runs).map((line) => label('known') + line)
+  const known = describeKnownFailures(acceptedCounts, result.runs).flatMap((text) =>
+    text.split('\n').map((line, i) => label(i === 0 ? 'known' : '') + line),
+  )
   return [
     ...known,
     ...(known.length > 0 ? [`${label('')}accepted in ${accepted!.file}`] : []),

@@ -4,6 +4,7 @@ import { createEmptyResult } from '../../../runs/search/campaign-result.js'
 import { getVerdictReasons } from '../../../runs/search/verdict.js'
 import { getDefaultWorkerCount, type Executor } from '../../campaign/executor.js'
 import { MAX_FAILURE_KINDS, type FoundFailures } from '../../campaign/found-failures.js'
+import type { AcceptedFailures } from '../../campaign/findings.js'
 import type { CampaignJob, CampaignListener } from '../../campaign/job.js'
 import { CampaignRunner, type CampaignOutcome } from '../../campaign/judge.js'
 import type { SavedFailure } from '../../campaign/saved-failure.js'
@@ -102,7 +103,7 @@ export async function runMany(given: Job, asked: Seeds): Promise<Exit> {
       known: journal?.known,
       knownAreCurrent: journal?.isCurrent,
       stopsAt: stopOf(job, asked),
-      accept: job.accept ? acceptInto(job.accepted!.file) : undefined,
+      accept: job.accept ? acceptInto(job.accepted!) : undefined,
     })
     if (job.json) saveEmptyResult(campaignJson(job, withoutRuns(job, asked, judge)))
     const judgement = await judge.run()
@@ -151,9 +152,9 @@ function stopOf({ bail, hasPrograms }: Job, { seeds, causes }: Seeds): CampaignJ
 }
 
 const acceptInto =
-  (file: string): CampaignJob['accept'] =>
+  ({ file, owner }: AcceptedFailures): CampaignJob['accept'] =>
   (ids, frequencies) =>
-    attempt('--accept', file, () => addAccepted(file, ids, 'seedbed', frequencies))
+    attempt('--accept', file, () => addAccepted(file, ids, 'seedbed', frequencies, owner))
 
 /** Groups the failures by the code that probably causes them, and stores an example of each group. */
 async function likelyCauses(

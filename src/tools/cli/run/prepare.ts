@@ -2,7 +2,13 @@ import { resolve } from 'node:path'
 import type { Mutant, Scenario } from 'seedbed'
 import { strategyNamed } from 'seedbed/search'
 import { InputError } from '../../../engine/input/index.js'
-import { acceptedFileOf, checkAcceptedFile, readAcceptedCauses } from '../../files/accepted.js'
+import {
+  type AcceptedOwner,
+  createAcceptedOwner,
+  acceptedFileOf,
+  checkAcceptedFile,
+  readAcceptedCauses,
+} from '../../files/accepted.js'
 import { parseRunnable, type Reference, FAILURES } from '../../files/reference.js'
 import { assertWritableFile, assertWritableFolder, statOf } from '../../files/write-whole.js'
 import { loadMutant } from '../../load/mutant.js'
@@ -69,6 +75,7 @@ function acceptedOf(
   reference: Reference,
   hasPrograms: boolean,
   options: RunArguments,
+  owner: AcceptedOwner,
 ): Pick<Job, 'accepted' | 'accept'> {
   const { accept = false, accepted, report, history, resume } = options
   // The results of Maelstrom's workloads have their own form.
@@ -86,7 +93,7 @@ function acceptedOf(
     '--history': history,
     '--junit': options.junit,
   })
-  return { accepted: readAcceptedCauses(file), accept }
+  return { accepted: readAcceptedCauses(file, owner), accept }
 }
 
 /**
@@ -141,7 +148,7 @@ export async function prepare(named: string | Reference, options: RunArguments):
     ...pickSettings(options),
     bail,
     json,
-    ...acceptedOf(reference, hasPrograms, options),
+    ...acceptedOf(reference, hasPrograms, options, createAcceptedOwner({ scenario, parameters, mutant })),
   }
 }
 

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest'
 import { createCheckErrorViolation } from '../../../../src/runs/run/violations.js'
 import {
-  pickComparedFields,
   createViolationMatcher,
   createStoredViolationMatcher,
 } from '../../../../src/runs/search/shrink/same-violation.js'
+import { pickComparedFields } from '../../../../src/runs/run/error-origin.js'
 
 const same = (check: string, one: string, other: string): boolean =>
   createViolationMatcher({ check, message: one, at: 1 })({ check, message: other, at: 2 })

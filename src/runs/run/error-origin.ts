@@ -1,5 +1,5 @@
-import type { Violation } from '../../../checks/check/index.js'
-import type { ErrorOrigin } from '../../../engine/input/index.js'
+import type { Violation } from '../../checks/check/index.js'
+import type { ErrorOrigin } from '../../engine/input/index.js'
 
 /**
  * Returns the origin of the error behind a violation. Failure files and errors without a stack have no `origin` field.
@@ -22,3 +22,22 @@ export function getEagerMessage(violation: Violation): string {
   const isLazy = Object.getOwnPropertyDescriptor(violation, 'message')?.get !== undefined
   return isLazy ? '' : violation.message
 }
+
+/** Returns the fields by which violations are compared, as plain data. */
+export function pickComparedFields(violation: Violation): Violation {
+  const { check, place } = violation
+  return {
+    check,
+    message: getEagerMessage(violation),
+    origin: getErrorOrigin(violation),
+    ...(place !== undefined && { place }),
+  }
+}
+
+export function isThrownError(violation: Violation): boolean {
+  return violation.check === 'no-uncaught-errors' || getCheckErrorClass(violation) !== undefined
+}
+
+/** Returns the class of the error that the check itself threw, if it did. */
+export const getCheckErrorClass = (violation: Violation): string | undefined =>
+  getErrorOrigin(violation).thrownByCheck

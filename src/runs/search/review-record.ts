@@ -1,0 +1,84 @@
+/** Applies the rule that every run counts. A campaign, or a search near a fix, calls it before it passes. */
+import { appendWarningCode } from '../../engine/input/index.js'
+import type { RecordedRun, RunIdentity, RunRecord } from '../run/run-record.js'
+import { preventsCampaignPass, type RunResult, summarize } from '../run/run-result.js'
+import type { RunOptions } from '../run/run.js'
+import type { Mutant } from '../scenario/index.js'
+import type { CampaignResult } from './campaign-result.js'
+import { withFailure } from './verify/repeat.js'
+
+export type RunInput = Pick<RunResult, 'seed' | 'parameters' | 'plan'>
+
+export const toRerunOptions = (
+  { seed, parameters, plan }: RunInput,
+  mutant: Mutant | undefined,
+): RunOptions => ({
+  ...{ seed, parameters, plan, mutant },
+  ...{ trace: true, outsideModel: true, quiet: true },
+})
+
+/** The means to judge a recorded run. */
+export interface ReviewContext {
+  /** Runs a plan in isolation, with the user's checks and a trace. */
+  rerun(run: RunInput): Promise<RunResult>
+  /** Continues a rerun past its known failures. Returns undefined if it has no other failure. Default: none is known. */
+  findNewFailure?(rerun: RunResult): Promise<RunResult | undefined>
+  /** Returns whether a run has only known failures, given that its rerun has no others. */
+  isKnown?(run: RunIdentity, rerun: RunResult): boolean
+  /** Writes the failure file for a warning, and returns its path. */
+  save?(rerun: RunResult): string | undefined
+}
+
+export interface Review {
+  /** The first run that counts. It has no trace if it does not repeat. */
+  readonly failed?: RunResult | undefined
+  readonly warnings: readonly string[]
+}
+
+/** The maximum number of similar plans that get a warning and a file. */
+const MAX_WARNINGS = 5
+
+/** Judges and removes all runs of a record. */
+export async function reviewRecord(record: RunRecord, context: ReviewContext): Promise<Review> {
+  const warnings: string[] = []
+  for (const run of record.take()) {
+    const isSimilar = run.exemption === 'similar-plan'
+    if (isSimilar && warnings.length === MAX_WARNINGS) continue
+    const failed = await confirmRun(run, context)
+    if (failed === undefined || (run.exemption === 'altered-checks' && failed.trace === null)) continue
+    if (!isSimilar) return { failed, warnings }
+    const file = failed.trace && context.save?.(failed)
+    const text = `a plan that seedbed has built itself ${describeResult(failed.trace ? failed : run)}. It does not count, because the scenario may never draw it`
+    warnings.push(
+      appendWarningCode('similar-plan-fails', file ? `${text}. Its failure file is ${file}` : text),
+    )
+  }
+  return { warnings }
+}
+
+/**
+ * Reruns a run that did not pass. Returns undefined if it has only known failures. A rerun never erases a result: if the failure does not
+ * repeat, the returned run is undecided, and has no trace.
+ */
+export async function confirmRun(run: RecordedRun, context: ReviewContext): Promise<RunResult | undefined> {
+  const rerun = await context.rerun(run)
+  const failed = preventsCampaignPass(rerun) && (await (context.findNewFailure?.(rerun) ?? rerun))
+  if (failed) return failed
+  if (context.isKnown?.(run, rerun)) return undefined
+  const { discarded: _, vacuousChecks: __, ...fields } = rerun
+  const reason = `an extra run ${describeResult(run)}. That did not recur when its plan ran again. The code may keep state between runs, or fail only after more requests`
+  return { ...fields, verdict: 'undecided', violations: [], undecided: [reason], trace: null }
+}
+
+/** Adds the warnings of a review to the result of a campaign, and its failure as one more run. */
+export function addReview(result: CampaignResult, { failed, warnings }: Review): CampaignResult {
+  const warned =
+    warnings.length === 0 ? result : { ...result, doubts: [...(result.doubts ?? []), ...warnings] }
+  if (failed === undefined) return warned
+  return withFailure({ ...warned, runs: result.runs + 1, passed: result.passed + 1 }, summarize(failed))
+}
+
+function describeResult({ violations: [violation], undecided }: RunIdentity): string {
+  if (violation === undefined) return `was undecided: ${undecided[0]}`
+  return [`violated ${violation.check}`, violation.message.split('\n', 1)[0]].filter(Boolean).join(': ')
+}

@@ -1,0 +1,111 @@
+/** The lines of a file of accepted findings. */
+import * as v from 'valibot'
+import { InputError } from '../../engine/input/index.js'
+import { visible } from '../report/text/safe-text.js'
+
+/** The test or command that has accepted a failure. A heading, such as `[test "lock", servers=5]`, names it for the lines below. */
+export interface AcceptedOwner {
+  /** The name of the test. Undefined for the command, whose heading is `[scenario]`. */
+  readonly test?: string | undefined
+  /** The parameters and the mutant, as they are in the heading. */
+  readonly configuration: string
+}
+
+/** What the campaign that accepted a failure has observed. */
+export interface Frequency {
+  readonly count: number
+  readonly runs: number
+  readonly occursWithoutFaults: boolean
+  /** The source lines of an exception, each with the value that its assertion always expected, or null. */
+  readonly places?: Readonly<Record<string, string | null>> | undefined
+  /** The stored failures that failed in this way. */
+  readonly stored?: readonly string[] | undefined
+  /** Undefined for a line of version 1.3.0, which has no heading. */
+  readonly owner?: AcceptedOwner | undefined
+}
+
+export interface AcceptedLine {
+  readonly text: string
+  readonly owner: AcceptedOwner | undefined
+  /** Undefined for a heading, a comment or an empty line. */
+  readonly id?: string
+  readonly frequency?: Frequency
+}
+
+const HEADING = /^\[(?:test ("(?:[^"\\]|\\.)*")|scenario)(, .*)?\]$/
+/** Matches the end of a line such as `one-leader: any violation  # 3 of 100 runs, only with faults`. JSON may follow. */
+const FREQUENCY = /\s+# (\d{1,9}) of (\d{1,9}) runs, (only with|also without) faults( \{.*)?$/
+
+const detailsSchema = v.strictObject({
+  places: v.optional(v.record(v.string(), v.nullable(v.string()))),
+  stored: v.optional(v.array(v.string())),
+})
+
+/** @throws InputError with the file and the number of an invalid line */
+export function parseLines(content: string, file: string, option: string): AcceptedLine[] {
+  let owner: AcceptedOwner | undefined
+  return content
+    .replace(/(\r\n?|\n)$/, '')
+    .split(/\r\n?|\n/)
+    .map((text, i) => {
+      const line = parseLine(
+        text,
+        owner,
+        (problem) => new InputError(option, `${file}, line ${i + 1} ${problem}`),
+      )
+      owner = line.owner
+      return line
+    })
+}
+
+function parseLine(
+  text: string,
+  owner: AcceptedOwner | undefined,
+  invalid: (problem: string) => Error,
+): AcceptedLine {
+  const parseJson = <T>(json: string, schema: v.GenericSchema<T>, problem: string): T => {
+    try {
+      return v.parse(schema, JSON.parse(json))
+    } catch {
+      throw invalid(problem)
+    }
+  }
+  const line = text.trim()
+  if (line === '' || line.startsWith('#')) return { text, owner }
+  if (/^(<{7}|={7}$|>{7})/.test(line)) throw invalid('is the marker of a merge conflict; resolve it')
+  const [heading, name, configuration = ''] = HEADING.exec(line) ?? []
+  if (heading)
+    return {
+      text,
+      owner: {
+        test: name && parseJson(name, v.string(), 'has a name that is not a JSON string'),
+        configuration,
+      },
+    }
+  const [, count, runs, faults, json = '{}'] = FREQUENCY.exec(line) ?? []
+  if (Number(count) > Number(runs)) throw invalid(`has ${count} of ${runs} runs; expected at most ${runs}`)
+  const plain = line.replace(FREQUENCY, '')
+  const id = plain.startsWith('"')
+    ? parseJson(plain, v.string(), 'begins with a quote, but is not a JSON string')
+    : plain
+  if (!faults) return { text, owner, id }
+  const details = parseJson(
+    json,
+    detailsSchema,
+    'must end with a JSON object of "places" and "stored". Delete the line, and accept again',
+  )
+  const counts = { count: Number(count), runs: Number(runs), occursWithoutFaults: faults === 'also without' }
+  return { text, owner, id, frequency: { ...counts, ...details, owner } }
+}
+
+export const formatHeading = ({ test, configuration }: AcceptedOwner): string =>
+  `[${test === undefined ? 'scenario' : `test ${visible(JSON.stringify(test))}`}${configuration}]`
+
+/** Returns the line of an id. The id becomes a JSON string if it would not be read back the same. */
+export function formatEntry(id: string, frequency: Frequency | undefined): string {
+  const text = /^\w/.test(id) && id === visible(id).trim() ? id : visible(JSON.stringify(id))
+  if (frequency === undefined) return text
+  const { count, runs, occursWithoutFaults, places, stored } = frequency
+  const json = visible(JSON.stringify({ places, stored: stored?.length ? stored : undefined }))
+  return `${text}  # ${count} of ${runs} runs, ${occursWithoutFaults ? 'also without' : 'only with'} faults${json === '{}' ? '' : ` ${json}`}`
+}
