@@ -81,6 +81,12 @@ const getRecoveryTimeout = ({ checks }: ScenarioOptions): number | undefined =>
 export const getFallbackLoadMode = (parts: ScenarioOptions): Plan['load'] =>
   canExtendWorkload(parts) && parts.checks.some(({ mayNeedLoad }) => mayNeedLoad) ? 'if-needed' : undefined
 
+/** Returns a plan whose clients go on after the faults if a liveness check needs that, as they do in every seed. */
+export function withFallbackLoad(plan: Plan, parts: ScenarioOptions): Plan {
+  const load = plan.load ?? getFallbackLoadMode(parts)
+  return load === plan.load ? plan : createPlan({ ...getPlanFields(plan), load })
+}
+
 /**
  * Decides whether a seed's clients keep sending steady traffic after the faults. About a quarter of the seeds do, but none whose plan the
  * coverage-guided strategy mutates.

@@ -3,7 +3,8 @@ import { appendWarningCode } from '../../engine/input/index.js'
 import type { RecordedRun, RunIdentity, RunRecord } from '../run/run-record.js'
 import { preventsCampaignPass, type RunResult, summarize } from '../run/run-result.js'
 import type { RunOptions } from '../run/run.js'
-import type { Mutant } from '../scenario/index.js'
+import { withFallbackLoad } from '../run/under-load.js'
+import type { Mutant, Scenario } from '../scenario/index.js'
 import type { CampaignResult } from './campaign-result.js'
 import { withFailure } from './verify/repeat.js'
 
@@ -20,13 +21,13 @@ export const toRerunOptions = (
 /** The means to judge a recorded run. */
 export interface ReviewContext {
   /** Runs a plan in isolation, with the user's checks and a trace. */
-  rerun(run: RunInput): Promise<RunResult>
+  readonly rerun: (run: RunInput) => Promise<RunResult>
   /** Continues a rerun past its known failures. Returns undefined if it has no other failure. Default: none is known. */
-  findNewFailure?(rerun: RunResult): Promise<RunResult | undefined>
+  readonly findNewFailure?: (rerun: RunResult) => Promise<RunResult | undefined>
   /** Returns whether a run has only known failures, given that its rerun has no others. */
-  isKnown?(run: RunIdentity, rerun: RunResult): boolean
+  readonly isKnown?: (run: RunIdentity, rerun: RunResult) => boolean
   /** Writes the failure file for a warning, and returns its path. */
-  save?(rerun: RunResult): string | undefined
+  readonly save?: (rerun: RunResult) => string | undefined
 }
 
 export interface Review {
@@ -35,25 +36,37 @@ export interface Review {
   readonly warnings: readonly string[]
 }
 
-/** The maximum number of similar plans that get a warning and a file. */
+/** The maximum number of exempt runs that get a warning and a file. */
 const MAX_WARNINGS = 5
 
 /** Judges and removes all runs of a record. */
-export async function reviewRecord(record: RunRecord, context: ReviewContext): Promise<Review> {
+export async function reviewRecord(
+  record: RunRecord,
+  scenario: Scenario,
+  context: ReviewContext,
+): Promise<Review> {
   const warnings: string[] = []
   for (const run of record.take()) {
-    const isSimilar = run.exemption === 'similar-plan'
-    if (isSimilar && warnings.length === MAX_WARNINGS) continue
-    const failed = await confirmRun(run, context)
-    if (failed === undefined || (run.exemption === 'altered-checks' && failed.trace === null)) continue
-    if (!isSimilar) return { failed, warnings }
-    const file = failed.trace && context.save?.(failed)
-    const text = `a plan that seedbed has built itself ${describeResult(failed.trace ? failed : run)}. It does not count, because the scenario may never draw it`
-    warnings.push(
-      appendWarningCode('similar-plan-fails', file ? `${text}. Its failure file is ${file}` : text),
-    )
+    const { exemption, parameters } = run
+    const plan = exemption ? withFallbackLoad(run.plan, scenario.options(parameters)) : run.plan
+    const failed = await confirmRun({ ...run, plan }, context)
+    if (failed === undefined) continue
+    if (exemption === undefined || (exemption === 'altered-checks' && failed.trace))
+      return { failed, warnings }
+    // Runs with altered checks have lower limits, so they are often undecided.
+    const isRemarkable = exemption === 'similar-plan' || run.violations.length > 0
+    if (isRemarkable && warnings.length < MAX_WARNINGS) warnings.push(createWarning(run, failed, context))
   }
   return { warnings }
+}
+
+function createWarning(run: RecordedRun, rerun: RunResult, { save }: ReviewContext): string {
+  const file = rerun.trace && save?.(rerun)
+  const reason = rerun.trace
+    ? 'the scenario may never draw its plan'
+    : 'its plan passes with the unchanged scenario'
+  const text = `an extra run ${describeResult(rerun.trace ? rerun : run)}. It does not count, because ${reason}`
+  return appendWarningCode('extra-run-fails', file ? `${text}. Its failure file is ${file}` : text)
 }
 
 /**

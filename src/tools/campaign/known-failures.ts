@@ -11,6 +11,7 @@ import {
 } from '../../runs/run/run-record.js'
 import { preventsCampaignPass } from '../../runs/run/run-result.js'
 import { instantiateScenario } from '../../runs/run/scenario-instance.js'
+import { withFallbackLoad } from '../../runs/run/under-load.js'
 import { type RunInput, toRerunOptions } from '../../runs/search/review-record.js'
 import type { Reason } from '../../runs/search/verdict.js'
 import type { Frequency } from '../files/accepted.js'
@@ -269,6 +270,17 @@ export class KnownFailures {
       this.addPlaces(last.ignoredErrors ?? [], first.seed)
       summary = await this.summaryOf(last)
     }
+    // One event may violate an accepted check and another one. Ignore the first, so that the report is about the new bug.
+    const [head] = this.programs ? [] : summary.violations
+    if (head && this.tolerates({ violations: [head] }) && !this.tolerates(summary)) {
+      const known = summary.violations.filter((one) => this.tolerates({ violations: [one] }))
+      const again = await rerun([
+        ...ignored,
+        ...known.map((one) => this.getIgnoredName(one, [this.idOf(one)])),
+      ])
+      if (again.verdict === 'fail' && !this.tolerates(again))
+        return { last: again, summary: summarize(again), ids, isNew: true }
+    }
     return { last, summary, ids, isNew: preventsCampaignPass(summary) }
   }
 
@@ -356,7 +368,7 @@ export class KnownFailures {
     for (let seed = 0; seed < runs && this.occurrences.size > 0 && !signal.aborted; seed++) {
       const { parts, parameters } = instantiateScenario(code.scenario, code)
       const scenario = withExemption(code.scenario, getFaultFreeExemption(parts))
-      const plan = { faults: [], operations: drawPlan(parts, seed).operations }
+      const plan = withFallbackLoad({ faults: [], operations: drawPlan(parts, seed).operations }, parts)
       const summary = await this.summaryOf(await this.runPlan({ seed, parameters, plan }, scenario))
       const ids = summary.causes?.map(({ id }) => id) ?? summary.violations.map((one) => this.idOf(one))
       for (const [id, occurrences] of this.occurrences) if (ids.includes(id)) occurrences.faultFree++

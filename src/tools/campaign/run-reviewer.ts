@@ -68,7 +68,7 @@ export class RunReviewer {
     // A similar plan is no reason to accept a failure.
     if (this.job.accept !== undefined)
       for (const one of this.record.take()) if (one.exemption !== 'similar-plan') this.record.add(one)
-    return reviewRecord(this.record, this.context)
+    return reviewRecord(this.record, this.scenario, this.context)
   }
 
   /** Reruns a failure that is not known, in isolation and with a trace. */

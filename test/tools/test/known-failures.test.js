@@ -1,14 +1,16 @@
-// @module-tag long
 import assert from 'node:assert'
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { ensure, nemesis, scenario } from 'seedbed'
+import { ensure, nemesis, scenario, story, variant } from 'seedbed'
 import { judgeCampaign } from 'seedbed/campaign'
 import { replay } from 'seedbed/search'
 import { assertPasses } from 'seedbed/test'
 import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest'
-import { isMoreFrequent } from '../../../src/tools/campaign/known-failures.js'
+import { isMoreFrequent } from '../../../src/tools/campaign/failure-rate.js'
+import { getFailureId } from '../../../src/runs/run/failure-id.js'
+import { CampaignRunner } from '../../../src/tools/campaign/judge.js'
+import { createCampaignJob } from '../../../src/tools/campaign/options.js'
 import { addAccepted, readAcceptedCauses } from '../../../src/tools/files/accepted.js'
 
 const folder = mkdtempSync(join(tmpdir(), 'known-'))
@@ -20,6 +22,7 @@ afterEach(() => vi.restoreAllMocks())
 function lock({ leads = (id, hasRestarted) => id === 'n2' && hasRestarted, later = () => {} } = {}) {
   const process = (env) => ({
     balance: 0,
+    coin: env.random('coin').chance(0.5),
     start() {
       this.isRival = leads(env.id, env.disk.read('starts').length > 0)
       env.disk.append('starts', 1)
@@ -66,7 +69,7 @@ test('an accepted failure is recorded with its frequency, counted, and passes wi
   const log = vi.spyOn(console, 'log')
   await check(lock(), { from: 1000 })
   expect(log.mock.calls.join()).toMatch(
-    /no new violation.*known failure "one-leader: any violation" in \d+ of 80 runs/,
+    /no new violation.*known failure "one-leader: any violation" in \d+ of 80 runs\n  This check is off/,
   )
 })
 
@@ -115,6 +118,151 @@ test('an accepted error does not accept another one', async () => {
   )
 })
 
+let files = 0
+/** Returns the options of a short test with its own files. */
+const separate = () => ({ file: join(folder, `${files++}.test.js`), seeds: 12, shrink: 0, report: false })
+const withRivals = (later) => lock({ leads: (id) => id === 'n2', later })
+
+test('a violation of determinism cannot be accepted', async () => {
+  await expect(
+    accept(
+      withRivals(() => Math.random()),
+      separate(),
+    ),
+  ).rejects.toThrow('violates determinism')
+})
+
+test('an accepted violation does not excuse another one of the same event', async () => {
+  const checks = ['first', 'second'].map((name) => ensure(name, () => false))
+  const options = { ...separate(), accepted: ['first: any violation'] }
+  await expect(check(variant(lock(), { checks }), options)).rejects.toThrow('violates second')
+})
+
+test('an accepted error hides a later error of its run only if its line has no heading', async () => {
+  const options = { ...separate(), accepted: join(folder, 'later.txt') }
+  const failing = (...messages) => {
+    const process = (env) => ({
+      start: () => env.setTimer(messages[env.id[1] - 1], Number(env.id[1])),
+      timeout: (text) => assert.fail(text),
+    })
+    return scenario({
+      name: 'failing',
+      servers: { count: messages.length, process },
+      duration: 9,
+      checks: [],
+    })
+  }
+  await accept(failing('known'), options)
+  await expect(check(failing('known', 'later'), options)).rejects.toThrow(/AssertionError.*later/)
+  writeFileSync(options.accepted, readFileSync(options.accepted, 'utf8').replace(/^\[.*\n| \{.*/gm, ''))
+  await check(failing('known', 'later'), options)
+})
+
+test('an accepted assertion may move to another line, but does not excuse another assertion', async () => {
+  const options = separate()
+  await accept(
+    withRivals(({ balance }) => assert.strictEqual(balance, 1)),
+    options,
+  )
+  await check(
+    withRivals(({ balance }) => assert.strictEqual(balance, 1)),
+    options,
+  )
+  const other = withRivals(({ balance }) => assert.strictEqual(balance, 100))
+  await expect(check(other, options)).rejects.toThrow('now comes from another assertion')
+})
+
+test('an accepted assertion of a story does not excuse an equal one at a second line', async () => {
+  const options = separate()
+  const tell = (hasSecond) =>
+    story(lock(), async (sim) => {
+      if (hasSecond && sim.node('n1').process.coin) assert.strictEqual(0, 1)
+      assert.strictEqual(0, 1)
+    })
+  await accept(tell(false), options)
+  await check(tell(false), options)
+  await expect(check(tell(true), options)).rejects.toThrow('now occurs at')
+})
+
+test.each([
+  ["ENOSPC: no space, mkdir '/data/dq'", "ENOSPC: no space, mkdir '/data/xr/sync'", true],
+  ["ENOENT: open 'abc.json'", "ENOENT: open 'xyz.json'", true],
+  ['cannot save ./data/ab', 'cannot save C:\\data\\cd', true],
+  ["ENOSPC: no space, mkdir '/a'", "ENOSPC: no space, open '/a'", false],
+  ["undefined (reading 'size')", "undefined (reading 'push')", false],
+])('the errors "%s" and "%s" have one id: %s', (one, other, isSame) => {
+  const idOf = (message) => getFailureId({ check: 'no-uncaught-errors', message })
+  expect(idOf(one) === idOf(other)).toBe(isSame)
+})
+
+test('an id of version 1.3.0 with a path still matches', async () => {
+  const tested = withRivals(() => assert.fail(new Error("cannot open '/data/log'")))
+  const ids = [
+    'one-leader: any violation',
+    "no-uncaught-errors: a handler of * threw Error: cannot open '/data/log'",
+  ]
+  await check(tested, { ...separate(), accepted: ids })
+})
+
+test('known failures belong to one test and its parameters', async () => {
+  const options = separate()
+  const { servers, checks, duration } = withRivals().options({})
+  const tested = scenario({
+    name: 'lock',
+    parameters: { size: 1 },
+    build: () => ({ servers, checks, duration }),
+  })
+  await accept(tested, options)
+  await check(tested, { ...options, parameters: { size: 1 } })
+  for (const other of [{ name: 'other' }, { parameters: { size: 2 } }])
+    await expect(check(tested, { ...options, ...other })).rejects.toThrow('violates one-leader')
+})
+
+test('accepting excuses a stored failure only if it fails at that moment', async () => {
+  const options = { ...separate(), store: true, seeds: 40 }
+  await expect(check(withRivals(), { ...options, shrink: 50 })).rejects.toThrow('one-leader')
+  await accept(withRivals(), options)
+  await check(withRivals(), options)
+  await accept(lock(), options)
+  await expect(check(withRivals(), options)).rejects.toThrow('it was found before')
+})
+
+test('a stored plan no longer ignores a check whose line is removed', async () => {
+  const options = { ...separate(), store: true }
+  const tested = withRivals((server) => server.balance--)
+  await expect(check(tested, { ...options, accepted: ['one-leader: any violation'] })).rejects.toThrow(
+    'solvent',
+  )
+  await expect(check(withRivals(), options)).rejects.toThrow(/violates one-leader.*it was found before/s)
+})
+
+test('an interrupted test accepts nothing', async () => {
+  const options = { ...separate(), accepted: join(folder, 'interrupted.txt') }
+  const signal = { aborted: false }
+  const listener = { onRun: ({ seed }) => (signal.aborted = seed >= 3) }
+  const job = await createCampaignJob(withRivals(), { ...options, signal }, options.file, listener, {
+    accepts: true,
+  })
+  const { verdict } = await (await CampaignRunner.of(job)).run()
+  expect([verdict, existsSync(options.accepted)]).toEqual(['fail', false])
+})
+
+test('each owner has its own lines, and the command shares those of its tests', () => {
+  const file = join(folder, 'owners.txt')
+  const [a, b, command] = ['a "x"]', 'b', undefined].map((test) => ({ test, configuration: ', size=2' }))
+  for (const [id, owner] of [
+    ['a: 1', a],
+    ['b: 1', b],
+    ['all: 1', command],
+    ['a: 2', a],
+  ])
+    addAccepted(file, [id], 'seedbed', undefined, owner)
+  const ids = [a, b, command, { configuration: '' }].map((owner) =>
+    readAcceptedCauses(file, owner).ids.join(),
+  )
+  expect(ids).toEqual(['a: 1,a: 2,all: 1', 'b: 1,all: 1', 'a: 1,a: 2,b: 1,all: 1', ''])
+})
+
 test('accepting again updates counts, and keeps comments and the lines of earlier versions', () => {
   const file = join(folder, 'old.txt')
   writeFileSync(file, '# why\r\na: old\r\nb: new  # 1 of 9 runs, only with faults\r\n')
@@ -131,7 +279,7 @@ test('accepting again updates counts, and keeps comments and the lines of earlie
   expect(readFileSync(file, 'utf8')).toBe(
     '# why\r\na: old\r\nb: new  # 2 of 10 runs, also without faults\r\n',
   )
-  expect(readAcceptedCauses(file)).toEqual({
+  expect(readAcceptedCauses(file, { configuration: '' })).toMatchObject({
     file,
     ids: ['a: old', 'b: new'],
     frequencies: new Map([['b: new', frequency]]),

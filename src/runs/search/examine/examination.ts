@@ -44,6 +44,8 @@ export class CheckExamination {
   /** The field paths that the check has read with real data. */
   private readonly read = new Set<PropertyPath>()
   private hasFailed = false
+  /** The copy that has seen the real data of the last run. */
+  private unaltered: CheckCopy | undefined
   /** Whether setting a single flag makes the check fail, as in `!node.corrupted`. It is then normal that the check's data never changes. */
   private guardsFlag = false
   /** Whether to skip altered data for this check, because that would prove nothing or could do harm. */
@@ -86,6 +88,13 @@ export class CheckExamination {
     return !this.hasFailed || this.seemsConstant
   }
 
+  /** Returns whether the check has rejected real data since the last call. */
+  takeViolation(): boolean {
+    const { state } = this.unaltered ?? {}
+    this.unaltered = undefined
+    return state === 'objected'
+  }
+
   private get seemsConstant(): boolean {
     const { hasReadState, hasChanged } = this.changes
     return hasReadState && !hasChanged && !(this.guardsFlag && this.system.hasActed)
@@ -103,6 +112,7 @@ export class CheckExamination {
       used: (...use) => this.misuses.used(...use),
     }
     const plain = new CheckCopy(check, run, this.roots, viewer, MAX_STEPS.unaltered - this.steps.unaltered)
+    this.unaltered = plain
     const share = MAX_STEPS.altered / this.mostRuns
     let last: NodeView | undefined
     let events = 0

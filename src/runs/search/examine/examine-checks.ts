@@ -1,13 +1,14 @@
 /**
  * Tests user-defined checks after a campaign has passed. In separate runs, copies of each check read their data through proxies. One copy gets the real
- * data, and shows what the check reads. The others get altered data, until one of them fails. The results are only warnings.
+ * data, and shows what the check reads. The others get altered data, until one of them fails. Altered data gives only warnings.
  */
 import type { Check } from '../../../checks/check/index.js'
 import { getHosting } from '../../run/hosting.js'
 import { drawPlan } from '../../run/plan.js'
 import { withExemption } from '../../run/run-record.js'
+import { withFallbackLoad } from '../../run/under-load.js'
 import { simulate } from '../../run/simulate.js'
-import { type ScenarioInstance, instantiateScenario } from '../../run/scenario-instance.js'
+import { type ScenarioInstance, instantiateScenario, renewInstance } from '../../run/scenario-instance.js'
 import type { Mutant, Parameters, Scenario } from '../../scenario/index.js'
 import type { Signal } from '../campaign.js'
 import { OuterStateSnapshot } from '../verify/outer-state.js'
@@ -42,7 +43,7 @@ export async function examineChecks(
   scenario: Scenario,
   options: ExamineChecksOptions,
 ): Promise<CheckWarnings> {
-  const first = instantiateScenario(withExemption(scenario, 'altered-checks'), options)
+  const first = instantiateScenario(scenario, options)
   const own = findUserChecks(first.parts.checks)
   if (own.length === 0) return { unknownFields: [], doubts: [] }
   // A check may collect values for its test, and the test must not see the values from these extra runs.
@@ -91,9 +92,14 @@ async function runExaminations(
     })
     system.isUnderWay = false
     const looks: Check = { name: 'fields', monitor: () => ({ changed: (node) => system.look(node) }) }
-    const examined = { ...subject, parts: { ...parts, checks: [looks, ...checks], sometimes: [] } }
-    await simulate(examined, drawPlan(parts, seed), seed, { quiet: true }).catch(() => undefined)
+    const scenario = withExemption(subject.scenario, 'altered-checks')
+    const examined = { ...subject, scenario, parts: { ...parts, checks: [looks, ...checks], sometimes: [] } }
+    const plan = drawPlan(parts, seed)
+    await simulate(examined, plan, seed, { quiet: true }).catch(() => undefined)
     for (const one of all) one.afterRun()
+    // The copies report nothing, so the record of the campaign needs a run with the checks themselves.
+    if (all.filter((one) => one.takeViolation()).length > 0)
+      await simulate(renewInstance(subject), withFallbackLoad(plan, parts), seed, { quiet: true })
   }
   return all
 }
