@@ -195,6 +195,22 @@ describe('versions', () => {
     ).toEqual(['pass'])
   })
 
+  test('mostDown skips a crash during a deployment, but not after it', async () => {
+    const start = ({ version, note }) => {
+      note('log', version)
+      process.on('SIGTERM', () => setTimeout(() => process.exit(0), 200))
+    }
+    const faults = [
+      at(100).operate('n1', 'deploy'),
+      at(200).crash('n2').lasting(10),
+      at(1000).crash('n3').lasting(10),
+    ]
+    const faultModel = { survives: ['crash'], mostDown: 1 }
+    const { log } = await play(cluster(start, { versions }), faults, { faultModel })
+    const restarts = log.slice(3)
+    expect(restarts).toEqual(['n1 new', 'n3 old'])
+  })
+
   test("an instance in a message gets the class of the receiver's version", async () => {
     const start = async ({ version, loadModule, peers, send, onMessage, note }) => {
       const { Ping } = await loadModule(`./fixtures/ping-${version}.mjs`)

@@ -5,6 +5,8 @@ import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { ensure, Refusal, run } from 'seedbed'
 import { cluster, type ClusterMember } from 'seedbed/node'
 import { assertPasses } from 'seedbed/test'
+import { load as loadFromA } from './fixtures/modules/a/load.js'
+import { load as loadFromB } from './fixtures/modules/b/load.js'
 import * as ofTest from './fixtures/modules/counter.js'
 import { alone, notesOf, of, ran, restart } from './members.js'
 
@@ -31,6 +33,13 @@ describe('loadModule', () => {
       ),
     )
     expect(await notesOf(servers)).toEqual([true, true, true])
+  })
+
+  it('resolves the same relative specifier from the folder of each caller', async () => {
+    const servers = alone(async (member) => {
+      for (const load of [loadFromA, loadFromB]) member.note('got', (await load(member)).folder)
+    })
+    expect(await notesOf(servers)).toEqual(['a', 'b'])
   })
 
   it('gives instances in messages and stores the classes of their receiver', async () => {

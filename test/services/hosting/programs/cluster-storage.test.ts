@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { alone, notesOf, restart, type Start } from './members.js'
+import { run, settles } from 'seedbed'
+import { alone, notesOf, of, restart, type Start } from './members.js'
 
 describe('the storage of a member', () => {
   /** Returns what a member finds after a crash, in some seeds. */
@@ -49,6 +50,32 @@ describe('the storage of a member', () => {
   it('repeats the writes of an in-memory store once', async () => {
     const write = async (log: Log) => [log.addAll([1, 2]), log.add(3, () => {}), await log.save(4)]
     expect(await logging(write)).toEqual(new Set(['[1,2,3,4]']))
+  })
+
+  it('stalls writes only until the faults end', async () => {
+    const took: number[] = []
+    const servers = alone(async ({ persist }) => {
+      const log = await persist(new Log(), ['save'])
+      const state = { batches: 0 }
+      const writeBatch = async () => {
+        const start = performance.now()
+        await Promise.all(Array.from({ length: 20 }, (_, n) => log.save(n)))
+        took[state.batches++] = performance.now() - start
+      }
+      for (const time of [0, 1995, 3000]) setTimeout(() => void writeBatch(), time)
+      return state
+    })
+    const checks = [settles('written', ({ n1 }) => n1.view.batches === 3, { within: 3000 })]
+    const stalls = { at: 0, fault: 'setting', name: 'storage stalls', probability: 1 } as const
+    await run(of(servers, { duration: 2000, checks }), {
+      seed: 0,
+      plan: { faults: [stalls], operations: [] },
+    })
+    const [during, justBeforeEnd, afterEnd] = took
+    // Without a stall, a write takes up to 25 ms during the faults, and about 1 ms after them.
+    expect(during).toBeGreaterThan(100)
+    expect(justBeforeEnd).toBeLessThan(40)
+    expect(afterEnd).toBeLessThan(2)
   })
 
   it('may lose a write whose promise is open, or that was not flushed', async () => {
