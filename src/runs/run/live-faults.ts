@@ -78,7 +78,8 @@ export class LiveFaults {
     }
     // While a test script runs, rarely enabled code paths stay off, except those that the scenario's `faults` name.
     const listed = parts.story ? listSettingFaults(parts.faults).map(({ name }) => name) : []
-    let mayStall: boolean | undefined
+    let mayStall: boolean | undefined =
+      planned.some((one) => one.fault === 'setting' && one.name === STORAGE_STALLS) || undefined
     this.settings = new SeededSettings(planned, {
       streams: live && world.streams,
       faultsLast: (path) =>

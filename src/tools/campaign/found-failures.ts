@@ -113,7 +113,7 @@ export class FoundFailures {
   /** Returns whether a run has failed, and all its causes are accepted. */
   private isTolerated(summary: RunSummary): boolean {
     const { ids = [] } = this.job.accepted ?? {}
-    return this.causes?.isAccepted(summary, ids) ?? this.known?.tolerates(summary) ?? false
+    return this.causes?.isAccepted(summary, ids) ?? this.known?.rules.tolerates(summary) ?? false
   }
 
   /** Returns whether the campaign stops at this run and ignores later seeds. */
@@ -136,7 +136,7 @@ export class FoundFailures {
     }
     const { known, job } = this
     const task = { seeds, notesCauses: this.causes !== undefined, ...records }
-    if (known?.isActive !== true) return job.executor.runSeeds(task, received, signal)
+    if (known?.rules.isActive !== true) return job.executor.runSeeds(task, received, signal)
     let queue = Promise.resolve()
     const enqueue = (summary: AnnotatedRunSummary): void => {
       queue = queue.then(() => known.continueSeed(summary)).then(received)

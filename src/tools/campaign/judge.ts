@@ -28,7 +28,8 @@ import { type CampaignHooks, getCampaignHooks } from './hooks.js'
 import { DEFAULT_SEEDS, getDefaultSeedCount } from './declared-options.js'
 import { addReview, type Review } from '../../runs/search/review-record.js'
 import { evaluateRun } from './evaluate-run.js'
-import { hasOnlyAccepted, type KnownFailures } from './known-failures.js'
+import { hasOnlyAccepted } from './acceptance-rules.js'
+import type { KnownFailures } from './known-failures.js'
 import { RunReviewer } from './run-reviewer.js'
 import type { AnnotatedRunSummary } from './runs.js'
 
@@ -126,7 +127,7 @@ export class CampaignRunner {
     this.seeds = own.seeds
     this.knownFailures = reviewer.known
     this.earlier = (job.known ?? []).filter(
-      ({ verdict }) => verdict !== 'fail' || !this.knownFailures?.isActive,
+      ({ verdict }) => verdict !== 'fail' || !this.knownFailures?.rules.isActive,
     )
     this.found = new FoundFailures(withExemptRuns(job), own.from, this.knownFailures)
   }

@@ -1,7 +1,7 @@
 /** Prevents accepted bugs from hiding new bugs: runs continue past an accepted violation, and it is compared with what was recorded. */
 import { run, type RunResult, type Scenario, type Violation } from 'seedbed'
 import { type CampaignResult, type Failure, storedPlan, summarize, tracingRunner } from 'seedbed/search'
-import { getFailureId, getLegacyFailureId } from '../../runs/run/failure-id.js'
+import { getFailureId } from '../../runs/run/failure-id.js'
 import { drawPlan, withIgnoredChecks } from '../../runs/run/plan.js'
 import {
   exemptRun,
@@ -15,7 +15,14 @@ import { withFallbackLoad } from '../../runs/run/under-load.js'
 import { type RunInput, toRerunOptions } from '../../runs/search/review-record.js'
 import type { Reason } from '../../runs/search/verdict.js'
 import type { Frequency } from '../files/accepted.js'
-import { idOf, type Regression } from '../files/regressions.js'
+import type { Regression } from '../files/regressions.js'
+import {
+  AcceptanceRules,
+  findAcceptedId,
+  getStoredName,
+  hasOnlyAccepted,
+  type Violations,
+} from './acceptance-rules.js'
 import { ExceptionPlaces } from './exception-places.js'
 import { getTraceWidth } from './explanation-layout.js'
 import { isMoreFrequent } from './failure-rate.js'
@@ -24,36 +31,17 @@ import { type CampaignHooks, getCampaignHooks } from './hooks.js'
 import type { CampaignJob } from './job.js'
 import { type AnnotatedRunSummary, recordUnlessPassed } from './runs.js'
 
-/** Violations of these checks cannot be accepted, because they make every run unreliable. */
-const NEVER_ACCEPTED_CHECKS = ['determinism', 'shared-state']
-const UNCAUGHT = 'no-uncaught-errors'
-
 /**
  * How many fault-free runs test whether a known failure needs any fault. When the user accepts it, one failing run shows that it needs
  * none. In later campaigns most runs must fail, so that a rare race is not reported as a regression.
  */
 const FAULT_FREE_RUNS = { accepting: 20, acceptingPrograms: 5, later: 5 }
 
-type Violations = Pick<RunResult, 'violations'>
-
-const findAcceptedId = (violation: Violation, ids: readonly string[]): string | undefined =>
-  [getFailureId(violation), getLegacyFailureId(violation)].find((id) => ids.includes(id))
-
-/** Returns whether a run has violations, and all of them are accepted. For scenarios without hosted programs. */
-export const hasOnlyAccepted = ({ violations }: Violations, ids: readonly string[]): boolean =>
-  violations.length > 0 &&
-  violations.every(
-    (one) => !NEVER_ACCEPTED_CHECKS.includes(one.check) && findAcceptedId(one, ids) !== undefined,
-  )
-
 /** Returns the input of a stored failure. Its plan ignores nothing, because other failures may be accepted by now. */
 export const getStoredInput = (failure: Failure): RunInput => ({
   ...failure,
   plan: withIgnoredChecks(storedPlan(failure), []),
 })
-
-/** Returns the name of a stored failure in the file of accepted causes. It changes with a fix, so that the bug is not excused if it returns. */
-const getStoredName = ({ failure, fixed }: Regression): string => idOf(failure) + (fixed ? ' fixed' : '')
 
 /** The occurrences of one known failure. */
 interface Occurrences {
@@ -72,13 +60,14 @@ interface Continuation {
   /** Whether it fails in a way that is not accepted, or is undecided. */
   readonly isNew: boolean
   /** The known failures on the way. */
-  readonly ids: ReadonlySet<string>
+  readonly ids: ReadonlyMap<string, Occurrences>
 }
 
 /** Returns whether the known failures with these ids may excuse a run. */
 type Excuse = (run: Violations, ids: readonly string[]) => boolean
 
 export class KnownFailures {
+  readonly rules: AcceptanceRules
   private readonly occurrences = new Map<string, Occurrences>()
   private readonly programs: CampaignHooks | undefined
   private readonly runSeed: ReturnType<typeof tracingRunner>
@@ -91,27 +80,13 @@ export class KnownFailures {
   ) {
     const { scenario, ...options } = job.code
     this.programs = getCampaignHooks(job.code)
+    this.rules = new AcceptanceRules(accepted, this.programs, job.accept !== undefined)
     this.runSeed = tracingRunner(scenario, options)
-  }
-
-  /**
-   * Whether a run that hits an accepted bug is continued, to look for new bugs behind it. For real programs this is off unless failures
-   * are being accepted, or the accepted-causes file has frequencies, which old files lack.
-   */
-  get isActive(): boolean {
-    return (
-      this.programs === undefined || this.job.accept !== undefined || Boolean(this.accepted.frequencies?.size)
-    )
   }
 
   /** The accepted failure ids that have occurred. With `--accept`, all ids that have occurred. */
   get seen(): string[] {
     return [...this.occurrences.keys()].sort()
-  }
-
-  /** Returns whether a run without hosted programs has only known failures. */
-  tolerates(result: Violations): boolean {
-    return hasOnlyAccepted(result, this.job.accept ? result.violations.map(getFailureId) : this.accepted.ids)
   }
 
   /** Returns whether a recorded run has only known failures. It lacks the trace for the causes of programs, so its rerun decides for them. */
@@ -128,7 +103,7 @@ export class KnownFailures {
     const { last, summary, isNew, ids } = await this.continuePast(first, scenario, (ignored) =>
       this.runSeed(seed, ignored),
     )
-    for (const id of ids) this.occurrencesOf(id).seeds.add(seed)
+    for (const { seeds } of ids.values()) seeds.add(seed)
     if (last === undefined) return first
     if (!isNew)
       return {
@@ -156,7 +131,7 @@ export class KnownFailures {
     const own = getFailureId(line.failure.violation)
     const { last = first, isNew } = await this.continuePlan(first, scenario, ({ violations }, ids) => {
       if (!violations.map(getFailureId).includes(own)) return true
-      if (this.job.accept === undefined) return (isExcused = ids.some((id) => this.excuses(id, line)))
+      if (this.job.accept === undefined) return (isExcused = ids.some((id) => this.rules.excuses(id, line)))
       for (const id of ids) this.occurrencesOf(id).stored.add(getStoredName(line))
       return (isExcused = true)
     })
@@ -171,16 +146,10 @@ export class KnownFailures {
     return (await this.continuePlan(first, scenario)).last?.plan.ignoredChecks
   }
 
-  /** Returns whether this stored failure failed when its test accepted its failures. */
-  hasAccepted(line: Regression): boolean {
-    const all = [...(this.accepted.frequencies?.values() ?? [])]
-    return this.job.accept !== undefined || all.some(({ stored }) => stored?.includes(getStoredName(line)))
-  }
-
   /** Returns whether a stored failure is excused by a known failure that has occurred in this test. */
   isStillPresent(line: Regression): boolean {
     const own = findAcceptedId(line.failure.violation, this.seen)
-    return line.fixed === undefined && own !== undefined && this.excuses(own, line)
+    return line.fixed === undefined && own !== undefined && this.rules.excuses(own, line)
   }
 
   /** Makes the runs without faults, and finds the failures that have become clearly more frequent, or no longer need a fault. */
@@ -253,16 +222,15 @@ export class KnownFailures {
     rerun: (ignored: readonly string[]) => Promise<RunResult>,
     excuses: Excuse = () => true,
   ): Promise<Continuation> {
-    const ids = new Set<string>()
+    const ids = new Map<string, Occurrences>()
     const ignored = new Set<string>()
     let [summary, last]: [AnnotatedRunSummary, RunResult?] = [first]
-    for (let own; (own = this.listKnownIds(summary)) && excuses(summary, own);) {
+    for (let own; (own = this.rules.listKnownIds(summary)) && excuses(summary, own);) {
       exemptRun(scenario, summary, 'known-failure')
       const before = ignored.size
-      if (this.isContinued(summary, own)) {
-        for (const id of own) ids.add(id)
-        for (const id of own) this.occurrencesOf(id)
-        for (const violation of summary.violations) ignored.add(this.getIgnoredName(violation, own))
+      if (this.rules.isContinued(summary, own)) {
+        for (const id of own) ids.set(id, this.occurrencesOf(id))
+        for (const violation of summary.violations) ignored.add(this.rules.getIgnoredName(violation, own))
       }
       this.addPlaces(summary.violations, first.seed)
       if (ignored.size === before || this.job.signal.aborted) return { last, summary, ids, isNew: false }
@@ -270,17 +238,11 @@ export class KnownFailures {
       this.addPlaces(last.ignoredErrors ?? [], first.seed)
       summary = await this.summaryOf(last)
     }
-    // One event may violate an accepted check and another one. Ignore the first, so that the report is about the new bug.
-    const [head] = this.programs ? [] : summary.violations
-    if (head && this.tolerates({ violations: [head] }) && !this.tolerates(summary)) {
-      const known = summary.violations.filter((one) => this.tolerates({ violations: [one] }))
-      const again = await rerun([
-        ...ignored,
-        ...known.map((one) => this.getIgnoredName(one, [this.idOf(one)])),
-      ])
-      if (again.verdict === 'fail' && !this.tolerates(again))
-        return { last: again, summary: summarize(again), ids, isNew: true }
-    }
+    // The report must be about the new bug.
+    const masking = this.rules.listMaskingChecks(summary)
+    const unmasked = masking.length > 0 && (await rerun([...ignored, ...masking]))
+    if (unmasked && unmasked.verdict === 'fail' && !this.rules.tolerates(unmasked))
+      return { last: unmasked, summary: summarize(unmasked), ids, isNew: true }
     return { last, summary, ids, isNew: preventsCampaignPass(summary) }
   }
 
@@ -307,43 +269,9 @@ export class KnownFailures {
     )
   }
 
-  /** Returns the ids of a run that has only known failures, and undefined for any other run. */
-  private listKnownIds(summary: AnnotatedRunSummary): string[] | undefined {
-    const { violations, causes = [] } = summary
-    if (this.programs === undefined)
-      return this.tolerates(summary) ? violations.map((one) => this.idOf(one)) : undefined
-    const isKnown =
-      this.programs.isAccepted(summary, this.accepted.ids) || (this.job.accept && causes.length > 0)
-    return isKnown ? causes.map(({ id }) => id) : undefined
-  }
-
-  private idOf(violation: Violation): string {
-    return findAcceptedId(violation, this.job.accept ? [] : this.accepted.ids) ?? getFailureId(violation)
-  }
-
-  /** Returns false for causes of programs whose lines have no counts. Such lines end the run. */
-  private isContinued(summary: AnnotatedRunSummary, own: readonly string[]): boolean {
-    const { ids, frequencies } = this.accepted
-    return !this.programs?.isAccepted(summary, ids) || own.some((id) => frequencies?.has(id))
-  }
-
-  /** Returns the entry for `plan.ignoredChecks`. A line of version 1.3.0 also covers all later errors of its run. */
-  private getIgnoredName(violation: Violation, own: readonly string[]): string {
-    const hasOwner =
-      this.job.accept !== undefined || own.some((id) => this.accepted.frequencies?.get(id)?.owner)
-    return violation.check === UNCAUGHT && hasOwner ? getFailureId(violation) : violation.check
-  }
-
-  /** The command does not see the stored failures of tests, so it excuses those without a fix. A line without an owner excuses all. */
-  private excuses(id: string, line: Regression): boolean {
-    const { owner, stored = [] } = this.accepted.frequencies?.get(id) ?? {}
-    if (owner === undefined) return true
-    return owner.test === undefined ? line.fixed === undefined : stored.includes(getStoredName(line))
-  }
-
   private addPlaces(violations: readonly Violation[], seed: number): void {
     for (const one of this.programs ? [] : violations)
-      this.occurrencesOf(this.idOf(one)).places.add(one, seed)
+      this.occurrencesOf(this.rules.idOf(one)).places.add(one, seed)
   }
 
   private occurrencesOf(id: string): Occurrences {
@@ -370,7 +298,7 @@ export class KnownFailures {
       const scenario = withExemption(code.scenario, getFaultFreeExemption(parts))
       const plan = withFallbackLoad({ faults: [], operations: drawPlan(parts, seed).operations }, parts)
       const summary = await this.summaryOf(await this.runPlan({ seed, parameters, plan }, scenario))
-      const ids = summary.causes?.map(({ id }) => id) ?? summary.violations.map((one) => this.idOf(one))
+      const ids = summary.causes?.map(({ id }) => id) ?? summary.violations.map((one) => this.rules.idOf(one))
       for (const [id, occurrences] of this.occurrences) if (ids.includes(id)) occurrences.faultFree++
     }
   }

@@ -54,7 +54,7 @@ export async function runStoredFailures(
 }
 
 function warnIfFixExcused(line: Regression, { known }: RunReviewer, file: string): void {
-  if (line.fixed === undefined || known!.hasAccepted(line)) return
+  if (line.fixed === undefined || known!.rules.hasAccepted(line)) return
   const text = `is marked as fixed in ${file}, but fails again. A known failure that belongs to no test excuses it. Accept that failure again while only its own bug is present`
   warnAboutRegression(line, appendWarningCode('fixed-failure-excused', text))
 }

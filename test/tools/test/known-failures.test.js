@@ -69,7 +69,7 @@ test('an accepted failure is recorded with its frequency, counted, and passes wi
   const log = vi.spyOn(console, 'log')
   await check(lock(), { from: 1000 })
   expect(log.mock.calls.join()).toMatch(
-    /no new violation.*known failure "one-leader: any violation" in \d+ of 80 runs\n  This check is off/,
+    /no new violation.*known failure "one-leader: any violation" in \d+ of 80 runs\s+This check is off/,
   )
 })
 

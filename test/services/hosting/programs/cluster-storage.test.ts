@@ -67,10 +67,7 @@ describe('the storage of a member', () => {
     })
     const checks = [settles('written', ({ n1 }) => n1.view.batches === 3, { within: 3000 })]
     const stalls = { at: 0, fault: 'setting', name: 'storage stalls', probability: 1 } as const
-    await run(of(servers, { duration: 2000, checks }), {
-      seed: 0,
-      plan: { faults: [stalls], operations: [] },
-    })
+    await run(of(servers, { duration: 2000, checks, faults: [stalls] }), { seed: 0 })
     const [during, justBeforeEnd, afterEnd] = took
     // Without a stall, a write takes up to 25 ms during the faults, and about 1 ms after them.
     expect(during).toBeGreaterThan(100)

@@ -1,0 +1,97 @@
+import { expect, it } from 'vitest'
+import { callers, ensure, type Env, nemesis, onlyFaults, run, scenario, services } from 'seedbed'
+import { judgeCampaign } from 'seedbed/campaign'
+import { campaign } from 'seedbed/search'
+import { PlanRuns } from '../../../src/runs/run/plan-runs.js'
+import { RunRecord, withExemption, withRecord } from '../../../src/runs/run/run-record.js'
+
+const systemOf = (start: (env: Env) => void, parts = {}) =>
+  scenario({
+    name: 'system',
+    servers: { count: 2, process: (env: Env) => ({ start: () => start(env), receive() {} }) },
+    faults: nemesis({ only: ['crash'] }),
+    duration: 100,
+    checks: [],
+    ...parts,
+  })
+
+it('a record keeps the lowest seed of each kind of failure, and no run of another campaign', async () => {
+  const failing = systemOf(() => {}, { checks: [ensure('never', () => false)] })
+  const [one, other] = [new RunRecord(), new RunRecord()]
+  for (const seed of [5, 3, 4]) await run(withRecord(failing, one), { seed })
+  await run(withExemption(withRecord(failing, other), 'outside-scenario'), { seed: 1 })
+  expect([one.take().map(({ seed }) => seed), other.take()]).toEqual([[3], []])
+})
+
+it('an exemption does not cover another failure of the same plan', () => {
+  const outcomeOf = (verdict: string, ...checks: string[]): any => ({
+    ...{ verdict, digest: 'same', undecided: [] },
+    violations: checks.map((check) => ({ check, message: '' })),
+  })
+  const runs = new PlanRuns()
+  const [overdue, unsafe] = [runs.add(outcomeOf('fail', 'settles')), runs.add(outcomeOf('fail', 'safe'))]
+  runs.exempt(overdue, 'added-load')
+  expect(runs.conclude(outcomeOf('pass'))).toBe(unsafe)
+})
+
+it.each([0, 200])(
+  'an error that occurs once prevents a pass, in whichever run from seed %i on',
+  async (from) => {
+    for (let failing = 1; failing < 20; failing += 3) {
+      let starts = 0
+      const flaky = systemOf(() => {
+        if (++starts === failing) throw new Error('not initialised')
+      })
+      expect((await campaign(flaky, { from, seeds: 10 })).failures, `start ${failing}`).toHaveLength(1)
+    }
+  },
+)
+
+it('code that reads stack traces passes, although some seeds first run without them', async () => {
+  const reads = systemOf(() => void new Error('where').stack!.split('\n')[1].trim())
+  expect((await campaign(reads, { from: 200, seeds: 10 })).failures).toEqual([])
+})
+
+it('a crash that needs the added requests fails each campaign, also if its run without faults is cached', async () => {
+  function api(env: Env) {
+    let free = 40
+    return {
+      serve: () => (free-- === 0 && env.setTimer('audit', 0), 'ok'),
+      timeout() {
+        throw new Error('the pool is exhausted')
+      },
+    }
+  }
+  const clients = callers('api', { request: () => 'get', requests: 2 })
+  const leaking = systemOf(() => {}, { servers: services({ api }), clients })
+  for (const from of [20, 40])
+    expect((await campaign(leaking, { from, seeds: 10 })).failures[0].violations[0].message).toContain(
+      'exhausted',
+    )
+})
+
+it.each([
+  ['gets a warning', {}, 1],
+  ['is exempt if the fault model has no partitions', { faultModel: onlyFaults('duplicate') }, 0],
+])('an error during the partition of the trial run %s', async (_, parts, count) => {
+  const process = (env: Env) => ({
+    async start() {
+      await env.sleep(800)
+      await env.call(env.peers[0], 'ping', { timeout: 150 })
+    },
+    serve: () => 'pong',
+  })
+  const faults = nemesis({ only: ['duplicate'] })
+  const pinging = systemOf(() => {}, {
+    servers: { count: 2, process },
+    faults,
+    duration: 1000,
+    schedules: false,
+    ...parts,
+  })
+  const { verdict, warnings } = await judgeCampaign(pinging, { seeds: 40 })
+  expect([verdict, warnings.filter((text) => text.endsWith('[extra-run-fails]')).length]).toEqual([
+    'pass',
+    count,
+  ])
+})
