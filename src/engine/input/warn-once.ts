@@ -4,13 +4,14 @@ import { warn } from './warn.js'
 /** A property test can generate any number of different warnings. */
 const MAX_REMEMBERED_WARNINGS = 1000
 
-const state = shareAcrossCopies('warnings', { printed: new Set<string>(), isPrinting: false })
+const printed = shareAcrossCopies('printed-warnings', new Set<string>())
+const state = shareAcrossCopies('warning-state', { isPrinting: false })
 
 /** Prints a warning unless this thread has printed one with the same key. It also appears during a run that drops console output. */
 export function warnOnce(sentence: string, key = sentence): void {
-  if (state.printed.has(key)) return
-  if (state.printed.size >= MAX_REMEMBERED_WARNINGS) state.printed.clear()
-  state.printed.add(key)
+  if (printed.has(key)) return
+  if (printed.size >= MAX_REMEMBERED_WARNINGS) printed.clear()
+  printed.add(key)
   state.isPrinting = true
   try {
     warn(sentence)

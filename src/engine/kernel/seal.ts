@@ -15,8 +15,14 @@ const itemHashCache = new WeakMap<object, { readonly words: readonly number[]; r
 /** Collects the 32-bit words hashed for the current array item, to store in `itemHashCache`; null if the item will not be cached. */
 let recordedHashWords: number[] | null = null
 
-/** The most recently frozen object and its hash. This avoids hashing a broadcast message again for each receiver. */
-const lastHashedObject: { value: unknown; hash: number } = { value: {}, hash: 0 }
+/**
+ * The most recently frozen object and its hash. This avoids hashing a broadcast message again for each receiver. It is no plain object,
+ * because those must be equal in all threads of a test.
+ */
+const lastHashedObject = new (class {
+  value: unknown = {}
+  hash = 0
+})()
 
 /**
  * Deep-freezes a message or disk record and returns a hash of its content, in one traversal. Freezing keeps nodes from sharing mutable data:
