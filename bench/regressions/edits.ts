@@ -7,6 +7,7 @@ import {
   type ScenarioOptions,
   uniform,
 } from 'seedbed'
+import { replaceServerFactory } from '../../src/runs/scenario/factory-traits.js'
 
 export type Edit = (parts: ScenarioOptions) => ScenarioOptions
 
@@ -26,7 +27,7 @@ function wrapping(
   }
   return ({ servers, clients, ...parts }) => ({
     ...parts,
-    servers: { ...servers, process: wrap(servers.process) },
+    servers: replaceServerFactory(servers, wrap(servers.process)),
     clients: { ...clients!, process: wrap(clients!.process) },
   })
 }

@@ -3,6 +3,7 @@ import { CircuitBreaker, transitions } from 'seedbed/protocols/circuit-breaker'
 import { createProcess } from '../../src/engine/kernel/index.js'
 import { adapted } from '../../src/runs/scenario/adaptable.js'
 import type { Failure } from './failures.js'
+import { replaceServerFactory } from '../../src/runs/scenario/factory-traits.js'
 
 /** Called whenever the faulty code is about to run. Returns whether the correct code runs instead. */
 export type IsRepaired = () => boolean
@@ -100,7 +101,7 @@ function switchFlaw(scenario: Scenario, isRepaired: IsRepaired): Scenario {
     const { servers, clients } = parts
     return {
       ...parts,
-      servers: { ...servers, process: wrap(servers.process) },
+      servers: replaceServerFactory(servers, wrap(servers.process)),
       ...(clients && { clients: { ...clients, process: wrap(clients.process) } }),
     }
   }

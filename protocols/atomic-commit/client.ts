@@ -1,9 +1,8 @@
 import { type ClientEnv, type Makes, type ClientFactory, type ClientProcess } from 'seedbed'
 import type { BranchWork, Ended, WorkMessage } from './messages.js'
 import { readyFactory } from '../common/ready-factory.js'
-import { finiteInteger } from '../common/consensus-rules.js'
-import { isSimulated } from '../common/invalid-requests.js'
-import { unsupportedOperation } from '../common/operations.js'
+import { finiteInteger } from '../common/number-limits.js'
+import { isSimulated, unsupportedOperation } from '../common/operations.js'
 import { milliseconds } from '../common/option-rules.js'
 
 /** Options of `transactionClient`. Times in ms. @public */

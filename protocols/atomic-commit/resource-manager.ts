@@ -2,7 +2,7 @@ import type { Env, NodeId, Process, View } from 'seedbed'
 import type { Json } from 'seedbed/protocols/state-machines'
 import type { Outcome, Prepare, Vote, Work, WorkMessage } from './messages.js'
 import { WriteAheadLog } from './write-ahead-log.js'
-import { isSimulated } from '../common/invalid-requests.js'
+import { isSimulated } from '../common/operations.js'
 
 /**
  * The state of a branch. `precommitted` exists only in three-phase commit: the branch knows that all have voted yes. A

@@ -4,7 +4,7 @@ import type { Json } from 'seedbed/protocols/state-machines'
 import { readyFactory } from '../common/ready-factory.js'
 import type { CacheMessage } from './messages.js'
 import {
-  cacheServerRules,
+  CACHE_SERVER_RULES,
   cacheSettings,
   type CacheServerOptions,
   type ReadThroughCacheOptions,
@@ -79,5 +79,5 @@ export const cacheServer = readyFactory(
     cacheSettings(options)
     return (env: Env) => new server(env, options, cache)
   },
-  { options: cacheServerRules, classes: ['server', 'cache'] },
+  { options: CACHE_SERVER_RULES, classes: ['server', 'cache'] },
 )

@@ -1,11 +1,10 @@
 import type { ClientEnv, ClientFactory, NodeId } from 'seedbed'
 import { remote, ServiceClient, success, type Context, type Result } from 'seedbed/protocols/service'
 import type { KvCommand } from 'seedbed/protocols/state-machines'
-import { unsupportedOperation } from '../common/operations.js'
+import { isSimulated, unsupportedOperation } from '../common/operations.js'
+import { checkServerKnows } from '../common/unknown-command.js'
 import * as rule from '../common/option-rules.js'
 import { readyFactory } from '../common/ready-factory.js'
-import { checkServerKnows } from '../common/unknown-command.js'
-import { isSimulated } from '../common/invalid-requests.js'
 import type { CacheServer } from './cache-server.js'
 import type { OriginStore } from './origin-store.js'
 

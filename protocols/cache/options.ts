@@ -1,9 +1,8 @@
 import type { Latency, NodeId } from 'seedbed'
 import { checkWholeNumber } from 'seedbed/protocols/replicated-log'
-import { cacheRules, latency } from '../common/cache-rules.js'
+import { CACHE_RULES } from '../common/cache-rules.js'
 import * as rule from '../common/option-rules.js'
 import type { Eviction } from './entries.js'
-import { checkWord } from '../common/check-word.js'
 
 /**
  * How a cache detects that a key was invalidated during a load.
@@ -46,8 +45,8 @@ export interface CacheServerOptions extends ReadThroughCacheOptions {
   readonly replica?: NodeId
 }
 
-export const cacheServerRules: rule.OptionRules<CacheServerOptions> = {
-  ...cacheRules,
+export const CACHE_SERVER_RULES: rule.OptionRules<CacheServerOptions> = {
+  ...CACHE_RULES,
   store: rule.string,
   replica: rule.string,
 }
@@ -62,10 +61,10 @@ export interface OriginStoreOptions {
   readonly commitTime?: Latency
 }
 
-export const originStoreRules: rule.OptionRules<OriginStoreOptions> = {
+export const ORIGIN_STORE_RULES: rule.OptionRules<OriginStoreOptions> = {
   caches: rule.array,
   replicas: rule.array,
-  commitTime: latency,
+  commitTime: rule.latency,
 }
 
 /** Fills in the defaults. @throws RangeError when an option makes no sense. */
@@ -92,4 +91,10 @@ export function cacheSettings(options: ReadThroughCacheOptions): ReadThroughCach
   checkWord('eviction', filled.eviction, ['lru', 'fifo'])
   checkWord('lateFills', filled.lateFills, ['leases', 'versions', 'none'])
   return filled
+}
+
+/** @throws RangeError if an option is none of the allowed words. */
+function checkWord(option: string, word: string, allowed: readonly string[]): void {
+  if (!allowed.includes(word))
+    throw new RangeError(`${option} is ${JSON.stringify(word)}; it must be one of ${allowed.join(', ')}`)
 }

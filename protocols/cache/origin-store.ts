@@ -5,7 +5,7 @@ import { Service } from 'seedbed/protocols/service'
 import { kv, type Json, type KvCommand } from 'seedbed/protocols/state-machines'
 import { readyFactory } from '../common/ready-factory.js'
 import type { CacheMessage, StoreCopy } from './messages.js'
-import { originStoreRules, type OriginStoreOptions } from './options.js'
+import { ORIGIN_STORE_RULES, type OriginStoreOptions } from './options.js'
 import type { Versioned } from './read-through-cache.js'
 
 interface WrittenRecord {
@@ -105,5 +105,5 @@ export const originStore = readyFactory(
   (options: OriginStoreOptions = {}, store: typeof OriginStore = OriginStore): ProcessFactory =>
     (env: Env) =>
       new store(env, { caches: [], replicas: [], commitTime: uniform(1, 5), ...options }),
-  { options: originStoreRules },
+  { options: ORIGIN_STORE_RULES },
 )

@@ -3,7 +3,7 @@ import type { CatchUp, NewView, Ping, Transfer, Update } from 'seedbed/protocols
 import type { ClientMessage } from 'seedbed/protocols/replicated-log'
 import type { StateMachine } from 'seedbed/protocols/state-machines'
 import * as rule from '../common/option-rules.js'
-import { positiveTime, finiteInteger } from '../common/number-limits.js'
+import { finiteInteger, positiveTime } from '../common/number-limits.js'
 import { LOG_SERVER_RULES } from '../common/consensus-rules.js'
 
 /** The servers of a chain in order, as the master has decided. A later chain has a higher number. @internal */

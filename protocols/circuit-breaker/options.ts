@@ -4,12 +4,12 @@ import * as rule from '../common/option-rules.js'
 import { readOptions } from '../common/read-options.js'
 import { type CircuitBreakerOptions, standard } from './presets.js'
 
-const kind = rule.required(rule.oneOf('count', 'time'))
-const positiveInteger = rule.required(rule.integer(1))
+const kind = rule.recommended(rule.oneOf('count', 'time'))
+const positiveInteger = rule.recommended(rule.integer(1))
 const COUNT_WINDOW = { kind, size: positiveInteger }
 const TIME_WINDOW = {
   kind,
-  ms: rule.required(rule.numberWhere('a positive number of milliseconds', (ms) => ms > 0)),
+  ms: rule.recommended(rule.numberWhere('a positive number of milliseconds', (ms) => ms > 0)),
   buckets: positiveInteger,
 }
 
@@ -18,7 +18,7 @@ const RULES: rule.OptionRules<CircuitBreakerOptions> = {
   minimumCalls: rule.integer(0),
   failureRate: rule.fraction,
   strict: rule.boolean,
-  slow: rule.objectOf({ ms: rule.required(rule.milliseconds), rate: rule.required(rule.fraction) }),
+  slow: rule.objectOf({ ms: rule.recommended(rule.milliseconds), rate: rule.recommended(rule.fraction) }),
   rateOf: rule.oneOf('answered', 'asked'),
   judgesSuccesses: rule.boolean,
   keepsWindow: rule.boolean,
@@ -40,7 +40,8 @@ export function readBreakerOptions(
   const isComplete = Object.keys(standard).every((name) => name in read)
   const options = isComplete ? (read as CircuitBreakerOptions) : { ...standard, ...read }
   const { window, minimumCalls } = options
-  const isByCount = window.kind === 'count' || (window.kind !== 'time' && 'size' in window)
+  const isByCount =
+    window.kind === 'count' || (window.kind !== 'time' && Reflect.get(window, 'size') !== undefined)
   readOptions<object>('circuitBreaker.window', window, isByCount ? COUNT_WINDOW : TIME_WINDOW, hasSubclass)
   if (window.kind === 'count' && window.size < minimumCalls) {
     const message = `circuitBreaker: minimumCalls is ${minimumCalls}, but the window holds only ${window.size} calls, so the breaker never opens. Set minimumCalls to at most ${window.size}.`

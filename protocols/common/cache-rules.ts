@@ -2,7 +2,7 @@
 import { belowOne, finiteInteger, finiteTime, positiveTime } from './number-limits.js'
 import * as rule from './option-rules.js'
 
-export const cacheRules = {
+export const CACHE_RULES = {
   ttl: positiveTime,
   jitter: belowOne,
   capacity: finiteInteger(1),
@@ -11,9 +11,4 @@ export const cacheRules = {
   timeout: positiveTime,
   staleFor: finiteTime,
   retryAfter: finiteTime,
-}
-
-export const latency: rule.OptionRule = {
-  expected: 'a distribution, such as constant(5) or uniform(1, 5)',
-  accepts: (value) => typeof (value as { model?: unknown } | null)?.model === 'string',
 }

@@ -1,4 +1,4 @@
-import { InputError } from 'seedbed'
+import { type Env, InputError } from 'seedbed'
 import { formatValue } from '../../src/engine/input/input-error.js'
 
 /**
@@ -16,3 +16,6 @@ export function checkOperation(client: string, input: unknown, names: readonly s
   if (!names.includes((input as { f: string } | undefined)?.f as string))
     throw unsupportedOperation(client, input, names.map((name) => `{ f: '${name}' }`).join(', '))
 }
+
+/** Returns whether a node is simulated. There, an invalid request is a mistake in the test. On real nodes, it only fails. */
+export const isSimulated = (env: Env): boolean => !('survives' in env)

@@ -14,7 +14,8 @@ export interface OptionRule {
   readonly words?: readonly string[]
   /** The rules for the fields of an object. */
   readonly fields?: Readonly<Record<string, OptionRule>>
-  readonly isRequired?: true
+  /** The result of omitting an option that has no default. */
+  readonly ifMissing?: 'error' | 'warning'
 }
 
 /** A rule for each option, so that the compiler reports a missing or obsolete one. */
@@ -96,7 +97,23 @@ export const orNull = (rule: OptionRule): OptionRule =>
   either(rule, { expected: 'null', accepts: (value) => value === null })
 
 /** Makes a missing option an error. */
-export const required = (rule: OptionRule): OptionRule => ({ ...rule, isRequired: true })
+export const required = (rule: OptionRule): OptionRule => ({ ...rule, ifMissing: 'error' })
+
+/** Makes a missing option a warning. It has no default, but some programs work without it. */
+export const recommended = (rule: OptionRule): OptionRule => ({ ...rule, ifMissing: 'warning' })
 
 /** Makes every invalid value an error, for an option with which the protocol then cannot run. */
 export const strict = (rule: OptionRule): OptionRule => ({ ...rule, tolerates: () => false })
+
+/** A function that can be called without `new`. Only a class has a read-only prototype. */
+export const creatorOf = (what: string): OptionRule => ({
+  expected: `a function that returns a new ${what}`,
+  accepts: (value) =>
+    typeof value === 'function' && Object.getOwnPropertyDescriptor(value, 'prototype')?.writable !== false,
+  suggest: (value) => (typeof value === 'function' ? `Use () => new ${value.name}().` : undefined),
+})
+
+export const latency: OptionRule = {
+  expected: 'a distribution, such as constant(5) or uniform(1, 5)',
+  accepts: (value) => typeof (value as { model?: unknown } | null)?.model === 'string',
+}

@@ -25,7 +25,8 @@ shareClassIdentity('InputError', OptionError)
  * run, are kept and get a warning.
  *
  * @param owner - the function with these options, such as `raft`
- * @param hasSubclass - whether a subclass gets the options. It may have its own, so only a name with the wrong case gets a warning
+ * @param hasSubclass - whether a subclass gets the options. It may have its own, so only a name with the wrong case gets a warning.
+ * It may also supply a required option or not use it, so a missing one gets a warning too
  * @throws InputError for a missing option, or a value that cannot work
  */
 export function readOptions<O>(
@@ -38,20 +39,37 @@ export function readOptions<O>(
   if (!isObject(options))
     throw new OptionError(owner, `${owner}: ${invalidValue('options', 'an object', options).message}`)
   const known: Readonly<Record<string, OptionRule>> = rules
-  // The prototype stays, because the options may be an instance of a class.
-  const result = Object.create(Object.getPrototypeOf(options) as object) as Record<string, unknown>
-  let isChanged = false
-  for (const [name, value] of Object.entries(options)) {
+  // Policies call this function for each request, so valid options are not copied.
+  let copy: Record<string, unknown> | undefined
+  for (const name in options) {
+    if (!Object.hasOwn(options, name)) continue
+    const value = options[name]
     const rule = Object.hasOwn(known, name) ? known[name] : undefined
     if (rule === undefined && value !== undefined) warnOfUnknown(owner, name, Object.keys(known), hasSubclass)
     const read = rule && value !== undefined ? readValue(owner, name, value, rule, hasSubclass) : value
-    if (read !== undefined) result[name] = read
-    isChanged ||= read === undefined || read !== value
+    if (read !== undefined && read === value) continue
+    // The prototype stays, because the options may be an instance of a class.
+    copy ??= Object.setPrototypeOf({ ...options }, Object.getPrototypeOf(options) as object) as typeof options
+    if (read === undefined) delete copy[name]
+    else copy[name] = read
   }
-  for (const name in known)
-    if (known[name].isRequired && Reflect.get(options, name) === undefined)
-      throw createValueError(owner, name, undefined, known[name])
-  return (isChanged ? result : options) as O
+  reportMissing(owner, options, known, hasSubclass)
+  return (copy ?? options) as O
+}
+
+function reportMissing(
+  owner: string,
+  options: Readonly<Record<string, unknown>>,
+  rules: Readonly<Record<string, OptionRule>>,
+  hasSubclass: boolean,
+): void {
+  for (const name in rules) {
+    const { ifMissing } = rules[name]
+    if (ifMissing === undefined || options[name] !== undefined) continue
+    const error = createValueError(owner, name, undefined, rules[name])
+    if (ifMissing === 'error' && !hasSubclass) throw error
+    warnOnce(appendWarningCode('invalid-option', error.message))
+  }
 }
 
 function readValue(
@@ -68,7 +86,7 @@ function readValue(
   const error = createValueError(owner, name, value, rule)
   const isTolerated = rule.tolerates?.(value) === true
   // `condition && value` and null are common ways to omit an option.
-  const isOmitted = (value === null || value === false) && !rule.isRequired
+  const isOmitted = (value === null || value === false) && rule.ifMissing !== 'error'
   if (!isTolerated && !isOmitted) throw error
   warnOnce(appendWarningCode('invalid-option', error.message))
   return isTolerated ? value : undefined

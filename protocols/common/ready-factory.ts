@@ -9,6 +9,8 @@ interface Requirements<O> extends AdaptableOptions<O> {
   readonly quorum?: (count: number, options: O) => number
 }
 
+export const majorityOfServers = (count: number): number => Math.floor(count / 2) + 1
+
 /** The quorum of a protocol that needs every server. */
 export const allServers = (count: number): number => count
 

@@ -1,5 +1,5 @@
 import * as rule from '../common/option-rules.js'
-import { positiveTime, finiteTime, finiteInteger, limited } from '../common/number-limits.js'
+import { finiteInteger, finiteTime, limited, positiveTime } from '../common/number-limits.js'
 import { withInputErrors } from '../common/ready-factory.js'
 import { readOptions } from '../common/read-options.js'
 import type { FailureDetectorClass, FixedTimeoutOptions, PhiAccrualOptions } from './failure-detector.js'

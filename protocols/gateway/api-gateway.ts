@@ -17,7 +17,7 @@ import { TokenVerifier, type TokenVerifierOptions } from './tokens.js'
 import * as rule from '../common/option-rules.js'
 import { readOptions } from '../common/read-options.js'
 import { readyFactory } from '../common/ready-factory.js'
-import { checkedNumber } from '../common/service-rules.js'
+import { checkedNumber } from '../common/number-limits.js'
 
 /** The service that handles the requests for a path. @internal */
 export interface ApiRoute {
@@ -38,7 +38,7 @@ export interface ApiRoute {
 const ROUTE_RULES: rule.OptionRules<ApiRoute> = {
   path: rule.required(rule.string),
   to: rule.required(rule.string),
-  method: rule.required(rule.string),
+  method: rule.recommended(rule.string),
   public: rule.boolean,
   coalesced: rule.boolean,
   shared: rule.boolean,
@@ -58,9 +58,9 @@ export interface ApiGatewayOptions extends TokenVerifierOptions {
 }
 
 const RULES: rule.OptionRules<ApiGatewayOptions> = {
-  keys: rule.required(rule.array),
-  issuer: rule.required(rule.string),
-  audience: rule.required(rule.string),
+  keys: rule.recommended(rule.array),
+  issuer: rule.recommended(rule.string),
+  audience: rule.recommended(rule.string),
   leeway: { ...rule.milliseconds, tolerates: (value) => Number(value) >= 0 },
   routes: rule.required(rule.array),
   limit: rule.objectOf(LIMIT_RULES),

@@ -4,7 +4,7 @@ import { Service } from 'seedbed/protocols/service'
 import * as rule from '../common/option-rules.js'
 import { readOptions } from '../common/read-options.js'
 import { readyFactory, withInputErrors } from '../common/ready-factory.js'
-import { checkedNumber } from '../common/service-rules.js'
+import { checkedNumber } from '../common/number-limits.js'
 
 /**
  * How many calls are admitted:

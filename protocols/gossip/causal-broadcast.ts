@@ -1,6 +1,6 @@
 import { type Env, type ProcessFactory, Refusal } from 'seedbed'
 import { readyFactory } from '../common/ready-factory.js'
-import { UNKNOWN_COMMAND } from '../common/invalid-requests.js'
+import { UNKNOWN_COMMAND } from '../common/unknown-command.js'
 import { Gossip, type GossipOptions, gossipSettings, GOSSIP_RULES } from './gossip.js'
 import type { BroadcastRequest, Message } from './messages.js'
 import { includes, joined, tick, type VectorClock } from './vector-clock.js'

@@ -1,6 +1,6 @@
 import type { Env, NodeId, Process } from 'seedbed'
 import type * as rule from '../common/option-rules.js'
-import { positiveTime, finiteInteger } from '../common/number-limits.js'
+import { finiteInteger, positiveTime } from '../common/number-limits.js'
 import type { Difference, Digest, Feedback, GossipMessage, Remainder, Rumours } from './messages.js'
 import type { VectorClock } from './vector-clock.js'
 

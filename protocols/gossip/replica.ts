@@ -1,7 +1,7 @@
 import { type Env, type ProcessFactory, Refusal } from 'seedbed'
 import * as rule from '../common/option-rules.js'
 import { readyFactory } from '../common/ready-factory.js'
-import { UNKNOWN_COMMAND } from '../common/invalid-requests.js'
+import { UNKNOWN_COMMAND } from '../common/unknown-command.js'
 import {
   type Crdt,
   lwwRegister,

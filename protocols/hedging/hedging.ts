@@ -15,9 +15,10 @@ export interface HedgingOptions {
 }
 
 const RULES: rule.OptionRules<HedgingOptions> = {
-  copies: rule.required(rule.integer(1)),
+  copies: rule.recommended(rule.integer(1)),
   after: rule.required(rule.milliseconds),
 }
+const ONE_COPY_RULES = { ...RULES, after: rule.milliseconds }
 
 /** Noted as `hedging` at each event of a request. @internal */
 export interface HedgingNote {
@@ -42,7 +43,8 @@ export class Hedging {
     protected readonly env: Env,
     protected readonly options: HedgingOptions,
   ) {
-    this.options = readOptions('hedging', options, RULES, new.target !== Hedging)
+    const rules = options?.copies > 1 ? RULES : ONE_COPY_RULES
+    this.options = readOptions('hedging', options, rules, new.target !== Hedging)
   }
 
   /** Hedging as a policy. */

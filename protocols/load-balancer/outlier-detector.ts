@@ -3,7 +3,7 @@ import type { Env, NodeId } from 'seedbed'
 import * as rule from '../common/option-rules.js'
 import { readOptions } from '../common/read-options.js'
 import { withInputErrors } from '../common/ready-factory.js'
-import { checkedNumber } from '../common/service-rules.js'
+import { checkedNumber } from '../common/number-limits.js'
 
 /** The conditions for judging hosts by their rates. @internal */
 export interface RateJudgement {

@@ -5,7 +5,7 @@ import { ask } from 'seedbed/protocols/service'
 import { readyFactory } from '../common/ready-factory.js'
 import { LeaseLock } from './lease-lock.js'
 import {
-  lockClientRules,
+  LOCK_CLIENT_RULES,
   type Lease,
   type LockClientOptions,
   lockClientSettings,
@@ -181,5 +181,5 @@ export const leaseLeader = readyFactory(
     const settings = lockClientSettings(options)
     return (env: Env) => new server(env, settings)
   },
-  { options: lockClientRules, usual: { servers: ['lock'], storage: 'storage' } },
+  { options: LOCK_CLIENT_RULES, usual: { servers: ['lock'], storage: 'storage' } },
 )

@@ -76,7 +76,7 @@ export interface LockClientOptions {
   readonly drafts?: boolean
 }
 
-export const lockClientRules: rule.OptionRules<LockClientOptions> = {
+export const LOCK_CLIENT_RULES: rule.OptionRules<LockClientOptions> = {
   servers: rule.array,
   storage: rule.string,
   ttl: positiveTime,

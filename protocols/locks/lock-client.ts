@@ -6,7 +6,7 @@ import { checkOperation } from '../common/operations.js'
 import { readyFactory } from '../common/ready-factory.js'
 import { LeaseLock } from './lease-lock.js'
 import {
-  lockClientRules,
+  LOCK_CLIENT_RULES,
   type Lease,
   type LockClientOptions,
   lockClientSettings,
@@ -188,5 +188,5 @@ export const lockClient = readyFactory(
     const settings = lockClientSettings(options)
     return (env: ClientEnv) => new client(env, settings, locks)
   },
-  { options: lockClientRules, classes: ['client', 'locks'] },
+  { options: LOCK_CLIENT_RULES, classes: ['client', 'locks'] },
 )

@@ -7,7 +7,7 @@ import {
 } from 'seedbed/protocols/replicated-log'
 import { type LockCommand, LockService } from 'seedbed/protocols/state-machines'
 import * as rule from '../common/option-rules.js'
-import { readyFactory } from '../common/ready-factory.js'
+import { majorityOfServers, readyFactory } from '../common/ready-factory.js'
 import { type Lease, type LockClientSettings, type LockKeeper, validity } from './lease.js'
 import { type Command, Raft, raft, type RaftOptions } from 'seedbed/protocols/raft'
 
@@ -189,6 +189,8 @@ export const lockCell = readyFactory(
       members: rule.anything,
       sessionTimeout: rule.anything,
     },
+    // The members of a cell do not change, so Raft's quorum for membership changes does not apply.
+    quorum: majorityOfServers,
     classes: ['server', 'locks'],
   },
 )

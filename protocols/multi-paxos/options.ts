@@ -1,7 +1,8 @@
 import { LARGEST_MESSAGE } from 'seedbed/kernel'
 import { checkLeaderTimes } from 'seedbed/protocols/replicated-log'
 import type { StateMachine } from 'seedbed/protocols/state-machines'
-import { finiteInteger, LOG_SERVER_RULES } from '../common/consensus-rules.js'
+import { finiteInteger } from '../common/number-limits.js'
+import { LOG_SERVER_RULES } from '../common/consensus-rules.js'
 import * as rule from '../common/option-rules.js'
 
 /** The sizes of the quorums in both phases (H. Howard, D. Malkhi, A. Spiegelman, "Flexible Paxos", 2016). @internal */

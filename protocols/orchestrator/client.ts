@@ -2,7 +2,7 @@ import type { ClientEnv, ClientFactory } from 'seedbed'
 import { ask } from 'seedbed/protocols/service'
 import * as rule from '../common/option-rules.js'
 import { readyFactory } from '../common/ready-factory.js'
-import { followerRules, Follower, type FollowerOptions } from './controller.js'
+import { FOLLOWER_RULES, Follower, type FollowerOptions } from './controller.js'
 import type { PodAnswer } from './kubelet.js'
 import type { Address } from './objects.js'
 
@@ -63,7 +63,7 @@ export const proxyClient = readyFactory(
       new client(env, options),
   {
     options: {
-      ...followerRules,
+      ...FOLLOWER_RULES,
       app: rule.required(rule.string),
       proxyDelay: rule.milliseconds,
       timeout: rule.milliseconds,

@@ -2,7 +2,7 @@ import type { Env, Process, ProcessFactory } from 'seedbed'
 import { readyFactory } from '../common/ready-factory.js'
 import { Autoscaler, autoscalerTimes } from './autoscaler.js'
 import {
-  followerRules,
+  FOLLOWER_RULES,
   apiServers,
   type ClusterController,
   Follower,
@@ -122,7 +122,7 @@ export const controllerManager = readyFactory(
     (env: Env) =>
       new ControllerManager(env, options, classes),
   {
-    options: followerRules,
+    options: FOLLOWER_RULES,
     classes: ['election', 'endpoints', 'deployments', 'statefulSets', 'scheduler', 'lifecycle', 'autoscaler'],
   },
 )

@@ -16,7 +16,7 @@ export interface FollowerOptions {
   readonly firstRead?: 'current' | 'any'
 }
 
-export const followerRules: rule.OptionRules<FollowerOptions> = {
+export const FOLLOWER_RULES: rule.OptionRules<FollowerOptions> = {
   servers: rule.array,
   firstRead: rule.oneOf('current', 'any'),
 }

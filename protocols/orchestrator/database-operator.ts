@@ -1,6 +1,6 @@
 import type { Env, ProcessFactory } from 'seedbed'
 import { readyFactory } from '../common/ready-factory.js'
-import { followerRules, Follower, type FollowerOptions } from './controller.js'
+import { FOLLOWER_RULES, Follower, type FollowerOptions } from './controller.js'
 import { type ObjectOf, type ObjectRef, refusals } from './objects.js'
 
 type Database = ObjectOf<'Database'>
@@ -79,5 +79,5 @@ export const databaseOperator = readyFactory(
   (options: FollowerOptions = {}, operator: typeof DatabaseOperator = DatabaseOperator): ProcessFactory =>
     (env: Env) =>
       new operator(env, options),
-  { options: followerRules },
+  { options: FOLLOWER_RULES },
 )

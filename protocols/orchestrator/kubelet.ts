@@ -2,7 +2,7 @@ import type { Env, NodeId, ProcessFactory } from 'seedbed'
 import { ask } from 'seedbed/protocols/service'
 import * as rule from '../common/option-rules.js'
 import { readyFactory } from '../common/ready-factory.js'
-import { followerRules, Follower, type FollowerOptions } from './controller.js'
+import { FOLLOWER_RULES, Follower, type FollowerOptions } from './controller.js'
 import type { ObjectOf } from './objects.js'
 
 type Pod = ObjectOf<'Pod'>
@@ -209,7 +209,7 @@ export const kubelet = readyFactory(
       new machine(env, options),
   {
     options: {
-      ...followerRules,
+      ...FOLLOWER_RULES,
       preStop: rule.milliseconds,
       database: rule.string,
       capacity: rule.integer(0),

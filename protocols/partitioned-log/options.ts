@@ -1,4 +1,4 @@
-import { finiteInteger, finiteTime, limited, positiveTime } from '../common/number-limits.js'
+import { finiteInteger, finiteTime, positiveTime, timeOrInfinity } from '../common/number-limits.js'
 import * as rule from '../common/option-rules.js'
 import type { OutOfRange } from './messages.js'
 
@@ -37,9 +37,7 @@ export interface PartitionedLogOptions extends CleanupOptions {
   readonly session?: number
 }
 
-const age = limited('a non-negative number of milliseconds', (ms) => ms >= 0)
-
-export const partitionedLogRules: rule.OptionRules<PartitionedLogOptions> = {
+export const PARTITIONED_LOG_RULES: rule.OptionRules<PartitionedLogOptions> = {
   partitions: finiteInteger(1),
   brokers: rule.strict(rule.integer(1)),
   minInSync: finiteInteger(1),
@@ -54,11 +52,11 @@ export const partitionedLogRules: rule.OptionRules<PartitionedLogOptions> = {
   session: positiveTime,
   cleanup: rule.strict(rule.oneOf('none', 'delete', 'compact')),
   segment: finiteInteger(1),
-  retention: age,
+  retention: timeOrInfinity,
   retained: rule.strict(rule.integer(0)),
   reset: rule.strict(rule.oneOf('earliest', 'latest')),
-  compactionLag: age,
-  deleteRetention: age,
+  compactionLag: timeOrInfinity,
+  deleteRetention: timeOrInfinity,
 }
 
 /** Options with all defaults filled in. @internal */

@@ -1,6 +1,6 @@
 import { Refusal, type Env, type NodeId } from 'seedbed'
 import type { Json } from 'seedbed/protocols/state-machines'
-import { UNKNOWN_COMMAND } from '../common/invalid-requests.js'
+import { UNKNOWN_COMMAND } from '../common/unknown-command.js'
 import type {
   AskOutcomes,
   Diverged,

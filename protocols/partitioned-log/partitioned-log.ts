@@ -6,7 +6,7 @@ import { Consumer, TransactionalConsumer } from './consumer.js'
 import { Controller, EligibleLeaders } from './controller.js'
 import { GroupCoordinator } from './group-coordinator.js'
 import type { LogRequest, PartitionedLogMessage } from './messages.js'
-import { partitionedLogRules, partitionedLogSettings, type PartitionedLogOptions } from './options.js'
+import { PARTITIONED_LOG_RULES, partitionedLogSettings, type PartitionedLogOptions } from './options.js'
 import { OutputReplica } from './output-replica.js'
 import { PartitionReplica } from './partition-replica.js'
 
@@ -69,7 +69,7 @@ export const partitionedLog = readyFactory(
     }
   },
   {
-    options: partitionedLogRules,
+    options: PARTITIONED_LOG_RULES,
     quorum: allServers,
     classes: ['controller', 'broker', 'replica', 'coordinator', 'output', 'consumer'],
   },

@@ -10,8 +10,7 @@ import type {
 import type { Ballot } from 'seedbed/protocols/paxos'
 import type { Json } from 'seedbed/protocols/state-machines'
 import * as rule from '../common/option-rules.js'
-import { positiveTime, finiteInteger } from '../common/number-limits.js'
-import { creatorOf, intervalRange } from '../common/consensus-rules.js'
+import { finiteInteger, intervalRange, positiveTime } from '../common/number-limits.js'
 
 /** The value that is chosen for one participant: its vote, and the result of its work. @internal */
 export interface Choice {
@@ -101,7 +100,7 @@ export interface PaxosCommitOptions
 }
 
 export const PAXOS_COMMIT_RULES: rule.OptionRules<PaxosCommitOptions> = {
-  resource: rule.required(creatorOf('resource')),
+  resource: rule.required(rule.creatorOf('resource')),
   workTimeout: positiveTime,
   inquiry: positiveTime,
   patience: positiveTime,

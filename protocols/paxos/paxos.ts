@@ -3,7 +3,7 @@ import type { Get, Put, RegisterRequest } from 'seedbed/protocols/register'
 import type { Ballot, Chosen, PaxosMessage, PeerMessage, Proposal } from './messages.js'
 import { Proposer } from './proposer.js'
 import { readyFactory } from '../common/ready-factory.js'
-import { intervalRange, workingNumber } from '../common/consensus-rules.js'
+import { intervalRange, limited } from '../common/number-limits.js'
 import type { OptionRules } from '../common/option-rules.js'
 
 /** Options of `paxos` and `paxosRegisters`. @public */
@@ -18,7 +18,7 @@ export interface PaxosOptions {
 
 export const PAXOS_RULES: OptionRules<PaxosOptions> = {
   retry: intervalRange,
-  longestRetry: workingNumber('a finite number of at least 1', (factor) => factor >= 1 && factor < Infinity),
+  longestRetry: limited('a finite number of at least 1', (factor) => factor >= 1 && factor < Infinity),
 }
 
 /** Options with every default filled in. @internal */

@@ -1,5 +1,5 @@
 import { kvWorkload, type Workload } from 'seedbed'
-import { finiteInteger } from '../common/consensus-rules.js'
+import { finiteInteger } from '../common/number-limits.js'
 import { readOptions } from '../common/read-options.js'
 
 /**

@@ -2,9 +2,9 @@ import type { NodeId } from 'seedbed'
 import type { ClientMessage, ClientRequest } from 'seedbed/protocols/replicated-log'
 import type { Json, StateMachine } from 'seedbed/protocols/state-machines'
 import * as rule from '../common/option-rules.js'
-import { positiveTime, finiteInteger } from '../common/number-limits.js'
+import { finiteInteger, positiveTime } from '../common/number-limits.js'
 import { LOG_SERVER_RULES } from '../common/consensus-rules.js'
-import { applyClientCommand } from '../common/apply-command.js'
+import { applyClientCommand } from '../common/unknown-command.js'
 
 /**
  * The primary and the backups, as the view service has decided. A later view has a higher number, its epoch.

@@ -8,9 +8,8 @@ import {
 } from 'seedbed/protocols/replicated-log'
 import type { Json } from 'seedbed/protocols/state-machines'
 import { LOG_CLIENT_RULES } from '../common/consensus-rules.js'
+import { isSimulated, unsupportedOperation } from '../common/operations.js'
 import { readyFactory } from '../common/ready-factory.js'
-import { unsupportedOperation } from '../common/operations.js'
-import { isSimulated } from '../common/invalid-requests.js'
 import type { SiblingsCommand, SiblingsRead } from './siblings.js'
 import { isUnknownCommand } from './quorum-coordinator.js'
 

@@ -1,6 +1,6 @@
 import type { RandomStream } from 'seedbed'
 import * as rule from '../common/option-rules.js'
-import { finiteTime, finiteInteger, limited, positiveTime } from '../common/number-limits.js'
+import { finiteInteger, finiteTime, positiveTime, positiveTimeOrInfinity } from '../common/number-limits.js'
 
 /**
  * The steps of a request: a write to a replica and its confirmation, a read and its answer (P. Bailis et al., "PBS", 2012, §5.1:
@@ -60,7 +60,7 @@ export const QUORUM_STORE_RULES: rule.OptionRules<QuorumStoreOptions> = {
   sloppy: rule.boolean,
   handoff: finiteTime,
   antiEntropy: finiteTime,
-  grace: limited('a positive number of milliseconds', (ms) => ms > 0),
+  grace: positiveTimeOrInfinity,
   timeout: positiveTime,
   contact: rule.strict(rule.oneOf('all', 'quorum')),
   delay: rule.func,

@@ -1,7 +1,8 @@
 import { LARGEST_MESSAGE } from 'seedbed/kernel'
 import { checkLeaderTimes } from 'seedbed/protocols/replicated-log'
 import type { StateMachine } from 'seedbed/protocols/state-machines'
-import { finiteInteger, LOG_SERVER_RULES, workingNumber } from '../common/consensus-rules.js'
+import { finiteInteger, limited, timeOrInfinity } from '../common/number-limits.js'
+import { LOG_SERVER_RULES } from '../common/consensus-rules.js'
 import * as rule from '../common/option-rules.js'
 import { OptionError, readOptions } from '../common/read-options.js'
 import { withInputErrors } from '../common/ready-factory.js'
@@ -84,8 +85,6 @@ export interface RaftOptions {
   readonly sessionTimeout?: number
 }
 
-const delay = workingNumber('a non-negative number of milliseconds', (ms) => ms >= 0)
-
 export const RAFT_RULES: rule.OptionRules<RaftOptions> = {
   ...LOG_SERVER_RULES,
   maxEntriesPerMessage: finiteInteger(1),
@@ -96,11 +95,11 @@ export const RAFT_RULES: rule.OptionRules<RaftOptions> = {
   reads: rule.oneOf('log', 'readIndex', 'lease'),
   followerReads: rule.boolean,
   leaderStickiness: rule.boolean,
-  clockDriftBound: workingNumber('a ratio of at least 1', (ratio) => ratio >= 1),
+  clockDriftBound: limited('a ratio of at least 1', (ratio) => ratio >= 1),
   fastBacktracking: rule.boolean,
-  batchDelay: delay,
+  batchDelay: timeOrInfinity,
   pipeline: finiteInteger(0),
-  diskWriteDelay: delay,
+  diskWriteDelay: timeOrInfinity,
   membership: rule.oneOf('fixed', 'single', 'joint'),
   sessionTimeout: rule.milliseconds,
 }

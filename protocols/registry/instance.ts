@@ -5,7 +5,7 @@ import type { CheckStatus, HealthCheck, ServiceDefinition } from './messages.js'
 import { checkTimes, healthCheckSettings } from './options.js'
 import * as rule from '../common/option-rules.js'
 import { readyFactory } from '../common/ready-factory.js'
-import { checkedNumber } from '../common/service-rules.js'
+import { checkedNumber } from '../common/number-limits.js'
 
 /** Options of a `Registration`. Times in ms. @public */
 export interface RegistrationOptions {

@@ -4,7 +4,7 @@ import type { NameAnswer } from './messages.js'
 import { checkTimes } from './options.js'
 import * as rule from '../common/option-rules.js'
 import { readyFactory } from '../common/ready-factory.js'
-import { checkedNumber } from '../common/service-rules.js'
+import { checkedNumber } from '../common/number-limits.js'
 
 /** Asks the next cache or the catalogue for a name. @internal */
 export type NameSource = (name: string, context: Context) => Promise<Result<NameAnswer>>

@@ -1,7 +1,7 @@
 import type { NodeId } from 'seedbed'
 import type { HealthCheck, ServiceDefinition } from './messages.js'
 import * as rule from '../common/option-rules.js'
-import { checkedNumber } from '../common/service-rules.js'
+import { checkedNumber } from '../common/number-limits.js'
 
 /** Options of `registryCatalogue`. Times in ms; each default is a hundredth of that of Consul or Eureka. @public */
 export interface RegistryCatalogueOptions {

@@ -8,7 +8,7 @@ import {
 } from 'seedbed/protocols/replicated-log'
 import type { Json } from 'seedbed/protocols/state-machines'
 import { readyFactory } from '../common/ready-factory.js'
-import { isSimulated } from '../common/invalid-requests.js'
+import { isSimulated } from '../common/operations.js'
 import { checkServerKnows } from '../common/unknown-command.js'
 import { isBefore, type OpTime, type ReplicaSetAnswer, type ReplicaSetCommand } from './member.js'
 

@@ -10,7 +10,7 @@ import {
 } from 'seedbed/protocols/raft'
 import * as rule from '../common/option-rules.js'
 import { readOptions } from '../common/read-options.js'
-import { UNKNOWN_COMMAND } from '../common/invalid-requests.js'
+import { UNKNOWN_COMMAND } from '../common/unknown-command.js'
 
 /** How many members must have a write before the client gets the answer. @public */
 export type WriteConcern = number | 'majority'

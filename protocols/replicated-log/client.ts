@@ -3,7 +3,8 @@ import type { Json } from 'seedbed/protocols/state-machines'
 import type { ClientAnswer, ClientRequest, NumberedRequest, RegisterClient } from './messages.js'
 import { readyFactory } from '../common/ready-factory.js'
 import { LOG_CLIENT_RULES } from '../common/consensus-rules.js'
-import { isSimulated, reportUnknownCommand, UNKNOWN_COMMAND } from '../common/invalid-requests.js'
+import { isSimulated } from '../common/operations.js'
+import { reportUnknownCommand, UNKNOWN_COMMAND } from '../common/unknown-command.js'
 
 /** Options of `logClient`, ms. @public */
 export interface LogClientOptions {

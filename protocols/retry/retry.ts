@@ -15,11 +15,12 @@ export interface RetryOptions {
 }
 
 const RULES: rule.OptionRules<RetryOptions> = {
-  attempts: rule.required(rule.integer(1)),
+  attempts: rule.recommended(rule.integer(1)),
   backoff: rule.required({ ...rule.func, expected: 'a function, such as fixed(50)' }),
   budget: { expected: 'a RetryBudget', accepts: (value) => 'withdraw' in Object(value) },
   retries: rule.func,
 }
+const ONE_ATTEMPT_RULES = { ...RULES, backoff: rule.func }
 
 /** Noted as `retry` when an attempt begins. @internal */
 export interface RetryNote {
@@ -55,7 +56,8 @@ export class Retry {
     protected readonly env: Env,
     protected readonly options: RetryOptions,
   ) {
-    this.options = readOptions('retry', options, RULES, new.target !== Retry)
+    const rules = options?.attempts > 1 ? RULES : ONE_ATTEMPT_RULES
+    this.options = readOptions('retry', options, rules, new.target !== Retry)
   }
 
   /** The retry as a policy. */

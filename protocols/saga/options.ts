@@ -1,7 +1,6 @@
 import type { NodeId } from 'seedbed'
 import { positiveTime } from '../common/number-limits.js'
 import * as rule from '../common/option-rules.js'
-import { creatorOf } from '../common/consensus-rules.js'
 import type { SagaResource } from './resource.js'
 
 /** The reaction of a saga to missing answers. Times in ms. @internal */
@@ -23,8 +22,8 @@ export interface SagaOptions extends SagaRecovery {
   readonly resource: (node: NodeId) => SagaResource
 }
 
-export const sagaRules: rule.OptionRules<SagaOptions> = {
-  resource: rule.required(creatorOf('resource')),
+export const SAGA_RULES: rule.OptionRules<SagaOptions> = {
+  resource: rule.required(rule.creatorOf('resource')),
   recovery: rule.strict(rule.oneOf('forward', 'backward')),
   stepTimeout: positiveTime,
   retry: positiveTime,

@@ -3,7 +3,7 @@ import { allServers, readyFactory } from '../common/ready-factory.js'
 import { ChoreographedParticipant } from './choreography.js'
 import { SagaOrchestrator } from './orchestrator.js'
 import { OrchestratedParticipant } from './participant.js'
-import { sagaRules, sagaSettings, type SagaOptions } from './options.js'
+import { SAGA_RULES, sagaSettings, type SagaOptions } from './options.js'
 import { units } from './resource.js'
 
 /** The classes of orchestrated sagas. A mutant replaces one with a subclass. @internal */
@@ -35,7 +35,7 @@ export const orchestratedSaga = readyFactory(
         : new participant(env, options.resource(env.id))
   },
   {
-    options: sagaRules,
+    options: SAGA_RULES,
     quorum: allServers,
     usual: { resource: () => units(60) },
     classes: ['orchestrator', 'participant'],
@@ -63,5 +63,5 @@ export const choreographedSaga = readyFactory(
     const settings = sagaSettings(options)
     return (env: Env): Process => new participant(env, options.resource(env.id), settings)
   },
-  { options: sagaRules, quorum: allServers, usual: { resource: () => units(60) } },
+  { options: SAGA_RULES, quorum: allServers, usual: { resource: () => units(60) } },
 )

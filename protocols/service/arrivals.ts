@@ -3,7 +3,6 @@ import type { Env, Latency, RandomStream } from 'seedbed'
 import { samplerOf } from 'seedbed/network'
 import * as rule from '../common/option-rules.js'
 import { readOptions } from '../common/read-options.js'
-import { latency } from '../common/service-rules.js'
 
 /** Returns a random time until the next request, ms. @internal */
 export type Arrivals = (random: RandomStream) => number
@@ -100,7 +99,7 @@ export interface ClosedLoopOptions {
 
 const CLOSED_LOOP_RULES: rule.OptionRules<ClosedLoopOptions> = {
   users: rule.required(rule.integer(0)),
-  thinkTime: rule.required(latency),
+  thinkTime: rule.required(rule.latency),
   until: rule.milliseconds,
 }
 

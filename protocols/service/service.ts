@@ -12,9 +12,9 @@ import {
 import { createProcess, queued, toMillis } from 'seedbed/kernel'
 import type { Env, Latency, NodeId, Process, ProcessFactory, Servers } from 'seedbed'
 import { type Sampler, samplerOf } from 'seedbed/network'
-import type { OptionRules } from '../common/option-rules.js'
+import { latency, type OptionRules } from '../common/option-rules.js'
 import { readOptions } from '../common/read-options.js'
-import { CONCURRENCY_RULES, latency } from '../common/service-rules.js'
+import { CONCURRENCY_RULES } from '../common/service-rules.js'
 
 /** The limits of a `ConcurrencyLimit`. @public */
 export interface ConcurrencyLimits {

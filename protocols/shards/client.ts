@@ -1,12 +1,11 @@
 import type { ClientEnv, ClientProcess, NodeId, ProcessFactory } from 'seedbed'
 import { envWith, LogClient, type NumberedRequest } from 'seedbed/protocols/replicated-log'
 import type { Json } from 'seedbed/protocols/state-machines'
-import { unsupportedOperation } from '../common/operations.js'
+import { isSimulated, unsupportedOperation } from '../common/operations.js'
 import * as rule from '../common/option-rules.js'
 import { readyFactory, withInputErrors } from '../common/ready-factory.js'
-import { isSimulated } from '../common/invalid-requests.js'
 import {
-  layoutRules,
+  LAYOUT_RULES,
   CONTROLLER,
   firstConfiguration,
   type GroupId,
@@ -32,8 +31,8 @@ export interface ShardClientOptions extends Partial<ShardLayout> {
   readonly timeout?: number
 }
 
-export const shardClientRules: rule.OptionRules<ShardClientOptions> = {
-  ...layoutRules,
+export const SHARD_CLIENT_RULES: rule.OptionRules<ShardClientOptions> = {
+  ...LAYOUT_RULES,
   retry: rule.timeRange,
   patience: rule.milliseconds,
   timeout: rule.milliseconds,
@@ -175,5 +174,5 @@ export const shardClient = readyFactory(
   ): ProcessFactory<ShardMessage> => {
     return (env: ClientEnv<ConfigurationQuery | NumberedRequest>) => new client(env, options)
   },
-  { options: shardClientRules },
+  { options: SHARD_CLIENT_RULES },
 )

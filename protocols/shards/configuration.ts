@@ -3,8 +3,8 @@ import { raft } from 'seedbed/protocols/raft'
 import { checkWholeNumber } from 'seedbed/protocols/replicated-log'
 import type { StateMachine } from 'seedbed/protocols/state-machines'
 import { finiteInteger, positiveTime } from '../common/number-limits.js'
-import * as rule from '../common/option-rules.js'
 import { LOG_SERVER_RULES } from '../common/consensus-rules.js'
+import * as rule from '../common/option-rules.js'
 
 /** The name of a replica group, such as `g1`. @internal */
 export type GroupId = string
@@ -76,7 +76,7 @@ export interface ShardLayout {
   readonly joined: number
 }
 
-export const layoutRules: rule.OptionRules<ShardLayout> = {
+export const LAYOUT_RULES: rule.OptionRules<ShardLayout> = {
   shards: finiteInteger(1),
   replicas: finiteInteger(1),
   joined: finiteInteger(1),
@@ -94,8 +94,8 @@ export interface ShardsOptions extends Partial<ShardLayout> {
   readonly pace?: number
 }
 
-export const shardsRules: rule.OptionRules<ShardsOptions> = {
-  ...layoutRules,
+export const SHARDS_RULES: rule.OptionRules<ShardsOptions> = {
+  ...LAYOUT_RULES,
   stateMachine: LOG_SERVER_RULES.stateMachine,
   log: rule.func,
   pace: positiveTime,

@@ -5,7 +5,7 @@ import { allServers, readyFactory, withInputErrors } from '../common/ready-facto
 import { ControllerServer } from './controller-server.js'
 import type { ShardMessage } from './messages.js'
 import {
-  shardsRules,
+  SHARDS_RULES,
   CONTROLLER,
   replicaGroups,
   type ShardsOptions,
@@ -54,7 +54,7 @@ export const shards = readyFactory(
     }
   },
   {
-    options: shardsRules,
+    options: SHARDS_RULES,
     quorum: allServers,
     usual: { stateMachine: kv },
     classes: ['controller', 'server', 'store'],

@@ -5,7 +5,7 @@ import { unsupportedOperation } from '../common/operations.js'
 import * as rule from '../common/option-rules.js'
 import { readOptions } from '../common/read-options.js'
 import { readyFactory } from '../common/ready-factory.js'
-import { shardClientRules, ShardClient, type ShardClientOptions } from './client.js'
+import { SHARD_CLIENT_RULES, ShardClient, type ShardClientOptions } from './client.js'
 import type { ConfigurationQuery, ShardMessage } from './messages.js'
 
 /** A transaction that holds an account, and the place of its decision. @internal */
@@ -290,5 +290,5 @@ export const transferClient = readyFactory(
   ): ProcessFactory<ShardMessage> => {
     return (env: ClientEnv<ConfigurationQuery | NumberedRequest>) => new client(env, options)
   },
-  { options: { ...shardClientRules, holdsLast: rule.milliseconds } },
+  { options: { ...SHARD_CLIENT_RULES, holdsLast: rule.milliseconds } },
 )

@@ -1,5 +1,5 @@
 import { type Disk, Refusal } from 'seedbed'
-import { UNKNOWN_COMMAND } from '../common/invalid-requests.js'
+import { UNKNOWN_COMMAND } from '../common/unknown-command.js'
 
 /** Plain data, as JSON has it. @public */
 export type Json = null | boolean | number | string | readonly Json[] | { readonly [key: string]: Json }

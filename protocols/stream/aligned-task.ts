@@ -8,7 +8,7 @@ export interface Neighbours {
   readonly output: NodeId
 }
 
-export const neighbourRules: rule.OptionRules<Neighbours> = {
+export const NEIGHBOUR_RULES: rule.OptionRules<Neighbours> = {
   inputs: rule.required(rule.array),
   output: rule.required(rule.string),
 }

@@ -1,6 +1,6 @@
 import type { Env, ProcessFactory } from 'seedbed'
 import { readyFactory } from '../common/ready-factory.js'
-import { neighbourRules, AlignedTask, type Neighbours } from './aligned-task.js'
+import { NEIGHBOUR_RULES, AlignedTask, type Neighbours } from './aligned-task.js'
 import type { StreamElement } from './task.js'
 
 /** The number of records by key. @internal */
@@ -33,5 +33,5 @@ export const streamCounter = readyFactory(
   (neighbours: Neighbours, counter: typeof StreamCounter = StreamCounter): ProcessFactory =>
     (env: Env) =>
       new counter(env, neighbours),
-  { options: neighbourRules },
+  { options: NEIGHBOUR_RULES },
 )

@@ -1,7 +1,7 @@
 import type { Env, NodeId, ProcessFactory } from 'seedbed'
 import * as rule from '../common/option-rules.js'
 import { readyFactory } from '../common/ready-factory.js'
-import { neighbourRules, AlignedTask, type Neighbours } from './aligned-task.js'
+import { NEIGHBOUR_RULES, AlignedTask, type Neighbours } from './aligned-task.js'
 import { StreamSource } from './source.js'
 import type { StreamElement, Watermark } from './task.js'
 
@@ -147,5 +147,5 @@ export const streamWindows = readyFactory(
   (options: WindowsOptions, windows: typeof StreamWindows = StreamWindows): ProcessFactory =>
     (env: Env) =>
       new windows(env, options),
-  { options: { ...neighbourRules, size: rule.required(rule.milliseconds) } },
+  { options: { ...NEIGHBOUR_RULES, size: rule.required(rule.milliseconds) } },
 )

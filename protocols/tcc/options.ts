@@ -1,7 +1,6 @@
 import type { NodeId } from 'seedbed'
 import { positiveTime } from '../common/number-limits.js'
 import * as rule from '../common/option-rules.js'
-import { creatorOf } from '../common/consensus-rules.js'
 import { type TccResource } from './resource.js'
 
 /** The timeouts of a coordinator, ms. @internal */
@@ -20,8 +19,8 @@ export interface TccOptions extends TccPatience {
   readonly resource: (node: NodeId) => TccResource
 }
 
-export const tccRules: rule.OptionRules<TccOptions> = {
-  resource: rule.required(creatorOf('resource')),
+export const TCC_RULES: rule.OptionRules<TccOptions> = {
+  resource: rule.required(rule.creatorOf('resource')),
   tryTimeout: positiveTime,
   callTimeout: positiveTime,
   retry: positiveTime,

@@ -4,7 +4,7 @@ import { stock } from './resource.js'
 import { TccCoordinator } from './coordinator.js'
 import type { TccMessage } from './messages.js'
 import { TccParticipant } from './participant.js'
-import { tccRules, type TccOptions, tccSettings } from './options.js'
+import { TCC_RULES, type TccOptions, tccSettings } from './options.js'
 
 /** The classes of TCC. A mutant replaces one with a subclass. @internal */
 export interface TccClasses {
@@ -35,7 +35,7 @@ export const tcc = readyFactory(
         : new participant(env, options.resource(env.id))
   },
   {
-    options: tccRules,
+    options: TCC_RULES,
     quorum: allServers,
     usual: { resource: () => stock(40) },
     classes: ['coordinator', 'participant'],

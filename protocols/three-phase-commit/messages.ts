@@ -7,8 +7,7 @@ import type {
 import type { CommitMessage, TwoPhaseMessage } from 'seedbed/protocols/two-phase-commit'
 import type { NodeId } from 'seedbed'
 import * as rule from '../common/option-rules.js'
-import { positiveTime, finiteTime } from '../common/number-limits.js'
-import { creatorOf } from '../common/consensus-rules.js'
+import { finiteTime, positiveTime } from '../common/number-limits.js'
 
 /** Phase 2: reports that all participants have voted yes. @internal */
 export interface Precommit {
@@ -61,7 +60,7 @@ export interface ThreePhaseOptions
 }
 
 export const THREE_PHASE_RULES: rule.OptionRules<ThreePhaseOptions> = {
-  resource: rule.required(creatorOf('resource')),
+  resource: rule.required(rule.creatorOf('resource')),
   workTimeout: finiteTime,
   inquiry: finiteTime,
   patience: finiteTime,

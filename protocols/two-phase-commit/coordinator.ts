@@ -7,8 +7,7 @@ import {
   type Work,
 } from 'seedbed/protocols/atomic-commit'
 import type { CommitMessage, CoordinatorRecord, VoteMessage } from './messages.js'
-import { isSimulated } from '../common/invalid-requests.js'
-import { unsupportedOperation } from '../common/operations.js'
+import { isSimulated, unsupportedOperation } from '../common/operations.js'
 
 /**
  * The coordinator of two-phase commit (J. Gray & L. Lamport, "Consensus on Transaction Commit", 2006, §3). It asks all

@@ -2,7 +2,7 @@ import type { Outcome, Resource, Results, Vote, WorkMessage } from 'seedbed/prot
 import type { Json } from 'seedbed/protocols/state-machines'
 import type { XaCode } from './xa/codes.js'
 import type { NodeId } from 'seedbed'
-import { creatorOf, finiteInteger, interval } from '../common/consensus-rules.js'
+import { finiteInteger, positiveTime } from '../common/number-limits.js'
 import * as rule from '../common/option-rules.js'
 
 /** A participant's vote. @internal */
@@ -118,10 +118,10 @@ export interface TwoPhaseOptions {
 }
 
 export const TWO_PHASE_RULES: rule.OptionRules<TwoPhaseOptions> = {
-  resource: rule.required(creatorOf('resource')),
-  workTimeout: interval,
-  inquiry: interval,
-  patience: interval,
+  resource: rule.required(rule.creatorOf('resource')),
+  workTimeout: positiveTime,
+  inquiry: positiveTime,
+  patience: positiveTime,
   initiator: rule.oneOf('coordinator', 'participant'),
   presumes: rule.strict(rule.oneOf('nothing', 'abort', 'commit', null)),
   cooperative: rule.boolean,

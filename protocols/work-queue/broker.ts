@@ -12,7 +12,7 @@ import type {
   WorkQueueMessage,
 } from './messages.js'
 import {
-  queueBrokerRules,
+  QUEUE_BROKER_RULES,
   queueBrokerSettings,
   type QueueBrokerOptions,
   type QueueBrokerSettings,
@@ -206,5 +206,5 @@ export const queueBroker = readyFactory(
     const settings = queueBrokerSettings(options)
     return (env: Env<WorkQueueMessage>) => new broker(env, settings)
   },
-  { options: queueBrokerRules },
+  { options: QUEUE_BROKER_RULES },
 )

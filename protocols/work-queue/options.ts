@@ -1,5 +1,5 @@
 import type { KvCommand } from 'seedbed/protocols/state-machines'
-import { finiteInteger, limited, positiveTime } from '../common/number-limits.js'
+import { finiteInteger, positiveTime, positiveTimeOrInfinity } from '../common/number-limits.js'
 import * as rule from '../common/option-rules.js'
 import type { Acknowledge } from './messages.js'
 
@@ -13,10 +13,10 @@ export interface QueueBrokerOptions {
   readonly ackTimeout?: number
 }
 
-export const queueBrokerRules: rule.OptionRules<QueueBrokerOptions> = {
+export const QUEUE_BROKER_RULES: rule.OptionRules<QueueBrokerOptions> = {
   deliveryLimit: finiteInteger(0),
   silence: positiveTime,
-  ackTimeout: limited('a positive number of milliseconds', (ms) => ms > 0),
+  ackTimeout: positiveTimeOrInfinity,
 }
 
 /** Options with all defaults filled in. @internal */
@@ -42,7 +42,7 @@ export interface QueueWorkerOptions {
   readonly failsAt?: (command: KvCommand) => boolean
 }
 
-export const queueWorkerRules: rule.OptionRules<QueueWorkerOptions> = {
+export const QUEUE_WORKER_RULES: rule.OptionRules<QueueWorkerOptions> = {
   broker: rule.string,
   store: rule.string,
   acknowledge: rule.strict(rule.oneOf('after-work', 'automatic')),

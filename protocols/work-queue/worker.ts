@@ -6,7 +6,7 @@ import { readyFactory } from '../common/ready-factory.js'
 import { checkServerKnows } from '../common/unknown-command.js'
 import type { QueueDelivery, SettlementOutcome, WorkQueueMessage } from './messages.js'
 import {
-  queueWorkerRules,
+  QUEUE_WORKER_RULES,
   queueWorkerSettings,
   type QueueWorkerOptions,
   type QueueWorkerSettings,
@@ -86,5 +86,5 @@ export const queueWorker = readyFactory(
     const settings = queueWorkerSettings(options)
     return (env: Env) => new worker(env, settings)
   },
-  { options: queueWorkerRules },
+  { options: QUEUE_WORKER_RULES },
 )

@@ -2,7 +2,7 @@ import type { Env, NodeId } from 'seedbed'
 import { decodeSnapshot, encodeSnapshot } from 'seedbed/kernel'
 import { Sessions, type LogCommand, type ReplicatedLog, type Session } from 'seedbed/protocols/replicated-log'
 import { asLogged, type Json, type StateMachine } from 'seedbed/protocols/state-machines'
-import { applyClientCommand } from '../common/apply-command.js'
+import { applyClientCommand } from '../common/unknown-command.js'
 import { History, type Transaction, type ZabSnapshot, ZabStorage } from './history.js'
 import type { ZabMessage, ZabSettings } from './messages.js'
 

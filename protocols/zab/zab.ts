@@ -1,9 +1,8 @@
 import type { Env, NodeId, Process, Makes, ProcessFactory } from 'seedbed'
 import { redirect, type ClientRequest, type Session } from 'seedbed/protocols/replicated-log'
 import { kv } from 'seedbed/protocols/state-machines'
-import { LOG_SERVER_RULES } from '../common/consensus-rules.js'
+import { LOG_SERVER_RULES, ZAB_RULES } from '../common/consensus-rules.js'
 import { readyFactory } from '../common/ready-factory.js'
-import { ZAB_RULES } from '../common/zab-rules.js'
 import type { Numbered } from './channel.js'
 import { Leader } from './leader.js'
 import {

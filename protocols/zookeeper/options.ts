@@ -2,7 +2,7 @@ import { checkWholeNumber } from 'seedbed/protocols/replicated-log'
 import { type ZabOptions, type ZabSettings } from 'seedbed/protocols/zab'
 import type * as rule from '../common/option-rules.js'
 import { finiteInteger } from '../common/number-limits.js'
-import { ZAB_RULES } from '../common/zab-rules.js'
+import { ZAB_RULES } from '../common/consensus-rules.js'
 import { DataTree } from './data-tree.js'
 
 /**

@@ -25,11 +25,10 @@ export const bank = ownScenario({
   parameters: { clients: 4, rate: 3, seconds: 8 },
   shrinks: { clients: 1 },
   build: ({ clients, rate, seconds: length }) => ({
-    // n1 coordinates, and the central bank is last. A prepared participant waits for all others, so the quorum is all servers.
+    // n1 coordinates, and the central bank is last.
     servers: {
       count: banks.length + 2,
       process: twoPhaseCommit({ resource: (node) => new Ledgers(openingOf(node)) }),
-      quorum: banks.length + 2,
     },
     clients: { count: clients, process: teller(), workload: banking({ rate }) },
     network: { latency: uniform(1, 8) },

@@ -187,5 +187,5 @@ export const stockServer = readyFactory(
   (options: StockOptions, stock: typeof SaleStock = SaleStock): ProcessFactory =>
     (env: Env) =>
       new stock(env, options),
-  { options: { pieces: rule.required(rule.integer(0)), hold: rule.required(rule.milliseconds) } },
+  { options: { pieces: rule.required(rule.integer(0)), hold: rule.recommended(rule.milliseconds) } },
 )

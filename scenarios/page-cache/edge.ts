@@ -1,7 +1,7 @@
 import type { Env, NodeId, ProcessFactory } from 'seedbed'
 import type { ReadThroughCacheOptions } from 'seedbed/protocols/cache'
 import { type Context, remote, type Remote, type Result, Service, success } from 'seedbed/protocols/service'
-import { cacheRules } from '../../protocols/common/cache-rules.js'
+import { CACHE_RULES } from '../../protocols/common/cache-rules.js'
 import * as rule from '../../protocols/common/option-rules.js'
 import { readyFactory } from '../../protocols/common/ready-factory.js'
 import { type Page, type PageRequest, type PageSource, PageStore, type Path } from './page-store.js'
@@ -54,7 +54,7 @@ export const edgeServer = readyFactory(
   (options: EdgeOptions, store: typeof PageStore = PageStore): ProcessFactory =>
     (env: Env) =>
       new Edge(env, options, store),
-  { options: { ...cacheRules, from: rule.required(rule.string) } },
+  { options: { ...CACHE_RULES, from: rule.required(rule.string) } },
 )
 
 /** The caches that users connect to. @internal */

@@ -1,7 +1,6 @@
 import type { Env, NodeId, ProcessFactory } from 'seedbed'
 import { Journal } from 'seedbed/protocols/journal'
 import { remote, Service, type Context, type Failure, type ServiceOptions } from 'seedbed/protocols/service'
-import { latency } from '../../protocols/common/cache-rules.js'
 import * as rule from '../../protocols/common/option-rules.js'
 import { readyFactory } from '../../protocols/common/ready-factory.js'
 import { type Edge, edges, shield } from './edge.js'
@@ -99,7 +98,7 @@ export const siteServer = readyFactory(
       queue: rule.integer(0),
       discipline: rule.oneOf('fifo', 'lifo'),
       shedExpired: rule.boolean,
-      serviceTime: latency,
+      serviceTime: rule.latency,
     },
   },
 )

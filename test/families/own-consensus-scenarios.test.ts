@@ -10,7 +10,8 @@ import {
   variant,
   workloadOf,
 } from 'seedbed'
-import { kv as kvModel } from 'seedbed/check'
+import { judgeCampaign } from 'seedbed/campaign'
+import { kv as kvModel, register } from 'seedbed/check'
 import {
   commitInvariants,
   Records,
@@ -20,9 +21,10 @@ import {
 } from 'seedbed/protocols/atomic-commit'
 import { multiPaxos, multiPaxosInvariants } from 'seedbed/protocols/multi-paxos'
 import { Paxos, paxos, paxosRegisters, registersClient, registersWorkload } from 'seedbed/protocols/paxos'
-import { kv, raft, raftClient } from 'seedbed/protocols/raft'
+import { kv, raft, raftClient, raftInvariants } from 'seedbed/protocols/raft'
 import { registerClient, type RegisterRequest } from 'seedbed/protocols/register'
 import { twoPhaseCommit, TwoPhaseParticipant } from 'seedbed/protocols/two-phase-commit'
+import { verifyRun } from 'seedbed/search'
 import { describe, expect, it, vi } from 'vitest'
 
 /** Returns a scenario with three servers, and one client that repeats these operations. */
@@ -88,6 +90,31 @@ it('an unknown command among valid ones fails with a warning', async () => {
   warn.mockRestore()
 })
 
+it.each([true, false])(
+  'a campaign of a few unknown commands does not pass (defaultChecks: %s)',
+  async (defaultChecks) => {
+    const warn = vi.spyOn(console, 'warn').mockImplementation(() => {})
+    const unknown = scenario({
+      name: 'unknown',
+      servers: { count: 1, process: raft({ stateMachine: kv }) },
+      clients: {
+        count: 1,
+        process: raftClient(),
+        workload: workloadOf(() => ({ f: 'set' }), { requests: 3 }),
+      },
+      duration: 2000,
+      checks: raftInvariants,
+      defaultChecks,
+    })
+    const outcome = await judgeCampaign(unknown, { seeds: 3, workers: 1 }).then(
+      ({ verdict }) => verdict,
+      (error: Error) => error.message,
+    )
+    warn.mockRestore()
+    expect(outcome).toMatch(/^undecided$|Change the workload/)
+  },
+)
+
 const commit = [twoPhaseCommit({ resource }), transactionClient()] as const
 
 it.each<[string, ProcessFactory, ProcessFactory, unknown[]]>([
@@ -117,6 +144,20 @@ describe('Paxos', () => {
       { f: read, key: 'x' },
     ])
     expect(history[1].output).toBe(1)
+  })
+
+  it.each([
+    ['accepts put and get', 'x', null, /^$/],
+    ['detects a wrong result of get', 'x', 7, /read.*null/],
+    ['does not check several keys', 'y', null, /cannot be judged/],
+  ])('the model of a register %s', async (_, key, initial, message) => {
+    const { violations } = await runOnce(
+      paxosRegisters(),
+      registersClient(),
+      [{ f: 'get', key }, put],
+      [linearizable(register({ initial }))],
+    )
+    expect(violations[0]?.message ?? '').toMatch(message)
   })
 
   it('recovers although every later write to its register fails', async () => {
@@ -160,6 +201,42 @@ it.each<[string, ...Parameters<typeof sending>]>([
 })
 
 describe('two-phase commit', () => {
+  it('keeps its quorum in verifyRun', async () => {
+    const faulty = variant(sending(...commit, [transfer()]), { faults: nemesis() })
+    for (let seed = 0; seed < 10; seed++) {
+      const { deterministic, result } = await verifyRun(faulty, { seed })
+      expect([deterministic, result.verdict, result.digest]).toEqual([
+        true,
+        'pass',
+        (await run(faulty, { seed })).digest,
+      ])
+    }
+  })
+
+  it("fails only if a heuristic decision differs from the coordinator's", async () => {
+    const server = twoPhaseCommit({ resource, heuristicAfter: 1 })
+    const seen = new Set<string>()
+    for (let seed = 0; seed < 60; seed++) {
+      const agreements: boolean[] = []
+      const reports: Check = {
+        name: 'reports',
+        monitor: () => ({
+          sent({ body }) {
+            const { type, code, decided } = body as Record<string, string>
+            if (type === 'heuristic') agreements.push((code === 'XA_HEURCOM') === (decided === 'commit'))
+          },
+        }),
+      }
+      const own = sending(server, transactionClient(), [transfer()], [...commitInvariants, reports])
+      const { verdict, violations } = await run(variant(own, { faults: nemesis() }), { seed })
+      expect(violations[0]?.message ?? '').toMatch(
+        agreements.includes(false) ? /by a heuristic decision/ : /^$/,
+      )
+      if (agreements.length > 0) seen.add(verdict)
+    }
+    expect(seen).toEqual(new Set(['pass', 'fail']))
+  })
+
   it('fails if records lose their opening balance', async () => {
     class Overwrites extends Records {
       override commit(transaction: string, changes: Record<string, number>): void {

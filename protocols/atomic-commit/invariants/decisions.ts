@@ -151,7 +151,7 @@ export function commitCheck(check: Check): Check {
         ...watching,
         noted: (node, kind, data) =>
           shown.counts(node, kind) ? watching.noted!(node, kind, data) : undefined,
-        sent: (message: MessageView) => tell(message.from, factSent(message)),
+        sent: (message: MessageView) => tell(message.from, factSent(message)) ?? watching.sent?.(message),
         /** A participant in doubt follows the decision that it receives. */
         received(message: MessageView) {
           const body = bodyOf(message)

@@ -1,10 +1,16 @@
 import type { Check, MessageView, NodeView } from 'seedbed'
 import { settles } from 'seedbed/protocols/journal'
 import { bodyOf, branchesOn, isShown, type CommitView } from './facts.js'
-import { commitCheck, HeldFacts } from './decisions.js'
+import { commitCheck, HeldFacts, past } from './decisions.js'
 import { guarantee } from '../../common/kinds.js'
+import type { Outcome } from '../messages.js'
 
 const ENDED = new Set(['committed', 'aborted', 'read-only'])
+
+const HEURISTIC_OUTCOMES: Readonly<Record<string, Outcome | undefined>> = {
+  XA_HEURCOM: 'commit',
+  XA_HEURRB: 'abort',
+}
 
 const within = 5_000
 
@@ -14,9 +20,15 @@ function hasLongTimeout({ process }: NodeView): boolean {
   return ['patience', 'workTimeout', 'inquiry'].some((name) => (settings?.[name] ?? 0) >= within)
 }
 
+/** Returns whether a participant uses XA, whose resource manager keeps no record of a branch that has ended. */
+function usesXa({ process }: NodeView): boolean {
+  const { how } = Object(process) as { readonly how?: { readonly heuristicAfter?: number | null } }
+  return typeof how?.heuristicAfter === 'number'
+}
+
 /**
  * Checks AC5: after the faults, every participant learns the outcome of all transactions for which it works or has
- * voted yes.
+ * voted yes. A heuristic decision counts only if it agrees with the coordinator's.
  * @internal
  */
 export const participantsDecide: Check = guarantee(
@@ -28,11 +40,13 @@ export const participantsDecide: Check = guarantee(
       const yes = new Map<string, Set<string>>()
       /**
        * The decisions of servers that `asCommit` describes, since they last showed their vote. After that, they may
-       * forget both.
+       * forget both. So may participants that use XA.
        */
       const decided = new Set<string>()
       /** The decisions that each such server shows now. An abort may arrive before the request for a vote. */
       const shown = new Map<string, CommitView['decisions']>()
+      /** Describes the heuristic decisions that differ from the coordinator's, by transaction and participant. */
+      const mismatches = new Map<string, string>()
       const count = (node: string, transaction: string): void => {
         const known = yes.get(node) ?? new Set<string>()
         yes.set(node, known.add(transaction))
@@ -43,17 +57,36 @@ export const participantsDecide: Check = guarantee(
           for (const { transaction, status } of branches.values())
             if (!ENDED.has(status))
               return `${node.id} was ${status} in transaction ${transaction}, and knew no outcome`
-          for (const transaction of yes.get(node.id) ?? [])
-            if (!branches.has(transaction) && !decided.has(`${transaction} ${node.id}`))
+          for (const transaction of yes.get(node.id) ?? []) {
+            if (branches.has(transaction)) continue
+            const part = `${transaction} ${node.id}`
+            if (mismatches.has(part)) return mismatches.get(part)
+            if (!decided.has(part))
               return `${node.id}, which had voted yes, knew ${isShown(node) ? 'no outcome' : 'nothing'} of transaction ${transaction}`
+          }
         }
         return
       }
       const settled = settles('participants-decide', { within }, undecided).monitor(run)
       return {
+        sent(message: MessageView) {
+          const body = bodyOf(message)
+          if (body?.type !== 'heuristic') return undefined
+          const report = body as typeof body & { readonly code: string; readonly decided: Outcome }
+          const own = HEURISTIC_OUTCOMES[report.code]
+          if (own === undefined) return undefined
+          const part = `${body.transaction} ${message.from}`
+          if (own !== report.decided)
+            mismatches.set(
+              part,
+              `${message.from} had ${past[own]} transaction ${body.transaction} by a heuristic decision, although the coordinator had ${past[report.decided]} it`,
+            )
+          return undefined
+        },
         noted(node, kind, data: { transaction: string; vote?: string }) {
           for (const transaction of votes.release(node)) count(node.id, transaction)
           if (kind === 'voted' && data.vote === 'yes') votes.hold(node, data.transaction)
+          if (kind === 'learned' && usesXa(node)) decided.add(`${data.transaction} ${node.id}`)
           if (isShown(node)) {
             const part = `${data.transaction} ${node.id}`
             if (kind === 'shown') shown.set(node.id, (data as unknown as CommitView).decisions)

@@ -11,6 +11,7 @@ import type { Parameters } from '../scenario/index.js'
 import { findThrowLocation } from '../../engine/input/index.js'
 import { getErrorPosition } from '../../engine/input/stack-frame.js'
 import type { Traffic } from './traffic.js'
+import { UNKNOWN_COMMAND } from '../../engine/input/unknown-command.js'
 
 /** The verdict of a run. An undecided run never counts as passed. @public */
 export type RunVerdict = 'pass' | 'fail' | 'undecided'
@@ -171,6 +172,8 @@ export interface RunSummary {
   readonly tried?: ExtraFaultCounts
   /** @internal */
   readonly requestKinds?: RequestKindCounts
+  /** The reason with which a ready state machine has rejected an unknown command of the workload. @internal */
+  readonly unknownCommand?: string
   /** The outcomes of the clients' operations. `open` operations had not ended when the run ended. */
   readonly operations: {
     readonly ok: number
@@ -240,8 +243,18 @@ export function summarize(result: RunResult): RunSummary {
     ...(result.tried && { tried: result.tried }),
     ...(situations && { situations }),
     ...(requestKinds && { requestKinds }),
+    ...findUnknownCommand(result),
     operations,
   }
+}
+
+function findUnknownCommand({ history, plan }: RunResult): Pick<RunSummary, 'unknownCommand'> {
+  const rejected = history.find(
+    ({ outcome, output }) =>
+      outcome === 'fail' && typeof output === 'string' && output.startsWith(UNKNOWN_COMMAND),
+  )
+  // A scripted test has no planned operations, and may test the rejection itself.
+  return rejected && plan.operations.length > 0 ? { unknownCommand: rejected.output as string } : {}
 }
 
 /** Errors that service methods threw at one line, and that their callers received as failures. @public */

@@ -68,6 +68,8 @@ export interface CampaignResult {
   idleChecks?: readonly string[]
   /** @internal */
   requestKinds?: RequestKindCounts
+  /** The first `unknownCommand` of a run. @internal */
+  unknownCommand?: string
   /** How many extra faults were injected into a scripted test (`story`) without making it fail, summed over its seeds. @internal */
   tried?: ExtraFaultCounts
   /** Groups of database servers. Requests must reach at least one server in each group. @internal */
@@ -182,6 +184,7 @@ export function addRun(result: CampaignResult, summary: RunSummary): void {
   if (summary.doubts) result.doubts = [...new Set([...(result.doubts ?? []), ...summary.doubts])]
   if (summary.tried) result.tried = addExtraFaultCounts(result.tried, summary.tried)
   if (summary.requestKinds) result.requestKinds = addRequestKinds(result.requestKinds, summary.requestKinds)
+  if (summary.unknownCommand) result.unknownCommand ??= summary.unknownCommand
   if (summary.silenced) result.silenced++
   if (summary.software) result.software = { ...result.software, ...summary.software }
   for (const [timer, fired] of Object.entries(summary.longTimers ?? {}))

@@ -100,6 +100,7 @@ export function findCoverageGaps(result: CampaignResult): Reason[] {
     ...[...(result.idleRules ?? []), ...describeExcessDiscards(result)].map((text) =>
       createUndecidedReason('idle-story', text),
     ),
+    ...describeUnknownWorkload(result).map((text) => createUndecidedReason('idle-check', text)),
     ...findUnreachedDatabases(result).map((node) =>
       createUndecidedReason(
         'unreached-database',
@@ -109,6 +110,11 @@ export function findCoverageGaps(result: CampaignResult): Reason[] {
     ),
   ]
 }
+
+const describeUnknownWorkload = ({ operations, unknownCommand }: CampaignResult): string[] =>
+  operations.ok === 0 && unknownCommand !== undefined
+    ? [`no operation succeeded, and the state machine ${unknownCommand}. Change the workload`]
+    : []
 
 /** At least one in this many seeds must not be discarded by `sim.assume`. */
 const MAX_SEEDS_PER_KEPT_RUN = 10

@@ -12,6 +12,7 @@ import { summaryOf } from './findings.js'
 import { Sender } from './trials/sender.js'
 import { Service } from './trials/service.js'
 import { hosting } from '../../hosting/plug-in.js'
+import { replaceServerFactory } from '../../runs/scenario/factory-traits.js'
 
 export const CHECK = 'same-as-serial'
 const DIFFERS = 'seedbed/differs'
@@ -71,7 +72,7 @@ function partsOf({ servers, startDate, beforeRequest = [] }: ScenarioOptions, li
     }),
   }
   return {
-    servers: { ...servers, process: Object.assign(process, { processes }) },
+    servers: replaceServerFactory(servers, Object.assign(process, { processes })),
     clients: { count: 1, process: driver, workload: { draw: () => [], probe: () => null } },
     network: { latency: constant(0.1) },
     duration: DURATION,

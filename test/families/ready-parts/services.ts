@@ -45,11 +45,16 @@ const key = { kid: 'shop', alg: 'HS256', k: 'c2VjcmV0' }
 
 export const factories = {
   circuitBreaker: { ...inProcess(circuitBreaker), required: {}, optional: 'window' },
-  retry: { ...inProcess(retry), required: { attempts: 2, backoff: fixed(5) }, optional: 'retries' },
+  retry: {
+    ...inProcess(retry),
+    required: { backoff: fixed(5) },
+    recommended: { attempts: 2 },
+    optional: 'retries',
+  },
   timeout: { ...inProcess(timeout), required: { ms: 50 }, optional: 'strategy' },
   bulkhead: { ...inProcess(bulkhead), required: {}, optional: 'queue' },
-  hedging: { ...inProcess(hedging), required: { copies: 2, after: 10 } },
-  rateLimiter: { ...inProcess(rateLimiter), required: { rate: 10, burst: 2 } },
+  hedging: { ...inProcess(hedging), required: { after: 10 }, recommended: { copies: 2 } },
+  rateLimiter: { ...inProcess(rateLimiter), required: {}, recommended: { rate: 10, burst: 2 } },
   fallback: {
     ...inProcess((_env, options: never) => fallback(options)),
     required: { instead: () => success(1) },
@@ -73,12 +78,14 @@ export const factories = {
   storm: { make: (options: never) => storm(options).process, required: { load: 10 }, optional: 'budget' },
   apiGateway: {
     make: apiGateway,
-    required: { keys: [key], issuer: 'issuer', audience: 'shop', routes: [] },
+    required: { routes: [] },
+    recommended: { keys: [key], issuer: 'issuer', audience: 'shop' },
     optional: 'timeout',
   },
   apiClient: {
     make: apiClient,
-    required: { gateways: ['n1'], audience: 'shop', publicKey: key },
+    required: { gateways: ['n1'] },
+    recommended: { audience: 'shop', publicKey: key },
     optional: 'timeout',
   },
   rateCounters: { make: rateCounters, required: { kind: 'sliding-log', limit: 10, window: 1000 } },

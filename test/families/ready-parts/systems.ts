@@ -90,7 +90,7 @@ export const factories = {
   orchestratedSaga: { make: orchestratedSaga, required: { resource: () => units(10) }, optional: 'retry' },
   choreographedSaga: { make: choreographedSaga, required: { resource: () => units(10) }, optional: 'retry' },
   shardClient: { make: shardClient, required: {}, optional: 'timeout' },
-  shards: { make: shards, required: { stateMachine: kv }, optional: 'pace' },
+  shards: { make: shards, required: { stateMachine: kv }, optional: 'pace', servers: 9 },
   transferClient: { make: transferClient, required: {}, optional: 'holdsLast' },
   checkpointCoordinator: {
     make: checkpointCoordinator,
@@ -112,7 +112,7 @@ export const factories = {
   meterDevice: { make: meterDevice, required: {} },
   ingestServer: { make: ingestServer, required: {} },
   paymentServer: { make: paymentServer, required: {} },
-  stockServer: { make: stockServer, required: { pieces: 10, hold: 100 } },
+  stockServer: { make: stockServer, required: { pieces: 10 }, recommended: { hold: 100 } },
   frontServer: { make: frontServer, required: {} },
   masterServer: { make: masterServer, required: {} },
   storageServer: { make: storageServer, required: {} },

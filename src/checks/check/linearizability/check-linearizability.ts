@@ -12,6 +12,7 @@ import { assertHistory } from '../assert-history.js'
 import { assertOptions, BOOLEAN_OPTION, STEP_BUDGET_OPTION } from '../assert-options.js'
 import { type Check, type CheckResult, PASS, type RunEnd } from '../check.js'
 import { DefinitionSite } from '../definition-site.js'
+import { resolveRegisterAliases } from './register-aliases.js'
 
 /** Options of {@link checkLinearizability}. @public */
 export interface LinearizabilityOptions {
@@ -178,7 +179,8 @@ const VACUOUS_MODEL_WARNING = appendWarningCode(
 /**
  * Checks that the clients' history is linearizable: every operation takes effect at one moment between its invocation and its completion
  * (Herlihy & Wing, 1990). It is checked at the end of the run, and undecided if the search runs out of steps. An operation that the model
- * does not know fails the run. A scenario without clients is rejected.
+ * does not know fails the run. A scenario without clients is rejected. With `register()`, `put` and `get` of a single key count as `write`
+ * and `read`.
  *
  * @throws InputError for an invalid model or an unknown option
  *
@@ -194,7 +196,12 @@ export function linearizable<S, I, O>(model: Model<S, I, O>, options: Linearizab
   assertModel('linearizable', model)
   const judge = (history: RunEnd['history']): LinearizabilityResult | CheckResult => {
     try {
-      return checkHistory(fillEmptyOutputs(history, model), model, options, false)
+      return checkHistory(
+        fillEmptyOutputs(resolveRegisterAliases(history, model), model),
+        model,
+        options,
+        false,
+      )
     } catch (error) {
       if (isModelError(error)) throw new UnusableCheck(`has an invalid model: ${error.message}`)
       if (!isUnknownOperation(error)) throw error

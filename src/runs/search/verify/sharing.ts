@@ -5,6 +5,7 @@ import { run } from '../../run/run.js'
 import { configure, serverIds, type Parameters, type Scenario } from '../../scenario/index.js'
 import { findDivergence } from './divergence.js'
 import { OuterStateSnapshot, type Outliving } from './outer-state.js'
+import { replaceServerFactory } from '../../scenario/factory-traits.js'
 
 export const SHARED_STATE_CHECK = 'shared-state'
 
@@ -138,7 +139,7 @@ class ReloadingRunner {
       const ids = serverIds(parts)
       const process = (env: Env) =>
         createProcess(factories.get(groups[ids.indexOf(env.id)]) ?? parts.servers.process, env)
-      const servers = { ...parts.servers, process }
+      const servers = replaceServerFactory(parts.servers, process)
       return { ...parts, servers, checks: [], sometimes: [], limits: { events: MAX_EVENTS } }
     }
     const result = await run(

@@ -17,6 +17,7 @@ import { outlives } from './confirm.js'
 import { OuterStateSnapshot, type Outliving } from './outer-state.js'
 import { SharedStateDetector } from './shared-objects.js'
 import { getHosting } from '../../run/hosting.js'
+import { replaceServerFactory } from '../../scenario/factory-traits.js'
 
 /** A random number that a process has drawn. */
 interface RandomDraw {
@@ -42,7 +43,7 @@ class RandomDrawLog {
     const { servers, clients } = parts
     return {
       ...parts,
-      servers: { ...servers, process: this.factory(servers.process) },
+      servers: replaceServerFactory(servers, this.factory(servers.process)),
       ...(clients && { clients: { ...clients, process: this.factory(clients.process) } }),
     }
   }
