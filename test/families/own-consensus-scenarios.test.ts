@@ -23,7 +23,7 @@ import { multiPaxos, multiPaxosInvariants } from 'seedbed/protocols/multi-paxos'
 import { Paxos, paxos, paxosRegisters, registersClient, registersWorkload } from 'seedbed/protocols/paxos'
 import { kv, raft, raftClient, raftInvariants } from 'seedbed/protocols/raft'
 import { registerClient, type RegisterRequest } from 'seedbed/protocols/register'
-import { twoPhaseCommit, TwoPhaseParticipant } from 'seedbed/protocols/two-phase-commit'
+import { twoPhaseCommit, TwoPhaseParticipant, XaParticipant } from 'seedbed/protocols/two-phase-commit'
 import { verifyRun } from 'seedbed/search'
 import { describe, expect, it, vi } from 'vitest'
 
@@ -235,6 +235,19 @@ describe('two-phase commit', () => {
       if (agreements.length > 0) seen.add(verdict)
     }
     expect(seen).toEqual(new Set(['pass', 'fail']))
+  })
+
+  it('fails if a participant with XA forgets a branch before it learns the outcome', async () => {
+    class Forgets extends XaParticipant {
+      protected override castVote(...vote: Parameters<XaParticipant['castVote']>): void {
+        super.castVote(...vote)
+        this.branches.delete(vote[0].transaction)
+      }
+      override timeout(): void {}
+    }
+    const server = twoPhaseCommit({ resource, heuristicAfter: 1 }, { participant: Forgets })
+    const { violations } = await runOnce(server, transactionClient(), [transfer()], commitInvariants)
+    expect(violations[0].message).toContain('which had voted yes, knew nothing')
   })
 
   it('fails if records lose their opening balance', async () => {

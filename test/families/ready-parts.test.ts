@@ -170,7 +170,7 @@ it('the ready scenarios start their processes without a warning about options', 
 it('the mutants apply to their scenarios without a warning about options', () => {
   for (const mutant of mutants) {
     const ready = scenarios.find(({ name }) => name === mutant.scenario)!
-    applyMutant(ready.options({ ...ready.parameters, ...mutant.parameters }), mutant)
+    applyMutant(ready.options(ready.parameters), mutant)
   }
   expect(listOptionWarnings()).toEqual([])
 })

@@ -213,9 +213,12 @@ describe('the options of a breaker', () => {
     expect(read(presets.opossum)).toBe(presets.opossum)
   })
 
-  it.each([{ window: 10 }, { window: { kind: 'count' } }, { openFor: '5s' }])('must not be %j', (options) => {
-    expect(() => read(options)).toThrow(InputError)
-  })
+  it.each([{ window: 10 }, { window: { kind: 'count', size: 'ten' } }, { openFor: '5s' }])(
+    'must not be %j',
+    (options) => {
+      expect(() => read(options)).toThrow(InputError)
+    },
+  )
 
   it.each([
     [{ failureRate: 50 }, 'use 0.5'],
