@@ -5,7 +5,7 @@ import { InputError, toSchemaError } from '../../../engine/input/index.js'
 import { runWithGlobalsPatched } from '../../../engine/kernel/guard/guard.js'
 import { waitForMacrotask } from '../../../engine/kernel/macrotask.js'
 import type { Plan, RunResult } from '../../run/index.js'
-import { planSchema } from '../../run/plan.js'
+import { planSchema, withIgnoredChecks } from '../../run/plan.js'
 import { StrategyRunner } from '../../run/run.js'
 import { type Exemption, withExemption } from '../../run/run-record.js'
 import { preventsCampaignPass } from '../../run/run-result.js'
@@ -179,7 +179,10 @@ class RegressionSearch {
   async run(): Promise<Nearby> {
     const { fix } = this
     const first = [await this.attempt(withCurrentStorage(storedPlan(this.failure)))]
-    if (fix?.plan !== undefined) first.push(...(await this.attemptIfItFits(fix.plan)))
+    // The known failures may have changed since the fix was recorded.
+    const { ignoredChecks = [] } = this.failure.plan
+    if (fix?.plan !== undefined)
+      first.push(...(await this.attemptIfItFits(withIgnoredChecks(fix.plan, ignoredChecks))))
     const isUnchanged = fix !== undefined && (await this.isUnchanged(fix, first))
     if (!isUnchanged) await runWithGlobalsPatched(() => this.search(first))
     const tally = [...this.around.values()].reduce<ExtraFaultCounts | undefined>(
