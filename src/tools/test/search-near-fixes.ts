@@ -30,7 +30,8 @@ export async function searchNearFixes(
     const progress = new TestProgress(line.test)
     const onRun = (_: number, part: number): void =>
       progress.update(() => `searching near ${describeStoredFailure(failure)}: ${Math.round(100 * part)} %`)
-    const options = { isDeep, fix: outdated ? undefined : line.fixed, signal: job.signal, onRun }
+    const fix = outdated ? undefined : line.fixed
+    const options = { isDeep, fix, parameters: job.code.parameters, signal: job.signal, onRun }
     const nearby = await checkFix(outdated?.renewed ?? failure, reviewer, options)
     const { failed, runs, warnings } = nearby
     for (const warning of warnings) console.warn(`seedbed: "${line.test}": ${warning}`)

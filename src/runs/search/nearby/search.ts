@@ -12,7 +12,7 @@ import { preventsCampaignPass } from '../../run/run-result.js'
 import { simulate } from '../../run/simulate.js'
 import { portfolio, strategies } from '../../run/strategies/index.js'
 import { IMPLICIT_CHECKS } from '../../run/violations.js'
-import type { Mutant, Scenario, ScenarioOptions } from '../../scenario/index.js'
+import type { Mutant, Parameters, Scenario, ScenarioOptions } from '../../scenario/index.js'
 import { type Failure, storedPlan } from '../failure.js'
 import { createViolationMatcher } from '../shrink/same-violation.js'
 import { digestOf } from '../../../engine/trace/index.js'
@@ -79,6 +79,8 @@ export interface NearbyOptions {
   /** Whether to spend as much CPU budget as a default campaign. */
   readonly isDeep?: boolean
   readonly fix?: TestedFix | undefined
+  /** The parameters of fresh seeds. Other checks may not hold with those that shrinking has reduced. Default: those of the failure. */
+  readonly parameters?: Parameters
   /** Restricts the search to one method, for the benchmark that compares the methods. */
   readonly only?: 'further faults' | 'similar plans' | 'fresh seeds'
   /** Returns whether a failed run ends the search. Default: every failed run does. */
@@ -132,8 +134,8 @@ export function searchNearby(
 ): Promise<Nearby> {
   return new RegressionSearch(
     failure,
-    (exemption) =>
-      instantiateScenario(withExemption(scenario, exemption), { parameters: failure.parameters, mutant }),
+    (exemption, parameters = failure.parameters) =>
+      instantiateScenario(withExemption(scenario, exemption), { parameters, mutant }),
     options,
   ).run()
 }
@@ -166,7 +168,7 @@ class RegressionSearch {
 
   constructor(
     private readonly failure: Failure,
-    private readonly subject: (exemption?: Exemption) => ScenarioInstance,
+    private readonly subject: (exemption?: Exemption, parameters?: Parameters) => ScenarioInstance,
     private readonly options: NearbyOptions,
   ) {
     this.parts = subject().parts
@@ -313,7 +315,7 @@ class RegressionSearch {
   private async *fresh(): SearchStage {
     const known = strategies.find((one) => one.name === this.failure.strategy && one.member === undefined)
     const runners = [known ? { ...known, needsUsage: !this.isCostly } : portfolio, portfolio].map(
-      (one) => new StrategyRunner(this.subject, one, true),
+      (one) => new StrategyRunner(() => this.subject(undefined, this.options.parameters), one, true),
     )
     // Run no seeds for a scripted test with `furtherFaults`, because each of its seeds takes hundreds of runs.
     while (!this.parts.story?.furtherFaults) {
