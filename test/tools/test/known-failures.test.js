@@ -236,6 +236,14 @@ test('a stored plan no longer ignores a check whose line is removed', async () =
   await expect(check(withRivals(), options)).rejects.toThrow(/violates one-leader.*it was found before/s)
 })
 
+test('the stored plan of a renamed test counts with every check', async () => {
+  const options = { ...separate(), store: true }
+  const named = (name) => ({ ...options, name, position: { id: name, tests: [name] } })
+  await expect(check(withRivals(), named('old'))).rejects.toThrow('violates one-leader')
+  const changed = variant(withRivals(), { name: 'lock', checks: [ensure('other', () => false)] })
+  await expect(check(changed, named('new'))).rejects.toThrow(/violates other.*found before by "old"/s)
+})
+
 test('an interrupted test accepts nothing', async () => {
   const options = { ...separate(), accepted: join(folder, 'interrupted.txt') }
   const signal = { aborted: false }
