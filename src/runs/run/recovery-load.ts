@@ -22,9 +22,13 @@ export interface RecoveryLoadOptions {
   readonly tapersOff?: boolean
 }
 
+/** The first sentence of the hint. Stored failures of earlier versions have other advice after it. */
+const ADDED_REQUESTS_FACT = '\nThis occurs only with the requests that seedbed adds after the faults.'
+
 /** The hint that is appended to a violation which occurs only with the extra client traffic after the faults. */
-export const ADDED_REQUESTS_HINT =
-  '\nThis occurs only with the requests that seedbed adds after the faults. To switch them off, add recovers({ within, load: false }) to the checks'
+export const ADDED_REQUESTS_HINT = `${ADDED_REQUESTS_FACT} They come from your workload, so look for a bug first. Only if the test relies on a limited number of requests, add recovers({ within, load: false }) to the checks`
+
+export const removeAddedRequestsHint = (message: string): string => message.split(ADDED_REQUESTS_FACT, 1)[0]
 
 /** The request statistics of a run whose success rate did not return to normal after the faults. */
 export interface FailedRecovery {
