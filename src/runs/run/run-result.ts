@@ -174,6 +174,8 @@ export interface RunSummary {
   readonly requestKinds?: RequestKindCounts
   /** The reason with which a ready state machine has rejected an unknown command of the workload. @internal */
   readonly unknownCommand?: string
+  /** The number of operations that a story has sent itself, and that did not succeed. @internal */
+  readonly scriptedFailures?: number
   /** The outcomes of the clients' operations. `open` operations had not ended when the run ended. */
   readonly operations: {
     readonly ok: number
@@ -212,11 +214,15 @@ export function summarize(result: RunResult): RunSummary {
     longTimers,
     traffic,
     situations,
-    plan: { software },
+    plan: { software, storyEnd = -1 },
   } = result
   const operations = { ok: 0, fail: 0, info: 0, open: 0 }
   for (const { outcome } of history) operations[outcome ?? 'open']++
-  const requestKinds = countRequestKinds(history)
+  // A story may assert that a request blocks or is rejected.
+  const counted =
+    storyEnd < 0 ? history : history.filter(({ outcome, invoked }) => outcome === 'ok' || invoked > storyEnd)
+  const scriptedFailures = history.length - counted.length
+  const requestKinds = countRequestKinds(counted)
   return {
     seed,
     ...(strategy !== undefined && { strategy }),
@@ -244,6 +250,7 @@ export function summarize(result: RunResult): RunSummary {
     ...(situations && { situations }),
     ...(requestKinds && { requestKinds }),
     ...findUnknownCommand(result),
+    ...(scriptedFailures > 0 && { scriptedFailures }),
     operations,
   }
 }

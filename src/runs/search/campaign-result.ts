@@ -70,6 +70,8 @@ export interface CampaignResult {
   requestKinds?: RequestKindCounts
   /** The first `unknownCommand` of a run. @internal */
   unknownCommand?: string
+  /** @internal */
+  scriptedFailures?: number
   /** How many extra faults were injected into a scripted test (`story`) without making it fail, summed over its seeds. @internal */
   tried?: ExtraFaultCounts
   /** Groups of database servers. Requests must reach at least one server in each group. @internal */
@@ -185,6 +187,8 @@ export function addRun(result: CampaignResult, summary: RunSummary): void {
   if (summary.tried) result.tried = addExtraFaultCounts(result.tried, summary.tried)
   if (summary.requestKinds) result.requestKinds = addRequestKinds(result.requestKinds, summary.requestKinds)
   if (summary.unknownCommand) result.unknownCommand ??= summary.unknownCommand
+  if (summary.scriptedFailures)
+    result.scriptedFailures = (result.scriptedFailures ?? 0) + summary.scriptedFailures
   if (summary.silenced) result.silenced++
   if (summary.software) result.software = { ...result.software, ...summary.software }
   for (const [timer, fired] of Object.entries(summary.longTimers ?? {}))

@@ -27,12 +27,13 @@ export function getSuccessPercent(result: CampaignResult): number | undefined {
 function getSuccessWarnings(result: CampaignResult): string[] {
   const { ok } = result.operations
   if (result.failures.length > 0 || result.runs < PORTFOLIO_CYCLE_SEEDS || ok === 0) return []
+  const counted = countOperations(result) - (result.scriptedFailures ?? 0)
   const few = appendWarningCode(
     'few-successes',
     `only ${getSuccessPercent(result)} % of ${formatCount(countOperations(result), 'operation')} succeeded, so the checks had little to evaluate. \`seedbed run --stats\` lists the errors; clients may need retries or a longer timeout`,
   )
   return [
-    ...(ok < MIN_SUCCESS_RATIO * countOperations(result) ? [few] : []),
+    ...(ok < MIN_SUCCESS_RATIO * counted ? [few] : []),
     ...Object.entries(result.requestKinds ?? {}).flatMap(([kind, [succeeded, sent]]) =>
       succeeded === 0 && sent >= PORTFOLIO_CYCLE_SEEDS
         ? appendWarningCode(
