@@ -56,23 +56,28 @@ type ProxiedMethod = (...given: unknown[]) => unknown
 
 export class ReadInterceptor {
   steps = 0
-  private readonly proxies = new WeakMap<object, object>()
+  /** The proxy of each object, by node if `separatesNodes` is set. */
+  private readonly proxies = new Map<string | undefined, WeakMap<object, object>>()
   private readonly targets = new WeakMap<object, object>()
 
   /**
    * @param nodes - the path that all nodes share, however the user function reaches them
    * @param mostSteps - the maximum number of reads; the next one throws. Altered data may cause an infinite loop
+   * @param separatesNodes - whether an object that several nodes share, such as a message body, can be altered for one of them
    */
   constructor(
     readonly viewer: ReadObserver,
     private readonly nodes: PropertyPath,
     private readonly mostSteps: number,
+    private readonly separatesNodes = false,
   ) {}
 
   /** Wraps an object in a proxy. Returns other values unchanged. */
   show<T>(value: T, path: PropertyPath, node?: string): T {
     if (typeof value !== 'object' || value === null || this.targets.has(value)) return value
-    let proxy = this.proxies.get(value)
+    const owner = this.separatesNodes ? node : undefined
+    const proxies = this.proxies.get(owner) ?? this.proxies.set(owner, new WeakMap()).get(owner)!
+    let proxy = proxies.get(value)
     if (proxy !== undefined) return proxy as T
     const target = this.unwrap(value instanceof ObjectCopy ? value.of : value) as object
     if (ArrayBuffer.isView(target) || isNativePromise(target)) {
@@ -84,7 +89,7 @@ export class ReadInterceptor {
       : new ProxyTraps(this, target, path, node)
     // A proxy may not alter the fields of a frozen target, so the target is an empty placeholder.
     proxy = new Proxy(Array.isArray(target) ? [] : {}, traps)
-    this.proxies.set(value, proxy)
+    proxies.set(value, proxy)
     this.targets.set(proxy, target)
     return proxy as T
   }

@@ -63,6 +63,8 @@ export function reachesAll<S = any, R = any>(
   return {
     name: CHECK_NAME,
     origin: new DefinitionSite(has),
+    // A pass already shows that `has` has returned both false and true. A copy that starts during a run would miss the writes.
+    alteredData: false,
     readsNodes: true,
     needsClients: true,
     fairPhase: within,

@@ -31,7 +31,9 @@ class ScopedAlteration {
     const { offered, which } = this
     if (read.path !== this.alteration.path || event < this.from) return false
     if (which === undefined) return true
-    const known = offered.findIndex(({ holder, key }) => holder === read.holder && key === read.key)
+    const known = offered.findIndex(
+      ({ holder, key, node }) => holder === read.holder && key === read.key && node === read.node,
+    )
     return known === -1 ? offered.length <= which && offered.push(read) > which : known === which
   }
 }

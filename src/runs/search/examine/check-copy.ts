@@ -62,8 +62,9 @@ export class CheckCopy {
     private readonly roots: FieldPathRoots,
     viewer: ReadObserver,
     mostSteps: number,
+    isAltered = false,
   ) {
-    const lens = (this.lens = new ReadInterceptor(viewer, roots.node, mostSteps))
+    const lens = (this.lens = new ReadInterceptor(viewer, roots.node, mostSteps, isAltered))
     const clock = roots.run.field('now()')
     // Built-in checks with a deadline get the true time. With a falsified clock, `eventually` could fail even if its predicate were always
     // true.

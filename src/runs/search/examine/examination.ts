@@ -230,7 +230,7 @@ export class CheckExamination {
       attempts.onlyFlags = this.hasFailed
       const attempt = attempts.next(this.credit > 0)
       if (attempt === undefined) return
-      const one = { attempt, copy: new CheckCopy(check, run, this.roots, attempt, MAX_STEPS.ofCopy) }
+      const one = { attempt, copy: new CheckCopy(check, run, this.roots, attempt, MAX_STEPS.ofCopy, true) }
       this.credit -= RESERVED_STEPS_PER_COPY
       this.steps.altered += 10
       if (this.goesOn(one, give, true)) this.watching.push(one)

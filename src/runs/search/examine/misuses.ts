@@ -143,7 +143,7 @@ export class DataMisuseDetector {
         appendWarningCode('check-unknown-field', `. Did you mean "${near}"?`),
       ]
     }
-    if (this.system.fields.has(path.text) || this.system.maySet(path)) return undefined
+    if (this.system.hasField(path) || this.system.maySet(path)) return undefined
     const known = [...this.system.fieldsOfServers].slice(0, 12).join(', ')
     return [
       `reads "${path.text}"`,

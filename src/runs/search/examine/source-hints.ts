@@ -44,13 +44,15 @@ const listConstants = (state: OuterStateSnapshot | undefined): unknown[] =>
 /** Collects the field names and source code of the system under test, to tell whether a field or string that a check uses really exists. */
 export class SystemCode {
   /** The fields that any process has had, such as `leads` or `exports.stock`. */
-  readonly fields = new Set<string>()
+  private readonly fields = new Set<string>()
   readonly fieldsOfServers = new Set<string>()
   /** Whether a server has handled any event besides its start. */
   hasActed = false
   /** Like `hasActed`, but only for the current run. */
   isUnderWay = false
   private hasPrograms = false
+  /** Whether `view` and `exports` are one object at some member, because its role has no view. */
+  private hasDefaultView = false
   private readonly sources = new Set<string>()
   private readonly seen = new WeakSet<object>()
   private reachable: OuterStateSnapshot | undefined | null = null
@@ -72,6 +74,13 @@ export class SystemCode {
     for (const key of ['exports', 'view']) if (key in process) this.fields.add(key)
     this.lookAt(process.exports, 'exports.', role)
     this.lookAt(process.view, 'view.', role)
+    this.hasDefaultView ||= process.view !== undefined && process.view === process.exports
+  }
+
+  /** Returns whether any process has had this field. A default view is first read as `exports`, and keeps that path. */
+  hasField({ text, key, parent }: PropertyPath): boolean {
+    const mayBeView = this.hasDefaultView && parent?.text === 'exports' && parent.parent!.fields.has('view')
+    return this.fields.has(text) || (mayBeView && this.fields.has(`view.${key}`))
   }
 
   /**

@@ -1,0 +1,75 @@
+import { expect, it } from 'vitest'
+import { callers, type Check, ensure, type Env, scenario, story } from 'seedbed'
+import { judgeCampaign } from 'seedbed/campaign'
+import { reachesAll } from 'seedbed/check'
+import { ADDED_REQUESTS_HINT } from '../../../src/runs/run/recovery-load.js'
+import { createViolationMatcher } from '../../../src/runs/search/shrink/same-violation.js'
+
+/** Sends each request to its peers, which then share its object. It rejects `lock`. */
+class Replica {
+  readonly seen = new Set<string>()
+  first: { id: string } | undefined
+  constructor(private readonly env: Env) {}
+  async serve(request: { f: string; id: string }) {
+    if (request.f === 'lock') throw new Error('locked')
+    this.receive({ request, first: this.first ?? request })
+    for (const peer of this.env.peers) this.env.send(peer, { request, first: this.first })
+    await this.env.sleep(30)
+    return 'ok'
+  }
+  receive({ request, first }: any) {
+    this.seen.add(request.id)
+    this.first = first
+  }
+}
+
+const replicas = (checks: Check[], kindOf = (_: number): string => 'add', requests = 1) =>
+  scenario({
+    name: 'replicas',
+    servers: { count: 5, quorum: 5, process: Replica },
+    clients: callers('n1', { count: 1, requests, request: ({ n }) => ({ f: kindOf(n), id: `w${n}` }) }),
+    duration: 500,
+    checks,
+  })
+
+async function judge(tested: Parameters<typeof judgeCampaign>[0], seeds = 2) {
+  const { verdict, warnings } = await judgeCampaign(tested, { seeds, shrink: 0 })
+  return [verdict, ...warnings.map((text) => /\[([\w-]+)\]$/.exec(text)![1])]
+}
+
+it('an agreement check can fail although all nodes share the agreed object', async () => {
+  const listIds = (all: object) => Object.values(all).flatMap(({ first }) => first?.id ?? [])
+  expect(await judge(replicas([ensure('c', (all) => new Set(listIds(all)).size <= 1)]))).toEqual(['pass'])
+  const withItself = ensure('c', ({ n2 }) => n2.first?.id === listIds([n2])[0])
+  expect(await judge(replicas([withItself]))).toEqual(['pass', 'check-cannot-fail'])
+})
+
+it('reachesAll passes without a warning, but not with a function that is always true', async () => {
+  expect(await judge(replicas([reachesAll(({ seen }, { id }) => seen.has(id))]))).toEqual(['pass'])
+  expect((await judge(replicas([reachesAll(() => true)])))[0]).toBe('undecided')
+})
+
+it('rejected requests get warnings in a workload, but not in the script of a story', async () => {
+  const rejecting = story(replicas([]), async (sim) => {
+    await sim.ask('c1', { f: 'add', id: 'a' })
+    for (let i = 0; i < 9; i++) {
+      const lock = sim.request('c1', { f: 'lock', id: 'a' })
+      await sim.until(() => lock.outcome)
+      expect(lock.outcome).not.toBe('ok')
+    }
+  })
+  expect(await judge(rejecting, 20)).toEqual(['pass'])
+  const drawn = replicas([], (n) => (n === 1 || n > 30 ? 'add' : 'lock'), 30)
+  expect(await judge(drawn, 20)).toEqual(['pass', 'few-successes', 'operation-never-succeeds'])
+})
+
+it('the advice about added requests does not decide whether two errors are the same', () => {
+  const errorOf = (message: string) => ({ check: 'no-uncaught-errors', message })
+  const matches = createViolationMatcher(
+    errorOf(
+      'pool empty\nThis occurs only with the requests that seedbed adds after the faults. To switch them off, add recovers({ within, load: false }) to the checks',
+    ),
+  )
+  expect(matches(errorOf(`pool empty again${ADDED_REQUESTS_HINT}`))).toBe(true)
+  expect(matches(errorOf(`disk full${ADDED_REQUESTS_HINT}`))).toBe(false)
+})
