@@ -2,7 +2,7 @@ import { CRASH_SIGNAL } from './host-env.js'
 import { DiskError } from './disk.js'
 import type { CallOptions, NodeId } from './env.js'
 import type { WorldGuard } from './guard/index.js'
-import { isBug, getErrorMessage } from './error-message.js'
+import { isRequestBug, getErrorMessage } from './error-message.js'
 import { extractErrorCode, type ErrorReplyFields, refusalIn, createRemoteError } from './refusal.js'
 import { formatCallId, REQUEST_ID } from './request-id.js'
 import type { SimNode, WorldListener } from './sim-node.js'
@@ -117,7 +117,7 @@ export class CallHandler {
     }
     const failed = (error: unknown): void => {
       if (waits) settled()
-      if (error === CRASH_SIGNAL || error instanceof DiskError || isBug(error)) return ended(error)
+      if (error === CRASH_SIGNAL || error instanceof DiskError || isRequestBug(error)) return ended(error)
       const refusal = refusalIn(error)
       if (refusal === undefined) this.listener.refused?.(node, error)
       try {

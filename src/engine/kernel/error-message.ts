@@ -35,3 +35,13 @@ export function isBug(error: unknown): boolean {
     .split('\n', 1)
   return /\((<anonymous>|node:.*)\)$/.test(innermost)
 }
+
+const requestBugs = new WeakSet<object>()
+
+/** Like `isBug`, for an error of a request handler. It remembers the error for `wasThrownByRequest`. */
+export function isRequestBug(error: unknown): boolean {
+  if (isBug(error)) requestBugs.add(error as object)
+  return wasThrownByRequest(error)
+}
+
+export const wasThrownByRequest = (error: unknown): boolean => requestBugs.has(error as object)

@@ -1,7 +1,7 @@
 import { formatValue, findThrowLocation, appendLocation } from '../../engine/input/index.js'
 import { isNativePromise } from '../../engine/input/any-realm.js'
 import { DiskError, type HostEnv, type NodeId, type Process } from '../../engine/kernel/index.js'
-import { isBug, getErrorMessage } from '../../engine/kernel/error-message.js'
+import { isRequestBug, getErrorMessage } from '../../engine/kernel/error-message.js'
 import {
   isLeader,
   type ClusterRole,
@@ -175,7 +175,7 @@ export class Member extends Program implements MemberContext {
         isAccepted = (await this.#onMembershipChange?.({ ...change })) !== false
       } catch (thrown) {
         error = getErrorMessage(thrown)
-        if (isBug(thrown)) this.uncaught(thrown, 'uncaughtException')
+        if (isRequestBug(thrown)) this.uncaught(thrown, 'uncaughtException')
       }
       if (!this.effects.over) done(isAccepted, error)
     }
@@ -317,7 +317,7 @@ export class Member extends Program implements MemberContext {
     try {
       result = await (exports[method] as (input: unknown) => unknown)(structuredClone(input))
     } catch (thrown) {
-      if (isBug(thrown)) this.uncaught(thrown, 'uncaughtException')
+      if (isRequestBug(thrown)) this.uncaught(thrown, 'uncaughtException')
       return refusalIn(thrown) === undefined
         ? toErrorOutcome(thrown)
         : { refused: `refused: ${getErrorMessage(thrown)}` }

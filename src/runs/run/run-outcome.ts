@@ -16,6 +16,8 @@ export interface RunOutcome
   readonly hasRealServers?: boolean
   /** Whether clients have sent a steady load after the faults. */
   readonly hasAddedRequests?: boolean | undefined
+  /** Whether a request handler has thrown an uncaught error. */
+  readonly hasRequestThrown?: boolean
   readonly unrecovered?: FailedRecovery | undefined
   /** The first liveness check that missed its deadline, with its `load` option. */
   readonly overdue?: { readonly check: string; readonly load: boolean | undefined } | undefined
@@ -46,7 +48,7 @@ export function toRunResult(
   outcome: RunOutcome,
 ): RunResult {
   const { scenario, parameters, mutant } = subject
-  const { software, nodeDefaults, added = [], sent, storyEnd, ...more } = outcome
+  const { software, nodeDefaults, added = [], sent, storyEnd, hasRequestThrown: _thrown, ...more } = outcome
   const { hasRealServers: _, hasAddedRequests: _added, unrecovered: _load, overdue: _check, ...rest } = more
   const whole = completePlan(plan, added, {
     ...(software && { software }),

@@ -202,6 +202,10 @@ async function judgeRecovery(
 const hasCrashed = ({ violations }: RunOutcome): boolean =>
   violations.some(({ check }) => check !== 'recovers')
 
+/** Returns whether the handler of an added request has thrown. Correct code does that if its test data suffices only for the workload. */
+const mayLackData = ({ hasRequestThrown, hasAddedRequests }: RunOutcome): boolean =>
+  Boolean(hasRequestThrown && hasAddedRequests)
+
 /** Runs a plan under load with `recovers` as its only check. Returns undefined if the workload has too few requests. */
 async function runWithoutFaults({
   run,
@@ -220,8 +224,9 @@ async function runWithoutFaults({
   const options = { quiet: true, outsideModel: true, load: order }
   const outcome = await run(unchecked, plan, seed, options, runs).catch(() => undefined)
   if (outcome !== undefined && !hasCrashed(outcome)) runs.exempt(outcome, 'added-load')
+  const scenario = withExemption(fresh.scenario, outcome && mayLackData(outcome) ? 'similar-plan' : undefined)
   runs.record(
-    fresh,
+    { ...fresh, scenario },
     createPlan({ ...getPlanFields(plan), load: order.together ? 'together' : 'steady' }),
     seed,
   )
@@ -242,7 +247,7 @@ const createSuccessRateMeasurer = () =>
       const plan = withoutFaults(drawPlan(subject.parts, 0), {})
       const outcome = await runWithoutFaults({ run, subject, plan, seed: 0, order: { ...order, within: 0 } })
       const goal = outcome?.unrecovered?.late
-      return goal || (outcome && hasCrashed(outcome)) ? { goal } : undefined
+      return goal || (outcome && hasCrashed(outcome) && !mayLackData(outcome)) ? { goal } : undefined
     },
   )
 

@@ -31,7 +31,14 @@ export async function searchNearFixes(
     const onRun = (_: number, part: number): void =>
       progress.update(() => `searching near ${describeStoredFailure(failure)}: ${Math.round(100 * part)} %`)
     const fix = outdated ? undefined : line.fixed
-    const options = { isDeep, fix, parameters: job.code.parameters, signal: job.signal, onRun }
+    const options = {
+      isDeep,
+      fix,
+      parameters: job.code.parameters,
+      strategy: job.code.strategy,
+      signal: job.signal,
+      onRun,
+    }
     const nearby = await checkFix(outdated?.renewed ?? failure, reviewer, options)
     const { failed, runs, warnings } = nearby
     for (const warning of warnings) console.warn(`seedbed: "${line.test}": ${warning}`)

@@ -10,7 +10,7 @@ import { StrategyRunner } from '../../run/run.js'
 import { type Exemption, withExemption } from '../../run/run-record.js'
 import { preventsCampaignPass } from '../../run/run-result.js'
 import { simulate } from '../../run/simulate.js'
-import { portfolio, strategies } from '../../run/strategies/index.js'
+import { chosen, strategies, type Strategy } from '../../run/strategies/index.js'
 import { IMPLICIT_CHECKS } from '../../run/violations.js'
 import type { Mutant, Parameters, Scenario, ScenarioOptions } from '../../scenario/index.js'
 import { type Failure, storedPlan } from '../failure.js'
@@ -81,6 +81,8 @@ export interface NearbyOptions {
   readonly fix?: TestedFix | undefined
   /** The parameters of fresh seeds. Other checks may not hold with those that shrinking has reduced. Default: those of the failure. */
   readonly parameters?: Parameters
+  /** The strategy of the test, for fresh seeds. Default: `portfolio`. */
+  readonly strategy?: Strategy | string
   /** Restricts the search to one method, for the benchmark that compares the methods. */
   readonly only?: 'further faults' | 'similar plans' | 'fresh seeds'
   /** Returns whether a failed run ends the search. Default: every failed run does. */
@@ -314,7 +316,8 @@ class RegressionSearch {
    */
   private async *fresh(): SearchStage {
     const known = strategies.find((one) => one.name === this.failure.strategy && one.member === undefined)
-    const runners = [known ? { ...known, needsUsage: !this.isCostly } : portfolio, portfolio].map(
+    const usual = chosen(this.options.strategy)
+    const runners = [known ? { ...known, needsUsage: !this.isCostly } : usual, usual].map(
       (one) => new StrategyRunner(() => this.subject(undefined, this.options.parameters), one, true),
     )
     // Run no seeds for a scripted test with `furtherFaults`, because each of its seeds takes hundreds of runs.
