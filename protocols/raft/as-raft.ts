@@ -20,7 +20,7 @@ export interface RaftFields<S = any> {
   /** `follower`, `candidate` or `leader`, in capitals or not. */
   readonly role?: (server: S) => unknown
   readonly currentTerm?: (server: S) => number
-  /** The log. An array may begin with a placeholder (of term 0, or empty), so that the first entry is at 1. */
+  /** The log. An array may begin with a placeholder (of term 0, or empty), so that the first entry is at 1. Give a real first entry of term 0 `index: 1`. */
   readonly log?: (server: S) => AnyLog
   /**
    * Returns the term and the command of an entry. Default: `term`, and `command` or else all fields except `term` and

@@ -70,7 +70,7 @@ export const commitIndexWithinLog = guarantee(
       const { commitIndex, lastApplied } = server
       const lastIndex = lastIndexOf(server.log)
       if (commitIndex > lastIndex)
-        return `${node.id} has commitIndex ${commitIndex}, and its log ends at ${lastIndex}`
+        return `${node.id} has commitIndex ${commitIndex}, and its log ends at ${lastIndex}${server.log.placeholderHint ?? ''}`
       if (lastApplied > commitIndex)
         return `${node.id} has applied index ${lastApplied}, and committed up to ${commitIndex}`
       if (before.incarnation !== node.incarnation) {

@@ -243,7 +243,8 @@ export const stateMachineSafety = guarantee(
       while (own.lastApplied < server.lastApplied) {
         const index = ++own.lastApplied
         const entry = confirmedEntryAt(server.log, index)
-        if (entry === undefined) return `${node.id} applied index ${index}, beyond the end of its log`
+        if (entry === undefined)
+          return `${node.id} applied index ${index}, beyond the end of its log${server.log.placeholderHint ?? ''}`
         const place = { node: node.id, index, entry }
         const found = appliedOther((applied[index - 1] ??= place), place)
         if (found !== undefined) return found

@@ -14,6 +14,9 @@ interface EntryParts {
 /** Each event compares this many last entries, and as many older ones in rotation. Comparing all would make a run quadratic. */
 const WINDOW = 32
 
+/** The nodes whose first element of term 0 is known to be a real entry. A restart resets the commit index that showed it. */
+const bootstrapped = new WeakSet<NodeView>()
+
 /** A log in one of the forms that `asRaft` accepts. */
 type Shape =
   | readonly unknown[]
@@ -49,7 +52,11 @@ export class OthersLog implements LogView {
   constructor(
     private readonly node: NodeView,
     public process: object,
-    private readonly read: (node: NodeView, process: object, field: 'log') => unknown,
+    private readonly read: (
+      node: NodeView,
+      process: object,
+      field: 'log' | 'commitIndex' | 'lastApplied',
+    ) => unknown,
   ) {}
 
   /** Copies new entries, unless the node has handled no event since the last call. */
@@ -65,7 +72,7 @@ export class OthersLog implements LogView {
     const [kept, index, term] = Array.isArray(shape)
       ? [shape, 0, 0]
       : snapshotOf(shape as Exclude<Shape, readonly unknown[]>)
-    const first = kept.length > 0 && index === 0 && this.isPlaceholder(kept[0]) ? 1 : 0
+    const first = kept.length > 0 && index === 0 && this.hasPlaceholder(kept) ? 1 : 0
     const { entries } = this
     if (index !== this.snapshotIndex)
       entries.splice(0, index > this.snapshotIndex ? index - this.snapshotIndex : Infinity)
@@ -107,13 +114,43 @@ export class OthersLog implements LogView {
 
   /**
    * Returns whether the first element is a placeholder, which many servers use so that the first entry is at 1. Terms
-   * of leaders begin with 1.
+   * of leaders begin with 1, but a server may write real entries before any election, such as its initial configuration.
    */
-  private isPlaceholder(first: unknown): boolean {
+  private hasPlaceholder(kept: readonly unknown[]): boolean {
+    const [first] = kept
     if (first === null || first === undefined) return true
     if (typeof first !== 'object') return false
     const { term } = this.partsOf(first)
-    return Object.keys(first).length === 0 || term === null || term <= 0
+    if (term !== 0) return Object.keys(first).length === 0 || term === null || term < 0
+    if ('index' in first) return Number(first.index) !== 1
+    if (this.entries.length === 0 && this.isCommittedInTermZero(kept)) bootstrapped.add(this.node)
+    return !bootstrapped.has(this.node)
+  }
+
+  /** Returns whether all elements are commands of term 0, and the server counts each of them as committed. */
+  private isCommittedInTermZero(kept: readonly unknown[]): boolean {
+    if (!kept.every((entry) => this.isCommandOfTermZero(entry))) return false
+    return (['commitIndex', 'lastApplied'] as const).some((field) => {
+      try {
+        return Number(this.read(this.node, this.process, field)) === kept.length
+      } catch (error) {
+        // Checks of the log alone do not require these fields.
+        if (error instanceof Unreadable) return false
+        throw error
+      }
+    })
+  }
+
+  private isCommandOfTermZero(entry: unknown): boolean {
+    if (typeof entry !== 'object' || entry === null) return false
+    const { term, command } = this.partsOf(entry)
+    return term === 0 && Boolean(command) && !sameValue(command, {})
+  }
+
+  get placeholderHint(): string {
+    return this.first === 1 && this.isCommandOfTermZero(this.kept[0])
+      ? '. Its first element has term 0, and counts as a placeholder. If it is a real entry, give it index: 1'
+      : ''
   }
 
   private parts(entry: unknown, index: number): EntryParts {

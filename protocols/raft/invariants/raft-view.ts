@@ -25,6 +25,8 @@ export interface LogView {
   readonly snapshotTerm: number
   /** Whether an unchanged entry remains the same object, so that checks need no copy of the log. */
   readonly keepsEntries?: boolean
+  /** A sentence for violations, if the log may seem too short because a real entry was read as a placeholder. @internal */
+  readonly placeholderHint?: string
   /** Updates a log that is a copy. Undefined for a server's own log. */
   refresh?(): void
   /** Updates a log that is a copy, if its entry at this index is out of date. */

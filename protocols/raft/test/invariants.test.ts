@@ -119,6 +119,7 @@ describe('logs of any shape', () => {
   it.each([
     ['an array', [entry(1, 'a'), entry(2, 'b')]],
     ['an array with a placeholder', [entry(0, null), entry(1, 'a'), entry(2, 'b')]],
+    ['a placeholder with a command', [entry(0, 'noop'), entry(1, 'a'), entry(2, 'b')]],
     ['an array with a hole', [, entry(1, 'a'), entry(2, 'b')]], // eslint-disable-line no-sparse-arrays
     [
       'entries with an index',
@@ -147,6 +148,37 @@ describe('logs of any shape', () => {
       /at index 2 of term 2, n3 has "x" \(term 2\) where n2 has "b" \(term 2\)/,
     )
   })
+})
+
+describe('a first element of term 0', () => {
+  const applied = (...entries: object[]) => ({
+    log: entries as never,
+    commitIndex: entries.length,
+    lastApplied: entries.length,
+  })
+  const [first, second] = [
+    { term: 0, command: 'voters' },
+    { term: 1, command: 'a' },
+  ]
+
+  it('is a real entry once it is committed, also after a restart', () => {
+    const servers = new Servers(stateMachineSafety)
+    expect(servers.set('n1', applied(first))).toBeUndefined()
+    expect(servers.restart('n1', applied(first, second))).toBeUndefined()
+    expect(servers.set('n2', applied({ term: 0, command: 'others' }))).toContain('at index 1')
+  })
+
+  it.each([stateMachineSafety, commitIndexWithinLog])('otherwise needs an index for $name', (check) => {
+    expect(new Servers(check).set('n1', applied({ ...first, index: 1 }, second))).toBeFalsy()
+    expect(new Servers(check).set('n1', applied(first, second))).toContain('give it index: 1')
+  })
+
+  it.each([{ term: 0 }, { term: 0, command: null }, { ...first, index: 0 }])(
+    'cannot be applied as %j',
+    (one) => {
+      expect(new Servers(stateMachineSafety).set('n1', applied(one))).toContain('beyond the end')
+    },
+  )
 })
 
 describe('the invariants of Figure 3', () => {

@@ -28,8 +28,12 @@ export interface NodeView<P = any> {
   readonly version: number
   /** A counter that increases with each event of the node. While it stays the same, the process has not changed. */
   readonly events?: number
-  /** Returns the node's wall-clock time, ms, like `env.now()`. */
+  /** Returns the node's wall-clock time, ms, like `env.now()`. It counts from the start of the run. */
   now?(): number
+  /** Returns the time that the node's own code reads, ms: `Date.now()` in a cluster member or a program, and `env.now()` in a process. */
+  wallClock?(): number
+  /** Returns the time since the node's last start as its own code reads it, ms: `performance.now()` or `env.uptime()`. 0 while it is down. */
+  uptime?(): number
   /** Returns the node's monotonic time, ms. The difference of two readings is the time that the node measured, unless it restarted in between. */
   monotonic?(): number
   /**

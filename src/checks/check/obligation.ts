@@ -28,12 +28,17 @@ export function parseLivenessLimit(name: string, options: LivenessOptions): numb
   throw invalidValue(`${name}.within`, 'a non-negative number of milliseconds', within)
 }
 
+/** The number of completed waits that show recurring progress. One is not enough: a worker may be served once and then starve. */
+const MIN_COMPLETED_WAITS = 2
+
 /**
  * Tracks something that a liveness check is waiting for, and its deadline. While faults are injected there is no deadline, because they
  * may delay progress for any time. The deadline runs in the fault-free recovery phase, like the temperature of hot states in P#.
  */
 export class LivenessObligation {
   private since: number | undefined
+  /** The number of waits that have ended in the recovery phase. */
+  private completedWaits = 0
 
   /** @param describeMissing - the missing event, as a clause: `it had not come true` */
   constructor(
@@ -48,6 +53,8 @@ export class LivenessObligation {
   }
 
   discharge(): void {
+    const { since, run } = this
+    if (since !== undefined && run.fairPhase !== undefined && run.now() > since) this.completedWaits++
     this.since = undefined
   }
 
@@ -89,9 +96,14 @@ export class LivenessObligation {
         message: this.reportOverdue(since),
         details: { since, from: Math.max(since, from), core, due },
       }
-    return createUndecidedResult(
-      `${name}: ${describeMissing} by ${run.now()} ms, when the fair phase ended, and had until ${due} ms`,
-    )
+    // A system that is never idle always ends during a wait. All earlier waits have met their deadlines.
+    if (this.completedWaits >= MIN_COMPLETED_WAITS) return PASS
+    return {
+      verdict: 'undecided',
+      reason: `${name}: ${describeMissing} by ${run.now()} ms, when the fair phase ended, and had until ${due} ms`,
+      // The only cause came too late to be checked, while another check kept the run going.
+      isVacuous: this.completedWaits === 0 && since > from,
+    }
   }
 
   /** Returns the deadline; undefined while faults are injected, or if too few servers are left for any progress. */

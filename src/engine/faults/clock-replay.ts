@@ -2,6 +2,7 @@ import { NodeClock, toMicros, type Micros } from '../kernel/index.js'
 import { describeEffect } from './describe-fault.js'
 import type { Fault } from './fault.js'
 import { clockFaults, applyClockFault, type ClockFault } from './kinds/clocks.js'
+import type { FaultModel } from './fault-model.js'
 
 interface ClockStrobeState {
   readonly from: Micros
@@ -22,13 +23,18 @@ interface FaultyClock {
 export class ClockReplay {
   private readonly nodes = new Map<string, FaultyClock>()
 
+  constructor(private readonly $limits: Pick<FaultModel, 'mostDrift' | 'mostOffset'> = {}) {}
+
   /** Starts a clock fault at a time, ms. Ignores all other faults. */
   begin(fault: Fault, at: number): void {
     if (!isClockFault(fault)) return
     const now = toMicros(at)
     let node = this.nodes.get(fault.node)
-    if (node === undefined)
+    if (node === undefined) {
       this.nodes.set(fault.node, (node = { clock: new NodeClock(), strobes: new Set(), ends: new Map() }))
+      node.clock.mostDrift = this.$limits.mostDrift ?? Infinity
+      node.clock.$mostOffset = this.$limits.mostOffset ?? Infinity
+    }
     applyStrobeJumps(node, now)
     const end =
       fault.fault === 'clock-strobe' ? startStrobe(node, fault, now) : applyClockFault(node.clock, fault, now)

@@ -8,7 +8,7 @@ import {
   type FaultFamily,
   type FaultKind,
 } from './fault.js'
-import { isDriftTooLarge } from './kinds/clocks.js'
+import { isDriftTooLarge, isShiftTooLarge } from './kinds/clocks.js'
 import { machineFaults } from './kinds/machines.js'
 import { findTooManyDown } from './most-down.js'
 
@@ -30,6 +30,11 @@ export interface FaultModel {
    * 0.3, overlapping drifts multiply, and a plan may have any rate.
    */
   readonly mostDrift?: number
+  /**
+   * The maximum difference between a node's wall clock and the true time, ms. The limit applies to the combined effect of all clock faults.
+   * Default: a nemesis moves a clock by up to a minute at a time, and jumps add up.
+   */
+  readonly mostOffset?: number
   /**
    * Whether some seeds replace the nemesis's random faults by an incident: a fault sequence modelled on a production outage. The property is
    * lost when the model object is copied. @internal
@@ -92,11 +97,11 @@ export function resolveFaultKinds(field: string, names: readonly string[]): Read
   )
 }
 
-const MODEL_LIMIT_KEYS = ['mostDown', 'mostDrift']
+const MODEL_LIMIT_KEYS = ['mostDown', 'mostDrift', 'mostOffset']
 
 /** @throws InputError if `model` is not a fault model, or claims to survive an unknown fault @public */
 export function validateFaultModel(field: string, model: unknown): void {
-  const { survives, mostDown, mostDrift, isRecovering } = (model ?? {}) as Partial<FaultModel>
+  const { survives, mostDown, mostDrift, mostOffset, isRecovering } = (model ?? {}) as Partial<FaultModel>
   if (!Array.isArray(survives))
     throw invalidValue(field, 'a fault model', model, 'Create one with everyFaultBut(…) or onlyFaults(…).')
   for (const [i, kind] of survives.entries())
@@ -110,6 +115,7 @@ export function validateFaultModel(field: string, model: unknown): void {
       mostDrift,
       'For exact clocks, leave "clock-drift" out of the model.',
     )
+  if (mostOffset !== undefined) validateMostOffset(`${field}.mostOffset`, mostOffset)
   for (const name of Object.keys(model as object))
     if (!MODEL_LIMIT_KEYS.includes(name) && findSimilarWord(name, MODEL_LIMIT_KEYS) !== undefined)
       throw unknownWord(field, name, MODEL_LIMIT_KEYS, 'a limit of a fault model')
@@ -118,6 +124,16 @@ export function validateFaultModel(field: string, model: unknown): void {
       `${field}.isRecovering`,
       "a function, such as (server) => server.status === 'recovering'",
       isRecovering,
+    )
+}
+
+function validateMostOffset(field: string, mostOffset: number): void {
+  if (!(Number.isFinite(mostOffset) && mostOffset > 0))
+    throw invalidValue(
+      field,
+      'a positive number of milliseconds',
+      mostOffset,
+      'For exact clocks, leave "clocks" out of the model.',
     )
 }
 
@@ -142,9 +158,14 @@ export function outsideModel(
   const { survives, mostDown } = model
   const kinds = [...new Set(faults.map((fault) => fault.fault))]
   const tooMany = mostDown === undefined ? undefined : findTooManyDown(faults, mostDown, servers)
-  const tooFast = faults.find((fault) => isDriftTooLarge(fault, model.mostDrift))
+  const tooLarge = faults.filter(
+    (fault) => isDriftTooLarge(fault, model.mostDrift) || isShiftTooLarge(fault, model.mostOffset),
+  )
   return kinds.filter(
-    (kind) => !isKindAllowed(kind, survives) || kind === tooMany?.fault.fault || kind === tooFast?.fault,
+    (kind) =>
+      !isKindAllowed(kind, survives) ||
+      kind === tooMany?.fault.fault ||
+      tooLarge.some(({ fault }) => fault === kind),
   )
 }
 
@@ -187,6 +208,14 @@ export function refuseOutsideModel(
       `within ${model.mostDrift} of 1`,
       (faults[fast] as { rate?: number }).rate,
       "Change the rate, or raise mostDrift in the scenario's faultModel.",
+    )
+  const far = faults.findIndex((fault) => isShiftTooLarge(fault, model.mostOffset))
+  if (far >= 0)
+    throw invalidValue(
+      `faults[${far}].by`,
+      `between -${model.mostOffset} and ${model.mostOffset}`,
+      (faults[far] as { by?: number }).by,
+      "Change it, or raise mostOffset in the scenario's faultModel.",
     )
   const tooMany = mostDown === undefined ? undefined : findTooManyDown(faults, mostDown, servers)
   if (tooMany === undefined) return

@@ -60,11 +60,14 @@ export class Injector {
   /** @param model - decides which running servers still count as down because they are recovering */
   constructor(
     private readonly site: Site,
-    private readonly model: Pick<FaultModel, 'mostDown' | 'mostDrift' | 'isRecovering'> = {},
+    private readonly model: Pick<FaultModel, 'mostDown' | 'mostDrift' | 'mostOffset' | 'isRecovering'> = {},
   ) {
     const mayStart = (node: SimNode): boolean => canNodeRun(site, node)
     site.world.lifecycle.mayStart = mayStart
-    for (const { clock } of site.world.nodes) clock.mostDrift = model.mostDrift ?? Infinity
+    for (const { clock } of site.world.nodes) {
+      clock.mostDrift = model.mostDrift ?? Infinity
+      clock.$mostOffset = model.mostOffset ?? Infinity
+    }
   }
 
   /**

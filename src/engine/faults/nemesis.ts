@@ -21,7 +21,7 @@ import {
 import { resolveFaultKinds, validateMostDown, type FaultModel } from './fault-model.js'
 import { findTooManyDown, limitPermanentLosses } from './most-down.js'
 import type { NamedNodes } from './named-nodes.js'
-import { scaleDrift } from './kinds/clocks.js'
+import { limitShift, scaleDrift } from './kinds/clocks.js'
 import { drawLogUniform } from './kinds/kind.js'
 import { drawProfile, drawUniformFaultProfile } from './profile.js'
 import { isCuttingUsedLink, drawPartitionOfUsedLinks, type LinkUsage } from './link-usage.js'
@@ -182,7 +182,7 @@ export function nemesis(options: NemesisOptions = {}): Nemesis {
           : drawFaultOnTargets(random, kind, lasts ? { ...choice, ...expendable } : choice, span, profile)
       const within = (kind === 'partition' ? movePartitionToUsedLinks(drawn, span, options, site) : drawn)
         .filter(({ fault }) => model.survives.includes(fault))
-        .map((fault) => scaleDrift(fault, model.mostDrift))
+        .map((fault) => limitShift(scaleDrift(fault, model.mostDrift), model.mostOffset))
         .map((fault) => (restartAfter === undefined ? fault : applyRestartAfter(fault, restartAfter)))
       if (limit < Infinity && findTooManyDown([...faults, ...within], limit, servers) !== undefined) return
       faults.push(...within)

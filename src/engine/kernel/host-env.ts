@@ -77,6 +77,8 @@ export interface HostHooks {
   readonly sendsValues?: boolean
   /** Explains why a cluster member has not started far enough to expose its state. @internal */
   readonly $startProblem?: string | undefined
+  /** The program's date at `env.now()` 0, and the `env.uptime()` at which its own uptime began, ms. @internal */
+  readonly $clockOrigins?: { readonly date: number; readonly uptime: number }
   /** Decodes a cluster member's message or `note` data for checks, restoring its Maps, Sets and class instances. @internal */
   $unpack?(data: unknown): unknown
   /** Whether the user's `view` function, which takes a read-only snapshot of the program's state, is running now. @internal */

@@ -57,6 +57,7 @@ export interface CrashCountdown {
 
 /** The part of a process's environment (`SimEnv`) that the simulator itself uses. */
 export interface IncarnationEnv {
+  uptime(): number
   /** The process's RPCs (`env.call`) that still wait for a reply, by call id. */
   readonly calls: Map<number, PendingRpc>
   send(to: NodeId, message: unknown): void

@@ -49,6 +49,8 @@ export function minutes(count: number): number {
 export class NodeClock {
   /** The maximum deviation of the clock rate from 1 when several drifts overlap. */
   mostDrift = Infinity
+  /** The maximum difference between the wall clock and the true time, ms. */
+  $mostOffset = Infinity
   private anchor: Micros = 0
   private localAtAnchor: Micros = 0
   private rate = 1
@@ -59,8 +61,10 @@ export class NodeClock {
 
   /** Returns what this node's wall clock shows at the global virtual time `now`, ms. */
   read(now: Micros): number {
-    if (this.freezes > 0) return this.frozenAt
-    return toMillis(this.local(now) + this.offset)
+    const time = this.freezes > 0 ? this.frozenAt : toMillis(this.local(now) + this.offset)
+    if (this.$mostOffset === Infinity) return time
+    const most = toMicros(this.$mostOffset)
+    return Math.min(Math.max(time, toMillis(now - most)), toMillis(now + most))
   }
 
   /** Returns this node's monotonic clock at the global virtual time `now`. It is subject to drift, but never jumps or stops. */
@@ -76,6 +80,8 @@ export class NodeClock {
   /** Adds to the offset of the wall clock, ms. */
   shift(ms: number): void {
     this.offset += toMicros(ms)
+    // A single shift beyond the limit comes from a plan that was allowed to leave the fault model.
+    this.$mostOffset = Math.max(this.$mostOffset, Math.abs(ms))
   }
 
   /** Multiplies the rate of the clock by `rate`, until `undrift`. */

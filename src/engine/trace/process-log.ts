@@ -80,6 +80,8 @@ export class ProcessLog {
   assignments: readonly FieldWrite[] | undefined
   /** The full stack of the error that caused the first violation. The violation's own stack omits directories and columns. */
   errorStack: string | undefined
+  /** The fault model's limits on clocks, which reports need to reconstruct local times. */
+  $clockLimits: { readonly mostDrift?: number; readonly mostOffset?: number } | undefined
   /** The steps of a scripted test, such as `sim.advance(100)`, each with its position in the trace. */
   readonly story: { readonly position: number; readonly at: number; readonly text: () => string }[] = []
   /** In a course exercise (lab), the nodes that run the grader's code rather than the student's. Their state is not recorded. */

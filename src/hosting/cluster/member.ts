@@ -8,6 +8,7 @@ import {
   type MembershipChange,
   findMemberStatus,
 } from '../../engine/kernel/member-state.js'
+import { isFullDiskError } from '../machine/errors.js'
 import { Program, type Running } from '../machine/program.js'
 import { isSegment } from '../machine/tcp/segment.js'
 import { isUdp } from '../machine/udp/datagram.js'
@@ -235,7 +236,9 @@ export class Member extends Program implements MemberContext {
 
   protected override dieOf(error: unknown): void {
     // An uncaught disk error terminates the member, but does not count as a bug. The same applies to ordinary processes.
-    if (error instanceof DiskError)
+    // A program in a file must handle the errors of `fs`. With `mayFail`, they take the same path as any other error.
+    const mayStop = this.#role.start !== undefined && !this.record.mayFail
+    if (error instanceof DiskError || (mayStop && isFullDiskError(error)))
       return this.effects.attempt(() => this.terminate(error.message), undefined)
     this.#run.hasFailed = true
     super.dieOf(error)

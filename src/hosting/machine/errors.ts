@@ -50,13 +50,25 @@ export function statusOf(act: () => unknown): number {
   }
 }
 
+const fullDiskErrors = new WeakSet<object>()
+
+/** Returns whether a function of `fs` has failed with this very error because the simulated disk was full. */
+export const isFullDiskError = (error: unknown): error is Error => fullDiskErrors.has(error as object)
+
 /** Returns the error that functions of `fs` throw, such as `ENOENT: no such file or directory, open 'a.txt'`. */
 export function fileError(code: string, syscall: string, file?: string, to?: string): Error {
   const { errno, text } = known.get(code)!
   const shown = [file, to].filter((one) => one !== undefined).map((one) => `'${one}'`)
   const where = shown.length > 0 ? ` ${shown.join(' -> ')}` : ''
   const path = { ...(file !== undefined && { path: file }), ...(to !== undefined && { dest: to }) }
-  return Object.assign(new Error(`${code}: ${text}, ${syscall}${where}`), { errno, code, syscall, ...path })
+  const error = Object.assign(new Error(`${code}: ${text}, ${syscall}${where}`), {
+    errno,
+    code,
+    syscall,
+    ...path,
+  })
+  if (code === 'ENOSPC') fullDiskErrors.add(error)
+  return error
 }
 
 /** The error that Node's functions throw when an `AbortSignal` aborts them. */

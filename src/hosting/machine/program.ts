@@ -70,6 +70,7 @@ export class Program implements ProgramMachine, HostHooks, ClientProcess, Hosted
   #volume: WatchedVolume | undefined
   #acts = false
   #exits = false
+  #launchedAt = 0
   /** The reason why an error ended the program, and the error itself if it violates `no-uncaught-errors`. */
   #failure: { readonly reason: string; readonly error?: unknown } | undefined
 
@@ -350,10 +351,16 @@ export class Program implements ProgramMachine, HostHooks, ClientProcess, Hosted
     })
   }
 
+  /** @internal */
+  get $clockOrigins(): { readonly date: number; readonly uptime: number } {
+    return { date: this.#effects.startDate, uptime: this.#launchedAt }
+  }
+
   /** Lets the uptime count from now, for a late start. While it is 0, a program may try functions that are not simulated. */
   protected resetUptime(): void {
     const uptime = this.#effects.uptime.bind(this.#effects)
     const launched = uptime()
+    this.#launchedAt += launched
     this.#effects.uptime = () => Math.round(1000 * (uptime() - launched)) / 1000
   }
 

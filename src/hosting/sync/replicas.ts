@@ -86,8 +86,15 @@ export class Replicas {
     return this.readings.get(device)!.state
   }
 
-  /** Returns why the run cannot be judged, if so. */
-  obstacle({ history }: RunEnd): string | undefined {
+  /** Returns the result of a check if the run cannot be checked; otherwise undefined. */
+  findUndecidedResult(check: string, end: RunEnd): CheckResult | undefined {
+    const obstacle = this.obstacle(end)
+    if (obstacle === undefined) return undefined
+    const isVacuous = this.acknowledged.size === 0 || (this.devices.length < 2 && this.unread.length === 0)
+    return { verdict: 'undecided', reason: `${check}: ${obstacle}`, isVacuous }
+  }
+
+  private obstacle({ history }: RunEnd): string | undefined {
     const { nodes, fairPhase } = this.run
     const away = nodes.filter(({ id, role }) => role === 'server' && !fairPhase!.core.includes(id))
     const why = (f: DeviceOperation['f']): string => lastProblem(history, f, this.devices)
@@ -132,13 +139,8 @@ function replicaCheck(
         noted: ({ id }, kind, data) => replicas.noted(id, kind, data),
         waits: () => !replicas.agree && Math.round(run.now() - run.fairPhase!.from) < within,
         end(end): CheckResult {
-          const obstacle = replicas.obstacle(end)
-          if (obstacle !== undefined)
-            return {
-              verdict: 'undecided',
-              reason: `${name}: ${obstacle}`,
-              isVacuous: replicas.acknowledged.size === 0,
-            }
+          const undecided = replicas.findUndecidedResult(name, end)
+          if (undecided !== undefined) return undecided
           const after = `${Math.round(run.now() - run.fairPhase!.from) / 1000} s after the faults had ended`
           const message = judge(replicas, after, end)
           return message === undefined ? PASS : { verdict: 'fail', message }

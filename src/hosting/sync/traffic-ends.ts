@@ -146,9 +146,9 @@ function monitorOf(run: RunView, { within, changes }: Options, idle: number | un
     end(end): CheckResult {
       if (run.fairPhase === undefined) return PASS
       const undecided = (why: string): CheckResult => ({ verdict: 'undecided', reason: `${NAME}: ${why}` })
-      const obstacle = replicas.obstacle(end)
+      const obstacle = replicas.findUndecidedResult(NAME, end)
       const last = lastWindow()
-      if (obstacle !== undefined) return undecided(obstacle)
+      if (obstacle !== undefined) return obstacle
       if (last?.isQuiet === true) return PASS
       const after = `${Math.round(run.now() - run.fairPhase.from) / 1000} s after the faults had ended`
       if (last === undefined)

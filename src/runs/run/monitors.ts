@@ -26,6 +26,7 @@ import {
 } from '../../engine/kernel/index.js'
 import { CurrentNodeView, toMessageView } from './node-view.js'
 import {
+  appendToMessage,
   createCheckErrorViolation,
   createErrorViolation,
   reportRefusedConnection,
@@ -39,6 +40,7 @@ import type { RunResult } from './run-result.js'
 import { createWaitPredicate } from './wait-predicate.js'
 import { ActiveCheck } from './active-check.js'
 import type { DefinitionSite } from '../../checks/check/definition-site.js'
+import { describeClockOffset } from './clock-offset-hint.js'
 
 /** Whether a check's callback is running. The test runner adapters read it to tell whether an assertion was made inside a check. */
 export const currentCheck = { isRunning: false }
@@ -210,7 +212,14 @@ export class Monitors {
     const message = toViolationMessage(answer)
     if (message === undefined) return
     const details = (watcher.monitor as Monitor).detailsOfFinding?.()
-    this.add({ check: watcher.name, message, ...(details !== undefined && { details }) }, node)
+    const violation = { check: watcher.name, message, ...(details !== undefined && { details }) }
+    this.add(this.withClockOffset(watcher, violation), node)
+  }
+
+  /** Names a large remaining clock offset in the violation of a liveness check: one that can prolong the recovery phase. */
+  private withClockOffset(watcher: AnyActiveCheck, violation: Violation): Violation {
+    const isLiveness = this.hooks.waits.some((hook) => hook.watcher === watcher)
+    return isLiveness ? appendToMessage(violation, describeClockOffset(this.run)) : violation
   }
 
   private receiversOf(kind: string): readonly MonitorHook[] {
@@ -309,7 +318,8 @@ export class Monitors {
       const result = interpretCheckResult(answer as Parameters<typeof interpretCheckResult>[0])
       if (result.verdict === 'undecided') this.undecided.push(result.reason)
       if (result.verdict === 'undecided' && result.isVacuous) this.vacuousChecks.push(watcher.name)
-      if (result.verdict === 'fail') this.violations.push(createEndOfRunViolation(watcher.name, result))
+      if (result.verdict === 'fail')
+        this.violations.push(this.withClockOffset(watcher, createEndOfRunViolation(watcher.name, result)))
     } catch (error) {
       this.threw(watcher, error)
     } finally {

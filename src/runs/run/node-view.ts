@@ -34,6 +34,17 @@ export class CurrentNodeView implements NodeView {
     return this.#node.clock.read(this.worldNow())
   }
 
+  wallClock(): number {
+    const origins = this.#node.lastEnv?.host?.$clockOrigins
+    return origins === undefined ? this.now() : Math.floor(origins.date + this.now())
+  }
+
+  uptime(): number {
+    const { up, lastEnv } = this.#node
+    if (!up || !lastEnv) return 0
+    return Math.round(1000 * (lastEnv.uptime() - (lastEnv.host?.$clockOrigins?.uptime ?? 0))) / 1000
+  }
+
   monotonic(): number {
     return toMillis(this.#node.clock.monotonic(this.worldNow()))
   }

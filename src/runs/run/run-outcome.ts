@@ -4,6 +4,7 @@ import { getPlanFields, type InstalledVersions, type Plan, createPlan } from './
 import type { RunResult } from './run-result.js'
 import { toAbsoluteTimes, type StoryEnd } from './story/plan-times.js'
 import type { ScenarioInstance } from './scenario-instance.js'
+import { appendToMessage } from './violations.js'
 
 /** The result of a simulation, without the fields that identify the run. */
 export interface RunOutcome
@@ -31,13 +32,7 @@ export const withWarning = (outcome: RunOutcome, doubt: string): RunOutcome => (
 /** Appends text to the first violation's message. A lazily computed message stays lazy. */
 export function appendToViolation(outcome: RunOutcome, remark: string): RunOutcome {
   const [first, ...others] = outcome.violations
-  const fields = Object.getOwnPropertyDescriptors(first)
-  const get = (): string => first.message + remark
-  const message = { ...fields.message, ...('get' in fields.message ? { get } : { value: get() }) }
-  return {
-    ...outcome,
-    violations: [Object.defineProperties({}, { ...fields, message }) as typeof first, ...others],
-  }
+  return { ...outcome, violations: [appendToMessage(first, remark), ...others] }
 }
 
 /** Returns the result of a run. Its plan has everything that was decided during the run. */

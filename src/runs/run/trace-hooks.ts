@@ -53,6 +53,7 @@ export function installTraceHooks(
   const { turn, silence } = world
   getHosting(parts).inspect?.(trace, parts)
   processes.decode = parts.network?.decode
+  processes.$clockLimits = parts.faultModel
   processes.grader = parts.grader ?? []
   processes.privateFieldsOf = createPrivateFieldReader()
   processes.liveness = new Map(parts.checks.map(({ name, fairPhase }) => [name, fairPhase]))

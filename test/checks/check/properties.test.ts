@@ -258,11 +258,17 @@ describe('leadsTo', () => {
       expect((await judge(answers(210), asking(512))).violations).toMatchObject([{ at: 512, node: 'n1' }])
     })
 
-    it('is undecided when there was no time for it', async () => {
+    it('passes a last wait that is not overdue, after repeated progress', async () => {
       const late: Script = {
         n1: [[50, 'ask'], [198, 'answer'], [199, 'ask'], [298, 'answer'], [299, 'ask']],
       } // prettier-ignore
-      expect((await judge(answers(100), late, cut)).undecided).toEqual([
+      expect((await judge(answers(100), late, cut)).verdict).toBe('pass')
+    })
+
+    it('is undecided when there was one answer, and no time for the next', async () => {
+      const late: Script = { n1: [[50, 'ask'], [199, 'answer'], [299, 'ask']] } // prettier-ignore
+      const busy = { name: 'busy', monitor: () => ({ waits: () => true }) }
+      expect((await judge([answers(100), busy], late, cut)).undecided).toEqual([
         'answers: the condition held at 299 ms, but the expected result had not followed by 300 ms, when the fair phase ended, and had until 399 ms',
       ])
     })

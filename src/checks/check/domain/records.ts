@@ -204,14 +204,26 @@ export function leadsToRecord<R = any>(
       const missingNow = (): unknown[] => findMissingKeys(run, from, targets, key)
       /** The keys that still lacked a record in the target files halfway through the time limit. Newer keys cannot fail the check. */
       let halfway: ReadonlySet<string> | undefined
+      /** The same keys at the first event after that time. Needed because `waits` is not called while another check waits. */
+      let fallback: ReadonlySet<string> | undefined
+      const isPastHalfway = (): boolean =>
+        run.fairPhase !== undefined && run.now() >= run.fairPhase.from + within / 2
+      let halfwayAt = Infinity
       return {
+        changed() {
+          if (isPastHalfway()) fallback ??= halfway ?? new Set(missingNow().map(structureKey))
+        },
         waits: () => {
           const keys = missingNow()
-          if (run.now() >= run.fairPhase!.from + within / 2) halfway ??= new Set(keys.map(structureKey))
+          if (halfway === undefined && isPastHalfway()) {
+            halfway = new Set(keys.map(structureKey))
+            halfwayAt = run.now()
+          }
           return keys.length > 0
         },
         end({ recovery }) {
-          const first = missingNow().find((one) => halfway?.has(structureKey(one)) ?? true)
+          const due = run.now() >= halfwayAt + within / 2 ? halfway : fallback
+          const first = missingNow().find((one) => due?.has(structureKey(one)) ?? true)
           if (first === undefined) return PASS
           const where = `in ${targets.map((file) => `"${file}"`).join(' or ')}`
           const what = `${formatHistoryValue(first)} is in "${from}"`

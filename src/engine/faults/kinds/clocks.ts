@@ -112,6 +112,19 @@ export function scaleDrift<F extends { readonly fault: string }>(drawn: F, most:
 export const isDriftTooLarge = (fault: { readonly fault: string }, most = Infinity): boolean =>
   isDrift(fault) && Math.abs(fault.rate - 1) > most + 1e-12
 
+const isShift = (fault: { readonly fault: string }): fault is Extract<ClockFault, { by: number }> =>
+  Object.hasOwn(clockFaults, fault.fault) && 'by' in fault
+
+/** Returns whether a fault moves a wall clock by more than `most` ms. */
+export const isShiftTooLarge = (fault: { readonly fault: string }, most = Infinity): boolean =>
+  isShift(fault) && Math.abs(fault.by) > most
+
+/** Limits a generated clock offset, jump or strobe to the fault model's `mostOffset`. */
+export function limitShift<F extends { readonly fault: string }>(drawn: F, most: number | undefined): F {
+  if (most === undefined || !isShift(drawn)) return drawn
+  return { ...drawn, by: Math.min(Math.max(drawn.by, -most), most) }
+}
+
 /** Draws a number of ms from 5 to 60,000, with a random sign. */
 function drawShift(random: RandomStream): number {
   const size = Math.round(drawLogUniform(random, 5, 60_000))

@@ -6,6 +6,7 @@ import { getDowntime, type Downtime } from '../most-down.js'
 import type { NamedNodes } from '../named-nodes.js'
 import { getAllowedKinds, type NemesisOptions, applyRestartAfter } from '../nemesis.js'
 import { listPeers, hasServerTraffic, type LinkUsage } from '../link-usage.js'
+import { limitShift } from '../kinds/clocks.js'
 
 /** The inputs that limit which faults may be added to a run: its nodes, fault model, duration and existing faults. */
 export interface FaultScopeBounds extends NamedNodes {
@@ -93,7 +94,7 @@ export class FaultScope {
     return this.targetSet.has(node)
   }
 
-  /** Charges a fault to the run's limits, and returns it with `restartAfter` applied; undefined if it is not allowed. Its targets are not checked. */
+  /** Charges a fault to the run's limits, and returns it with `restartAfter` and `mostOffset` applied; undefined if it is not allowed. Its targets are not checked. */
   admit(drawn: Fault): Fault | undefined {
     if (this.isExhausted || !this.allows(drawn.fault) || drawn.at >= this.end) return undefined
     const { restartAfter } = this.options
@@ -105,7 +106,7 @@ export class FaultScope {
     if (absence !== undefined) this.absences.push(absence)
     if (restarts) this.restartsLeft--
     this.faultsLeft--
-    return fault
+    return limitShift(fault, this.bounds.model.mostOffset)
   }
 
   private hasRoomFor({ fault, node }: Downtime): boolean {

@@ -71,7 +71,7 @@ export function localTimes(
     kind === 'fault' && (payload as Fault).fault?.startsWith('clock-')
   // Only clock faults in the list are relevant.
   if (startDate === undefined && !events.some(isOfClock)) return events.map(() => '')
-  const clocks = new ClockReplay()
+  const clocks = new ClockReplay(trace.processes.$clockLimits)
   let next = 0
   const passTo = (id: number): void => {
     for (; next <= id; next++) {
