@@ -11,7 +11,6 @@ import {
   createUndecidedResult,
   createVacuousResult,
 } from './members.js'
-import { isHosted } from '../../../engine/kernel/member-state.js'
 
 const CHECK_NAME = 'one-leader'
 const EXPECTED_RETURN_VALUE = 'true or false, or the name of what the member holds, or an array of such names'
@@ -28,21 +27,6 @@ const isLeaderTermOrLockName = (value: unknown): value is LeaderTermOrLockName =
 
 const AMBIGUOUS_TERM_ZERO_MESSAGE =
   'got 0 from two members at once. 0 may name a term or a lock, or mean that the member holds nothing. Return [0] for the name, or false for nothing'
-
-const viewsWithOwnClock = new WeakMap<NodeView, NodeView>()
-
-/** Returns a view whose `now()` is `wallClock()`, so that it can be compared with the end of a lease that came from `Date.now()`. */
-function withOwnClock(member: NodeView): NodeView {
-  if (!isHosted(member.process as object)) return member
-  if (!viewsWithOwnClock.has(member)) {
-    const get = (target: NodeView, key: string | symbol): unknown => {
-      const value: unknown = Reflect.get(target, key === 'now' ? 'wallClock' : key)
-      return typeof value === 'function' ? value.bind(target) : value
-    }
-    viewsWithOwnClock.set(member, new Proxy(member, { get }))
-  }
-  return viewsWithOwnClock.get(member)!
-}
 
 /**
  * Calls the user's `oneLeader` callback to find the terms or locks that a member holds. A result of 0 is ambiguous. It means term 0 only
@@ -61,7 +45,7 @@ class LeadershipReader<S> {
     const state = getMemberState(member) as S | undefined
     this.atZero.delete(member)
     if (state === undefined) return []
-    const answer: unknown = this.ask(state, withOwnClock(member))
+    const answer: unknown = this.ask(state, member)
     if (!this.firstAnswers.has(member)) this.firstAnswers.set(member, answer)
     if (Array.isArray(answer) && answer.every(isLeaderTermOrLockName)) return answer
     if (answer === true || (answer && isLeaderTermOrLockName(answer))) return [answer]
@@ -91,7 +75,7 @@ class LeadershipReader<S> {
  *
  * @param holds - gets a member's state (the result of the cluster's `view` option, or the process) and its node. Returns whether it
  * leads. It may instead return the name of its lock or its term, or an array of names. Then only members with the same name conflict.
- * For the name 0, return `[0]`. The node's `now()` is the same as its `wallClock()` here
+ * For the name 0, return `[0]`
  * @throws InputError for an invalid option
  *
  * @example

@@ -37,8 +37,6 @@ it.each([
 })
 
 it.each([
-  ['now', 50, 'pass'],
-  ['now', 150, 'fail'],
   ['wallClock', 50, 'pass'],
   ['wallClock', 150, 'fail'],
 ])('oneLeader compares %s() with leases of %d ms: %s', async (clock, length, verdict) => {
