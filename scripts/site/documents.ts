@@ -26,12 +26,14 @@ export function documents(): string[] {
 /** Matches a block of code, or code in a sentence, which may contain one line break. */
 const code = /^```\w*\n([^]*?)^```$|`([^`\n]+(?:\n[^`\n]+)?)`/gm
 
-/** Returns the examples of all pages and of the comments in `src/`, by their names. */
+/** Returns the examples of all pages and of the comments in the API reference, by their names. */
 export function documentedExamples(): Map<string, Example> {
-  const inPages = ['README.md', ...documents()].flatMap((file) =>
-    [...readFileSync(root + file, 'utf8').matchAll(code)].map(
-      ([, block, inline]) => block ?? inline.replace('\n', ' '),
-    ),
+  const ofProtocols = readdirSync(`${root}docs/api`).filter((file) => file.startsWith('protocols-'))
+  const inPages = ['README.md', ...documents(), ...ofProtocols.map((file) => `docs/api/${file}`)].flatMap(
+    (file) =>
+      [...readFileSync(root + file, 'utf8').matchAll(code)].map(
+        ([, block, inline]) => block ?? inline.replace('\n', ' '),
+      ),
   )
   const inComments = snippets().flatMap((snippet) =>
     snippet.file.startsWith('src/') ? [`${snippet.code}\n`] : [],
