@@ -16,6 +16,7 @@ import type {
   Violation,
 } from '../../checks/check/index.js'
 import { type InputError, findRunningPackage, findThrowLocation } from '../../engine/input/index.js'
+import { wasThrownByRequest } from '../../engine/kernel/error-message.js'
 import { outsideHandlers } from '../../engine/kernel/guard/index.js'
 import {
   type MissingHandlerError,
@@ -74,6 +75,7 @@ export class Monitors {
   /** The error of the first check that returned a value of the wrong type. The run then has no verdict. */
   unusable: InputError | undefined
   overdue: RunOutcome['overdue']
+  hasRequestThrown = false
   private readonly vacuousChecks: string[] = []
   private readonly views: CurrentNodeView[]
   /** Each node's `version` when the checks last saw it. A different value means that its disk has changed or it has restarted. */
@@ -265,6 +267,7 @@ export class Monitors {
     // The first read of `error.stack` may run source map code, which must not count as the activity of a simulated node.
     const violation = outsideHandlers(() => createErrorViolation('no-uncaught-errors', who, error, node))
     const id = getFailureId(violation)
+    this.hasRequestThrown ||= wasThrownByRequest(error)
     if (ignored.includes(id)) this.ignoredErrors.set(`${id} ${violation.place}`, violation)
     else if (!ignored.includes(violation.check)) this.add(violation, node, error)
   }

@@ -28,7 +28,6 @@ import type { NodeId, SimNode, Watch, WorldListener } from '../../engine/kernel/
 import { InputError } from '../../engine/input/index.js'
 import { Network } from '../../engine/network/index.js'
 import { Coverage, Recorder, StateLog, type Trace } from '../../engine/trace/index.js'
-import { wasThrownByRequest } from '../../engine/kernel/error-message.js'
 import { getNodeState } from '../../engine/kernel/member-state.js'
 import { SituationCoverage } from '../../engine/trace/situations.js'
 import { addNodes, attachGlobalsTracking } from './add-nodes.js'
@@ -78,7 +77,6 @@ export class Simulation implements WorldListener {
   private readonly story: StoryRun | undefined
   /** Schedules the faults and operations of the plan, from this time on, ms. */
   private readonly beginPlan: (at: number) => void
-  private hasRequestThrown = false
   private recovery: Recovery | undefined
   private fairPhase: RecoveryPhase | undefined
   sent: WorldListener['sent']
@@ -232,7 +230,7 @@ export class Simulation implements WorldListener {
       overdue: this.monitors.overdue,
       ...{ ...ofStory, ...this.monitors.collectWarnings(), ...(!doubted && this.monitors.vacuous()) },
       hasRealServers,
-      hasRequestThrown: this.hasRequestThrown,
+      hasRequestThrown: this.monitors.hasRequestThrown,
       ...(this.plan.ignoredChecks && { ignoredErrors: [...this.monitors.ignoredErrors.values()] }),
       ...(Object.keys(used).length > 0 && { software: used }),
       ...collectProgramInfo(this.world.nodes, getStartDate(this.parts, this.plan)),
@@ -324,7 +322,6 @@ export class Simulation implements WorldListener {
   }
 
   uncaught(node: SimNode, error: unknown, who = describeThrower(node)): void {
-    this.hasRequestThrown ||= wasThrownByRequest(error)
     if (error instanceof EndlessError) this.monitors.endless(error, node)
     else if (error instanceof MissingHandlerError) this.monitors.missingHandler(error, node)
     else this.monitors.uncaught(`${who} threw`, error, node, this.plan.ignoredChecks)

@@ -1,6 +1,5 @@
 import { readFileSync, realpathSync } from 'node:fs'
 import { basename, dirname, join, relative, resolve } from 'node:path'
-import type { Mutant, Parameters, Scenario } from 'seedbed'
 import { InputError, formatValue } from '../../engine/input/index.js'
 import { visible } from '../report/text/safe-text.js'
 import {
@@ -59,13 +58,15 @@ export function checkAcceptedFile(
   }
 }
 
+interface Configuration {
+  readonly scenario: Pick<Configuration, 'parameters'>
+  readonly parameters: Readonly<Record<string, unknown>>
+  readonly mutant?: { readonly name: string } | undefined
+}
+
 /** Returns the owner of the failures that a campaign accepts. Default values are omitted, so that a new parameter changes nothing. */
 export function createAcceptedOwner(
-  {
-    scenario,
-    parameters,
-    mutant,
-  }: { scenario: Scenario; parameters: Parameters; mutant?: Mutant | undefined },
+  { scenario, parameters, mutant }: Configuration,
   test?: string,
 ): AcceptedOwner {
   const changed = Object.keys(parameters).filter((name) => parameters[name] !== scenario.parameters[name])
