@@ -222,7 +222,7 @@ export function leadsToRecord<R = any>(
           return keys.length > 0
         },
         end({ recovery }) {
-          const due = run.now() >= halfwayAt + within / 2 ? halfway : fallback
+          const due = halfway !== undefined && run.now() >= halfwayAt + within / 2 ? halfway : fallback
           const first = missingNow().find((one) => due?.has(structureKey(one)) ?? true)
           if (first === undefined) return PASS
           const where = `in ${targets.map((file) => `"${file}"`).join(' or ')}`
