@@ -34,7 +34,7 @@ export interface BreakerNote {
   readonly code?: ErrorCode | 'ok'
 }
 
-/** What checks need to know about a note in addition to its data. */
+/** The facts about a note that checks need in addition to its data. */
 export interface NoteDetails {
   /** The identity of the breaker. Names need not be unique. */
   readonly breaker: object

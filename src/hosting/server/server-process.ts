@@ -188,11 +188,6 @@ export abstract class ServerProcess implements Process, HostHooks {
   }
 
   /** @internal */
-  $listRetransmissions(): ReturnType<Tcp['$listRetransmissions']> {
-    return this.#tcp.$listRetransmissions()
-  }
-
-  /** @internal */
   resetConnections(): number {
     return this.#tcp.cut()
   }

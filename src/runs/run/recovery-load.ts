@@ -35,8 +35,6 @@ export interface FailedRecovery {
   /** The period of extra client traffic, ms: from the end of the faults until the measurement stopped. */
   readonly from: number
   readonly until: number
-  /** The time by which effects of faults have postponed the recovery deadline, ms. */
-  readonly delay: number
   /** The successes before and after the recovery deadline. */
   readonly early: SuccessCounts
   readonly late: SuccessCounts
@@ -104,7 +102,6 @@ export class RecoveryLoad {
   private readonly early = new SuccessCounts()
   private readonly late = new SuccessCounts()
   private recent = new SuccessCounts()
-  private delay = 0
 
   constructor(
     private readonly site: {
@@ -115,11 +112,6 @@ export class RecoveryLoad {
     private readonly drivers: readonly ClientDriver[],
   ) {
     this.from = site.world.now
-  }
-
-  /** Lets the time limit begin at `effectsEnd`, ms, if that is after the start of the load. */
-  postponeDeadline(effectsEnd: number): void {
-    this.delay = Math.max(0, effectsEnd - toMillis(this.from))
   }
 
   /** Returns one client's request schedule for after the faults. It uses a separate random stream, which shrinking does not change. */
@@ -134,7 +126,7 @@ export class RecoveryLoad {
       },
       ended: (input, begun, isOk) => {
         this.recent.add(input, isOk)
-        ;(begun < from + toMicros(this.delay + order.within) ? this.early : this.late).add(input, isOk)
+        ;(begun < from + toMicros(order.within) ? this.early : this.late).add(input, isOk)
       },
     }
   }
@@ -152,7 +144,7 @@ export class RecoveryLoad {
     while (
       late.of(ALL_REQUESTS).all < judged &&
       early.of(ALL_REQUESTS).all < MAX_REQUESTS &&
-      toMillis(world.now) < latest + this.delay
+      toMillis(world.now) < latest
     ) {
       await world.run(
         toMillis(world.now) +
@@ -172,7 +164,6 @@ export class RecoveryLoad {
     return {
       from,
       until: toMillis(world.now),
-      delay: this.delay,
       early,
       late,
       isCutShort: early.of(ALL_REQUESTS).all >= MAX_REQUESTS,

@@ -1,7 +1,7 @@
 import type { ProcessFactory } from '../../engine/kernel/index.js'
 import type { ScenarioOptions, Servers } from './options.js'
 
-/** What the factory of a ready protocol states about its processes. These are plain properties, so that any copy of seedbed can read them. */
+/** The facts that a ready factory states about its processes. These are plain properties, so that any copy of seedbed can read them. */
 export interface FactoryTraits {
   /** Whether it creates the ready classes, and no subclass. Undefined for a factory of the user. */
   readonly isUnchanged?: boolean

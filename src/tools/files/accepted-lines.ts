@@ -11,7 +11,7 @@ export interface AcceptedOwner {
   readonly configuration: string
 }
 
-/** What the campaign that accepted a failure has observed. */
+/** The observations of the campaign that accepted a failure. */
 export interface Frequency {
   readonly count: number
   readonly runs: number
