@@ -32,9 +32,15 @@ const ownOptions: Readonly<Record<string, readonly string[]>> = {
   'bank-redoes-twice': ['resource'],
 }
 
-const more = ({ parameters }: Scenario): Parameters =>
+/** Returns a different value. A fraction stays a fraction. */
+const another = (value: number): number => (Number.isInteger(value) ? value + 1 : value / 2)
+
+const varied = ({ parameters }: Scenario): Parameters =>
   Object.fromEntries(
-    Object.entries(parameters).map(([key, value]) => [key, typeof value === 'number' ? value + 1 : value]),
+    Object.entries(parameters).map(([key, value]) => [
+      key,
+      typeof value === 'number' ? another(value) : value,
+    ]),
   )
 
 /**
@@ -74,7 +80,7 @@ export function familySuite(folder: string, { scenarios, mutants }: Family): voi
     it('have the options of their scenarios, whatever the parameters', () => {
       for (const mutant of mutants) {
         const where = scenarioOf(mutant)
-        for (const parameters of [where.parameters, more(where)]) {
+        for (const parameters of [where.parameters, varied(where)]) {
           const own = where.options(parameters).servers.process as Made
           const changed = adapted(own as never, mutant.server) as Made
           expect(changed.madeBy).toBe(own.madeBy)
