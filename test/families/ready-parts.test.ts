@@ -50,7 +50,7 @@ const clients = groups.flatMap((group) => Object.entries<Client>(group.clients))
 let warnings: string[] = []
 const listOptionWarnings = () => warnings.filter((text) => /\[(unknown|invalid)-option\]/.test(text))
 /** Each warning appears once per thread, which test files share. */
-const forgetWarnings = () => shareAcrossCopies('warnings', { printed: new Set() }).printed.clear()
+const forgetWarnings = () => shareAcrossCopies('printed-warnings', new Set()).clear()
 
 beforeEach(() => {
   warnings = []
