@@ -74,7 +74,9 @@ describe('the exports of protocols and scenarios', async () => {
     typeof (value as Check | undefined)?.monitor === 'function' && !(value as Check).name.includes(' ')
 
   it('contain only checks that are marked', () => {
-    expect(unmarked(exported.flatMap(([, value]) => value).filter(isCheck))).toEqual([])
+    // This check never fails, and a mark would suppress its warning that no breaker opened.
+    const exceptions = ['breaker-is-used']
+    expect(unmarked(exported.flatMap(([, value]) => value).filter(isCheck))).toEqual(exceptions)
   })
 
   it('contain no list whose conformance rules judge without a request', () => {
