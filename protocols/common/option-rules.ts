@@ -84,7 +84,7 @@ export const anything: OptionRule = { expected: 'a value', accepts: () => true }
 /** A nested object of options. */
 export const objectOf = <O>(fields: OptionRules<O>): OptionRule => ({ ...object, fields })
 
-/** A value that one of these rules accepts. */
+/** Accepts a value that satisfies any of the given rules. */
 export const either = (first: OptionRule, second: OptionRule): OptionRule => ({
   ...second,
   ...first,

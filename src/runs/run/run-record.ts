@@ -47,7 +47,7 @@ export const getFailureKind = ({ violations, undecided }: RunIdentity): string =
 export const isSameResult = (one: RunIdentity, other: RunIdentity): boolean =>
   one.digest === other.digest && getFailureKind(one) === getFailureKind(other)
 
-/** The maximum number of kinds of failures in a record, for each exemption and for the runs that count. */
+/** The maximum number of distinct failures in a record. Counted runs and each exemption have separate limits. */
 const MAX_KINDS = 200
 
 const getKey = (run: RunIdentity, exemption: Exemption | undefined): string =>

@@ -11,8 +11,8 @@ interface Observations {
 }
 
 /**
- * The source lines that throw one known exception. Many assertions have the same message, and an edit moves their lines. So they are told
- * apart by the number of lines, and by the values that they expect.
+ * The source lines that throw one known exception. Many assertions have the same message, and an edit moves their lines. So assertions are
+ * distinguished by the number of lines, and by the values that they expect.
  */
 export class ExceptionPlaces {
   private readonly places = new Map<string, Observations>()
