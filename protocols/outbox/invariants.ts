@@ -117,7 +117,8 @@ export const deliveriesEnd = (within: number): Check => ({
             verdict: 'undecided',
             reason: 'deliveries-end: the run had no fair phase with all servers',
           }
-        if (isQuiet() || last.at < recovery.from + within - QUIET) return { verdict: 'pass' }
+        if (isQuiet() || last.at < (recovery.effectsEnd ?? recovery.from) + within - QUIET)
+          return { verdict: 'pass' }
         const message = `faults ended at ${recovery.from} ms, yet at ${last.at} ms the message about ${last.order} was delivered again`
         return { verdict: 'fail', message }
       },

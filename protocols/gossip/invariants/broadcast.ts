@@ -323,7 +323,7 @@ export const comparisonsComplete: Check = {
       return undefined
     }
     const idle = settles('comparisons-complete', { within: 10_000 }, (core) => {
-      const { from } = run.fairPhase!
+      const from = run.fairPhase!.begun ?? run.fairPhase!.from
       const silent = core.find(({ id, role }) => role === 'server' && (begun.get(id) ?? -1) < from)
       return silent && `${silent.id} had not compared its updates with any other server`
     })

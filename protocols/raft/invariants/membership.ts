@@ -126,7 +126,7 @@ export function handsOver({ within, settled }: HandsOverOptions): Check {
       /** Returns an error message for a failed transfer, and nothing if a fault or another event interfered. */
       const judged = ({ input, invoked, completed, outcome, output }: Operation<Transfer>): string | void => {
         const until = invoked + within
-        if (until > (run.fairPhase?.from ?? run.now())) return
+        if (until > (run.fairPhase?.begun ?? run.fairPhase?.from ?? run.now())) return
         if (disturbances.some(({ at }) => at > invoked - settled && at <= until)) return
         if (elections.some(({ at }) => at > invoked - settled && at <= invoked)) return
         const before = elections.findLast(({ at }) => at <= invoked)

@@ -149,7 +149,7 @@ export function readsAnswered({ within, isRead }: ReadsAnsweredOptions): Check {
             const what = `${request.serial} ${leader.id} ${leader.incarnation} ${serverOn(leader)!.currentTerm}`
             const before = asking.get(id)
             if (before?.what !== what) asking.set(id, { what, since: run.now() })
-            else if (run.now() - before.since > within)
+            else if (run.now() - Math.max(before.since, run.fairPhase.from) > within)
               return `${id} asks for request ${request.serial}, a read, and has no answer after ${within} ms in which ${leader.id} led and no other`
           }
           return undefined

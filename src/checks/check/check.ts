@@ -101,14 +101,19 @@ export interface RunEnd {
 export interface FairPhase {
   /** The servers that recover and can reach each other; empty if too few are left for a quorum. */
   readonly core: readonly string[]
-  /** The start time of the recovery phase, ms. */
+  /**
+   * The time at which time limits begin, ms: the start of the phase, or the end of the last effect of a fault, such as a delayed message. It may
+   * lie in the future, and a run in which nothing waits may end before it.
+   */
   readonly from: number
+  /** The start time of the phase, ms. Set only if it is earlier than `from`. */
+  readonly begun?: number
   /**
    * The duration of the recovery phase that the liveness checks requested, ms. The phase ends earlier if each of them reports through
    * `Monitor.waits` that it is satisfied. It lasts up to twice as long if a check starts waiting late.
    */
   readonly length: number
-  /** The time at which fault injection ended, ms. Set only if clients go on sending requests between then and the recovery phase. @internal */
+  /** The time at which fault injection ended, ms. Set only if it may be earlier than `from`. @internal */
   readonly faultsEnded?: number
   /** Whether clients send requests throughout the recovery phase, instead of stopping at their first response. @internal */
   readonly hasLoad?: true
@@ -116,6 +121,12 @@ export interface FairPhase {
 
 /** The results of the recovery phase. @public */
 export interface Recovery extends FairPhase {
+  /** The start time of the recovery phase, when the clients began to send their requests, ms. */
+  readonly from: number
+  /** The end of the last effect of a fault, ms. Set only if it is later than `from`; time limits then count from here. */
+  readonly effectsEnd?: number
+  /** Describes the command, such as a join, during which the cluster has deadlocked. @internal */
+  readonly stuckCommand?: string
   /** The end time of the recovery phase, ms. */
   readonly until: number
   /** The clients' requests, with the times of their responses, ms. `answered` is absent while a client waits. */

@@ -13,7 +13,7 @@ import { formatHistoryValue } from './values.js'
 
 /** Options of `recovers`. @public */
 export interface RecoversOptions {
-  /** The time limit for recovery, ms of virtual time, counted from the end of the faults. */
+  /** The time limit for recovery, ms of virtual time, counted from the end of the faults and their effects. */
   readonly within: number
   /** Whether some seeds add a steady load of requests after the faults. Default: true. */
   readonly load?: boolean
@@ -60,7 +60,7 @@ export function createRecoveryCheck(within: number, remark: string): Check {
       end({ recovery }): CheckResult {
         if (recovery === undefined)
           return { verdict: 'undecided', reason: 'recovery: the run had no fair phase' }
-        const { core, requests, from, isExcluded } = recovery
+        const { core, requests, effectsEnd: from = recovery.from, isExcluded } = recovery
         if (isExcluded) return PASS
         if (core.length === 0)
           return {
@@ -129,6 +129,7 @@ function describeFailedRecovery(
       : [
           `${silent.length === 1 ? 'A connection' : `${silent.length} connections`} ${joinNames([...new Set(silent)])} had gone silent for good, and ${silent.length === 1 ? 'was' : 'were'} still open`,
         ]),
+    ...(recovery.stuckCommand === undefined ? [] : [recovery.stuckCommand]),
     ...stopped.map(({ id, stopped, since }) => `${id} had stopped at ${since} ms: ${stopped}`),
     ...(leaders.length === 0 ? [] : [`${joinNames(leaders)} led`]),
     ...waiting.slice(0, MAX_DESCRIBED_CLIENTS).map(describeRequest),

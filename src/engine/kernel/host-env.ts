@@ -66,6 +66,16 @@ export interface ConnectionFaults {
   demote(process: object, count: (connections: number) => void): unknown
 }
 
+/** A TCP connection that waits for an acknowledgement. @internal */
+export interface PendingRetransmission {
+  readonly peer: NodeId
+  /** The name of the retransmission timer, and its whole length in ms. */
+  readonly timer: string
+  readonly timeout: number
+  /** The number of unacknowledged segments. */
+  readonly segments: number
+}
+
 // Name new hooks with a `$` prefix. Implementers pass their whole process object as the hooks, so a plain name could collide with their methods.
 /** The callbacks of a host: an adapter process that runs an ordinary program on a simulated node, and acts as its operating system. @public */
 export interface HostHooks {
@@ -121,6 +131,8 @@ export interface HostHooks {
   killed?(): ExitOptions['whileDown']
   /** Called when a fault resets all connections. Returns their number. */
   resetConnections?(): number
+  /** Returns the retransmissions that can still succeed. @internal */
+  $listRetransmissions?(): PendingRetransmission[]
   /** The hooks through which faults close, silence or fail over the program's connections. @internal */
   readonly connectionFaults?: ConnectionFaults | undefined
   /** Called when the program has an uncaught error or an unhandled rejection. Without this hook, that violates `no-uncaught-errors`. */

@@ -111,6 +111,7 @@ export class MessageRouter implements Carrier {
   drop(from: number, to: number, cause: number, reason: string): void {
     this.roster.nodes[from].troubles++
     this.roster.nodes[to].troubles++
+    this.roster.nodes[from].$lastDrop = this.roster.nodes[to].$lastDrop = this.now
     this.turn.recordOf(cause, EventKind.drop, to, from, hashString(reason), reason)
   }
 

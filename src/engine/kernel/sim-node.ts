@@ -97,6 +97,10 @@ export class SimNode {
   elapsed: Micros = 0
   /** The additional time for each event on a slow node. */
   slowness: Micros = 0
+  /** The end of the event that was in progress when the node's last slowdown ended. */
+  $slowUntil: Micros = 0
+  /** The last time at which a message from or to this node was lost. */
+  $lastDrop: Micros = -Infinity
   fuses: CrashCountdown[] = []
   /** Set by a crash in the middle of a handler: which process crashed, and until when the messages that it sent before may still depart. */
   lastWords: { readonly incarnation: number; readonly until: Micros } | null = null

@@ -5,7 +5,7 @@ import type { DelayFunction } from './schedule.js'
 
 /** A message that a link fault, such as `clog`, holds back until the fault ends. */
 interface HeldMessage {
-  readonly condition: Condition
+  condition: Condition
   readonly message: unknown
   readonly delay: Micros
   readonly sent: number

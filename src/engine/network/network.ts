@@ -12,7 +12,7 @@ import {
 } from '../kernel/index.js'
 import { PlannedDeliveries, type MessageDecisions, type NetworkDecisions } from './decisions.js'
 import { MessageOutcome } from './message-outcome.js'
-import { type Latency, type Sampler, samplerOf, uniform } from './sampler.js'
+import { estimateMaxLatency, type Latency, type Sampler, samplerOf, uniform } from './sampler.js'
 import { NetworkLink } from './link.js'
 import { type LinkSelection, isLinkSelected, UnusedLinks } from './unused-links.js'
 
@@ -149,6 +149,11 @@ export class Network implements Transport {
     return this.links[from * this.size + to]?.messages ?? 0
   }
 
+  /** Returns the longest usual latency of a link without faults. @internal */
+  $getMaxLatency(from: number, to: number): Micros {
+    return estimateMaxLatency(this.links[from * this.size + to]?.sampler ?? this.sampler)
+  }
+
   /** Activates an impairment, such as message loss, on one directed link. */
   impose(from: string, to: string, condition: Condition): void {
     const place = this.placeOf(from, to)
@@ -271,9 +276,14 @@ export class Network implements Transport {
   private release(link: NetworkLink, condition: Condition): void {
     const released = link.held.filter((held) => held.condition === condition)
     if (released.length === 0) return
+    const clog = link.has('clog')
+    if (clog !== undefined && this.fifo) {
+      // The messages keep their places, ahead of later ones that the other clog holds.
+      for (const held of released) held.condition = clog
+      return
+    }
     const kept = link.held.filter((held) => held.condition !== condition)
     link.held.splice(0, link.held.length, ...kept)
-    const clog = link.has('clog')
     if (clog !== undefined)
       return void link.held.push(...released.map((held) => ({ ...held, condition: clog })))
     const { carrier } = this

@@ -265,6 +265,11 @@ export class Program implements ProgramMachine, HostHooks, ClientProcess, Hosted
     return this.#tcp.mishaps
   }
 
+  /** @internal */
+  $listRetransmissions(): ReturnType<Tcp['$listRetransmissions']> {
+    return this.#tcp.$listRetransmissions()
+  }
+
   resetConnections(): number {
     return this.#tcp.cut()
   }

@@ -149,6 +149,11 @@ export class Timers {
     return this.numbered.get(number)
   }
 
+  /** Returns the name of a running timer. @internal */
+  $nameOf(timer: Timeout): string | undefined {
+    return this.names.get(timer)
+  }
+
   /** Returns the running timer with this name. */
   named(name: string): Timeout | undefined {
     return this.running.get(name)

@@ -188,6 +188,11 @@ export abstract class ServerProcess implements Process, HostHooks {
   }
 
   /** @internal */
+  $listRetransmissions(): ReturnType<Tcp['$listRetransmissions']> {
+    return this.#tcp.$listRetransmissions()
+  }
+
+  /** @internal */
   resetConnections(): number {
     return this.#tcp.cut()
   }

@@ -48,8 +48,8 @@ export class Replicas {
 
   /** The devices that have shown no state in the last quarter of the time limit. */
   get unread(): string[] {
-    const { from, length } = this.run.fairPhase!
-    const since = Math.max(from, this.run.now() - length / 4)
+    const { from, begun = from, length } = this.run.fairPhase!
+    const since = Math.max(begun, this.run.now() - length / 4)
     return this.devices.filter((id) => (this.readings.get(id)?.at ?? -1) < since)
   }
 

@@ -41,6 +41,11 @@ export class ActiveCheck<M extends Monitor | SometimesMonitor> {
     }
   }
 
+  /** Whether this is the check `recovers`. */
+  get checksRecovery(): boolean {
+    return (this.given as Check).recoversWithin !== undefined
+  }
+
   /** Returns the user-facing error for a check's invalid return value. */
   toInputError(error: Error, when = ''): InputError {
     const placed = Object.assign(new UnusableCheck(error.message + when), { stack: error.stack })

@@ -6,6 +6,7 @@ import { prepareInput } from '../../engine/kernel/process.js'
 import { QueuedKind } from '../../engine/kernel/scheduler.js'
 import { SERVER_CHOICE_KEY, type ServerChoice } from '../scenario/callers.js'
 import type { PlannedOperation } from './plan.js'
+import type { Backoff } from './recovery-backoff.js'
 
 /** The pause before a client retries after an immediate failure, or while it cannot send requests. */
 const RETRY_DELAY: Micros = 100_000
@@ -40,6 +41,8 @@ export class ClientDriver {
   /** The write-once registers in which this client's probes have lost. */
   private readonly lostRegisters = new Set<string>()
   private load: ClientLoad | undefined
+  private backoff: Backoff | undefined
+  private failedProbes = 0
   private input: unknown
   /** The id of the next probe (a request that tests recovery). Probes are not in the plan, and their ids exceed all planned ids. */
   private probeId = 1_000_000_000
@@ -79,7 +82,9 @@ export class ClientDriver {
    * Drops the remaining planned operations, and sends requests from `draw` until one succeeds, to test recovery. If `load` is given, the
    * client keeps sending after a success, at the times that `load` chooses.
    */
-  probe(draw: () => unknown, load?: ClientLoad): void {
+  probe(draw: () => unknown, load?: ClientLoad, backoff?: Backoff): void {
+    this.backoff = backoff
+    this.failedProbes = 0
     this.load = load
     this.upcoming = undefined
     this.nextProbe = draw
@@ -160,10 +165,17 @@ export class ClientDriver {
       if (this.load === undefined) this.nextProbe = null
     }
     this.load?.ended(this.input, this.begun, outcome === 'ok')
-    // Delay the retry of a request that ended instantly. Otherwise the client would retry forever, and virtual time would never advance.
-    this.probeFrom = this.probing && now === this.begun ? now + RETRY_DELAY : now
+    this.probeFrom = this.probing ? this.planRetry() : now
     this.probing = false
     this.next()
+  }
+
+  /** Returns the earliest time for the next probe, in case the one that has just ended has failed. */
+  private planRetry(): Micros {
+    const { now } = this.world
+    // Delay the retry of a request that ended instantly. Otherwise the client would retry forever, and virtual time would never advance.
+    if (now === this.begun) return now + RETRY_DELAY
+    return Math.max(now, this.begun + (this.backoff?.(++this.failedProbes, now) ?? 0))
   }
 
   /**

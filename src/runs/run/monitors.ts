@@ -306,9 +306,13 @@ export class Monitors {
 
   private checkAtEnd(run: RunEnd): void {
     const { end } = this.hooks
-    for (const hook of end) if (hook.isOfState) this.callEndHook(hook, run)
+    // A deadlocked cluster has had no recovery phase, so only `recovers` gets the results of its requests.
+    const shared =
+      run.recovery?.stuckCommand === undefined ? run : { history: run.history, faults: run.faults }
+    for (const hook of end) if (hook.isOfState) this.callEndHook(hook, shared)
     if (this.violations.length > 0) return
-    for (const hook of end) if (!hook.isOfState) this.callEndHook(hook, run)
+    for (const hook of end)
+      if (!hook.isOfState) this.callEndHook(hook, hook.watcher.checksRecovery ? run : shared)
   }
 
   private callEndHook(hook: MonitorHook, run: RunEnd): void {

@@ -35,6 +35,8 @@ export interface FailedRecovery {
   /** The period of extra client traffic, ms: from the end of the faults until the measurement stopped. */
   readonly from: number
   readonly until: number
+  /** The time by which effects of faults have postponed the recovery deadline, ms. */
+  readonly delay: number
   /** The successes before and after the recovery deadline. */
   readonly early: SuccessCounts
   readonly late: SuccessCounts
@@ -98,10 +100,10 @@ function categoriseRequest(input: unknown): string[] {
 }
 
 export class RecoveryLoad {
-  private readonly from: Micros
   private readonly early = new SuccessCounts()
   private readonly late = new SuccessCounts()
   private recent = new SuccessCounts()
+  private delay = 0
 
   constructor(
     private readonly site: {
@@ -110,8 +112,12 @@ export class RecoveryLoad {
     },
     private readonly order: RecoveryLoadOptions,
     private readonly drivers: readonly ClientDriver[],
-  ) {
-    this.from = site.world.now
+    private readonly from: Micros = site.world.now,
+  ) {}
+
+  /** Lets the time limit begin at `effectsEnd`, ms, if that is after the start of the load. */
+  postponeDeadline(effectsEnd: number): void {
+    this.delay = Math.max(0, effectsEnd - toMillis(this.from))
   }
 
   /** Returns one client's request schedule for after the faults. It uses a separate random stream, which shrinking does not change. */
@@ -121,12 +127,12 @@ export class RecoveryLoad {
     let next = from
     return {
       nextAfter(now) {
-        while (next <= now) next += 1 + toMicros(2 * order.gap * random.next())
+        while (next <= Math.max(now, from)) next += 1 + toMicros(2 * order.gap * random.next())
         return next
       },
       ended: (input, begun, isOk) => {
         this.recent.add(input, isOk)
-        ;(begun < from + toMicros(order.within) ? this.early : this.late).add(input, isOk)
+        ;(begun < from + toMicros(this.delay + order.within) ? this.early : this.late).add(input, isOk)
       },
     }
   }
@@ -144,7 +150,7 @@ export class RecoveryLoad {
     while (
       late.of(ALL_REQUESTS).all < judged &&
       early.of(ALL_REQUESTS).all < MAX_REQUESTS &&
-      toMillis(world.now) < latest
+      toMillis(world.now) < latest + this.delay
     ) {
       await world.run(
         toMillis(world.now) +
@@ -164,6 +170,7 @@ export class RecoveryLoad {
     return {
       from,
       until: toMillis(world.now),
+      delay: this.delay,
       early,
       late,
       isCutShort: early.of(ALL_REQUESTS).all >= MAX_REQUESTS,

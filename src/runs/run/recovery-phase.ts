@@ -3,12 +3,14 @@ import type { FairPhase, Recovery, RecoveryRequest, ServerState } from '../../ch
 import type { Injector } from '../../engine/faults/index.js'
 import type { HistoryRecorder } from '../../checks/history/index.js'
 import { invalidValue, findThrowLocation } from '../../engine/input/index.js'
-import { RandomStreams, toMillis, type World } from '../../engine/kernel/index.js'
+import { RandomStreams, toMicros, toMillis, type World } from '../../engine/kernel/index.js'
 import type { Network } from '../../engine/network/index.js'
 import { clientIds, type ScenarioOptions, serverIds } from '../scenario/index.js'
 import { getRecoveryQuorum } from '../scenario/node-ids.js'
 import { getExtraRequests, type Workload } from '../scenario/workload.js'
 import type { ClientDriver } from './client-driver.js'
+import { type Backoff, createBackoff } from './recovery-backoff.js'
+import { findEndOfEffects, getWaitHorizon } from './recovery-effects.js'
 import { RecoveryLoad, type RecoveryLoadOptions, type FailedRecovery } from './recovery-load.js'
 import type { Monitors } from './monitors.js'
 import type { Plan } from './plan.js'
@@ -23,7 +25,10 @@ const FIRST_POLL_ID = 2_000_000_000
  */
 const ISOLATED_REQUEST_COUNT = 12
 
-/** How long after the faults to wait for a cluster member to start, or for a membership change or deployment to complete. */
+/** How often per time limit the run tests whether it can end. */
+const SLICES = 20
+
+/** How long after the last effect of a fault to wait for a cluster member to start, or for a membership change or deployment to complete. */
 const MAX_WAIT_MS = 60_000
 
 /** The simulation components that scripted tests and the fault-free final phase of a run use. */
@@ -52,6 +57,10 @@ export class RecoveryPhase {
   /** The number of requests that each client has made after the faults. */
   private readonly asked = new Map<string, number>()
   private isHealed = false
+  /** The time at which the last effect of a fault ends, ms. It is known once the faults have ended. */
+  private effectsEnd = 0
+  /** The longest time limit of the checks, ms. */
+  private readonly length: number
   hasAddedRequests = false
   /** Set if the system has not recovered under load. */
   unrecovered: FailedRecovery | undefined
@@ -61,16 +70,16 @@ export class RecoveryPhase {
     private readonly order?: RecoveryLoadOptions,
   ) {
     this.drivers = [...site.drivers].slice(0, site.drivers.size - (site.plan.crowd ?? 0))
+    this.length = Math.max(0, ...site.parts.checks.map((check) => check.fairPhase ?? 0))
   }
 
   /** Runs the fault-free recovery phase and returns its results; undefined if no check needs this phase, or the run has already ended. */
   async run(): Promise<Recovery | undefined> {
-    const { world, parts } = this.site
-    const length = Math.max(0, ...parts.checks.map((check) => check.fairPhase ?? 0))
+    const { world, orchestrator } = this.site
+    const { length } = this
     const faultsEnded = toMillis(world.now)
-    const { orchestrator } = this.site
     if (orchestrator?.pending !== undefined && !(await this.waitOut(() => orchestrator.pending)))
-      return undefined
+      return this.detectDeadlock(orchestrator, faultsEnded)
     if (length === 0 || this.site.monitors.violations.length > 0) return undefined
     // Skip the success rate measurement if a node is permanently lost, because the rate could not be compared with that of a healthy
     // system.
@@ -83,26 +92,73 @@ export class RecoveryPhase {
       ...(this.isHealed && { faultsEnded }),
       ...(this.order?.when === 'during' && { hasLoad: true }),
     }
-    const { core, from } = phase
+    const { from } = phase
     // Nodes restart here, and their side effects must happen inside a scheduled event.
     world.schedule(world.now, () => this.begin(phase))
     await world.run(from)
-    // Clients that were killed, or whose disks are damaged, need not get a response.
-    const drivers = this.drivers.filter(([client]) => !this.site.injector.lost.has(client))
-    const unanswered = (): boolean => drivers.some(([, driver]) => driver.answered === null)
-    const hasOnlyPolls = this.site.plan.probes === false && parts.clients?.workload.poll !== undefined
-    // Run for up to twice `length`, in 40 slices. Only checks can ask for the second half: something that they await may begin late in the
-    // first half, and then take up to `length`.
-    for (let step = 1; step <= 40; step++) {
-      const isWaiting = (step <= 20 && !hasOnlyPolls && unanswered()) || this.site.monitors.wait()
-      if (!isWaiting || this.site.monitors.violations.length > 0) break
-      // Halfway to the deadline, make delayed messages arrive by that deadline. A client may be waiting for one that is never resent.
-      if (step === 11 && unanswered()) this.site.network.settle(from + length)
-      this.poll(step, from + (length * (step - 0.1)) / 20)
-      await world.run(from + (length * step) / 20)
-    }
+    await this.runWhileAwaited(from)
     await this.taperOff(length)
-    const asking = this.site.plan.probes === false ? [] : drivers
+    return this.summarise(phase)
+  }
+
+  /** The clients that must get a response: all but those that were killed, or whose disks are damaged. */
+  private get survivingDrivers(): (readonly [string, ClientDriver])[] {
+    return this.drivers.filter(([client]) => !this.site.injector.lost.has(client))
+  }
+
+  private get hasUnansweredClient(): boolean {
+    return this.survivingDrivers.some(([, driver]) => driver.answered === null)
+  }
+
+  /**
+   * Runs until no client or check waits, even if an effect of a fault remains. Clients can wait until the deadline. Checks can wait for
+   * another `length`, because something that they await may become due just before it.
+   */
+  private async runWhileAwaited(begun: number): Promise<void> {
+    const { world, monitors, plan, parts } = this.site
+    const { length } = this
+    const deadline = Math.max(begun, this.effectsEnd) + length
+    const hasOnlyPolls = plan.probes === false && parts.clients?.workload.poll !== undefined
+    const isBefore = (ms: number): boolean => world.now < toMicros(ms)
+    const endOf = (slice: number): number => begun + (length * slice) / SLICES
+    for (let slice = 1; isBefore(deadline + length); slice++) {
+      const isWaiting = (isBefore(deadline) && !hasOnlyPolls && this.hasUnansweredClient) || monitors.wait()
+      if (!isWaiting || monitors.violations.length > 0) return
+      // An effect may last for thousands of short time limits, so a long wait takes growing steps.
+      const skipped = Math.floor(slice / (2 * SLICES))
+      if (endOf(slice + skipped) < this.effectsEnd) slice += skipped
+      const until = Math.min(endOf(slice), isBefore(deadline) ? deadline : deadline + length)
+      this.poll(slice, until - (0.1 * length) / SLICES)
+      await world.run(until)
+    }
+  }
+
+  /**
+   * Tests whether a cluster with a stuck command still serves a client. If not, returns the results for `recovers`. Other checks get no
+   * recovery phase, because their conditions need not hold during a command.
+   */
+  private async detectDeadlock(
+    orchestrator: Orchestrator,
+    faultsEnded: number,
+  ): Promise<Recovery | undefined> {
+    const { world, parts, plan, injector, monitors } = this.site
+    const length = Math.max(0, ...parts.checks.map((check) => check.recoversWithin ?? 0))
+    const drivers = this.survivingDrivers
+    // If a server is lost, the old or the new members may have no quorum, and rightly wait.
+    const hasLostServer = serverIds(parts).some((id) => injector.lost.has(id))
+    if (length === 0 || drivers.length === 0 || plan.probes === false || hasLostServer) return undefined
+    const from = toMillis(world.now)
+    const isServing = (): boolean => drivers.some(([, { answered }]) => answered !== null)
+    world.schedule(world.now, () => this.send(undefined, createBackoff(from, [from + length])))
+    await world.run(from + length, isServing)
+    const stuckCommand = orchestrator.pending
+    if (isServing() || stuckCommand === undefined || monitors.violations.length > 0) return undefined
+    return { ...this.summarise({ core: this.survivors(), from, length, faultsEnded }), stuckCommand }
+  }
+
+  private summarise(phase: FairPhase): Recovery {
+    const { core, from } = phase
+    const asking = this.site.plan.probes === false ? [] : this.survivingDrivers
     const requests = asking.map(([client, { answered }]) => ({
       client,
       asked: from,
@@ -110,10 +166,11 @@ export class RecoveryPhase {
     }))
     return {
       ...phase,
-      until: toMillis(world.now),
+      ...(this.effectsEnd > from && { effectsEnd: this.effectsEnd }),
+      until: toMillis(this.site.world.now),
       requests,
       ...(this.site.plan.probes === false && { isExcluded: true as const }),
-      ...(unanswered() && { servers: this.serverStates(core) }),
+      ...(this.hasUnansweredClient && { servers: this.serverStates(core) }),
     }
   }
 
@@ -142,7 +199,8 @@ export class RecoveryPhase {
     const from = toMillis(world.now)
     if (!this.isHealed)
       world.schedule(world.now, () => this.heal(serverIds(parts).filter((id) => !injector.lost.has(id))))
-    for (let ms = 100; ms <= MAX_WAIT_MS && monitors.violations.length === 0; ms += 100) {
+    const getTimeout = (): number => Math.max(0, this.effectsEnd - from) + MAX_WAIT_MS
+    for (let ms = 100; ms <= getTimeout() && monitors.violations.length === 0; ms += 100) {
       await world.run(from + ms)
       if (problem() === undefined) return true
     }
@@ -181,7 +239,7 @@ export class RecoveryPhase {
     )
     world.schedule(world.now, () => {
       this.heal(serverIds(parts))
-      this.site.network.settle(toMillis(world.now) + order.within / 2)
+      load.postponeDeadline(this.effectsEnd)
       this.send(load)
     })
     this.hasAddedRequests = true
@@ -192,22 +250,33 @@ export class RecoveryPhase {
     const { site, order } = this
     // `core` lists the servers chosen to recover. It is empty if no quorum has survived; then heal all surviving servers.
     if (!this.isHealed) this.heal(phase.core.length > 0 ? phase.core : this.survivors())
-    site.monitors.beginFairPhase(phase)
-    if (order?.when === 'during') this.send(new RecoveryLoad(site, order, []))
-    else if (site.plan.probes !== false) this.send(undefined)
+    const { from: begun, faultsEnded = begun } = phase
+    const from = Math.max(begun, this.effectsEnd)
+    site.monitors.beginFairPhase(from > begun ? { ...phase, from, begun, faultsEnded } : phase)
+    const deadlines = site.parts.checks.flatMap(({ fairPhase, recoversWithin: limit = fairPhase }) =>
+      limit ? from + limit : [],
+    )
+    // Load that may excuse a check begins with its time limit. Otherwise a late message would add requests, which can hide a bug.
+    if (order?.when === 'during') this.send(new RecoveryLoad(site, order, [], toMicros(from)))
+    else if (site.plan.probes !== false) this.send(undefined, createBackoff(begun, deadlines))
   }
 
   private heal(servers: readonly string[]): void {
     const { parts, injector, network, world } = this.site
-    injector.heal([...servers, ...clientIds(parts)])
+    const connected = [...servers, ...clientIds(parts)]
+    injector.heal(connected)
+    // On FIFO links, every delay ends with its fault. Stored failures depend on the resulting arrival times.
     if (parts.network?.fifo === true) network.settle(toMillis(world.now))
+    const horizon = getWaitHorizon(world, parts.limits, 2 * this.length)
+    // The faults end only once, although a run with a pending command and with load heals twice.
+    if (!this.isHealed) this.effectsEnd = findEndOfEffects(world, network, connected, horizon)
     this.isHealed = true
   }
 
   /** Starts the clients' requests after the faults: steady traffic if `load` is given, otherwise retries until the first success. */
-  private send(load: RecoveryLoad | undefined): void {
+  private send(load: RecoveryLoad | undefined, backoff?: Backoff): void {
     for (const [client, driver] of this.drivers)
-      driver.probe(this.requestsOf(client, load !== undefined), load?.of(client))
+      driver.probe(this.requestsOf(client, load !== undefined), load?.of(client), backoff)
   }
 
   /** Returns a function that creates the next request of a client. Under load, it throws if the workload has run out of data. */

@@ -188,7 +188,13 @@ async function judgeRecovery(
   const needsBaseline =
     check === undefined ? outcome.unrecovered : check === 'recovers' && outcome.hasAddedRequests
   if (!needsBaseline) return outcome
-  const baseline = await runWithoutFaults({ ...loadedRun, plan: withoutFaults(loadedRun.plan, outcome) })
+  // Both runs must send equally many requests before their samples, because a stock may run out.
+  const order = { ...loadedRun.order, within: loadedRun.order.within + (outcome.unrecovered?.delay ?? 0) }
+  const baseline = await runWithoutFaults({
+    ...loadedRun,
+    order,
+    plan: withoutFaults(loadedRun.plan, outcome),
+  })
   if (baseline !== undefined && baseline.violations[0]?.check !== 'recovers')
     return check === undefined
       ? compareWithBaseline(outcome, baseline.unrecovered, loadedRun.order.within)

@@ -78,6 +78,7 @@ export function endNodeSlowdown({ world, disks }: Site, node: SimNode): void {
   const disk = disks.get(node.id)!
   if (node.slowness > 0 || disk.condition('slow') !== undefined) return
   if (world.lifecycle.hasten(node)) disk.hasten(world.now)
+  node.$slowUntil = node.busyUntil
 }
 
 /** Calls `action` now and then every `ms`, passing 0, 1, 2, …, until the returned function is called. */

@@ -152,6 +152,11 @@ export class Connection {
     return this.outgoing.waiting
   }
 
+  /** The retransmission timer of the handshake or the data, and the number of segments that depend on it. */
+  get $unacknowledged(): Outgoing['unacknowledged'] {
+    return this.opening.runs ? { timer: this.opening.timer, segments: 1 } : this.outgoing.unacknowledged
+  }
+
   /** Closes this direction of the connection after the data written so far. */
   end(): void {
     this.outgoing.end()

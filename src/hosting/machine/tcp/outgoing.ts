@@ -82,6 +82,11 @@ export class Outgoing {
     return this.unsent === '' && this.underway.length === 0
   }
 
+  /** The retransmission timer, and the number of unacknowledged segments. */
+  get unacknowledged(): { readonly timer: Retry['timer']; readonly segments: number } {
+    return { timer: this.retry.timer, segments: this.underway.length }
+  }
+
   /** Ends the stream after the program has closed its socket. From now on there are fewer retransmissions. */
   close(): void {
     this.end()

@@ -10,7 +10,8 @@ const LONGEST = 120_000
 
 /** Repeats a transmission until it is stopped or the retries are used up. The waiting time doubles each time. */
 export class Retry {
-  private timer: { close(): unknown } | null = null
+  /** The timer of the next transmission. */
+  timer: { close(): unknown } | null = null
   private retries = 0
   private left = 0
 

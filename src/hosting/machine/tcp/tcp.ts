@@ -1,10 +1,11 @@
 import { WriteSplitter } from '../../../engine/kernel/splits.js'
 import type { HostHooks, NodeId } from '../../../engine/kernel/index.js'
+import type { PendingRetransmission } from '../../../engine/kernel/host-env.js'
 import type { Effects } from '../effects.js'
 import { writerSuffix } from '../failovers.js'
 import { covers, isLoopback, LOOPBACK, overlap, type Route } from '../ip.js'
 import type { Loop } from '../loop.js'
-import type { Timers } from '../timers.js'
+import { Timeout, type Timers } from '../timers.js'
 import { Connection, type ConnectionHost } from './connection.js'
 import type { Localhost } from './localhost.js'
 import { Mishaps } from './mishaps.js'
@@ -137,6 +138,20 @@ export class Tcp {
   /** The connections that the program has opened, and has not closed. */
   get opened(): readonly Connection[] {
     return [...this.connections.values()].filter(({ up, lingers }) => up && !lingers)
+  }
+
+  /** Returns the pending retransmissions, except on connections that have gone silent for good. @internal */
+  $listRetransmissions(): PendingRetransmission[] {
+    return [...this.connections.values()].flatMap((connection) => {
+      const { timer, segments } = connection.$unacknowledged
+      if (!(timer instanceof Timeout)) return []
+      // This runs outside the program's events, where only a client's end can read the state of its peer.
+      if (connection.up ? this.mishaps.isDead(connection) : this.mishaps.isSilent(connection.id)) return []
+      const name = this.timers.$nameOf(timer)
+      return name === undefined
+        ? []
+        : { peer: connection.peer, timer: name, timeout: timer._idleTimeout, segments }
+    })
   }
 
   /** The ports at which servers listen. */

@@ -1,0 +1,117 @@
+import { describe, expect, it } from 'vitest'
+import {
+  type Check,
+  type ClientEnv,
+  constant,
+  type Env,
+  type NodeId,
+  recovers,
+  run,
+  scenario,
+  type ScenarioOptions,
+  settles,
+} from 'seedbed'
+import type { Fault } from 'seedbed/faults'
+import { flow } from '../../engine/network/flows.js'
+
+const delayBy = (ms: number): Fault => ({ at: 5, until: 50, fault: 'latency', extra: constant(ms) })
+const common = { name: 'effects', network: { latency: constant(5) }, duration: 1000 }
+
+describe('time limits', () => {
+  const greeter = (env: Env) => ({
+    isGreeted: false,
+    start: () => env.setTimer('greet', 10),
+    timeout: () => void (env.id === 'n1' && env.send('n2', 'hello')),
+    receive() {
+      this.isGreeted = true
+    },
+  })
+  const play = (faults: Fault[], check: Check, parts: Partial<ScenarioOptions> = {}) =>
+    run(
+      scenario({
+        ...common,
+        servers: { count: 2, quorum: 2, process: greeter },
+        faults,
+        checks: [check],
+        ...parts,
+      }),
+      { seed: 1 },
+    )
+  const within = 100
+  const idle: Check = { name: 'idle', fairPhase: within, monitor: () => ({}) }
+
+  it.each<[string, number, Fault[], Partial<ScenarioOptions>?]>([
+    ['no fault', 1000, []],
+    ['a delayed message', 27_015, [delayBy(27_000)]],
+    ['a slow handler', 1510, [{ at: 5, fault: 'slow', node: 'n2', by: 1500 }]],
+    ['a message to a killed server', 1000, [delayBy(27_000), { at: 100, fault: 'kill', node: 'n2' }]],
+    ['a delay of an hour', 1000, [delayBy(3_600_000)]],
+    ['a delay beyond limits.virtualMs', 1000, [delayBy(27_000)], { limits: { virtualMs: 5000 } }],
+    ['a delay beyond limits.events', 1000, [delayBy(27_000)], { limits: { events: 50 } }],
+  ])('after %s begin at %d ms', async (_, from, faults, parts) => {
+    expect(await play(faults, idle, parts)).toMatchObject({ verdict: 'pass', virtualMs: from + within })
+  })
+
+  it('let a condition wait for a late message, and no longer', async () => {
+    const greeted = (id: string) =>
+      play(
+        [delayBy(27_000)],
+        settles('greeted', (all) => all[id].isGreeted, { within }),
+      )
+    expect((await greeted('n2')).verdict).toBe('pass')
+    expect(await greeted('n1')).toMatchObject({ verdict: 'fail', virtualMs: 27_115 })
+  })
+
+  it('do not prolong a run in which nothing waits', async () => {
+    const check = settles('quiet', ({ n1 }) => !n1.isGreeted, { within })
+    expect(await play([delayBy(27_000)], check)).toMatchObject({ verdict: 'pass', virtualMs: 1100 })
+  })
+})
+
+describe('a client that backs off', () => {
+  const play = (accepts: (now: number, requests: number) => boolean, ...checks: Check[]) => {
+    const server = (env: Env) => {
+      let requests = 0
+      return { receive: (_: unknown, from: NodeId) => env.send(from, accepts(env.now(), ++requests)) }
+    }
+    const client = (env: ClientEnv) => ({
+      invoke: () => env.send('n1', 'ask'),
+      receive: (isOk: boolean) => (isOk ? env.ok() : env.fail('open')),
+    })
+    const clients = { count: 1, process: client, workload: { draw: () => [], probe: () => null } }
+    return run(scenario({ ...common, servers: { count: 1, process: server }, clients, checks }), { seed: 1 })
+  }
+
+  it('sends few requests to a server that never recovers', async () => {
+    const { verdict, history } = await play(() => false)
+    expect(verdict).toBe('fail')
+    expect(history.length).toBeLessThan(400)
+  })
+
+  it('closes a breaker that needs 300 requests', async () => {
+    expect((await play((_, requests) => requests > 300)).verdict).toBe('pass')
+  })
+
+  it('notices a recovery 20 ms before the deadline, also if another check has a later one', async () => {
+    const checks = [recovers({ within: 20_000 }), settles('later', () => true, { within: 60_000 })]
+    expect((await play((now) => now >= 20_980, ...checks)).verdict).toBe('pass')
+    expect((await play((now) => now >= 21_000, ...checks)).verdict).toBe('fail')
+  })
+})
+
+it.each<Fault>([
+  { at: 230, until: 257, fault: 'clog' },
+  { at: 150, until: 200, fault: 'clog' },
+  { at: 50, until: 150, fault: 'latency', extra: constant(300) },
+  { at: 50, until: 150, fault: 'bandwidth', bytesPerSecond: 100 },
+])('a FIFO link keeps the order if a clog overlaps %o', async (other) => {
+  const faults: Fault[] = [{ at: 100, until: 255, fault: 'clog' }, other]
+  const { arrivals } = await flow({
+    network: { latency: constant(5), fifo: true },
+    nodes: ['n1', 'n2'],
+    faults,
+  })
+  expect(arrivals.filter(({ from }) => from === 'n1').map(({ n }) => n)).toEqual(
+    Array.from({ length: 50 }, (_, n) => n),
+  )
+})

@@ -1,0 +1,51 @@
+import net from 'node:net'
+import { at, callers, run, scenario, settles } from 'seedbed'
+import { cluster, memberClient } from 'seedbed/node'
+import { expect, test } from 'vitest'
+
+test.each([
+  ['data of a client', 100, 'n2'],
+  ['data of a server', 100, 'n1'],
+  ['a handshake', 1500, 'n2'],
+])('time limits begin when TCP has retransmitted %s', async (_, connectsAt, reader) => {
+  const start = ({ id }) => {
+    const state = { bytes: 0 }
+    const use = (socket) =>
+      id === reader
+        ? socket.on('data', ({ length }) => (state.bytes += length))
+        : setTimeout(() => socket.write('x'), 1000)
+    if (id === 'n1') setTimeout(() => use(net.connect(7000, 'n2')), connectsAt)
+    else net.createServer(use).listen(7000)
+    return state
+  }
+  const servers = cluster(start, { count: 2, view: ({ bytes }) => ({ bytes }) })
+  const faults = [at(1000).partition(['n1'], ['n2'])]
+  const expecting = async (bytes) => {
+    const checks = [settles('received', (all) => all[reader].view.bytes === bytes, { within: 200 })]
+    return (await run(scenario({ name: 'tcp', servers, faults, duration: 18_000, checks }), { seed: 1 }))
+      .verdict
+  }
+  expect([await expecting(1), await expecting(2)]).toEqual(['pass', 'fail'])
+})
+
+test.each([
+  ['join', 2],
+  ['leave', 3],
+])('a stuck %s fails recovers only if no client is served', async (command, initial) => {
+  const play = (blocksClients) => {
+    const start = ({ joinedLate, onMembershipChange }) => {
+      let isChanging = joinedLate
+      onMembershipChange(() => new Promise(() => (isChanging = true)))
+      return { ask: () => (isChanging && blocksClients ? new Promise(() => {}) : 'ok') }
+    }
+    const servers = cluster(start, { count: 3, initial })
+    const clients = callers(memberClient({ at: 'any' }), { request: () => ({ f: 'ask' }), requests: 3 })
+    const faults = [at(500).operate('n3', command)]
+    const checks = [settles('changed', () => false, { within: 100 })]
+    return run(scenario({ name: 'stuck', servers, clients, faults, duration: 1000, checks }), { seed: 0 })
+  }
+  expect((await play(true)).violations).toMatchObject([
+    { check: 'recovers', message: expect.stringContaining(`"${command}" of n3 still waits`) },
+  ])
+  expect((await play(false)).verdict).toBe('undecided')
+})
