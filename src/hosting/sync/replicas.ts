@@ -7,6 +7,7 @@ import {
   type RunView,
   sameValue,
 } from '../../checks/check/index.js'
+import { formatTimeSinceFaults } from '../../checks/check/members/members.js'
 import { formatShortList, formatHistoryValue } from '../../checks/check/values.js'
 import { NOTE, type DeviceOperation } from './device.js'
 import { differences, idsIn } from './states.js'
@@ -141,7 +142,7 @@ function replicaCheck(
         end(end): CheckResult {
           const undecided = replicas.findUndecidedResult(name, end)
           if (undecided !== undefined) return undecided
-          const after = `${Math.round(run.now() - run.fairPhase!.from) / 1000} s after the faults had ended`
+          const after = formatTimeSinceFaults(run)
           const message = judge(replicas, after, end)
           return message === undefined ? PASS : { verdict: 'fail', message }
         },

@@ -7,6 +7,7 @@ import {
   PASS,
   type RunView,
 } from '../../checks/check/index.js'
+import { formatTimeSinceFaults } from '../../checks/check/members/members.js'
 import { NOTE } from './device.js'
 import { Meter } from './meter.js'
 import { replicasOf } from './replicas.js'
@@ -150,7 +151,7 @@ function monitorOf(run: RunView, { within, changes }: Options, idle: number | un
       const last = lastWindow()
       if (obstacle !== undefined) return obstacle
       if (last?.isQuiet === true) return PASS
-      const after = `${Math.round(run.now() - run.fairPhase.from) / 1000} s after the faults had ended`
+      const after = formatTimeSinceFaults(run)
       if (last === undefined)
         return {
           verdict: 'fail',

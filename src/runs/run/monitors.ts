@@ -41,7 +41,7 @@ import type { RunResult } from './run-result.js'
 import { createWaitPredicate } from './wait-predicate.js'
 import { ActiveCheck } from './active-check.js'
 import type { DefinitionSite } from '../../checks/check/definition-site.js'
-import { describeClockOffset } from './clock-offset-hint.js'
+import { formatLivenessHints } from './liveness-hints.js'
 
 /** Whether a check's callback is running. The test runner adapters read it to tell whether an assertion was made inside a check. */
 export const currentCheck = { isRunning: false }
@@ -215,13 +215,13 @@ export class Monitors {
     if (message === undefined) return
     const details = (watcher.monitor as Monitor).detailsOfFinding?.()
     const violation = { check: watcher.name, message, ...(details !== undefined && { details }) }
-    this.add(this.withClockOffset(watcher, violation), node)
+    this.add(this.withLivenessHints(watcher, violation), node)
   }
 
-  /** Names a large remaining clock offset in the violation of a liveness check: one that can prolong the recovery phase. */
-  private withClockOffset(watcher: AnyActiveCheck, violation: Violation): Violation {
+  /** Names the lasting effects of faults in the violation of a liveness check: one that can prolong the recovery phase. */
+  private withLivenessHints(watcher: AnyActiveCheck, violation: Violation): Violation {
     const isLiveness = this.hooks.waits.some((hook) => hook.watcher === watcher)
-    return isLiveness ? appendToMessage(violation, describeClockOffset(this.run)) : violation
+    return isLiveness ? appendToMessage(violation, formatLivenessHints(this.run)) : violation
   }
 
   private receiversOf(kind: string): readonly MonitorHook[] {
@@ -326,7 +326,7 @@ export class Monitors {
       if (result.verdict === 'undecided') this.undecided.push(result.reason)
       if (result.verdict === 'undecided' && result.isVacuous) this.vacuousChecks.push(watcher.name)
       if (result.verdict === 'fail')
-        this.violations.push(this.withClockOffset(watcher, createEndOfRunViolation(watcher.name, result)))
+        this.violations.push(this.withLivenessHints(watcher, createEndOfRunViolation(watcher.name, result)))
     } catch (error) {
       this.threw(watcher, error)
     } finally {

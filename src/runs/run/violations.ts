@@ -12,7 +12,7 @@ import {
 } from '../../engine/input/index.js'
 import type { SimNode, World } from '../../engine/kernel/index.js'
 import type { Check } from '../../checks/check/check.js'
-import { removeClockOffsetHint } from './clock-offset-hint.js'
+import { removeLivenessHints } from './liveness-hints.js'
 
 /** Formats a thrown value for a message. */
 export function formatThrown(error: unknown): string {
@@ -108,13 +108,13 @@ export function createEndOfRunViolation(check: string, result: FailedCheckResult
   })
 }
 
-/** Appends text to a violation's message, before any hint about clock offsets. A lazily computed message stays lazy. */
+/** Appends text to a violation's message, before any liveness hints. A lazily computed message stays lazy. */
 export function appendToMessage(violation: Violation, text: string): Violation {
   if (text === '') return violation
   const fields = Object.getOwnPropertyDescriptors(violation)
   const get = (): string => {
     const whole = violation.message
-    const statement = removeClockOffsetHint(whole)
+    const statement = removeLivenessHints(whole)
     return statement + text + whole.slice(statement.length)
   }
   const message = { ...fields.message, ...('get' in fields.message ? { get } : { value: get() }) }

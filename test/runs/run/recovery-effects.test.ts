@@ -1,9 +1,11 @@
 import { describe, expect, it } from 'vitest'
 import {
+  callers,
   type Check,
   type ClientEnv,
   constant,
   type Env,
+  eventually,
   type NodeId,
   recovers,
   run,
@@ -11,6 +13,7 @@ import {
   type ScenarioOptions,
   settles,
 } from 'seedbed'
+import type { Moment } from 'seedbed/check'
 import type { Fault } from 'seedbed/faults'
 import { flow } from '../../engine/network/flows.js'
 
@@ -59,7 +62,25 @@ describe('time limits', () => {
         settles('greeted', (all) => all[id].isGreeted, { within }),
       )
     expect((await greeted('n2')).verdict).toBe('pass')
-    expect(await greeted('n1')).toMatchObject({ verdict: 'fail', virtualMs: 27_115 })
+    const { violations, virtualMs } = await greeted('n1')
+    expect(virtualMs).toBe(27_115)
+    expect(violations[0].message).toContain('The last effect of a fault ended at 27015 ms')
+  })
+
+  it('do not let a late message add requests that fill a batch', async () => {
+    const batcher = (env: Env) => ({
+      ...greeter(env),
+      requests: 0,
+      serve() {
+        return ++this.requests
+      },
+    })
+    const isFull = ({ nodes }: Moment) => nodes.some(({ process }) => (process as any).requests >= 50)
+    const { verdict } = await play([delayBy(27_000)], eventually('flushes', isFull, { within }), {
+      servers: { count: 2, quorum: 2, process: batcher },
+      clients: callers('n1', { count: 1, requests: 10, request: () => 'write' }),
+    })
+    expect(verdict).toBe('fail')
   })
 
   it('do not prolong a run in which nothing waits', async () => {

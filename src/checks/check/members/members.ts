@@ -102,5 +102,7 @@ export const createVacuousResult = (check: string, reason: string): CheckResult 
 })
 
 /** Formats the time since the end of the faults, for the end of a message. */
-export const formatTimeSinceFaults = (run: RunView): string =>
-  `${Math.round(run.now() - run.fairPhase!.from) / 1000} s after the faults had ended`
+export function formatTimeSinceFaults(run: RunView): string {
+  const { from, begun = from } = run.fairPhase!
+  return `${Math.round(run.now() - begun) / 1000} s after the faults had ended`
+}

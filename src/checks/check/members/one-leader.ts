@@ -3,6 +3,7 @@ import { wrapDataCallback, InvalidReturnValue } from '../return-values.js'
 import { type Check, type NodeView, PASS, type RunView } from '../check.js'
 import { canJudge } from '../check-coverage.js'
 import { DefinitionSite } from '../definition-site.js'
+import { callWithLeaseClock } from './lease-clock.js'
 import {
   type MemberOptions,
   selectMembers,
@@ -45,7 +46,7 @@ class LeadershipReader<S> {
     const state = getMemberState(member) as S | undefined
     this.atZero.delete(member)
     if (state === undefined) return []
-    const answer: unknown = this.ask(state, member)
+    const answer: unknown = callWithLeaseClock(member, (view) => this.ask(state, view))
     if (!this.firstAnswers.has(member)) this.firstAnswers.set(member, answer)
     if (Array.isArray(answer) && answer.every(isLeaderTermOrLockName)) return answer
     if (answer === true || (answer && isLeaderTermOrLockName(answer))) return [answer]

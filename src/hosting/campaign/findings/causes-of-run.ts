@@ -11,7 +11,7 @@ import { ofError } from './thrown.js'
 import { stuckCalls } from './waits.js'
 import { answerText, fileOf, firstPlace, routeIn, serviceOf, type Symptom, withoutValues } from './wording.js'
 import type { RunCause } from '../../../tools/campaign/findings.js'
-import { removeClockOffsetHint } from '../../../runs/run/clock-offset-hint.js'
+import { removeLivenessHints } from '../../../runs/run/liveness-hints.js'
 
 export const RECOVERS = 'recovers'
 export const ANSWERS = 'answers-every-request'
@@ -202,7 +202,7 @@ function candidatesOf(run: Observed): (RunCause & { readonly symptom: Symptom })
   )
   // Each failed run needs an id, or it would be missing from the list.
   if (all.length === 0 && run.violations.length > 0) {
-    const symptom = { text: withoutValues(removeClockOffsetHint(run.violations[0].message)) }
+    const symptom = { text: withoutValues(removeLivenessHints(run.violations[0].message)) }
     const id = `${run.violations[0].check}: ${symptom.text}`
     return [{ id, group: id, violation: 0, symptom }]
   }

@@ -2,7 +2,7 @@ import type { Violation } from '../../../checks/check/index.js'
 import type { Plan } from '../../run/index.js'
 import { getCheckErrorClass, getEagerMessage, getErrorOrigin, isThrownError } from '../../run/error-origin.js'
 import { removeAddedRequestsHint } from '../../run/recovery-load.js'
-import { removeClockOffsetHint } from '../../run/clock-offset-hint.js'
+import { removeLivenessHints } from '../../run/liveness-hints.js'
 
 /** Words that may differ between a message about one item and a message about several. */
 const STOP_WORDS = ['and', 'are', 'been', 'had', 'has', 'have', 'the', 'was', 'were']
@@ -45,7 +45,7 @@ export function createStoredViolationMatcher(known: Violation): (other: Violatio
 function getComparableMessage(violation: Violation): string {
   if (getCheckErrorClass(violation) !== undefined) return ''
   const { place } = violation
-  const message = removeAddedRequestsHint(removeClockOffsetHint(getEagerMessage(violation)))
+  const message = removeAddedRequestsHint(removeLivenessHints(getEagerMessage(violation)))
   return place === undefined ? message : message.replace(` at ${place}`, '')
 }
 

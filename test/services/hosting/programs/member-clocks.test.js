@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import { at, run, scenario } from 'seedbed'
 import { oneLeader } from 'seedbed/check'
 import { cluster } from 'seedbed/node'
@@ -36,16 +36,28 @@ it.each([
   expect([violations, [...restarted]]).toEqual([[], ['n2']])
 })
 
-it.each([
-  ['wallClock', 50, 'pass'],
-  ['wallClock', 150, 'fail'],
-])('oneLeader compares %s() with leases of %d ms: %s', async (clock, length, verdict) => {
-  const start = ({ id }) => {
-    const lease = { expires: 0 }
-    setTimeout(() => (lease.expires = Date.now() + length), id === 'n1' ? 100 : 200)
-    return lease
-  }
-  const checks = [oneLeader(({ expires }, member) => member[clock]() < expires)]
-  const leases = scenario({ name: 'leases', servers: cluster(start, { count: 2 }), duration: 400, checks })
-  expect((await run(leases, { seed: 1 })).verdict).toBe(verdict)
+describe.each([
+  ['wallClock() with Date.now()', () => Date.now(), (member) => member.wallClock()],
+  ['now() with Date.now()', () => Date.now(), (member) => member.now()],
+  ['now() with performance.now()', () => performance.now(), (member) => member.now()],
+  [
+    'now() and the start date with Date.now()',
+    () => Date.now(),
+    (member) => Date.UTC(2030, 0) + member.now(),
+  ],
+  ['a periodic function of now()', () => performance.now(), (member) => member.now() % 997],
+])('a lease check that compares %s', (_, readInMember, readInCheck) => {
+  it.each([
+    ['passes leases that do not overlap', 50, 'pass'],
+    ['fails overlapping leases', 150, 'fail'],
+  ])('%s', async (_title, length, verdict) => {
+    const start = ({ id }) => {
+      const lease = { expires: 0 }
+      setTimeout(() => (lease.expires = readInMember() + length), id === 'n1' ? 100 : 200)
+      return lease
+    }
+    const checks = [oneLeader(({ expires }, member) => readInCheck(member) < expires)]
+    const leases = scenario({ name: 'leases', servers: cluster(start, { count: 2 }), duration: 400, checks })
+    expect((await run(leases, { seed: 1 })).verdict).toBe(verdict)
+  })
 })
