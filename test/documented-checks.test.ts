@@ -79,6 +79,13 @@ const PAIRS: Pair[] = [
     of: 'counting',
     bug: { "new Durable(env, 'count', 0)": 'new Durable(env, `count-${env.now()}`, 0)' },
   },
+  {
+    page: guide('stories'),
+    text: 'restartAlone',
+    check: 'story',
+    of: 'remembers',
+    fix: { 'this.items.add(item) // not saved': 'this.save(item)' },
+  },
 ]
 
 it.each(PAIRS)('$page: $check', async ({ page, check, text = check, of, bug = {}, fix = {} }) => {

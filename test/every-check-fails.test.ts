@@ -35,6 +35,7 @@ const tests: Readonly<
     ['checks/check/members', 'reports two leaders at the same time', 'oneLeader'],
     ['checks/check/members', 'reports a write that a member never gets', 'reachesAll'],
     ['checks/check/members', 'reports a member that is not named again', 'agreeOnMembers'],
+    ['checks/check/same-state', 'reports the field that differs after %s', 'sameState'],
     ['runs/run/monitors', 'ends the run where it is violated', 'invariant'],
     ['runs/run/record-invariant', 'ends the run where it is violated', 'recordInvariant'],
     ['runs/run/default-checks', 'is that it recovers', 'recovers'],

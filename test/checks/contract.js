@@ -118,6 +118,10 @@ const forms = {
   claim: { right: (_, { id }) => id, violation: () => true },
   possession: { right: ({ served }, request) => served.has(request), violation: () => false },
   names: { right: ({ served }) => (served.size > 0 ? ['shop', 'other'] : []), violation: () => ['shop'] },
+  replica: {
+    right: ({ served }) => ({ index: served.size, data: served.size }),
+    violation: (_, { id }) => ({ index: 0, data: id }),
+  },
   list: { right: () => ['a'], violation: () => [] },
   view: { right: ({ id }) => ({ output: id }), violation: () => ({ output: 1 }) },
   step: {
@@ -229,6 +233,7 @@ export const ways = {
   },
   claim: { oneLeader: ofMembers((holds) => check.oneLeader(holds, within)) },
   possession: { reachesAll: ofMembers((has) => check.reachesAll(has, within)) },
+  replica: { sameState: ofMembers((applied) => check.sameState(applied)) },
   names: { agreeOnMembers: ofMembers((alive) => check.agreeOnMembers(alive, within)) },
   link: {
     leadsToRecord: checked((key) => check.leadsToRecord('booked', 'sent', { key, ...within })),

@@ -1,4 +1,4 @@
-/** Finds the cluster members of a run and their states, for `oneLeader`, `agreeOnMembers` and `reachesAll`. */
+/** Finds the cluster members of a run and their states, for `oneLeader`, `agreeOnMembers`, `reachesAll` and `sameState`. */
 import { invalidArgument, unknownWord } from '../../../engine/input/index.js'
 import { UnusableCheck } from '../return-values.js'
 import { assertOptions, type OptionRule } from '../assert-options.js'
@@ -12,7 +12,7 @@ export interface MemberOptions {
   readonly within?: number
 }
 
-const MEMBER_OPTION_RULES: Record<keyof MemberOptions, OptionRule> = {
+export const MEMBER_OPTION_RULES: Record<keyof MemberOptions, OptionRule> = {
   among: [
     'a non-empty array of node names, or "client"',
     (value) => value === 'client' || (Array.isArray(value) && value.length > 0),

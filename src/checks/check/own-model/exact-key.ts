@@ -33,7 +33,7 @@ export class ExactStateKeys {
 const privateFieldCache = new WeakMap<object, boolean>()
 
 /** Detects `#private` fields in a class's source. Compilers may have replaced `#name` with calls such as `__privateGet`. */
-function hasPrivateFields(type: object | null): boolean {
+export function hasPrivateFields(type: object | null): boolean {
   if (type === null) return false
   if (!privateFieldCache.has(type))
     privateFieldCache.set(
