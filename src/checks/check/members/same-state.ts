@@ -22,7 +22,7 @@ const ASSUMPTIONS =
 
 /** The number of indexes that keep a hash, which decides the verdict. */
 const MAX_INDEXES = 100_000
-/** The total serialized length of the copies, which only improve the message. The latest copy is kept whatever its length. */
+/** The total serialized length of the copies, which only improve the message. The latest copy is always kept. */
 const MAX_COPIED_CHARACTERS = 2_000_000
 
 /**
