@@ -13,7 +13,8 @@ const { values } = parseArgs({
     here: { type: 'boolean' },
   },
 })
-const STRATEGIES = 'portfolio random swarm pct pos guided links storm reactive outages rounds'.split(' ')
+const STRATEGIES =
+  'portfolio random swarm pct pos guided links storm reactive outages rounds blackouts'.split(' ')
 /** Each measurement runs at least this many seeds and events. A few runs of five nodes would mostly measure the compiler. */
 const LEAST = { seeds: 10, events: 200_000 }
 

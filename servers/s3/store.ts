@@ -22,7 +22,8 @@ export class Store {
     if (changes.length === 0) return
     const { disk } = this.effects.env
     this.effects.attempt(() => {
-      for (const change of changes) disk.append(CHANGES, change)
+      // Only the first record can fail, so that the changes are atomic.
+      changes.forEach((change, i) => disk.append(CHANGES, change, i === 0))
       disk.flushOnly([CHANGES])
     }, undefined)
     for (const change of changes) this.contents.apply(change)

@@ -137,7 +137,8 @@ export class PgliteDatabase extends Database {
     const { disk } = effects.env
     try {
       effects.attempt(() => {
-        for (const change of changes) disk.append(FILE, change)
+        // Only the first record can fail, so that the changes are atomic.
+        changes.forEach((change, i) => disk.append(FILE, change, i === 0))
         disk.flush()
       }, undefined)
     } catch (error) {

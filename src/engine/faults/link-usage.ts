@@ -13,6 +13,8 @@ export interface LinkUsage {
   readonly roundTrip: number
   /** The failure detection time, ms: how long servers were partitioned until one sent a new kind of message. Absent if none did. */
   readonly patience?: number
+  /** The servers of each role that writes to its disks. Absent if none does. */
+  readonly writers?: readonly NodeIds[]
 }
 
 /** Returns the nodes with which a node exchanges messages. */

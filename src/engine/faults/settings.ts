@@ -51,6 +51,11 @@ export class SeededSettings implements SettingsSource {
     return value !== undefined && values.includes(value) ? value : values[0]
   }
 
+  plannedValueOf(name: string): SettingValue | undefined {
+    const value = this.planned.find((one) => one.name === name)?.value
+    return value === undefined ? undefined : this.valueOf(name, [value])
+  }
+
   rateOf(name: string): number {
     if (!this.site.faultsLast(name)) return 0
     if (!this.rates.has(name)) {

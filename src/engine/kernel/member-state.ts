@@ -53,6 +53,9 @@ export interface ClusterRole {
   readonly versions?: readonly string[] | undefined
 }
 
+/** The name of the plan's setting that makes members start `together`, or in a `random` order. */
+export const START_ORDER = 'start order of members'
+
 /** Whether a node currently belongs to its cluster, and how it joined. */
 export interface MemberStatus {
   /** False before the node joins, and from the moment at which it begins to leave. */

@@ -6,6 +6,8 @@ export type SettingValue = number | string | boolean
 /** Decides what `setting()` and `rarely()` return in a run. */
 export interface SettingsSource {
   valueOf(name: string, values: readonly SettingValue[]): SettingValue
+  /** Returns the value in the plan. Unlike `valueOf`, it never lets the seed choose one. @internal */
+  plannedValueOf?(name: string): SettingValue | undefined
   /** Returns the current probability that `rarely` returns true for this name. */
   rateOf(name: string): number
 }
@@ -66,3 +68,7 @@ export function rarely(env: Omit<Env, 'send' | 'call'>, name: string): boolean {
   const rate = getRunSettings(env, 'rarely', name)?.rateOf(name) ?? 0
   return rate > 0 && env.random(`seedbed/rarely/${name}`).chance(rate)
 }
+
+/** Returns the value of a setting that only a plan can change. */
+export const getPlannedSetting = (env: object, name: string): SettingValue | undefined =>
+  getRunSettings(env, 'setting', name)?.plannedValueOf?.(name)

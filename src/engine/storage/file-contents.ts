@@ -66,7 +66,11 @@ export type DiskTrouble =
   /** A flush takes this much longer, ms. */
   | { readonly kind: 'slow'; readonly by: number }
   /** The disk has no space left. */
-  | { readonly kind: 'full' }
+  | {
+      readonly kind: 'full'
+      /** Counts down with each write. If it is set, only the write that takes it to 0 fails. @internal */
+      $writesLeft?: number | undefined
+    }
   /** A flush returns immediately and makes no write durable. */
   | { readonly kind: 'lying-flush' }
   /** A crash leaves the first unflushed record half-written, so that it fails its checksum. */

@@ -238,7 +238,12 @@ export class SimulatedDisk implements DiskDevice {
 
   /** @internal */
   refuseWhenFull(file: string): void {
-    const full = this.condition('full')
+    let full: DiskCondition | undefined
+    for (const condition of this.conditions) {
+      const { trouble } = condition
+      if (trouble.kind === 'full' && (trouble.$writesLeft === undefined || --trouble.$writesLeft === 0))
+        full ??= condition
+    }
     if (full === undefined) return
     full.touched++
     throw new DiskFullError(file)

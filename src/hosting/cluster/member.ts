@@ -7,7 +7,9 @@ import {
   type ClusterRole,
   type MembershipChange,
   findMemberStatus,
+  START_ORDER,
 } from '../../engine/kernel/member-state.js'
+import { getPlannedSetting } from '../../engine/kernel/settings.js'
 import { isFullDiskError } from '../machine/errors.js'
 import { Program, type Running } from '../machine/program.js'
 import { isSegment } from '../machine/tcp/segment.js'
@@ -109,10 +111,18 @@ export class Member extends Program implements MemberContext {
     return this.#transport !== undefined && !isSocketMessage(message)
   }
 
-  /** Members start 1 ms apart. Real machines rarely start in the same ms, and some libraries elect the oldest member. */
   override start(): Promise<void> {
-    this.effects.env.setTimer(this.#launch, this.addresses.indexOf(this.node))
+    this.effects.env.setTimer(this.#launch, this.addresses.indexOf(this.#chooseStartSlot()))
     return Promise.resolve()
+  }
+
+  /** Returns the node whose start time this member takes. Nodes start 1 ms apart, and programs in files are guaranteed that order. */
+  #chooseStartSlot(): NodeId {
+    const { env } = this.effects
+    const { names, start } = this.#role
+    const order = start && getPlannedSetting(env, START_ORDER)
+    if (order === 'random') return env.random(`seedbed/${START_ORDER}`).pick(names)
+    return order === 'together' ? names[0] : this.node
   }
 
   override timeout(name: string): Promise<void> {

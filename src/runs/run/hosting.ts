@@ -42,8 +42,8 @@ export interface HostingPlugIn extends HostingTraits {
     again: (changes: SimulationOptions) => Promise<RunOutcome>,
   ): Promise<RunOutcome>
 
-  /** Returns the default strategy for generating each seed's faults and requests. */
-  portfolio(parts: ScenarioOptions): Strategy
+  /** Returns the default strategy for generating each seed's faults and requests, or else that of earlier releases. */
+  portfolio(parts: ScenarioOptions, isLatest: boolean): Strategy
   /** The search strategy named `incidents`, which generates production-style outages. */
   readonly incidents: Strategy
   readonly smokeTest: SmokeTesting

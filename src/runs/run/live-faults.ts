@@ -1,4 +1,4 @@
-import { defaultFaultModel, type Fault, type Injector } from '../../engine/faults/index.js'
+import { defaultFaultModel, type Fault, type FaultKind, type Injector } from '../../engine/faults/index.js'
 import { listSettingFaults } from '../../engine/faults/combine.js'
 import { scaleDrift } from '../../engine/faults/kinds/clocks.js'
 import { GOROUTINE_DELAYS } from '../../engine/faults/kinds/settings.js'
@@ -35,15 +35,18 @@ export function getMedianLatency({ network }: ScenarioOptions): number {
   return toMillis(samplerOf(network?.latency ?? uniform(1, 10))(0.5))
 }
 
-/** Returns whether a nemesis may slow the disk of any server at any time. */
-function canSlowAnyDisk({ faults, faultModel = defaultFaultModel }: ScenarioOptions): boolean {
+/** Returns whether a nemesis may inject this kind of fault at any server. */
+export function canAffectAnyServer(
+  { faults, faultModel = defaultFaultModel }: ScenarioOptions,
+  kind: FaultKind,
+): boolean {
   const isUnlimited = (options: NemesisOptions): boolean =>
     (options.nodes ?? options.spare) === undefined &&
     options.most !== 0 &&
-    getAllowedKinds(options)?.has('disk-slow') !== false
+    getAllowedKinds(options)?.has(kind) !== false
   return (
     typeof faults === 'function' &&
-    faultModel.survives.includes('disk-slow') &&
+    faultModel.survives.includes(kind) &&
     (faults.builtIn ?? []).some(isUnlimited)
   )
 }
@@ -83,7 +86,8 @@ export class LiveFaults {
     this.settings = new SeededSettings(planned, {
       streams: live && world.streams,
       faultsLast: (path) =>
-        (path !== STORAGE_STALLS || (mayStall ??= live === undefined || canSlowAnyDisk(parts))) &&
+        (path !== STORAGE_STALLS ||
+          (mayStall ??= live === undefined || canAffectAnyServer(parts, 'disk-slow'))) &&
         (world.now >= this.origin || listed.includes(path)) &&
         world.now - this.origin < toMicros(duration),
       used: (fault, isDrawn) => injector.note(isDrawn ? add(fault) : fault),

@@ -5,7 +5,14 @@ import { drawTargetedPlan, getPlanFields, type Plan, createPlan, withIgnoredChec
 import { skipsStackTraces } from './stack-sampling.js'
 import { runWithStacksOnDemand, simulate, type SimulateOptions } from './simulate.js'
 import { chosen, type Lesson, memberOf, type Strategy, type StrategySite } from './strategies/index.js'
-import { adaptStrategy, portfolio, leaderlessPortfolios, strategies } from './strategies/portfolio.js'
+import {
+  adaptStrategy,
+  portfolio,
+  portfolioV5,
+  leaderlessPortfolios,
+  strategies,
+} from './strategies/portfolio.js'
+import { chooseStartOrder } from './start-order.js'
 import { shiftPlan } from './story/plan-times.js'
 import type { TrialRunProfile } from './trial-profile.js'
 import { chooseLoadForSeed } from './under-load.js'
@@ -338,9 +345,12 @@ export class StrategyRunner {
       observed: this.observed,
     }
     const plan = this.strategy.plan(seed, site)
-    const load =
-      this.given === portfolio && this.drawsFrom === undefined ? chooseLoadForSeed(parts, seed) : undefined
+    const mayAddLoad = [portfolio, portfolioV5].includes(this.given) && this.drawsFrom === undefined
+    const load = mayAddLoad ? chooseLoadForSeed(parts, seed) : undefined
     const live = canAddFaultsDuringRun(parts) && { live: {} }
-    return live || load ? createPlan({ ...live, ...getPlanFields(plan), ...(load && { load }) }) : plan
+    if (!live && !load) return plan
+    const order = this.given === portfolio && lessons.length === 0 && chooseStartOrder(parts, seed)
+    const faults = order ? [order, ...plan.faults] : plan.faults
+    return createPlan({ ...live, ...getPlanFields(plan), faults, ...(load && { load }) })
   }
 }

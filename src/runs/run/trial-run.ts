@@ -2,7 +2,9 @@
 import type { Check, MessageView } from '../../checks/check/index.js'
 import type { Fault } from '../../engine/faults/index.js'
 import type { LinkUsage } from '../../engine/faults/link-usage.js'
+import { excludeNodes } from '../../engine/faults/named-nodes.js'
 import { getMessageLabel } from '../../engine/kernel/label.js'
+import { getClusterMetadata } from '../../engine/kernel/member-state.js'
 import { clientIds, type ScenarioOptions, serverIds } from '../scenario/index.js'
 import { getMedianLatency } from './live-faults.js'
 import { type Micros, type SimNode, toMillis } from '../../engine/kernel/index.js'
@@ -54,10 +56,15 @@ export async function profileTrialRun(subject: ScenarioInstance): Promise<TrialR
     longest[side] = Math.max(longest[side], ms)
     timers.set(Math.clz32(ms), Math.max(timers.get(Math.clz32(ms)) ?? 0, ms))
   }
-  const observe = ({ world }: RunComponents): void => void (world.timers.onSet = onSet)
+  let nodes: readonly SimNode[] = []
+  const observe = ({ world }: RunComponents): void => {
+    world.timers.onSet = onSet
+    nodes = world.nodes
+  }
   const result = await simulate(unchecked, plan, 0, { quiet: true, outsideModel: true, observe })
   if (preventsCampaignPass(result) && !parts.story) await exemptIfRepeatable(subject, result)
   const { patience } = traffic
+  const writers = groupWriters(parts, nodes)
   const times = traffic.roundTrips.sort((a, b) => a - b)
   // Any message in the opposite direction was counted as a response, so long samples are often wrong. Use the lower quartile.
   const roundTrip = Math.max(0.01, 2 * getMedianLatency(parts), times[times.length >> 2] ?? 0)
@@ -67,9 +74,23 @@ export async function profileTrialRun(subject: ScenarioInstance): Promise<TrialR
     pairs: [...traffic.pairs.values()],
     roundTrip,
     ...(patience !== undefined && { patience }),
+    ...(writers.length > 0 && { writers }),
     timers: [...timers.values()].sort((a, b) => a - b),
     requests: { timeout, roundTrip, ...profileWorkload(result.history, sampleOperations(parts)) },
   }
+}
+
+/** Returns the roles in which a server has written. The roles are those of a cluster, the named groups, and the remaining servers. */
+function groupWriters(parts: ScenarioOptions, nodes: readonly SimNode[]): (readonly string[])[] {
+  const { process, groups = {}, names } = parts.servers
+  const written = new Set(nodes.filter(({ disk }) => disk.version > 0).map(({ id }) => id))
+  const roles =
+    getClusterMetadata(process)?.roles.map((role) => role.names) ??
+    Object.values(groups).map((group) => [group].flat())
+  const others = excludeNodes(serverIds(parts), roles.flat())
+  // Servers without names run the same code, so each of them may write in another run.
+  const rest = names === undefined ? others : others.filter((id) => written.has(id))
+  return [...roles, rest].filter((role) => role.some((id) => written.has(id)))
 }
 
 /** Returns the system without its checks and its story. */

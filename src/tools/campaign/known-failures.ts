@@ -11,6 +11,7 @@ import {
 } from '../../runs/run/run-record.js'
 import { preventsCampaignPass } from '../../runs/run/run-result.js'
 import { instantiateScenario } from '../../runs/run/scenario-instance.js'
+import { isStartOrder } from '../../runs/run/start-order.js'
 import { withFallbackLoad } from '../../runs/run/under-load.js'
 import { type RunInput, toRerunOptions } from '../../runs/search/review-record.js'
 import type { Reason } from '../../runs/search/verdict.js'
@@ -73,6 +74,8 @@ export class KnownFailures {
   private readonly runSeed: ReturnType<typeof tracingRunner>
   /** Describes each known failure whose rate has grown, by id. */
   private readonly grown = new Map<string, string>()
+  /** The seeds with a known failure whose plans `portfolio-5` cannot draw. */
+  private readonly newerSeeds = new Set<number>()
 
   constructor(
     private readonly job: Pick<CampaignJob, 'code' | 'accept' | 'signal'>,
@@ -105,6 +108,7 @@ export class KnownFailures {
     )
     for (const { seeds } of ids.values()) seeds.add(seed)
     if (last === undefined) return first
+    if (last.strategy === 'blackouts' || last.plan.faults.some(isStartOrder)) this.newerSeeds.add(seed)
     if (!isNew)
       return {
         ...first,
@@ -159,15 +163,19 @@ export class KnownFailures {
     // Do not compare frequencies for a single run. The user picked that seed, so it is not a random sample.
     const { runs } = result
     const found = [...(this.accepted.frequencies ?? [])].filter(
-      ([id]) => runs > 1 && this.countSeeds(id, result) > 0,
+      ([id]) => runs > 1 && this.listSeeds(id, result).length > 0,
     )
     if (found.some(([, before]) => !before.occursWithoutFaults))
       await this.runWithoutFaults(FAULT_FREE_RUNS.later)
     for (const [id, before] of found) {
-      const count = this.countSeeds(id, result)
+      const count = this.listSeeds(id, result).length
       const isFaultFree =
         !before.occursWithoutFaults && 2 * this.occurrencesOf(id).faultFree > FAULT_FREE_RUNS.later
-      if (isFaultFree || isMoreFrequent({ count, runs }, before))
+      // A line without an owner was counted with `portfolio-5`, so failures that only the present search finds are no regression.
+      const newer = before.owner
+        ? 0
+        : this.listSeeds(id, result).filter((seed) => this.newerSeeds.has(seed)).length
+      if (isFaultFree || isMoreFrequent({ count: count - newer, runs: runs - newer }, before))
         this.grown.set(
           id,
           `${isFaultFree ? 'now occurs without faults' : 'has become more frequent'}: ${count} of ${runs} runs, but ${before.count} of ${before.runs}`,
@@ -192,7 +200,11 @@ export class KnownFailures {
       Array.from(this.occurrences, ([id, { places, stored, faultFree }]) => [
         id,
         {
-          ...{ count: this.countSeeds(id, result), runs: result.runs, occursWithoutFaults: faultFree > 0 },
+          ...{
+            count: this.listSeeds(id, result).length,
+            runs: result.runs,
+            occursWithoutFaults: faultFree > 0,
+          },
           ...{ places: places.summarize(), stored: [...stored].sort() },
         },
       ]),
@@ -210,7 +222,7 @@ export class KnownFailures {
   ): Record<string, number> {
     return Object.fromEntries(
       [...this.accepted.ids, ...addedIds]
-        .map((id) => [id, this.countSeeds(id, result)] as const)
+        .map((id) => [id, this.listSeeds(id, result).length] as const)
         .filter(([id, count]) => count > 0 || !(hasNewFailure || this.occurrences.has(id))),
     )
   }
@@ -285,9 +297,9 @@ export class KnownFailures {
     return this.occurrences.get(id)!
   }
 
-  /** Counts the seeds in which a failure id occurred, except those that workers ran past the campaign's end. */
-  private countSeeds(id: string, { from, runs }: CampaignResult): number {
-    return [...(this.occurrences.get(id)?.seeds ?? [])].filter((seed) => seed < from + runs).length
+  /** Returns the seeds in which a failure id occurred, except those that workers ran past the campaign's end. */
+  private listSeeds(id: string, { from, runs }: CampaignResult): number[] {
+    return [...(this.occurrences.get(id)?.seeds ?? [])].filter((seed) => seed < from + runs)
   }
 
   /** Counts the known failures in runs without faults. The record judges their other failures. */

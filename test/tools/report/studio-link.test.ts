@@ -26,5 +26,5 @@ it('a link of format 3 opens the run that its seed had then', async () => {
 
 it('a new link opens the run of the present portfolio, and one of a later format is refused', async () => {
   expect((await fromHash(await toHash({ subject, changes: [] }))).subject).toEqual(subject)
-  await expect(fromHash(hashOf({ format: 6, subject, changes: [] }))).rejects.toThrow('reads formats 1 to 5')
+  await expect(fromHash(hashOf({ format: 7, subject, changes: [] }))).rejects.toThrow('reads formats 1 to 6')
 })

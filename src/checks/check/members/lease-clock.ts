@@ -29,6 +29,6 @@ const withFixedClock = (member: NodeView, now: number): NodeView =>
     get(target, key) {
       if (key === 'now') return () => now
       const value: unknown = Reflect.get(target, key)
-      return typeof value === 'function' ? value.bind(target) : value
+      return typeof value === 'function' ? (value.bind(target) as unknown) : value
     },
   })

@@ -1,14 +1,18 @@
+import * as v from 'valibot'
 import type { DiskTrouble, SimulatedDisk } from '../../storage/index.js'
 import {
+  countSchema,
   formatMs,
   drawLogUniform,
   NODE_FAULT_FIELDS,
+  omitField,
   roundToThousandths,
   timeSchema,
   type FaultSpec,
   type FaultSpecs,
   type NodeFaultBase,
 } from './kind.js'
+import { toOrdinal } from './links.js'
 import {
   endNodeSlowdown,
   keepNodeDown,
@@ -22,7 +26,8 @@ export type DiskFault =
   | (NodeFaultBase & { readonly fault: 'partial-write' })
   | (NodeFaultBase & { readonly fault: 'corrupt-record' })
   | (NodeFaultBase & { readonly fault: 'lost-record' })
-  | (NodeFaultBase & { readonly fault: 'disk-full' })
+  /** Writes fail for lack of space. With `write`, only that write fails, counted from 1 at the start of the fault. */
+  | (NodeFaultBase & { readonly fault: 'disk-full'; readonly write?: number })
   | (NodeFaultBase & { readonly fault: 'disk-slow'; readonly by: number })
   | (NodeFaultBase & { readonly fault: 'lying-flush' })
   /** The node crashes, and restarts on a new machine with an empty disk. */
@@ -82,17 +87,23 @@ export const diskFaults: FaultSpecs<DiskFault> = {
     losesNode: true,
   },
   'disk-full': {
-    fields: NODE_FAULT_FIELDS,
-    describe: ({ node }) => `fill the disk of ${node}`,
+    fields: { ...NODE_FAULT_FIELDS, write: v.optional(countSchema) },
+    describe: ({ node, write }) =>
+      write === undefined
+        ? `fill the disk of ${node}`
+        : `fail only the ${write === 1 ? 'next write' : `${toOrdinal(write)} of the next writes`} of ${node}`,
     draw: (_random, { span, node }) => [{ ...span, fault: 'disk-full', node }],
-    inject(site, { node }, touch) {
-      const end = impairDisk(site.disks.get(node)!, { kind: 'full' }, touch)
+    inject(site, { node, write }, touch) {
+      const end = impairDisk(site.disks.get(node)!, { kind: 'full', $writesLeft: write }, touch)
       return () => {
         end()
         restartIfAllowed(site, site.world.nodeNamed(node))
       }
     },
     stopsNode: 'until its end',
+    *simpler(fault) {
+      if (fault.write !== undefined) yield omitField(fault, 'write')
+    },
   },
   'disk-slow': {
     fields: { ...NODE_FAULT_FIELDS, by: timeSchema },

@@ -6,6 +6,7 @@ import {
   toMillis,
   type World,
 } from '../../kernel/index.js'
+import { findMemberStatus } from '../../kernel/member-state.js'
 import type { Fault } from '../fault.js'
 import { roundToThousandths } from '../kinds/kind.js'
 import { type FaultTrigger, TriggerDetector } from './fault-triggers.js'
@@ -79,6 +80,10 @@ export class Adversary implements RunContext {
     const fault = this.scope.admit(Object.assign({}, effect, { at, until }))
     if (fault !== undefined) this.inject(fault)
     return fault !== undefined
+  }
+
+  isMember(node: NodeId): boolean {
+    return findMemberStatus(this.world.nodeNamed(node).belongings)?.isMember !== false
   }
 
   repeat(first: number, act: () => number): void {

@@ -1,3 +1,4 @@
+import { startBlackouts } from './blackouts.js'
 import { startClientOutages, startServerOutage } from './outages.js'
 import {
   restartAfterSend,
@@ -133,6 +134,7 @@ export const FAULT_GENERATORS = {
   rounds: mixGenerators([1, startMessageFaults], [0.3, periodicRestarts], [0.1, periodicDegradation]),
   reactive: mixGenerators([1, eventTriggeredFaults], [0.2, lightNetworkFaults]),
   probing: mixGenerators([1, startLatentFaults], [0.1, periodicDegradation]),
+  blackouts: mixGenerators([1, startBlackouts], [0.3, startLeaderOutages]),
   outages: mixGenerators(
     [0.7, startClientOutages],
     [0.7, startServerOutage],

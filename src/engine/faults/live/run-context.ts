@@ -31,6 +31,8 @@ export interface RunContext {
    * @returns whether the fault was added
    */
   strike(effect: UntimedFault, length: number, lag?: number): boolean
+  /** Returns false for a node that has not joined its cluster, or has left it. */
+  isMember(node: NodeId): boolean
   /** Calls `act` after `first` ms, and then repeatedly. `act` returns the delay until its next call. */
   repeat(first: number, act: () => number): void
   /** Calls back for each message from one node to another. */

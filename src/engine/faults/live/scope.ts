@@ -71,6 +71,11 @@ export class FaultScope {
     return this.faultsLeft < 1
   }
 
+  /** The servers that write to their disks, by role. If none is known to write, all servers form one role. */
+  get writers(): readonly (readonly NodeId[])[] {
+    return this.bounds.usage?.writers ?? [this.bounds.servers]
+  }
+
   allows(kind: FaultKind): boolean {
     return this.kinds.includes(kind)
   }

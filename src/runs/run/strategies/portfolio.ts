@@ -1,3 +1,4 @@
+import { blackoutsStrategy, withBlackouts } from './blackouts.js'
 import { guided, createGuidedStrategy } from './guided.js'
 import { createLiveStrategy } from './live.js'
 import { probingStrategy } from './probing.js'
@@ -126,34 +127,28 @@ const portfolioV3 = createTargetedPortfolio('portfolio-3', [
   ...MANY_FAULT_STRATEGIES,
 ])
 
-/** An earlier default strategy. It generates the same plans as `portfolio`, but gets no extra client traffic after the faults. */
+/** An earlier default strategy. It generates the same plans as `portfolio-5`, but gets no extra client traffic after the faults. */
 const portfolioV4 = createTargetedPortfolio(
   'portfolio-4',
   insertProbingStrategy([...TARGETED_FEW_FAULT_STRATEGIES, ...MANY_FAULT_STRATEGIES]),
 )
 
+/** An earlier default strategy. It has no `blackouts`, and members always start in order. */
+export const portfolioV5: Strategy = { ...portfolioV4, name: 'portfolio-5' }
+
 /** The default strategy. It rotates through the other search strategies by seed, because none of them finds every bug first. @public */
-export const portfolio: Strategy = createTargetedPortfolio(
+export const portfolio: Strategy = withBlackouts(portfolioV5)
+
+const leaderlessPortfolio = createTargetedPortfolio(
   'portfolio',
-  insertProbingStrategy([...TARGETED_FEW_FAULT_STRATEGIES, ...MANY_FAULT_STRATEGIES]),
+  insertProbingStrategy([...TARGETED_FEW_FAULT_STRATEGIES, ...LEADERLESS_STRATEGIES]),
 )
 
 /** Maps each default strategy to its variant for systems whose servers send each other no messages. */
 export const leaderlessPortfolios: ReadonlyMap<Strategy, Strategy> = new Map([
-  [
-    portfolio,
-    createTargetedPortfolio(
-      'portfolio',
-      insertProbingStrategy([...TARGETED_FEW_FAULT_STRATEGIES, ...LEADERLESS_STRATEGIES]),
-    ),
-  ],
-  [
-    portfolioV4,
-    createTargetedPortfolio(
-      'portfolio-4',
-      insertProbingStrategy([...TARGETED_FEW_FAULT_STRATEGIES, ...LEADERLESS_STRATEGIES]),
-    ),
-  ],
+  [portfolio, withBlackouts(leaderlessPortfolio)],
+  [portfolioV5, leaderlessPortfolio],
+  [portfolioV4, leaderlessPortfolio],
   [
     portfolioV3,
     createTargetedPortfolio('portfolio-3', [...TARGETED_FEW_FAULT_STRATEGIES, ...LEADERLESS_STRATEGIES]),
@@ -165,9 +160,11 @@ export const leaderlessPortfolios: ReadonlyMap<Strategy, Strategy> = new Map([
  * the run, all seeds use strategies that plan faults in advance.
  */
 export function adaptStrategy(strategy: Strategy, parts: ScenarioOptions): Strategy {
-  if (![portfolio, portfolioV2, portfolioV3, portfolioV4].includes(strategy)) return strategy
+  if (![portfolio, portfolioV2, portfolioV3, portfolioV4, portfolioV5].includes(strategy)) return strategy
   if (getDeferrableNemeses(parts).length === 0) return portfolioV1
-  return strategy === portfolioV2 ? strategy : (getHosting(parts).portfolio?.(parts) ?? strategy)
+  return strategy === portfolioV2
+    ? strategy
+    : (getHosting(parts).portfolio?.(parts, strategy === portfolio) ?? strategy)
 }
 
 /** Injects one typical production outage per seed. It applies only to real programs; other scenarios get the plans of `swarm`. */
@@ -187,9 +184,10 @@ export const strategies: readonly Strategy[] = [
     outagesStrategy,
     roundsStrategy,
     probingStrategy,
+    blackoutsStrategy,
     incidentsStrategy,
   ],
-  ...[portfolioV1, portfolioV2, portfolioV3, portfolioV4],
+  ...[portfolioV1, portfolioV2, portfolioV3, portfolioV4, portfolioV5],
 ]
 
 /** Returns the strategy of that name. @throws InputError for an unknown name @public */

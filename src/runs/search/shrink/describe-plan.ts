@@ -1,9 +1,10 @@
 import { DISABLE_SPLITS_HINT } from '../../../engine/kernel/splits.js'
 import { describeCall } from '../../../checks/check/model.js'
-import { describeFault, type Fault } from '../../../engine/faults/index.js'
+import { describeFault } from '../../../engine/faults/index.js'
 import { toOrdinal } from '../../../engine/faults/kinds/links.js'
 import type { Plan } from '../../run/index.js'
 import { isCommand } from './operator-tasks.js'
+import { describePowerLoss, findImpairment, formatNodes, groupAcrossNodes } from './power-loss.js'
 
 /** Options of `describePlan`. @public */
 export interface DescribePlanOptions {
@@ -47,12 +48,19 @@ export function describePlan(plan: Plan, options: DescribePlanOptions = {}): str
 
 function describeFaults({ faults, splits }: Plan, until: number, most: number): string[] {
   if (faults.length === 0) return splits?.length ? [] : ['no fault']
-  const begun = groupAcrossNodes(sortByTime(faults).filter(({ at }) => at <= until))
-  const earlier = begun.slice(0, -most).flat().length
-  const lines = begun.slice(-most).map(([fault, ...others]) => {
-    if (others.length === 0 || !('node' in fault)) return describeFault(fault)
-    const nodes = [fault, ...others].map((other) => (other as typeof fault).node)
-    return describeFault({ ...fault, node: `${nodes.slice(0, -1).join(', ')} and ${nodes.at(-1)}` })
+  const groups = groupAcrossNodes(sortByTime(faults).filter(({ at }) => at <= until))
+  const impairments = new Map(groups.map((group) => [group, findImpairment(group, groups)]))
+  const merged = new Set(impairments.values())
+  const shown = groups.filter((group) => !merged.has(group)).slice(-most)
+  const described = new Set(shown.flatMap((group) => [group, impairments.get(group)]))
+  const earlier = groups.filter((group) => !described.has(group)).flat().length
+  const lines = shown.map((group) => {
+    const [fault] = group
+    if (group.length === 1 || !('node' in fault)) return describeFault(fault)
+    return (
+      describePowerLoss(group, impairments.get(group)) ??
+      describeFault({ ...fault, node: formatNodes(group) })
+    )
   })
   return earlier > 0 ? [formatCount(earlier, 'earlier fault'), ...lines] : lines
 }
@@ -79,18 +87,6 @@ function describeFaultsEnd({ faults, duration }: Plan, until: number): string[] 
 function describeLoad({ load, probes, duration = 0 }: Plan, until: number): string[] {
   if (load === undefined || load === 'if-needed' || probes === false || until < duration) return []
   return [`after the faults the clients go on${load === 'together' ? ', all at the same moments' : ''}`]
-}
-
-/** Groups faults that differ only in their node, such as a command to all members of a group. */
-function groupAcrossNodes(faults: readonly Fault[]): readonly (readonly Fault[])[] {
-  const groups = new Map<string, Fault[]>()
-  for (const [i, fault] of faults.entries()) {
-    const key = 'node' in fault ? JSON.stringify({ ...fault, node: '' }) : String(i)
-    const others = groups.get(key)
-    if (others === undefined) groups.set(key, [fault])
-    else others.push(fault)
-  }
-  return [...groups.values()]
 }
 
 function describeOperations({ operations }: Plan, until: number, most: number): string[] {

@@ -11,7 +11,7 @@ import type { Job } from './prepare.js'
 const VERSION = 1
 
 /** Marks the journals whose `portfolio` is the present one. A lower number names an earlier one, and no mark means `portfolio-1`. */
-const PORTFOLIO = 5
+const PORTFOLIO = 6
 
 /** The journal of a campaign. It has one line for each run, so that an interrupted campaign can continue. */
 export class Journal {
@@ -40,7 +40,7 @@ export class Journal {
     const { lines, length } = statOf(file) === undefined ? { lines: [], length: 0 } : read(file)
     const found = lines.length === 0 ? undefined : upgraded(lines[0])
     const strategy = String(found?.strategy)
-    const keepsPortfolio = /^portfolio-[1-4]$/.test(strategy) && given.subject.strategy === 'portfolio'
+    const keepsPortfolio = /^portfolio-[1-5]$/.test(strategy) && given.subject.strategy === 'portfolio'
     const job = keepsPortfolio ? { ...given, subject: { ...given.subject, strategy } } : given
     const header = headerOf(job)
     if (found !== undefined) refuseOther(found, header, file)

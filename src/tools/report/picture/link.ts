@@ -15,12 +15,12 @@ export interface Subject {
   readonly code?: string
 }
 
-const FORMAT = 5
+const FORMAT = 6
 
 /** What a link to the studio contains: everything that decides the run, and the selected time. */
 export interface Shared<Change = unknown> {
-  /** In format 1, a seed without a plan means the run of `portfolio-1`. In formats 2 to 4, the default is `portfolio-2` to `portfolio-4`. */
-  readonly format: 1 | 2 | 3 | 4 | typeof FORMAT
+  /** In format 1, a seed without a plan means the run of `portfolio-1`. In formats 2 to 5, the default is `portfolio-2` to `portfolio-5`. */
+  readonly format: 1 | 2 | 3 | 4 | 5 | typeof FORMAT
   /** The version of seedbed that made the link. In another version, a seed may mean another run. */
   readonly version?: string
   /** The digest of the run without changes. */
@@ -51,7 +51,7 @@ export async function packedText(data: object): Promise<string> {
 export async function fromHash<Change>(hash: string): Promise<Shared<Change>> {
   const shared = await unpacked<Shared<Change>>(hash.replace(/^#/, ''))
   const { format, subject, changes } = shared
-  if (![1, 2, 3, 4, FORMAT].includes(format))
+  if (![1, 2, 3, 4, 5, FORMAT].includes(format))
     throw new Error(
       `This link has format ${String(format)}; this version of the studio reads formats 1 to ${String(FORMAT)}.`,
     )

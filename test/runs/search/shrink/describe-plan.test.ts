@@ -89,3 +89,19 @@ describe('describePlan', () => {
     ])
   })
 })
+
+it.each([
+  [{ fault: 'disk-slow', by: 200 }, '; from 50 ms on, their flushes take 200 ms more'],
+  [{ fault: 'disk-full', until: 200 }, '; from 50 to 200 ms, their disks are full'],
+  [{ fault: 'disk-full', write: 2 }, '; from 50 ms on, the 2nd write of each fails'],
+  [{ fault: 'disk-full', until: 100 }, '', 'at 50 ms fill the disk of n1 and n2 until 100 ms'],
+] as const)('a joint crash after %j is described as a power loss', (impairment, suffix, ...earlier) => {
+  const faults = ['n1', 'n2'].flatMap((node) => [
+    { ...impairment, at: 50, node },
+    { fault: 'crash' as const, at: 200, until: 210, node },
+  ])
+  expect(describePlan({ faults, operations: [] })).toEqual([
+    ...earlier,
+    `at 200 ms n1 and n2 lose power until 210 ms${suffix}`,
+  ])
+})

@@ -2,6 +2,7 @@ import { shrinkCustomFields } from '../../../../engine/faults/custom/custom-faul
 import type { Fault, FaultDefinition } from '../../../../engine/faults/index.js'
 import { getFaultKind, getFaultSpec } from '../../../../engine/faults/fault.js'
 import { rateSchema, shrinkDigits, omitField } from '../../../../engine/faults/kinds/kind.js'
+import { groupAcrossNodes, isPowerLossFault } from '../power-loss.js'
 import type { ShrinkState } from '../shrink-state.js'
 
 /**
@@ -45,10 +46,21 @@ export async function simplifyFaults(reduction: ShrinkState): Promise<void> {
     while (simpler) {
       const { faults } = reduction.plan
       simpler = await reduction.takeFirst(
-        [...listSimplerFaults(faults[i], customFaults)].map((fault) => ({ faults: faults.with(i, fault) })),
+        [...listSimplerFaults(faults[i], customFaults)].map((fault) => ({
+          faults: replaceFault(faults, i, fault),
+        })),
       )
     }
   }
+}
+
+/** Replaces a fault. The same fault of other nodes in a power loss changes with it, so that they remain one event. */
+function replaceFault(faults: readonly Fault[], index: number, simpler: Fault): Fault[] {
+  if (!isPowerLossFault(faults[index])) return faults.with(index, simpler)
+  const group = groupAcrossNodes(faults).find((one) => one.includes(faults[index]))!
+  return faults.map((fault) =>
+    group.includes(fault) && 'node' in fault ? { ...simpler, node: fault.node } : fault,
+  )
 }
 
 /** Lets clients choose their servers themselves, and replaces operations by the simpler ones that the workload suggests. */

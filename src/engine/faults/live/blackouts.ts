@@ -1,0 +1,54 @@
+/**
+ * Exposes writes that are acknowledged before they are durable. The other servers repair what a single crash loses, so this generator
+ * impairs the disks of a majority, crashes these servers together, and cuts off the rest.
+ */
+import type { NodeId } from '../../kernel/index.js'
+import { drawLogUniform } from '../kinds/kind.js'
+import { excludeNodes } from '../named-nodes.js'
+import type { FaultGenerator, RunContext } from './run-context.js'
+import { createPartition } from './strikes.js'
+
+type Impairment = 'slow' | 'full' | 'one error'
+
+/** A restart shows what a write error has left on the disk, but hides what it has left in memory. */
+const RESTART_AFTER_ERROR_PROBABILITY = 0.75
+
+export const startBlackouts: FaultGenerator = (context) => {
+  const { random, scope } = context
+  const roles = scope.writers.filter((role) => role.some((id) => scope.isTarget(id)))
+  const impairments: Impairment[] = [
+    // A crash loses unflushed writes even if the disk may not be slow.
+    ...(scope.allows('crash') ? (['slow', 'slow'] as const) : []),
+    ...(scope.allows('disk-full') ? (['full', 'one error'] as const) : []),
+  ]
+  if (roles.length === 0 || impairments.length === 0) return
+  const impairment = random.pick(impairments)
+  const restarts = impairment === 'slow' || random.chance(RESTART_AFTER_ERROR_PROBABILITY)
+
+  context.repeat(2 * context.timeout * random.next(), () => {
+    const { roundTrip, timeout } = context
+    const length = Math.ceil(drawLogUniform(random, 2 * roundTrip, Math.max(4 * roundTrip, 3 * timeout)))
+    const members = random.pick(roles).filter((id) => context.isMember(id))
+    const targets = random.shuffle(members.filter((id) => scope.isTarget(id)))
+    const side = targets.slice(0, (members.length >> 1) + 1)
+    const victims = random.chance(0.5) ? targets : side
+    const write = random.pick([1, 1, 1, 2, 3])
+    // Faults begin at whole milliseconds, so that a plan shows the same times for all victims.
+    const lag = Math.floor(context.now) + 0.999 - context.now
+    for (const node of victims) {
+      // A slow disk must outlast the crash, because its end completes the flushes.
+      if (impairment === 'slow') context.strike({ fault: 'disk-slow', node, by: length + 1 }, length + 1)
+      else context.strike({ fault: 'disk-full', node, ...(impairment === 'one error' && { write }) }, length)
+      if (restarts) context.strike({ fault: 'crash', node }, 0, lag + length)
+    }
+    if (victims === side || random.chance(0.5)) cutOffRest(context, side, members, lag + length)
+    return length + timeout * random.between(0.5, 4)
+  })
+}
+
+/** Lets the restarted servers continue without those that could repair them. */
+function cutOffRest(context: RunContext, side: NodeId[], members: NodeId[], lag: number): void {
+  const { random, scope, timeout } = context
+  const rest = excludeNodes(members, side).filter((id) => side.every((one) => scope.allowsLink(one, id)))
+  for (const cut of createPartition(side, rest)) context.strike(cut, timeout * random.between(1.2, 3), lag)
+}
