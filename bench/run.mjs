@@ -88,7 +88,7 @@ const benchmarks = {
   validate: { file: 'bench/validate/index.ts', does: 'compares the protocols with figures from papers' },
   correct: {
     file: 'bench/correct/index.mjs',
-    does: 'runs fresh seeds of all scenarios, or of twenty correct systems',
+    does: 'runs fresh seeds of all scenarios, or of forty correct systems',
   },
   'like-node': {
     file: 'bench/like-node.ts',

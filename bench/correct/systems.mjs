@@ -2,6 +2,7 @@ import { spawnSync } from 'node:child_process'
 import { mkdirSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { createJiti } from 'jiti'
+import { livenessSystems } from '../../test/correct/liveness-systems.mjs'
 
 const fromRoot = (/** @type {string} */ file) => fileURLToPath(new URL(`../../${file}`, import.meta.url))
 const [PROTOCOLS, SERVICES] = ['protocols', 'services'].map((name) => fromRoot(`test/correct/${name}.ts`))
@@ -31,11 +32,13 @@ export async function runSystems(only, values) {
       { cwd, encoding: 'utf8' },
     )
     const verdict = /^\S+ · (\w+ · .*runs passed[^·\n]*)/m.exec(stdout)?.[1]
-    console.log(`${system.padEnd(20)}${faults.padEnd(14)}${verdict ?? `exit code ${status}`}`)
+    console.log(`${system.padEnd(22)}${faults.padEnd(14)}${verdict ?? `exit code ${status}`}`)
     if (status === 0) return
     console.error(stdout + stderr)
     process.exitCode = 1
   }
+
+  for (const { name, file } of livenessSystems) campaign(name, 'nemesis()', ['run', file])
 
   /** @type {typeof import('../../test/correct/protocols.js')} */
   const protocols = await jiti.import(PROTOCOLS)

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { run } from 'seedbed'
+import { run, type Scenario } from 'seedbed'
+import { livenessSystems } from './liveness-systems.mjs'
 import protocols from './protocols.js'
 import services from './services.js'
 
@@ -13,5 +14,18 @@ describe.each([
       const { violations, undecided } = await run(of, { seed, parameters: { system }, quiet: true })
       expect([seed, violations, undecided]).toEqual([seed, [], []])
     }
+  })
+})
+
+describe('a system with tight time limits', { tags: ['long'] }, () => {
+  it.each(livenessSystems)('$name passes every seed up to the first that finds its bug', async ({ file }) => {
+    const { default: system } = (await import(file)) as { default: Scenario }
+    let isFound = false
+    for (let seed = 0; seed < 100 && !isFound; seed++) {
+      const { violations, undecided } = await run(system, { seed, quiet: true })
+      expect([seed, violations, undecided]).toEqual([seed, [], []])
+      isFound = (await run(system, { seed, parameters: { buggy: true }, quiet: true })).verdict === 'fail'
+    }
+    expect(isFound).toBe(true)
   })
 })

@@ -30,19 +30,16 @@ describe('released: stored files (`sim-test.test.ts` runs a regression file)', (
     },
   )
 
-  it.concurrent('a journal of the second portfolio continues with it', async () => {
+  it.concurrent.each([
+    [2, '23', '4c3ed389e72c6ee7'],
+    [3, '29', 'faafe2b80d37cbfb'],
+    [5, '23', 'e2b7f8dcfc4ff4ae'],
+  ])('a journal of portfolio-%i continues with it', async (portfolio, seed, digest) => {
+    const strategy = `portfolio-${portfolio}`
     const [header] = readFileSync(join(released, 'journal'), 'utf8').split('\n')
-    writeFileSync(join(cwd, 'second'), `${JSON.stringify({ ...JSON.parse(header), portfolio: 2 })}\n`)
-    const args = ['run', 'raft-kv', '--from', '23', '--seeds', '1', '--resume', 'second', '--json']
-    expect(objects(await warm(args, cwd))[0]).toMatchObject({ passed: 1, strategy: 'portfolio-2' })
-    expect(readFileSync(join(cwd, 'second'), 'utf8')).toContain('"digest":"4c3ed389e72c6ee7"')
-  })
-
-  it.concurrent('a journal of the third portfolio continues with it', async () => {
-    const [header] = readFileSync(join(released, 'journal'), 'utf8').split('\n')
-    writeFileSync(join(cwd, 'aimed'), `${JSON.stringify({ ...JSON.parse(header), portfolio: 3 })}\n`)
-    const args = ['run', 'raft-kv', '--from', '29', '--seeds', '1', '--resume', 'aimed', '--json']
-    expect(objects(await warm(args, cwd))[0]).toMatchObject({ passed: 1, strategy: 'portfolio-3' })
-    expect(readFileSync(join(cwd, 'aimed'), 'utf8')).toContain('"digest":"faafe2b80d37cbfb"')
+    writeFileSync(join(cwd, strategy), `${JSON.stringify({ ...JSON.parse(header), portfolio })}\n`)
+    const args = ['run', 'raft-kv', '--from', seed, '--seeds', '1', '--resume', strategy, '--json']
+    expect(objects(await warm(args, cwd))[0]).toMatchObject({ passed: 1, strategy })
+    expect(readFileSync(join(cwd, strategy), 'utf8')).toContain(`"digest":"${digest}"`)
   })
 })

@@ -4,7 +4,7 @@ import { type CheckResult, PASS, type RunView } from './check.js'
 /** Options of liveness properties. @public */
 export interface LivenessOptions {
   /**
-   * The time within which the condition must become true, ms of virtual time. It counts from the end of the faults, or from the trigger of
+   * The time within which the condition must become true, ms of virtual time. It counts from the end of the faults and their effects, or from the trigger of
    * a `leadsTo` if that is later. The run gets a fault-free recovery phase of at least this length. Default: the length that other checks
    * request for that phase.
    */

@@ -46,7 +46,7 @@ export async function runStoredFailures(
       continue
     }
     const { last, failed, isExcused } = await reviewer.runStored(line)
-    if (failed) return { outcome: await reportStoredFailure(failed, failure, place, file), passing }
+    if (failed) return { outcome: await reportStoredFailure(failed, line, place, file), passing }
     if (isExcused) warnIfFixExcused(line, reviewer, file)
     else if (isTested(line, last, file) && failure.verdict === undefined) passing.push(line)
   }
@@ -140,11 +140,17 @@ async function reproduceRegression(
 
 function reportStoredFailure(
   failed: RunResult,
-  { violation }: Failure,
+  { failure: { violation }, fixed }: Regression,
   place: TestContext,
   file: string,
 ): Promise<FailedTestOutcome> {
   // The stored plan is already shrunk, unless it now violates another check.
   const isAsThen = failed.violations[0]?.check === violation.check
-  return reportRun(failed, place, `it was found before, and runs first: ${file}`, isAsThen ? 0 : undefined)
+  const history = fixed && isAsThen ? 'a fixed failure has returned: ' : ''
+  return reportRun(
+    failed,
+    place,
+    `${history}it was found before, and runs first: ${file}`,
+    isAsThen ? 0 : undefined,
+  )
 }

@@ -24,6 +24,12 @@ it('a link of format 3 opens the run that its seed had then', async () => {
   expect((await run(raftKv, { seed, strategy: strategy! })).digest).toBe('faafe2b80d37cbfb')
 })
 
+it('a link of format 5 opens the run that its seed had then', async () => {
+  const link = hashOf({ format: 5, subject: { ...subject, seed: 23 }, changes: [] })
+  const { seed, strategy } = (await fromHash(link)).subject
+  expect((await run(raftKv, { seed, strategy: strategy! })).digest).toBe('e2b7f8dcfc4ff4ae')
+})
+
 it('a new link opens the run of the present portfolio, and one of a later format is refused', async () => {
   expect((await fromHash(await toHash({ subject, changes: [] }))).subject).toEqual(subject)
   await expect(fromHash(hashOf({ format: 7, subject, changes: [] }))).rejects.toThrow('reads formats 1 to 6')

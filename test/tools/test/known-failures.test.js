@@ -109,6 +109,35 @@ test.each([
   await expect(check(lock({ leads }))).rejects.toThrow(text)
 })
 
+test.each([
+  ['of 1.3.0 ignores the seeds of blackouts', '', 5, 'pass'],
+  ['of 1.3.0 still notices more failures in other seeds', '', 1, 'fail'],
+  ['of this version includes the seeds of blackouts', '[scenario]\n', 5, 'fail'],
+])('the rate %s', async (_, heading, count, verdict) => {
+  const file = join(folder, 'rate.txt')
+  writeFileSync(file, `${heading}no-joint-restart: any violation  # 1 of 5000 runs, only with faults\n`)
+  const process = (env) => ({
+    startedAt: env.now(),
+    start: () => env.setTimer('save', 100),
+    timeout() {
+      env.disk.append('log', 1)
+      this.start()
+    },
+  })
+  const isRare = (all) => {
+    const times = Object.values(all).map(({ startedAt }) => startedAt)
+    return times.filter((at) => at > 0 && at === times[0]).length < count
+  }
+  const tested = scenario({
+    name: 'restarts',
+    servers: { count: 5, process },
+    faults: nemesis(),
+    duration: 1000,
+    checks: [ensure('no-joint-restart', isRare)],
+  })
+  expect((await judgeCampaign(tested, { from: 20, seeds: 60, accepted: file })).verdict).toBe(verdict)
+})
+
 test('an accepted error does not accept another one', async () => {
   const options = { accepted: join(folder, 'errors.txt') }
   await accept(lock({ later: (server) => server.log.push(1) }), options)

@@ -152,7 +152,7 @@ class RecordKeyIndex<R> {
 export interface LeadsToRecordOptions<R = any> {
   /** Returns the key that related records share; undefined for a record that does not count. */
   readonly key: (record: R) => unknown
-  /** The time limit, counted from the end of the faults, ms. */
+  /** The time limit, counted from the end of the faults and their effects, ms. */
   readonly within: number
 }
 

@@ -18,7 +18,7 @@ const CHECK_NAME = 'agree-on-members'
 const EXPECTED_RETURN_VALUE = 'an array or a Set of member names, such as ["n1", "n3"]'
 
 /**
- * Checks that membership lists converge `within` ms after the faults. Each member must name all members that it can reach, and no member
+ * Checks that membership lists converge `within` ms after the last effect of a fault. Each member must name all members that it can reach, and no member
  * that is down. It may name itself, and members that are still cut off.
  *
  * A member that has restarted or was paused must be named again. To prevent a vacuous pass, some member's list must lack another member

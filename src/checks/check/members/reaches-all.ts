@@ -37,7 +37,7 @@ interface ReachesAllOptions<R> extends MemberOptions {
 }
 
 /**
- * Checks that each write or message that a client saw acknowledged is on every member, `within` ms after the faults. Each write needs an
+ * Checks that each write or message that a client saw acknowledged is on every member, `within` ms after the last effect of a fault. Each write needs an
  * id of its own, and no later request may overwrite it. A write with unknown outcome may be on any members. A write is not required if
  * only a member that stays down or partitioned has it.
  *

@@ -1,3 +1,4 @@
+// @module-tag long
 import { appendFileSync, closeSync, existsSync, fsyncSync, openSync, readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import { defaultFaultModel } from 'seedbed/faults'
@@ -167,10 +168,8 @@ describe('blackouts', () => {
       ({ verdict }) => verdict === 'fail',
     )
     const subject = createScenario(parts)
-    const { failure } = await shrink(await recordFailure(subject, { seed, strategy: 'blackouts' }), {
-      scenario: subject,
-    })
-    expect(describePlan(failure.plan)[0]).toMatch(/^at \d+ ms n1 and n2 lose power/)
+    const { plan } = await shrink(await recordFailure(subject, { seed, strategy: 'blackouts' }), subject)
+    expect(describePlan(plan)[0]).toMatch(/^at \d+ ms n1 and n2 lose power/)
   })
 })
 

@@ -135,10 +135,10 @@ describe('the portfolio', () => {
     expect(strategyNamed('portfolio-3').learnsFrom!(129)).toEqual([120, 121, 122])
   })
 
-  it('differs from portfolio-3 only in the seeds of `probing`', async () => {
+  it('differs from portfolio-3 only in the seeds of `probing` and `blackouts`', async () => {
     for (let seed = 20; seed < 40; seed++) {
       const [now, before] = [await of('portfolio', seed), await of('portfolio-3', seed)]
-      expect(essence(now) === essence(before)).toBe(now.strategy !== 'probing')
+      expect(essence(now) === essence(before)).toBe(!['probing', 'blackouts'].includes(now.strategy!))
     }
   })
 
