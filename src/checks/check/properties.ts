@@ -135,6 +135,8 @@ export function eventually<P = any>(
       let wasEarly = false
       let isTrueAfterFaults = false
       const isTrue = (moment: Moment<P>): boolean => tryOrFalse(() => interpretAsBoolean(predicate(moment)))
+      const isFalseAgain = (): boolean =>
+        wasEarly && !isTrueAfterFaults && Boolean(run.fairPhase?.core.length)
       obligation.arise()
       return {
         look(moment) {
@@ -144,8 +146,10 @@ export function eventually<P = any>(
           wasEarly =
             run.fairPhase === undefined && (moment.notes.length === 0 || isTrue({ ...moment, notes: [] }))
         },
-        doubt: () =>
-          wasEarly && run.fairPhase?.core.length && !isTrueAfterFaults ? [NOT_TRUE_AFTER_FAULTS_WARNING] : [],
+        // A server that has just restarted gets its time limit before it causes the warning.
+        waits: () =>
+          isFalseAgain() && run.now() < run.fairPhase!.from + (options.within ?? run.fairPhase!.length),
+        doubt: () => (isFalseAgain() ? [NOT_TRUE_AFTER_FAULTS_WARNING] : []),
       }
     },
   )
@@ -211,6 +215,8 @@ export function leadsTo<P = any>(
 interface LivenessObserver<P> {
   /** Called after each event. Records when the liveness check starts waiting, and when it is satisfied. */
   readonly look: (moment: Moment<P>) => void
+  /** Returns whether the run must continue although the check is satisfied. */
+  readonly waits?: () => boolean
   readonly doubt?: () => string[]
 }
 
@@ -243,7 +249,7 @@ function createLivenessCheck<P>(
       const moments = new PredicateInputBuilder<P>(run, true)
       const obligation = new LivenessObligation(name, run, options, describeMissing)
       const asked = predicates.map((predicate) => new PredicateEvaluator(predicate, run.nodes))
-      const { look: looks, doubt } = watch(obligation, asked, run)
+      const { look: looks, waits, doubt } = watch(obligation, asked, run)
       return {
         noted: (node, kind, data) => void moments.noted(node, kind, data),
         changed: (node) => {
@@ -255,7 +261,7 @@ function createLivenessCheck<P>(
         waits: () => {
           // Re-evaluates the predicates without an event, because partitioned servers drop out of their input when the recovery phase starts.
           looks(moments.now())
-          return obligation.waits()
+          return obligation.waits() || waits?.() === true
         },
         end: () => obligation.end(),
         doubts: () => [...asked.flatMap((one) => one.doubts()), ...(doubt?.() ?? [])],

@@ -231,6 +231,13 @@ export class Monitors {
     return receivers
   }
 
+  /** Whether a check that reads notes has failed. */
+  get hasViolationOfNotes(): boolean {
+    return this.violations.some(({ check }) =>
+      this.checks.some(({ name, monitor }) => name === check && 'noted' in monitor),
+    )
+  }
+
   /** Called when faults have ended. */
   beginFairPhase(phase: FairPhase): void {
     this.run.fairPhase = phase

@@ -19,6 +19,8 @@ export interface RunOutcome
   readonly hasAddedRequests?: boolean | undefined
   /** Whether a request handler has thrown an uncaught error. */
   readonly hasRequestThrown?: boolean
+  /** The indexes of notes that a violated check may have seen, although a crash came before them. */
+  readonly prematureNotes?: readonly number[] | undefined
   readonly unrecovered?: FailedRecovery | undefined
   /** The first liveness check that missed its deadline, with its `load` option. */
   readonly overdue?: { readonly check: string; readonly load: boolean | undefined } | undefined
@@ -44,7 +46,14 @@ export function toRunResult(
 ): RunResult {
   const { scenario, parameters, mutant } = subject
   const { software, nodeDefaults, added = [], sent, storyEnd, hasRequestThrown: _thrown, ...more } = outcome
-  const { hasRealServers: _, hasAddedRequests: _added, unrecovered: _load, overdue: _check, ...rest } = more
+  const {
+    hasRealServers: _,
+    hasAddedRequests: _added,
+    unrecovered: _load,
+    overdue: _check,
+    prematureNotes: _notes,
+    ...rest
+  } = more
   const whole = completePlan(plan, added, {
     ...(software && { software }),
     ...(nodeDefaults && { nodeDefaults }),

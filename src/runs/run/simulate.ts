@@ -58,7 +58,7 @@ export async function simulate(
   const plan = options.adapt ? given : toStoryRelativeTimes(given, subject.parts)
   const runs = new PlanRuns()
   const outcome = await runWithPlannedLoad(
-    { subject, plan, seed, runs, run: runWithLazyGlobalIsolation },
+    { subject, plan, seed, runs, run: runWithoutPrematureNotes },
     options,
   )
   runs.record(subject, plan, seed)
@@ -80,6 +80,29 @@ export async function runWithStacksOnDemand(
   if (!isSameResult(quick, await runPlan(false))) return quick
   exemptRun(subject().scenario, quick, 'altered-system')
   return full
+}
+
+/** Runs a plan. If a check fails after notes that a crash has cancelled, it runs the plan again, and hides these notes from the checks. */
+async function runWithoutPrematureNotes(
+  subject: ScenarioInstance,
+  plan: Plan,
+  seed: number,
+  options: SimulateOptions,
+  runs: PlanRuns,
+): Promise<RunOutcome> {
+  let outcome = await runWithLazyGlobalIsolation(subject, plan, seed, options, runs)
+  const withheldNotes: number[] = []
+  const again = (): Promise<RunOutcome> => {
+    const changed = { ...options, quiet: true, onStep: undefined, withheldNotes }
+    return runWithLazyGlobalIsolation(renewInstance(subject), plan, seed, changed, runs)
+  }
+  // The notes explain only a failure that repeats.
+  while (outcome.prematureNotes?.length && isSameResult(outcome, await again())) {
+    runs.exempt(outcome, 'altered-system')
+    withheldNotes.push(...outcome.prematureNotes)
+    outcome = await again()
+  }
+  return outcome
 }
 
 /**

@@ -42,6 +42,8 @@ export interface SimulationOptions {
   readonly globalsUse?: GlobalsIsolationState
   /** The names of checks to skip. The recovery phase keeps its length. */
   readonly ignoredChecks?: readonly string[]
+  /** The indexes of notes that checks must not see; see `PrematureNotes`. */
+  readonly withheldNotes?: readonly number[]
   /** Gives access to the simulation's components just before it runs. It is called again for each diagnostic rerun. */
   readonly observe?: (site: RunComponents, trace: Trace | null) => void
   /** The disk contents and saved values from the scenario's setup, such as migrations. The nodes start with them. */

@@ -35,6 +35,7 @@ import { ClientDriver } from './client-driver.js'
 import { RecoveryPhase, type RunComponents } from './recovery-phase.js'
 import { LiveClients } from './live-clients.js'
 import { LiveFaults } from './live-faults.js'
+import { PrematureNotes } from './premature-notes.js'
 import { Monitors } from './monitors.js'
 import { DiskLayoutFilter, clientIds, serverIds, type ScenarioOptions } from '../scenario/index.js'
 import { listSkippedRules } from '../scenario/factory-traits.js'
@@ -72,6 +73,7 @@ export class Simulation implements WorldListener {
   private readonly states: StateLog | undefined
   /** Records the fields of a node in the trace. */
   private readonly look: ((node: SimNode) => void) | undefined
+  private readonly notes: PrematureNotes
   private readonly thrown = new ThrownErrors()
   private readonly programs: ProgramWatch | undefined
   private readonly story: StoryRun | undefined
@@ -157,6 +159,7 @@ export class Simulation implements WorldListener {
     const ignored = [...(options.ignoredChecks ?? []), ...(plan.ignoredChecks ?? [])]
     const active = checks.filter(({ name }) => !ignored.includes(name))
     this.monitors = new Monitors(this.world, active.concat(warmUp?.check ?? []), sometimes, parts.origin)
+    this.notes = new PrematureNotes(options.withheldNotes)
     this.listenToMessages()
     this.world.start()
     for (const id of clientIds(parts))
@@ -229,6 +232,7 @@ export class Simulation implements WorldListener {
       unrecovered: this.fairPhase?.unrecovered,
       overdue: this.monitors.overdue,
       ...{ ...ofStory, ...this.monitors.collectWarnings(), ...(!doubted && this.monitors.vacuous()) },
+      prematureNotes: this.monitors.hasViolationOfNotes ? this.notes.found : undefined,
       hasRealServers,
       hasRequestThrown: this.monitors.hasRequestThrown,
       ...(this.plan.ignoredChecks && { ignoredErrors: [...this.monitors.ignoredErrors.values()] }),
@@ -294,6 +298,7 @@ export class Simulation implements WorldListener {
   }
 
   handled(node: SimNode): void {
+    this.notes.handled(node)
     this.live.adversary?.handled(node)
     if (this.situations !== null && node.process !== null)
       this.situations.handled(node.index, getNodeState(node)!)
@@ -303,6 +308,7 @@ export class Simulation implements WorldListener {
   }
 
   wentDown(node: SimNode): void {
+    this.notes.wentDown(node, this.world.now)
     this.drivers.get(node.id)?.wentDown()
     this.recordState(node)
     this.monitors.nodeChanged(node)
@@ -312,7 +318,7 @@ export class Simulation implements WorldListener {
     const data = node.env?.host?.$unpack?.(packed) ?? packed
     this.programs?.noted?.(node, kind, data)
     this.story?.noted(node, kind, data)
-    this.monitors.nodeNoted(node, kind, data)
+    if (this.notes.admit(node, this.world.now)) this.monitors.nodeNoted(node, kind, data)
   }
 
   completed(node: SimNode, outcome: 'ok' | 'fail' | 'info', output: unknown): void {

@@ -1,6 +1,6 @@
 // A lock server with a FIFO queue, leases of 300 ms and fencing tokens. Three workers compete forever.
-// Time limit: a worker asks every 150 ms, and then waits for at most three leases: 1,050 ms. The limit is 2
-// s.
+// Time limit: a worker asks every 150 ms, and then waits for at most three leases: 1,050 ms.
+// The limit is 2 s.
 // Bug: after a restart, the server restores the holder but not the timer of its lease.
 import { Durable, leadsTo, nemesis, scenario, seconds, services, type Env } from 'seedbed'
 import { atMostOnce } from 'seedbed/check'

@@ -83,6 +83,16 @@ describe('time limits', () => {
     expect(verdict).toBe('fail')
   })
 
+  it.each([
+    [100, 0],
+    [5, 1],
+  ])('of %d ms give eventually %d warnings if a restarted server needs 15 ms', async (limit, warnings) => {
+    const isGreeted = ({ nodes }: Moment) => nodes.some(({ process }) => (process as any).isGreeted)
+    const faults = ['n1', 'n2'].map((node): Fault => ({ at: 500, fault: 'crash', node }))
+    const { verdict, doubts = [] } = await play(faults, eventually('greets', isGreeted, { within: limit }))
+    expect([verdict, doubts.length]).toEqual(['pass', warnings])
+  })
+
   it('do not prolong a run in which nothing waits', async () => {
     const check = settles('quiet', ({ n1 }) => !n1.isGreeted, { within })
     expect(await play([delayBy(27_000)], check)).toMatchObject({ verdict: 'pass', virtualMs: 1100 })

@@ -154,10 +154,10 @@ export class Volume {
   }
 
   /** Records a change of a file on the disk. */
-  keep(inode: Inode, file: string, write: Write): void {
+  keep(inode: Inode, file: string, write: Write, needsSpace = true): void {
     const ms = this.now()
     const log = this.logOf(inode, file)
-    this.onDisk((disk) => disk.append(log, { ...write, ms }))
+    this.onDisk((disk) => disk.append(log, { ...write, ms }, needsSpace))
     this.touch(inode, ms)
   }
 
@@ -207,11 +207,11 @@ export class Volume {
       this.touch(inode, write.ms)
       if ('mtime' in write) Object.assign(inode, { atime: write.atime, mtime: write.mtime })
     }
-    // The crash interrupted the last write: restore half of it.
+    // The crash interrupted the last write: restore half of it. That half is already stored, so it needs no free space.
     if (torn === undefined || !('bytes' in torn)) return
     const bytes = Buffer.from(torn.bytes.slice(0, torn.bytes.length >> 1), 'latin1')
     if (bytes.length === 0) return
-    this.keep(inode, log, { at: torn.at, bytes: bytes.toString('latin1') })
+    this.keep(inode, log, { at: torn.at, bytes: bytes.toString('latin1') }, false)
     inode.write(bytes, torn.at)
   }
 

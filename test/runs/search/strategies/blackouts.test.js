@@ -76,8 +76,7 @@ const members = (storage, bug, options) =>
       } catch (error) {
         if (bug !== 'error') throw error
       }
-      // A timer waits until a synchronous flush has ended.
-      setTimeout(() => member.note('issued', n), 1)
+      member.note('issued', n)
       setTimeout(() => issue(n + 1), 100)
     }
     setTimeout(() => issue(last + 1), 100)
@@ -168,8 +167,8 @@ describe('blackouts', () => {
       ({ verdict }) => verdict === 'fail',
     )
     const subject = createScenario(parts)
-    const { plan } = await shrink(await recordFailure(subject, { seed, strategy: 'blackouts' }), subject)
-    expect(describePlan(plan)[0]).toMatch(/^at \d+ ms n1 and n2 lose power/)
+    const { failure } = await shrink(await recordFailure(subject, { seed, strategy: 'blackouts' }), subject)
+    expect(describePlan(failure.plan)[0]).toMatch(/^at \d+ ms n1 and n2 lose power/)
   })
 })
 

@@ -1,3 +1,4 @@
+import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs'
 import net from 'node:net'
 import { at, callers, run, scenario, settles } from 'seedbed'
 import { cluster, memberClient } from 'seedbed/node'
@@ -48,4 +49,23 @@ test.each([
     { check: 'recovers', message: expect.stringContaining(`"${command}" of n3 still waits`) },
   ])
   expect((await play(false)).verdict).toBe('undecided')
+})
+
+it('a member reads a torn file while its disk is full', async () => {
+  const start = () => {
+    setTimeout(() => appendFileSync('log', 'abcd'), 150)
+    if (existsSync('log')) return { text: readFileSync('log', 'utf8') }
+    return writeFileSync('log', '>', { flush: true })
+  }
+  let text
+  const checks = [
+    { name: 'reads', monitor: ({ nodes }) => ({ end: () => void (text = nodes[0].process.view.text) }) },
+  ]
+  const faults = ['torn-write', 'disk-full'].map((fault) => ({ at: 160, fault, node: 'n1' }))
+  faults.push({ at: 170, until: 180, fault: 'crash', node: 'n1' })
+  const servers = cluster(start, { count: 1 })
+  const { violations } = await run(scenario({ name: 'torn', servers, faults, duration: 300, checks }), {
+    seed: 1,
+  })
+  expect([violations, text]).toEqual([[], '>ab'])
 })

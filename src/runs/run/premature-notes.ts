@@ -1,0 +1,47 @@
+import type { Micros, SimNode } from '../../engine/kernel/index.js'
+import type { SimulatedDisk } from '../../engine/storage/index.js'
+
+interface PendingNote {
+  readonly index: number
+  /** The time at which the handler reaches the note. */
+  readonly due: Micros
+  readonly lostWrites: number
+}
+
+const countLostWrites = ({ disk }: SimNode): number => (disk as SimulatedDisk).lostWrites
+
+/**
+ * Finds the notes that a real process would never have made. Checks get a note at once, so that they see the state at that line. But the
+ * handler may still be waiting for an earlier flush, and a crash can lose that write.
+ */
+export class PrematureNotes {
+  /** The premature notes that checks have seen, by their index in the run. */
+  readonly found: number[] = []
+  private readonly pending = new Map<SimNode, PendingNote[]>()
+  private count = 0
+
+  /** @param withheld - the premature notes that earlier simulations of this plan have found */
+  constructor(private readonly withheld: readonly number[] = []) {}
+
+  /** Registers a note, and returns whether checks may see it. */
+  admit(node: SimNode, now: Micros): boolean {
+    const index = this.count++
+    if (node.elapsed === 0) return true
+    if (this.withheld.includes(index)) return false
+    if (!this.pending.has(node)) this.pending.set(node, [])
+    this.pending.get(node)!.push({ index, due: now + node.elapsed, lostWrites: countLostWrites(node) })
+    return true
+  }
+
+  handled(node: SimNode): void {
+    if (this.pending.size > 0) this.pending.delete(node)
+  }
+
+  wentDown(node: SimNode, now: Micros): void {
+    // A crash between two effects happens after everything that the handler has done so far.
+    if (node.lastWords?.incarnation !== node.incarnation)
+      for (const { index, due, lostWrites } of this.pending.get(node) ?? [])
+        if (due > now && countLostWrites(node) > lostWrites) this.found.push(index)
+    this.pending.delete(node)
+  }
+}
