@@ -13,6 +13,9 @@ type Impairment = 'slow' | 'full' | 'one error'
 /** A restart shows what a write error has left on the disk, but hides what it has left in memory. */
 const RESTART_AFTER_ERROR_PROBABILITY = 0.75
 
+/** If all disks fail, the first correct error handler stops the request. So write errors often affect only one server. */
+const SINGLE_VICTIM_PROBABILITY = 0.5
+
 export const startBlackouts: FaultGenerator = (context) => {
   const { random, scope } = context
   const roles = scope.writers.filter((role) => role.some((id) => scope.isTarget(id)))
@@ -30,8 +33,11 @@ export const startBlackouts: FaultGenerator = (context) => {
     const length = Math.ceil(drawLogUniform(random, 2 * roundTrip, Math.max(4 * roundTrip, 3 * timeout)))
     const members = random.pick(roles).filter((id) => context.isMember(id))
     const targets = random.shuffle(members.filter((id) => scope.isTarget(id)))
-    const side = targets.slice(0, (members.length >> 1) + 1)
-    const victims = random.chance(0.5) ? targets : side
+    const majority = (members.length >> 1) + 1
+    const side = targets.slice(0, majority)
+    const isSingle =
+      scope.mostDown < majority || (impairment !== 'slow' && random.chance(SINGLE_VICTIM_PROBABILITY))
+    const victims = isSingle ? targets.slice(0, 1) : random.pick([targets, side])
     const write = random.pick([1, 1, 1, 2, 3])
     // Faults begin at whole milliseconds, so that a plan shows the same times for all victims.
     const lag = Math.floor(context.now) + 0.999 - context.now
@@ -41,14 +47,24 @@ export const startBlackouts: FaultGenerator = (context) => {
       else context.strike({ fault: 'disk-full', node, ...(impairment === 'one error' && { write }) }, length)
       if (restarts) context.strike({ fault: 'crash', node }, 0, lag + length)
     }
-    if (victims === side || random.chance(0.5)) cutOffRest(context, side, members, lag + length)
+    // A single victim is the only server that both majorities share, so the second one depends on what it has stored.
+    if (isSingle) cutOffRest(context, excludeNodes(members, side.slice(1)), members, length, lag)
+    if (victims !== targets || random.chance(0.5))
+      cutOffRest(context, side, members, timeout * random.between(1.2, 3), lag + length)
     return length + timeout * random.between(0.5, 4)
   })
 }
 
-/** Lets the restarted servers continue without those that could repair them. */
-function cutOffRest(context: RunContext, side: NodeId[], members: NodeId[], lag: number): void {
-  const { random, scope, timeout } = context
-  const rest = excludeNodes(members, side).filter((id) => side.every((one) => scope.allowsLink(one, id)))
-  for (const cut of createPartition(side, rest)) context.strike(cut, timeout * random.between(1.2, 3), lag)
+/** Partitions `side` from the other members, as far as the nemesis allows. */
+function cutOffRest(
+  context: RunContext,
+  side: NodeId[],
+  members: NodeId[],
+  length: number,
+  lag: number,
+): void {
+  const { scope } = context
+  const near = side.filter((id) => scope.servers.includes(id))
+  const rest = excludeNodes(members, side).filter((id) => near.every((one) => scope.allowsLink(one, id)))
+  for (const cut of createPartition(near, rest)) context.strike(cut, length, lag)
 }

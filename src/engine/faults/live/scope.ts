@@ -37,11 +37,12 @@ export class FaultScope {
   readonly end: number
   /** Whether link faults must include client links, because the servers send no messages to each other. */
   readonly needsClients: boolean
+  /** The largest number of servers that may be down at once. */
+  readonly mostDown: number
   private readonly reach: ReadonlySet<NodeId>
   private readonly targetSet: ReadonlySet<NodeId>
   private faultsLeft: number
   private restartsLeft: number
-  private readonly mostDown: number
   private readonly absences: Downtime[]
 
   constructor(

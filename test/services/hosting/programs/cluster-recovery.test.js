@@ -51,7 +51,7 @@ test.each([
   expect((await play(false)).verdict).toBe('undecided')
 })
 
-it('a member reads a torn file while its disk is full', async () => {
+test('a member reads a torn file while its disk is full', async () => {
   const start = () => {
     setTimeout(() => appendFileSync('log', 'abcd'), 150)
     if (existsSync('log')) return { text: readFileSync('log', 'utf8') }
