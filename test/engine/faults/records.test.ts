@@ -134,6 +134,10 @@ const ON_PURPOSE: Record<string, readonly FaultKind[]> = {
   'runs/search/shrink/walk/deterministic-faults.ts': ['latency', 'loss', 'rule'],
   'runs/search/shrink/walk/link-faults.ts': ['loss', 'partition'],
   'runs/search/shrink/walk/mutations.ts': ['latency'],
+  // A blackout consists of exactly these kinds.
+  'engine/faults/live/blackouts.ts': ['crash', 'disk-full', 'disk-slow'],
+  'runs/run/strategies/blackouts.ts': ['crash', 'disk-full'],
+  'runs/search/shrink/power-loss.ts': ['crash', 'disk-full', 'disk-slow'],
   // A killed node needs the next command of the operator.
   'runs/search/shrink/operator-tasks.ts': ['kill'],
   // In these, the word is the name of an event, a wait or a random stream.

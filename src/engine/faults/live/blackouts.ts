@@ -8,9 +8,9 @@ import { excludeNodes } from '../named-nodes.js'
 import type { FaultGenerator, RunContext } from './run-context.js'
 import { createPartition } from './strikes.js'
 
-type Impairment = 'slow' | 'full' | 'one error'
+type Impairment = 'slow flushes' | 'full' | 'one error'
 
-/** A restart shows what a write error has left on the disk, but hides what it has left in memory. */
+/** After a write error, a restart exposes missing data on the disk, but clears inconsistent state in memory. */
 const RESTART_AFTER_ERROR_PROBABILITY = 0.75
 
 /** If all disks fail, the first correct error handler stops the request. So write errors often affect only one server. */
@@ -21,12 +21,12 @@ export const startBlackouts: FaultGenerator = (context) => {
   const roles = scope.writers.filter((role) => role.some((id) => scope.isTarget(id)))
   const impairments: Impairment[] = [
     // A crash loses unflushed writes even if the disk may not be slow.
-    ...(scope.allows('crash') ? (['slow', 'slow'] as const) : []),
+    ...(scope.allows('crash') ? (['slow flushes', 'slow flushes'] as const) : []),
     ...(scope.allows('disk-full') ? (['full', 'one error'] as const) : []),
   ]
   if (roles.length === 0 || impairments.length === 0) return
   const impairment = random.pick(impairments)
-  const restarts = impairment === 'slow' || random.chance(RESTART_AFTER_ERROR_PROBABILITY)
+  const restarts = impairment === 'slow flushes' || random.chance(RESTART_AFTER_ERROR_PROBABILITY)
 
   context.repeat(2 * context.timeout * random.next(), () => {
     const { roundTrip, timeout } = context
@@ -36,18 +36,19 @@ export const startBlackouts: FaultGenerator = (context) => {
     const majority = (members.length >> 1) + 1
     const side = targets.slice(0, majority)
     const isSingle =
-      scope.mostDown < majority || (impairment !== 'slow' && random.chance(SINGLE_VICTIM_PROBABILITY))
+      scope.mostDown < majority || (impairment !== 'slow flushes' && random.chance(SINGLE_VICTIM_PROBABILITY))
     const victims = isSingle ? targets.slice(0, 1) : random.pick([targets, side])
     const write = random.pick([1, 1, 1, 2, 3])
     // Faults begin at whole milliseconds, so that a plan shows the same times for all victims.
     const lag = Math.floor(context.now) + 0.999 - context.now
     for (const node of victims) {
       // A slow disk must outlast the crash, because its end completes the flushes.
-      if (impairment === 'slow') context.strike({ fault: 'disk-slow', node, by: length + 1 }, length + 1)
+      if (impairment === 'slow flushes')
+        context.strike({ fault: 'disk-slow', node, by: length + 1 }, length + 1)
       else context.strike({ fault: 'disk-full', node, ...(impairment === 'one error' && { write }) }, length)
       if (restarts) context.strike({ fault: 'crash', node }, 0, lag + length)
     }
-    // A single victim is the only server that both majorities share, so the second one depends on what it has stored.
+    // A single victim is the only server that both majorities share, so the second one depends on its stored data.
     if (isSingle) cutOffRest(context, excludeNodes(members, side.slice(1)), members, length, lag)
     if (victims !== targets || random.chance(0.5))
       cutOffRest(context, side, members, timeout * random.between(1.2, 3), lag + length)
