@@ -102,6 +102,12 @@ export class DiskFullError extends DiskError {
 }
 shareClassIdentity('DiskFullError', DiskFullError)
 
+/**
+ * The downtime of a node that stops on a full disk after the faults have ended. An asynchronous write can report its error that late, and the
+ * node has then missed the restart of all others.
+ */
+export const LATE_DISK_ERROR_RESTART_MS = 10
+
 /** A record's checksum does not match its content. @public */
 export class CorruptRecordError extends DiskError {
   override readonly name = 'CorruptRecordError'

@@ -210,7 +210,7 @@ export class EventRunner {
   caught(node: SimNode, error: unknown, who?: string): void {
     const { turn, lifecycle, listener } = this.parts
     if (!node.up || error === CRASH_SIGNAL || error instanceof LimitError) return
-    if (error instanceof DiskError) return lifecycle.exit(node, error.message)
+    if (error instanceof DiskError) return lifecycle.exitOnDiskError(node, error)
     const isReported = error instanceof NondeterminismError || error === turn.reported
     if (!isReported) listener.uncaught?.(node, error, who)
     lifecycle.exit(node, getErrorMessage(error))

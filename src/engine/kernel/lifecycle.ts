@@ -1,9 +1,10 @@
+import { type DiskError, DiskFullError, LATE_DISK_ERROR_RESTART_MS } from './disk.js'
 import { outsideHandlers } from './guard/index.js'
 import { hashString } from './hash.js'
 import { EventKind, NONE } from './observer.js'
 import { QueuedKind, type Scheduler } from './scheduler.js'
 import type { CrashCountdown, IncarnationEnv, SimNode, WorldListener } from './sim-node.js'
-import type { Micros } from './time.js'
+import { type Micros, toMicros } from './time.js'
 import type { TimerScheduler } from './timers.js'
 import type { MessageRouter } from './message-router.js'
 import type { Turn } from './turn.js'
@@ -65,6 +66,13 @@ export class Lifecycle {
     this.turn.record(EventKind.exit, node.index, NONE, hashString(reason), reason)
     if (!machineLives) node.disk.crash(this.scheduler.now)
     this.goDown(node)
+  }
+
+  /** Ends a process that has not caught a disk error. */
+  exitOnDiskError(node: SimNode, error: DiskError): void {
+    this.exit(node, error.message)
+    if (error instanceof DiskFullError && this.scheduler.now >= this.timers.faultsEnd)
+      this.restartAfter(node, toMicros(LATE_DISK_ERROR_RESTART_MS))
   }
 
   /** Kills the process of a node. Its machine keeps running, so everything written to its disk stays. */

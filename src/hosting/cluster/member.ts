@@ -1,6 +1,7 @@
 import { formatValue, findThrowLocation, appendLocation } from '../../engine/input/index.js'
 import { isNativePromise } from '../../engine/input/any-realm.js'
 import { DiskError, type HostEnv, type NodeId, type Process } from '../../engine/kernel/index.js'
+import { DiskFullError, LATE_DISK_ERROR_RESTART_MS } from '../../engine/kernel/disk.js'
 import { isRequestBug, getErrorMessage } from '../../engine/kernel/error-message.js'
 import {
   isLeader,
@@ -249,9 +250,15 @@ export class Member extends Program implements MemberContext {
     // A program in a file must handle the errors of `fs`. With `mayFail`, they take the same path as any other error.
     const mayStop = this.#role.start !== undefined && !this.record.mayFail
     if (error instanceof DiskError || (mayStop && isFullDiskError(error)))
-      return this.effects.attempt(() => this.terminate(error.message), undefined)
+      return this.effects.attempt(() => this.#stopOnDiskError(error), undefined)
     this.#run.hasFailed = true
     super.dieOf(error)
+  }
+
+  #stopOnDiskError(error: Error): never {
+    const isLate =
+      (error instanceof DiskFullError || isFullDiskError(error)) && this.effects.env.faultsLeft() === 0
+    return this.terminate(error.message, isLate ? LATE_DISK_ERROR_RESTART_MS : undefined)
   }
 
   /**

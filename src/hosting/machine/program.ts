@@ -339,9 +339,8 @@ export class Program implements ProgramMachine, HostHooks, ClientProcess, Hosted
   }
 
   /** An uncaught error replaces the reason. */
-  terminate(asked: string): never {
+  terminate(asked: string, restartAfter = this.options.restartAfter ?? RESTART): never {
     const { reason = asked, ...failure } = this.#failure ?? {}
-    const { restartAfter = RESTART } = this.options
     const { env, over } = this.#effects
     if (over) throw CRASH_SIGNAL
     this.#threads.stop()

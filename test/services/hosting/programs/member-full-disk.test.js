@@ -1,6 +1,6 @@
 import fs from 'node:fs'
 import { expect, it } from 'vitest'
-import { at, run, scenario } from 'seedbed'
+import { at, eventually, run, scenario } from 'seedbed'
 import { cluster } from 'seedbed/node'
 
 const rethrow = (error) => {
@@ -36,4 +36,36 @@ it.each([
   ['its own error with that code', () => rethrow(Object.assign(new Error('quota'), { code: 'ENOSPC' }))],
 ])('a member on a full disk still fails for %s', async (_, save) => {
   expect(await runOnFullDisk(save)).toEqual(['no-uncaught-errors', 1])
+})
+
+async function saveAndCleanUp(save, sleep) {
+  await sleep(190)
+  try {
+    save()
+  } finally {
+    await sleep(30)
+  }
+}
+const sleep = (ms) => new Promise((resolve) => setTimeout(resolve, ms))
+const createMember = (save) =>
+  cluster(({ store }) => void saveAndCleanUp(() => save(store), sleep), { count: 1 })
+const process = (env) => ({
+  start: () =>
+    saveAndCleanUp(
+      () => env.disk.append('term', 1),
+      (ms) => env.sleep(ms),
+    ),
+})
+
+it.each([
+  ['env.disk', { count: 1, process }],
+  ['store', createMember((store) => store.set('term', 1))],
+  ['fs', createMember(() => fs.writeFileSync('term', '1'))],
+])('a node restarts if an error of %s stops it after the faults have ended', async (_, servers) => {
+  const faults = [at(150).fault('disk-full', { node: 'n1' })]
+  const checks = [eventually('restarts', ({ nodes }) => nodes[0]?.incarnation === 2, { within: 100 })]
+  const { verdict } = await run(scenario({ name: 'late', servers, faults, duration: 200, checks }), {
+    seed: 1,
+  })
+  expect(verdict).toBe('pass')
 })
