@@ -228,7 +228,7 @@ const alsoImported = {
   cluster: [plugIn, '^src/index\\.ts$'],
   // Code that a member loads may import seedbed, and gets the test's copy.
   node: ['^src/index\\.ts$'],
-  'hosting/campaign': [...publicSources, '^src/runs/run/(run-record|clock-offset-hint)\\.ts$'],
+  'hosting/campaign': [...publicSources, '^src/runs/run/(run-record|liveness-hints)\\.ts$'],
   ...Object.fromEntries(['programs', 'maelstrom', 'sync', 'server', 'races'].map((name) => [name, [plugIn]])),
   // A test does the work of `replay` and `shrink` if the command has started its runner.
   test: [...publicSources, '^src/tools/cli/runner/(answer-request|hold-timers)\\.ts$'],

@@ -1,15 +1,7 @@
 import { WriteSplitter } from '../../engine/kernel/splits.js'
 import { installTraceHooks } from './trace-hooks.js'
 import type { Recovery, RunEnd } from '../../checks/check/index.js'
-import {
-  defaultFaultModel,
-  Injector,
-  outsideModel,
-  refuseOutsideModel,
-  validateFaults,
-  type Fault,
-  type FaultKind,
-} from '../../engine/faults/index.js'
+import { defaultFaultModel, Injector, validateFaults, type FaultKind } from '../../engine/faults/index.js'
 import { createFaultSite } from '../../engine/faults/kinds/site.js'
 import type { SeededSettings } from '../../engine/faults/settings.js'
 import { HistoryRecorder } from '../../checks/history/index.js'
@@ -31,6 +23,7 @@ import { Coverage, Recorder, StateLog, type Trace } from '../../engine/trace/ind
 import { getNodeState } from '../../engine/kernel/member-state.js'
 import { SituationCoverage } from '../../engine/trace/situations.js'
 import { addNodes, attachGlobalsTracking } from './add-nodes.js'
+import { checkFaultModel } from './check-fault-model.js'
 import { ClientDriver } from './client-driver.js'
 import { RecoveryPhase, type RunComponents } from './recovery-phase.js'
 import { LiveClients } from './live-clients.js'
@@ -100,9 +93,7 @@ export class Simulation implements WorldListener {
     const operationsOf = (one: Plan) => splitOperationsByClient(one, clientIds(parts), serverIds(parts))
     const operations = operationsOf(plan)
     validatePlanOverrides(plan, bounds.nodes)
-    const all: Fault[] = plan.losses?.length ? [...faults, { at: 0, fault: 'loss', rate: 1 }] : [...faults]
-    if (!options.outsideModel) refuseOutsideModel(all, faultModel, serverIds(parts))
-    this.outside = outsideModel(all, faultModel, serverIds(parts))
+    this.outside = checkFaultModel(parts, { faults, losses: plan.losses }, options.outsideModel)
     this.recorder = new Recorder(
       () => this.world.nodeIds,
       options.trace === true || options.events === true,

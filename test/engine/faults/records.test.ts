@@ -136,7 +136,7 @@ const ON_PURPOSE: Record<string, readonly FaultKind[]> = {
   'runs/search/shrink/walk/mutations.ts': ['latency'],
   // A blackout consists of exactly these kinds.
   'engine/faults/live/blackouts.ts': ['crash', 'disk-full', 'disk-slow'],
-  'runs/run/strategies/blackouts.ts': ['crash', 'disk-full'],
+  'runs/run/strategies/blackouts.ts': ['crash', 'disk-full', 'disk-slow'],
   'runs/search/shrink/power-loss.ts': ['crash', 'disk-full', 'disk-slow'],
   // A killed node needs the next command of the operator.
   'runs/search/shrink/operator-tasks.ts': ['kill'],

@@ -75,7 +75,7 @@ describe('time limits', () => {
         return ++this.requests
       },
     })
-    const isFull = ({ nodes }: Moment) => nodes.some(({ process }) => (process as any).requests >= 50)
+    const isFull = ({ nodes }: Moment) => nodes.some(({ process }) => process.requests >= 50)
     const { verdict } = await play([delayBy(27_000)], eventually('flushes', isFull, { within }), {
       servers: { count: 2, quorum: 2, process: batcher },
       clients: callers('n1', { count: 1, requests: 10, request: () => 'write' }),
@@ -87,7 +87,7 @@ describe('time limits', () => {
     [100, 0],
     [5, 1],
   ])('of %d ms give eventually %d warnings if a restarted server needs 15 ms', async (limit, warnings) => {
-    const isGreeted = ({ nodes }: Moment) => nodes.some(({ process }) => (process as any).isGreeted)
+    const isGreeted = ({ nodes }: Moment) => nodes.some(({ process }) => process.isGreeted)
     const faults = ['n1', 'n2'].map((node): Fault => ({ at: 500, fault: 'crash', node }))
     const { verdict, doubts = [] } = await play(faults, eventually('greets', isGreeted, { within: limit }))
     expect([verdict, doubts.length]).toEqual(['pass', warnings])

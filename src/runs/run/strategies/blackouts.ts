@@ -1,7 +1,7 @@
-import { defaultFaultModel } from '../../../engine/faults/index.js'
+import { defaultFaultModel, type FaultKind } from '../../../engine/faults/index.js'
 import { getAllowedKinds } from '../../../engine/faults/nemesis.js'
-import type { ScenarioOptions } from '../../scenario/index.js'
 import { getDeferrableNemeses } from '../live-faults.js'
+import type { ScenarioInstance } from '../scenario-instance.js'
 import { getTrialProfile } from '../trial-run.js'
 import { createLiveStrategy } from './live.js'
 import type { Strategy } from './strategy.js'
@@ -17,22 +17,22 @@ function isBlackoutSeed(seed: number): boolean {
   return block > 0 && index >= 0 && index !== block % POSITIONS.length
 }
 
-/** Returns whether the scenario allows a fault that can lose a write. */
-function canLoseWrites(parts: ScenarioOptions): boolean {
-  const { survives } = parts.faultModel ?? defaultFaultModel
-  return getDeferrableNemeses(parts).some(({ options }) =>
-    (['crash', 'disk-full'] as const).some(
-      (kind) => survives.includes(kind) && getAllowedKinds(options)?.has(kind) !== false,
-    ),
-  )
+/** Returns whether blackouts can lose a write in a way that other strategies rarely do. They already crash a single server. */
+async function canLoseWrites(subject: ScenarioInstance): Promise<boolean> {
+  const { parts } = subject
+  const allows = (kind: FaultKind): boolean =>
+    (parts.faultModel ?? defaultFaultModel).survives.includes(kind) &&
+    getDeferrableNemeses(parts).some(({ options }) => getAllowedKinds(options)?.has(kind) !== false)
+  if (!allows('crash') && !allows('disk-full')) return false
+  const { writers = [] } = await getTrialProfile(subject)
+  return writers.some((role) => role.length > 1 || allows('disk-full') || allows('disk-slow'))
 }
 
 /** Returns a portfolio that gives three of every 20 seeds to `blackouts`, from seed 20 on. If no server writes, it is the same as `base`. */
 export function withBlackouts(base: Strategy): Strategy {
   const ifServersWrite: Strategy = {
     ...blackoutsStrategy,
-    prepare: async (subject) =>
-      canLoseWrites(subject.parts) && (await getTrialProfile(subject)).writers ? {} : { instead: base },
+    prepare: async (subject) => ((await canLoseWrites(subject)) ? {} : { instead: base }),
   }
   const member = (seed: number): Strategy => (isBlackoutSeed(seed) ? ifServersWrite : base.member!(seed))
   return { ...base, name: 'portfolio', member, plan: (seed, site) => member(seed).plan(seed, site) }

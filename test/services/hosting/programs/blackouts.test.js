@@ -1,4 +1,3 @@
-// @module-tag long
 import { appendFileSync, closeSync, existsSync, fsyncSync, openSync, readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import { defaultFaultModel } from 'seedbed/faults'
@@ -77,9 +76,9 @@ const members = (storage, bug, options) =>
         if (bug !== 'error') throw error
       }
       member.note('issued', n)
-      setTimeout(() => issue(n + 1), 100)
+      setTimeout(() => void issue(n + 1), 100)
     }
-    setTimeout(() => issue(last + 1), 100)
+    setTimeout(() => void issue(last + 1), 100)
   }, options)
 
 describe('blackouts', () => {
@@ -183,6 +182,10 @@ describe('the default portfolio', () => {
   })
 
   it.each([
+    [
+      'a single server can only crash',
+      { servers: processes(undefined, 1), faults: nemesis({ only: ['crash'] }) },
+    ],
     ['no server writes', { servers: { count: 3, process: () => ({}) } }],
     ['no fault can lose a write', { servers: members('store'), faults: nemesis({ only: ['partition'] }) }],
   ])('equals portfolio-5 if %s', async (_, parts) => {
