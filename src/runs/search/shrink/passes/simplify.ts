@@ -2,6 +2,7 @@ import { shrinkCustomFields } from '../../../../engine/faults/custom/custom-faul
 import type { Fault, FaultDefinition } from '../../../../engine/faults/index.js'
 import { getFaultKind, getFaultSpec } from '../../../../engine/faults/fault.js'
 import { rateSchema, shrinkDigits, omitField } from '../../../../engine/faults/kinds/kind.js'
+import { mapLazily } from '../lookahead.js'
 import { groupAcrossNodes, isPowerLossFault } from '../power-loss.js'
 import type { ShrinkState } from '../shrink-state.js'
 
@@ -46,7 +47,7 @@ export async function simplifyFaults(reduction: ShrinkState): Promise<void> {
     while (simpler) {
       const { faults } = reduction.plan
       simpler = await reduction.takeFirst(
-        [...listSimplerFaults(faults[i], customFaults)].map((fault) => ({
+        mapLazily(listSimplerFaults(faults[i], customFaults), (fault) => ({
           faults: replaceFault(faults, i, fault),
         })),
       )
