@@ -1,5 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { run, type Scenario } from 'seedbed'
+import { judgeCampaign } from 'seedbed/campaign'
+import shardHandover from './clusters/shard-handover.js'
 import { livenessSystems } from './liveness-systems.mjs'
 import protocols from './protocols.js'
 import services from './services.js'
@@ -28,4 +30,8 @@ describe('a system with tight time limits', { tags: ['long'] }, () => {
     }
     expect(isFound).toBe(true)
   })
+})
+
+it('the test for shared variables kills no member that recovery needs', { tags: ['long'] }, async () => {
+  expect((await judgeCampaign(shardHandover, { from: 8_100_000, seeds: 3 })).verdict).toBe('pass')
 })

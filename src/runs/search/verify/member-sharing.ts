@@ -108,9 +108,10 @@ export class MemberSharingDetector implements BatchHooks {
     // Run without checks and test scripts, because they may share variables with nodes on purpose, for example to collect results.
     const limits = { ...own.limits, events: SHARING_TEST_LIMITS.eventsOfRun }
     const parts = { ...own, ...story?.replaced, checks: [], sometimes: [], limits }
+    // Draw with the checks, because a liveness check keeps the nemesis from killing servers that recovery needs.
     const trials = seeds
       .slice(0, SHARING_TEST_LIMITS.compared)
-      .map((seed) => ({ seed, parts, plan: drawPlan(parts, seed) }))
+      .map((seed) => ({ seed, parts, plan: drawPlan({ ...parts, checks: own.checks }, seed) }))
     await this.findSlots(trials.slice(0, SHARING_TEST_LIMITS.probed))
     let events = 0
     for (const trial of trials) {
