@@ -121,7 +121,10 @@ export class RecoveryPhase {
     const hasOnlyPolls = plan.probes === false && parts.clients?.workload.poll !== undefined
     const isBefore = (ms: number): boolean => world.now < toMicros(ms)
     const endOf = (slice: number): number => begun + (length * slice) / SLICES
-    for (let slice = 1; isBefore(deadline + length); slice++) {
+    // The slices are bounded too, because time stands still in a world that has been stopped.
+    const hasTime = (slice: number): boolean =>
+      isBefore(deadline + length) && endOf(slice - 2) < deadline + length
+    for (let slice = 1; hasTime(slice); slice++) {
       const isWaiting = (isBefore(deadline) && !hasOnlyPolls && this.hasUnansweredClient) || monitors.wait()
       if (!isWaiting || monitors.violations.length > 0) return
       // An effect may last for thousands of short time limits, so a long wait takes growing steps.
