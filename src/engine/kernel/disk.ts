@@ -108,6 +108,9 @@ shareClassIdentity('DiskFullError', DiskFullError)
  */
 export const LATE_DISK_ERROR_RESTART_MS = 10
 
+/** The errors that a full simulated disk has thrown, as opposed to those that a process creates itself. */
+export const injectedDiskErrors = new WeakSet<object>()
+
 /** A record's checksum does not match its content. @public */
 export class CorruptRecordError extends DiskError {
   override readonly name = 'CorruptRecordError'

@@ -1,4 +1,4 @@
-import { type DiskError, DiskFullError, LATE_DISK_ERROR_RESTART_MS } from './disk.js'
+import { type DiskError, injectedDiskErrors, LATE_DISK_ERROR_RESTART_MS } from './disk.js'
 import { outsideHandlers } from './guard/index.js'
 import { hashString } from './hash.js'
 import { EventKind, NONE } from './observer.js'
@@ -71,7 +71,7 @@ export class Lifecycle {
   /** Ends a process that has not caught a disk error. */
   exitOnDiskError(node: SimNode, error: DiskError): void {
     this.exit(node, error.message)
-    if (error instanceof DiskFullError && this.scheduler.now >= this.timers.faultsEnd)
+    if (injectedDiskErrors.has(error) && this.scheduler.now >= this.timers.faultsEnd)
       this.restartAfter(node, toMicros(LATE_DISK_ERROR_RESTART_MS))
   }
 

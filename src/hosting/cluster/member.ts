@@ -1,7 +1,7 @@
 import { formatValue, findThrowLocation, appendLocation } from '../../engine/input/index.js'
 import { isNativePromise } from '../../engine/input/any-realm.js'
 import { DiskError, type HostEnv, type NodeId, type Process } from '../../engine/kernel/index.js'
-import { DiskFullError, LATE_DISK_ERROR_RESTART_MS } from '../../engine/kernel/disk.js'
+import { injectedDiskErrors, LATE_DISK_ERROR_RESTART_MS } from '../../engine/kernel/disk.js'
 import { isRequestBug, getErrorMessage } from '../../engine/kernel/error-message.js'
 import {
   isLeader,
@@ -257,7 +257,7 @@ export class Member extends Program implements MemberContext {
 
   #stopOnDiskError(error: Error): never {
     const isLate =
-      (error instanceof DiskFullError || isFullDiskError(error)) && this.effects.env.faultsLeft() === 0
+      (injectedDiskErrors.has(error) || isFullDiskError(error)) && this.effects.env.faultsLeft() === 0
     return this.terminate(error.message, isLate ? LATE_DISK_ERROR_RESTART_MS : undefined)
   }
 
