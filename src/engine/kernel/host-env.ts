@@ -36,6 +36,8 @@ export interface MachineResource {
   readonly $inaccuracy?: string | undefined
   /** A warning about a possible mistake in the test. @internal */
   readonly $warning?: string | undefined
+  /** Returns warnings about settings that had no effect in this run. A campaign prints those that all its runs have. @internal */
+  $listUnused?(): readonly string[]
 }
 
 /** The defaults that differ between versions of Node, and that programs can notice. @internal */

@@ -54,6 +54,7 @@ export function checkRealServerDeterminism(
   const replayWarnings = inaccuracies.map((text) => appendWarningCode('persist-cannot-replay', text))
   for (const warning of [...replayWarnings, ...all.flatMap((one) => one.$warning ?? [])])
     ofStory.doubts.add(warning)
+  for (const warning of all.flatMap((one) => one.$listUnused?.() ?? [])) ofStory.idle.add(warning)
   const [reason] = [
     ...all.flatMap((one) => one.doubt?.() ?? []),
     ...violations.flatMap(({ check }) =>
