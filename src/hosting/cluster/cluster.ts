@@ -16,6 +16,8 @@ import { Member, type SharedMemberOptions } from './member.js'
 import { hosting, hostingFunctions } from '../plug-in.js'
 import { run, scenario } from 'seedbed'
 import { logImports } from '../node/member-modules/import-log.js'
+import { measureLoading } from '../node/member-modules/load-times.js'
+import { type ReplaceOption, validateReplace } from '../node/graph/replacements.js'
 import { onMachine } from '../../tools/system/paths.js'
 
 interface MemberAddress {
@@ -68,7 +70,15 @@ export interface ClusterOptions<V extends object = object> extends Omit<
 const FILE_ONLY_OPTIONS = ['cwd', 'preload', 'envFile', 'valuesFrom'] as const
 
 /** The options of a cluster with a start function. `I` is the instance that the function returns. */
-interface MemberStartOptions<I, V, Name, B> extends Omit<ClusterOptions, 'view' | 'names' | 'beside'> {
+interface MemberStartOptions<I, V, Name, B> extends Omit<
+  ClusterOptions,
+  'view' | 'names' | 'beside' | 'replace'
+> {
+  /**
+   * Modules to load instead of others, as in `ProgramOptions`. In `cluster(function)`, a value may also be an imported module without
+   * state, which all members then share: `{ zod }`.
+   */
+  readonly replace?: ReplaceOption
   readonly names?: readonly Name[]
   readonly view?: (instance: I) => V | undefined
   readonly beside?: B
@@ -200,7 +210,9 @@ export function cluster(
     )
   rejectUnknownFields('cluster', options, isFunction ? START_FUNCTION_OPTIONS : CLUSTER_OPTIONS)
   const { count: _count, names: _names, start, port = 7000, view, quorum, beside: _beside, ...rest } = options
-  const { args, env, files, initial, versions, ...common } = rest
+  const { args, env, files, initial, versions, ...common } = rest as typeof rest &
+    Pick<ProgramOptions, 'replace'>
+  validateReplace('cluster', options.replace, isFunction)
   checkIntegerOption('port', port, 65_535)
   const names = resolveMemberNames(options)
   const { inner, mark, others } = splitAdditionalServers(options.beside)
@@ -222,13 +234,13 @@ export function cluster(
       env: { ...createMemberEnv(own, peers), ...valueOf(env) },
     }
     const program = isFunction
-      ? inNode({ ...common, ...settings, sharesModules: true })
+      ? inNode({ ...common, ...settings, sharesModules: true, replaceFrom: folder })
       : checkGoOptions(prepared('cluster', code, folder, common, settings), role)
     const factory = (machine: HostEnv): Member => new Member(machine, program, role)
     return [own.name, (isFunction ? hostingFunctions : hosting)(factory)] as const
   })
   const servers = programs({ ...inner, ...Object.fromEntries(processes), ...others })
-  const cluster = buildClusterMetadata(role, mark)
+  const cluster = buildClusterMetadata(role, options.replace, mark)
   const { members } = cluster
   Object.assign(servers.process, { cluster })
   return {
@@ -242,15 +254,21 @@ export function cluster(
 /** Returns the metadata of a `cluster()` call: its own members and callbacks, appended to those of the nested cluster `inner`, if any. */
 function buildClusterMetadata(
   { view, start, ...role }: SharedMemberOptions,
+  replace: ReplaceOption = {},
   inner: Partial<ClusterMetadata> = {},
 ): ClusterMetadata {
-  const { members = [], roles = [], views = [], starts = [] } = inner
+  const { members = [], roles = [], views = [], starts = [], sharedModules = [] } = inner
   return {
     members: [...members, ...role.names],
     roles: [...roles, role],
     views: views.concat(view ?? []),
     logImports,
     loadPristine,
+    measureLoading,
+    sharedModules: [
+      ...sharedModules,
+      ...Object.entries(replace).filter((entry): entry is [string, object] => typeof entry[1] !== 'string'),
+    ],
     hasView: view !== undefined,
     starts: starts.concat(start ?? []),
   }

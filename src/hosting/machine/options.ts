@@ -33,8 +33,9 @@ export interface ProgramOptions {
    */
   readonly forward?: Readonly<Record<number, string>>
   /**
-   * Modules to load instead of others, by the name that the program imports: `{ sharp: './stub.js', './mailer.js': './fake-mailer.js' }`. Use it for native
-   * add-ons, which a simulation cannot run. Relative values are paths relative to the file that calls `programs`. Default: none.
+   * Modules to load instead of others: `{ sharp: './stub.js', './src/mailer.js': './fake-mailer.js' }`. Use it for native add-ons, which a
+   * simulation cannot run. Paths are relative to the file that sets this option. A key matches every import of its file, except in the
+   * replacement. A key that names no file matches imports with the same text. Default: none.
    */
   readonly replace?: Readonly<Record<string, string>>
 }

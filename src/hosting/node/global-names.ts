@@ -13,17 +13,23 @@ export function globalDefined(): void {
  * symbols is four times faster, and is enough to notice a new name: all other names need a definition with a descriptor.
  */
 export class GlobalNames {
-  readonly all: readonly GlobalName[] = Reflect.ownKeys(globalThis)
-  private readonly enumerable = Object.keys(globalThis)
-  private readonly symbols = Object.getOwnPropertySymbols(globalThis)
+  readonly all: readonly GlobalName[]
+  private readonly enumerable: readonly string[]
+  private readonly symbols: readonly symbol[]
   private readonly definitions = definitions
+
+  constructor(private readonly holder: object = globalThis) {
+    this.all = Reflect.ownKeys(holder)
+    this.enumerable = Object.keys(holder)
+    this.symbols = Object.getOwnPropertySymbols(holder)
+  }
 
   /** Returns whether `all` still contains every global name. It may also contain names that were deleted. */
   areComplete(): boolean {
     return (
       this.definitions === definitions &&
-      alike(this.enumerable, Object.keys(globalThis)) &&
-      alike(this.symbols, Object.getOwnPropertySymbols(globalThis))
+      alike(this.enumerable, Object.keys(this.holder)) &&
+      alike(this.symbols, Object.getOwnPropertySymbols(this.holder))
     )
   }
 }

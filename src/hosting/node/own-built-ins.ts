@@ -48,7 +48,7 @@ export const isBuiltIn = (value: unknown): boolean => holders.has(value as objec
 const { defineProperty, deleteProperty, getOwnPropertyDescriptor, ownKeys } = Reflect
 
 /** A property of a built-in object. Its descriptor is undefined if the object does not have it. */
-interface Slot {
+export interface Slot {
   readonly holder: object
   readonly key: PropertyKey
   descriptor: PropertyDescriptor | undefined
@@ -87,7 +87,7 @@ class Properties {
   }
 }
 
-const isSame = (a: PropertyDescriptor | undefined, b: PropertyDescriptor | undefined): boolean =>
+export const isSame = (a: PropertyDescriptor | undefined, b: PropertyDescriptor | undefined): boolean =>
   a !== undefined && b !== undefined && Object.is(a.value, b.value) && a.get === b.get && a.set === b.set
 
 type Snapshot = readonly (readonly [holder: object, properties: Properties])[]
@@ -112,7 +112,7 @@ function changedSince(before: Snapshot): Slot[] {
 }
 
 /** Gives each property the descriptor of its slot, and keeps the former one in the slot. */
-function exchange(slots: readonly Slot[]): void {
+export function exchange(slots: readonly Slot[]): void {
   for (let i = 0; i < slots.length; i++) {
     const { holder, key, descriptor } = slots[i]
     slots[i].descriptor = getOwnPropertyDescriptor(holder, key)
@@ -147,6 +147,12 @@ export function restoreAfterRun(env: HostEnv, now?: Snapshot, onChanges?: () => 
       exchange(changed)
     },
   })
+}
+
+/** Returns the name of a property that has changed during the current runs, and that belongs to no program. */
+export function findSharedChange(): string | undefined {
+  const slot = original && changedSince(original.snapshot).find((one) => !isOfGuard(one))
+  return slot && String(slot.key)
 }
 
 /**

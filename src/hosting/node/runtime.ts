@@ -13,6 +13,7 @@ import { filesApi, type FilesApi } from './files/api.js'
 import { saveCaches } from './graph/cache.js'
 import type { Graph } from './graph/graph.js'
 import { projectOf } from './graph/packages.js'
+import { Replacements, type ReplaceSettings } from './graph/replacements.js'
 import { nodeName } from './graph/resolve.js'
 import { begin, Idleness, type Incarnation, type Opened } from './incarnation.js'
 import { graphFor } from './native/add-ons.js'
@@ -30,12 +31,13 @@ import * as seedbed from 'seedbed'
 import { MemberModules } from './member-modules/member-modules.js'
 import type { ModuleRequest } from './member-modules/module-request.js'
 import { MemberGlobals } from './member-modules/member-globals.js'
+import { StartGlobals } from './member-modules/start-globals.js'
 
 // Replace Node's functions now: packages that a client imports after this module store references to them.
 standIn()
 
 /** The code of a Node program that has no file, or is a client. */
-interface Code {
+interface Code extends Pick<ReplaceSettings, 'replaceFrom'> {
   /** Runs the program and returns its exports. With a file, it gets the exports of that file, and its result replaces them. */
   readonly main?: (exports: any) => unknown
   /** Whether it goes on when it has no timer or socket left. */
@@ -86,6 +88,8 @@ class NodeRuntime implements Runtime, Incarnation {
   private connections: OwnConnections | undefined
   private readonly settings: OwnSettings
   private readonly ownBuiltIns: OwnBuiltIns | undefined
+  private readonly startGlobals: StartGlobals | undefined
+  private readonly replacements: Replacements | undefined
   private readonly otherRuntimes: OtherRuntimes
   private readonly workers: Workers
   private readonly idleness: Idleness | undefined
@@ -107,14 +111,16 @@ class NodeRuntime implements Runtime, Incarnation {
     this.record = machine.record
     this.census = machine.census
     const { env } = machine.effects
-    const { file, input, replace, sharesModules = false } = options
+    const { file, input, sharesModules = false } = options
     this.sharesModules = sharesModules
     this.settings = sharesModules ? new OwnSettings(env) : new OwnGlobals(env)
+    this.startGlobals = sharesModules ? new StartGlobals() : undefined
     const isDeaf = (): boolean => input === true && !this.process.stdin.readableDidRead
     this.otherRuntimes = new OtherRuntimes(machine, isDeaf)
     const fileSystem = (): ProgramMachine['fileSystem'] => machine.fileSystem
     const line = machine.line.bind(machine)
-    this.workers = new Workers({ main: this, fileSystem, line, replace }, this.settings)
+    const replacements = (this.replacements = Replacements.of(env, options))
+    this.workers = new Workers({ main: this, fileSystem, line, replacements }, this.settings)
     // Most functions of a test use neither `process` nor `fetch`, and creating them takes longer than a hundred events.
     if (sharesModules) adaptToRunner()
     else this.parts = this.createParts()
@@ -156,7 +162,7 @@ class NodeRuntime implements Runtime, Incarnation {
   ): NonNullable<typeof this.loader> {
     const ofNode = modulesOfNode(own)
     const builtin = (name: string): unknown => (name === 'node:seedbed' ? seedbed : ofNode(name))
-    return (this.loader = { builtin, graph: graphFor(this, builtin, this.options.replace, env) })
+    return (this.loader = { builtin, graph: graphFor(this, builtin, this.replacements, env) })
   }
 
   /** The modules. A function of the test gets them on first use, and without creating its `process`. */
@@ -166,6 +172,10 @@ class NodeRuntime implements Runtime, Incarnation {
   }
 
   loadModule(request: ModuleRequest): Promise<unknown> {
+    const { env } = this.effects
+    if (request.warning !== undefined)
+      env.belongingsOf(env.id).set(request.warning, { $warning: request.warning, release() {} })
+    this.startGlobals?.exposeToModules()
     this.memberModules ??= runIgnoringAsyncResources(() =>
       outsideHandlers(() => this.createMemberModules()),
     ) as MemberModules
@@ -259,6 +269,7 @@ class NodeRuntime implements Runtime, Incarnation {
   }
 
   enter(): void {
+    this.startGlobals?.install(this.exports === undefined)
     this.settings.install()
     this.connections?.exchange()
     this.ownBuiltIns?.install()
@@ -277,6 +288,7 @@ class NodeRuntime implements Runtime, Incarnation {
       this.ownBuiltIns?.uninstall()
       this.connections?.exchange()
       this.settings.uninstall()
+      this.startGlobals?.uninstall()
     }
   }
 

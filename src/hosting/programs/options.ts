@@ -8,6 +8,7 @@ import { isGo } from '../go/load.js'
 import { inGo } from '../go/runtime.js'
 import type { ProgramOptions } from '../machine/options.js'
 import type { Running } from '../machine/program.js'
+import { validateReplace } from '../node/graph/replacements.js'
 import { inNode } from '../node/runtime.js'
 
 export const optionsOfPrograms: Record<keyof ProgramOptions, true> = {
@@ -78,6 +79,7 @@ export function prepared(
     ...textsOf('envFile').flatMap((text) => Object.entries(parseEnv(text))),
     ...given,
   ])
+  for (const { replace } of options) validateReplace(field, replace, false)
   const replaced = Object.assign({}, ...options.map((one) => one.replace)) as Record<string, string>
   for (const [name, by] of Object.entries(replaced))
     if (/^\.{0,2}\//.test(by)) replaced[name] = located(`${field}.replace.${name}`, by, folder)
@@ -89,6 +91,7 @@ export function prepared(
     statedEnv: Object.assign({}, ...options.map((one) => one.env)) as Running['env'],
     ...(Array.isArray(all.args) && { args: all.args.map(filled) }),
     replace: replaced,
+    replaceFrom: folder,
     file: located(field, file, folder),
     preload: preload.map((one: string) => located(`${field}.preload`, one, folder)),
     ...(cwd !== undefined && { cwd: workingDirectory(`${field}.cwd`, cwd, folder) }),

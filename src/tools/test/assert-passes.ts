@@ -11,6 +11,7 @@ import {
   type OptionValidator,
   stringRule,
 } from '../../runs/run/option-rules.js'
+import { getClusterMetadata } from '../../engine/kernel/member-state.js'
 import { checkScenario } from '../../runs/scenario/scenario.js'
 import type { ParameterOverrides } from '../../runs/scenario/types.js'
 import { findCallingFile, toFilePath } from '../campaign/scenario-module.js'
@@ -208,7 +209,8 @@ async function runTest(
     signal.isFailing ||= kept !== undefined
     if (kept?.shrunk !== undefined) files.keepForNow(kept.shrunk.failure, job.source.guess)
   }
-  const listener = { ...new TestProgress(files.test).listener(), onKept }
+  const progress = new TestProgress(files.test)
+  const listener = { ...progress.listener(), onKept }
   const given = await createCampaignJob(
     scenario,
     { ...options, ...selected, signal, workers },
@@ -218,10 +220,12 @@ async function runTest(
   )
   const job: ApiCampaignJob = { ...given, budget, seeds: selected.seeds }
   const place: TestContext = { job, files, report, source: options.source, rerun }
+  const parts = scenario.options(job.code.parameters)
+  const endMeasurement = getClusterMetadata(parts.servers.process)?.measureLoading()
   try {
     const subject =
       IS_SANDBOXED &&
-      getHosting(scenario.options(job.code.parameters)).isIsolated &&
+      getHosting(parts).isIsolated &&
       (await job.source.subjectFor('a test of programs in jest'))
     if (subject && typeof job.code.strategy === 'string')
       return await runOutsideSandbox(subject, options, place)
@@ -247,6 +251,7 @@ async function runTest(
     owner.begin()
     return await runRegressionsAndCampaign(place, options)
   } finally {
+    progress.hint(endMeasurement?.())
     await job.source.close()
   }
 }

@@ -22,6 +22,10 @@ export class TestProgress {
     }
   }
 
+  hint(text: string | undefined): void {
+    if (text !== undefined) this.announce(`hint: ${text}`)
+  }
+
   private announce(text: string): void {
     this.lastAt = performance.now()
     process.stderr.write(`${visible(`seedbed: "${this.test}": ${text}`)}\n`)

@@ -9,6 +9,8 @@ import { type Module, moduleClassFor, namespaceOf } from './module-class.js'
 import { wasmModuleOf } from './wasm-module.js'
 import { onHost, urlOfPath } from '../../../tools/system/paths.js'
 import type { By } from './search.js'
+import { type GivenModule, toGivenModule } from './given-module.js'
+import type { Replacements } from './replacements.js'
 
 /** An ES module may export the result of `require` under this name. */
 const FOR_REQUIRE = 'module.exports'
@@ -23,8 +25,7 @@ interface Host {
   readonly inPlaceOf: (file: string, parent: string | undefined) => object | undefined
   /** Returns the exports that a program gets of a loaded module, if they are not its own. */
   readonly faster?: (file: string, exports: unknown) => object | undefined
-  /** Modules to load instead of others, by the name that the program imports. */
-  readonly replaced: Readonly<Record<string, string>>
+  readonly replacements?: Replacements | undefined
   /** Returns the folders of its variable NODE_PATH. */
   readonly nodePath: () => readonly string[]
 }
@@ -33,8 +34,14 @@ interface Host {
 export interface MemberHooks {
   /** Returns the file for an import. `search` is the usual resolution. */
   find(from: string, id: string, by: By, search: (by: By) => string): string
+  /** Called for each import that `replace` leaves unchanged. */
+  didResolve(from: string, id: string, file: string): void
+  /** Calls `load`, which runs a module and its imports. */
+  aroundLoad(file: string, load: () => void): void
   /** Called before the code of a module runs. */
   willRun(file: string, importer: Importer): void
+  /** Adds fields to a module's `import.meta`. */
+  extendMeta(meta: ImportMeta): void
 }
 
 /** The loaded modules of one incarnation of a program. The next incarnation loads them again. Paths are those of the machine. */
@@ -54,6 +61,8 @@ export class Graph {
   private nodePath: readonly string[]
   /** The JSON files that exist only on the simulated disk. */
   private readonly written = new Set<string>()
+  /** The modules without a file. Their names begin with `node:`, so that nothing tries to read them. */
+  private readonly given = new Map<string, GivenModule>()
 
   hooks: MemberHooks | undefined
 
@@ -92,6 +101,13 @@ export class Graph {
     return this.find(from, id, by)
   }
 
+  /** Adds a module with these exports, and returns the name that stands for its file. */
+  define(exports: object): string {
+    const name = `node:given/${this.given.size}`
+    this.given.set(name, toGivenModule(exports))
+    return name
+  }
+
   /** Runs a module before the program's first file, as `node --require` does. */
   preload(file: string): void {
     this.isPreloading = true
@@ -105,12 +121,14 @@ export class Graph {
   /** Returns the exports of a module. Runs it on the first call. */
   load(file: string, parent?: Module): unknown {
     const { Module } = this.own
-    if (isOfNode(file)) return file === 'node:module' ? Module : this.host.builtin(file)
+    if (file === 'node:module') return Module
+    if (isOfNode(file)) return this.given.get(file)?.exports ?? this.host.builtin(file)
     const known = Module._cache[file]
     if (known !== undefined) return known.exports
     const module = this.moduleFor(file, parent)
     try {
-      module.load(file)
+      if (this.hooks === undefined) module.load(file)
+      else this.hooks.aroundLoad(file, () => module.load(file))
     } catch (error) {
       delete Module._cache[file]
       const exports = this.host.inPlaceOf(file, parent?.filename)
@@ -123,11 +141,17 @@ export class Graph {
     return module.exports
   }
 
-  /** Returns the file of a module. A replacement is found from the program's first file. */
+  /** Returns the file of a module, or of its replacement. */
   private find(from: string, id: string, by: By = 'import'): string {
-    const { replaced } = this.host
-    if (Object.hasOwn(replaced, id)) return resolve(this.main?.filename ?? from, replaced[id], by)
-    return this.hooks?.find(from, id, by, (kind) => this.search(from, id, kind)) ?? this.search(from, id, by)
+    let file: string | undefined
+    const search = (): string =>
+      (file ??=
+        this.hooks?.find(from, id, by, (kind) => this.search(from, id, kind)) ?? this.search(from, id, by))
+    const replacement = this.host.replacements?.find(from, id, by, search, this.main?.filename ?? from)
+    if (replacement !== undefined)
+      return typeof replacement === 'string' ? replacement : this.define(replacement)
+    this.hooks?.didResolve(from, id, search())
+    return search()
   }
 
   private search(from: string, id: string, by: By): string {
@@ -178,7 +202,7 @@ export class Graph {
     let meta: ImportMeta | undefined
     if (kind === 'esm') {
       Object.defineProperty(importer, 'meta', {
-        get: () => (meta ??= metaOf(filename, module === this.main)),
+        get: () => (meta ??= this.createMeta(module)),
       })
       importer.now = (index) => this.imported(module, ...imports[index])
       importer.later = async (index) => {
@@ -189,6 +213,12 @@ export class Graph {
     this.hooks?.willRun(filename, importer)
     const target = isTypeScript(filename) ? likeTsc(exports) : exports
     return body.call(exports, target, this.own.requireOf(module), module, filename, module.path, importer)
+  }
+
+  private createMeta(module: Module): ImportMeta {
+    const meta = metaOf(module.filename, module === this.main)
+    this.hooks?.extendMeta(meta)
+    return meta
   }
 
   /** Returns whether a file is an ES module. File types for which a program has registered its own loader never are. */
@@ -218,6 +248,7 @@ export class Graph {
   }
 
   private namespace(file: string, parent: Module | undefined): object {
+    if (this.given.has(file)) return this.given.get(file)!.namespace
     const exports = this.load(file, parent) as { readonly __esModule?: unknown } | undefined
     if (this.esmExports.has(exports!) || (isTypeScript(file) && exports?.__esModule === true)) return exports!
     let namespace = this.namespaces.get(exports)

@@ -1,7 +1,18 @@
+import { appendWarningCode } from '../../../engine/input/index.js'
 import type { HostEnv } from '../../../engine/kernel/index.js'
 import { GLOBALS_ISOLATION_KEY, type GlobalsIsolationState } from '../../../engine/kernel/member-state.js'
-import { OwnBuiltIns, restoreAfterRun } from '../own-built-ins.js'
+import { findSharedChange, OwnBuiltIns, restoreAfterRun } from '../own-built-ins.js'
 import { OwnGlobals, OwnSettings, settingsOfTest } from '../own-globals.js'
+
+/** Warns at the end of a run about a change that came too late to be isolated. */
+const SHARED_BUILT_INS = {
+  get $warning(): string | undefined {
+    const key = findSharedChange()
+    const text = `a member has changed the property "${key}" of a built-in object after its modules had loaded, so all members share it. Change it while a module loads`
+    return key && appendWarningCode('shared-built-in', text)
+  },
+  release(): void {},
+}
 
 /** The changes that the modules of one member have made to globals and built-in objects. They are in place only while its code runs. */
 export class MemberGlobals {
@@ -16,6 +27,7 @@ export class MemberGlobals {
     this.use.hasChanges ??= false
     this.settings = new (this.isIsolated ? OwnGlobals : OwnSettings)(env, settingsOfTest)
     if (this.isIsolated) this.builtIns = new OwnBuiltIns(env)
+    if (this.isIsolated) env.belongingsOf(env.nodes('server')[0]).set('shared built-ins', SHARED_BUILT_INS)
     else compareAfterRun(env, this.use)
   }
 

@@ -1,15 +1,21 @@
 import type { Importer } from '../graph/compile.js'
 import type { Graph, MemberHooks } from '../graph/graph.js'
-import type { By } from '../graph/search.js'
+import { textOf } from '../graph/packages.js'
+import { type By, isPath } from '../graph/search.js'
 import { isOfPackage } from '../../../tools/system/loops.js'
 import type { MemberGlobals } from './member-globals.js'
 import { recordImport } from './import-log.js'
+import { timeLoading } from './load-times.js'
 import { LoadedClasses } from './loaded-classes.js'
 import { type ModuleRequest, unresolvedError } from './module-request.js'
 
 /** The modules that a member has loaded with `loadModule` since its last start. */
 export class MemberModules implements MemberHooks {
   readonly classes: LoadedClasses
+  /** The specifiers of imported packages, by file. */
+  private readonly dependencies = new Map<string, string>()
+  /** Whether a package is loading. Its own dependencies count for it. */
+  private isTiming = false
 
   constructor(
     readonly globals: MemberGlobals,
@@ -21,7 +27,10 @@ export class MemberModules implements MemberHooks {
 
   async load({ from, specifier, by, hasInterop }: ModuleRequest): Promise<unknown> {
     try {
-      const namespace = await this.graph.importLater(this.graph.resolveEntry(from, specifier, by))
+      const file = this.graph.resolveEntry(from, specifier, by)
+      // This is the code under test, which must not be shared.
+      this.dependencies.delete(file)
+      const namespace = await this.graph.importLater(file)
       const exports = Reflect.get(namespace, 'module.exports') as { __esModule?: unknown } | undefined
       return hasInterop && exports?.__esModule === true ? exports : namespace
     } catch (error) {
@@ -33,19 +42,45 @@ export class MemberModules implements MemberHooks {
     // The simulator recognises its own classes, such as `Refusal`, so all members share it.
     if (id === 'seedbed') return 'node:seedbed'
     if (isOfPackage(from)) return search(by)
-    let file: string
+    if (id.endsWith('?raw')) return this.graph.define({ default: textOf(search('import')) })
     try {
-      file = search(by)
+      return search(by)
     } catch {
       // Test runners accept an `import` without a file extension, and compile an `import` of an ES module to `require`.
-      file = search(by === 'import' ? 'require' : 'import')
+      return search(by === 'import' ? 'require' : 'import')
     }
-    recordImport(from, id, file, this.graph)
-    return file
+  }
+
+  didResolve(from: string, id: string, file: string): void {
+    if (id === 'seedbed' || id.endsWith('?raw')) return
+    if (!isPath(id) && isOfPackage(file)) this.dependencies.set(file, id)
+    if (!isOfPackage(from)) recordImport(from, id, file, this.graph)
+  }
+
+  aroundLoad(file: string, load: () => void): void {
+    const specifier = this.dependencies.get(file)
+    if (specifier === undefined || this.isTiming) return load()
+    this.isTiming = true
+    try {
+      timeLoading(specifier, load)
+    } finally {
+      this.isTiming = false
+    }
   }
 
   willRun(file: string, importer: Importer): void {
     this.globals.watchBuiltIns()
     this.classes.add(file, importer)
   }
+
+  extendMeta(meta: ImportMeta): void {
+    if (!isOfPackage(meta.filename))
+      Object.defineProperty(meta, 'env', { get: readViteEnv, configurable: true })
+  }
+}
+
+/** Returns the `import.meta.env` that vitest provides, with the variables of the running member. */
+function readViteEnv(): object {
+  const PROD = process.env.NODE_ENV === 'production'
+  return { MODE: 'test', BASE_URL: '/', ...process.env, PROD, DEV: !PROD, SSR: true }
 }

@@ -1,7 +1,7 @@
 /** Reads the argument of `loadModule`. */
 import { existsSync } from 'node:fs'
 import path from 'node:path'
-import { InputError, formatValue } from '../../../engine/input/index.js'
+import { appendWarningCode, InputError, formatValue } from '../../../engine/input/index.js'
 import { outsideHandlers } from '../../../engine/kernel/guard/index.js'
 import { onMachine, pathOfUrl } from '../../../tools/system/paths.js'
 import type { By } from '../graph/search.js'
@@ -14,10 +14,14 @@ export interface ModuleRequest {
   readonly by: By
   /** Whether a compiler has replaced `import()`. Its replacement treats CommonJS exports with `__esModule` as an ES module. */
   readonly hasInterop: boolean
+  readonly warning?: string | undefined
 }
 
 /** Compilers rename `import()`, as to `__vite_ssr_dynamic_import__` or `require`, but keep its string. */
 const IMPORT_CALL = /(\w*(?:import|require)\w*)\(\s*(?:\/\*.*?\*\/\s*)?(['"`])((?:(?!\2|\$\{).)+)\2\s*[,)]/gi
+
+/** The `.then` that tsx, jiti and Babel append to an import for CommonJS interoperability. */
+const INTEROP_THEN = /\.then\((?:(?!\.then\().)*(?:__esModule|interop|__importStar|__toESM)[^.]*/gis
 
 const requests = new Map<string, ModuleRequest>()
 
@@ -53,9 +57,12 @@ function parse(module: string | object, caller: string): ModuleRequest {
     throw invalid(
       "the arrow must contain exactly one import() of a string literal. Pass the specifier instead: loadModule('./raft.js')",
     )
-  const [, name, , specifier] = calls[0]
+  const { 0: call, 1: name, 3: specifier, index, input } = calls.at(-1)!
+  const usesResult = /\)\s*\??\.\w/.test(input.slice(index + call.length - 1).replace(INTEROP_THEN, ''))
+  const warning = `the arrow that ${path.basename(from)} passes to loadModule is never called, so its code after import() has no effect. Apply it to the result of loadModule`
   return {
     from,
+    warning: usesResult ? appendWarningCode('arrow-not-called', warning) : undefined,
     specifier: name.includes('vite') ? resolveViteUrl(specifier) : specifier,
     by: name === 'require' ? 'require' : 'import',
     hasInterop: name !== 'import',
@@ -69,7 +76,7 @@ function resolveViteUrl(url: string): string {
   const { config } = (Reflect.get(globalThis, '__vitest_worker__') ?? {}) as { config?: { root: string } }
   const file = url.replace(/^\/@fs|\?.*/g, '')
   const inRoot = path.resolve(config?.root ?? '', `.${file}`)
-  return existsSync(inRoot) ? onMachine(inRoot) : file
+  return (existsSync(inRoot) ? onMachine(inRoot) : file) + (/[?&]raw$/.test(url) ? '?raw' : '')
 }
 
 /** Returns the error for a module that was not found; undefined for any other error. */

@@ -1,6 +1,7 @@
 import path from 'node:path/posix'
 import { Graph } from '../graph/graph.js'
 import { namespaceOf } from '../graph/module-class.js'
+import type { Replacements } from '../graph/replacements.js'
 import { resolve } from '../graph/resolve.js'
 import type { Incarnation } from '../incarnation.js'
 import { realCwd } from '../../machine/portable.js'
@@ -54,18 +55,18 @@ interface ModuleClass {
  * Returns new modules for a thread, in which native code is replaced or refused. No native code runs, so none can finish after its run has ended.
  *
  * @param builtin - returns the thread's copy of one of Node's modules
- * @param replaced - the option `replace`, which has priority
+ * @param replacements - the option `replace`, which has priority
  */
 export function graphFor(
   incarnation: Incarnation,
   builtin: (name: string) => unknown,
-  replaced: Readonly<Record<string, string>> = {},
+  replacements: Replacements | undefined,
   env = (builtin('node:process') as NodeJS.Process).env,
 ): Graph {
   const unusable = new Unusable(incarnation, () => modules._cache)
   const graph = new Graph({
     builtin,
-    replaced,
+    replacements,
     nodePath: () =>
       (env.NODE_PATH ?? '')
         // The colon of a drive separates nothing.
@@ -94,14 +95,10 @@ export function graphFor(
         ...(load.call(this, id, parent, isMain) as object),
         realImport: importerOf(graph, parent.filename),
       }
-    if (
-      id === 'esbuild' &&
-      packageOf(parent?.filename ?? '') === 'drizzle-kit' &&
-      !Object.hasOwn(replaced, id)
-    )
+    if (id === 'esbuild' && packageOf(parent?.filename ?? '') === 'drizzle-kit' && !replacements?.hasKey(id))
       return esbuildOfLoader()
     const finder = finders.get(id)
-    const isNative = (finder !== undefined || id.endsWith('.node')) && !Object.hasOwn(replaced, id)
+    const isNative = (finder !== undefined || id.endsWith('.node')) && !replacements?.hasKey(id)
     const make = isNative ? bindings.get(packageOf(parent?.filename ?? '')) : undefined
     // This finder starts a process, and that refusal would name the wrong package.
     if (make === undefined && isNative && finder === preGyp)

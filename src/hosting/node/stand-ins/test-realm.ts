@@ -17,6 +17,9 @@ const routed = new WeakSet<object>([globalThis])
 /** The sandbox of the test file that is running. jest runs one file at a time. */
 let sandbox: WeakRef<Realm> | undefined
 
+/** Returns the global object of the running test file. */
+export const getTestRealm = (): Realm => sandbox?.deref() ?? globalThis
+
 /** Replaces the clocks, timers and sources of randomness in the global object of a test file of jest. */
 export function routeSandbox(realm: Realm): void {
   if (routed.has(realm)) return
@@ -61,7 +64,7 @@ export function variablesOfTest(): NodeJS.ProcessEnv {
 
 /** Wraps the parts of the process that a runner may have replaced since the last call. Call it at each start of a function of the test. */
 export function adaptToRunner(): void {
-  const realm = sandbox?.deref() ?? globalThis
+  const realm = getTestRealm()
   runIgnoringAsyncResources(() =>
     outsideHandlers(() => {
       routeSavedProcess()
@@ -98,7 +101,7 @@ function printInstead(stream: unknown): void {
       if (isPrinting || !incarnation.sharesModules) return originals.write.call(stream, text, ...given)
       isPrinting = true
       try {
-        ;(sandbox?.deref() ?? globalThis).console.log(String(text).trimEnd())
+        getTestRealm().console.log(String(text).trimEnd())
       } finally {
         isPrinting = false
       }

@@ -18,14 +18,14 @@ import type { FileSystem } from '../../machine/files/file-system.js'
 import type { Tcp } from '../../machine/tcp/tcp.js'
 import { Threads } from '../../machine/threads.js'
 import { Timers } from '../../machine/timers.js'
+import type { Replacements } from '../graph/replacements.js'
 import type { Port } from './port.js'
 
 /** The parts of a program that its workers use. */
 export interface Parts {
   readonly main: Incarnation
   fileSystem(): FileSystem
-  /** The option `replace`. */
-  readonly replace: Readonly<Record<string, string>> | undefined
+  readonly replacements: Replacements | undefined
   line(stream: 'stdout' | 'stderr', text: string): void
 }
 
@@ -133,7 +133,7 @@ export class Thread implements Incarnation {
       kill: (pid: number, signal?: string) => ofProgram.kill(pid, signal),
     })
     Object.defineProperty(process, 'features', { value: ofProgram.features })
-    this.graph = graphFor(this, builtin, parts.replace)
+    this.graph = graphFor(this, builtin, parts.replacements)
     this.globals = Object.assign(fetchGlobals(this.graph), own)
     this.idleness = new Idleness(this, process)
     this.timers.after(0, () => this.run())

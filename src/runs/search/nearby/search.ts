@@ -99,10 +99,7 @@ export interface NearbyOptions {
 const FIRST_SEARCH_WORK = 2 * MAX_WORK
 /** The smaller CPU budget for repeating that search for variants of a fixed failure after a code change. It takes about a second. */
 const REPEAT_SEARCH_WORK = MAX_WORK / 6
-/**
- * Multiplies the estimated cost of runs of a `cluster` scenario. Its nodes load modules and await storage, which the event count does
- * not reflect.
- */
+/** Multiplies the estimated cost of runs of a `cluster` scenario, whose events take longer than those of `Env` processes. */
 const CLUSTER_RUN_COST_FACTOR = 4
 /** The number of runs that regenerate a full, unshrunk plan from the failure's original seed before new seeds are tried. */
 const ORIGINAL_SEED_RUNS = 2

@@ -64,14 +64,19 @@ export class MemberSharingDetector implements BatchHooks {
 
   /** Snapshots module state before a campaign's runs. Returns undefined unless a user function starts the servers. */
   static of(subject: ScenarioInstance): MemberSharingDetector | undefined {
-    const { starts = [] } = getClusterMetadata(subject.parts.servers.process) ?? {}
-    const state = starts.length === 0 ? undefined : ModuleState.of(starts)
+    const { starts = [], sharedModules } = getClusterMetadata(subject.parts.servers.process) ?? {}
+    const state = starts.length === 0 ? undefined : ModuleState.of(starts, sharedModules)
     return state && new MemberSharingDetector(subject, state)
   }
 
   get areAllServers(): boolean {
     const { process, count } = this.subject.parts.servers
     return getClusterMetadata(process)!.members.length === count
+  }
+
+  private get remedy(): string {
+    const keys = getClusterMetadata(this.subject.parts.servers.process)!.sharedModules.map(([key]) => key)
+    return `${keys.length > 0 ? `remove ${keys.join(' or ')} from the option replace, or ` : ''}${LOAD_MODULE_REMEDY}`
   }
 
   get hasSavedClock(): boolean {
@@ -85,7 +90,7 @@ export class MemberSharingDetector implements BatchHooks {
       ? undefined
       : appendWarningCode(
           'shared-state-untested',
-          `members change ${formatVariables(untested)}. Whether that carries data between them could not be tested. To be sure, ${LOAD_MODULE_REMEDY}`,
+          `members change ${formatVariables(untested)}. Whether that carries data between them could not be tested. To be sure, ${this.remedy}`,
         )
   }
 
@@ -98,7 +103,7 @@ export class MemberSharingDetector implements BatchHooks {
         : formatVariablesWithVerb(changed, 'keeps', 'keep')
     return appendWarningCode(
       'module-keeps-state',
-      `${what} state from one run to the next. If that changes the runs of members, ${LOAD_MODULE_REMEDY}`,
+      `${what} state from one run to the next. If that changes the runs of members, ${this.remedy}`,
     )
   }
 
@@ -190,7 +195,7 @@ export class MemberSharingDetector implements BatchHooks {
     const message = [
       `${formatVariablesWithVerb(guilty.length > 0 ? guilty : this.slots, 'carries', 'carry')} data ${isBetween ? 'between members' : 'across a crash'}: the run is different when each start of a member has its own`,
       divergence.sentence,
-      `members share the modules of the test. To give each its own, ${LOAD_MODULE_REMEDY}`,
+      `members share the modules of the test. To give each its own, ${this.remedy}`,
     ].join('\n')
     return { check: SHARED_STATE_CHECK, message, at, ...(node !== undefined && { node }) }
   }

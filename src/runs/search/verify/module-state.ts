@@ -2,6 +2,7 @@
 import { isObjectOrFunction } from '../../../engine/input/is-object.js'
 import { isClockOrRandomReference } from '../../../engine/kernel/guard/saved-calls.js'
 import { unwrapFunction } from '../../../engine/kernel/guard/wrappers.js'
+import type { ClusterMetadata } from '../../../engine/kernel/member-state.js'
 import { SnapshotBudget, takeFullSnapshot, type ObjectSnapshot, takeSnapshot } from './object-snapshot.js'
 import { isModule, ScopeInspector, type ScopeVariables } from './scopes.js'
 
@@ -47,6 +48,8 @@ export interface ClosureVariable extends VariableLabel {
 
 type VariableAccessors = readonly [get: () => unknown, set: (value: unknown) => void]
 
+type Reached = readonly [value: unknown, origin: VariableLabel]
+
 let nextCaptureId = 0
 
 export class ModuleState {
@@ -56,17 +59,35 @@ export class ModuleState {
   readonly tooLarge: VariableLabel[] = []
   private readonly unchanged = new Map<object, VariableLabel & { readonly first: ObjectSnapshot }>()
   private readonly scopes = new Map<string, ClosureScope>()
-  private readonly waiting: [value: unknown, origin: VariableLabel][] = []
+  private readonly waiting: Reached[] = []
+  private readonly seen = new Set<unknown>([
+    globalThis,
+    Reflect.get(globalThis, 'process'),
+    Reflect.get(globalThis, 'console'),
+  ])
   private readonly allowance = new SnapshotBudget()
   private readonly globals = readGlobalVariables()
   private readonly changedGlobals = new Set<string>()
   private functions = 0
 
-  /** Snapshots the module state that the functions in `roots` can reach. Returns undefined if the runtime has no inspector. */
-  static of(roots: readonly object[]): ModuleState | undefined {
+  /** Snapshots the module state that the functions in `roots`, and the exports of `modules`, can reach. Returns undefined if the runtime has no inspector. */
+  static of(
+    roots: readonly object[],
+    modules: ClusterMetadata['sharedModules'] = [],
+  ): ModuleState | undefined {
     return ScopeInspector.use((scopes) => {
       const state = new ModuleState()
-      state.walk(roots, scopes)
+      state.walk(
+        roots.map((root) => [root, { name: '', file: undefined }]),
+        scopes,
+      )
+      for (const [file, exports] of modules) {
+        const named = Object.keys(exports).map((name): Reached => [
+          readExport(exports as ScopeVariables, name),
+          { name, file },
+        ])
+        state.walk([[exports, { name: 'the exports', file }], ...named], scopes)
+      }
       return state
     })
   }
@@ -140,16 +161,15 @@ export class ModuleState {
     return slots
   }
 
-  private walk(roots: readonly object[], scopes: ScopeInspector): void {
-    const seen = new Set<unknown>([
-      globalThis,
-      Reflect.get(globalThis, 'process'),
-      Reflect.get(globalThis, 'console'),
-    ])
-    for (const root of roots) this.waiting.push([root, { name: '', file: undefined }])
+  /** Each call has its own limits, so that one large package cannot hide another. */
+  private walk(roots: readonly Reached[], scopes: ScopeInspector): void {
+    const { seen } = this
+    const maxObjects = this.unchanged.size + TRAVERSAL_LIMITS.objects
+    this.functions = 0
+    this.waiting.push(...roots)
     // The loop adds items to the list that it reads.
     for (const [value, origin] of this.waiting) {
-      if (this.unchanged.size >= TRAVERSAL_LIMITS.objects) break
+      if (this.unchanged.size >= maxObjects) break
       if (!isObjectOrFunction(value) || seen.has(value)) continue
       seen.add(value)
       try {

@@ -16,7 +16,6 @@ try {
       builtin: require,
       refuseNative: (file) => new Error(file),
       inPlaceOf: () => undefined,
-      replaced: {},
       nodePath: () => [],
     }).start(process.argv[2])) as object),
   }
