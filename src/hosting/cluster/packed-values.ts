@@ -65,7 +65,7 @@ const isUnserializableBuiltIn = (value: object): boolean =>
  */
 function packValue(value: unknown, keepsClasses: boolean, depth = 0, previous?: PackedFields): unknown {
   if (typeof value !== 'object' || value === null || depth > MAX_DEPTH) return value
-  if (Array.isArray(value)) return value.map((item) => packValue(item, keepsClasses, depth + 1))
+  if (Array.isArray(value)) return mapArray(value, (item) => packValue(item, keepsClasses, depth + 1))
   const prototype = Object.getPrototypeOf(value) as object | null
   if (prototype === Object.prototype) return packFields(value as PackedFields, keepsClasses, depth, previous)
   return packInstance(value, prototype, keepsClasses, depth, previous)
@@ -79,7 +79,9 @@ export function packValueIncrementally(value: unknown, previous: unknown, keepsC
   if (typeof value !== 'object' || value === null) return value
   if (typeof previous !== 'object' || previous === null) return packValue(value, keepsClasses)
   if (Array.isArray(value))
-    return value.map((item, i) => packValueIncrementally(item, (previous as unknown[])[i], keepsClasses))
+    return mapArray(value, (item, key) =>
+      packValueIncrementally(item, (previous as PackedFields)[key], keepsClasses),
+    )
   if (isUnchanged(value, previous)) return previous
   return packValue(value, keepsClasses, 0, previous as PackedFields)
 }
@@ -93,12 +95,7 @@ const PROTOTYPE_KEY = Symbol('seedbed.prototype')
 function isUnchanged(value: unknown, copy: unknown): boolean {
   if (typeof value !== 'object' || value === null) return Object.is(value, copy)
   if (typeof copy !== 'object' || copy === null) return false
-  if (Array.isArray(value))
-    return (
-      Array.isArray(copy) &&
-      copy.length === value.length &&
-      value.every((item, i) => isUnchanged(item, copy[i]))
-    )
+  if (Array.isArray(value)) return Array.isArray(copy) && isArrayUnchanged(value, copy)
   const restore = (copy as PackedFields)[RESTORE_KEY] as PackedFields | undefined
   if (Object.getPrototypeOf(value) !== (restore ? restore[PROTOTYPE_KEY] : Object.getPrototypeOf(copy)))
     return false
@@ -108,6 +105,41 @@ function isUnchanged(value: unknown, copy: unknown): boolean {
     if (key !== keys[i++] || !isUnchanged((value as PackedFields)[key], (copy as PackedFields)[key]))
       return false
   return i === keys.length
+}
+
+function isArrayUnchanged(array: readonly unknown[], copy: readonly unknown[]): boolean {
+  if (array.length !== copy.length) return false
+  for (let i = 0; i < array.length; i++)
+    if (i in array !== i in copy || !isUnchanged(array[i], copy[i])) return false
+  return listNamedKeys(array).length + listNamedKeys(copy).length === 0
+}
+
+/** Returns the keys of an array that are not indexes, such as `offset` after `log.offset = 5`. */
+function listNamedKeys(array: readonly unknown[]): string[] {
+  // Counting the values is much faster than creating a string for each index.
+  if (Object.values(array).length === array.length && !array.includes(undefined)) return []
+  return Object.keys(array).slice(array.filter(() => true).length)
+}
+
+/** Returns whether a value has no cycles or functions. Libraries attach such values to arrays, and they are not data. */
+function isTree(value: unknown, ancestors: readonly unknown[]): boolean {
+  if (typeof value !== 'object' || value === null || isUint8Array(value)) return typeof value !== 'function'
+  if (ancestors.includes(value) || isUnserializableBuiltIn(value)) return false
+  const items: unknown[] = types.isMap(value) || types.isSet(value) ? [...value] : Object.values(value)
+  return items.every((item) => isTree(item, [...ancestors, value]))
+}
+
+/** Maps the elements and the named data properties of an array, and keeps its holes. */
+function mapArray(
+  array: readonly unknown[],
+  convert: (item: unknown, key: number | string) => unknown,
+): unknown[] {
+  const copy = array.map(convert)
+  for (const key of listNamedKeys(array)) {
+    const item: unknown = Reflect.get(array, key)
+    if (isTree(item, [array])) Reflect.set(copy, key, convert(item, key))
+  }
+  return copy
 }
 
 function packInstance(
@@ -178,7 +210,7 @@ function packFields(
 /** Returns a mutable deep copy of a message or disk record, with its serialized Maps, Dates and class instances restored. */
 export function unpackValue(value: unknown): unknown {
   if (typeof value !== 'object' || value === null) return value
-  if (Array.isArray(value)) return value.map(unpackValue)
+  if (Array.isArray(value)) return mapArray(value, unpackValue)
   if (isUint8Array(value)) return copyBytes(value)
   const copy: PackedFields = { ...value }
   for (const key in copy) {
