@@ -63,10 +63,11 @@ export interface ClusterMember {
   /**
    * Makes an in-memory store behave like a database on the member's disk, and resolves to that store. Its asynchronous calls take time. Calls of the methods in
    * `writes` are recorded, and replayed after a restart. A write is durable when its method has returned, or when its promise has resolved.
+   * List a method of a handle by its path: `'collection.put'` for `db.collection('a').put(…)`.
    */
   readonly persist: <S extends object>(
     store: S,
-    writes: readonly MethodOf<S>[],
+    writes: readonly (MethodOf<S> | `${keyof S & string}.${string}`)[],
     options?: {
       /** The store's flush method. If set, writes become durable only when it is called. Default: none. */
       readonly flushedBy?: MethodOf<S>
@@ -74,6 +75,8 @@ export interface ClusterMember {
       readonly ordered?: boolean
       /** A name that matches the store to its data after a restart. Needed if one source line persists several stores in varying order. */
       readonly name?: string
+      /** The writes that are asynchronous even if their callback is omitted. Default: those that have called a callback before. */
+      readonly callbacks?: readonly string[]
     },
   ) => Promise<S>
 

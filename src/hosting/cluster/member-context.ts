@@ -8,6 +8,7 @@ export interface MemberContext extends Pick<ProgramMachine, 'effects' | 'loop' |
   packed(value: unknown, previous?: unknown): unknown
   /** Whether the user's `view` callback is currently extracting this member's state for the checks. */
   readonly isViewed: boolean
+  readonly isStarting: boolean
   /**
    * Runs a call into the simulator, such as `send`, unless the member has crashed. An error for an invalid argument is rethrown, and also
    * makes the run undecided, so that the member's code cannot hide it with a `catch`.

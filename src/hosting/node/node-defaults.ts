@@ -10,7 +10,7 @@ const RUNNING: Required<NodeDefaults> = {
   http2HighWaterMark: highWaterMark,
   autoSelectFamilyAttemptTimeout: net.getDefaultAutoSelectFamilyAttemptTimeout(),
   bufferPoolSize: Buffer.poolSize,
-  storageModel: 2,
+  storageModel: 3,
 }
 
 /** The defaults of the releases whose failure files record none. They had fixed sizes of stream buffers on every version of Node. */

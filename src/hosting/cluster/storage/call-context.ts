@@ -20,6 +20,16 @@ export interface StoreCall {
   readonly nestedCalls?: CallInTransaction[]
   /** While a logged write is replayed after a restart: the clock readings and random numbers that its original execution got. */
   readonly replayedInputs?: NondeterministicInputs
+  /** The clock readings and random numbers of a call that returns a handle with listed writes. */
+  inputs?: NondeterministicInputs
+  /** Schedules the flush of a `store.set` inside this call. It is absent if the call is synchronous. */
+  deferFlush?: ((flush: () => void) => void) | undefined
+  /** That flush. It does nothing if it has already happened. */
+  flush?: () => void
+  /** The unlisted method that has made this call. */
+  readonly parent?: StoreCall | undefined
+  /** Whether the call has waited for a simulated read. */
+  hasWaited?: boolean
   isSettled?: boolean
 }
 
@@ -73,8 +83,14 @@ export class CallContext {
    */
   read(source: keyof NondeterministicInputs, value: number): number {
     const call = this.current
-    if (call?.write !== undefined) (call.write.inputs[source] ??= []).push(value)
+    const inputs = call?.write?.inputs ?? call?.inputs
+    if (inputs !== undefined) (inputs[source] ??= []).push(value)
     return call?.replayedInputs?.[source]?.shift() ?? value
+  }
+
+  /** Completes the running call's deferred flush. Its code may tell others of the write, because `store.set` has returned. */
+  flushEarly(): void {
+    for (let call = this.running; call !== undefined; call = call.parent) call.flush?.()
   }
 
   release(): void {
@@ -85,6 +101,7 @@ export class CallContext {
   private readonly hooks: v8.HookCallbacks = {
     init: (promise) => void (this.running && this.callOfPromise.set(promise, this.running)),
     before: (promise) => void (this.running = this.callOfPromise.get(promise)),
+    settled: (promise) => void (this.running && !this.callOfPromise.has(promise) && this.flushEarly()),
     after: () => void (this.running = undefined),
   }
 }

@@ -6,6 +6,7 @@ export class StoreConnection {
   private readonly results: StepQueue | undefined
   /** Callbacks that deliver the results of store calls once the latest write is durable; undefined if no write is in flight. */
   private waiting: (() => void)[] | undefined
+  private readonly pendingCommits = new Set<() => void>()
 
   /** @param isOrdered - whether store calls complete in the order in which they were made, as on a single database connection */
   constructor(
@@ -26,9 +27,22 @@ export class StoreConnection {
     const respond = (): void =>
       (this.results ?? new StepQueue(timing)).add(timing.draw('result'), `${call} ${ending}`, complete)
     if (commit === undefined) return this.waiting === undefined ? respond() : void this.waiting.push(respond)
-    const waiting = (this.waiting = [respond])
-    this.commits.add(timing.draw('write'), `${call} reaches the disk`, () => {
+    this.write(call, commit, [respond])
+  }
+
+  /** Makes the writes in flight durable now. Their results arrive at the usual time. */
+  commitEarly(): void {
+    for (const commit of this.pendingCommits) commit()
+    this.pendingCommits.clear()
+  }
+
+  /** Simulates the time until a write is durable. */
+  write(call: string, commit: () => void, waiting: (() => void)[] = []): void {
+    this.waiting = waiting
+    this.pendingCommits.add(commit)
+    this.commits.add(this.timing.draw('write'), `${call} reaches the disk`, () => {
       if (this.waiting === waiting) this.waiting = undefined
+      this.pendingCommits.delete(commit)
       commit()
       for (const next of waiting) next()
     })

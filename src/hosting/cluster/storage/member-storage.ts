@@ -2,11 +2,15 @@ import { rejectUnknownFields, formatValue } from '../../../engine/input/index.js
 import { unpackValue } from '../packed-values.js'
 import type { ClusterMember } from '../cluster-member.js'
 import type { MemberContext } from '../member-context.js'
+import { current } from '../../node/incarnation.js'
 import { findCaller } from '../../node/caller.js'
+import { defaultsOf } from '../../node/node-defaults.js'
+import { excludeFromHandles } from './handles.js'
+import { hashFields } from './replay-check.js'
 import { CallContext } from './call-context.js'
 import { persistLegacyStore, replayLegacyCall } from './legacy-persist.js'
 import { PersistedStore, type PersistOptions } from './persisted-store.js'
-import { StoreFiles } from './store-files.js'
+import { StoreFiles, type StoreFile } from './store-files.js'
 import type { StoreMethods, RecordedStoreCall } from './values.js'
 import { WriteLog } from './write-log.js'
 
@@ -23,6 +27,13 @@ export class MemberStorage {
   private values: Map<string, unknown> | undefined
   private readonly openFiles: string[] = []
   private context: CallContext | undefined
+  private readonly opened = new Map<
+    object,
+    { readonly file: StoreFile; readonly persisted: PersistedStore }
+  >()
+  /** The adapter whose `store.set` is not durable yet. */
+  private unflushedBy: object | undefined
+  private flushCount = 0
 
   constructor(private readonly site: MemberContext) {}
 
@@ -37,20 +48,33 @@ export class MemberStorage {
         `${caller?.getLineNumber()}:${caller?.getColumnNumber()}`,
       ) as Promise<typeof store>
     }
-    return {
+    const functions: Pick<ClusterMember, 'store' | 'persist'> = {
       store: {
         get: <T>(key: string) => unpackValue(this.read().get(key)) as T | undefined,
         keys: () => [...this.read().keys()],
         set: (key, value, options) =>
           this.write({ key, value: this.site.packed(value, this.values?.get(key)) }, options),
         delete: (key, options) => this.write({ key }, options),
-        flush: () => this.flush(STORE_FILE),
+        flush: () => this.flush(),
       },
       persist,
     }
+    for (const own of Object.values(functions)) excludeFromHandles(this.site, own)
+    return functions
   }
 
   private read(): Map<string, unknown> {
+    const adapter = this.context?.current?.store
+    if (adapter !== undefined && this.opened.has(adapter))
+      this.opened.get(adapter)!.file.unlisted.isAdapter = true
+    // Only the adapter's own reads wait for its writes, so other code must not see them before they are durable.
+    if (
+      this.unflushedBy !== undefined &&
+      this.unflushedBy !== adapter &&
+      !this.site.isViewed &&
+      current()?.effects === this.site.effects
+    )
+      this.flushNow(false)
     if (this.values === undefined) {
       const writes = this.recover<KeyValueRecord>(STORE_FILE)
       this.values = new Map()
@@ -71,7 +95,8 @@ export class MemberStorage {
       this.site.effects.env.disk.append(STORE_FILE, write)
     })
     this.apply(write)
-    if (options?.flush !== false) this.flush(STORE_FILE)
+    for (const { file } of this.opened.values()) file.unlisted.noteDurableWrite()
+    if (options?.flush !== false) this.flush()
   }
 
   /** @param position - the line and column at which the member calls `persist` */
@@ -92,12 +117,31 @@ export class MemberStorage {
       for (const call of this.recover<RecordedStoreCall>(name)) await replayLegacyCall(store, call)
       return persistLegacyStore(site, store, listed, name, options.flushedBy)
     }
-    const file = StoreFiles.of(site.effects.env).open({ name: options.name, position, writes }, openFiles)
+    const isShallow = defaultsOf(site.effects.env).storageModel < 3
+    const previous = [...this.opened].findLast(
+      ([, { file }]) => !isShallow && options.name !== undefined && file.identity.name === options.name,
+    )
+    if (previous?.[0] === store) return store
+    previous?.[1].persisted.close()
+    const identity = {
+      name: options.name,
+      position,
+      writes,
+      fingerprint: isShallow ? '' : String([...hashFields(store)]),
+    }
+    const file = previous?.[1].file ?? StoreFiles.of(site.effects.env).open(identity, openFiles)
     openFiles.push(file.name)
+    file.unlisted.noteRestart()
+    excludeFromHandles(site, store)
     const context = (this.context ??= new CallContext(site.effects))
     const log = new WriteLog(site, store, file, context)
     await log.restore(this.recover(file.name))
-    new PersistedStore({ site, store, file, context, log, timing }, options).wrap(store, listed)
+    const persisted = new PersistedStore(
+      { site, store, file, context, log, timing, isShallow },
+      listed,
+      options,
+    )
+    this.opened.set(store, { file, persisted })
     return store
   }
 
@@ -106,12 +150,21 @@ export class MemberStorage {
     return effects.attempt(() => effects.env.disk.recover<R>(file), [])
   }
 
-  private flush(file: string): void {
+  /** A flush normally blocks the whole member. Inside an asynchronous method of a persisted store, it delays only that method. */
+  private flush(): void {
+    const call = this.context?.current
+    if (call?.deferFlush === undefined) return this.flushNow(call?.isAsync !== true)
+    const { flushCount } = this
+    this.unflushedBy = call.store
+    call.deferFlush(() => void (flushCount === this.flushCount && this.flushNow(false)))
+  }
+
+  private flushNow(blocks: boolean): void {
     const { effects } = this.site
-    // A flush on a slow disk normally blocks the whole member. Inside an async method of a `persist` store, it delays only that method.
-    const blocks = this.context?.current?.isAsync !== true
+    this.flushCount++
+    this.unflushedBy = undefined
     effects.attempt(
-      () => (blocks ? effects.env.disk.flushOnly([file]) : effects.env.disk.completeFlush(file)),
+      () => (blocks ? effects.env.disk.flushOnly([STORE_FILE]) : effects.env.disk.completeFlush(STORE_FILE)),
       undefined,
     )
   }
@@ -122,7 +175,7 @@ function checkPersistArguments(
   writes: readonly string[],
   options: PersistOptions,
 ): void {
-  rejectUnknownFields('persist', options, { flushedBy: true, ordered: true, name: true })
+  rejectUnknownFields('persist', options, { flushedBy: true, ordered: true, name: true, callbacks: true })
   for (const [option, type] of [
     ['ordered', 'boolean'],
     ['name', 'string'],
@@ -133,7 +186,15 @@ function checkPersistArguments(
     throw new TypeError(
       `found ${formatValue(writes)}; expected the names of the methods that write, such as ['set']`,
     )
-  for (const name of [...(writes as readonly string[]), options.flushedBy])
+  const { callbacks = [] } = options
+  if (!Array.isArray(callbacks) || callbacks.some((name) => typeof name !== 'string'))
+    throw new TypeError(`callbacks must be an array of method names, but got ${formatValue(callbacks)}`)
+  const isPath = (name: unknown): boolean =>
+    typeof name === 'string' && name.includes('.') && name.split('.')[0] in Object(store)
+  for (const name of [
+    ...([writes, callbacks].flat() as string[]).filter((write) => !isPath(write)),
+    options.flushedBy,
+  ])
     if (name !== undefined && typeof store?.[name] !== 'function')
       throw new TypeError(`found ${formatValue(name)}; expected the name of a method of the store`)
 }

@@ -4,50 +4,37 @@
  */
 import { types } from 'node:util'
 import { isObjectOrArray } from '../../../engine/input/is-object.js'
-import { formatCall, type StorageTiming } from '../../machine/storage-timing.js'
 import { current } from '../../node/incarnation.js'
 import { inContextOf } from '../../node/stand-ins/async-context.js'
-import type { MemberContext } from '../member-context.js'
-import type { StoreCall, CallContext } from './call-context.js'
+import type { StoreCall } from './call-context.js'
 import { StoreConnection } from './connection.js'
-import type { StoreFile } from './store-files.js'
+import { type Handle, replaceMethod, type Route, StoreHandles } from './handles.js'
+import {
+  createInvocation,
+  formatInvocation,
+  isSuccess,
+  noteCallback,
+  type StoreDependencies,
+  type StoreInvocation,
+  warnOfInstantWrite,
+} from './invocation.js'
 import {
   copyData,
   isFunction,
   isThenable,
   listMethods,
   type StoreMethod,
-  type StoreMethods,
+  isAsyncIterator,
+  recordCall,
   observeOutcome,
 } from './values.js'
 import type { StoreWrite } from './write.js'
-import type { WriteLog } from './write-log.js'
 
 export interface PersistOptions {
   readonly flushedBy?: string
   readonly ordered?: boolean
   readonly name?: string
-}
-
-interface StoreDependencies {
-  readonly site: MemberContext
-  readonly store: StoreMethods
-  readonly file: StoreFile
-  readonly context: CallContext
-  readonly log: WriteLog
-  readonly timing: StorageTiming
-}
-
-/** A member's call of a store method. */
-interface StoreInvocation extends StoreCall {
-  readonly method: PropertyKey
-  readonly given: readonly unknown[]
-  isAsync: boolean
-  write?: StoreWrite
-  /** Whether the store method has already returned without a promise, so it is either synchronous or callback-style. */
-  hasReturned?: boolean
-  hasCalledBack?: boolean
-  outcome?: { readonly hasFailed: boolean; readonly value: unknown; readonly at: number }
+  readonly callbacks?: readonly string[]
 }
 
 export class PersistedStore {
@@ -56,100 +43,217 @@ export class PersistedStore {
   private readonly uncommitted = new Set<StoreWrite>()
   /** The cached wrappers of callbacks passed to read methods. `off(listener)` needs the same wrapper as `on(listener)`. */
   private readonly listeners = new WeakMap<StoreMethod, StoreMethod>()
+  private readonly wrappers = new WeakSet<StoreMethod>()
+  private readonly root: Handle
+  private readonly handles: StoreHandles | undefined
+  /** The number of calls that the member has made from outside the store. */
+  private callCount = 0
+  private isClosed = false
 
+  /** Wraps the methods of the user's store, to add latency and to log the calls listed in `writes`. */
   constructor(
     private readonly parts: StoreDependencies,
+    private readonly writes: readonly string[],
     private readonly options: PersistOptions,
   ) {
-    this.connection = new StoreConnection(parts.timing, options.ordered ?? true)
+    const { site, store, file, timing, isShallow } = parts
+    this.connection = new StoreConnection(timing, options.ordered ?? true)
+    const own = writes.filter((name) => isFunction(store[name]))
+    this.root = {
+      object: store,
+      route: { prefix: '', steps: [] },
+      writes: new Map(own.map((name) => [name, []])),
+    }
+    this.wrap(this.root)
+    this.handles = isShallow ? undefined : new StoreHandles(site, file, writes, this.invoke.bind(this))
+    this.handles?.adoptRoot(this.root)
   }
 
-  /** Wraps the methods of the user's store, or of one of its async iterators, to add latency and to log the calls listed in `writes`. */
-  wrap(object: StoreMethods, writes: readonly PropertyKey[]): void {
-    const { store, file } = this.parts
-    for (const method of new Set([...listMethods(object), ...writes])) {
-      const original = object[method]
-      const isWrite = writes.includes(method)
-      const isDeclaredAsync = types.isAsyncFunction(original) && !types.isGeneratorFunction(original)
-      const apply = (_: StoreMethod, self: unknown, given: unknown[]): unknown => {
-        const isAsync = isDeclaredAsync || file.styles.get(method) === 'promise'
-        return this.invoke({ store, method, given, isAsync }, original.bind(isWrite ? object : self), isWrite)
-      }
-      const attributes = Object.hasOwn(object, method) ? {} : { writable: true, configurable: true }
-      Object.defineProperty(object, method, { value: new Proxy(original, { apply }), ...attributes })
-    }
+  /** Hands the data over to a store that is opened under the same name. */
+  close(): void {
+    this.connection.commitEarly()
+    this.isClosed = true
   }
 
-  private invoke(call: StoreInvocation, original: StoreMethod, isWrite: boolean): unknown {
-    const { site, store, context, log, timing } = this.parts
-    const { method, given } = call
-    const outer = context.current
-    if (outer?.store === store) {
-      if (isWrite && outer.nestedCalls) return log.recordNested(outer, -1, String(method), given, original)
-      if (!isWrite || outer.write) return original(...given)
+  private wrap(handle: Handle): void {
+    for (const method of new Set([...listMethods(handle.object), ...handle.writes.keys()]))
+      if (!replaceMethod(handle.object, method, this.invoke.bind(this, handle, method)))
+        throw new TypeError(
+          `persist cannot wrap ${String(method)}(), because it is read-only. Do not freeze the store`,
+        )
+  }
+
+  private invoke(
+    handle: Handle,
+    method: PropertyKey,
+    unbound: StoreMethod,
+    self: unknown,
+    given: unknown[],
+  ): unknown {
+    const { store, context, log } = this.parts
+    const steps = handle.writes.get(method)
+    const original = unbound.bind(steps ? handle.object : self)
+    const outer = context.current?.store === store ? context.current : undefined
+    if (steps && outer?.nestedCalls)
+      return log.recordNested(outer, { target: -1, steps }, String(method), given, original)
+    if (outer?.write || (!steps && this.isInstantRead(handle, outer))) return original(...given)
+    const call = createInvocation(this.parts, handle, method, unbound, given)
+    if (outer?.nestedCalls) {
+      const route = this.routeThrough(call)
+      return observeOutcome(
+        () => original(...given),
+        (_, value) => this.handles?.adopt(value, route),
+      )
     }
-    // Reads by checks and by the cluster's `view` callback only observe the store, so they get no simulated latency.
-    if (!isWrite && (site.isViewed || current()?.effects !== site.effects)) return original(...given)
-    site.effects.env.$traceStorageCall?.(() => formatInvocation(call), isWrite)
-    if (this.options.ordered !== false || !call.isAsync) return this.start(call, original, isWrite)
-    const delayed = { ...call, given: copyData(given) }
+    return this.schedule(call, original)
+  }
+
+  private isInstantRead(handle: Handle, outer: StoreCall | undefined): boolean {
+    const { site, context, isShallow } = this.parts
+    // Checks and the cluster's `view` callback only observe the store.
+    if (site.isViewed || current()?.effects !== site.effects) return true
+    if (isShallow) return outer !== undefined
+    // Another store may share the handle, and use it within a write.
+    return handle !== this.root && (context.current?.write ?? context.current?.replayedInputs) !== undefined
+  }
+
+  private schedule(call: StoreInvocation, original: StoreMethod): unknown {
+    const { site, timing } = this.parts
+    const isWrite = call.handle.writes.has(call.method)
+    if (isWrite || call.isAsync || (call.parent === undefined && call.handle === this.root))
+      site.effects.env.$traceStorageCall?.(() => formatInvocation(call), isWrite)
+    if (this.options.ordered !== false || !call.isAsync) return this.start(call, original)
+    const delayed = { ...call, given: this.copies(call) ? copyData(call.given) : call.given }
     return new Promise<void>((resolve) =>
-      timing.after(timing.draw('result'), `${formatCall(method, given)} begins`, resolve),
-    ).then(() => this.start(delayed, original, isWrite))
+      timing.after(timing.draw('result'), `${formatInvocation(call)} begins`, resolve),
+    ).then(() => this.start(delayed, original))
   }
 
-  private start(call: StoreInvocation, original: StoreMethod, isWrite: boolean): unknown {
-    const { site, store, context, log, file } = this.parts
+  /** Returns whether a call's data is copied. The methods of an adapter may pass its cache to each other. */
+  private copies(call: StoreInvocation): boolean {
+    return call.parent === undefined || this.writes.length > 0
+  }
+
+  private routeThrough(call: StoreInvocation): Route | undefined {
+    const { handle, method, given, write } = call
+    return this.handles?.extend(
+      handle.route,
+      method,
+      () => write ?? { call: recordCall(this.parts.site, String(method), given), inputs: (call.inputs = {}) },
+    )
+  }
+
+  private start(call: StoreInvocation, original: StoreMethod): unknown {
+    const { store, context, log, file, isShallow } = this.parts
+    const steps = call.handle.writes.get(call.method)
     try {
-      if (isWrite) this.uncommitted.add((call.write = log.begin(String(call.method), call.given)))
+      if (steps) this.uncommitted.add((call.write = log.begin(String(call.method), call.given, steps)))
     } catch (error) {
       return this.fail(call, error as Error)
     }
     const { write } = call
+    const route = this.routeThrough(call)
+    if (!isShallow) this.observe(call)
     const values = call.given.map((one, i) => (isFunction(one) ? this.wrapCallback(one, call, i) : one))
     const run = (): unknown => {
       const result = original(...values)
       // Converts a write's thenable result to a real promise. A read's is left alone: it may be a query builder with chainable methods.
-      return isWrite && isThenable(result) && !types.isPromise(result) ? Promise.resolve(result) : result
-    }
-    const settle = (hasFailed: boolean, value: unknown): void => {
-      context.settle(call)
-      if (write !== undefined) log.settle(write, hasFailed, value)
-      call.outcome = {
-        hasFailed,
-        value: call.isAsync && !hasFailed ? copyData(value) : value,
-        at: site.effects.uptime(),
-      }
+      return write && isThenable(result) && !types.isPromise(result) ? Promise.resolve(result) : result
     }
     let result: unknown
     try {
-      result = observeOutcome(() => context.begin(call, run), settle)
+      result = observeOutcome(() => context.begin(call, run), this.settle.bind(this, call, route))
     } finally {
       call.isAsync = types.isPromise(result)
       call.hasReturned = !call.isAsync
       if (write !== undefined) this.afterReturn(call, write)
     }
     if (types.isPromise(result)) {
-      file.styles.set(call.method, 'promise')
+      file.styles.set(call.name, 'promise')
       return this.complete(call, result)
     }
-    if (isObjectOrArray(result) && Symbol.asyncIterator in result && 'next' in result && result !== store)
-      this.wrap(result as unknown as StoreMethods, [])
+    if (!this.endsLater(call)) call.flush?.()
+    if (isShallow && isAsyncIterator(result) && result !== store)
+      this.wrap({ object: result, route: undefined, writes: new Map() })
     return result
   }
 
+  /** Prepares for the writes that a call makes without being listed: to the member's `store`, or to its own fields. */
+  private observe(call: StoreInvocation): void {
+    const { site, store, file } = this.parts
+    const { name, given, write, parent } = call
+    const deferFlush = (flush: () => void): void =>
+      this.connection.write(formatInvocation(call), (call.flush = flush))
+    const mayEndLater = call.isAsync || file.styles.has(name) || this.takesCallback(call)
+    call.deferFlush = mayEndLater ? deferFlush : parent?.deferFlush
+    if (write && this.isClosed)
+      file.reportMismatch(
+        `persist cannot replay ${name}(): two stores with the name "${file.identity.name}" are in use. Give each its own name`,
+      )
+    if (parent === undefined) {
+      this.callCount++
+      this.handles!.excludeArguments(given)
+    }
+    // Each start repeats its own calls, so their changes are not lost.
+    if (!write && (parent !== undefined || site.isStarting)) return
+    const { callCount } = this
+    const end = file.unlisted.watch(
+      name,
+      write !== undefined,
+      [store, call.handle.object],
+      given.filter((one) => !isFunction(one)),
+    )
+    const onResult = (value: unknown): void =>
+      end(value, callCount === this.callCount && site.effects.uptime() === call.begun)
+    call.onResult = onResult
+  }
+
+  private settle(call: StoreInvocation, route: Route | undefined, hasFailed: boolean, value: unknown): void {
+    const { site, context, log } = this.parts
+    context.settle(call)
+    if (call.write)
+      log.settle(call.write, hasFailed, value, route !== undefined || value === call.handle.object)
+    const isCopied = call.isAsync && !hasFailed && this.copies(call)
+    call.outcome = { hasFailed, value: isCopied ? copyData(value) : value, at: site.effects.uptime() }
+    if (hasFailed) return
+    if (!isFunction(call.given.at(-1))) call.onResult?.(value)
+    this.handles?.adopt(value, route)
+    if (call.parent === undefined) this.handles?.refresh(this.root)
+  }
+
+  private takesCallback({ name }: StoreInvocation): boolean {
+    return this.options.callbacks?.includes(name) ?? this.parts.file.styles.get(name) === 'callback'
+  }
+
+  /** Returns whether a method that has returned no promise is still in progress. */
+  private endsLater(call: StoreInvocation): boolean {
+    if (call.hasCalledBack) return false
+    if (isFunction(call.given.at(-1))) return true
+    const { value } = call.outcome!
+    return (
+      !this.parts.isShallow &&
+      this.takesCallback(call) &&
+      (value === undefined || this.options.callbacks !== undefined)
+    )
+  }
+
   /**
-   * Decides when a write becomes durable, once its method has returned. A synchronous write is committed now. One whose callback has not
-   * run yet is committed after a simulated delay. `complete` commits one that returned a promise.
+   * Decides when a write becomes durable, once its method has returned. A synchronous write is committed now. A callback-style one is
+   * committed after a simulated delay. `complete` commits one that returned a promise.
    */
   private afterReturn(call: StoreInvocation, write: StoreWrite): void {
-    if (call.isAsync) return this.parts.log.noteReturn(write)
-    if (call.hasCalledBack || !isFunction(call.given.at(-1))) return this.commit(write, true)
-    this.connection.send(
-      formatInvocation(call),
-      () => this.commit(write, false),
-      () => {},
-    )
+    const { log, file, isShallow } = this.parts
+    if (call.isAsync) return log.noteReturn(write)
+    if (this.endsLater(call)) {
+      if (!isShallow) write.progress = {}
+      return this.connection.send(
+        formatInvocation(call),
+        () => this.commit(write, false),
+        () => {},
+      )
+    }
+    if (!isShallow && this.options.callbacks === undefined) warnOfInstantWrite(file, call)
+    this.commit(write, true)
   }
 
   /** Reports a disk error as the method reports its own errors: by rejecting, calling back or throwing. */
@@ -158,7 +262,7 @@ export class PersistedStore {
     const label = formatInvocation(call)
     if (call.isAsync)
       return new Promise((_, reject) => this.connection.send(label, undefined, () => reject(error), 'fails'))
-    if (!isFunction(callback) || this.parts.file.styles.get(call.method) !== 'callback') throw error
+    if (!isFunction(callback) || this.parts.file.styles.get(call.name) !== 'callback') throw error
     return this.connection.send(label, undefined, () => callback(error), 'fails')
   }
 
@@ -168,13 +272,20 @@ export class PersistedStore {
     const begun = this.parts.site.effects.uptime()
     const commit = write && (() => this.commit(write, false))
     return new Promise((resolve, reject) => {
-      const deliver = (): void => (call.outcome!.hasFailed ? reject : resolve)(call.outcome!.value)
+      const deliver = (): void => {
+        call.flush?.()
+        if (!write) for (let outer = call.parent; outer; outer = outer.parent) outer.hasWaited = true
+        ;(call.outcome!.hasFailed ? reject : resolve)(call.outcome!.value)
+      }
       // If the method is still running when its simulated latency ends, for example because it waits for a lock, it must not hold up later
       // calls. It joins the connection's queue again when it has finished.
       const requeue = (): void => this.connection.send(label, commit, deliver)
       this.connection.send(label, commit, () => {
         const isComplete = write ? write.isCommitted : call.outcome?.at === begun
-        if (isComplete) deliver()
+        // A method that has only waited for its own read keeps its place in the order. It may have seen later writes by now.
+        const keepsPlace = call.hasWaited && call.isSettled && !call.flush
+        if (keepsPlace) this.connection.commitEarly()
+        if (isComplete || keepsPlace) deliver()
         else result.then(requeue, requeue)
       })
     })
@@ -200,8 +311,10 @@ export class PersistedStore {
 
   /** Wraps a function that the member passes to the store: a callback in Node's style, a listener, an updater or a transaction. */
   private wrapCallback(callback: StoreMethod, call: StoreInvocation, position: number): StoreMethod {
-    const { context, log, file } = this.parts
+    const { context, log } = this.parts
     const { write } = call
+    // A callback that one method passes on to a read is delayed only once.
+    if (write === undefined && call.parent && this.wrappers.has(callback)) return callback
     if (write === undefined && this.listeners.has(callback)) return this.listeners.get(callback)!
     const apply = (_: StoreMethod, self: unknown, given: unknown[]): unknown => {
       const run = (values: unknown[]): unknown => callback.apply(self, values)
@@ -214,16 +327,21 @@ export class PersistedStore {
         context.current === undefined &&
         incarnation
       ) {
-        const values = copyData(given)
-        file.styles.set(call.method, 'callback')
+        const values = this.copies(call) ? copyData(given) : given
+        noteCallback(this.parts, call, given)
+        this.handles?.adopt(given[1])
         return this.connection.send(
           formatInvocation(call),
           undefined,
           inContextOf(incarnation, () => run(values)),
         )
       }
+      context.flushEarly()
+      // Another call may complete this write, as in a group commit.
+      if (write?.progress) this.connection.commitEarly()
       if (write === undefined || call.isSettled) return context.within(undefined, () => run(given))
       call.hasCalledBack = true
+      call.isCompletedAtOnce = position > 0 && isSuccess(given)
       // A callback that runs synchronously may tell the member that the write is done, so the write must be committed first.
       if (!call.isAsync) this.commit(write, true)
       const isTransaction =
@@ -232,8 +350,7 @@ export class PersistedStore {
     }
     const wrapper = new Proxy(callback, { apply })
     if (write === undefined) this.listeners.set(callback, wrapper)
+    this.wrappers.add(wrapper)
     return wrapper
   }
 }
-
-const formatInvocation = ({ method, given }: StoreInvocation): string => formatCall(method, given)

@@ -6,7 +6,13 @@ import { types } from 'node:util'
 import { isObjectOrArray } from '../../../engine/input/is-object.js'
 import { hashString, mix } from '../../../engine/kernel/hash.js'
 import type { StoreFile } from './store-files.js'
-import { isFunction, isPlainData, listMethods, type StoreMethods, type RecordedStoreCall } from './values.js'
+import {
+  hasAsyncMethods,
+  isFunction,
+  isPlainData,
+  type StoreMethods,
+  type RecordedStoreCall,
+} from './values.js'
 
 /**
  * The store's fields are hashed around only this many calls of each write method, for comparison with the replay after a restart. A
@@ -69,12 +75,13 @@ export class ReplayCheck {
     if (group.before !== undefined) group.onReturn = hashFields(this.store)
   }
 
-  settle(evidence: ObservedWriteEffect, hasFailed: boolean, value: unknown): void {
+  /** @param isListedHandle - whether the writes of the returned object are listed */
+  settle(evidence: ObservedWriteEffect, hasFailed: boolean, value: unknown, isListedHandle: boolean): void {
     const { group, method } = evidence
     Object.assign(evidence, {
       hasFailed,
       result: keepIfPrimitive(value),
-      returnsHandle: !hasFailed && value !== this.store && hasAsyncMethods(value),
+      returnsHandle: !hasFailed && !isListedHandle && value !== this.store && hasAsyncMethods(value),
     })
     if (--this.unsettled > 0 || group.before === undefined) return
     const after = (group.after = hashFields(this.store))
@@ -126,14 +133,7 @@ export class ReplayCheck {
 
 const keepIfPrimitive = (value: unknown): unknown => (Object(value) === value ? undefined : value)
 
-/** Returns whether a store method's result is an object with async methods of its own, such as the batch from `db.batch()`. */
-const hasAsyncMethods = (value: unknown): boolean =>
-  isObjectOrArray(value) &&
-  !isPlainData(value) &&
-  !ArrayBuffer.isView(value) &&
-  listMethods(value).some((name) => types.isAsyncFunction(Reflect.get(value, name)))
-
-function hashFields(store: object): FieldHashes {
+export function hashFields(store: object): FieldHashes {
   const hashes = new Map<string, number>()
   for (const field of Object.keys(store)) {
     const value: unknown = Object.getOwnPropertyDescriptor(store, field)!.value

@@ -1,4 +1,6 @@
 import type { MachineResource, HostEnv } from '../../../engine/kernel/host-env.js'
+import { appendWarningCode } from '../../../engine/input/index.js'
+import { UnlistedWrites } from './unlisted-writes.js'
 
 /** Identifies a persisted store across restarts. */
 interface StoreIdentity {
@@ -6,6 +8,8 @@ interface StoreIdentity {
   /** The `line:column` in the user's code that passed the store to `persist`. It tells unnamed stores apart after a restart. */
   readonly position: string
   readonly writes: readonly string[]
+  /** The hashes of the empty store's fields, such as a table name. They tell apart the stores of one line. */
+  readonly fingerprint: string
 }
 
 export interface StoreFile {
@@ -15,13 +19,20 @@ export interface StoreFile {
   readonly styles: Map<PropertyKey, 'promise' | 'callback'>
   /** Reports that the data restored after a restart may differ from the data written. */
   readonly reportMismatch: (text: string) => void
+  readonly warn: (code: 'persist-takes-no-time', text: string) => void
+  readonly unlisted: UnlistedWrites
+  /** The number of writes that have begun, over all restarts. */
+  writeCount: number
+  /** Whether a method has called back in Node's style, with an error or null first. */
+  usesCallbacks?: boolean
 }
 
 const STORE_FILES_KEY = 'persisted-stores'
 
 /** Maps a node's persisted stores to their disk files, so that each finds its data even if a restart opens the stores in another order. */
 export class StoreFiles implements MachineResource {
-  $inaccuracy: string | undefined
+  private mismatch: string | undefined
+  private warning: string | undefined
   private readonly files: StoreFile[] = []
 
   static of(env: HostEnv): StoreFiles {
@@ -30,17 +41,33 @@ export class StoreFiles implements MachineResource {
     return belongings.get(STORE_FILES_KEY) as StoreFiles
   }
 
+  get $inaccuracy(): string | undefined {
+    return this.mismatch ?? this.findUnlistedWrite(true)
+  }
+
+  get $warning(): string | undefined {
+    const text = this.findUnlistedWrite(false)
+    return text === undefined ? this.warning : appendWarningCode('persist-unlisted-write', text)
+  }
+
+  private findUnlistedWrite(isCertain: boolean): string | undefined {
+    return this.files.flatMap(({ unlisted }) => unlisted.list()).find((one) => one.isCertain === isCertain)
+      ?.text
+  }
+
   /** @param taken - the files that the member has opened since its last start */
   open(identity: StoreIdentity, taken: readonly string[]): StoreFile {
     const { files } = this
     const { name, position, writes } = identity
     const candidates = files.filter((file) => file.identity.name === name && !taken.includes(file.name))
+    const ofLine = candidates.filter(
+      ({ identity: other }) => other.position === position && String(other.writes) === String(writes),
+    )
     // Falls back to the store's name or a shared write method, because upgraded code may call `persist` on another line or with more
     // methods.
     const known =
-      candidates.find(
-        ({ identity: other }) => other.position === position && String(other.writes) === String(writes),
-      ) ??
+      ofLine.find((file) => file.identity.fingerprint === identity.fingerprint) ??
+      ofLine[0] ??
       candidates.find(
         ({ identity: other }) => name !== undefined || other.writes.some((method) => writes.includes(method)),
       )
@@ -49,7 +76,10 @@ export class StoreFiles implements MachineResource {
       name: files.length === 0 ? 'persisted' : `persisted-${files.length + 1}`,
       identity,
       styles: new Map(),
-      reportMismatch: (text) => void (this.$inaccuracy ??= text),
+      reportMismatch: (text) => void (this.mismatch ??= text),
+      warn: (code, text) => void (this.warning ??= appendWarningCode(code, text)),
+      unlisted: new UnlistedWrites(),
+      writeCount: 0,
     })
     return files.at(-1)!
   }

@@ -19,6 +19,9 @@ export const isFunction = (value: unknown): value is StoreMethod => typeof value
 export const isThenable = (value: unknown): value is PromiseLike<unknown> =>
   isFunction((value as Partial<PromiseLike<unknown>> | null | undefined)?.then)
 
+export const isAsyncIterator = (value: unknown): value is object =>
+  isObjectOrArray(value) && Symbol.asyncIterator in value && 'next' in value
+
 const isRootPrototype = (prototype: object | null): boolean =>
   prototype === null || isObjectPrototype(prototype)
 
@@ -61,19 +64,33 @@ export function copyData<T>(value: T, copies?: Map<unknown, unknown>): T {
   return copy as T
 }
 
-/** Returns the names of the own and inherited methods of an object. It calls no getter. */
-export function listMethods(object: object): PropertyKey[] {
-  const isMethod = new Map<PropertyKey, boolean>([['constructor', false]])
+/** Returns the own and inherited properties of an object, without its constructor. It calls no getter. */
+export function listProperties(object: object): Map<PropertyKey, PropertyDescriptor> {
+  const properties = new Map<PropertyKey, PropertyDescriptor>()
   for (
     let holder: object | null = object;
     holder === object || !isRootPrototype(holder);
     holder = Reflect.getPrototypeOf(holder!)
   )
     for (const name of Reflect.ownKeys(holder!))
-      if (!isMethod.has(name))
-        isMethod.set(name, isFunction(Object.getOwnPropertyDescriptor(holder, name)!.value))
-  return [...isMethod.keys()].filter((name) => isMethod.get(name))
+      if (name !== 'constructor' && !properties.has(name))
+        properties.set(name, Object.getOwnPropertyDescriptor(holder, name)!)
+  return properties
 }
+
+export const listMethods = (object: object): PropertyKey[] =>
+  [...listProperties(object)].flatMap(([name, { value }]) => (isFunction(value) ? name : []))
+
+/** Returns whether a value is an object with async methods of its own, such as the batch from `db.batch()`. */
+export const hasAsyncMethods = (value: unknown): boolean =>
+  isObjectOrArray(value) &&
+  !isPlainData(value) &&
+  !ArrayBuffer.isView(value) &&
+  listMethods(value).some((name) => isDeclaredAsync(Reflect.get(value, name)))
+
+/** Returns whether a value is an async function, or a proxy for one. */
+export const isDeclaredAsync = (value: unknown): boolean =>
+  isFunction(value) && Reflect.get(value, Symbol.toStringTag) === 'AsyncFunction'
 
 /** Calls `act`, and returns or throws what it does. `onSettled` is called at once, or when the returned promise settles. */
 export function observeOutcome(

@@ -5,10 +5,22 @@ import type { RecordedStoreCall } from './values.js'
 /** The clock readings and random numbers that a store's write method used. Its replay after a restart gets the same values. */
 export type NondeterministicInputs = Partial<Record<'now' | 'random', number[]>>
 
+/** A step from a store to one of its handles: the name of a property, or a call. */
+export type RouteStep = string | Pick<StoreWrite, 'call' | 'inputs'>
+
+/** When a callback-style write has called back. */
+export interface CallbackProgress {
+  /** The sequence number of the first write that began afterwards. */
+  endedBefore?: number
+  /** The time from the call to the callback, ms. */
+  duration?: number
+}
+
 /** A call made inside a store transaction's callback, such as `tx.put(…)` in `store.transaction((tx) => …)`. */
 export interface CallInTransaction extends RecordedStoreCall {
   /** The object whose method was called: an index into the transaction callback's arguments, or -1 for the store itself. */
   readonly target: number
+  readonly steps: readonly RouteStep[]
   isAsync?: boolean
 }
 
@@ -28,6 +40,10 @@ export interface StoreWrite {
   /** The results of the write's callback invocations; undefined for one that has not finished. */
   readonly callbackResults: (CallbackResult | undefined)[]
   readonly evidence: ObservedWriteEffect
+  /** The way to the handle whose method was called. It is empty for the store itself. */
+  readonly steps: readonly RouteStep[]
+  readonly sequence: number
+  progress?: CallbackProgress
   isSettled?: boolean
   /** Whether the write's final record is in the log. */
   isCommitted?: boolean

@@ -110,12 +110,16 @@ testRestarts({
     finds: [none, ab],
   },
   'callback at once': {
-    open: db({
-      save(k, v, done) {
-        this.rows[k] = v
-        done()
+    open: db(
+      {
+        save(k, v, done) {
+          this.rows[k] = v
+          done()
+        },
       },
-    }),
+      ['save'],
+      { callbacks: [] },
+    ),
     write: (s) => new Promise((done) => s.save('a', 1, () => s.save('b', 2, done))),
   },
   'callback in a tick': {
