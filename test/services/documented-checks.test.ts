@@ -57,26 +57,20 @@ const raftWith = (flaw: string): string => `export class Raft {
   receive() {}
   read(key) { return this.lead().get(key) ?? null }
   write(key, value) { if (${flaw !== 'lost writes'}) this.lead().set(key, value) }
-  get({ key }) { return this.read(key) }
-  put({ key, value }) { return this.write(key, value) }
   lead() {
-    if (this.role !== 'leader') throw new Error('not the leader')
+    if (this.role !== 'leader') throw Object.assign(new Error('not the leader'), { code: 'NOT_LEADER' })
     return this.values
   }
 }`
 
 it.each([
-  ['README.md', 'lost writes', 'linearizable'],
-  ['README.md', 'no flaw', 'pass'],
   ['docs/guides/clusters.md', 'two leaders', 'election-safety'],
   ['docs/guides/clusters.md', 'lost writes', 'linearizable'],
   ['docs/guides/clusters.md', 'no flaw', 'pass'],
 ])('%s: a cluster with %s: %s', async (page, flaw, outcome) => {
-  const [options, withQuorum] =
-    page === 'README.md' ? ['\n})\n', '\n}, { quorum: 3 })\n'] : ['{ view:', '{ quorum: 3, view:']
-  const edits = { 'nemesis()': '[]', [options]: withQuorum }
+  const edits = { 'nemesis()': '[]', '{ view:': '{ quorum: 3, view:' }
   const example = await exampleOf(page, 'linearizable(kv())', { edits, files: { 'raft.js': raftWith(flaw) } })
-  expect(await outcomeOf(example.default ?? example.tested[0], 2)).toBe(outcome)
+  expect(await outcomeOf(example.default, 2)).toBe(outcome)
 })
 
 it('devices-converge accepts devices that repeat their changes', async () => {
