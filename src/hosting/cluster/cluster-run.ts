@@ -1,4 +1,4 @@
-import { appendWarningCode } from '../../engine/input/index.js'
+import { appendWarningCode, InputError } from '../../engine/input/index.js'
 import type { HostEnv, NodeId } from '../../engine/kernel/index.js'
 import { findMemberStatus } from '../../engine/kernel/member-state.js'
 
@@ -16,7 +16,13 @@ export class ClusterRun {
   hasFailed = false
   /** Whether the run replays a failure saved by seedbed 1.2.0. Clients must then choose members as that version did. */
   isOfOldPlan = false
-  $warning: string | undefined
+  /** The clients whose `memberClient` lacks the option `at`. */
+  readonly defaultClients = new Set<NodeId>()
+  $unusable: InputError | undefined
+  private readonly warnings: { roles?: string; followers?: string } = {}
+  /** The last problem of each role's `view` callback, by the role's first member. Null once the callback has returned a state. */
+  private readonly viewProblems = new Map<NodeId, string | null>()
+  private brokenView: string | undefined
   /** The message for a mistake in the user's test setup, such as a `view` callback that throws, or an invalid argument to `send`. */
   mistake: string | undefined
   /**
@@ -40,6 +46,44 @@ export class ClusterRun {
     this.lacking.set(what, null)
   }
 
+  /** Records that the `view` callback of a starting member gave no state. */
+  lacksState(role: NodeId, sentence: string): void {
+    this.lacks(`view of ${role}`, sentence)
+    if (this.viewProblems.get(role) !== null) this.viewProblems.set(role, sentence)
+  }
+
+  hasState(role: NodeId): void {
+    this.has(`view of ${role}`)
+    this.viewProblems.set(role, null)
+  }
+
+  /** Records that a `view` callback gave no state after its member had started. */
+  reportBrokenView(sentence: string): void {
+    this.brokenView ??= sentence
+    this.mistake ??= sentence
+  }
+
+  rejectAsyncView(node: NodeId): void {
+    const message = `the view of ${node} returned a promise, but must return an object such as { role, term }. Read the fields of the instance synchronously`
+    this.$unusable ??= Object.assign(new InputError('cluster.view', message), { isUnusable: true })
+  }
+
+  get $viewProblem(): string | undefined {
+    return this.brokenView ?? [...this.viewProblems.values()].find((sentence) => sentence !== null)
+  }
+
+  get $warning(): readonly string[] {
+    return Object.values(this.warnings)
+  }
+
+  warnOfSkippedFollower(client: NodeId): void {
+    if (this.defaultClients.has(client))
+      this.warnings.followers ??= appendWarningCode(
+        'followers-not-called',
+        "memberClient never calls a member whose field role is follower or candidate, so it cannot find a missing leadership check. Set at: 'any' to call every member, or at: 'leader' if this is intended",
+      )
+  }
+
   /** Returns the names of all members of each `cluster()` in which some started member has the method `method`. */
   membersWith(method: string): NodeId[] {
     return [...this.members.values()].flatMap(({ names, instance }) =>
@@ -59,7 +103,7 @@ export class ClusterRun {
     )
     const other = able.find((id) => !front!.includes(id))
     if (other !== undefined && able.includes(front![0]))
-      this.$warning ??= appendWarningCode(
+      this.warnings.roles ??= appendWarningCode(
         'ambiguous-member-role',
         `memberClient calls "${method}" only on ${front!.join(', ')}, although ${other} has it too. Choose the members with the option among`,
       )

@@ -6,6 +6,7 @@ import {
   formatValue,
   unknownWord,
 } from '../../engine/input/index.js'
+import { isNativePromise } from '../../engine/input/any-realm.js'
 import type { ClientEnv, ClientProcess, HostEnv, NodeId, ProcessFactory } from '../../engine/kernel/index.js'
 import type { Makes } from '../../runs/scenario/types.js'
 import { isCurrentMember, ClusterRun } from './cluster-run.js'
@@ -19,7 +20,7 @@ export interface MemberClientOptions {
   readonly among?: readonly string[]
   /**
    * Which members serve requests. With `leader`, a member whose state has a `role` other than leader is skipped. With `any`, each request
-   * first goes to a random member. Default: `leader`.
+   * first goes to a random member, which also tests the leadership checks. Default: `leader`.
    */
   readonly at?: 'leader' | 'any'
   /** Returns whether an error from the member means that the request certainly had no effect. Default: always false. */
@@ -28,6 +29,11 @@ export interface MemberClientOptions {
     readonly message: string
     readonly code?: string | number
   }) => boolean
+  /**
+   * Returns whether a return value, such as `{ success: false }`, means that the request certainly had no effect. A method that returns
+   * nothing has the result null. Default: always false.
+   */
+  readonly isRejectedResult?: (result: any, request: any) => boolean
   /** The timeout for finding a member that accepts the request, and for each response, ms. Default: 1000. */
   readonly timeout?: number
 }
@@ -37,6 +43,7 @@ const MEMBER_CLIENT_OPTIONS: Record<keyof MemberClientOptions, true> = {
   among: true,
   at: true,
   isRejected: true,
+  isRejectedResult: true,
   timeout: true,
 }
 
@@ -63,6 +70,7 @@ export function memberClient(options?: MemberClientOptions): ProcessFactory
 export function memberClient(options: MemberClientOptions = {}): ProcessFactory {
   rejectUnknownFields('memberClient', options, MEMBER_CLIENT_OPTIONS)
   const { call = '', among = [], at = 'leader', isRejected = () => false, timeout = 1000 } = options
+  const { isRejectedResult = () => false } = options
   const check = (name: keyof MemberClientOptions, isValid: boolean, expected: string): void => {
     if (!isValid) throw invalidValue(`memberClient.${name}`, expected, options[name])
   }
@@ -74,9 +82,17 @@ export function memberClient(options: MemberClientOptions = {}): ProcessFactory 
   )
   check('at', ['leader', 'any'].includes(at), '"leader" or "any"')
   check('isRejected', typeof isRejected === 'function', 'a function')
+  check('isRejectedResult', typeof isRejectedResult === 'function', 'a function')
   check('timeout', Number.isFinite(timeout) && timeout > 0, 'a positive number of milliseconds')
   return (env: ClientEnv & HostEnv) => {
-    const client = new MemberClient(env, { call, among, at, isRejected, timeout })
+    const client = new MemberClient(env, {
+      call,
+      among,
+      at: options.at,
+      isRejected,
+      isRejectedResult,
+      timeout,
+    })
     // Returns only the handlers, because reports would print the client's internal fields.
     return {
       [WITHOUT_STATE]: true,
@@ -120,7 +136,9 @@ class MemberClient implements ClientProcess {
 
   constructor(
     private readonly env: ClientEnv & HostEnv,
-    private readonly options: Required<MemberClientOptions>,
+    private readonly options: Required<Omit<MemberClientOptions, 'at'>> & {
+      readonly at: MemberClientOptions['at']
+    },
   ) {}
 
   invoke(input: unknown): void {
@@ -134,6 +152,7 @@ class MemberClient implements ClientProcess {
         'memberClient.call',
         `is needed, because the request ${formatValue(input)} has no field "f"`,
       )
+    if (options.at === undefined) ClusterRun.of(env).defaultClients.add(env.id)
     // Sometimes starts at a random member. A client that always stayed with its leader would rarely expose a second, stale leader.
     const random = env.random('member')
     if (options.at === 'any' || random.chance(0.3)) this.next = random.int(0, members.length - 1)
@@ -146,8 +165,9 @@ class MemberClient implements ClientProcess {
     if (operation?.id !== reply.id) return
     operation.id = undefined
     env.cancelTimer('no answer')
-    if ('result' in reply) return env.ok(reply.result)
+    if ('result' in reply && !this.isRejection(reply.result, operation.input)) return env.ok(reply.result)
     this.next++
+    if ('result' in reply) return this.tryNext(`${from} returned ${formatValue(reply.result)}`)
     if ('error' in reply)
       return this.options.isRejected(reply.error)
         ? this.tryNext(reply.error.message)
@@ -160,6 +180,19 @@ class MemberClient implements ClientProcess {
     this.operation = undefined
     const { members, options } = this
     this.env.info(`no answer from ${members[this.next++ % members.length]} within ${options.timeout} ms`)
+  }
+
+  /** @throws InputError if the user's `isRejectedResult` throws or is async. That is a mistake in the test, and no violation. */
+  private isRejection(result: unknown, request: unknown): boolean {
+    let problem = 'returned a promise'
+    try {
+      const isRejected: unknown = this.options.isRejectedResult(result, request)
+      if (!isNativePromise(isRejected)) return Boolean(isRejected)
+    } catch (error) {
+      problem = `threw ${String(error)}`
+    }
+    const message = `must return true or false, but for the result ${formatValue(result)} it ${problem}`
+    throw Object.assign(new InputError('memberClient.isRejectedResult', message), { isUnusable: true })
   }
 
   private tryNext(reason: string): void {
@@ -176,7 +209,7 @@ class MemberClient implements ClientProcess {
     const { method, input } = this.operation!
     // Call ids are random, because a counter would repeat after the client restarts.
     const id = (this.operation!.id = env.random('call').int(0, 2 ** 31))
-    const call: MemberCall = { type: 'member/call', id, method, input, needsLeader: options.at === 'leader' }
+    const call: MemberCall = { type: 'member/call', id, method, input, needsLeader: options.at !== 'any' }
     env.send(members[this.next % members.length], call)
     env.setTimer('no answer', options.timeout)
   }

@@ -62,10 +62,10 @@ export class Member extends Program implements MemberContext {
     const main = (exports: unknown): unknown => this.#start(exports)
     super(env, role.start === undefined ? options : Object.assign({ main, keepsRunning: true }, options))
     this.#role = role
-    if (this.nodeDefaults?.storageModel === 2)
-      this.threads.storage = new StorageTiming(this.effects, () => current()?.handles)
+    const isOfOldPlan = (this.nodeDefaults?.storageModel ?? 1) < 2
+    if (!isOfOldPlan) this.threads.storage = new StorageTiming(this.effects, () => current()?.handles)
     this.#run = ClusterRun.of(env)
-    this.#run.isOfOldPlan = this.nodeDefaults?.storageModel !== 2
+    this.#run.isOfOldPlan = isOfOldPlan
     if (!this.#run.members.has(env.id)) this.#run.members.set(env.id, { names: role.names })
     this.#transport = role.start && new MemberTransport(this, (name, from) => this.#needs(name, from))
   }
@@ -139,6 +139,7 @@ export class Member extends Program implements MemberContext {
   }
 
   override sigterm(): Promise<void> {
+    this.record.exitWatch?.expectStop()
     return this.#isLaunched ? super.sigterm() : this.terminate('killed by SIGTERM')
   }
 
@@ -156,7 +157,7 @@ export class Member extends Program implements MemberContext {
       calls.add(`${from} ${id}`)
       const answer = (outcome: MemberCallOutcome): void =>
         this.effects.send(from, { type: 'member/reply', id, ...outcome })
-      this.loop.input(() => void this.#carryOut(call).then(answer))
+      this.loop.input(() => void this.#carryOut(call, from).then(answer))
     })
   }
 
@@ -211,7 +212,7 @@ export class Member extends Program implements MemberContext {
     if (!this.#hasStarted && !this.isStarting) {
       this.#hasStarted = true
       this.#run.members.set(this.node, { names, instance: this.exports })
-      this.#run.has(`view of ${names[0]}`)
+      this.#run.hasState(names[0])
       for (const deliver of this.#earlyCommands) this.loop.add('poll', deliver)
     } else if (
       !this.#hasStarted &&
@@ -311,8 +312,10 @@ export class Member extends Program implements MemberContext {
         this.#state = state as MemberStateForChecks
         return
       }
+      if (typeof (state as PromiseLike<unknown> | undefined)?.then === 'function')
+        this.#run.rejectAsyncView(this.node)
       isWithheld = state === undefined && this.#run.members.get(this.node)?.instance === undefined
-      problem = `returned ${isNativePromise(state) ? 'a promise' : formatValue(state)}; expected an object such as { role, term }`
+      problem = `returned ${formatValue(state)}; expected an object such as { role, term }`
     } catch (error) {
       problem = `threw ${appendLocation(String(error), findThrowLocation(error))}`
     } finally {
@@ -320,19 +323,21 @@ export class Member extends Program implements MemberContext {
     }
     const sentence = `the view of ${this.node} ${problem}`
     this.#viewProblem = isWithheld ? undefined : sentence
-    if (this.#state === undefined) this.#run.lacks(`view of ${this.#role.names[0]}`, sentence)
-    else if (!this.effects.over) this.#run.mistake ??= sentence
+    if (this.#state === undefined) this.#run.lacksState(this.#role.names[0], sentence)
+    else if (!this.effects.over) this.#run.reportBrokenView(sentence)
   }
 
-  async #carryOut({ method, input, needsLeader }: MemberCall): Promise<MemberCallOutcome> {
+  async #carryOut({ method, input, needsLeader }: MemberCall, from: NodeId): Promise<MemberCallOutcome> {
     const exports = Object(this.exports) as MemberStateForChecks
     const state = this.shownState
     if (this.view === undefined) return { refused: 'is not ready' }
     if (typeof exports[method] !== 'function') return this.#lacksFunction(method)
     this.#run.has(`function ${method}`)
     this.#hasServed = true
-    if (needsLeader && this.#hasRole() && !isLeader(state))
+    if (needsLeader && this.#hasRole() && !isLeader(state)) {
+      if (this.#role.view === undefined) this.#run.warnOfSkippedFollower(from)
       return { refused: `has the role ${String(state!.role)}, not leader` }
+    }
     let result: unknown
     try {
       result = await (exports[method] as (input: unknown) => unknown)(structuredClone(input))

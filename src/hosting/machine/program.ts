@@ -12,6 +12,7 @@ import { isError, isNativePromise } from '../../engine/input/any-realm.js'
 import { Addresses } from './addresses.js'
 import { CensusOfProgram } from './census.js'
 import { Effects } from './effects.js'
+import { ExitWatch } from './exit-watch.js'
 import { FileSystem } from './files/file-system.js'
 import { WatchedVolume } from './files/watched-volume.js'
 import { Loop } from './loop.js'
@@ -91,6 +92,7 @@ export class Program implements ProgramMachine, HostHooks, ClientProcess, Hosted
     this.#record = RecordOfProgram.of(env, options, () =>
       [stdout, stderr].flatMap(({ rest }) => (rest === '' ? [] : portable(rest))),
     )
+    this.#record.exitWatch = new ExitWatch(env.id, options, this.#record.exits)
     this.#udp = new Udp(effects, this.#addresses, localhost, this.#record.unknownHosts)
     this.#census = new CensusOfProgram(this.#tcp, this.#udp, timers)
     this.#runtime = options.runtime(this, options)
@@ -348,7 +350,9 @@ export class Program implements ProgramMachine, HostHooks, ClientProcess, Hosted
     this.#tcp.tap?.ended?.(this, reason)
     env.note('seedbed/ended', { reason, ...(this.#runtime.hasFinished === true && { finished: true }) })
     this.#effects.over = true
+    const isReported = this.#failure !== undefined || this.#tcp.tap?.ended !== undefined
     return env.exit(reason, {
+      error: isReported ? undefined : this.#record.exitWatch?.report(reason),
       ...(restartAfter !== Infinity && { restartAfter }),
       whileDown,
       ...failure,
@@ -369,6 +373,7 @@ export class Program implements ProgramMachine, HostHooks, ClientProcess, Hosted
   }
 
   protected signal(name: 'SIGTERM'): void {
+    this.#record.exitWatch?.expectStop()
     this.#runtime.signal(name)
   }
 

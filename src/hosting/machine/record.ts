@@ -1,5 +1,7 @@
 import { PROGRAM_RECORD, type ProgramRecord } from '../runs/smoke/expectations.js'
 import type { HostEnv } from '../../engine/kernel/index.js'
+import type { ErrorExit } from '../../runs/run/error-exits.js'
+import type { ExitWatch } from './exit-watch.js'
 import { excerptOf } from './excerpt.js'
 
 /** The options of a program that its record keeps. */
@@ -35,6 +37,9 @@ export class RecordOfProgram implements ProgramRecord {
   readonly unknownHosts = new Set<string>()
   readonly delays = new Set<number>()
   readonly timeLimits = new Map<number, number>()
+  readonly exits: ErrorExit[] = []
+  /** The watch of the latest incarnation. */
+  exitWatch: ExitWatch | undefined
   refused: string | undefined
   observer: ProgramObserver | undefined
   private readonly lines: string[] = []
@@ -85,5 +90,6 @@ export class RecordOfProgram implements ProgramRecord {
   /** Lets go of the last incarnation. */
   release(): void {
     this.unfinished = () => []
+    this.exitWatch = undefined
   }
 }

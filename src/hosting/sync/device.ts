@@ -9,6 +9,7 @@ import {
   type ProcessFactory,
   RemoteError,
 } from '../../engine/kernel/index.js'
+import { isRequestBug } from '../../engine/kernel/error-message.js'
 import { Program, type Running } from '../machine/program.js'
 import { inNode } from '../node/runtime.js'
 import { hosting } from '../plug-in.js'
@@ -45,7 +46,7 @@ export function programDevice(program: Running): ProcessFactory {
         const timer = setTimeout(act, ms)
         return () => clearTimeout(timer)
       },
-      tolerates: (error) => error !== CRASH_SIGNAL,
+      tolerates: (error) => error !== CRASH_SIGNAL && !isRequestBug(error),
     }
     const operation = async (input: unknown, exports: unknown): Promise<void> => {
       // A module with a top-level await has no exports until it has been loaded.

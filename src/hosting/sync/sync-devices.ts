@@ -12,8 +12,11 @@ import { devicesConverge, noChangeLost } from './replicas.js'
 import { changesOf, outages } from './schedule.js'
 import { trafficEnds } from './traffic-ends.js'
 
-/** Options of `syncDevices`. `env`, `files`, `replace` and `mayFail` apply to a module, as in `programs`. @public */
-export interface SyncDevicesOptions extends Pick<ProgramOptions, 'env' | 'files' | 'replace' | 'mayFail'> {
+/** Options of `syncDevices`. `env`, `files`, `replace`, `mayFail` and `failOnExit` apply to a module, as in `programs`. @public */
+export interface SyncDevicesOptions extends Pick<
+  ProgramOptions,
+  'env' | 'files' | 'replace' | 'mayFail' | 'failOnExit'
+> {
   /** The number of devices, at least 2. Default: 3. */
   readonly count?: number
   /** The number of changes of each device. Default: 8. */
@@ -39,6 +42,7 @@ const known: Record<keyof SyncDevicesOptions, true> = {
   files: true,
   replace: true,
   mayFail: true,
+  failOnExit: true,
 }
 
 /**

@@ -1,6 +1,7 @@
 import { appendWarningCode } from '../../engine/input/index.js'
 import type { SimNode } from '../../engine/kernel/index.js'
 import type { ScenarioOptions } from '../scenario/index.js'
+import { collectExits } from './error-exits.js'
 import type { Plan } from './plan.js'
 import type { RunResult } from './run-result.js'
 import type { Monitors } from './monitors.js'
@@ -12,13 +13,14 @@ export function getStartDate(parts: ScenarioOptions, plan: Plan): string | undef
 }
 
 /**
- * Collects the `RunResult` fields that describe real programs: long timers, loaded modules and Node defaults. Time zones are included only
+ * Collects the `RunResult` fields that describe real programs: long timers, modules, exits and Node defaults. Time zones are included only
  * if the run has a start date.
  */
 export function collectProgramInfo(
   nodes: readonly SimNode[],
   startDate: string | undefined,
-): Pick<RunResult, 'startDate' | 'timeZones' | 'longTimers' | 'loadedModules'> & Pick<Plan, 'nodeDefaults'> {
+): Pick<RunResult, 'startDate' | 'timeZones' | 'longTimers' | 'loadedModules' | 'exits'> &
+  Pick<Plan, 'nodeDefaults'> {
   const timeZones: Record<string, string> = {}
   const longTimers: Record<string, boolean> = {}
   let loadedModules = 0
@@ -30,7 +32,9 @@ export function collectProgramInfo(
     if (timeZone !== undefined) timeZones[id] = timeZone
     for (const [timer, fired] of own) longTimers[`${timer} of ${id}`] = fired
   }
+  const exits = collectExits(nodes)
   return {
+    ...(exits.length > 0 && { exits }),
     ...(startDate !== undefined && { startDate, timeZones }),
     ...(Object.keys(longTimers).length > 0 && { longTimers }),
     ...(loadedModules > 0 && { loadedModules }),
@@ -40,13 +44,15 @@ export function collectProgramInfo(
 
 /**
  * Returns whether a run used an installed server, such as PostgreSQL. If a server behaved nondeterministically, violations might not
- * replay; `doubted` then holds an undecided result to report instead of them.
+ * replay; `doubted` then holds an undecided result to report instead of them. It also returns the mistakes in a cluster's `view`.
  */
 export function checkRealServerDeterminism(
   nodes: readonly SimNode[],
   { violations, storyWarnings: ofStory }: Monitors,
 ): {
   readonly hasRealServers: boolean
+  readonly mistake: Error | undefined
+  readonly viewProblem?: string
   readonly doubted?: Pick<RunResult, 'violations' | 'undecided'>
 } {
   const all = nodes.flatMap(({ belongings }) => [...belongings.values()])
@@ -55,14 +61,23 @@ export function checkRealServerDeterminism(
   for (const warning of [...replayWarnings, ...all.flatMap((one) => one.$warning ?? [])])
     ofStory.doubts.add(warning)
   for (const warning of all.flatMap((one) => one.$listUnused?.() ?? [])) ofStory.idle.add(warning)
+  const viewProblems = all.flatMap((one) => one.$viewProblem ?? [])
   const [reason] = [
     ...all.flatMap((one) => one.doubt?.() ?? []),
+    // An error that `mayFail` or a known failure allows does not excuse an unusable view.
+    ...(violations.length === 0 ? viewProblems : []),
     ...violations.flatMap(({ check }) =>
       inaccuracies.map((text) => `${check} has failed, perhaps only because ${text}`),
     ),
   ]
   const hasRealServers = all.some(({ hasRealFiles }) => hasRealFiles)
-  return { hasRealServers, ...(reason !== undefined && { doubted: { violations: [], undecided: [reason] } }) }
+  const mistake = all.find((one) => one.$unusable)?.$unusable
+  return {
+    hasRealServers,
+    mistake,
+    ...(viewProblems.length > 0 && { viewProblem: viewProblems[0] }),
+    ...(reason !== undefined && { doubted: { violations: [], undecided: [reason] } }),
+  }
 }
 
 /** Returns who threw an error, for its message: `a handler of n1`, or just `n1` if the node runs a real program, which has no handlers. */

@@ -5,6 +5,7 @@ import type { Operation } from '../../checks/history/index.js'
 import type { MessageDecisions } from '../../engine/network/index.js'
 import type { States, Trace } from '../../engine/trace/index.js'
 import type { ExtraFaultCounts } from './further/extra-fault-counts.js'
+import type { ErrorExit } from './error-exits.js'
 import type { Plan } from './plan.js'
 import { type RequestKindCounts, countRequestKinds } from './request-kinds.js'
 import type { Parameters } from '../scenario/index.js'
@@ -55,6 +56,10 @@ export interface RunResult {
   readonly doubts?: readonly string[]
   /** Warnings about checks that had nothing to evaluate. @internal */
   readonly idleChecks?: readonly string[]
+  /** The non-zero exits of programs, by source line. @internal */
+  readonly exits?: readonly ErrorExit[]
+  /** The reason why the `view` of a cluster gave no state. @internal */
+  readonly viewProblem?: string
   /** The uncaught errors whose ids the plan ignores, one for each source line. @internal */
   readonly ignoredErrors?: readonly Violation[]
   /** Whether an assertion of the scripted test failed after seedbed injected an additional fault. That is not a violation. @internal */
@@ -110,6 +115,10 @@ export interface SmokeResult {
   readonly endsCampaign: boolean
   /** Warnings about parts of the system that the campaign tests little or not at all. */
   readonly warnings: readonly string[]
+  /** The non-zero exits of programs, by source line. @internal */
+  readonly exits?: readonly ErrorExit[]
+  /** The `warnings` about programs whose exits have a warning of their own. @internal */
+  readonly exitWarnings?: readonly string[]
   /** The servers that responded only before the first client request. @internal */
   readonly usedOnlyAtStart?: readonly string[]
   /** Whether the smoke test failed because a program does not start. @internal */
@@ -168,6 +177,10 @@ export interface RunSummary {
   readonly doubts?: readonly string[]
   /** Warnings about checks that had nothing to evaluate. @internal */
   readonly idleChecks?: readonly string[]
+  /** The non-zero exits of programs, by source line. @internal */
+  readonly exits?: readonly ErrorExit[]
+  /** The reason why the `view` of a cluster gave no state. @internal */
+  readonly viewProblem?: string
   /** How many additional faults were tried in reruns of the scripted test. @internal */
   readonly tried?: ExtraFaultCounts
   /** @internal */
@@ -246,6 +259,8 @@ export function summarize(result: RunResult): RunSummary {
     ...(result.idleRules && { idleRules: result.idleRules }),
     ...(result.doubts && { doubts: result.doubts }),
     ...(result.idleChecks && { idleChecks: result.idleChecks }),
+    ...(result.exits && { exits: result.exits }),
+    ...(result.viewProblem && { viewProblem: result.viewProblem }),
     ...(result.tried && { tried: result.tried }),
     ...(situations && { situations }),
     ...(requestKinds && { requestKinds }),

@@ -195,13 +195,13 @@ export class Simulation implements WorldListener {
     await this.guard.attend(() => this.drive())
     this.states?.end(this.world.now)
     const observations = this.programs?.end(this.site(), this.recovery)
-    const { hasRealServers, doubted } = checkRealServerDeterminism(this.world.nodes, this.monitors)
+    const { doubted, mistake, ...resources } = checkRealServerDeterminism(this.world.nodes, this.monitors)
     const ofStory = this.story?.conclude()
     this.world.end()
-    const { reached, unusable, errorStack } = this.monitors
+    const { reached, unusable = mistake, errorStack } = this.monitors
     if (this.recorder.trace !== null) this.recorder.trace.processes.errorStack = errorStack
     // Report a determinism violation even if the run is also undecided: it may be the very reason why a cluster member did not start.
-    const isExplained = !hasRealServers && this.monitors.violations[0]?.check === 'determinism'
+    const isExplained = !resources.hasRealServers && this.monitors.violations[0]?.check === 'determinism'
     const { violations, undecided } = isExplained ? this.monitors : (doubted ?? this.monitors)
     const optionalStates = [...this.monitors.optionalStates, ...this.layout.optionalStates()]
     if (unusable !== undefined) throw unusable
@@ -224,7 +224,7 @@ export class Simulation implements WorldListener {
       overdue: this.monitors.overdue,
       ...{ ...ofStory, ...this.monitors.collectWarnings(), ...(!doubted && this.monitors.vacuous()) },
       prematureNotes: this.monitors.hasViolationOfNotes ? this.notes.found : undefined,
-      hasRealServers,
+      ...resources,
       hasRequestThrown: this.monitors.hasRequestThrown,
       ...(this.plan.ignoredChecks && { ignoredErrors: [...this.monitors.ignoredErrors.values()] }),
       ...(Object.keys(used).length > 0 && { software: used }),

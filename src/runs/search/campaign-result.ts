@@ -8,6 +8,7 @@ import {
   type ThrownError,
   type SmokeResult,
 } from '../run/run-result.js'
+import { type ErrorExit, listExits, mergeExits } from '../run/error-exits.js'
 import { addExtraFaultCounts, type ExtraFaultCounts } from '../run/further/extra-fault-counts.js'
 import { addRequestKinds, type RequestKindCounts } from '../run/request-kinds.js'
 import { type Traffic, addTraffic } from '../run/traffic.js'
@@ -68,6 +69,8 @@ export interface CampaignResult {
   idleChecks?: readonly string[]
   /** @internal */
   requestKinds?: RequestKindCounts
+  /** The non-zero exits of programs, by source line. @internal */
+  exits?: readonly ErrorExit[]
   /** The first `unknownCommand` of a run. @internal */
   unknownCommand?: string
   /** @internal */
@@ -184,6 +187,7 @@ export function addRun(result: CampaignResult, summary: RunSummary): void {
   keepCommonMessages(result, 'idleRules', summary)
   keepCommonMessages(result, 'idleChecks', summary)
   if (summary.doubts) result.doubts = [...new Set([...(result.doubts ?? []), ...summary.doubts])]
+  if (summary.exits) result.exits = mergeExits([...(result.exits ?? []), ...listExits(summary)])
   if (summary.tried) result.tried = addExtraFaultCounts(result.tried, summary.tried)
   if (summary.requestKinds) result.requestKinds = addRequestKinds(result.requestKinds, summary.requestKinds)
   if (summary.unknownCommand) result.unknownCommand ??= summary.unknownCommand
@@ -216,8 +220,11 @@ export function addSmokeTest(result: CampaignResult, smokeTest: SmokeResult): vo
   const { run, traffic } = smokeTest
   result.smokeTest = smokeTest
   const isReported = result.failed > 0 || (smokeTest.verdict === 'undecided' && result.undecided > 0)
-  if (run !== undefined && !isReported) addRun(result, summarize(run))
-  else if (traffic !== undefined) {
+  if (run !== undefined && !isReported) {
+    // The message of the smoke test describes its exits.
+    const { exits: _, ...summary } = summarize(run)
+    addRun(result, summary)
+  } else if (traffic !== undefined) {
     const { reasons: _, ...rest } = traffic
     result.traffic = addTraffic(result.traffic, { ...rest, answers: [] })
   }

@@ -1,11 +1,13 @@
 /** Assembles the warnings that the CLI, the test adapters and the fast-check properties print. Each warning ends with its code. */
 import { appendWarningCode } from '../../engine/input/index.js'
 import type { RunResult, SmokeResult } from '../run/run-result.js'
+import { type ErrorExit, formatExitWarning, listExits } from '../run/error-exits.js'
 import type { Traffic } from '../run/traffic.js'
 import { DEFAULT_COVERAGE_GOALS } from '../scenario/default-checks.js'
 import { describeSkipped } from '../scenario/index.js'
 import { type CampaignResult, ENOUGH_RUNS, neverReached } from './campaign-result.js'
 import { collectCheckWarnings, PORTFOLIO_CYCLE_SEEDS } from './check-warnings.js'
+import { listViewWarnings } from './cluster-warnings.js'
 import { findCoverageGaps, type Reason } from './verdict.js'
 
 /**
@@ -14,9 +16,14 @@ import { findCoverageGaps, type Reason } from './verdict.js'
  * @param isMaelstrom - whether it is a Maelstrom workload, whose built-in checks replace the smoke test
  */
 export function collectCampaignWarnings(result: CampaignResult, isMaelstrom = false): string[] {
+  const { traffic, smokeTest, exits = [] } = result
+  if (isMaelstrom) return collectTrafficWarnings(traffic)
   return [
-    ...collectTrafficWarnings(result.traffic),
-    ...(isMaelstrom ? [] : [...collectSmokeWarnings(result.smokeTest), ...collectCheckWarnings(result)]),
+    ...collectTrafficWarnings(traffic),
+    ...collectSmokeWarnings(smokeTest, exits),
+    ...exits.map(formatExitWarning),
+    ...listViewWarnings(result),
+    ...collectCheckWarnings(result),
   ]
 }
 
@@ -43,10 +50,11 @@ export function collectTestWarnings(
   ]
 }
 
-/** Returns the warnings about the checks of a single run. */
-export const collectRunWarnings = ({ doubts = [], idleChecks = [] }: RunResult): string[] => [
-  ...doubts,
-  ...idleChecks,
+/** Returns the warnings of a single run. */
+export const collectRunWarnings = (run: RunResult): string[] => [
+  ...listExits(run).map(formatExitWarning),
+  ...(run.doubts ?? []),
+  ...(run.idleChecks ?? []),
 ]
 
 /**
@@ -62,6 +70,7 @@ export function collectTrialWarnings(
 ): string[] {
   return [
     ...(run.doubts ?? []),
+    ...listExits(run).map(formatExitWarning),
     ...(examined ? [...examined.unknownFields, ...examined.doubts] : []),
     ...(result.runs === PORTFOLIO_CYCLE_SEEDS ? collectCheckWarnings(result) : []),
     ...(result.runs === ENOUGH_RUNS ? findCoverageGaps(result).map(formatGapWarning) : []),
@@ -92,8 +101,11 @@ export function collectTrafficWarnings(traffic: Traffic | undefined): string[] {
   ]
 }
 
-/** Returns the smoke test's warnings, or a warning that the smoke test was skipped. */
-export function collectSmokeWarnings(smokeTest: SmokeResult | undefined): string[] {
+/** Returns the smoke test's warnings, or a warning that the smoke test was skipped. It omits exits at the lines in `reported`. */
+export function collectSmokeWarnings(
+  smokeTest: SmokeResult | undefined,
+  reported: readonly ErrorExit[] = [],
+): string[] {
   if (smokeTest?.verdict === 'skipped')
     return [
       appendWarningCode(
@@ -101,7 +113,13 @@ export function collectSmokeWarnings(smokeTest: SmokeResult | undefined): string
         'the smoke test is skipped, so programs that do nothing may pass',
       ),
     ]
-  return (smokeTest?.warnings ?? []).map((text) => appendWarningCode('smoke-test', `without faults, ${text}`))
+  const { warnings = [], exitWarnings = [], exits = [] } = smokeTest ?? {}
+  return [
+    ...warnings
+      .filter((text) => !exitWarnings.includes(text))
+      .map((text) => appendWarningCode('smoke-test', `without faults, ${text}`)),
+    ...exits.filter(({ where }) => !reported.some((one) => one.where === where)).map(formatExitWarning),
+  ]
 }
 
 /** Returns warnings about the built-in `sometimes` states that a short campaign did not reach. A campaign of 100 runs would fail instead. */

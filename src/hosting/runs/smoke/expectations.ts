@@ -1,5 +1,6 @@
+import type { ErrorExit } from '../../../runs/run/error-exits.js'
 import { invalidValue, rejectUnknownFields } from '../../../engine/input/index.js'
-import type { Check } from '../../../checks/check/check.js'
+import { type Check, PASS } from '../../../checks/check/check.js'
 
 /** Options of `smokeTest`. @public */
 export interface SmokeTestOptions {
@@ -50,7 +51,8 @@ export function smokeTest(options: SmokeTestOptions = {}): Check {
   const check: Expecting = {
     name: SMOKE_TEST,
     expects: { statuses, optional, within, skip },
-    monitor: () => ({}),
+    // A monitor without hooks would cause a warning.
+    monitor: () => ({ end: () => PASS }),
   }
   return check
 }
@@ -78,6 +80,8 @@ export interface ProgramRecord {
   readonly timeLimits: ReadonlyMap<number, number>
   /** Whether its options allow it to end with an error. */
   readonly mayFail: boolean
+  /** Its non-zero exits that cause a warning. */
+  readonly exits?: readonly ErrorExit[]
   /** The ports at which it has listened. */
   readonly ports: ReadonlySet<number>
   /** Those among them that belong to HTTP servers. */

@@ -15,6 +15,8 @@ export interface SmokeFindings {
   readonly endsCampaign: boolean
   /** Sentences about parts of the system that the campaign tests little or not at all. */
   readonly warnings: readonly string[]
+  /** The `warnings` about programs whose exits have a warning of their own. @internal */
+  readonly exitWarnings?: readonly string[]
   /** The servers that have answered only before the first request of a client. @internal */
   readonly usedOnlyAtStart?: readonly string[]
   /** Whether the test has failed because a program does not start. */
@@ -116,6 +118,9 @@ export class SmokeTest {
       return {
         endsCampaign: false,
         warnings: this.warnings(duration),
+        exitWarnings: [...this.ends].flatMap(([node, ends]) =>
+          recordOf(node)?.exits?.length ? `${node.id} ${endsText(ends)}` : [],
+        ),
         usedOnlyAtStart: this.connections.usedOnlyAtStart(),
       }
     const message = this.describe(problems)

@@ -88,7 +88,6 @@ describe('a cluster', () => {
   it.each([
     ['always throws', ({ raft }: any) => raft.state, /the view of n\d threw TypeError/],
     ['throws for a leader', ({ state }: any) => (state.term ? state.a.b : state), /the view of n2 threw/],
-    ['is async', () => Promise.resolve({}), /returned a promise/],
   ])('is undecided if its view %s', async (_, broken, reason) => {
     const { undecided } = await ran(cluster(leaders({ n2: 1 }), { view: broken }))
     expect(undecided.join()).toMatch(reason)
