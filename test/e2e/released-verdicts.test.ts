@@ -37,6 +37,8 @@ it('keeps each verdict that a release got right', async () => {
   const current = JSON.parse(project.read('current.json')) as Verdicts
   const recorded = JSON.parse(project.read('verdicts/recorded.json')) as Record<string, Verdicts>
 
+  expect(Object.keys(recorded)).toContain('1.3.0')
+
   const regressions: string[] = []
   for (const [release, verdicts] of Object.entries(recorded)) {
     expect(Object.keys(verdicts).sort(), `programs recorded for ${release}`).toEqual(
