@@ -232,3 +232,19 @@ it('knows the failures of assertPasses in a file that also has simTest', async (
   const { code, text } = await sh('vitest run')
   expect([code, lines().length, text.includes('not a test of this file')]).toEqual([1, 1, false])
 })
+
+it('ends a runner that has an open handle and a child process, after its last test', async () => {
+  inNode('prices(wrong), { report: false }')
+  expect(await sh('node a.test.js')).toEqual(ends(1, 'charged 100'))
+  const start = `${NODE}import { spawn } from 'node:child_process'
+import { setTimeout } from 'node:timers/promises'
+spawn(process.execPath, ['-e', 'setInterval(() => fs.appendFileSync("beats", "x"), 20)'])
+await test('a', () => {})\n`
+  project.write('a.test.js', `${start}await setTimeout(3500)\ntest('a', () => assertPasses(prices(wrong)))`)
+  const replayed = await sh(`seedbed replay ${STORED}`)
+  expect(replayed).toEqual(ends(1, 'charged 100'))
+  expect(replayed.text).not.toContain('was stopped')
+  project.write('a.test.js', start)
+  expect(await sh(`seedbed replay ${STORED}`)).toEqual(ends(2, 'without a result'))
+  expect((await sh('rm beats && sleep 0.3 && test ! -e beats')).code).toBe(0)
+})

@@ -8,8 +8,10 @@ import { stripVTControlCharacters } from 'node:util'
 import { InputError } from '../../../engine/input/index.js'
 import type { TestRunner } from '../../../runs/search/failing-test.js'
 import { Exit } from '../exit-code.js'
+import { printNote } from '../output/print.js'
 import { saveInterimResult } from '../supervised/known.js'
 import { Interrupt, type Known } from '../supervised/supervision.js'
+import { endRunner, EXIT_WHEN_DONE, HAS_PROCESS_GROUPS } from './end-runner.js'
 import { HOLD_TIMERS } from './hold-timers.js'
 import { type Launch, launchOf, likelyRunners, type Runner } from './launch.js'
 import { type Answer, ANSWERS, type ListedTest, REQUEST, type Request } from './request.js'
@@ -17,6 +19,8 @@ import { type Answer, ANSWERS, type ListedTest, REQUEST, type Request } from './
 export type Question = Omit<Request, 'cwd' | 'columns' | 'debugPort'>
 
 const POLL_MS = 20
+/** The time for hooks, other tests and the runner's shutdown while no test is answering, ms. It depends on what has arrived so far. */
+const MAX_IDLE_MS = { result: 10_000, wantedTest: 30_000, nothing: 300_000 }
 /** The length of the end of the runner's output that is kept, and the number of its lines in an error. */
 const LOG = { characters: 20_000, lines: 25 }
 
@@ -29,7 +33,9 @@ export class Answers {
   error: string | undefined
   isInterrupted = false
   private log = ''
-  private pid = 0
+  /** The process of each test that is answering. */
+  private readonly pids: number[] = []
+  private idleMs = 0
   private known: Known | undefined
   private bytesRead = 0
 
@@ -83,19 +89,29 @@ export class Answers {
       let hasEnded = false
       child.on('exit', () => (hasEnded = true)).on('error', ({ message }) => (this.error = message))
       for (let isLast = false; !isLast;) {
-        isLast = hasEnded || child.pid === undefined || interrupt.aborted
+        isLast = hasEnded || child.pid === undefined || interrupt.aborted || this.isOverdue(question)
         await sleep(POLL_MS)
+        if (this.pids.length === 0) this.idleMs += POLL_MS
         this.read(join(folder, ANSWERS))
       }
-      child.kill()
+      if (this.isOverdue(question))
+        printNote(
+          `${this.runner.name} was stopped, because it had not exited after ${Math.round(this.idleMs / 1000)} s without a response from a test`,
+        )
+      if (interrupt.aborted) this.stop()
+      await endRunner(child)
       // A process that the tests have left behind would keep these open.
       for (const stream of [child.stdout, child.stderr]) stream.destroy()
-      if (interrupt.aborted) this.stop()
       return this
     } finally {
       interrupt.release()
       rmSync(folder, { recursive: true, force: true, maxRetries: 3 })
     }
+  }
+
+  private isOverdue({ work }: Question): boolean {
+    if (this.exit !== undefined) return this.idleMs > MAX_IDLE_MS.result
+    return this.idleMs > (this.wanted.length > (work?.by ?? 0) ? MAX_IDLE_MS.wantedTest : MAX_IDLE_MS.nothing)
   }
 
   private start(question: Question, folder: string) {
@@ -110,7 +126,7 @@ export class Answers {
     const preload = join(folder, 'hold-timers.cjs')
     writeFileSync(join(folder, REQUEST), JSON.stringify(request))
     writeFileSync(join(folder, ANSWERS), '')
-    writeFileSync(preload, HOLD_TIMERS)
+    writeFileSync(preload, HOLD_TIMERS + EXIT_WHEN_DONE)
     // A test of another runner may have started this command.
     const env = Object.fromEntries(
       Object.entries(process.env).filter(
@@ -121,6 +137,7 @@ export class Answers {
     const child = spawn(process.execPath, args, {
       cwd,
       env: { ...env, SEEDBED_REQUEST: folder, NODE_OPTIONS: [env.NODE_OPTIONS ?? '', ...options].join(' ') },
+      detached: HAS_PROCESS_GROUPS,
       stdio: ['ignore', 'pipe', 'pipe'],
     })
     for (const stream of [child.stdout, child.stderr])
@@ -138,7 +155,10 @@ export class Answers {
     const bytes = readFileSync(file)
     const end = bytes.lastIndexOf('\n') + 1
     for (const line of bytes.toString('utf8', this.bytesRead, end).split('\n').slice(0, -1)) {
-      const { test, stdout = '', stderr, ...state } = JSON.parse(line) as Answer
+      const { test, pid, stdout = '', stderr, ...state } = JSON.parse(line) as Answer
+      this.idleMs = 0
+      if (pid === 0) this.pids.pop()
+      else if (pid !== undefined) this.pids.push(pid)
       if (test !== undefined) this.tests.push(test)
       if (stderr !== undefined) process.stderr.write(stderr)
       if (state.known !== undefined) saveInterimResult(state.known.text, state.known.exit)
@@ -154,9 +174,9 @@ export class Answers {
     if (this.known?.text) this.stdout ||= `${this.known.text}\n`
     this.exit ??= this.known?.exit ?? Exit.interrupted
     try {
-      if (this.pid !== 0) process.kill(this.pid, 'SIGKILL')
+      for (const pid of this.pids) process.kill(pid, 'SIGKILL')
     } catch {
-      // Ctrl-C has ended it.
+      // It has already ended.
     }
   }
 }

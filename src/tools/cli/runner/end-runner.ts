@@ -1,0 +1,43 @@
+/** Ends a runner, and the processes that it has started. */
+import type { ChildProcess } from 'node:child_process'
+import { setTimeout as sleep } from 'node:timers/promises'
+
+/** Whether a runner gets its own process group. On Windows, the children of a Node process end with it. */
+export const HAS_PROCESS_GROUPS = process.platform !== 'win32'
+
+const POLL_MS = 20
+const SIGTERM_GRACE_MS = 300
+
+/**
+ * Code that follows `HOLD_TIMERS` in the preloaded module. It ends the runner if the command is killed, or if only open handles keep
+ * `node:test` running. `--test-force-exit` would skip the tests that follow a top-level `await`.
+ */
+export const EXIT_WHEN_DONE = `
+if (process.ppid === ${process.pid} && require('node:worker_threads').isMainThread) {
+  let loading, isLoaded, idlePolls = 0
+  const exit = process.exit.bind(process)
+  setInterval(() => {
+    if (process.ppid !== ${process.pid}) process.kill(-process.pid, 'SIGKILL')
+    const { subtests = [], hooks } = rootTest ?? {}
+    const started = [...subtests, ...(hooks?.after ?? []).filter((one) => one.startTime)]
+    idlePolls = subtests.length > 0 && working === 0 && started.every((one) => one.endTime) ? idlePolls + 1 : 0
+    if (idlePolls < 8) return
+    if (isLoaded || process.mainModule) exit()
+    const onLoad = () => ((isLoaded = true), (idlePolls = 4))
+    loading ??= import(require('node:url').pathToFileURL(process.argv[1])).then(onLoad, onLoad)
+  }, 250).unref()
+}`
+
+export async function endRunner(child: ChildProcess): Promise<void> {
+  if (!HAS_PROCESS_GROUPS || child.pid === undefined) return void child.kill()
+  try {
+    process.kill(-child.pid, 'SIGTERM')
+    for (let waited = 0; waited < SIGTERM_GRACE_MS; waited += POLL_MS) {
+      await sleep(POLL_MS)
+      process.kill(-child.pid, 0)
+    }
+    process.kill(-child.pid, 'SIGKILL')
+  } catch {
+    // No process of the group is left.
+  }
+}
