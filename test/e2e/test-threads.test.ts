@@ -2,6 +2,7 @@
 import { readFileSync, rmSync } from 'node:fs'
 import { afterAll, expect, it } from 'vitest'
 import { root } from '../../scripts/entries.mjs'
+import { linkFolder } from '../host.js'
 import { UserProject } from './user-project.js'
 
 const project = new UserProject()
@@ -118,4 +119,28 @@ it('the test of a new protocol in the README finds its fault', async () => {
   const { text } = await project.shell('node_modules/.bin/vitest run readme')
   const shown = /```text\n(.*?)```/s.exec(readFileSync(`${root}README.md`, 'utf8'))![1]
   for (const part of shown.split('…')) expect(text).toContain(part.trim())
+})
+
+it('runs a cluster in a worker, checks the imports of that worker, and notices a global of the test', async () => {
+  linkFolder(`${root}node_modules/@swc`, `${project.folder}/node_modules/@swc`)
+  project.write('member.js', "if (!globalThis.__vitest_worker__) await import('./luck.js')")
+  project.write(
+    'members.js',
+    `import { scenario } from 'seedbed'
+import { cluster } from 'seedbed/node'
+const servers = cluster(async ({ loadModule }) => void (await loadModule(() => import('./member.js'))), { count: 1 })
+const slow = { name: 'slow', monitor: () => ({ end() {
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 50)
+  return { verdict: 'pass' }
+} }) }
+export default scenario({ name: 'members', servers, duration: 10, checks: [slow] })`,
+  )
+  const test =
+    "import members from './members.js'\nsimTest(members, { seeds: 200, workers: 2, module: './members.js' })"
+  const [mocked, global] = await Promise.all([
+    vitest('in-worker', `vi.mock('./luck.js')\n${test}`),
+    vitest('global', `globalThis.QUORUM = 1\n${test}`),
+  ])
+  expect(mocked).toContain('"./luck.js", which member.js imports, has a mock')
+  expect(global).toContain('one thread, because globalThis differs')
 })

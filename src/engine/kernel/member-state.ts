@@ -84,21 +84,26 @@ export interface ClusterMetadata {
   readonly starts: readonly object[]
   readonly views: readonly object[]
   /** Starts recording which modules cluster members import through `loadModule`. Returns a function that stops and returns the list. */
-  readonly logImports: () => () => MemberImport[]
+  readonly logImports: (onNew?: (imported: ResolvedImport) => void) => () => MemberImport[]
+  /** Records an import that a member has made in another thread. */
+  readonly addWorkerImport: (imported: ResolvedImport) => void
   /** Loads these modules in two fresh cluster members, and returns each member's exports before any other code has changed them. */
   readonly loadPristine: (files: readonly string[]) => Promise<ReadonlyMap<string, unknown>[]>
 }
 
 /** A module import that a cluster member has resolved. */
-export interface MemberImport {
+export interface ResolvedImport {
   readonly from: string
   readonly id: string
   /** The resolved module: a file path, or a built-in name such as `node:fs`. */
   readonly file: string
+}
+
+export interface MemberImport extends ResolvedImport {
   /** Returns the module's exports. Each cluster member has its own instance of the module; this uses the one imported last. */
   readonly lastExports: () => unknown
-  /** Returns whether Node's own loader has a mock for the module, such as one from `node:test`. */
-  readonly isMockedInNode: () => boolean
+  /** Returns whether Node's own loader has a mock for the module, such as one from `node:test`. `by` selects an entry point of a package. */
+  readonly isMockedInNode: (by?: 'import' | 'require') => boolean
 }
 
 export const getClusterMetadata = (factory: object): ClusterMetadata | undefined =>

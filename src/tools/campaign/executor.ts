@@ -1,6 +1,7 @@
 import { availableParallelism } from 'node:os'
 import { performance } from 'node:perf_hooks'
 import type { Failure, Signal } from 'seedbed/search'
+import { getClusterMetadata, type ResolvedImport } from '../../engine/kernel/member-state.js'
 import { cannotRun } from '../files/bad-input.js'
 import { type AnnotatedRunSummary, runSeeds, type SeedsTask } from './runs.js'
 import {
@@ -16,6 +17,11 @@ import type { CodeUnderTest } from './code-under-test.js'
 export interface ShrinkTask {
   readonly failure: Omit<Failure, 'scenario'>
   readonly limits?: ShrinkLimits
+}
+
+export interface WorkerRunSummary extends AnnotatedRunSummary {
+  /** The imports that members have made for the first time in the worker. */
+  readonly imports?: readonly ResolvedImport[]
 }
 
 export type RunSeeds = (
@@ -114,6 +120,14 @@ export class LocalExecutor implements Executor {
       }
     }
     this.idle.add(ask)
-    this.runners.add(this.watched((task, onNews, signal) => ask('seeds', task, { onNews, signal }), false))
+    const cluster = getClusterMetadata(this.code.scenario.options(this.code.parameters).servers.process)
+    const runInWorker: RunSeeds = (task, onRun, signal) => {
+      const onNews = ({ imports = [], ...summary }: WorkerRunSummary): void => {
+        for (const imported of imports) cluster?.addWorkerImport(imported)
+        onRun(summary)
+      }
+      return ask('seeds', task, { onNews, signal })
+    }
+    this.runners.add(this.watched(runInWorker, false))
   }
 }

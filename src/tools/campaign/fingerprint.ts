@@ -1,9 +1,10 @@
 /** Hashes all code and data that a scenario can reach. Two threads with equal fingerprints run the same code. */
 import { createHash } from 'node:crypto'
 import { dirname } from 'node:path'
-import { types } from 'node:util'
+import { inspect, types } from 'node:util'
 import { isObjectOrFunction } from '../../engine/input/is-object.js'
 import { unwrapFunction } from '../../engine/kernel/guard/wrappers.js'
+import { getClusterMetadata } from '../../engine/kernel/member-state.js'
 import { getHosting } from '../../runs/run/hosting.js'
 import {
   type CodeAuthor,
@@ -31,14 +32,42 @@ export function createFingerprint({
   // Always include these built-ins: code calls their methods without naming the class.
   const builtIn = { Object, Array, String, Number, Map, Set, RegExp, Promise, Math, JSON }
   const parts = scenario.options(parameters)
-  const roots = { ...parts, scenario, mutant, ...builtIn }
-  const walk = new FingerprintWalker(getCampaignHooks({ scenario, parameters })?.unwrapped ?? unwrapFunction)
+  const { isIsolated } = getHosting(parts)
+  const hasFunctionMembers = !isIsolated && getClusterMetadata(parts.servers.process) !== undefined
+  const roots = {
+    ...parts,
+    scenario,
+    mutant,
+    ...builtIn,
+    ...(hasFunctionMembers && { globalThis: readTestGlobals() }),
+  }
+  const walk = new FingerprintWalker(
+    getCampaignHooks({ scenario, parameters })?.unwrapped ?? unwrapFunction,
+    hasFunctionMembers,
+  )
   let obstacle = walk.from(roots)
   return () => {
-    // Also hash seedbed's own modules, unless the scenario runs real programs: the code that simulates Node for them references all of Node.
-    if (!getHosting(parts).isIsolated) obstacle ??= walk.throughModules()
+    // Also hash seedbed's own modules, unless the scenario has programs or members: the code that simulates Node for them references all of Node.
+    if (!isIsolated && !hasFunctionMembers) obstacle ??= walk.throughModules()
     return obstacle ?? walk.found
   }
+}
+
+/** Returns the global variables that belong to neither Node nor vitest. The modules that members load can read them. */
+function readTestGlobals(): object | undefined {
+  const ofVitest = Object(Reflect.get(globalThis, '__vitest_index__')) as Record<string, unknown>
+  return ScopeInspector.use((scopes) => {
+    const isOfTest = ([name, value]: readonly [string, unknown]): boolean => {
+      if ([undefined, globalThis, ofVitest[name]].includes(value) || /^__vitest/i.test(name)) return false
+      return (
+        typeof value !== 'function' || ['user', 'package'].includes(scopes.authorOf(scopes.fileOf(value)))
+      )
+    }
+    const names = Object.keys(globalThis).sort()
+    return Object.fromEntries(
+      names.map((name) => [name, getOwnValue(globalThis, name)] as const).filter(isOfTest),
+    )
+  })
 }
 
 /** Returns the name of the first entry that differs between two fingerprints. */
@@ -88,7 +117,11 @@ class FingerprintWalker {
   private values = 0
   private obstacle: string | undefined
 
-  constructor(private readonly originalOf: typeof unwrapFunction) {}
+  /** @param hasGlobals - whether the roots include the global variables. The code of packages then needs no parsing to find those that it reads */
+  constructor(
+    private readonly originalOf: typeof unwrapFunction,
+    private readonly hasGlobals: boolean,
+  ) {}
 
   /** Hashes everything reachable from `roots`. Returns a message if a value cannot be read. */
   from(roots: object): string | undefined {
@@ -135,7 +168,7 @@ class FingerprintWalker {
     // Each test runner installs its own console, which cannot affect a run.
     if (value === console) return 'console'
     if (this.covered.has(value)) return getFunctionSource(value)
-    if (types.isProxy(value)) this.obstacle ??= `${name} is a proxy`
+    if (types.isProxy(value) && !isEsNamespace(value)) this.obstacle ??= `${name} is a proxy`
     if (value === globalThis || value === process) this.obstacle ??= `it uses all of ${name}`
     if (!this.numbers.has(value)) this.numbers.set(value, this.parts.push({ value, name, by }))
     return this.numbers.get(value)!
@@ -151,6 +184,11 @@ class FingerprintWalker {
           .digest('base64'),
       ]
     if (value instanceof URL) return value.href
+    // Runners implement namespaces with getters or proxies, so only the exported values are comparable.
+    if (isEsNamespace(value))
+      return Object.keys(value)
+        .sort()
+        .map((key) => [key, this.refer(Reflect.get(value, key), key, by)])
     const classes: unknown[] = []
     for (let above = Reflect.getPrototypeOf(value); above !== null; above = Reflect.getPrototypeOf(above))
       classes.push(getOwnValue(above, 'constructor'))
@@ -159,7 +197,12 @@ class FingerprintWalker {
       ? 'Generator'
       : (classes.find(isNative) as { name: string } | undefined)?.name
     // Instances that seedbed owns may be opaque: its weak collections and promises are only caches.
-    if (isInstance && by !== 'seedbed' && !READABLE_CLASSES.test(kind ?? 'Object'))
+    if (
+      isInstance &&
+      by !== 'seedbed' &&
+      !READABLE_CLASSES.test(kind ?? 'Object') &&
+      !isEmptyWeakCollection(value)
+    )
       this.obstacle ??= `${name} is a ${kind}`
     const hasPrivate = classes.some((one) => getFunctionSource(one).includes('#'))
     return [
@@ -193,7 +236,7 @@ class FingerprintWalker {
     const by = this.scopes.authorOf(file)
     if (by === 'seedbed') this.coverMethods(value, source)
     const code =
-      by === 'seedbed' || by === 'node'
+      by === 'seedbed' || by === 'node' || (by === 'package' && this.hasGlobals)
         ? [source, this.ofLibrary(value, scopes, by)]
         : serializeFunction(source, (path) => this.outside(path, { ...part, by }, scopes, file))
     if (code === undefined) this.obstacle ??= `${name} has unknown syntax`
@@ -209,13 +252,14 @@ class FingerprintWalker {
         this.covered.add(value)
   }
 
-  /** Describes the closure variables of a seedbed or Node function. Module-level variables hold per-thread state, and are omitted. */
+  /** Describes the closure variables of a library's function. The module-level variables of seedbed and Node hold per-thread state, and are omitted. */
   private ofLibrary(code: object, scopes: readonly ScopeVariables[], by: CodeAuthor): unknown {
     return [...new Set(getFunctionSource(code).match(/(?<![\w$]|[^.]\.)[\w$]+/g))].flatMap((word) => {
       const scope = scopes.find((one) => Object.hasOwn(one, word))
       if (scope === undefined) return []
       const value = scope[word]
-      if (scope !== scopes.at(-1) && !this.ofModules.has(code)) return [word, this.refer(value, word, by)]
+      if (by === 'package' || (scope !== scopes.at(-1) && !this.ofModules.has(code)))
+        return [word, this.refer(value, word, by)]
       if (by === 'seedbed' && (typeof value === 'function' ? !isNative(value) : hasObjectPrototype(value)))
         this.ofModules.set(value, word)
       return []
@@ -247,6 +291,12 @@ class FingerprintWalker {
 /** Returns whether a value is a plain object, and so may be one of seedbed's defaults. */
 const hasObjectPrototype = (value: unknown): boolean =>
   isObjectOrFunction(value) && Reflect.getPrototypeOf(value) === Object.prototype
+
+const isEsNamespace = (value: object): boolean => Reflect.get(value, Symbol.toStringTag) === 'Module'
+
+const isEmptyWeakCollection = (value: object): boolean =>
+  (types.isWeakMap(value) || types.isWeakSet(value)) &&
+  /^\w+ \{\s*\}$/.test(inspect(value, { showHidden: true, depth: 0 }))
 
 const isNamespace = (value: unknown): boolean =>
   value === globalThis || value === process || value === process.env || isModule(value)

@@ -251,6 +251,8 @@ export class InMemorySource implements ScenarioSource {
     if (typeof own === 'string') return own
     if (typeof other === 'string') return other
     const part = findFingerprintMismatch(own, other)
-    return part === undefined ? ask : `${part} differs when Node loads the scenario in another thread`
+    if (part !== undefined) return `${part} differs when Node loads the scenario in another thread`
+    await ask('logImports', {})
+    return ask
   }
 }

@@ -51,7 +51,7 @@ it('ignores how a runner writes imports', () => {
 
 it.each([
   ['a is a proxy', 'const a = new Proxy({}, {}), server = () => a'],
-  ['a is a WeakMap', 'const a = new WeakMap(), server = () => a'],
+  ['a is a WeakMap', 'const a = new WeakMap([[Object, 1]]), server = () => a'],
   ['a is a Promise', 'const a = Promise.resolve(), server = () => a'],
   ['uses `import`', 'const server = () => import("x")'],
   ['uses `this`', 'const server = () => this.n'],
@@ -59,4 +59,11 @@ it.each([
   ['a very large amount', 'const a = Array.from({ length: 30001 }, () => ({})), server = () => a'],
 ])('has none for what it cannot read: %s', (reason, code) => {
   expect(of(code)).toContain(reason)
+})
+
+it('compares a namespace by its exports, which may include an empty WeakMap', () => {
+  const hold = (fields: string): string =>
+    `const all = [new Proxy({ [Symbol.toStringTag]: 'Module', cache: new WeakMap(), ${fields} }, {})], server = () => all`
+  expect(difference(hold('n: 1'), hold('get n() { return 1 }'))).toBeUndefined()
+  expect(difference(hold('n: 1'), hold('n: 2'))).toBeTypeOf('string')
 })

@@ -1,31 +1,60 @@
-/** Records what the project's files import in members, so that a test can compare it with the mocks and aliases of its runner. */
-import type { MemberImport } from '../../../engine/kernel/member-state.js'
-import { onHost } from '../../../tools/system/paths.js'
+/** Records what members import, so that a test can compare it with the mocks and aliases of its runner. */
+import type { MemberImport, ResolvedImport } from '../../../engine/kernel/member-state.js'
+import { onHost, onMachine } from '../../../tools/system/paths.js'
 import { forgetChangedFiles } from '../graph/compile.js'
 import type { Graph } from '../graph/graph.js'
-import { isOfNode } from '../graph/resolve.js'
+import { isOfNode, resolve } from '../graph/resolve.js'
 import { pathToFileURL } from 'node:url'
 
-/** One log for each test that is running. */
-const logs = new Set<Map<string, MemberImport>>()
-
-/** Starts a log, and returns the function that ends it. */
-export function logImports(): () => MemberImport[] {
-  const log = new Map<string, MemberImport>()
-  forgetChangedFiles()
-  logs.add(log)
-  return () => (logs.delete(log), [...log.values()])
+interface LogEntry {
+  readonly imported: ResolvedImport
+  readonly file: string
+  /** The graph that has made the import last. Undefined if only other threads have made it. */
+  graph?: Graph | undefined
 }
 
-export function recordImport(from: string, id: string, file: string, graph: Graph): void {
-  for (const log of logs)
-    log.set(`${from}\0${id}`, {
-      from: onHost(from),
-      id,
-      file: isOfNode(file) ? file : onHost(file),
-      lastExports: () => graph.modules[file]?.exports,
-      isMockedInNode: () => isMockedInNode(file),
-    })
+interface ImportLog {
+  /** The entries by importer and specifier. */
+  readonly entries: Map<string, Map<string, LogEntry>>
+  readonly onNew: ((imported: ResolvedImport) => void) | undefined
+}
+
+/** One log for each test that is running. */
+const logs = new Set<ImportLog>()
+
+/** Starts a log, and returns the function that ends it. */
+export function logImports(onNew?: ImportLog['onNew']): () => MemberImport[] {
+  const log: ImportLog = { entries: new Map(), onNew }
+  forgetChangedFiles()
+  logs.add(log)
+  return () => {
+    logs.delete(log)
+    return [...log.entries.values()]
+      .flatMap((byId) => [...byId.values()])
+      .map(({ imported, file, graph }) => ({
+        ...imported,
+        lastExports: () => graph?.modules[file]?.exports,
+        isMockedInNode: (by) =>
+          isMockedInNode(by ? resolve(onMachine(imported.from), imported.id, by) : file),
+      }))
+  }
+}
+
+export function recordImport(from: string, id: string, file: string, graph?: Graph): void {
+  for (const { entries, onNew } of logs) {
+    const byId = entries.get(from) ?? new Map<string, LogEntry>()
+    const known = byId.get(id)
+    if (known?.file === file) known.graph = graph ?? known.graph
+    else {
+      const imported = { from: onHost(from), id, file: isOfNode(file) ? file : onHost(file) }
+      entries.set(from, byId.set(id, { imported, file, graph }))
+      onNew?.(imported)
+    }
+  }
+}
+
+export function addWorkerImport({ from, id, file }: ResolvedImport): void {
+  recordImport(onMachine(from), id, isOfNode(file) ? file : onMachine(file))
 }
 
 function isMockedInNode(file: string): boolean {

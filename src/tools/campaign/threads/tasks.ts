@@ -1,21 +1,16 @@
 /** The campaign tasks that a worker thread offers. Each task loads the scenario first. */
 import { findSharing, runCandidate, type Sharing, type Signal } from 'seedbed/search'
+import { getClusterMetadata, type ResolvedImport } from '../../../engine/kernel/member-state.js'
 import { isScenario } from '../../../runs/scenario/scenario.js'
 import type { Reference } from '../../files/reference.js'
 import { leftOpen } from '../../load/left-open.js'
 import { importAgain, loadModule } from '../../load/module.js'
 import { scenarioIn } from '../../load/scenario.js'
 import { importByNode, loaded, type Subject } from '../../load/subject.js'
+import type { WorkerRunSummary } from '../executor.js'
 import { type Fingerprint, createFingerprint } from '../fingerprint.js'
 import { type LoaderSnapshot, takeLoaderSnapshot, summarizeScenario } from '../loader-mismatch.js'
-import {
-  type IsolatedRun,
-  type IsolatedRunTask,
-  type AnnotatedRunSummary,
-  runIsolatedTask,
-  runSeeds,
-  type SeedsTask,
-} from '../runs.js'
+import { type IsolatedRun, type IsolatedRunTask, runIsolatedTask, runSeeds, type SeedsTask } from '../runs.js'
 
 export { judge, survey, unreached } from '../plant/trials.js'
 
@@ -23,12 +18,23 @@ export async function load(subject: Subject): Promise<void> {
   await loaded(subject)
 }
 
+/** The imports of members that have not been sent yet. */
+const newImports: ResolvedImport[] = []
+
+/** Makes `seeds` send the new imports of members with each summary. */
+export async function logImports(subject: Subject): Promise<void> {
+  const { scenario, parameters } = await loaded(subject)
+  getClusterMetadata(scenario.options(parameters).servers.process)?.logImports((one) => newImports.push(one))
+}
+
 export async function seeds(
   task: Subject & SeedsTask,
-  onRun: (summary: AnnotatedRunSummary) => void,
+  onRun: (summary: WorkerRunSummary) => void,
   signal: Signal,
 ): Promise<void> {
-  await runSeeds(await loaded(task), task, onRun, signal)
+  const send: typeof onRun = (summary) =>
+    onRun(newImports.length > 0 ? { ...summary, imports: newImports.splice(0) } : summary)
+  await runSeeds(await loaded(task), task, send, signal)
 }
 
 export async function candidate(task: Subject & { readonly candidate: unknown }): Promise<unknown> {
