@@ -8,6 +8,10 @@ const MAX_VALUES = 100
 
 export const SPY_MARKER = Symbol('spy')
 
+/** Recognises the spies of vitest, jest and node:test. */
+export const isSpy = (value: unknown): boolean =>
+  typeof value === 'function' && Array.isArray((value as { mock?: { calls?: unknown } }).mock?.calls)
+
 /** Maps paths such as `config.quorum` to primitives, to the sizes of objects, and to the file names of functions. */
 export type ExportedState = ReadonlyMap<string, unknown>
 
@@ -60,8 +64,7 @@ function readFunction(
   code: object,
   scopes: ScopeInspector,
 ): [summary: unknown, PathAndValue[]] {
-  // The spies of vitest, jest and node:test all have this field.
-  if (Array.isArray((code as { mock?: { calls?: unknown } }).mock?.calls)) return [SPY_MARKER, []]
+  if (isSpy(code)) return [SPY_MARKER, []]
   const { file, scopes: around } = scopes.closureOf(code)
   if (scopes.authorOf(file) !== 'user') return ['function', []]
   const words = new Set(Function.prototype.toString.call(code).match(/[\w$]+/g))

@@ -5,18 +5,20 @@
 import { existsSync, realpathSync } from 'node:fs'
 import { dirname, relative } from 'node:path'
 import { InputError, appendWarningCode } from '../../engine/input/index.js'
+import { isObjectOrFunction } from '../../engine/input/is-object.js'
 import { getClusterMetadata, type MemberImport } from '../../engine/kernel/member-state.js'
 import type { ScenarioOptions } from '../../runs/scenario/index.js'
 import { OuterStateSnapshot } from '../../runs/search/verify/outer-state.js'
 import { ScopeInspector } from '../../runs/search/verify/scopes.js'
 import { resolveWithTestRunner } from '../campaign/import-mismatch.js'
 import { isOfPackage } from '../system/loops.js'
+import { findChangedExport } from './changed-export.js'
 import type { CurrentTest } from './current-test.js'
 import { type ExportedState, readExportedState, SPY_MARKER } from './exported-state.js'
-import { findRunnerModules, isMocked } from './runner-modules.js'
+import { createMockFinder, findRunnerModules, type MockFinder } from './runner-modules.js'
 
-/** The maximum number of module exports that are compared between the test's copy and the simulated nodes' copies, in import order. */
-const MAX_EXPORTS = 60
+/** The number of the project's exports whose closures are compared in depth, in import order. The others get a quicker comparison. */
+const MAX_DEEP_EXPORTS = 60
 
 /** Runs a test, then checks the modules that its simulated nodes imported. @throws InputError if the test runner mocks or aliases one */
 export async function runWithImportCheck<T>(
@@ -27,105 +29,134 @@ export async function runWithImportCheck<T>(
   const endLog = getClusterMetadata(parts.servers.process)?.logImports()
   let imports: MemberImport[] = []
   const outcome = await work().finally(() => (imports = endLog?.() ?? []))
-  for (const imported of imports) await rejectMockOrAlias(imported, test)
+  if (imports.length === 0) return outcome
+  const findMock = createMockFinder(test)
+  const warnings = new Set<string>()
+  for (const imported of imports) {
+    const warning = await checkImport(imported, test, findMock)
+    if (warning !== undefined) warnings.add(warning)
+  }
   const ofProject = new Map(
-    imports.filter(({ file }) => existsSync(file) && !isOfPackage(file)).map((one) => [one.file, one]),
+    imports.filter(({ from, file }) => !isOfPackage(from) && existsSync(file)).map((one) => [one.file, one]),
   )
-  if (ofProject.size > 0)
-    await compareModuleCopies(ofProject, await findRunnerModules(test, [...ofProject.keys()]), parts)
+  const ofTest = await findRunnerModules(test, [...ofProject.keys()])
+  for (const warning of await compareModuleCopies(ofProject, ofTest, parts)) warnings.add(warning)
+  for (const warning of warnings) console.warn(`seedbed: ${warning}`)
   return outcome
 }
 
-async function rejectMockOrAlias(
+const describeImport = ({ id, from }: MemberImport): string =>
+  `"${id}", which ${getPackageName(from) ?? relative('', from)} imports,`
+
+const formatReplace = ({ id }: MemberImport, other: string): string =>
+  `cluster(start, { replace: { '${id}': '${other}' } })`
+
+/** Returns a warning about an indirect mock. @throws InputError if an import of the project has an explicit mock or an alias */
+async function checkImport(
   imported: MemberImport,
   test: CurrentTest & { readonly file: string },
-): Promise<void> {
-  const { id, from, file } = imported
-  const hasAliases = test.runner === 'vitest' || test.runner === 'jest'
+  findMock: MockFinder,
+): Promise<string | undefined> {
+  const isOfProject = !isOfPackage(imported.from)
+  const hasAliases = isOfProject && (test.runner === 'vitest' || test.runner === 'jest')
   const resolved = hasAliases ? await resolveWithTestRunner(imported).catch(() => undefined) : undefined
-  const subject = `"${id}", which ${relative('', from)} imports,`
-  const remedy = (other: string): string => `cluster(start, { replace: { '${id}': '${other}' } })`
-  if (isMocked(test, imported, resolved))
-    throw new InputError(
-      'loadModule',
-      `${subject} has a mock that members do not get. Move the mock to a file, and name it: ${remedy('./mock.js')}`,
-    )
+  // If the runner cannot resolve the import, it has no mock for it.
+  const mock = await findMock(imported, resolved).catch(() => undefined)
+  const message = `${describeImport(imported)} has a mock that members do not get. Move the mock to a file, and name it: ${formatReplace(imported, './mock.js')}`
+  if (mock === 'explicit' && isOfProject) throw new InputError('loadModule', message)
+  rejectAlias(imported, resolved, test.file)
+  return mock && appendWarningCode('mock-not-applied', message)
+}
+
+function rejectAlias(imported: MemberImport, resolved: string | undefined, testFile: string): void {
+  const { file } = imported
   if (resolved === undefined || !existsSync(resolved) || realpathSync(resolved) === file) return
   // Two files of the same package do not indicate an alias, because a package may have separate entry points for `import` and `require`.
   if (isOfPackage(resolved) && getPackageName(resolved) === getPackageName(file)) return
-  const path = relative(dirname(test.file), resolved)
+  const path = relative(dirname(testFile), resolved)
     .replaceAll('\\', '/')
     .replace(/^(?!\.\.\/)/, './')
   throw new InputError(
     'loadModule',
-    `${subject} is ${relative('', file)} in members, but has an alias in the test runner. Add the alias to "paths" in tsconfig.json, or name it: ${remedy(path)}`,
+    `${describeImport(imported)} is ${relative('', file)} in members, but has an alias in the test runner. Add the alias to "paths" in tsconfig.json, or name it: ${formatReplace(imported, path)}`,
   )
 }
 
 const getPackageName = (file: string): string | undefined =>
   /.*node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(file.replaceAll('\\', '/'))?.[1]
 
-/** Warns if the test has changed its own copy of a module, or uses state or a class of that copy. @throws InputError for a spy */
+/** Returns warnings if the test has changed its own copy of a module, or uses state or a class of that copy. @throws InputError for a spy */
 async function compareModuleCopies(
   imports: ReadonlyMap<string, MemberImport>,
   ofTest: ReadonlyMap<string, unknown>,
   parts: ScenarioOptions,
-): Promise<void> {
-  if (ofTest.size === 0) return
+): Promise<string[]> {
+  if (ofTest.size === 0) return []
   const { loadPristine, starts, views } = getClusterMetadata(parts.servers.process)!
-  const exported = [...ofTest]
-    .flatMap(([file, exports]) => Object.keys(Object(exports) as object).map((name) => ({ file, name })))
-    .slice(0, MAX_EXPORTS)
-  const pristine = await loadPristine([...new Set(exported.map(({ file }) => file))])
-  const used = OuterStateSnapshot.of([
-    parts.checks.map((check) => check.origin?.functions ?? check),
-    starts,
-    views,
-  ])
-  const warnings = new Set<string>()
-  for (const { file, name } of exported) {
-    const copies = [
-      ofTest.get(file),
-      imports.get(file)!.lastExports(),
-      pristine[0]?.get(file),
-      pristine[1]?.get(file),
-    ]
-    if (copies.includes(undefined)) continue
-    const values = copies.map((exports): unknown => Reflect.get(exports as object, name))
-    const states = ScopeInspector.use((scopes) =>
-      values.map((value) => readExportedState(name, value, scopes)),
-    )
-    if (states === undefined) continue
-    const [inTest, inMember, first, second] = states
+  const pristine = await loadPristine([...ofTest.keys()])
+  const used = [...ofTest.keys()].every(isOfPackage)
+    ? undefined
+    : OuterStateSnapshot.of([parts.checks.map((check) => check.origin?.functions ?? check), starts, views])
+  let count = 0
+  return [...ofTest].flatMap(([file, exports]) => {
+    const [first, second] = [pristine[0]?.get(file), pristine[1]?.get(file)]
+    const copies = [exports, imports.get(file)!.lastExports() ?? first, first, second]
+    if (!copies.every(isObjectOrFunction)) return []
+    if (isOfPackage(file)) return compareQuickly(getPackageName(file)!, copies)
     const place = relative('', file)
-    const spy = [...inTest.keys()].find((path) => inTest.get(path) === SPY_MARKER)
-    if (spy !== undefined)
-      throw new InputError(
-        'loadModule',
-        `the spy on ${spy} of ${place} does not reach members, which load their own copies. Set it on the result of loadModule`,
-      )
-    // Ignore values that differ between two fresh copies: they are generated randomly at import time.
-    const findChange = (state: ExportedState): string | undefined =>
-      [...first].find(
-        ([path, value]) => second.get(path) === value && state.has(path) && state.get(path) !== value,
-      )?.[0]
-    const changed = findChange(inTest)
-    if (changed !== undefined)
-      warnings.add(
-        appendWarningCode(
-          'test-module-changed',
-          `the test has changed ${changed} of ${place}, but members load their own copies. Configure them in the function that you pass to cluster()`,
-        ),
-      )
-    else if (used?.reaches(values[0]) && (hasIdentity(values[0]) || findChange(inMember) !== undefined))
-      warnings.add(
-        appendWarningCode(
-          'test-module-used',
-          `the scenario uses the test's copy of ${name} of ${place}, but members load their own. Take it from loadModule, and return the state that checks need from the \`view\` option of cluster()`,
-        ),
-      )
-  }
-  for (const warning of warnings) console.warn(`seedbed: ${warning}`)
+    const others: string[] = []
+    const warnings = Object.entries(copies[0]).flatMap(([name, value]) => {
+      const isUsed = used?.reaches(value) === true
+      const rejectsSpy = count++ < MAX_DEEP_EXPORTS
+      if (rejectsSpy || isUsed) return compareExport(place, name, copies, { isUsed, rejectsSpy }) ?? []
+      others.push(name)
+      return []
+    })
+    return others.length > 0 ? [...warnings, ...compareQuickly(place, copies, others)] : warnings
+  })
+}
+
+const formatChange = (path: string, place: string): string =>
+  appendWarningCode(
+    'test-module-changed',
+    `the test has changed ${path} of ${place}, but members load their own copies. Configure them in the function that you pass to cluster()`,
+  )
+
+function compareQuickly(place: string, copies: readonly object[], names?: readonly string[]): string[] {
+  const unwrapped = copies.map((copy) => ('module.exports' in copy ? copy['module.exports'] : copy))
+  const path = ScopeInspector.use((scopes) => findChangedExport(unwrapped, scopes, names))
+  return path ? [formatChange(path, place)] : []
+}
+
+/** @param copies - the module's exports in the test, in a member, and in two fresh members */
+function compareExport(
+  place: string,
+  name: string,
+  copies: readonly object[],
+  { isUsed, rejectsSpy }: Record<'isUsed' | 'rejectsSpy', boolean>,
+): string | undefined {
+  const values = copies.map((exports): unknown => Reflect.get(exports, name))
+  const states = ScopeInspector.use((scopes) => values.map((value) => readExportedState(name, value, scopes)))
+  if (states === undefined) return undefined
+  const [inTest, inMember, first, second] = states
+  const spy = [...inTest.keys()].find((path) => inTest.get(path) === SPY_MARKER)
+  if (spy !== undefined && rejectsSpy)
+    throw new InputError(
+      'loadModule',
+      `the spy on ${spy} of ${place} does not reach members, which load their own copies. Set it on the result of loadModule`,
+    )
+  // Ignore values that differ between two fresh copies: they are generated randomly at import time.
+  const findChange = (state: ExportedState): string | undefined =>
+    [...first].find(
+      ([path, value]) => second.get(path) === value && state.has(path) && state.get(path) !== value,
+    )?.[0]
+  const changed = spy ?? findChange(inTest)
+  if (changed !== undefined) return formatChange(changed, place)
+  if (!isUsed || (!hasIdentity(values[0]) && findChange(inMember) === undefined)) return undefined
+  return appendWarningCode(
+    'test-module-used',
+    `the scenario uses the test's copy of ${name} of ${place}, but members load their own. Take it from loadModule, and return the state that checks need from the \`view\` option of cluster()`,
+  )
 }
 
 /** Returns whether a value is a symbol or a class, for which `===` and `instanceof` tell copies apart. */

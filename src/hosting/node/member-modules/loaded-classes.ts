@@ -1,5 +1,7 @@
 /** Finds the receiver's copy of a class, so that an instance in a message passes `instanceof` and uses the receiver's module state. */
-import type { Importer } from '../graph/compile.js'
+import { outsideHandlers, runIgnoringAsyncResources } from '../../../engine/kernel/guard/context.js'
+import { InspectorSession } from '../../../engine/kernel/guard/inspector-session.js'
+import { compile, type Importer } from '../graph/compile.js'
 import { parse } from 'node:path'
 
 /** Identifies a class in all copies of a module. The path begins with a top-level variable, or with `exports`. */
@@ -34,6 +36,19 @@ export class LoadedClasses {
   addressOf(prototype: object): ClassAddress | undefined {
     if (!this.addresses.has(prototype)) this.addresses.set(prototype, this.search(prototype))
     return this.addresses.get(prototype)
+  }
+
+  /** Returns whether a class is from one of this member's modules, and uses variables that are declared outside its body. */
+  usesOwnVariables({ constructor }: object): boolean {
+    if (typeof constructor !== 'function') return false
+    const source = Function.prototype.toString.call(constructor)
+    if (!closureUsers.has(source)) {
+      const isLoaded = [...this.importers.keys()].some((file) => isInCompiledModule(file, source))
+      runIgnoringAsyncResources(() =>
+        outsideHandlers(() => closureUsers.set(source, isLoaded && usesClosure(constructor, source))),
+      )
+    }
+    return closureUsers.get(source)!
   }
 
   /** Returns the prototype of this member's copy of a class. It loads the module if necessary. */
@@ -77,6 +92,30 @@ export class LoadedClasses {
       }
     }
     return undefined
+  }
+}
+
+/** The results of `usesOwnVariables` by source text. Each start of a member creates its classes again. */
+const closureUsers = new Map<string, boolean>()
+
+function isInCompiledModule(file: string, source: string): boolean {
+  try {
+    return String(compile(file, true).run).includes(source)
+  } catch {
+    // A loader of the member has compiled this file.
+    return false
+  }
+}
+
+function usesClosure(code: object, source: string): boolean {
+  const words = new Set(source.match(/(?<![\w$]|[^.]\.)(?!__)[\w$]+/g))
+  const session = InspectorSession.tryOpen()
+  try {
+    return (session?.readScopes(session.listHidden(code)) ?? [])
+      .flatMap(({ description, object }) => (description === 'Global' ? [] : Object.entries(object)))
+      .some(([name, value]) => words.has(name) && value !== code)
+  } finally {
+    session?.close()
   }
 }
 

@@ -4,6 +4,7 @@ import { isObjectOrArray } from '../../../engine/input/is-object.js'
 import { outsideHandlers, runIgnoringAsyncResources } from '../../../engine/kernel/guard/context.js'
 import { simulateClocks } from '../../../engine/kernel/guard/simulated-clocks.js'
 import { current, type Incarnation } from '../incarnation.js'
+import { warnOfProcessListener } from '../member-modules/member-warnings.js'
 import { routeOwnGlobals } from './globals.js'
 import { routeLanguageOf } from './language.js'
 import { type AnyFunction, type Realm, route } from './route.js'
@@ -33,6 +34,22 @@ export function routeSandbox(realm: Realm): void {
     if (realm.performance !== performance) forward(realm.performance, performance, ['now'])
     routeOwnGlobals(realm)
   }, realm)
+  acceptOuterErrors(realm)
+}
+
+/** Makes `instanceof Error` in a member's function true for the errors of loaded modules, which run outside the sandbox. */
+function acceptOuterErrors(realm: Realm): void {
+  const hasInstance = Function.prototype[Symbol.hasInstance]
+  Reflect.defineProperty(realm.Error, Symbol.hasInstance, {
+    configurable: true,
+    writable: true,
+    value(this: ErrorConstructor, value: unknown): boolean {
+      if (hasInstance.call(this, value)) return true
+      // Subclasses inherit this method.
+      if (current() === null || Reflect.get(realm, this.name) !== this) return false
+      return hasInstance.call(Reflect.get(globalThis, this.name), value)
+    },
+  })
 }
 
 /** Lets programs that call these functions of one object reach the replacements in another. */
@@ -68,6 +85,9 @@ export function adaptToRunner(): void {
   runIgnoringAsyncResources(() =>
     outsideHandlers(() => {
       routeSavedProcess()
+      for (const emitter of [realProcess, realm.process] as NodeJS.EventEmitter[])
+        if (!emitter.listeners('newListener').includes(warnOfProcessListener))
+          emitter.on('newListener', warnOfProcessListener)
       for (const { Error } of new Set([globalThis, realm])) hideStackFormatting(Error)
       const { _stdout, _stderr } = realm.console as { readonly _stdout?: unknown; readonly _stderr?: unknown }
       for (const stream of [realProcess.stdout, realProcess.stderr, _stdout, _stderr]) printInstead(stream)
