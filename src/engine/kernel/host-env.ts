@@ -35,7 +35,11 @@ export interface MachineResource {
   /** Describes how the simulation may have differed from reality. A passing run gets a warning; a failing run becomes `undecided`. @internal */
   readonly $inaccuracy?: string | undefined
   /** A warning about a possible mistake in the test. @internal */
-  readonly $warning?: string | undefined
+  readonly $warning?: string | readonly string[] | undefined
+  /** A mistake in the test. The run throws this error even after a violation. @internal */
+  readonly $unusable?: Error | undefined
+  /** The reason why the `view` of a cluster gave no state. @internal */
+  readonly $viewProblem?: string | undefined
   /** Returns warnings about settings that had no effect in this run. A campaign prints those that all its runs have. @internal */
   $listUnused?(): readonly string[]
 }

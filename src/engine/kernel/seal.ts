@@ -170,7 +170,11 @@ function copyDeep(value: unknown, copyBytes: typeof cloneBytes): unknown {
 }
 
 function copyChildren(value: object, copyBytes: typeof cloneBytes): object {
-  if (Array.isArray(value)) return value.map((item) => copyDeep(item, copyBytes))
+  if (Array.isArray(value)) {
+    const copy = value.map((item) => copyDeep(item, copyBytes))
+    const mayHaveNamedKeys = Object.values(value).length !== value.length || value.includes(undefined)
+    return mayHaveNamedKeys ? Object.assign(value.slice(), value, copy) : copy
+  }
   const fields = Object.entries(value).map(([key, field]) => [key, copyDeep(field, copyBytes)] as const)
   // Spread the original first to keep symbol keys, such as `REQUEST_ID`, which `Object.entries` skips.
   const copy = { ...value, ...Object.fromEntries(fields) }

@@ -15,7 +15,7 @@ import type { ClusterMember } from './cluster-member.js'
 import { Member, type SharedMemberOptions } from './member.js'
 import { hosting, hostingFunctions } from '../plug-in.js'
 import { run, scenario } from 'seedbed'
-import { logImports } from '../node/member-modules/import-log.js'
+import { addWorkerImport, logImports } from '../node/member-modules/import-log.js'
 import { measureLoading } from '../node/member-modules/load-times.js'
 import { type ReplaceOption, validateReplace } from '../node/graph/replacements.js'
 import { onMachine } from '../../tools/system/paths.js'
@@ -263,6 +263,7 @@ function buildClusterMetadata(
     roles: [...roles, role],
     views: views.concat(view ?? []),
     logImports,
+    addWorkerImport,
     loadPristine,
     measureLoading,
     sharedModules: [

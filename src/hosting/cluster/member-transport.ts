@@ -40,10 +40,12 @@ export class MemberTransport {
     return {
       send: (to, message) => {
         this.isUsed = true
+        site.effects.$recorder?.flushEarly()
         site.attempt('send', () => env.send(to, site.packed(message)))
       },
       call: (to, request, options) => {
         if (options) site.attempt('call', () => rejectUnknownFields('options', options, { timeout: true }))
+        site.effects.$recorder?.flushEarly()
         return this.call(to, request, options?.timeout ?? DEFAULT_CALL_TIMEOUT)
       },
       onMessage: (listener) => {

@@ -289,7 +289,10 @@ export class Member extends Program implements MemberContext {
       loadModule,
       ...this.#transport!.functions(),
       ...new MemberStorage(this).functions(),
-      note: (kind, data) => this.attempt('note', () => env.note(kind, this.packed(data))),
+      note: (kind, data) => {
+        this.effects.$recorder?.flushEarly()
+        this.attempt('note', () => env.note(kind, this.packed(data)))
+      },
     }
     const instance = start!(member, exports)
     return isNativePromise(instance) ? instance.then(asObject) : asObject(instance)

@@ -2,6 +2,7 @@
 import { types } from 'node:util'
 import { isObjectPrototype, isUint8Array } from '../../engine/input/any-realm.js'
 import { current } from '../node/incarnation.js'
+import { warnOfLocalClass } from '../node/member-modules/member-warnings.js'
 
 /**
  * The property under which a serialized object keeps the function that restores its type, such as Map. It is a symbol, so that hashes
@@ -173,10 +174,13 @@ function createClassRestorer(
   prototype: object | null,
   restore: RestoreFunction | undefined,
 ): RestoreFunction {
-  const address = prototype && current()?.loadedClasses?.addressOf(prototype)
+  const sender = current()?.loadedClasses
+  const address = prototype && sender?.addressOf(prototype)
+  const owner = address === undefined && sender?.usesOwnVariables(prototype!) ? sender : undefined
   const version = current()?.effects.env.version
   return (fields) => {
     const classes = current()?.loadedClasses
+    if (owner && owner !== classes) warnOfLocalClass(prototype!)
     const isSameVersion = current()?.effects.env.version === version
     const own =
       address && (isSameVersion ? classes?.prototypeAt(address) : classes?.counterpartOf(address, prototype))

@@ -16,7 +16,11 @@ export class Effects {
   readonly startDate: number
   /** Present while a write to a persisted store is recorded or replayed. @internal */
   $recorder:
-    | { read(source: 'now' | 'random', value: number): number; bind(act: () => void): () => void }
+    | {
+        read(source: 'now' | 'random', value: number): number
+        bind(act: () => void): () => void
+        flushEarly(): void
+      }
     | undefined
   private lastTime
   private lastUptime = 0
@@ -69,6 +73,7 @@ export class Effects {
 
   /** Sends a message to another node, without TCP. It may be lost. */
   send(to: string, message: unknown): void {
+    this.$recorder?.flushEarly()
     this.attempt(() => this.env.send(to, message), undefined)
   }
 }

@@ -22,6 +22,11 @@ export interface ProgramOptions {
    */
   readonly mayFail?: boolean
   /**
+   * Whether an exit with a non-zero status, such as `process.exit(1)`, violates `no-uncaught-errors`. Default: false, such an exit causes a
+   * warning unless `mayFail` is true.
+   */
+  readonly failOnExit?: boolean
+  /**
    * Whether other nodes can connect to a server that listens only at `localhost` or 127.0.0.1: `private` refuses them, as real machines do; `reachable` is
    * for services that listen at another address in production. Default: refused, which violates `reachable-servers` if a client connected, and leaves the
    * run undecided if a server connected.

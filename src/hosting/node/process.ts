@@ -20,6 +20,8 @@ interface ProcessOptions {
   /** Whether the program receives standard input. Otherwise it is empty. */
   readonly input: boolean
   readonly exit: (code: number) => never
+  /** Called when the exit code changes. */
+  readonly onExitCode?: () => void
   /** Ends the program by a signal. */
   readonly killed: (signal: string) => never
   /** Calls `act` in a separate event. */
@@ -75,7 +77,10 @@ export function processOf(options: ProcessOptions): NodeJS.Process {
   let exitCode: unknown
   Object.defineProperty(process, 'exitCode', {
     get: () => exitCode,
-    set: (code: unknown) => (exitCode = checkedCode(code)),
+    set(code: unknown) {
+      if (checkedCode(code) !== exitCode) options.onExitCode?.()
+      exitCode = code
+    },
     enumerable: true,
   })
   // Node, the parent process or a package of the host may have added these.

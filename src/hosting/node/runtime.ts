@@ -141,7 +141,11 @@ class NodeRuntime implements Runtime, Incarnation {
       pid: machine.pid,
       input: options.input ?? false,
       exit: (code) => this.exit(code),
-      killed: (signal) => machine.terminate(`killed by ${signal}`),
+      onExitCode: () => machine.record.exitWatch?.markOrigin(),
+      killed: (signal) => {
+        machine.record.exitWatch?.markOrigin()
+        return machine.terminate(`killed by ${signal}`)
+      },
       later: (act) => void machine.loop.add('poll', act),
       output: { ...machine.output, stderr: otherRuntimes.watching(machine.output.stderr) },
     })

@@ -14,6 +14,7 @@ import {
   integerRule,
 } from '../run/option-rules.js'
 import { createCustomFaultGoals, findCustomLivenessCheck } from '../scenario/default-checks.js'
+import { listUnusedClusterOptions } from './cluster-warnings.js'
 import { listOptionWarnings } from '../scenario/ignored-options.js'
 import { checkScenario } from '../scenario/scenario.js'
 import type { Mutant, Parameters, Scenario, ScenarioOptions } from '../scenario/index.js'
@@ -224,7 +225,7 @@ export async function campaignRuns(scenario: Scenario, options: CampaignOptions)
 
 /** Adds what the warnings of a campaign need to know about its scenario. */
 function addScenarioInfo(result: CampaignResult, parts: ScenarioOptions): void {
-  const ignored = listOptionWarnings(parts)
+  const ignored = [...listOptionWarnings(parts), ...listUnusedClusterOptions(parts, result)]
   if (ignored.length > 0) result.doubts = [...ignored, ...(result.doubts ?? [])]
   const replacing = findCustomLivenessCheck(parts)
   if (replacing !== undefined) result.replacesRecovers = replacing.name

@@ -5,6 +5,8 @@ import type { RunResult } from '../../runs/run/index.js'
 import type { Scenario } from '../../runs/scenario/index.js'
 import { addRun, type CampaignResult, createEmptyResult } from '../../runs/search/campaign-result.js'
 import { collectTrialWarnings } from '../../runs/search/campaign-warnings.js'
+import { PORTFOLIO_CYCLE_SEEDS } from '../../runs/search/check-warnings.js'
+import { listUnusedClusterOptions } from '../../runs/search/cluster-warnings.js'
 import { examineChecks, summarize } from '../../runs/search/index.js'
 
 /** The trial statistics per scenario. Null after a failure, because the trials from shrinking would distort the coverage. */
@@ -22,9 +24,11 @@ export async function warnAfterTrial(scenario: Scenario, run: RunResult): Promis
   addRun(result, summarize(run))
   const { runs } = result
   const examined = runs === 1 ? await examineChecks(scenario, { parameters: run.parameters }) : undefined
+  const unused =
+    runs === PORTFOLIO_CYCLE_SEEDS ? listUnusedClusterOptions(scenario.options(run.parameters), result) : []
   // A property may create a scenario for each trial. Its warnings then differ only in numbers, or in the details after their first clause.
-  for (const warning of collectTrialWarnings(result, run, examined)) {
-    const subject = warning.replace(/(?<=.{30})[:.] .*(?= \[)/s, '').replace(/\b\d+\b/g, '')
+  for (const warning of [...collectTrialWarnings(result, run, examined), ...unused]) {
+    const subject = warning.replace(/(?<=.{30})[:.] .*(?= \[)/s, '').replace(/(?<!\w:)\b\d+\b/g, '')
     warnOnce(`"${scenario.name}": ${warning}`, `${scenario.name} ${subject}`)
   }
 }

@@ -7,6 +7,7 @@ import type { MemberGlobals } from './member-globals.js'
 import { recordImport } from './import-log.js'
 import { timeLoading } from './load-times.js'
 import { LoadedClasses } from './loaded-classes.js'
+import { warnIfSandboxed } from './member-warnings.js'
 import { type ModuleRequest, unresolvedError } from './module-request.js'
 
 /** The modules that a member has loaded with `loadModule` since its last start. */
@@ -54,7 +55,7 @@ export class MemberModules implements MemberHooks {
   didResolve(from: string, id: string, file: string): void {
     if (id === 'seedbed' || id.endsWith('?raw')) return
     if (!isPath(id) && isOfPackage(file)) this.dependencies.set(file, id)
-    if (!isOfPackage(from)) recordImport(from, id, file, this.graph)
+    recordImport(from, id, file, this.graph)
   }
 
   aroundLoad(file: string, load: () => void): void {
@@ -71,6 +72,7 @@ export class MemberModules implements MemberHooks {
   willRun(file: string, importer: Importer): void {
     this.globals.watchBuiltIns()
     this.classes.add(file, importer)
+    warnIfSandboxed()
   }
 
   extendMeta(meta: ImportMeta): void {

@@ -143,7 +143,7 @@ export function searchNearby(
 const withCurrentStorage = (plan: Plan): Plan =>
   plan.nodeDefaults?.highWaterMark === undefined
     ? plan
-    : { ...plan, nodeDefaults: { ...plan.nodeDefaults, storageModel: 2 } }
+    : { ...plan, nodeDefaults: { ...plan.nodeDefaults, storageModel: 3 } }
 
 /** A search method. Each iteration executes one run and evaluates it. */
 type SearchStage = AsyncGenerator<void, void>
