@@ -135,8 +135,8 @@ export async function shrinkWithinLimits(
       const smaller = await record(isEarly ? 'trace' : 'events')
       if (smaller)
         onSmaller(described(smaller, isEarly ? buildExplanation(smaller.result, width) : undefined))
-      // Spend at most 2 % of the time on intermediate results.
-      due = begun + Math.max(MIN_PROGRESS_INTERVAL_MS, 50 * (performance.now() - begun))
+      // Spend at most 5 % of the time on intermediate results.
+      due = begun + Math.max(MIN_PROGRESS_INTERVAL_MS, 20 * (performance.now() - begun))
     },
   })
   if (traced === null) return null

@@ -24,6 +24,8 @@ export interface Regression extends StoredTestMetadata {
   readonly fixed?: TestedFix | undefined
   /** Present if the plan is outdated, and a deep search has not found its bug again. */
   readonly retired?: true | undefined
+  /** Present if the test ended while it was shrinking this plan. Its next run continues. */
+  readonly shrinking?: true | undefined
 }
 
 export const REGRESSIONS = '.seedbed.json'
@@ -38,6 +40,7 @@ const lineSchema = v.object({
   test: v.string('the name of a test'),
   ...TEST_METADATA_SCHEMAS,
   retired: v.optional(v.literal(true, 'true')),
+  shrinking: v.optional(v.literal(true, 'true')),
   failure: v.unknown(),
   fixed: v.optional(v.unknown()),
 })
@@ -169,9 +172,9 @@ function textOf(all: readonly Regression[]): string {
   const unique = new Map(all.map((line) => [keyOf(line), line]))
   const lines = [...unique]
     .sort(byKey)
-    .map(([, { test, owner, shared, retired, runner, uses, failure, fixed }]) => {
+    .map(([, { test, owner, shared, retired, shrinking, runner, uses, failure, fixed }]) => {
       const short = failureIn({ ...failure, test: undefined, trail: '' })
-      return `    ${JSON.stringify({ test, id: idOf(failure), owner, shared, retired, runner, uses, failure: short, fixed })}`
+      return `    ${JSON.stringify({ test, id: idOf(failure), owner, shared, retired, shrinking, runner, uses, failure: short, fixed })}`
     })
   return `{\n  "seedbed": "regressions",\n  "regressions": [\n${lines.join(',\n')}\n  ]\n}\n`
 }

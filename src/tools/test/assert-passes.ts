@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs'
 import { dirname, relative, resolve } from 'node:path'
 import { runInThisContext } from 'node:vm'
 import type { Parameters, Scenario } from 'seedbed'
-import type { CampaignResult } from 'seedbed/search'
+import type { CampaignResult, Failure } from 'seedbed/search'
 import { InputError, appendWarningCode } from '../../engine/input/index.js'
 import {
   anyValueRule,
@@ -34,6 +34,7 @@ import {
   type ForwardedConsoleCall,
   type TestContext,
   reportReplay,
+  saveInterimFailure,
 } from './report-failure.js'
 import { TEST_OPTION_RULES } from './options.js'
 import { RegressionOwner, type TestPosition } from './regression-owner.js'
@@ -205,9 +206,12 @@ async function runTest(
   } = options
   const { replay, ...selected } = applySeedEnvVariables({ seeds }, process.env)
   const accepts = isEnvFlagSet('SEEDBED_ACCEPT')
+  let first: Failure | undefined
   const onKept: CampaignListener['onKept'] = (kept) => {
     signal.isFailing ||= kept !== undefined
-    if (kept?.shrunk !== undefined) files.keepForNow(kept.shrunk.failure, job.source.guess)
+    // Programs may fail for several causes. The test reports only the one that is shrunk first.
+    if (kept?.shrunk !== undefined && (first ??= kept.failure) === kept.failure)
+      progress.showReplay(saveInterimFailure(kept.shrunk.failure, place))
   }
   const progress = new TestProgress(files.test)
   const listener = { ...progress.listener(), onKept }

@@ -71,6 +71,16 @@ export async function reportRun(
   return buildOutcome(getRunReasons([result]), kept, place, { known })
 }
 
+/** Saves the smallest plan so far, and returns the command that replays it. */
+export function saveInterimFailure(failure: Failure, place: TestContext): string {
+  const { guess } = place.job.source
+  return chooseReplayCommand(
+    failure,
+    { ...place.files.keepForNow(failure, guess), hasModule: guess !== undefined },
+    place,
+  )
+}
+
 async function buildOutcome(
   reasons: readonly Reason[],
   kept: SavedFailure | undefined,
@@ -96,7 +106,7 @@ async function saveAndDescribeFailure(
   const isLeftOut =
     !hasLine(files.testFile, { test: files.test, failure }) && (await isTypo(failure, job.code))
   files.withdraw()
-  const isStored = !isLeftOut && files.store(failure)
+  const isStored = !isLeftOut && files.store(failure, shrunk?.stop?.by === 'interrupt')
   const file = files.write(failure, home)
   const command = chooseReplayCommand(failure, { file, isStored, hasModule: home !== undefined }, place)
   const result = await rerunForReport(failure, job)

@@ -140,17 +140,19 @@ async function reproduceRegression(
 
 function reportStoredFailure(
   failed: RunResult,
-  { failure: { violation }, fixed }: Regression,
+  line: Regression,
   place: TestContext,
   file: string,
 ): Promise<FailedTestOutcome> {
-  // The stored plan is already shrunk, unless it now violates another check.
-  const isAsThen = failed.violations[0]?.check === violation.check
+  const { failure, fixed, shrinking } = line
+  const isAsThen = failed.violations[0]?.check === failure.violation.check
+  // After a change of the code, a smaller plan may show another bug, so the stored line stays as it is.
+  if (isAsThen && shrinking && failed.digest === failure.digest) place.files.resumed = line
   const history = fixed && isAsThen ? 'a fixed failure has returned: ' : ''
   return reportRun(
     failed,
     place,
     `${history}it was found before, and runs first: ${file}`,
-    isAsThen ? 0 : undefined,
+    isAsThen && place.files.resumed === undefined ? 0 : undefined,
   )
 }

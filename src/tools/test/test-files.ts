@@ -5,6 +5,7 @@ import { projectOf } from '../files/project.js'
 import { failurePath, withVersion, writeFailure } from '../files/failure-files.js'
 import { FAILURES, type Reference, writeReference } from '../files/reference.js'
 import {
+  idOf,
   isStored,
   keepRegression,
   lineOf,
@@ -22,7 +23,11 @@ export class TestFiles {
   /** The reasons why files could not be written. */
   readonly troubles: string[] = []
   /** The failure file and the new regression entry of a failure that is not confirmed yet. */
-  private provisional: { readonly file: string | undefined; readonly line: Regression | false } | undefined
+  private provisional:
+    | { readonly file: string | undefined; readonly line: Regression | undefined }
+    | undefined
+  /** The stored failure that this run continues to shrink. A smaller plan replaces it. */
+  resumed: Regression | undefined
 
   readonly testFile: string
   /** The name under which the failures of the test are stored. */
@@ -41,31 +46,43 @@ export class TestFiles {
     this.test = owner.test
   }
 
-  /** Writes a failure before it is shrunk, because the test runner may end the test meanwhile. */
-  keepForNow(failure: Failure, home: Reference | undefined): void {
-    const line = { test: this.test, failure }
-    this.provisional ??= {
-      line: !mayBeTypo(failure) && !isStored(this.testFile, line) && this.store(failure) && line,
-      file: this.write(failure, this.runner() ? undefined : home),
-    }
+  /** Writes the smallest plan so far, because the test runner may end the test while it is shrinking. It replaces the previous one. */
+  keepForNow(failure: Failure, home: Reference | undefined): { file: string | undefined; isStored: boolean } {
+    const { provisional: previous, testFile, test } = this
+    const isKnown = isStored(testFile, { test, failure })
+    const isAdded = !isKnown && !mayBeTypo(failure) && this.store(failure, true)
+    const file = this.write(failure, this.runner() ? undefined : home)
+    if (isAdded) this.remove(previous?.line)
+    if (previous?.file !== undefined && previous.file !== file) rmSync(previous.file, { force: true })
+    this.provisional = { file, line: isAdded ? { test, failure } : previous?.line }
+    return { file, isStored: isKnown || isAdded }
   }
 
-  /** Deletes the provisional failure file and regression entry that `keepForNow` has written. */
+  /** Undoes all calls of `keepForNow`. */
   withdraw(): void {
-    const { testFile, provisional: { file, line } = {} } = this
+    const { testFile, resumed, provisional: { file, line } = {} } = this
     if (file !== undefined) rmSync(file, { force: true })
-    if (line) this.attempt(regressionsFile(testFile), () => removeRegression(testFile, line))
+    if (line && resumed) this.attempt(regressionsFile(testFile), () => keepRegression(testFile, resumed))
+    this.remove(line)
     this.provisional = undefined
     this.troubles.length = 0
   }
 
+  private remove(line: Regression | undefined): void {
+    if (line) this.attempt(regressionsFile(this.testFile), () => removeRegression(this.testFile, line))
+  }
+
   /** Adds a failure to the test's regression file, and returns whether it is stored. Smoke tests are not stored, because every campaign runs them. */
-  store(failure: Failure): boolean {
-    const { testFile, owner } = this
-    const line = lineOf(withVersion(failure), this.foundBy(failure))
+  store(failure: Failure, isShrinking: boolean): boolean {
+    const { testFile, owner, resumed } = this
+    const line: Regression = {
+      ...lineOf(withVersion(failure), this.foundBy(failure)),
+      shrinking: isShrinking || undefined,
+    }
     const write = (): void => {
       const before = storedLine(testFile, line)
       if (before === undefined || !owner.mayBeOfOther(before)) keepRegression(testFile, line)
+      if (resumed && idOf(resumed.failure) !== idOf(failure)) removeRegression(testFile, resumed)
     }
     return this.writes && failure.plan.smoke !== true && this.attempt(regressionsFile(testFile), write)
   }

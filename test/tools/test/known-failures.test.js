@@ -96,12 +96,6 @@ test('a new bug that occurs only after the known one is found, and replays witho
   })
 })
 
-test('a failed seed is announced before the test ends', async () => {
-  const write = vi.spyOn(process.stderr, 'write').mockReturnValue(true)
-  await expect(check(lock(), { accepted: [] })).rejects.toThrow('one-leader')
-  expect(write.mock.calls[0][0]).toMatch(/^seedbed: "lock": seed \d+ has failed \(one-leader\)/)
-})
-
 test.each([
   ['has become more frequent', (_id, hasRestarted) => hasRestarted],
   ['now occurs without faults', (id) => id === 'n3'],

@@ -1,4 +1,6 @@
 import type { Failure } from 'seedbed/search'
+import { formatHeadline } from '../../campaign/headline.js'
+import { replayCommand } from '../../files/quoted.js'
 import { Exit } from '../exit-code.js'
 import { printRaw } from '../output/print.js'
 import { oneLine, safeText } from '../../report/text/safe-text.js'
@@ -21,6 +23,7 @@ export function unprintedFailure(): Known | undefined {
 /** Forgets the results of an earlier command of this process. */
 export function forgetKnown(): void {
   known = undefined
+  announcedChecks.clear()
 }
 
 /** Stores the text and the exit code for the case that the command is ended before it prints by itself. */
@@ -41,12 +44,18 @@ export function printResult(text: string, exit: Exit): void {
   printRaw(text)
 }
 
-/** Reports a failure early, without its message, which the result contains. It is printed only if the command goes on for more than half a second. */
+/** The checks whose first failure has been announced. */
+const announcedChecks = new Set<string>()
+
+/** Reports a failure before shrinking, the first of each check in detail. It is printed only if the command goes on for more than half a second. */
 export function announceFailure(
   { scenario, seed, violation }: Pick<Failure, 'scenario' | 'seed' | 'violation'>,
   file?: string,
 ): void {
-  const where = file === undefined ? '' : `; kept in ${file}`
-  const text = safeText(oneLine(`${scenario}, seed ${seed}: ${violation.check} failed`))
-  supervision?.report({ found: `${text}${where}` })
+  const rerun = file === undefined ? `Rerun it with --seed ${seed}` : `To replay it: ${replayCommand(file)}`
+  const details = announcedChecks.has(violation.check) ? '' : `: ${formatHeadline(violation)}. ${rerun}`
+  announcedChecks.add(violation.check)
+  supervision?.report({
+    found: safeText(oneLine(`${scenario}, seed ${seed}: ${violation.check} failed${details}`)),
+  })
 }

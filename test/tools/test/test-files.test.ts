@@ -1,0 +1,62 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
+import { at, invariant, scenario } from 'seedbed'
+import { assertPasses } from 'seedbed/test'
+import { readRegressions } from '../../../src/tools/files/regressions.js'
+import { TimeLimit } from '../../../src/tools/test/time-limit.js'
+
+const crashing = scenario({
+  name: 'crashing',
+  servers: { count: 2, process: class {} },
+  faults: [...[10, 20, 30, 40].map((ms) => at(ms).pause('n2').lasting(5)), at(50).crash('n1')],
+  duration: 100,
+  checks: [
+    invariant(
+      'stays-up',
+      () =>
+        ({ id, up }) =>
+          up ? undefined : `${id} went down`,
+    ),
+  ],
+})
+
+describe('a failing test', () => {
+  const cwd = process.cwd()
+  let file: string
+  let printed: string[]
+  const fail = () => expect(assertPasses(crashing, { file, report: false })).rejects.toThrow('stays-up')
+  const stored = () =>
+    readRegressions(file).map(({ shrinking, failure }) => [failure.plan.faults.length, shrinking])
+
+  beforeEach(() => {
+    process.chdir(mkdtempSync(join(tmpdir(), 'shrinking-')))
+    writeFileSync((file = join(process.cwd(), 'a.test.js')), '')
+    printed = []
+    vi.spyOn(process.stderr, 'write').mockImplementation(
+      (text) => printed.push(`${stored().join(' ')}|${String(text)}`) > 0,
+    )
+  })
+  afterEach(() => {
+    vi.restoreAllMocks()
+    process.chdir(cwd)
+    rmSync(join(file, '..'), { recursive: true })
+  })
+
+  it('prints the violation, and stores the plan and prints its replay before it shrinks', async () => {
+    await fail()
+    expect(printed[0]).toBe('|seedbed: "crashing": seed 0 violates stays-up: n1 went down\n')
+    expect(printed[1]).toMatch(/^5,true\|.*To replay it: /)
+    expect(stored()).toEqual([[1, undefined]])
+  })
+
+  it('continues to shrink the plan of a run that timed out, and replaces its line', async () => {
+    const limit = vi.spyOn(TimeLimit.prototype, 'aborted', 'get').mockImplementation(() => printed.length > 1)
+    await fail()
+    expect(stored()).toEqual([[5, true]])
+    limit.mockRestore()
+    await fail()
+    expect(stored()).toEqual([[1, undefined]])
+  })
+})
