@@ -31,6 +31,7 @@ import * as seedbed from 'seedbed'
 import { MemberModules } from './member-modules/member-modules.js'
 import type { ModuleRequest } from './member-modules/module-request.js'
 import { MemberGlobals } from './member-modules/member-globals.js'
+import { addMemberWarning } from './member-modules/member-warnings.js'
 import { StartGlobals } from './member-modules/start-globals.js'
 
 // Replace Node's functions now: packages that a client imports after this module store references to them.
@@ -176,9 +177,7 @@ class NodeRuntime implements Runtime, Incarnation {
   }
 
   loadModule(request: ModuleRequest): Promise<unknown> {
-    const { env } = this.effects
-    if (request.warning !== undefined)
-      env.belongingsOf(env.id).set(request.warning, { $warning: request.warning, release() {} })
+    if (request.warning !== undefined) addMemberWarning(request.warning)
     this.startGlobals?.exposeToModules()
     this.memberModules ??= runIgnoringAsyncResources(() =>
       outsideHandlers(() => this.createMemberModules()),

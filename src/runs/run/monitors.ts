@@ -72,6 +72,8 @@ export class Monitors {
   readonly optionalStates: string[] = []
   /** Warnings for a scripted test. `doubts` are likely mistakes; `idle` are timer names, message types and filters that matched nothing. */
   readonly storyWarnings = { doubts: new Set<string>(), idle: new Set<string>() }
+  /** Warnings about the setup of hosted code. They may explain a violation. */
+  readonly setupWarnings = new Set<string>()
   /** The error of the first check that returned a value of the wrong type. The run then has no verdict. */
   unusable: InputError | undefined
   overdue: RunOutcome['overdue']
@@ -349,13 +351,14 @@ export class Monitors {
       : {}
   }
 
-  /** Returns warnings about possible mistakes in the checks; none after a violation, which shows that the checks can fail. */
+  /** Returns warnings about possible mistakes in the test. A violation removes those about checks, because it shows that they can fail. */
   collectWarnings(): Pick<RunResult, 'doubts' | 'idleChecks'> {
-    if (this.violations.length > 0) return {}
+    const ofSetup = [...this.setupWarnings]
+    if (this.violations.length > 0) return ofSetup.length > 0 ? { doubts: ofSetup } : {}
     const { checks, states, storyWarnings: ofStory } = this
     const isMissing = (state: string): boolean =>
       !this.reached.has(state) && states.some(({ name }) => name === state)
-    const doubts = [...[...checks, ...states].flatMap((one) => one.warnings()), ...ofStory.doubts]
+    const doubts = [...[...checks, ...states].flatMap((one) => one.warnings()), ...ofStory.doubts, ...ofSetup]
     const idle = [...checks.flatMap((check) => check.idle(this.notedKinds, isMissing)), ...ofStory.idle]
     return {
       ...(doubts.length > 0 && { doubts: [...new Set(doubts)] }),

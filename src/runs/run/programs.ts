@@ -46,9 +46,9 @@ export function collectProgramInfo(
  * Returns whether a run used an installed server, such as PostgreSQL. If a server behaved nondeterministically, violations might not
  * replay; `doubted` then holds an undecided result to report instead of them. It also returns the mistakes in a cluster's `view`.
  */
-export function checkRealServerDeterminism(
+export function inspectResources(
   nodes: readonly SimNode[],
-  { violations, storyWarnings: ofStory }: Monitors,
+  { violations, storyWarnings: ofStory, setupWarnings }: Monitors,
 ): {
   readonly hasRealServers: boolean
   readonly mistake: Error | undefined
@@ -58,8 +58,8 @@ export function checkRealServerDeterminism(
   const all = nodes.flatMap(({ belongings }) => [...belongings.values()])
   const inaccuracies = all.flatMap((one) => one.$inaccuracy ?? [])
   const replayWarnings = inaccuracies.map((text) => appendWarningCode('persist-cannot-replay', text))
-  for (const warning of [...replayWarnings, ...all.flatMap((one) => one.$warning ?? [])])
-    ofStory.doubts.add(warning)
+  for (const warning of replayWarnings) ofStory.doubts.add(warning)
+  for (const warning of all.flatMap((one) => one.$warning ?? [])) setupWarnings.add(warning)
   for (const warning of all.flatMap((one) => one.$listUnused?.() ?? [])) ofStory.idle.add(warning)
   const viewProblems = all.flatMap((one) => one.$viewProblem ?? [])
   const [reason] = [

@@ -181,6 +181,8 @@ export interface RunSummary {
   readonly exits?: readonly ErrorExit[]
   /** The reason why the `view` of a cluster gave no state. @internal */
   readonly viewProblem?: string
+  /** @internal */
+  readonly loadedModules?: number
   /** How many additional faults were tried in reruns of the scripted test. @internal */
   readonly tried?: ExtraFaultCounts
   /** @internal */
@@ -259,6 +261,7 @@ export function summarize(result: RunResult): RunSummary {
     ...(result.idleRules && { idleRules: result.idleRules }),
     ...(result.doubts && { doubts: result.doubts }),
     ...(result.idleChecks && { idleChecks: result.idleChecks }),
+    ...(result.loadedModules && { loadedModules: result.loadedModules }),
     ...(result.exits && { exits: result.exits }),
     ...(result.viewProblem && { viewProblem: result.viewProblem }),
     ...(result.tried && { tried: result.tried }),

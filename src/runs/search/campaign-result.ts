@@ -71,6 +71,8 @@ export interface CampaignResult {
   requestKinds?: RequestKindCounts
   /** The non-zero exits of programs, by source line. @internal */
   exits?: readonly ErrorExit[]
+  /** The number of modules that all starts of hosted code have loaded. @internal */
+  loadedModules?: number
   /** The first `unknownCommand` of a run. @internal */
   unknownCommand?: string
   /** @internal */
@@ -167,6 +169,7 @@ export function addRun(result: CampaignResult, summary: RunSummary): void {
   const verdict = preventsCampaignPass(summary) ? summary.verdict : 'pass'
   result.runs++
   result.events += summary.events
+  if (summary.loadedModules) result.loadedModules = (result.loadedModules ?? 0) + summary.loadedModules
   if (summary.discarded) return void (result.discarded = (result.discarded ?? 0) + 1)
   result[verdict === 'pass' ? 'passed' : verdict === 'fail' ? 'failed' : 'undecided']++
   result.virtualMs += summary.virtualMs

@@ -1,4 +1,4 @@
-import { RUN_OVERHEAD_WORK } from '../run/work.js'
+import { MEMBER_MODULE_WORK, RUN_OVERHEAD_WORK } from '../run/work.js'
 import type { CampaignResult } from './campaign-result.js'
 
 /** The work budget (estimated CPU time) of a campaign with the default seed count. */
@@ -12,7 +12,7 @@ const AUTO_SEED_COUNT_MULTIPLE = 20
  * because few runs give a poor estimate of the work of a run.
  */
 export function countAdditionalSeeds(
-  result: Pick<CampaignResult, 'runs' | 'passed' | 'discarded' | 'events'>,
+  result: Pick<CampaignResult, 'runs' | 'passed' | 'discarded' | 'events' | 'loadedModules'>,
 ): number {
   const { passed, discarded = 0 } = result
   return passed === 0 || passed + discarded < result.runs
@@ -21,8 +21,13 @@ export function countAdditionalSeeds(
 }
 
 /** Estimates the number of seeds of the default campaign from its first runs. */
-export function estimateDefaultSeeds({ runs, events }: Pick<CampaignResult, 'runs' | 'events'>): number {
-  const possible = (runs * DEFAULT_CAMPAIGN_WORK) / (events + RUN_OVERHEAD_WORK * runs)
+export function estimateDefaultSeeds({
+  runs,
+  events,
+  loadedModules = 0,
+}: Pick<CampaignResult, 'runs' | 'events' | 'loadedModules'>): number {
+  const possible =
+    (runs * DEFAULT_CAMPAIGN_WORK) / (events + RUN_OVERHEAD_WORK * runs + MEMBER_MODULE_WORK * loadedModules)
   return (
     runs + Math.max(0, AUTO_SEED_COUNT_MULTIPLE * Math.floor((possible - runs) / AUTO_SEED_COUNT_MULTIPLE))
   )

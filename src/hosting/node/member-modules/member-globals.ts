@@ -26,9 +26,10 @@ export class MemberGlobals {
     }
     this.use.hasChanges ??= false
     this.settings = new (this.isIsolated ? OwnGlobals : OwnSettings)(env, settingsOfTest)
-    if (this.isIsolated) this.builtIns = new OwnBuiltIns(env)
-    if (this.isIsolated) env.belongingsOf(env.nodes('server')[0]).set('shared built-ins', SHARED_BUILT_INS)
-    else compareAfterRun(env, this.use)
+    if (this.isIsolated) {
+      this.builtIns = new OwnBuiltIns(env)
+      env.belongingsOf(env.nodes('server')[0]).set('shared built-ins', SHARED_BUILT_INS)
+    } else compareAfterRun(env, this.use)
   }
 
   get isIsolated(): boolean {

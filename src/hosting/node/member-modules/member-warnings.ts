@@ -7,7 +7,7 @@ import { current } from '../incarnation.js'
 const MEMBER_EVENTS = new Set<unknown>(['SIGTERM', 'exit', 'uncaughtException', 'unhandledRejection'])
 
 /** Adds a warning to the run, if the function of a member is running. */
-function warn($warning: string): void {
+export function addMemberWarning($warning: string): void {
   const incarnation = current()
   if (!incarnation?.sharesModules) return
   const { env } = incarnation.effects
@@ -17,7 +17,7 @@ function warn($warning: string): void {
 /** Handles the `newListener` event of the test's `process`. */
 export function warnOfProcessListener(event: unknown): void {
   if (MEMBER_EVENTS.has(event))
-    warn(
+    addMemberWarning(
       appendWarningCode(
         'listener-on-test-process',
         `a member listens for ${String(event)} on a statically imported node:process, which belongs to the test. Use the global process, or loadModule`,
@@ -26,7 +26,7 @@ export function warnOfProcessListener(event: unknown): void {
 }
 
 export function warnOfLocalClass(prototype: object): void {
-  warn(
+  addMemberWarning(
     appendWarningCode(
       'local-class-shared',
       `a member has received an instance of ${prototype.constructor.name || 'a class'}, which is local to a function, so its methods use the variables of the sender. Declare the class at the top level of its module, or send plain data`,
@@ -37,7 +37,7 @@ export function warnOfLocalClass(prototype: object): void {
 /** Loaded modules run in the main realm. A copy of seedbed in a sandbox simulates only the globals of that sandbox. */
 export function warnIfSandboxed(): void {
   if (mainRealm !== globalThis)
-    warn(
+    addMemberWarning(
       appendWarningCode(
         'members-in-sandbox',
         "seedbed/node was imported inside the test runner's sandbox, so the modules of loadModule have the real clock and timers. Load it with createRequire(import.meta.url)('seedbed/node')",

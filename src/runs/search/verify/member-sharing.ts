@@ -30,6 +30,8 @@ import { SHARED_STATE_CHECK } from './sharing.js'
  */
 const SHARING_TEST_LIMITS = { probed: 2, compared: 30, events: 100_000, eventsOfRun: 10_000, named: 8 }
 
+const CONSTANT_TEST_SEEDS = 5
+
 /**
  * One private copy of the mutated module variables, such as that of one node. A missing entry means the value from the start of the
  * campaign.
@@ -74,8 +76,12 @@ export class MemberSharingDetector implements BatchHooks {
     return getClusterMetadata(process)!.members.length === count
   }
 
+  private get sharedKeys(): string[] {
+    return getClusterMetadata(this.subject.parts.servers.process)!.sharedModules.map(([key]) => key)
+  }
+
   private get remedy(): string {
-    const keys = getClusterMetadata(this.subject.parts.servers.process)!.sharedModules.map(([key]) => key)
+    const keys = this.sharedKeys
     return `${keys.length > 0 ? `remove ${keys.join(' or ')} from the option replace, or ` : ''}${LOAD_MODULE_REMEDY}`
   }
 
@@ -119,9 +125,11 @@ export class MemberSharingDetector implements BatchHooks {
       .map((seed) => ({ seed, parts, plan: drawPlan({ ...parts, checks: own.checks }, seed) }))
     await this.findSlots(trials.slice(0, SHARING_TEST_LIMITS.probed))
     let events = 0
+    const endings: SavedVariables[] = []
     for (const trial of trials) {
-      if (this.slots.length === 0 || events > SHARING_TEST_LIMITS.events) break
+      if (this.slots.length === 0 || events > SHARING_TEST_LIMITS.events || this.areConstants(endings)) break
       const shared = await this.run(trial, 'all')
+      endings.push(this.common)
       events += shared.events
       if ((await this.run(trial, 'start')).digest === shared.digest) continue
       const violation = await this.violationIn(trial, shared.digest)
@@ -144,6 +152,19 @@ export class MemberSharingDetector implements BatchHooks {
     // Look for changed variables after every batch of events, because a variable may have its old value again by the end of the run.
     if (this.isProbing) this.findChanges()
     for (const slot of this.slots) swapVariable(slot, this.valuesOf(slot), this.outside)
+  }
+
+  /** Returns whether the first runs with shared packages have all left the same values. Many packages compute a constant on first use. */
+  private areConstants(endings: readonly SavedVariables[]): boolean {
+    if (endings.length !== CONSTANT_TEST_SEEDS || this.sharedKeys.length === 0) return false
+    return this.slots.every((slot) => {
+      const now = slot.save()
+      const values = endings.map((ending) => ending.get(slot) ?? slot.first)
+      values[0].restore()
+      const isConstant = !slot.first.isSame() && values.every((value) => value.isSame())
+      now.restore()
+      return isConstant
+    })
   }
 
   private valuesOf(slot: RestorableVariable): SavedVariables {

@@ -35,10 +35,11 @@ function fromPackage<T>(file: string): T {
       reasons.push((error as Error).message.split('\n', 1)[0])
     }
   }
-  throw new InputError(
+  const error = new InputError(
     'installation',
     `the compiler swc cannot be loaded: ${reasons[0]}. It is an optional dependency of seedbed, so install without --omit=optional`,
   )
+  throw Object.assign(error, { isUnusable: true })
 }
 
 const binary = (): Binary => (loaded ??= fromPackage<Binary>(''))

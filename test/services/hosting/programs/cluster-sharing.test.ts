@@ -79,9 +79,9 @@ describe('a variable of a module', () => {
     expect(await judged(of(listen))).toMatchObject(shares('^bus'))
   })
 
-  it('is reported if it is global', async () => {
+  it('is reported if it is a global that a member sets after its start', async () => {
     const start: Start = ({ id, note }) => {
-      if (id === 'n1') Object.assign(globalThis, { leaderOfTest: id })
+      if (id === 'n1') setTimeout(() => Object.assign(globalThis, { leaderOfTest: id }), 10)
       setTimeout(() => note('leader', Reflect.get(globalThis, 'leaderOfTest')), 100)
     }
     expect(await judged(of(start))).toMatchObject(shares('^globalThis.leaderOfTest'))

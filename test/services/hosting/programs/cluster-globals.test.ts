@@ -1,0 +1,52 @@
+import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { run } from 'seedbed'
+import { cluster } from 'seedbed/node'
+import { notesOf, of, restart } from './members.js'
+
+const MODULE = './fixtures/modules/a/name.js'
+
+beforeAll(() => {
+  let hidden = 'of the test'
+  Object.defineProperty(globalThis, 'accessor', {
+    get: () => hidden,
+    set: (to) => (hidden = to),
+    configurable: true,
+  })
+})
+afterAll(() => Reflect.deleteProperty(globalThis, 'accessor'))
+
+describe.each(['before', 'after', 'without'])(
+  "a global that a member's function sets %s loadModule",
+  (order) => {
+    it.each(['window', 'fetch', 'BroadcastChannel', 'accessor'])(
+      'belongs to that start of the member: %s',
+      async (name) => {
+        const original = Reflect.get(globalThis, name)
+        const servers = cluster(async ({ id, loadModule, note }) => {
+          if (order === 'after') await loadModule(MODULE)
+          await new Promise((resolve) => setTimeout(resolve, 5))
+          const inherited = Reflect.get(globalThis, name)?.id ?? ''
+          Reflect.set(globalThis, name, { id })
+          if (order === 'before') await loadModule(MODULE)
+          setTimeout(() => note('got', inherited + Reflect.get(globalThis, name).id), 100)
+        })
+        expect(await notesOf(servers, restart())).toEqual(['n1', 'n2', 'n3', 'n1'])
+        expect(Reflect.get(globalThis, name)).toBe(original)
+      },
+    )
+  },
+)
+
+it('warns of a change to a built-in object that comes too late to be isolated', async () => {
+  const changingAfter = (isLate: boolean) =>
+    cluster(async ({ loadModule }) => {
+      await loadModule(MODULE)
+      const change = () => Object.assign(JSON, { patched: true })
+      if (isLate) setTimeout(change, 50)
+      else change()
+    })
+  expect((await run(of(changingAfter(true)), { seed: 0 })).doubts).toEqual([
+    expect.stringContaining('"patched"'),
+  ])
+  expect((await run(of(changingAfter(false)), { seed: 0 })).doubts).toBeUndefined()
+})
