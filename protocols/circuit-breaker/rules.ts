@@ -18,10 +18,10 @@ const isBlocked = ({ event }: BreakerNote): boolean => event === 'reject' || eve
 
 export const boundedProbes: BreakerRule = ({ note, options: { probes } }, log) => {
   if (note.state !== 'half-open') return undefined
-  if (note.event === 'admit') return 'a half-open breaker let a call through that was no probe'
+  if (note.event === 'admit') return 'a half-open breaker let a call through without counting it as a probe'
   const active = log.isChangedBy(note) ? 0 : log.activeProbes
   if (note.event !== 'probe' || active < probes) return undefined
-  return `a half-open breaker let a call through while ${active} probes had no answer yet; ${probes} are allowed`
+  return `a half-open breaker let a call through while ${active} probes were still pending; the probe limit is ${probes} at a time`
 }
 
 export const openRejects: BreakerRule = ({ note, options: { openFor } }, log) => {
@@ -33,7 +33,7 @@ export const openRejects: BreakerRule = ({ note, options: { openFor } }, log) =>
 export const lateAnswersChangeNothing: BreakerRule = (seen, log) => {
   const { note } = seen
   if (!log.isStale(seen) || !log.isChangedBy(note)) return undefined
-  return `the answer to a call of era ${note.of} took a breaker from ${log.state} (era ${log.era}) to ${note.state}`
+  return `the late result of a call from era ${note.of} moved a breaker from ${log.state} (era ${log.era}) to ${note.state}`
 }
 
 export const opensByItsRate: BreakerRule = (seen, log) => {

@@ -73,7 +73,7 @@ export const requestsAreAnswered = <B>({
         const { server, text, since } = late
         return {
           verdict: 'fail',
-          message: `${server} received ${text} at ${since} ms and has not answered it, although faults ended at ${run.fairPhase!.from} ms`,
+          message: `${server} received ${text} at ${since} ms and has sent no response to it, although faults ended at ${run.fairPhase!.from} ms`,
         }
       },
     }

@@ -39,7 +39,7 @@ export function settles(
         waits: () => rest(run.fairPhase?.core ?? []) !== undefined,
         end({ recovery }) {
           if (recovery === undefined)
-            return { verdict: 'undecided', reason: `${name}: the run had no fair phase` }
+            return { verdict: 'undecided', reason: `${name}: the run had no recovery phase` }
           const { core, from, until } = recovery
           if (core.length === 0)
             return { verdict: 'undecided', reason: `${name}: no quorum of servers was left` }

@@ -117,7 +117,7 @@ class LearnedValues {
       const value = server.learned.get(slot)
       const found =
         value === undefined
-          ? `${node.id} has applied slot ${slot}, and has learned no value in it`
+          ? `${node.id} has applied slot ${slot} before learning the value chosen for it`
           : look(slot, value)
       if (found !== undefined) return found
     }
@@ -208,7 +208,7 @@ export function learnedIsChosen(options: ElectorateOptions = {}): Check {
           const most = Math.max(0, ...tallies.map(({ voters }) => electorate.votersIn(slot, voters)))
           return (
             `in slot ${slot}, ${node.id} has learned ${showValue(value)}, for which no more than ${most} acceptors have voted ` +
-            `under one ballot; ${electorate.enoughIn(slot)} are enough`
+            `under one ballot; a quorum needs ${electorate.enoughIn(slot)} votes`
           )
         })
       }
@@ -243,7 +243,7 @@ export function noEndlessDuel({ within }: { readonly within: number }): Check {
           if (recovery === undefined || recovery.core.length === 0)
             return {
               verdict: 'undecided',
-              reason: 'no-endless-duel: the run had no fair phase with a quorum of servers',
+              reason: 'no-endless-duel: the run had no recovery phase with a quorum of servers',
             }
           const waiting = recovery.requests.filter(({ answered }) => answered === undefined)
           if (waiting.length === 0 || ballots.size < 2) return PASS
@@ -252,7 +252,7 @@ export function noEndlessDuel({ within }: { readonly within: number }): Check {
           return {
             verdict: 'fail',
             message:
-              `for ${length} ms without a fault proposers overtook each other: ${proposers} ballots, and ${chosen} values were ` +
+              `for ${length} ms without a fault, proposers preempted each other: ${proposers} ballots, and ${chosen} values were ` +
               `chosen; ${waiting.map(({ client }) => client).join(', ')} waited all the time`,
           }
         },
@@ -306,7 +306,7 @@ export const promisesKept = guarantee(
       const { promised } = server
       if (compareBallots(promised, least) < 0)
         return (
-          `${node.id} has promised ${showBallot(least)}, and${restarted ? ' after a restart' : ''} its ballot is ` +
+          `${node.id} had promised ${showBallot(least)}, but${restarted ? ' after a restart' : ''} its promised ballot fell to ` +
           showBallot(promised)
         )
       for (const { slot, ballot } of restarted ? [] : cast) {
@@ -348,7 +348,7 @@ export const votesKept = guarantee(
       for (const { slot, ballot, value } of kept.votes.values()) {
         const now = latest.get(slot)
         if (now !== undefined && compareBallots(now.ballot, ballot) >= 0) continue
-        return `${node.id} had voted in slot ${slot} for ${showValue(value)} under ${showBallot(ballot)}, and does not know this vote after a restart`
+        return `${node.id} had voted in slot ${slot} for ${showValue(value)} under ${showBallot(ballot)}, but lost this vote when it restarted`
       }
     }
   }),

@@ -31,7 +31,7 @@ export const requestsProposed: Check = {
       for (const [client, { serial, since }] of ignored)
         if (latest.get(client) !== serial) ignored.delete(client)
         else if (run.now() - since > WITHIN)
-          return `${leader} leads, has received request ${serial} of ${client} at ${Math.round(since)} ms, and has neither proposed nor answered it, although nothing else is under way`
+          return `${leader} leads, has received request ${serial} of ${client} at ${Math.round(since)} ms, and has neither proposed it nor responded, although no other proposal is pending`
       return undefined
     }
     return {

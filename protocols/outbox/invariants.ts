@@ -115,7 +115,7 @@ export const deliveriesEnd = (within: number): Check => ({
         if (recovery === undefined || recovery.core.length === 0)
           return {
             verdict: 'undecided',
-            reason: 'deliveries-end: the run had no fair phase with all servers',
+            reason: 'deliveries-end: the run had no recovery phase with all servers',
           }
         if (isQuiet() || last.at < (recovery.effectsEnd ?? recovery.from) + within - QUIET)
           return { verdict: 'pass' }

@@ -36,7 +36,7 @@ export const promisesKept = guarantee(
         const least = restarted ? seen?.written : seen.latest
         if (least && chosen === null && compareBallots(promised, least) < 0)
           return (
-            `of ${register}, ${node.id} has promised ${showBallot(least)}, and${restarted ? ' after a restart' : ''} its ballot is ` +
+            `in register ${register}, ${node.id} had promised ${showBallot(least)}, but${restarted ? ' after a restart' : ''} its promised ballot fell to ` +
             showBallot(promised)
           )
         const written = restarted ? promised : seen.latest
@@ -99,7 +99,7 @@ export const votesKept: Check = guarantee(
             const { accepted, chosen } = state
             if (chosen !== null || (accepted !== null && compareBallots(accepted.ballot, ballot) >= 0))
               continue
-            return `of ${register}, ${node.id} had reported a vote under ballot ${showBallot(ballot)}, and after a restart it does not know that vote`
+            return `in register ${register}, ${node.id} had reported a vote under ballot ${showBallot(ballot)}, but lost that vote when it restarted`
           }
           return undefined
         },

@@ -110,7 +110,7 @@ export const majoritiesAnswered: Check = {
         if (type === 'chosen' && chosen.has(name)) return undefined
         const count = answers.get(`${from} ${needed.answer} ${name}`)?.size ?? 1
         if (count < majority)
-          return `of ${register ?? 'the register'}, ${from} ${needed.why} under ballot ${showBallot(ballot)}, and only ${count} acceptors ${needed.short}`
+          return `while deciding ${register ?? 'the register'}, ${from} ${needed.why} under ballot ${showBallot(ballot)} without a quorum: only ${count} acceptors ${needed.short}`
         if (type === 'chosen') chosen.add(name)
         return undefined
       },
@@ -158,7 +158,7 @@ export const requestsPursued: Check = {
         const server = servers.get(to)
         if (server === undefined || (body?.type !== 'put' && body?.type !== 'get')) return
         const { register } = body
-        const text = `${to} had not answered ${from}, which asked for ${register ?? 'the register'} at ${Math.round(run.now())} ms`
+        const text = `${to} had sent no response to ${from}, which asked for ${register ?? 'the register'} at ${Math.round(run.now())} ms`
         open.set(`${to} ${from} ${register}`, { server: to, incarnation: server.incarnation, text })
       },
       sent({ from, to, body }: MessageView<About | undefined>) {
@@ -200,7 +200,8 @@ export const validity = guarantee(
         if (hidden > 0) {
           hidden--
           wished.add(wish(client, id, value)).add(wish('', 0, value))
-        } else return `of ${register}, ${node.id} has learned ${show(chosen)}, which no client has asked for`
+        } else
+          return `in register ${register}, ${node.id} has learned ${show(chosen)}, which no client has proposed`
       }
     }
   }),

@@ -7,6 +7,7 @@ import { sameJsonText } from '../common/same-json-text.js'
 import { guarantee } from '../common/kinds.js'
 import { LOG_SERVER_RULES } from '../common/consensus-rules.js'
 import { readOptions } from '../common/read-options.js'
+import { formatFirstDifference } from '../common/first-difference.js'
 
 /** Returns the log of a running server. */
 export function logOn<P extends ReplicatedLog>(node: NodeView<P>): P | null {
@@ -37,10 +38,9 @@ export const agreement = guarantee(
       const before = seen.get(id)
       const known = before?.incarnation === incarnation ? before.chosenIndex : 0
       const { chosenIndex, appliedIndex } = process
-      if (chosenIndex < known)
-        return `${id} knew the log to be chosen up to ${known}, and now up to ${chosenIndex}`
+      if (chosenIndex < known) return `${id} moved its chosenIndex backwards from ${known} to ${chosenIndex}`
       if (appliedIndex > chosenIndex)
-        return `${id} has applied index ${appliedIndex}, and knows the log to be chosen up to ${chosenIndex}`
+        return `${id} has applied index ${appliedIndex}, although its chosenIndex is only ${chosenIndex}`
       if (chosenIndex === known) return
       for (let index = known + 1; index <= chosenIndex; index++) {
         const command = process.chosen(index)
@@ -138,7 +138,7 @@ export function integrity(stateMachine: () => StateMachine): Check {
         const should = states.after(appliedIndex)
         const is = stateOf(process.stateMachine)
         if (should !== undefined && !sameJsonText(should, is))
-          return `${id} has applied the log up to index ${appliedIndex} and is in state ${is}; the chosen commands result in ${should}`
+          return `${id} has applied the log up to index ${appliedIndex}${formatFirstDifference(is, should)} and is in state ${is}; the chosen commands result in ${should}`
       }
     }),
   )
@@ -201,7 +201,7 @@ export const replicasAgree = guarantee(
       const other = states.get(appliedIndex)
       if (other === undefined) states.set(appliedIndex, { node: id, state })
       else if (!sameJsonText(other.state, state)) {
-        return `${other.node} and ${id} have applied the log up to index ${appliedIndex}, and are in states ${other.state} and ${state}`
+        return `${other.node} and ${id} have applied the log up to index ${appliedIndex}${formatFirstDifference(other.state, state)}, and are in states ${other.state} and ${state}`
       }
     }
   }),

@@ -50,7 +50,7 @@ export function catchesUp({ within }: CatchesUpOptions): Check {
         waits: () => run.now() < due() && behind().length > 0,
         end: (): CheckResult => {
           if (run.fairPhase === undefined)
-            return { verdict: 'undecided', reason: 'replicas-catch-up: the run had no fair phase' }
+            return { verdict: 'undecided', reason: 'replicas-catch-up: the run had no recovery phase' }
           if (run.fairPhase.core.length === 0)
             return { verdict: 'undecided', reason: 'replicas-catch-up: no quorum of servers was left' }
           const [one] = behind()
@@ -121,7 +121,7 @@ export const everyKindAnswered: Check = {
         if (answered > 0 || unanswered ** ended > CHANCE) continue
         return {
           verdict: 'fail',
-          message: `none of ${ended} operations "${kind}" was answered, and ${all.answered} of ${others} others were`,
+          message: `none of ${ended} operations "${kind}" succeeded, while ${all.answered} of ${others} other operations did`,
           details: { operations: history.filter((one) => kindOf(one) === kind).slice(0, 1) },
         }
       }
@@ -190,7 +190,7 @@ export function retriesAnswered({ within, carriedOut = bySession }: RetriesAnswe
           if (before?.serial !== serial || before.incarnation !== incarnation)
             ignored.set(key, { serial, incarnation, since: run.now() })
           else if (run.now() - before.since > within)
-            return `${client} asks ${to} for request ${serial} again, which ${to} has carried out, and has had no answer for more than ${within} ms`
+            return `${client} is retrying request ${serial} at ${to}, which ${to} has already executed, and has received no response for more than ${within} ms`
           return undefined
         },
         /** The server has answered the client, redirected it, or forwarded the request. */
@@ -318,7 +318,7 @@ export function leaderStays({ lasting, within }: LeaderStaysOptions): Check {
         waits: () => !stayed && run.now() < run.fairPhase!.from + within,
         end({ recovery }): CheckResult {
           if (recovery === undefined)
-            return { verdict: 'undecided', reason: 'leader-stays: the run had no fair phase' }
+            return { verdict: 'undecided', reason: 'leader-stays: the run had no recovery phase' }
           if (recovery.core.length === 0)
             return { verdict: 'undecided', reason: 'leader-stays: no quorum of servers was left' }
           if (stayed) return PASS

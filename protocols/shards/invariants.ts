@@ -178,7 +178,7 @@ export function shardsArrive({ within }: ShardsArriveOptions): Check {
       waits: () => run.now() < run.fairPhase!.from + within && missing(run) !== undefined,
       end: (): CheckResult => {
         if (run.fairPhase === undefined)
-          return { verdict: 'undecided', reason: 'shards-arrive: the run had no fair phase' }
+          return { verdict: 'undecided', reason: 'shards-arrive: the run had no recovery phase' }
         const message = missing(run)
         return message === undefined ? { verdict: 'pass' } : { verdict: 'fail', message }
       },

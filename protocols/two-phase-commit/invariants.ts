@@ -167,7 +167,7 @@ export const heuristicsAreKept: Check = {
         const known = new Map(rm.recover().map((xid) => [xid.global, rm.heuristicOf(xid)]))
         for (const { transaction, outcome } of made.of(node.id))
           if (!seen.has(`${transaction} ${node.id}`) && known.get(transaction) !== outcome)
-            return `${node.id} had ${past[outcome]} transaction ${transaction} by itself, no operator has seen this, and it no longer knows of it`
+            return `${node.id} had ${past[outcome]} transaction ${transaction} heuristically, and forgot this decision before an operator had seen it`
         return
       },
     }
@@ -194,7 +194,7 @@ export const heuristicsAreReported: Check = {
             // Unknown transactions were not committed.
             const decided = transactions.get(transaction)?.outcome ?? 'abort'
             if (decided !== outcome && reports.get(`${transaction}/${id}`)?.code !== heuristicCode(outcome))
-              return `${id} had ${past[outcome]} transaction ${transaction} by itself, the others have ${past[decided]} it, and the coordinator has no record of that`
+              return `${id} had ${past[outcome]} transaction ${transaction} heuristically while the others have ${past[decided]} it, and the coordinator has no record of that`
           }
       return
     }

@@ -78,9 +78,7 @@ describe('a verdict', () => {
     expect(stdout).toMatch(/fine\.json +2 +ok +zones/)
     expect(stdout).toMatch(/stale\.json +3 +violation +zones/)
     expect(stdout).toMatch(/^stale\.json:6 · not linearizable$/m)
-    expect(stdout.replace(/\s+/g, ' ')).toMatch(
-      /after 0: write 1, then 0: write 2, 1: read → 1 cannot happen/,
-    )
+    expect(stdout.replace(/\s+/g, ' ')).toMatch(/process 1 read 1 after process 0's write of 2 had completed/)
     expect(stdout).toMatch(/├─+┤ +read → 1 ✗/)
     expect(stdout).toMatch(/2 histories · 1 ok · 1 in violation · 2 certificates verified\n$/)
   })

@@ -206,7 +206,7 @@ export const votesNoOnlyForCause: Check = {
         const values = recordsOn(node)?.values
         if (values === undefined) return
         if (Object.keys(work).some((name) => (values.get(name) ?? 0) + work[name] < 0)) return
-        return `${node.id} voted no in transaction ${transaction}, and could have committed it`
+        return `${node.id} voted no in transaction ${transaction}, although it was able to commit it`
       },
       changed(node) {
         const changes = recordsOn(node)?.changes

@@ -208,7 +208,7 @@ export const decidersAgree: Check = guarantee(
 /** Returns an error message if an answer differs from the decision. @internal */
 export function toldOtherwise(answer: Decision, decision: Decision): string | undefined {
   if (answer.outcome === decision.outcome) return undefined
-  return `a client received the answer that transaction ${answer.transaction} is ${past[answer.outcome]}, but it was ${past[decision.outcome]}`
+  return `a client received the response that transaction ${answer.transaction} is ${past[answer.outcome]}, but it was ${past[decision.outcome]}`
 }
 
 /** Checks that clients get the outcome that was decided. @internal */

@@ -138,7 +138,7 @@ export const nobodyWaitsInVain: Check = {
       if (unanswered === undefined) return { verdict: 'pass' }
       return {
         verdict: 'fail',
-        message: `nothing had failed, and operation ${unanswered.id} was not answered`,
+        message: `operation ${unanswered.id} received no response, although nothing had failed`,
       }
     },
   }),

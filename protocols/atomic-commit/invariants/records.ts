@@ -265,7 +265,7 @@ export const answersShowReads: Check = {
         const { participant, work } = unshown
         return {
           verdict: 'fail',
-          message: `operation ${id} was committed, but its answer lacks the result for ${work.read!.join(', ')} at ${participant}`,
+          message: `operation ${id} was committed, but its response lacks the result for ${work.read!.join(', ')} at ${participant}`,
         }
       }
       return { verdict: 'pass' }

@@ -56,7 +56,7 @@ describe('the duel', () => {
     }
     const { violations } = await run(duellingProposers, { seed: 1, mutant })
     expect(violations.find(({ check }) => check === 'no-endless-duel')?.message).toMatch(
-      /^for \d+ ms without a fault proposers overtook each other: n\d began \d+, n\d began \d+.* ballots, and 0 values were chosen; c1, c2, c3, c4 waited all the time$/,
+      /^for \d+ ms without a fault, proposers preempted each other: n\d began \d+, n\d began \d+.* ballots, and 0 values were chosen; c1, c2, c3, c4 waited all the time$/,
     )
   })
 })

@@ -27,7 +27,7 @@ export const committedOnQuorum = guarantee(
           let holders = 0
           for (const id of voters) if (logs.get(id)!.has(index, entry)) holders++
           if (2 * holders > voters.length) continue
-          return `${show(entry)} was committed at index ${index}, and ${holders} of ${voters.length} servers have it`
+          return `${show(entry)} was committed at index ${index}, but is in the logs of only ${holders} of ${voters.length} servers`
         }
       }
       return undefined
@@ -70,9 +70,9 @@ export const commitIndexWithinLog = guarantee(
       const { commitIndex, lastApplied } = server
       const lastIndex = lastIndexOf(server.log)
       if (commitIndex > lastIndex)
-        return `${node.id} has commitIndex ${commitIndex}, and its log ends at ${lastIndex}${server.log.placeholderHint ?? ''}`
+        return `${node.id} has commitIndex ${commitIndex}, although its last log index is ${lastIndex}${server.log.placeholderHint ?? ''}`
       if (lastApplied > commitIndex)
-        return `${node.id} has applied index ${lastApplied}, and committed up to ${commitIndex}`
+        return `${node.id} has applied index ${lastApplied}, although its commitIndex is only ${commitIndex}`
       if (before.incarnation !== node.incarnation) {
         if (lastIndex < before.written)
           return `${node.id} had committed up to ${before.written}, and after a restart its log ends at ${lastIndex}`

@@ -10,6 +10,7 @@ import {
   type RaftView,
   sameEntry,
   show,
+  showDifference,
 } from './raft-view.js'
 import type { LogEntry } from '../core/log.js'
 import { SeenLog } from './others-log.js'
@@ -106,11 +107,11 @@ export function mismatch(one: Logged, other: Logged): string | undefined {
   const { term } = entry
   if (other.index !== index || other.entry.term !== term) return undefined
   if (!sameEntry(entry, other.entry))
-    return `at index ${index} of term ${term}, ${other.node} has ${show(other.entry)} where ${one.node} has ${show(entry)}`
+    return `at index ${index} of term ${term}, ${other.node} has ${show(other.entry)} where ${one.node} has ${show(entry)}${showDifference(other.entry, entry)}`
   if (one.previous === other.previous) return undefined
   return (
     `${other.node} and ${one.node} have the same entry at index ${index}, of term ${term}, but before it ` +
-    `one of term ${other.previous} and one of term ${one.previous}`
+    `their logs differ: an entry of term ${other.previous} versus one of term ${one.previous}`
   )
 }
 
@@ -178,7 +179,7 @@ export function lacking(id: string, leader: RaftView, committed: readonly Commit
       continue
     return (
       `${id} leads term ${currentTerm} with ${show(own)} at index ${index}, where ` +
-      `${show(entry)} had been committed in term ${term}`
+      `${show(entry)} had been committed in term ${term}${showDifference(own, entry)}`
     )
   }
   return undefined
@@ -223,7 +224,7 @@ export const leaderCompleteness = guarantee(
  */
 export function appliedOther(one: Place, other: Place): string | undefined {
   if (one.index !== other.index || sameEntry(one.entry, other.entry)) return undefined
-  return `at index ${one.index}, ${one.node} applied ${show(one.entry)} and ${other.node} applied ${show(other.entry)}`
+  return `at index ${one.index}, ${one.node} applied ${show(one.entry)} and ${other.node} applied ${show(other.entry)}${showDifference(one.entry, other.entry)}`
 }
 
 /** Checks State Machine Safety. The entries in a snapshot were checked when its server applied them. @public */

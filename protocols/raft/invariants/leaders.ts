@@ -22,7 +22,7 @@ export const termMonotone = guarantee(
       const restarted = seen.incarnation !== node.incarnation
       const least = restarted ? seen.written : seen.latest
       if (server.currentTerm < least) {
-        return `${node.id} is in term ${server.currentTerm}${restarted ? ' after a restart' : ''}, and has been in term ${least}`
+        return `${node.id} is in term ${server.currentTerm}${restarted ? ' after a restart' : ''}, although it had already reached term ${least}`
       }
       seen.incarnation = node.incarnation
       seen.written = restarted ? server.currentTerm : seen.latest
@@ -295,7 +295,7 @@ export const requestsTakenUp: Check = conformance(
           if (first?.request !== request) return void ignored.set(client, { request, at: now })
           // The first copy may still wait for others, to be written together with them.
           if (now - first.at < LONGEST_BATCH) return undefined
-          return `${node.id}, leader of term ${server.currentTerm}, has received request ${serial} of ${client} again, and has neither answered it nor put it into its log`
+          return `${node.id}, leader of term ${server.currentTerm}, has received request ${serial} of ${client} again, and has neither responded nor appended it to its log`
         },
       })
     },

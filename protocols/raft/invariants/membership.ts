@@ -56,7 +56,7 @@ export const changesMade: Check = {
       if (answers.length < ANSWERS || answers.some(({ output }) => output === true)) return PASS
       return {
         verdict: 'fail',
-        message: `the operator asked for ${answers.length} membership changes, and each answer was that nothing had changed`,
+        message: `the operator asked for ${answers.length} membership changes, but every response reported that nothing had changed`,
         details: { operations: answers.slice(0, 1) },
       }
     },
@@ -137,9 +137,11 @@ export function handsOver({ within, settled }: HandsOverOptions): Check {
         const due = up && to !== before.leader ? [to] : []
         const what = `the transfer from ${before.leader} to ${to} at ${invoked} ms`
         if (elected.join() !== due.join())
-          return `${what}: elected next was ${elected.join(', then ') || 'nobody'}`
-        if (outcome !== 'ok' || completed! > until) return `${what} was not answered within ${within} ms`
-        if (output !== up) return `${what} was answered ${output}, and ${to} is ${up ? 'up' : 'down'}`
+          return `${what}: the following elections were won by ${elected.join(', then ') || 'nobody'}`
+        if (outcome !== 'ok' || completed! > until)
+          return `${what} did not return a response within its limit of ${within} ms`
+        if (output !== up)
+          return `${what} returned ${output}, while its target ${to} is ${up ? 'up' : 'down'}`
       }
 
       return {

@@ -2,6 +2,7 @@ import { sameValue } from 'seedbed/check'
 import type { LogEntry } from '../core/log.js'
 import type { Role } from '../core/figure-2.js'
 import { toJson } from '../../common/views.js'
+import { formatFirstDifference } from '../../common/first-difference.js'
 
 export { PerNode } from 'seedbed/protocols/replicated-log'
 
@@ -69,6 +70,12 @@ export function sameEntry(a: LogEntry | undefined, b: LogEntry | undefined): boo
 export function show(entry: LogEntry | undefined): string {
   if (entry === undefined) return 'nothing'
   return `${showCommand(entry)} (term ${entry.term})`
+}
+
+/** Returns a remark that shows where the commands of two entries differ, if `show` prints the same for both. */
+export function showDifference(a: LogEntry | undefined, b: LogEntry | undefined): string {
+  if (a === undefined || b === undefined || showCommand(a) !== showCommand(b)) return ''
+  return formatFirstDifference(toJson(a.command), toJson(b.command))
 }
 
 function showCommand({ command, configuration }: LogEntry): string {

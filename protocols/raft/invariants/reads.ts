@@ -85,7 +85,7 @@ const confirmedReads = (name: string, lease: number): Check =>
             return undefined
           // A slow leader may answer after its lease, with the result of the time at which the read arrived. Clocks are rounded.
           if (office.confirmed + (lease > 0 ? lease + 1 : 0) >= read.at) return undefined
-          return `${from} answered request ${body.serial} of ${client}, a read that arrived at ${read.at} ms by its clock, and the last heartbeat that a majority answered was sent at ${office.confirmed} ms`
+          return `${from} served request ${body.serial} of ${client}, a read that arrived at ${read.at} ms by its clock, but the last heartbeat that a majority acknowledged was sent at ${office.confirmed} ms`
         },
       }
     },
@@ -150,7 +150,7 @@ export function readsAnswered({ within, isRead }: ReadsAnsweredOptions): Check {
             const before = asking.get(id)
             if (before?.what !== what) asking.set(id, { what, since: run.now() })
             else if (run.now() - Math.max(before.since, run.fairPhase.from) > within)
-              return `${id} asks for request ${request.serial}, a read, and has no answer after ${within} ms in which ${leader.id} led and no other`
+              return `${id} received no response to read request ${request.serial} for ${within} ms, although ${leader.id} was the only leader`
           }
           return undefined
         },

@@ -241,7 +241,7 @@ describe('the invariants of Figure 3', () => {
     servers.set('n2', { log: entries })
     expect(servers.set('n1', { role: 'leader', log: entries, commitIndex: 2 })).toBeUndefined()
     expect(servers.restart('n2', { log: log([1]) })).toMatch(
-      /committed at index 2, and 1 of 3 servers have it/,
+      /committed at index 2, but is in the logs of only 1 of 3 servers/,
     )
   })
 
@@ -257,7 +257,7 @@ describe('the invariants of Figure 3', () => {
 
   it('commit-index-within-log looks over restarts, but not at what was still being written', () => {
     const servers = new Servers(commitIndexWithinLog)
-    expect(servers.set('n1', { commitIndex: 1 })).toMatch(/commitIndex 1, and its log ends at 0/)
+    expect(servers.set('n1', { commitIndex: 1 })).toMatch(/commitIndex 1, although its last log index is 0/)
     servers.set('n2', { log: log([1]), commitIndex: 1 })
     expect(servers.set('n2', { commitIndex: 0 })).toMatch(/reduced its commitIndex/)
     servers.set('n3', { log: log([1]), commitIndex: 1 })
@@ -308,7 +308,7 @@ describe('the invariants of Figure 3', () => {
     matching.set('n2', { log: conflicting })
     expect(
       matching.set('n2', { log: { entries: entries.slice(2), snapshotIndex: 2, snapshotTerm: 2 } }),
-    ).toMatch(/before it one of term 2 and one of term 1/)
+    ).toMatch(/before it their logs differ: an entry of term 2 versus one of term 1/)
   })
 
   it('none of them looks at clients', () => {

@@ -82,7 +82,7 @@ export class LivenessObligation {
     const describeMissing = this.describeMissing(since)
     if (run.fairPhase === undefined)
       return createUndecidedResult(
-        `${name}: ${describeMissing}, and the run had no fair phase. The option within adds one`,
+        `${name}: ${describeMissing}, and the run had no recovery phase. The option within adds one`,
       )
     const due = this.due()
     if (due === undefined)
@@ -100,7 +100,7 @@ export class LivenessObligation {
     if (this.completedWaits >= MIN_COMPLETED_WAITS) return PASS
     return {
       verdict: 'undecided',
-      reason: `${name}: ${describeMissing} by ${run.now()} ms, when the fair phase ended, and had until ${due} ms`,
+      reason: `${name}: ${describeMissing} by ${run.now()} ms, when the recovery phase ended, but its deadline was ${due} ms`,
       // The only cause came too late to be checked, while another check kept the run going.
       isVacuous: this.completedWaits === 0 && since > from,
     }

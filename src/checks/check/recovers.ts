@@ -59,7 +59,7 @@ export function createRecoveryCheck(within: number, remark: string): Check {
       waits: () => false,
       end({ recovery }): CheckResult {
         if (recovery === undefined)
-          return { verdict: 'undecided', reason: 'recovery: the run had no fair phase' }
+          return { verdict: 'undecided', reason: 'recovery: the run had no recovery phase' }
         const { core, requests, effectsEnd: from = recovery.from, isExcluded } = recovery
         if (isExcluded) return PASS
         if (core.length === 0)
@@ -68,7 +68,7 @@ export function createRecoveryCheck(within: number, remark: string): Check {
             reason: `recovery: no quorum of servers was left to recover${describeLostServers(nodes)}`,
           }
         if (requests.length === 0)
-          return { verdict: 'undecided', reason: 'recovery: there is no client to ask for anything' }
+          return { verdict: 'undecided', reason: 'recovery: there is no client to send a request' }
         const waiting = requests.filter(({ answered }) => answered === undefined || answered > from + within)
         if (waiting.length === 0) return PASS
         const silent = nodes.flatMap((node) =>
@@ -122,12 +122,12 @@ function describeFailedRecovery(
       ? `as long as ${joinNames(removed)} was away, for ${within} ms after`
       : `within ${within} ms after the faults had ended at`
   return [
-    `${clients} ${refused ? 'got nothing but errors' : 'got nothing done'} ${when} ${from} ms` +
+    `${clients} ${refused ? 'got nothing but errors' : 'had no successful operation'} ${when} ${from} ms` +
       (running.length === 0 ? '' : `, though ${joinNames(running)} ${able}`),
     ...(silent.length === 0
       ? []
       : [
-          `${silent.length === 1 ? 'A connection' : `${silent.length} connections`} ${joinNames([...new Set(silent)])} had gone silent for good, and ${silent.length === 1 ? 'was' : 'were'} still open`,
+          `${silent.length === 1 ? 'A connection' : `${silent.length} connections`} ${joinNames([...new Set(silent)])} had permanently stopped delivering data, and ${silent.length === 1 ? 'was' : 'were'} still open`,
         ]),
     ...(recovery.stuckCommand === undefined ? [] : [recovery.stuckCommand]),
     ...stopped.map(({ id, stopped, since }) => `${id} had stopped at ${since} ms: ${stopped}`),
@@ -157,8 +157,8 @@ function describeDisconnectedServers({ core, servers = [] }: Recovery): string[]
 }
 
 function describeRequest({ client, answered, operation, attempts = 1, contacted }: RecoveryRequest): string {
-  if (answered !== undefined) return `${client} was answered at ${answered} ms, too late`
-  if (operation === undefined) return `${client} asked for nothing`
+  if (answered !== undefined) return `${client} received a response at ${answered} ms, after the time limit`
+  if (operation === undefined) return `${client} invoked no operation at all`
   const { input, invoked, outcome, output } = operation as Operation<unknown, unknown>
   const what = input === null || input === undefined ? '' : ` for ${truncate(describeCall(input, undefined))}`
   const asked = `${client} asked${attempts === 1 ? '' : ` ${attempts} times, the last time`}${what} at ${invoked} ms`

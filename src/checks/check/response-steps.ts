@@ -23,8 +23,8 @@ export function describeStepMismatch(
   fits: (asked: RawTransactionStep, answer: RawTransactionStep) => boolean = isMatchingStep,
 ): string | undefined {
   if (!isTransactionStepArray(answer) || answer.length !== asked.length)
-    return `asked ${formatHistoryValue(asked)} and was answered ${formatHistoryValue(answer)}; expected one step for each step of the request`
+    return `requested ${formatHistoryValue(asked)} and received ${formatHistoryValue(answer)}; expected one step for each step of the request`
   const at = asked.findIndex((step, i) => !fits(step, answer[i]))
   if (at === -1) return undefined
-  return `asked ${formatHistoryValue(asked[at])} in step ${at + 1} and was answered ${formatHistoryValue(answer[at])}; expected the same step, with its result if it has one`
+  return `requested ${formatHistoryValue(asked[at])} in step ${at + 1} and received ${formatHistoryValue(answer[at])}; expected the same step, with its result if it has one`
 }

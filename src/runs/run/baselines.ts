@@ -4,6 +4,7 @@ import { getPlanFields, type Plan, createPlan } from './plan.js'
 import type { ScenarioInstance } from './scenario-instance.js'
 import { type Exemption, getOriginalScenario } from './run-record.js'
 import type { RunResult } from './run-result.js'
+import { quoteViolation } from './violation-identity.js'
 
 /** Transforms the scenario options for one run. */
 export type OptionsTransform = (parts: ScenarioOptions) => ScenarioOptions
@@ -62,7 +63,7 @@ export async function runBaselines(
     const where = 'in the run for comparison, '
     prepared.set(index, (check) => (run) => {
       if (violations.length > 0)
-        return { end: () => ({ verdict: 'fail', message: where + violations[0].message }) }
+        return { end: () => ({ verdict: 'fail', ...quoteViolation(where, violations[0]) }) }
       if (undecided.length > 0) return { end: () => ({ verdict: 'undecided', reason: where + undecided[0] }) }
       return check.monitor(run, view)
     })

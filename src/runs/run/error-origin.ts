@@ -1,5 +1,6 @@
 import type { Violation } from '../../checks/check/index.js'
 import type { ErrorOrigin } from '../../engine/input/index.js'
+import { getIdentityText } from './violation-identity.js'
 
 /**
  * Returns the origin of the error behind a violation. Failure files and errors without a stack have no `origin` field.
@@ -23,12 +24,16 @@ export function getEagerMessage(violation: Violation): string {
   return isLazy ? '' : violation.message
 }
 
+/** Returns the text that identifies a violation, or an empty string if its message is lazy. */
+export const getEagerIdentityText = (violation: Violation): string =>
+  getEagerMessage(violation) && getIdentityText(violation)
+
 /** Returns the fields by which violations are compared, as plain data. */
 export function pickComparedFields(violation: Violation): Violation {
   const { check, place } = violation
   return {
     check,
-    message: getEagerMessage(violation),
+    message: getEagerIdentityText(violation),
     origin: getErrorOrigin(violation),
     ...(place !== undefined && { place }),
   }

@@ -1,6 +1,6 @@
 /** The ids under which users accept known failures. Programs in files have finer ids, from their diagnosed causes. */
 import type { Violation } from '../../checks/check/index.js'
-import { getEagerMessage, isThrownError } from './error-origin.js'
+import { getEagerIdentityText, isThrownError } from './error-origin.js'
 
 const MAX_ID_MESSAGE_LENGTH = 200
 
@@ -25,7 +25,7 @@ export const getLegacyFailureId = (violation: Violation): string =>
   formatId(violation, isThrownError(violation) ? getFirstLine(violation) : 'any violation')
 
 const getFirstLine = (violation: Violation): string =>
-  getEagerMessage(violation).split('\n', 1)[0].replace(` at ${violation.place}`, '')
+  getEagerIdentityText(violation).split('\n', 1)[0].replace(` at ${violation.place}`, '')
 
 const formatId = ({ check }: Violation, text: string): string =>
   `${check}: ${maskValues(text).slice(0, MAX_ID_MESSAGE_LENGTH).trim()}`

@@ -30,7 +30,10 @@ export async function retryOverdueChecks(
   const { check } = overdue
   const loaded = load && (await attempt({ load }).catch(() => undefined))
   if (load === undefined || loaded === undefined)
-    return appendToViolation(quiet, '. Clients stop after their first answer, so it got no further requests')
+    return appendToViolation(
+      quiet,
+      '. Clients stop after their first response, so it got no further requests',
+    )
   if (loaded.verdict === 'undecided') runs.exempt(loaded, 'added-load')
   if (loaded.verdict !== 'pass') return appendToViolation(quiet, '. It also fails if the clients go on')
   if (overdue.load !== true) {

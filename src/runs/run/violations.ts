@@ -77,10 +77,10 @@ export function createEndOfRunViolation(check: string, result: FailedCheckResult
         const { message } = result as { readonly message: unknown }
         return typeof message === 'string'
           ? message
-          : `${check} does not hold; its message is no sentence, but ${formatValue(message)}`
+          : `${check} failed, and its message must be a string, but got ${formatValue(message)}`
       } catch (error) {
         return appendLocation(
-          `${check} does not hold; asked why, the check threw: ${formatThrown(error)}`,
+          `${check} failed, and the getter of its message threw: ${formatThrown(error)}`,
           findThrowLocation(error),
         )
       }

@@ -1,6 +1,7 @@
 import type { Violation } from '../../checks/check/index.js'
 import type { RunSummary } from '../run/run-result.js'
 import { createViolationMatcher } from './shrink/same-violation.js'
+import { getIdentityText } from '../run/violation-identity.js'
 
 /** Failed runs that show the same bug, as far as their violations tell. @public */
 export interface FailureKind {
@@ -29,7 +30,7 @@ export class FailureKinds {
     const { check, place } = violation
     const source = JSON.stringify([check, place])
     const kinds = this.bySource.get(source) ?? []
-    const short = { check, message: getFirstStatement(violation.message) }
+    const short = { check, message: getFirstStatement(getIdentityText(violation)) }
     const known = kinds.find((kind) => kind.includes(short)) ?? kinds[MAX_KINDS_PER_CHECK - 1]
     if (known !== undefined) {
       known.seeds.push(seed)

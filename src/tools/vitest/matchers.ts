@@ -55,7 +55,11 @@ export const matchers = {
       message: () =>
         counterexample === undefined
           ? 'the history is linearizable'
-          : `the history${where} is not linearizable: ${counterexample.summary}\n\n` +
+          : `the history${where} is not linearizable: ${counterexample.summary}\n` +
+            // The first line identifies an accepted failure of a story, so the description follows it.
+            (counterexample.description === counterexample.summary
+              ? '\n'
+              : `${counterexample.description}\n\n`) +
             drawHistory(counterexample.operations, { model, blocked: counterexample.blocked }),
     }
   },

@@ -147,7 +147,7 @@ describe('eventually', () => {
     const { verdict, undecided } = await judge(done(), { n1: [[101, 'done']] })
     expect([verdict, undecided]).toEqual([
       'undecided',
-      ['done: it had not come true, and the run had no fair phase. The option within adds one'],
+      ['done: it had not come true, and the run had no recovery phase. The option within adds one'],
     ])
   })
 
@@ -218,7 +218,7 @@ describe('leadsTo', () => {
       `the condition held at ${since} ms, but the expected result had not followed by 600 ms, though faults had ended at 100 ms`,
     )
     expect((await judge(answers(), script)).undecided).toEqual([
-      `answers: the condition held at ${since} ms, but the expected result had not followed, and the run had no fair phase. The option within adds one`,
+      `answers: the condition held at ${since} ms, but the expected result had not followed, and the run had no recovery phase. The option within adds one`,
     ])
   }) // prettier-ignore
 
@@ -269,7 +269,7 @@ describe('leadsTo', () => {
       const late: Script = { n1: [[50, 'ask'], [199, 'answer'], [299, 'ask']] } // prettier-ignore
       const busy = { name: 'busy', monitor: () => ({ waits: () => true }) }
       expect((await judge([answers(100), busy], late, cut)).undecided).toEqual([
-        'answers: the condition held at 299 ms, but the expected result had not followed by 300 ms, when the fair phase ended, and had until 399 ms',
+        'answers: the condition held at 299 ms, but the expected result had not followed by 300 ms, when the recovery phase ended, but its deadline was 399 ms',
       ])
     })
 
@@ -323,7 +323,7 @@ describe('monitor', () => {
       'it had been hot since 30 ms, and still was in the state "held" by 600 ms, though faults had ended at 100 ms',
     )
     expect((await judge(lock(), script)).undecided).toEqual([
-      'lock: it had been hot since 30 ms, and still was in the state "held", and the run had no fair phase. The option within adds one',
+      'lock: it had been hot since 30 ms, and still was in the state "held", and the run had no recovery phase. The option within adds one',
     ])
   })
 

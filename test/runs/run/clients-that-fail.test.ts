@@ -59,7 +59,7 @@ describe('a client that fails', () => {
     const { violations } = await run(small({ ...once, faults, servers: { count: 3, process: Deaf } }), {
       seed: 1,
     })
-    expect(violations[0].message).toMatch(/^c2 got nothing done/)
+    expect(violations[0].message).toMatch(/^c2 had no successful operation/)
     const all = await run(small({ ...once, faults: [...faults, at(110).kill('c2')] }), { seed: 1 })
     expect(all.verdict).toBe('undecided')
   })

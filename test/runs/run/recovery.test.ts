@@ -66,7 +66,7 @@ describe('recovery', () => {
     expect(verdict).toBe('fail')
     expect(violations).toMatchObject([{ check: 'recovers', details: { from: 3000, until: 4000 } }])
     expect(violations[0].message).toMatch(
-      /^c1 and c2 got nothing done within 1000 ms after the faults had ended at 3000 ms, though n\d(, n\d)? and n\d could talk to each other\. c1 asked /,
+      /^c1 and c2 had no successful operation within 1000 ms after the faults had ended at 3000 ms, though n\d(, n\d)? and n\d could talk to each other\. c1 asked /,
     )
   })
 
@@ -99,7 +99,7 @@ describe('recovery', () => {
     const stoppedAt = servers[0].since
     expect(stoppedAt).toBeGreaterThan(3000)
     expect(violations[0].message).toBe(
-      'c1 and c2 got nothing done within 1000 ms after the faults had ended at 3000 ms, though n2 and n3 could talk to each other. ' +
+      'c1 and c2 had no successful operation within 1000 ms after the faults had ended at 3000 ms, though n2 and n3 could talk to each other. ' +
         `n1 had stopped at ${stoppedAt} ms: no space left on the disk to write to "sums". ` +
         'n2 led. ' +
         'c1 asked 11 times, the last time for get "x" at 4000 ms; that ended as "fail" with "no server is known". ' +
@@ -192,7 +192,7 @@ describe('recovery', () => {
     const { clients: _clients, ...rest } = smallOptions
     const alone = scenario({ name: 'alone', ...rest, checks: [recovers({ within: 1000 })] })
     const { verdict, undecided } = await run(alone, { seed: 1 })
-    expect([verdict, undecided]).toEqual(['undecided', ['recovery: there is no client to ask for anything']])
+    expect([verdict, undecided]).toEqual(['undecided', ['recovery: there is no client to send a request']])
   })
 
   it('is asked for right after the faults, whatever clients had still planned', async () => {

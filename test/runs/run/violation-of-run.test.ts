@@ -43,7 +43,7 @@ describe('what a check says of a whole run', () => {
     }))
     expect(verdict).toBe('fail')
     const message = expect.stringMatching(
-      /^wordy does not hold; asked why, the check threw: RangeError: no words at violation-of-run\.test\.ts:\d+$/,
+      /^wordy failed, and the getter of its message threw: RangeError: no words at violation-of-run\.test\.ts:\d+$/,
     )
     expect(violations).toEqual([{ check: 'wordy', message }])
   })

@@ -39,13 +39,13 @@ describe('incidents within handshakes, answers and transactions', { timeout: 600
     [
       'db stalls new connections',
       'stalled handshake',
-      'A connection from app to db had gone silent for good',
+      'A connection from app to db had permanently stopped delivering data',
     ],
     ['db closes connections after answers', 'closed transaction', 'could talk to each other'],
     ['db fails over to a new writer', 'read-only', 'could talk to each other'],
     ['store closes connections within answers', 'half a body', 'could talk to each other'],
-    ['store stalls within answers', 'stalled body', 'from app to store had gone silent'],
-    ['store answers with an error that stalls', 'stalled error', 'from app to store had gone silent'],
+    ['store stalls within answers', 'stalled body', 'from app to store had permanently stopped'],
+    ['store answers with an error that stalls', 'stalled error', 'from app to store had permanently stopped'],
   ])('"%s" finds the flaw "%s", and the correct service survives', async (name, flaw, message) => {
     expect(await violationIn(name, flaw)).toContain(message)
     expect(await violationIn(name, '')).toBeUndefined()

@@ -197,19 +197,19 @@ export function checkTotalQueue(
       problems.push({
         kind: 'unexpected',
         operations,
-        description: `unexpected: ${formatHistoryValue(value)} came out, but was never put in`,
+        description: `unexpected: ${formatHistoryValue(value)} was dequeued without ever being enqueued`,
       })
     else if (taken.length > attempts.length) {
       problems.push({
         kind: 'duplicated',
         operations,
-        description: `duplicated: ${formatHistoryValue(value)} came out ${taken.length} times and was put in ${attempts.length === 1 ? 'once' : `${attempts.length} times`}`,
+        description: `duplicated: ${formatHistoryValue(value)} was dequeued ${taken.length} times after being enqueued ${attempts.length === 1 ? 'once' : `${attempts.length} times`}`,
       })
     } else if (taken.length < acknowledged)
       missing.push({
         kind: 'lost',
         operations,
-        description: `lost: ${formatHistoryValue(value)} was put in${taken.length === 0 ? ', and never came out' : ` ${acknowledged} times, and came out only ${taken.length} of them`}`,
+        description: `lost: ${formatHistoryValue(value)} ${taken.length === 0 ? 'was enqueued successfully but never dequeued' : `was enqueued successfully ${acknowledged} times, but only ${taken.length} of them were dequeued`}`,
       })
   }
   const drain = unanswered.find(({ input }) => input.f === 'drain')
@@ -217,7 +217,7 @@ export function checkTotalQueue(
   if (missingCopies <= unanswered.filter(({ input }) => input.f === 'dequeue').length)
     return createCheckerResult(problems, observed)
   if (drain === undefined) return createCheckerResult([...problems, ...missing], true)
-  const undecided = `elements are missing, but operation ${drain.id}, a drain without an answer, may have taken them`
+  const undecided = `elements are missing, but operation ${drain.id}, a drain without a response, may have taken them`
   return createCheckerResult(problems, true, undecided)
 }
 
@@ -267,7 +267,7 @@ export function checkUniqueIds(history: readonly Operation[]): DomainResult<'dup
       problems.push({
         kind: 'duplicate',
         operations: [other, operation],
-        description: `duplicate: operations ${other.id} and ${operation.id} were both answered ${formatHistoryValue(operation.output)}`,
+        description: `duplicate: operations ${other.id} and ${operation.id} both returned the same id, ${formatHistoryValue(operation.output)}`,
       })
   }
   return createCheckerResult(problems, seen.size > 0)

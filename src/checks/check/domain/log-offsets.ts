@@ -118,7 +118,7 @@ export function checkLogOffsets(history: readonly PartitionedLogOperation[]): Do
         problems.push({
           kind: 'reordered',
           operations: [...new Set([before.by, by])],
-          description: `reordered: process ${by.process} was shown offset ${offset} of ${key} after ${before.offset}`,
+          description: `reordered: process ${by.process} polled the message at offset ${offset} of ${key} after ${before.offset}`,
         })
       }
       places.set(key, { offset, by })

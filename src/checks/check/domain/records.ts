@@ -231,7 +231,7 @@ export function leadsToRecord<R = any>(
             verdict: 'undecided',
             reason: `${name}: ${what} and not ${where}, and ${why}`,
           })
-          if (recovery === undefined) return open('the run had no fair phase')
+          if (recovery === undefined) return open('the run had no recovery phase')
           if (recovery.core.length === 0) return open('a server that is needed was gone for good')
           return {
             verdict: 'fail',
@@ -343,7 +343,7 @@ export function atMostOnceAnswered(name: string, key: (operation: Operation) => 
         problems.push({
           kind: 'twice',
           operations: [first, operation],
-          description: `${formatHistoryValue(found)} came twice: ${first.process} was answered at ${first.completed} ms, and ${operation.process} at ${operation.completed} ms`,
+          description: `${formatHistoryValue(found)} was returned twice: ${first.process} received it at ${first.completed} ms, and ${operation.process} at ${operation.completed} ms`,
         })
     }
     return createCheckerResult(problems, before.size > 0)

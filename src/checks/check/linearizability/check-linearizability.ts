@@ -134,11 +134,19 @@ function summarizePartitions(
   } as const
   const conflict = bad?.conflict
   if (!conflict) return Object.assign(found, { counterexample: undefined, partitions })
+  const { operations } = parts.find((part) => decided.get(part) === bad)!
   return {
     ...found,
     // The counterexample is computed on first access, so that callers who need only the verdict do not pay for it.
     get counterexample() {
-      return (explanation ??= explainHistory(conflict, model, new WorkBudget(limit(conflict)), {}, bad))
+      return (explanation ??= explainHistory(
+        conflict,
+        model,
+        new WorkBudget(limit(conflict)),
+        {},
+        bad,
+        operations,
+      ))
     },
     partitions,
   }
@@ -231,14 +239,14 @@ export function linearizable<S, I, O>(model: Model<S, I, O>, options: Linearizab
           if (result.verdict === 'unknown') {
             return {
               verdict: 'undecided',
-              reason: `linearizability${where}: no answer within ${result.steps} steps`,
+              reason: `linearizability${where}: no verdict within ${result.steps} steps`,
             }
           }
           // Getters defer the counterexample, which costs far more than the verdict. The many runs that shrink a failure never read it.
           return {
             verdict: 'fail',
             get message() {
-              return `the history${where} is not linearizable: ${result.counterexample!.summary}`
+              return `${result.counterexample!.description}, so the history${where} is not linearizable`
             },
             get details() {
               return result.counterexample

@@ -63,10 +63,11 @@ export function collectLifetimes(
     const put = puts.get(take.output)
     const other = taken.get(take.output)
     const name = formatHistoryValue(take.output)
-    if (!put) return createViolation([take], `${name} came out, but was never put in`)
-    if (other) return createViolation([put, other, take], `${name} came out twice, and went in once`)
+    if (!put) return createViolation([take], `${name} was removed without ever being inserted`)
+    if (other)
+      return createViolation([put, other, take], `${name} was removed twice after a single insertion`)
     if (take.completed! < put.invoked)
-      return createViolation([put, take], `${name} came out before it went in`)
+      return createViolation([put, take], `${name} was removed before its insertion began`)
     taken.set(take.output, take)
   }
   const passages: ElementLifetime[] = []
@@ -160,7 +161,7 @@ export function findEmptyTimes(
       const what = present ? formatHistoryValue(present.element) : 'always something'
       return {
         conflict: [operation, ...listOperations(present ? [present] : during)],
-        reason: `nothing was found, though ${what} was there`,
+        reason: `a removal returned nothing, although ${what} was present`,
       }
     }
     moments.set(operation, moment)

@@ -9,6 +9,7 @@ import {
   type ShrunkHistory,
   WorkBudget,
 } from './history-shrinker.js'
+import { describeImpossibleRead, formatProcess } from './describe-read.js'
 
 /** Options of {@link explain}. @public */
 export interface ExplainOptions {
@@ -46,6 +47,7 @@ export function explain(
  * Computes a counterexample within a work budget.
  *
  * @param decision the checker's result for these operations, if it is already known
+ * @param history all operations of the partition, if `operations` are only some of them
  */
 export function explainHistory(
   operations: readonly Operation[],
@@ -53,6 +55,7 @@ export function explainHistory(
   work: WorkBudget,
   { drop = 'outcome', steps = 200_000 }: ExplainOptions = {},
   decision?: Decision,
+  history: readonly Operation[] = operations,
 ): Counterexample {
   const deterministic: Model = model.steps ? nondeterministic(model as Required<Model>) : model
   const shrinking = new HistoryShrinker(deterministic, drop, steps, work)
@@ -66,7 +69,7 @@ export function explainHistory(
       ? all
       : listOperationsById(new HistoryShrinker(deterministic, 'operation', steps, work).run(all))
 
-  const describer = new ViolationDescriber(deterministic, drop)
+  const describer = new ViolationDescriber(deterministic, drop, history)
   const essential = shrunk.kept.map((operation): EssentialOperation => {
     const legalWithout = shrinking.legalWithout(operation, shrunk)
     return legalWithout
@@ -87,6 +90,10 @@ export function explainHistory(
   const prefix = shrinking.attemptAnyway(all.filter((operation) => operation !== blocked)).order()
   const summary =
     legalWithout === undefined ? describer.undecidedSummary(all) : describer.summary(all, prefix, blocked)
+  const description =
+    legalWithout === undefined
+      ? `no order of ${all.length} operations explains their responses (the step limit ended the search for the first impossible one)`
+      : describer.description(all, prefix, blocked)
   return {
     operations: all,
     essential,
@@ -97,6 +104,7 @@ export function explainHistory(
     blocked,
     // Prefers the explanation that a specialised algorithm gave first, although it may name operations that shrinking has removed.
     summary: shrinking.reason ?? summary,
+    description: shrinking.reason ?? description,
   }
 }
 
@@ -125,6 +133,7 @@ function createUnshrunkCounterexample(
     prefix,
     blocked,
     summary,
+    description: reason ?? describer.description(operations, prefix, blocked),
   }
 }
 
@@ -175,6 +184,7 @@ class ViolationDescriber {
   constructor(
     private readonly model: Model,
     private readonly drop: 'outcome' | 'operation',
+    private readonly history: readonly Operation[],
   ) {}
 
   /** Explains why the counterexample needs an operation, by showing the legal order that exists without it. */
@@ -182,7 +192,7 @@ class ViolationDescriber {
     const name = this.name(operation)
     const nothing = order.every(({ id }) => id === operation.id)
     const legal = nothing
-      ? 'nothing is left to object to'
+      ? 'no other operation remains'
       : `this order is legal: ${order.map((other) => this.name(other)).join(', then ')}`
     return this.drop === 'operation'
       ? `without ${name}, ${legal}`
@@ -193,6 +203,22 @@ class ViolationDescriber {
     return `whether ${this.name(operation)} is needed was not decided within the budget`
   }
 
+  description(operations: readonly Operation[], prefix: readonly Operation[], blocked: Operation): string {
+    const ofRead = describeImpossibleRead(blocked, operations, this.history, this.model)
+    if (ofRead !== undefined) return ofRead
+    const name = (operation: Operation): string => `${formatProcess(operation)}'s ${this.call(operation)}`
+    const listed = prefix.length > MAX_LISTED_OPERATIONS ? prefix.slice(-2) : prefix
+    const earlier = listed === prefix ? [] : [`${prefix.length - listed.length} earlier operations`]
+    const when =
+      prefix.length === 0
+        ? 'in the initial state'
+        : `after ${[...earlier, ...listed.map(name)].join(', then ')}`
+    const others =
+      operations.length === 1 ? '' : `; no other order of the ${operations.length} operations is valid`
+    return `${name(blocked)} is impossible ${when}${others}`
+  }
+
+  /** Returns the sentence that identifies the violation. Its wording is part of the ids of accepted failures. */
   summary(operations: readonly Operation[], prefix: readonly Operation[], blocked: Operation): string {
     if (prefix.length > MAX_LISTED_OPERATIONS) {
       const last = prefix.slice(-2).map((operation) => this.name(operation))
@@ -212,10 +238,14 @@ class ViolationDescriber {
     return `no valid order exists for these ${length} operations; which answer is the first impossible one was not decided within the budget`
   }
 
-  private name({ process, input, output, outcome }: Operation): string {
+  private name(operation: Operation): string {
+    return `${operation.process}: ${this.call(operation)}`
+  }
+
+  private call({ input, output, outcome }: Operation): string {
     const answer: unknown = outcome === 'ok' ? output : undefined
     const call = this.model.describe?.(input, answer) ?? describeCall(input, answer)
-    return `${process}: ${call}${outcome === 'ok' ? '' : ' (outcome unknown)'}`
+    return `${call}${outcome === 'ok' ? '' : ' (outcome unknown)'}`
   }
 }
 

@@ -82,7 +82,7 @@ class GrowingSet {
       const { first } = element
       if (completed && output === false) return true
       if (first && hasAddedNewElement(first) && hasAddedNewElement(operation)) {
-        const reason = `${formatHistoryValue(element.value)} was new to two additions`
+        const reason = `${formatHistoryValue(element.value)} was reported as new by two additions`
         this.twice ??= createViolationWithSources([first, operation], [], reason)
       }
       if (
@@ -141,7 +141,7 @@ class GrowingSet {
         return createViolationWithSources(
           [shown.by],
           [],
-          `${formatHistoryValue(value)} was there, but was never added`,
+          `${formatHistoryValue(value)} was found in the set without ever being added`,
         )
     return undefined
   }
@@ -232,9 +232,13 @@ class GrowingSet {
     if (first && hasAddedNewElement(first))
       return this.contradiction(
         [shown.by!, first],
-        `${name} was there before an addition to which it was new`,
+        `${name} was already in the set when an addition reported it as new`,
       )
-    return createViolationWithSources([shown.by!], [], `${name} was there before it was added`)
+    return createViolationWithSources(
+      [shown.by!],
+      [],
+      `${name} was found in the set before its addition began`,
+    )
   }
 
   private missing(element: SetElement): Decision {

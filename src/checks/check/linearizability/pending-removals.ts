@@ -136,8 +136,8 @@ function reportNeverEmpty(
   const left = alreadyPut.filter(({ take, putTo }) => !take && putTo < operation.invoked)
   const reason =
     left.length > possible.length
-      ? `nothing was found, though ${formatElements(left)} had gone in and not come out${describePendingRemovals(possible)}`
-      : 'nothing was found, though more had gone in than can have come out'
+      ? `a removal returned nothing, although ${formatElements(left)} had been inserted and not removed${describePendingRemovals(possible)}`
+      : 'a removal returned nothing, although more elements had been inserted than can have been removed'
   return createViolation([operation, ...listOperations(alreadyPut), ...possible], reason)
 }
 
@@ -153,8 +153,8 @@ function reportTooFewRemovals(
     missing.length === 1 && 'put' in shownBy
       ? describeFifoViolation(passage, shownBy)
       : overtaking.length === missing.length
-        ? `${formatElements(missing.map((one) => one.passage))} never came out, though later ones did${describePendingRemovals(possible)}`
-        : `nothing was found, though ${formatElements(missing.map((one) => one.passage))} had gone in and not come out${describePendingRemovals(possible)}`
+        ? `${formatElements(missing.map((one) => one.passage))} remained in the queue, although later elements were removed${describePendingRemovals(possible)}`
+        : `a removal returned nothing, although ${formatElements(missing.map((one) => one.passage))} had been inserted and not removed${describePendingRemovals(possible)}`
   if (overtaking.length === missing.length)
     return createViolation(
       [...listOperations([...missing.map((one) => one.passage), ...overtaking]), ...possible],
@@ -174,7 +174,7 @@ function formatElements(passages: readonly ElementLifetime[]): string {
 
 /** Returns the end of a violation message, which says how many missing elements the unanswered removals could account for. */
 function describePendingRemovals({ length }: readonly Operation[]): string {
-  return length === 0 ? '' : `, and unanswered removals can have taken only ${length} of them`
+  return length === 0 ? '' : `, and removals with an unknown outcome can have taken only ${length} of them`
 }
 
 /** Describes an element that was inserted before another one, but not removed before it. */
@@ -182,8 +182,8 @@ export function describeFifoViolation(first: ElementLifetime, second: ElementLif
   const a = formatHistoryValue(first.element)
   const b = formatHistoryValue(second.element)
   return first.take
-    ? `${a} went in before ${b} and came out after it`
-    : `${a} went in before ${b} and never came out, though ${b} did`
+    ? `${a} was inserted before ${b} but removed after it`
+    : `${a} was inserted before ${b} but never removed, although ${b} was`
 }
 
 /** Returns how many items at the beginning satisfy a condition. The items must be sorted so that these come first. */

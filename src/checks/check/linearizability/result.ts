@@ -75,7 +75,9 @@ export interface Counterexample {
   /** The longest legal order of the other operations. The response of the `blocked` operation is impossible after it. */
   readonly prefix: readonly Operation[]
   readonly blocked: Operation
-  /** A one-sentence summary of the violation. */
+  /** One sentence for readers, such as `c1 read null from k0 after c3's write of "a" had completed`. The checker always sets it. */
+  readonly description?: string
+  /** One sentence about the search for an order. The ids of accepted failures derive from it; show `description` to readers. */
   readonly summary: string
 }
 

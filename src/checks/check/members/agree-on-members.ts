@@ -97,7 +97,7 @@ export function agreeOnMembers<S = any>(
           return {
             verdict: 'fail',
             message: [
-              `the members were still wrong ${formatTimeSinceFaults(run)}`,
+              `the lists of members were still incorrect ${formatTimeSinceFaults(run)}`,
               ...mistakes.slice(0, 5),
             ].join('\n'),
           }

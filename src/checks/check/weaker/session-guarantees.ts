@@ -70,7 +70,7 @@ export function checkSessionGuarantees(
         contradictions.push({
           kind: guarantee,
           operations: [missed.operation, read.operation],
-          description: `${guarantee}: ${describeAccess(read)}, but it was entitled to ${describeAccess(missed)} or later`,
+          description: `${guarantee}: ${describeAccess(read)}, but its session must observe ${describeAccess(missed)} or later`,
         })
       }
       view.passed(read)

@@ -12,6 +12,7 @@ import { stuckCalls } from './waits.js'
 import { answerText, fileOf, firstPlace, routeIn, serviceOf, type Symptom, withoutValues } from './wording.js'
 import type { RunCause } from '../../../tools/campaign/findings.js'
 import { removeLivenessHints } from '../../../runs/run/liveness-hints.js'
+import { getIdentityText } from '../../../runs/run/violation-identity.js'
 
 export const RECOVERS = 'recovers'
 export const ANSWERS = 'answers-every-request'
@@ -118,10 +119,11 @@ const BY_CHECK: Readonly<Record<string, (violation: Violation, run: Observed) =>
 
 /** Returns the symptoms of a violation; none if it is the consequence of another one. Other checks are identified by their first sentence. */
 function symptomsOf(violation: Violation, run: Observed): Symptom[] {
-  const { check, message, place } = violation
+  const { check, place } = violation
   const own = Object.hasOwn(BY_CHECK, check) ? BY_CHECK[check](violation, run) : undefined
   if (own !== undefined) return own
   if (place !== undefined) return ofError(violation, run)
+  const message = getIdentityText(violation)
   const group = withoutValues(getFirstStatement(message).replace(/"[^"]*"/g, '*'))
   return [{ text: withoutValues(message.split(/\n|\. /, 1)[0]), group }]
 }
@@ -202,7 +204,7 @@ function candidatesOf(run: Observed): (RunCause & { readonly symptom: Symptom })
   )
   // Each failed run needs an id, or it would be missing from the list.
   if (all.length === 0 && run.violations.length > 0) {
-    const symptom = { text: withoutValues(removeLivenessHints(run.violations[0].message)) }
+    const symptom = { text: withoutValues(removeLivenessHints(getIdentityText(run.violations[0]))) }
     const id = `${run.violations[0].check}: ${symptom.text}`
     return [{ id, group: id, violation: 0, symptom }]
   }

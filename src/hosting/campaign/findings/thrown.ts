@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs'
 import type { RunResult, Violation } from 'seedbed'
 import { fileOf, firstPlace, serviceOf, shortened, type Symptom, withoutValues } from './wording.js'
+import { getIdentityText } from '../../../runs/run/violation-identity.js'
 
 /** Returns the file and the code of a line, which stays the same when lines move. If the file cannot be read, it returns the place. */
 function codeAt(place: string): string {
@@ -51,7 +52,7 @@ function wordsOf({ message, node, place, stack = '' }: Violation): {
   error: string
   call: string | undefined
 } {
-  const [line] = message.replace(` at ${place}`, '').split('\n', 1)
+  const [line] = getIdentityText({ message }).replace(` at ${place}`, '').split('\n', 1)
   const error = node !== undefined && line.startsWith(`${node} `) ? line.slice(node.length) : line
   const call = /^at (?:async )?([^<]+) \(/.exec(/^at .*/m.exec(stack)?.[0] ?? '')?.[1]
   return { program: error === line ? '' : serviceOf(node!), error, call }

@@ -1,6 +1,11 @@
 import type { Violation } from '../../../checks/check/index.js'
 import type { Plan } from '../../run/index.js'
-import { getCheckErrorClass, getEagerMessage, getErrorOrigin, isThrownError } from '../../run/error-origin.js'
+import {
+  getCheckErrorClass,
+  getEagerIdentityText,
+  getErrorOrigin,
+  isThrownError,
+} from '../../run/error-origin.js'
 import { removeAddedRequestsHint } from '../../run/recovery-load.js'
 import { removeLivenessHints } from '../../run/liveness-hints.js'
 
@@ -45,7 +50,7 @@ export function createStoredViolationMatcher(known: Violation): (other: Violatio
 function getComparableMessage(violation: Violation): string {
   if (getCheckErrorClass(violation) !== undefined) return ''
   const { place } = violation
-  const message = removeAddedRequestsHint(removeLivenessHints(getEagerMessage(violation)))
+  const message = removeAddedRequestsHint(removeLivenessHints(getEagerIdentityText(violation)))
   return place === undefined ? message : message.replace(` at ${place}`, '')
 }
 

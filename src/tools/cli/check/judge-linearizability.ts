@@ -64,8 +64,18 @@ function forPrograms(
   counterexample: Counterexample | undefined,
 ): object | null {
   if (counterexample === undefined) return null
-  const { operations, minimal, notion, core, prefix, blocked, summary } = counterexample
-  return { partition: partition ?? null, operations, minimal, notion, core, prefix, blocked, summary }
+  const { operations, minimal, notion, core, prefix, blocked, summary, description } = counterexample
+  return {
+    partition: partition ?? null,
+    operations,
+    minimal,
+    notion,
+    core,
+    prefix,
+    blocked,
+    summary,
+    description,
+  }
 }
 
 function partitionsOf({ partitions }: LinearizabilityResult): object[] {
@@ -101,7 +111,7 @@ function storyOf(
     heading: `${source}:${line} · not linearizable${of}`,
     lines: [
       ...others,
-      ...wrapped(counterexample.summary.split(' '), 100),
+      ...wrapped(counterexample.description!.split(' '), 100),
       '',
       ...drawn(counterexample, model),
     ],

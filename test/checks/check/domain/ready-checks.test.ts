@@ -133,7 +133,7 @@ const cases: [check: Check, wrong: Line[], right: Line[], message: string][] = [
     totalQueue(),
     [[{ f: 'enqueue', value: 1 }], [{ f: 'drain' }, []]],
     [[{ f: 'enqueue', value: 1 }], [{ f: 'drain' }, [1]]],
-    'never came out',
+    'never dequeued',
   ],
   [counterBounds(), [[{ f: 'add', value: 1 }], [read, 2]], [[{ f: 'add', value: 1 }], [read, 1]], 'read 2'],
   [

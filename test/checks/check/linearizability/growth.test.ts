@@ -48,7 +48,9 @@ describe('a queue of 200 elements with a dequeue that was never answered', () =>
   it('that lost one is explained by naming it', () => {
     const history = recordedQueue({ seed: 1, elements: 200, lost: 17 })
     const { counterexample } = checkLinearizability(history, modelByName('queue'), { steps })
-    expect(counterexample!.summary).toMatch(/^17 went in before \d+ and never came out, though \d+ did$/)
+    expect(counterexample!.summary).toMatch(
+      /^17 was inserted before \d+ but never removed, although \d+ was$/,
+    )
     expect(counterexample!.operations.length).toBeLessThanOrEqual(4)
   })
 })
@@ -71,15 +73,19 @@ const dequeue = (value: unknown): [object, unknown] => [{ f: 'dequeue' }, value]
 const read = (...values: unknown[]): [object, unknown] => [{ f: 'read' }, values]
 
 it.each([
-  ['set', [add(1), read(1, 2)], '2 was there, but was never added'],
+  ['set', [add(1), read(1, 2)], '2 was found in the set without ever being added'],
   ['set', [add(1), read(1), read()], '1 was added and is missing from a later read'],
   ['append-log', [append(1), append(2), read(2, 1)], '1 was there before 2 was appended, and comes after it'],
   ['append-log', [append(1), read(1, 1)], '1 is there twice, at 0 and 1, and was appended once'],
   ['append-log', [append(1), read(1, 2)], '2 was read, but was never appended'],
-  ['queue', [enqueue(1), dequeue(2)], '2 came out, but was never put in'],
-  ['queue', [enqueue(1), dequeue(1), dequeue(1)], '1 came out twice, and went in once'],
-  ['queue', [enqueue(1), enqueue(2), dequeue(2), dequeue(1)], '1 went in before 2 and came out after it'],
-  ['stack', [[{ f: 'push', value: 1 }], [{ f: 'pop' }, null]], 'nothing was found, though 1 was there'],
+  ['queue', [enqueue(1), dequeue(2)], '2 was removed without ever being inserted'],
+  ['queue', [enqueue(1), dequeue(1), dequeue(1)], '1 was removed twice after a single insertion'],
+  ['queue', [enqueue(1), enqueue(2), dequeue(2), dequeue(1)], '1 was inserted before 2 but removed after it'],
+  [
+    'stack',
+    [[{ f: 'push', value: 1 }], [{ f: 'pop' }, null]],
+    'a removal returned nothing, although 1 was present',
+  ],
 ] as const)('%s: a direct reason is told as such: %#', (name, calls, reason) => {
   const { counterexample } = checkLinearizability(
     inTurn(...(calls as unknown as [object, unknown?][])),

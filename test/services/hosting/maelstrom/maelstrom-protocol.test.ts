@@ -116,7 +116,7 @@ describe('an answer that does not fit its request', () => {
     ['g-counter', { read: { value: 0.5 } }, 'with "value": an integer'],
     ['unique-ids', { generate: { id: null } }, 'any value except null'],
     ['txn-list-append', { txn: { txn: [] } }, 'expected one step for each step of the request'],
-    ['txn-rw-register', { txn: { txn: [['r', 99, null]] } }, 'and was answered'],
+    ['txn-rw-register', { txn: { txn: [['r', 99, null]] } }, 'and received'],
     ['kafka', polling([]), 'lists of [offset, message]'],
     ['kafka', polling({ other: [[0, 1]] }), 'for the requested keys'],
   ])('fails in %s: %j', async (workload, answers, sentence) => {

@@ -1,0 +1,85 @@
+/** States why a read of a built-in register or key-value store is impossible, if one fact of the history proves it. */
+import type { Operation } from '../../history/operation.js'
+import type { Model, RegisterView } from '../model.js'
+import { formatHistoryValue, sameValue } from '../values.js'
+
+/** The fields of the inputs of the built-in registers. */
+interface Input {
+  readonly f: string
+  readonly value?: unknown
+  readonly to?: unknown
+}
+
+type Access = Operation<Input, unknown>
+
+/** Returns the name of a process as the subject of a sentence. Recorded histories number their processes. */
+export const formatProcess = ({ process }: Operation): string =>
+  /^\d+$/.test(String(process)) ? `process ${process}` : String(process)
+
+const precedes = (a: Access, b: Access): boolean => a.outcome === 'ok' && a.completed! < b.invoked
+
+/**
+ * Describes an impossible read, or returns undefined if no single fact explains it. It never reports a lost write, because a finite
+ * history cannot show that the value would not have appeared later.
+ *
+ * @param shown - the operations of the counterexample
+ * @param history - all operations of the read's key. The counterexample may lack some writes of the value
+ */
+export function describeImpossibleRead(
+  read: Access,
+  shown: readonly Access[],
+  history: readonly Access[],
+  model: Model,
+): string | undefined {
+  // The operations of a user's model may mean anything, whatever their names are.
+  const view = model.proven === model.step ? model.register : undefined
+  if (view === undefined || !isCompletedRead(read, view)) return undefined
+  const key = model.partition?.(read.input)
+  const fact = `${formatProcess(read)} read ${formatHistoryValue(read.output)}${key === undefined ? '' : ` from ${key}`}`
+  const isInitial = (value: unknown): boolean => sameValue(value, view.initial(model.init()))
+  const listWriters = (value: unknown): Access[] => history.filter((one) => mayWrite(one, value, view))
+  const sources = listWriters(read.output).filter(({ invoked }) => invoked <= read.completed!)
+  if (sources.length === 0 && !isInitial(read.output)) return `${fact}, a value that no operation had written`
+
+  const ids = new Set(shown.map(({ id }) => id))
+  const newer = history.findLast(
+    (one) =>
+      ids.has(one.id) &&
+      precedes(one, read) &&
+      (isCompletedRead(one, view) ? !sameValue(one.output, read.output) : isWrite(one, view)) &&
+      sources.every((source) => precedes(source, one)),
+  )
+  if (newer === undefined) return undefined
+  const sentence = `${fact} after ${formatProcess(newer)}'s ${formatAccess(newer, view)} had completed`
+  // The read was stale if it returned an earlier value, and a later read proves that the system still had the newer one.
+  const { value } = newer.input
+  const isStale =
+    view.kind(newer.input) === 'write' &&
+    (isInitial(read.output) || sources.some(({ input }) => input.f !== 'append')) &&
+    !isInitial(value) &&
+    listWriters(value).length === 1 &&
+    history.some((one) => precedes(read, one) && isCompletedRead(one, view) && sameValue(one.output, value))
+  return isStale ? `${sentence} (a stale read)` : sentence
+}
+
+const isCompletedRead = ({ input, outcome, output }: Access, view: RegisterView): boolean =>
+  view.kind(input) === 'read' && outcome === 'ok' && output !== undefined
+
+/** Returns whether a completed operation has certainly written. */
+const isWrite = ({ input, output }: Access, view: RegisterView): boolean =>
+  input.f === 'cas' ? output === true : view.kind(input) !== 'read'
+
+/** Returns whether an operation may have left this value in the register. */
+function mayWrite({ input, outcome, output }: Access, value: unknown, view: RegisterView): boolean {
+  if (outcome === 'fail' || view.kind(input) === 'read') return false
+  if (input.f === 'append') return typeof value === 'string' && value.endsWith(String(input.value))
+  if (input.f === 'cas' && outcome === 'ok' && output !== undefined && !output) return false
+  return sameValue(value, view.kind(input) === 'write' ? input.value : view.change?.(input)?.to)
+}
+
+function formatAccess({ input, output }: Access, view: RegisterView): string {
+  if (input.f === 'delete') return 'delete'
+  if (input.f === 'cas') return `compare-and-set to ${formatHistoryValue(input.to)}`
+  if (input.f === 'append') return `append of ${formatHistoryValue(input.value)}`
+  return `${view.kind(input)} of ${formatHistoryValue(view.value(input, output))}`
+}

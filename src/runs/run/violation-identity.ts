@@ -1,0 +1,45 @@
+/** Separates the identity of a violation from its message, so that rewording changes no id, no group and no result of shrinking. */
+import type { Counterexample, Violation } from '../../checks/check/index.js'
+import { REWORDED_PHRASES } from './reworded-phrases.js'
+
+type ViolationText = Pick<Violation, 'message' | 'details'>
+
+const PLACEHOLDER = /\{\d\}/g
+const NOT_LINEARIZABLE = /, so (the history(?: of key .+?)? is not linearizable)/
+
+const PHRASES = REWORDED_PHRASES.map(([current, released]) => {
+  const literals = current.split(PLACEHOLDER)
+  const names: readonly string[] = current.match(PLACEHOLDER) ?? []
+  return {
+    literals,
+    pattern: new RegExp(literals.map((text) => text.replace(/[^\w ]/g, '\\$&')).join('(.*?)'), 'g'),
+    replacement: released.replace(PLACEHOLDER, (name) => `$${names.indexOf(name) + 1}`),
+  }
+})
+
+/**
+ * Returns the text by which a violation is identified and compared: its message in the wording of its first release. It needs no further
+ * field, so it also works for stored violations, and for checks that quote the message of another check.
+ */
+export function getIdentityText(violation: ViolationText): string {
+  let text = restoreSummary(violation)
+  for (const { literals, pattern, replacement } of PHRASES)
+    if (literals.every((literal) => text.includes(literal))) text = text.replace(pattern, replacement)
+  return text
+}
+
+/** Replaces the description of a counterexample by its summary. Without `details`, only the first statement is restored. */
+function restoreSummary(violation: ViolationText): string {
+  const { message } = violation
+  const match = NOT_LINEARIZABLE.exec(message)
+  if (match === null) return message
+  const details = Object(violation.details) as Partial<Counterexample>
+  const { description = message.slice(0, match.index), summary = description } = details
+  return message.replace(description + match[0], () => `${match[1]}: ${summary}`)
+}
+
+/** Quotes a violation of another run after a prefix. It keeps only the details that its identity needs. */
+export function quoteViolation(prefix: string, { message, details }: ViolationText): ViolationText {
+  const { description, summary } = Object(details) as Partial<Counterexample>
+  return { message: prefix + message, ...(summary !== undefined && { details: { description, summary } }) }
+}

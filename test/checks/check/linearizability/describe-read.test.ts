@@ -1,0 +1,123 @@
+import { describe, expect, it } from 'vitest'
+import { checkLinearizability, kv, type Model } from '../../../../src/checks/check/index.js'
+import type { Operation } from '../../../../src/checks/history/index.js'
+import { Random } from '../random.js'
+
+type Value = string | null
+interface Input {
+  f: string
+  key: string
+  value?: Value
+  from?: Value
+  to?: Value
+}
+type Access = Operation<Input, unknown>
+
+const inSequence = (...calls: [f: string, value: Value][]): Access[] =>
+  calls.map(([f, value], id) => ({
+    ...{ id, process: `c${id}`, invoked: 2 * id, completed: 2 * id + 1, outcome: 'ok' },
+    ...(f === 'get' ? { input: { f, key: 'k0' }, output: value } : { input: { f, key: 'k0', value } }),
+  }))
+
+const describeViolation = (history: Access[], model: Model = kv()): string =>
+  checkLinearizability(history, model).counterexample?.description ?? ''
+
+function drawHistory(seed: number): Access[] {
+  const random = new Random(seed)
+  const drawValue = (): Value => random.pick(['a', 'a', 'b', 'ab', null])
+  return Array.from({ length: 5 }, (_, id) => {
+    const f = random.pick(['get', 'get', 'get', 'get', 'put', 'put', 'put', 'append', 'delete', 'cas'])
+    const input = { f, key: 'k0', value: random.pick(['a', 'b']), from: drawValue(), to: drawValue() }
+    const outcome = random.pick(['ok', 'ok', 'ok', 'ok', 'ok', 'info', 'fail'] as const)
+    const output = f === 'get' ? drawValue() : random.pick([true, false])
+    const completed = 2 * id + random.pick([1, 1, 1, 2, 5])
+    return { id, process: `c${id}`, input, outcome, output, invoked: 2 * id, completed }
+  })
+}
+
+/** Returns the value that an operation writes in a state, or undefined if it writes nothing. */
+function execute({ input, outcome, output }: Access, state: Value): Value | undefined {
+  if (input.f === 'put') return input.value
+  if (input.f === 'delete') return null
+  if (input.f === 'append') return (state ?? '') + input.value!
+  return input.f === 'cas' && (outcome === 'ok' ? output : state === input.from) ? input.to : undefined
+}
+
+const isBefore = (a: Access, b: Access): boolean => a.outcome === 'ok' && a.completed! < b.invoked
+
+/** Lists who can write a value before an operation, by executing all subsets of the history in all orders. */
+function listWriters(history: Access[], value: unknown, read: Access, state: Value = null): Access[] {
+  return history.flatMap((one) => {
+    const written = one.outcome === 'fail' || isBefore(read, one) ? undefined : execute(one, state)
+    if (written === undefined) return []
+    const rest = history.filter((other) => other !== one)
+    return [...(written === value ? [one] : []), ...listWriters(rest, value, read, written)]
+  })
+}
+
+const formatAccess = ({ input, output }: Access): string | undefined =>
+  ({
+    get: `read of ${JSON.stringify(output)}`,
+    put: `write of "${input.value}"`,
+    append: `append of "${input.value}"`,
+    delete: 'delete',
+    cas: output === true ? `compare-and-set to ${JSON.stringify(input.to)}` : undefined,
+  })[input.f]
+
+describe('the description of a history that is not linearizable', () => {
+  const missed = inSequence(['put', 'a'], ['get', null])
+
+  it('states the read and the write that it missed', () => {
+    expect(describeViolation(missed)).toBe(`c1 read null from k0 after c0's write of "a" had completed`)
+  })
+
+  it('names a stale read if a later read shows that the write was not lost', () => {
+    expect(describeViolation(inSequence(['put', 'a'], ['get', null], ['get', 'a']))).toContain(
+      '(a stale read)',
+    )
+  })
+
+  it("does not interpret the operations of a user's model with the same names", () => {
+    const model = kv()
+    const own: typeof model = { ...model, step: (...call) => model.step(...call) }
+    expect(describeViolation(missed, own)).toBe(
+      `c1's get k0 → null is impossible after c0's put k0 = "a"; no other order of the 2 operations is valid`,
+    )
+  })
+
+  it('makes only claims that hold in the whole history, for random histories', () => {
+    const claims = new Set<string>()
+    for (let seed = 0; seed < 2000; seed++) {
+      const history = drawHistory(seed)
+      const text = describeViolation(history)
+      const [, reader, value, other, access] =
+        /^c(\d) read (\S+) from k0(?: after c(\d)'s (.*) had completed)?/.exec(text) ?? []
+      if (reader === undefined) continue
+      const [read, newer, context] = [history[Number(reader)], history[Number(other)], `${seed}: ${text}`]
+      expect([read.outcome, formatAccess(read)], context).toEqual(['ok', `read of ${value}`])
+      const writers = listWriters(history, read.output, read)
+      const wasPresent = read.output === null || writers.length > 0
+      claims.add(newer?.input.f ?? 'unwritten')
+      if (newer === undefined) {
+        expect(wasPresent, context).toBe(false)
+        continue
+      }
+      expect([formatAccess(newer), isBefore(newer, read)], context).toEqual([access, true])
+      expect(
+        writers.filter((one) => !isBefore(one, newer)),
+        context,
+      ).toEqual([])
+      if (!text.includes('stale')) continue
+      claims.add('stale')
+      const isSeenLater = history.some(
+        (one) =>
+          isBefore(read, one) &&
+          one.outcome === 'ok' &&
+          one.output === newer.input.value &&
+          listWriters(history, one.output, one).every((writer) => writer === newer),
+      )
+      expect([wasPresent, isSeenLater], context).toEqual([true, true])
+    }
+    expect([...claims].sort()).toEqual(['append', 'cas', 'delete', 'get', 'put', 'stale', 'unwritten'])
+  })
+})

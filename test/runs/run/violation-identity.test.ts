@@ -1,0 +1,44 @@
+import { readdirSync, readFileSync } from 'node:fs'
+import { describe, expect, it } from 'vitest'
+import { REWORDED_PHRASES } from '../../../src/runs/run/reworded-phrases.js'
+import { getIdentityText, quoteViolation } from '../../../src/runs/run/violation-identity.js'
+import { createViolationMatcher } from '../../../src/runs/search/shrink/same-violation.js'
+
+const fill = (phrase: string): string => `n1 ${phrase.replace(/\{(\d)\}/g, '"$$& $1"')} 7`
+
+describe('the identity of a violation', () => {
+  it('is the released wording, for both wordings of each phrase', () => {
+    for (const [current, released] of REWORDED_PHRASES)
+      for (const phrase of [current, released])
+        expect(getIdentityText({ message: fill(phrase) })).toBe(fill(released))
+  })
+
+  it('lists only phrases that a check still uses, so that a second rewording is noticed', () => {
+    const sources = ['src/checks', 'src/runs/run', 'protocols'].flatMap((folder) =>
+      readdirSync(folder, { recursive: true, encoding: 'utf8' })
+        .filter((file) => file.endsWith('.ts') && !/\.test\.|reworded-phrases/.test(file))
+        .map((file) => readFileSync(`${folder}/${file}`, 'utf8').replaceAll('\\`', '`')),
+    )
+    const unused = REWORDED_PHRASES.map(([current]) => current.split(/\{\d\}/)).filter(
+      (literals) => !sources.some((source) => literals.every((literal) => source.includes(literal))),
+    )
+    expect(unused).toEqual([])
+  })
+
+  it('has the summary of a counterexample in place of its description, also in a quotation', () => {
+    const details = { description: 'c1 read "$&"', summary: 'no order for "$&"' }
+    const violation = {
+      message: 'c1 read "$&", so the history of key "k" is not linearizable\nhint',
+      details,
+    }
+    const released = 'the history of key "k" is not linearizable: no order for "$&"\nhint'
+    expect(getIdentityText(violation)).toBe(released)
+    expect(getIdentityText(quoteViolation('earlier, ', violation))).toBe(`earlier, ${released}`)
+  })
+
+  it('matches a stored message with its new wording, but not with another violation of the check', () => {
+    const isSame = createViolationMatcher({ check: 'q', message: '1 came out twice, and went in once' })
+    expect(isSame({ check: 'q', message: '2 was removed twice after a single insertion' })).toBe(true)
+    expect(isSame({ check: 'q', message: '2 was removed without ever being inserted' })).toBe(false)
+  })
+})
