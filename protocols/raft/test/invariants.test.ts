@@ -98,6 +98,15 @@ describe('logs of any shape', () => {
     return logs.map((log) => servers.set('n1', { role: 'leader', log: log as never }))
   }
 
+  it('are reported with the first difference of long commands, whatever the order of their fields', () => {
+    const servers = new Servers(logMatching)
+    const key = 'k'.repeat(80)
+    servers.set('n1', { log: [entry(1, { key, op: 'put', value: 1 })] as never })
+    expect(servers.set('n2', { log: [entry(1, { key, value: 2, op: 'put' })] as never })).toMatch(
+      /\(first difference: `….*"value":1}` versus `….*"value":2}`\)$/,
+    )
+  })
+
   it('are compared by value: a copy of what was there is the same log', () => {
     const log = () => [entry(1, { put: new Map([['x', 1]]) }), entry(1, new Set([2]))]
     expect(leads(leaderAppendOnly, log(), [...log(), entry(1, 3)])).toEqual([undefined, undefined])

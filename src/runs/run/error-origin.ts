@@ -1,6 +1,6 @@
 import type { Violation } from '../../checks/check/index.js'
 import type { ErrorOrigin } from '../../engine/input/index.js'
-import { getIdentityText } from './violation-identity.js'
+import { getIdentityText, quoteViolation } from './violation-identity.js'
 
 /**
  * Returns the origin of the error behind a violation. Failure files and errors without a stack have no `origin` field.
@@ -33,7 +33,7 @@ export function pickComparedFields(violation: Violation): Violation {
   const { check, place } = violation
   return {
     check,
-    message: getEagerIdentityText(violation),
+    ...(getEagerMessage(violation) === '' ? { message: '' } : quoteViolation('', violation)),
     origin: getErrorOrigin(violation),
     ...(place !== undefined && { place }),
   }

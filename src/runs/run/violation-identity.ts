@@ -38,8 +38,10 @@ function restoreSummary(violation: ViolationText): string {
   return message.replace(description + match[0], () => `${match[1]}: ${summary}`)
 }
 
-/** Quotes a violation of another run after a prefix. It keeps only the details that its identity needs. */
-export function quoteViolation(prefix: string, { message, details }: ViolationText): ViolationText {
-  const { description, summary } = Object(details) as Partial<Counterexample>
-  return { message: prefix + message, ...(summary !== undefined && { details: { description, summary } }) }
+/** Returns the message of a violation after a prefix, with only the details that its identity needs. */
+export function quoteViolation(prefix: string, violation: ViolationText): ViolationText {
+  const message = prefix + violation.message
+  if (!NOT_LINEARIZABLE.test(message)) return { message }
+  const { description, summary } = Object(violation.details) as Partial<Counterexample>
+  return { message, details: { description, summary } }
 }

@@ -3,6 +3,7 @@ import type { Fault } from '../../../src/engine/faults/index.js'
 import { observedCauses } from '../../../src/hosting/campaign/findings/causes-of-run.js'
 import { findingsOf, isAccepted } from '../../../src/hosting/campaign/findings/findings.js'
 import { neededFaults } from '../../../src/hosting/campaign/findings/needed-faults.js'
+import { type Check, kv, linearizable, queue, uniqueIds } from '../../../src/checks/check/index.js'
 
 const hang = (place: string, request = 'SELECT 1', since = 7) => ({
   check: 'answers-every-request',
@@ -80,4 +81,25 @@ it.each([
   const servers = ['app', 'cache', 'db']
   expect(await neededFaults({ faults, servers, program: 'app', since: 3100, fails })).toMatchObject({ words })
   expect(runs).toBe(experiments)
+})
+
+it('keeps the ids that 1.3.0 wrote for checks whose messages have changed', () => {
+  const findId = (name: string, check: Check, output: unknown, ...inputs: object[]): string => {
+    const history = inputs.map((input, id) => ({
+      ...{ id, process: `c${id}`, input, output },
+      ...{ invoked: 2 * id, completed: 2 * id + 1, outcome: 'ok' as const },
+    }))
+    const result = check.monitor({ nodes: [], now: () => 0 }).end!({ history, faults: [] })
+    return observedCauses({ violations: [{ check: name, message: '', ...result }] })[0].id
+  }
+  const generate = { f: 'generate' }
+  expect([
+    findId('kv', linearizable(kv()), null, { f: 'put', key: 'k0', value: 'a' }, { f: 'get', key: 'k0' }),
+    findId('queue', linearizable(queue()), null, { f: 'enqueue', value: 1 }, { f: 'dequeue' }),
+    findId('ids', uniqueIds(), 1, generate, generate, generate),
+  ]).toEqual([
+    'kv: the history of key "*" is not linearizable: no valid order exists for these * operations: af… 085441',
+    'queue: the history is not linearizable: nothing was found, though * was there',
+    'ids: duplicate: operations * and * were both answered * (and * more)',
+  ])
 })

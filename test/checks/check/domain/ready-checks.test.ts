@@ -77,7 +77,7 @@ const cases: [check: Check, wrong: Line[], right: Line[], message: string][] = [
       [{}, 1],
       [{}, 2],
     ],
-    'both answered 1',
+    'the same id, 1',
   ],
   [bank({ total: 10 }), [[read, { a: 5, b: 4 }]], [[read, { a: 5, b: 5 }]], 'that is 9, not 10'],
   [
@@ -152,7 +152,7 @@ const cases: [check: Check, wrong: Line[], right: Line[], message: string][] = [
     atMostOnceAnswered('one-seat', ({ input }) => input.seat),
     [[{ seat: 1 }], [{ seat: 1 }]],
     [[{ seat: 1 }], [{ seat: 2 }]],
-    '1 came twice',
+    '1 was returned twice',
   ],
   [
     eachAnswer('doubles', ({ input, output }) => (output === 2 * input.n ? undefined : `not ${output}`)),

@@ -24,13 +24,13 @@ const describeViolation = (history: Access[], model: Model = kv()): string =>
 
 function drawHistory(seed: number): Access[] {
   const random = new Random(seed)
-  const drawValue = (): Value => random.pick(['a', 'a', 'b', 'ab', null])
+  const drawValue = (): Value => random.pick(['a', 'a', 'a', 'b', 'ab', null, null])
   return Array.from({ length: 5 }, (_, id) => {
     const f = random.pick(['get', 'get', 'get', 'get', 'put', 'put', 'put', 'append', 'delete', 'cas'])
     const input = { f, key: 'k0', value: random.pick(['a', 'b']), from: drawValue(), to: drawValue() }
-    const outcome = random.pick(['ok', 'ok', 'ok', 'ok', 'ok', 'info', 'fail'] as const)
+    const outcome = random.pick(['ok', 'ok', 'ok', 'ok', 'ok', 'ok', 'info', 'info', 'fail'] as const)
     const output = f === 'get' ? drawValue() : random.pick([true, false])
-    const completed = 2 * id + random.pick([1, 1, 1, 2, 5])
+    const completed = 2 * id + random.pick([1, 1, 1, 2, 9])
     return { id, process: `c${id}`, input, outcome, output, invoked: 2 * id, completed }
   })
 }
@@ -87,7 +87,7 @@ describe('the description of a history that is not linearizable', () => {
 
   it('makes only claims that hold in the whole history, for random histories', () => {
     const claims = new Set<string>()
-    for (let seed = 0; seed < 2000; seed++) {
+    for (let seed = 0; seed < 4000; seed++) {
       const history = drawHistory(seed)
       const text = describeViolation(history)
       const [, reader, value, other, access] =
