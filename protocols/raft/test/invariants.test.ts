@@ -103,7 +103,7 @@ describe('logs of any shape', () => {
     const key = 'k'.repeat(80)
     servers.set('n1', { log: [entry(1, { key, op: 'put', value: 1 })] as never })
     expect(servers.set('n2', { log: [entry(1, { key, value: 2, op: 'put' })] as never })).toMatch(
-      /\(first difference: `….*"value":1}` versus `….*"value":2}`\)$/,
+      /\(first difference: `….*"value":2}` versus `….*"value":1}`\)$/,
     )
   })
 

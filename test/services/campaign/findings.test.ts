@@ -89,7 +89,7 @@ it('keeps the ids that 1.3.0 wrote for checks whose messages have changed', () =
       ...{ id, process: `c${id}`, input, output },
       ...{ invoked: 2 * id, completed: 2 * id + 1, outcome: 'ok' as const },
     }))
-    const result = check.monitor({ nodes: [], now: () => 0 }).end!({ history, faults: [] })
+    const result = check.monitor({ nodes: [], now: () => 0 }).end!({ history, faults: {} })
     return observedCauses({ violations: [{ check: name, message: '', ...result }] })[0].id
   }
   const generate = { f: 'generate' }
