@@ -98,7 +98,7 @@ describe('logs of any shape', () => {
     return logs.map((log) => servers.set('n1', { role: 'leader', log: log as never }))
   }
 
-  it('are reported with the first difference of long commands, whatever the order of their fields', () => {
+  it('are reported with the first difference of long commands, in any field order', () => {
     const servers = new Servers(logMatching)
     const key = 'k'.repeat(80)
     servers.set('n1', { log: [entry(1, { key, op: 'put', value: 1 })] as never })

@@ -31,7 +31,7 @@ export function describeImpossibleRead(
   history: readonly Access[],
   model: Model,
 ): string | undefined {
-  // The operations of a user's model may mean anything, whatever their names are.
+  // A user's model may give the same operation names another meaning.
   const view = model.proven === model.step ? model.register : undefined
   if (view === undefined || !isCompletedRead(read, view)) return undefined
   const key = model.partition?.(read.input)
