@@ -15,14 +15,15 @@ import type { Write } from './disk-contents.js'
 import type { Message, TraceStep } from './steps.js'
 import { getStorageLabel } from '../../../engine/kernel/storage-event.js'
 
-/** `compact` is for rows that would not fit on one line. `all` leaves out no effect of a step. */
-export type Detail = 'compact' | 'usual' | 'all'
+/** `compact` is for rows that would not fit on one line. `all` leaves out no effect of a step, and `uncut` also shortens no value. */
+export type Detail = 'compact' | 'usual' | 'all' | 'uncut'
 
 /** The number of characters of a value, the number by which fields that differ between the rows may exceed it, and the numbers of effects. */
 const LIMITS = {
   compact: { value: 20, extra: 8, changes: 3, effects: 4, logs: 2 },
   usual: { value: 50, extra: 110, changes: 10, effects: 4, logs: 3 },
   all: { value: 50, extra: 110, changes: Infinity, effects: Infinity, logs: Infinity },
+  uncut: { value: Infinity, extra: 0, changes: Infinity, effects: Infinity, logs: Infinity },
 }
 /** The largest numbers of characters of a program's message and of a log line. */
 const OF_PROGRAM = 160
@@ -140,7 +141,7 @@ export class StepTexts {
       ...withPriority(changes.length > 0 ? Priority.low : Priority.high, this.writes(step)),
       ...withPriority(
         Priority.required,
-        refusals.map((text) => brief(text, OF_ERROR)),
+        refusals.map((text) => brief(text, this.limit(OF_ERROR))),
       ),
       ...withPriority(isOutcome ? Priority.required : Priority.normal, this.results(step)),
       ...withPriority(
@@ -150,7 +151,7 @@ export class StepTexts {
       ...logs
         .filter((log) => lines.has(log))
         .map(({ text, severity }) => ({
-          text: `logs ${keepingError(text, severity ? OF_ERROR : OF_PROGRAM)}`,
+          text: `logs ${keepingError(text, this.limit(severity ? OF_ERROR : OF_PROGRAM))}`,
           priority: Priority.required,
         })),
       ...this.sent(step),
@@ -158,12 +159,17 @@ export class StepTexts {
   }
 
   message({ name, content, isOfProgram }: Message): string {
-    if (isOfProgram) return shortenFrames(brief(name, Infinity))
+    if (isOfProgram) return shortenFrames(brief(name, Infinity), this.limit(OF_PROGRAM))
     const text = content === undefined ? '{}' : this.show(content)
     return text === '{}' ? name : `${name} ${text}`
   }
 
-  readonly show = (value: unknown): string => this.shortener.show(value, this.limits.value, this.limits.extra)
+  readonly show = (value: unknown): string =>
+    this.detail === 'uncut' ? plain(value) : this.shortener.show(value, this.limits.value, this.limits.extra)
+
+  private limit(characters: number): number {
+    return Math.max(characters, this.limits.value)
+  }
 
   /** Formats the fields of a process. Each gets an equal share of the characters that shorter ones leave. */
   state(fields: Readonly<Record<string, unknown>>, most: number): string {
@@ -229,7 +235,7 @@ export class StepTexts {
         : event
     const { policyNotes } = this.context.run
     const isOfPolicy = (event: TraceEvent): boolean =>
-      this.detail !== 'all' && policyNotes.textOf(event) !== undefined
+      this.limits.effects < Infinity && policyNotes.textOf(event) !== undefined
     const ofPolicies = step.results.filter(isOfPolicy).map((event) => policyNotes.textOf(event)!)
     const own = [
       ...grouped(
@@ -283,7 +289,7 @@ export class StepTexts {
     // The content of a message matters only where it has an effect. A caller may keep a reply without any.
     const isNamed = ({ isOfProgram, isAnswer }: Message): boolean => isCompact && !isOfProgram && !isAnswer
     const keyOf = (one: Message): string =>
-      `${one.name} ${isNamed(one) ? kindOf(one) : plain(one.content, OF_ERROR)}`
+      `${one.name} ${isNamed(one) ? kindOf(one) : plain(one.content, this.limit(OF_ERROR))}`
     const unseen = step.sent.filter(
       ({ isOfProgram, isAnswer, receiver }) =>
         // The request of a program has a row of its own, unless it is omitted.
@@ -342,8 +348,8 @@ const isSameChange = (a: Change, b: Change): boolean =>
   b.isOnDisk === true && plain([a.kind, a.from, a.to], OF_ERROR) === plain([b.kind, b.from, b.to], OF_ERROR)
 
 /** Shortens each message of a program separately, because one chunk may have several. The end of a message has the values of a statement. */
-function shortenFrames(text: string): string {
-  if (text.length <= OF_PROGRAM) return text
+function shortenFrames(text: string, most: number): string {
+  if (text.length <= most) return text
   const frames = atMost(text.split('; '), MAX_FRAMES)
   const length = Math.max(OF_PROGRAM / frames.length, OF_PROGRAM / 2)
   const shorten = (frame: string): string =>
