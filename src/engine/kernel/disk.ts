@@ -131,7 +131,7 @@ shareClassIdentity('CorruptRecordError', CorruptRecordError)
 export interface LostWrite {
   readonly file: string
   readonly kind: 'append' | 'truncate' | 'replace'
-  /** The record that was appended. */
+  /** The record that was appended, or the records of a `replace`. */
   readonly record: unknown
 }
 

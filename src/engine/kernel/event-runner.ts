@@ -105,7 +105,10 @@ export class EventRunner {
     const { turn } = this.parts
     turn.begin(EventKind.wake, node.index, NONE, cause, 0, null)
     this.begin(node)
-    if (!action()) return this.end(node)
+    if (!action()) {
+      turn.onStaleWake?.()
+      return this.end(node)
+    }
     turn.unsettled = true
     turn.progress++
     this.onTimer?.(node)

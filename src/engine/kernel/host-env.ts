@@ -202,6 +202,8 @@ export interface HostEnv<M = any> extends Env<M> {
   faultsLeft(): number
   /** Annotates the trace, if one is recorded, with a read or write of persistent storage. This adds no event to the run. @internal */
   $traceStorageCall?(describe: () => string, isWrite: boolean): void
+  /** Annotates the trace with a write that reaches the disk later. Returns the function to call then. @internal */
+  $traceWrite?(call: unknown): (() => void) | undefined
   /** Returns how often a node has moved to another address. */
   movesOf(node: NodeId): number
   /** Gives this node another address, without a restart. @internal */

@@ -51,8 +51,8 @@ export class Lifecycle {
     node.whileDown = null
     if (!node.up) {
       // The process had already exited, but its machine was still running: unflushed writes are lost now.
-      if (whileDown !== null) node.disk.crash(this.scheduler.now)
-      return
+      const lost = whileDown === null ? [] : node.disk.crash(this.scheduler.now)
+      return this.turn.onDown?.('fault', node, this.scheduler.now, lost)
     }
     node.stopped = { at: this.scheduler.now, why }
     this.crashed(node, this.scheduler.now)
@@ -64,7 +64,8 @@ export class Lifecycle {
     node.exitReason = reason
     node.stopped = { at: this.scheduler.now, why: reason }
     this.turn.record(EventKind.exit, node.index, NONE, hashString(reason), reason)
-    if (!machineLives) node.disk.crash(this.scheduler.now)
+    const lost = machineLives ? [] : node.disk.crash(this.scheduler.now)
+    this.turn.onDown?.('exit', node, this.scheduler.now, lost)
     this.goDown(node)
   }
 
@@ -79,6 +80,7 @@ export class Lifecycle {
   killProcess(node: SimNode, why: string, whileDown: SimNode['whileDown']): void {
     node.stopped = { at: this.scheduler.now, why }
     this.turn.record(EventKind.exit, node.index, NONE, hashString(why), why)
+    this.turn.onDown?.('exit', node, this.scheduler.now)
     this.goDown(node)
     node.whileDown = whileDown
   }
@@ -188,6 +190,7 @@ export class Lifecycle {
   private crashed(node: SimNode, at: Micros): void {
     const lost = node.disk.crash(at) ?? []
     this.turn.record(EventKind.crash, node.index, NONE, node.incarnation, lost.length === 0 ? null : { lost })
+    this.turn.onDown?.('crash', node, at, lost)
     this.goDown(node)
   }
 

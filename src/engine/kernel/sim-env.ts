@@ -237,6 +237,11 @@ export class SimEnv implements ClientEnv, HostEnv, QueueingEnv, EnvWithSettings 
     this.world.turn.onStorageCall?.(describe, isWrite)
   }
 
+  $traceWrite(call: unknown): (() => void) | undefined {
+    const { turn } = this.world
+    return turn.node?.env === this ? turn.onWriteBegun?.(call) : undefined
+  }
+
   movesOf(node: NodeId): number {
     return this.nodeNamed(node).moves
   }

@@ -1,6 +1,6 @@
 import { EventKind, NONE, type Observer } from './observer.js'
 import type { Scheduler } from './scheduler.js'
-import { DiskFullError, injectedDiskErrors } from './disk.js'
+import { DiskFullError, injectedDiskErrors, type LostWrite } from './disk.js'
 import { seal } from './seal.js'
 import type { SimNode, WorldListener } from './sim-node.js'
 
@@ -53,6 +53,19 @@ export class Turn {
   onTimer: ((name: string, micros: number) => void) | undefined
   /** Called when an `env` method is about to throw, as on a full disk. The process may catch that error. */
   onRefusal: ((refusal: FailedEnvCall) => void) | undefined
+  /** Called when a program begins a write that reaches the disk later. Returns the function to call then. */
+  onWriteBegun: ((call: unknown) => () => void) | undefined
+  /** Called when a process ends, or a fault cuts the power after that. `until` is the end of its work, in microseconds. */
+  onDown:
+    | ((
+        kind: 'crash' | 'exit' | 'fault',
+        node: SimNode,
+        until: number,
+        lost?: readonly LostWrite[] | void,
+      ) => void)
+    | undefined
+  /** Called when the timeout of a call expires after its response. */
+  onStaleWake: (() => void) | undefined
   /** Deep-freezes a value that a process sends or stores, and returns its hash. It is a no-op if `WorldOptions.seals` is false. */
   seal = seal
 

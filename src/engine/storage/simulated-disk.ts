@@ -107,7 +107,7 @@ export class SimulatedDisk implements DiskDevice {
     this.opened.add(file)
     this.refuseWhenFull(file)
     this.version++
-    this.pending.push(createPendingWrite(file, 'replace', 0, undefined, this.file(file), safeFrom))
+    this.pending.push(createPendingWrite(file, 'replace', 0, records, this.file(file), safeFrom))
     const contents = new FileContents()
     // The records are frozen, which makes `slice` many times slower than a loop.
     for (let i = 0; i < records.length; i++) contents.records.push(records[i])

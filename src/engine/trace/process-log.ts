@@ -2,6 +2,7 @@ import { isMap, isNativePromise, isSet } from '../input/any-realm.js'
 import { getNodeState } from '../kernel/member-state.js'
 import { DISPLAY_VALUE, getDisplayValue } from '../kernel/shown-as.js'
 import type { FailedEnvCall } from '../kernel/turn.js'
+import { Interruptions } from './interruptions.js'
 
 /** An immutable copy of a process's fields. Sets become arrays, and Maps become objects. */
 export type ProcessFields = Readonly<Record<string, unknown>>
@@ -72,6 +73,9 @@ export class ProcessLog {
   readonly lookups = new Map<number, { readonly node: string; readonly hosts: readonly string[] }>()
   /** The `env` calls that threw an error, such as writes to a full disk, keyed by their position in the trace. */
   readonly refusals = new Map<number, (FailedEnvCall & { readonly node: string })[]>()
+  readonly $interruptions = new Interruptions()
+  /** The `wake` events in which no code ran: the timeouts of calls that already had their response. */
+  readonly $staleWakes = new Set<number>()
   /** The sends, writes and other actions of handlers, with their stack traces. For a long run, only some are kept. */
   calls: HandlerCall[] = []
   /** The captured variables of processes that are written as closures, for the HTML report. */
@@ -188,7 +192,7 @@ export class ProcessLog {
     this.skipped.push(value)
     const wasList = Array.isArray(before)
     const copy =
-      Array.isArray(value) || isSet(value)
+      Array.isArray(value) || (isSet(value) && isBuiltIn(value[Symbol.iterator]))
         ? this.copyList(value as Iterable<unknown>, wasList ? before : undefined, depth)
         : this.copyFields(value, !wasList && isPlain(before) ? (before as ProcessFields) : undefined, depth)
     this.skipped.pop()
@@ -210,10 +214,11 @@ export class ProcessLog {
 
   /** Copies the fields of an object, or the entries of a map. No getter is called. */
   private copyFields(value: object, before: ProcessFields | undefined, depth: number): ProcessFields {
-    const map = isMap(value) ? value : this.withHidden(value, depth)
+    const native = readNativeMap(value)
+    const map = native ?? this.withHidden(value, depth)
     const getters = map === undefined ? this.gettersOf(value) : []
     const entries: [string, unknown][] = []
-    const isCollection = depth < MAX_COPY_DEPTH && (isMap(value) || isPlain(value))
+    const isCollection = depth < MAX_COPY_DEPTH && (native !== undefined || isPlain(value))
     let isSame = before !== undefined
     for (const key of map?.keys() ?? Object.keys(value)) {
       const name = typeof key === 'string' || typeof key === 'number' ? String(key) : `#${entries.length}`
@@ -225,7 +230,7 @@ export class ProcessLog {
       // Functions and other uncopyable values are omitted. Show a placeholder for promises, collection entries and fields that had a value.
       if (copy === undefined && (isCollection || old !== undefined || isNativePromise(part)))
         copy = getPlaceholder(part)
-      if (copy === undefined && !isMap(value)) continue
+      if (copy === undefined && native === undefined) continue
       isSame &&= Object.is(copy, old) && name in before!
       entries.push([name, copy])
     }
@@ -254,6 +259,17 @@ export class ProcessLog {
     this.getters.set(value, names)
     return names
   }
+}
+
+const isBuiltIn = (method: unknown): boolean =>
+  method === Set.prototype.values || String(method).includes('[native code]')
+
+/** Returns the entries of a Map without calling the methods of a subclass, which may change it. Undefined if it has its own storage. */
+function readNativeMap(value: object): ReadonlyMap<unknown, unknown> | undefined {
+  if (!isMap(value)) return undefined
+  if (Object.getPrototypeOf(value) === Map.prototype) return value
+  const entries = new Map(Map.prototype.entries.call(value))
+  return entries.size > 0 || isBuiltIn(value.keys) ? entries : undefined
 }
 
 const isIgnoringRequestIds = ({ serve }: { readonly serve?: unknown }): boolean =>

@@ -51,6 +51,11 @@ export class Threads {
     queue.add(storage.draw('result'), `${call} completes`, act)
   }
 
+  /** Annotates the trace with a write that has begun. Returns the function to call when it ends. */
+  $traceWrite(call: string): (() => void) | undefined {
+    return this.effects.env.$traceWrite?.(call)
+  }
+
   /** Ends the threads with the program. Some of the work in progress still takes effect. */
   stop(): void {
     for (const { effect } of this.waiting.splice(0, THREADS)) {

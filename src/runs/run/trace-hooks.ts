@@ -102,9 +102,19 @@ export function installTraceHooks(
     if (stack)
       keep('other', stack, `sets ${isHosted ? 'a timer' : `the timer ${name}`} to ${toMillis(micros)} ms`)
   }
-  Object.assign(turn, { onOutput, onRefusal, onStorageCall, onTimer })
+  const { $interruptions: interruptions } = processes
+  const onWriteBegun = (call: unknown): (() => void) =>
+    interruptions.begin({ node: turn.node!.id, at: toMillis(world.now), call }, () => recorder.events)
+  const onDown: typeof turn.onDown = (kind, { id, busyWith, busyUntil }, until, lost) => {
+    if (busyUntil > until) interruptions.unfinished.add(busyWith)
+    interruptions.interrupt(`${kind} ${id} ${toMillis(world.now)}`, id, until, lost ?? [])
+  }
+  const onStaleWake = (): void => void processes.$staleWakes.add(turn.cause)
+  Object.assign(turn, { onOutput, onRefusal, onStorageCall, onTimer, onWriteBegun, onDown, onStaleWake })
   const onKept = (): void => {
     const event = trace.get(trace.length - 1)
+    if (turn.node?.elapsed && (event.kind === 'note' || event.kind === 'log'))
+      interruptions.delay(turn.node.id, event.id, world.now + turn.node.elapsed)
     // Capture three extra frames, because the recorder's own calls are on top of the stack.
     const stack = OUTPUT_EVENT_KINDS.has(event.kind) && captureStack(3)
     if (stack) keep(event.kind === 'log' ? 'other' : 'result', stack)
@@ -114,6 +124,7 @@ export function installTraceHooks(
   if (onStep !== undefined || traceAround === undefined) recorder.onKept = onKept
   let readsLeft = MAX_CLOSURE_READS
   return function look(node) {
+    interruptions.finish(node.id)
     processes.look(node, recorder.events)
     const { id, role, timers, process, env } = node
     if (!isInWindow() || !isPlain(process) || !env || env.host || processes.grader.includes(id)) return

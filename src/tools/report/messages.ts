@@ -1,5 +1,7 @@
 import { formatStartLine, extractBodyText } from '../../engine/trace/http-format.js'
 import type { Trace, TraceEvent } from '../../engine/trace/index.js'
+import { isSameData } from '../../engine/trace/same-data.js'
+import { grouped } from './values.js'
 
 export { stripHtml } from '../../engine/trace/http-format.js'
 
@@ -54,12 +56,35 @@ export function isDatagram(message: unknown): message is { readonly data: string
   return type === 'udp' && typeof data === 'string'
 }
 
-/** Returns the sent message that arrived or was lost; undefined if an excerpt does not contain it. */
-export function sentIn({ cause }: TraceEvent, trace: Trace): unknown {
-  if (cause === undefined) return undefined
-  const sent = trace.get(cause)
-  return sent.kind === 'send' ? sent.payload : undefined
+/** The sends of each trace that has a `replay` fault, by link. */
+const replayable = new WeakMap<Trace, Map<string, TraceEvent[]>>()
+
+/** Returns the sending of a message that arrived or was lost; undefined if an excerpt does not contain it. */
+export function sendingOf(
+  { kind, cause, payload, node, peer }: TraceEvent,
+  trace: Trace,
+): TraceEvent | undefined {
+  const sent = cause === undefined ? undefined : trace.get(cause)
+  if (sent?.kind !== 'send') return undefined
+  if (kind !== 'deliver' || isSameData(sent.payload, payload)) return sent
+  // The cause of a replayed message is the later message that it accompanies.
+  if (!replayable.has(trace)) {
+    const byKind = grouped(trace, (event) => event.kind)
+    const replays = byKind.get('fault')?.some((event) => Object(event.payload).fault === 'replay')
+    replayable.set(
+      trace,
+      grouped(replays ? byKind.get('send')! : [], (event) => `${event.node} ${event.peer}`),
+    )
+  }
+  const earlier = replayable.get(trace)!.get(`${peer} ${node}`)
+  return earlier?.findLast((event) => event.id < sent.id && isSameData(event.payload, payload)) ?? sent
 }
+
+export const sentIn = (event: TraceEvent, trace: Trace): unknown => sendingOf(event, trace)?.payload
+
+/** Returns whether a fault has changed the message of an arrival. */
+export const isCorrupted = (event: TraceEvent, trace: Trace): boolean =>
+  !isSameData(sentIn(event, trace) ?? event.payload, event.payload)
 
 /** Returns whether an event concerns only the grader of a lab. */
 export const isOfGrader = ({ node, peer = node }: TraceEvent, grader: readonly string[]): boolean =>

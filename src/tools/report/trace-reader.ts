@@ -17,6 +17,12 @@ export interface Wire {
   causeOf(event: TraceEvent): number | undefined
   /** Returns the event in which the data of an arrival or a loss was first sent. */
   firstSendingOf(event: TraceEvent): number | undefined
+  /** Returns the messages whose last part is first sent in an event. */
+  sentTextOf(event: TraceEvent): string | undefined
+  /** Returns the events that have sent the last parts of the messages of an arrival or a loss. */
+  sendingsOf(event: TraceEvent): readonly (number | undefined)[]
+  /** Returns whether an event sends a segment again. */
+  isRetransmission(eventId: number | undefined): boolean
 }
 
 /** Two database transactions that disturbed each other. */
@@ -40,6 +46,9 @@ export interface RaceStep {
 const WITHOUT_CONNECTIONS: Wire = {
   textOf: () => undefined,
   splitIn: () => undefined,
+  sentTextOf: () => undefined,
+  sendingsOf: () => [],
+  isRetransmission: () => false,
   causeOf: ({ cause }) => cause,
   firstSendingOf: ({ cause }) => cause,
 }

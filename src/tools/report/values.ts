@@ -35,7 +35,7 @@ function cut(text: string, most: number): string {
   return text.length > most ? `${text.slice(0, most - 1)}…` : text
 }
 
-const simple = /^[^\s"'{}[\](),:][^"'{}[\](),]*$/
+const simple = /^(?![\s:])[^\p{Cc}"'{}[\](),]+$/u
 
 /** Formats a value, and stops soon after `most` characters, because a message may contain a whole database. */
 function written(value: unknown, most: number): string {
@@ -107,3 +107,6 @@ export function grouped<T, K>(items: Iterable<T>, keyOf: (item: T) => K): Map<K,
   }
   return groups
 }
+
+/** Rounds a time to whole microseconds. */
+export const rounded = (ms: number): number => Number(ms.toFixed(3))

@@ -124,9 +124,13 @@ export class PersistedStore {
       site.effects.env.$traceStorageCall?.(() => formatInvocation(call), isWrite)
     if (this.options.ordered !== false || !call.isAsync) return this.start(call, original)
     const delayed = { ...call, given: this.copies(call) ? copyData(call.given) : call.given }
+    const onBegin = isWrite ? site.effects.env.$traceWrite?.(formatInvocation(call)) : undefined
     return new Promise<void>((resolve) =>
       timing.after(timing.draw('result'), `${formatInvocation(call)} begins`, resolve),
-    ).then(() => this.start(delayed, original))
+    ).then(() => {
+      onBegin?.()
+      return this.start(delayed, original)
+    })
   }
 
   /** Returns whether a call's data is copied. The methods of an adapter may pass its cache to each other. */

@@ -55,6 +55,7 @@ export class WriteLog {
       inputs: {},
       callbackResults: [],
       evidence: this.check.begin(call),
+      onAppend: site.effects.env.$traceWrite?.(call),
     }
   }
 
@@ -75,6 +76,7 @@ export class WriteLog {
     write.isCommitted = write.isSettled === true
     const state = write.isCommitted ? write : { ...write, callbackResults: [...write.callbackResults] }
     const record: LogRecord = Object.assign({ [WRITE_STATE_KEY]: state }, write.call)
+    write.onAppend?.()
     site.attempt(write.call.method, () => site.effects.env.disk.append(this.file.name, record, false))
   }
 

@@ -43,6 +43,8 @@ export interface StoreWrite {
   /** The way to the handle whose method was called. It is empty for the store itself. */
   readonly steps: readonly RouteStep[]
   readonly sequence: number
+  /** Tells the trace that the write is no longer pending. */
+  readonly onAppend: (() => void) | undefined
   progress?: CallbackProgress
   isSettled?: boolean
   /** Whether the write's final record is in the log. */

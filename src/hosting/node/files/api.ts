@@ -24,6 +24,8 @@ export interface FilesApi {
   streamed(given: readonly unknown[]): [file: unknown, options: object]
 }
 
+const WRITING_CALL = /^(?:write|append|copy|cp|rename|unlink|rm|mkdir|f?truncate|f(?:data)?sync)/
+
 /** Returns the functions of `fs` for one program: synchronous, with callbacks, and with promises. The latter two run in the thread pool. */
 export function filesApi(files: FileSystem, host: Host): FilesApi {
   files.umask = () => process.umask()
@@ -37,10 +39,14 @@ export function filesApi(files: FileSystem, host: Host): FilesApi {
     const { signal } = (typeof all.at(-1) === 'object' ? (all.at(-1) ?? {}) : {}) as { signal?: AbortSignal }
     const [file] = all
     const call = formatCall(name.split(' ')[0], [typeof file === 'string' ? path.basename(file) : file])
-    const complete: Done = (...results) =>
+    let onEnd: (() => void) | undefined = undefined
+    const complete: Done = (...results) => {
+      onEnd?.()
       host.threads.complete(call, () => done(...results), typeof file === 'number' ? file : undefined)
+    }
     // Errors about invalid arguments are thrown by this call, not passed to the callback.
     inThreads(host, operations[name](...all), { file, signal, done: complete })
+    if (WRITING_CALL.test(name) && !signal?.aborted) onEnd = host.threads.$traceWrite(call)
   }
   const promised = (name: string, given: readonly unknown[]): Promise<unknown> =>
     new Promise((resolve, reject) =>

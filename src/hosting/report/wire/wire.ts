@@ -8,7 +8,8 @@ import {
 } from '../../../engine/trace/message-format.js'
 import { isHttpRequestStart, extractBodyText } from '../../../engine/trace/http-format.js'
 import { readHttpOrWebSocket } from './websocket-format.js'
-import { isDatagram } from '../../../tools/report/messages.js'
+import { isCorrupted, isDatagram, sentIn } from '../../../tools/report/messages.js'
+import { grouped } from '../../../tools/report/values.js'
 import { formatFrame, readFrames } from './frames.js'
 
 /** A numbered part of the data that is sent in one direction of a connection. */
@@ -38,6 +39,8 @@ interface Stream {
   /** The number of messages that the program has received. */
   got: number
   messages?: readonly Placed[]
+  /** The messages by the number of their last segment. */
+  endings?: Map<number, Placed[]>
 }
 
 /** A message, and the segments that contain it. */
@@ -49,6 +52,12 @@ interface Placed {
 
 /** The number of bytes that are enough to recognise the protocol. */
 const OPENING = 16
+
+const CLOSES = 'closes the connection'
+const CONTROL_TEXTS: Partial<Record<string, string>> = { 'tcp syn': 'connects', 'tcp fin': CLOSES }
+
+/** The text of a message, and the number of its last segment. */
+type Ending = readonly [text: string, last: number]
 
 /**
  * Reads the TCP data between hosted programs as messages of HTTP, databases and message brokers. A message may be split over several segments, which
@@ -68,6 +77,10 @@ export class Wire {
   private readonly splits = new Map<number, string>()
   /** The connections that a client has asked for, and that have not been accepted. */
   private readonly opening = new Set<string>()
+  private readonly handshakes = new Set<string>()
+  private readonly retransmissions = new Set<number | undefined>()
+  /** The result of `sendingsOf` for each event. */
+  private readonly lastParts = new Map<number, (number | undefined)[]>()
 
   constructor(private readonly trace: Trace) {
     this.formats = trace.formats
@@ -75,14 +88,14 @@ export class Wire {
       if (kind === 'send' && isSegment(payload)) this.sent(payload, id, payload.up ? peer : node)
     for (const event of trace) {
       if (event.kind !== 'deliver' && event.kind !== 'drop') continue
-      const sent = event.cause === undefined ? event.payload : trace.get(event.cause).payload
+      const sent = sentIn(event, trace) ?? event.payload
       if (isDatagram(sent))
         this.texts.set(
           event.id,
           this.datagramText(isDatagram(event.payload) ? event.payload.data : sent.data),
         )
       if (!isSegment(sent)) continue
-      if (event.kind === 'drop' || event.payload === sent) this.ended(event, sent)
+      if (event.kind === 'drop' || !isCorrupted(event, trace)) this.ended(event, sent)
       else this.texts.set(event.id, `${damagedText(event.payload)}, corrupted`)
     }
   }
@@ -113,11 +126,33 @@ export class Wire {
     return this.sendings.get(id) ?? cause
   }
 
+  sentTextOf({ id, payload }: TraceEvent): string | undefined {
+    if (isDatagram(payload)) return this.datagramText(payload.data)
+    if (!isSegment(payload) || this.retransmissions.has(id)) return undefined
+    if (payload.type !== 'tcp data') return CONTROL_TEXTS[payload.type]
+    const stream = this.streams.get(`${payload.id} ${payload.up}`)
+    if (stream === undefined) return undefined
+    const ending = (stream.endings ??= grouped(this.messagesOf(payload), ({ last }) => last)).get(payload.n!)
+    return ending && joined(ending.map(({ message }) => message.text))
+  }
+
+  sendingsOf(event: TraceEvent): readonly (number | undefined)[] {
+    return this.lastParts.get(event.id) ?? [this.firstSendingOf(event)]
+  }
+
+  isRetransmission(eventId: number | undefined): boolean {
+    return this.retransmissions.has(eventId)
+  }
+
   private sent({ type, id, up, n, data = '' }: Segment, event: number, server: string | undefined): void {
     if (type === 'tcp syn' && !this.streams.has(`${id} true`)) this.opening.add(id)
     else if (type !== 'tcp rst') this.opening.delete(id)
-    if (n === undefined) return
     const key = `${id} ${up}`
+    if (type.startsWith('tcp syn')) {
+      if (this.handshakes.has(key)) this.retransmissions.add(event)
+      this.handshakes.add(key)
+    }
+    if (n === undefined) return
     let stream = this.streams.get(key)
     if (stream === undefined)
       this.streams.set(
@@ -132,7 +167,7 @@ export class Wire {
           got: 0,
         }),
       )
-    if (stream.parts.has(n)) return
+    if (stream.parts.has(n)) return void this.retransmissions.add(event)
     stream.parts.set(n, data)
     stream.sendings.set(n, event)
   }
@@ -163,8 +198,12 @@ export class Wire {
         ),
       )
     }
-    const texts = kind === 'drop' ? this.lost(segment, n) : this.arrived(segment, stream, n)
-    if (texts.length > 0) this.texts.set(id, joined(texts))
+    const endings = kind === 'drop' ? this.lost(segment, n) : this.arrived(segment, stream, n)
+    if (endings.length > 0) this.texts.set(id, joined(endings.map(([text]) => text)))
+    this.lastParts.set(
+      id,
+      endings.map(([, last]) => stream.sendings.get(last)),
+    )
   }
 
   /** Returns whether the next segment has more data of the same write. */
@@ -220,26 +259,26 @@ export class Wire {
     if (up) this.asked.set(id, event)
   }
 
-  private lost(segment: Segment, n: number): string[] {
-    if (segment.type === 'tcp fin') return ['closes the connection']
+  private lost(segment: Segment, n: number): Ending[] {
+    if (segment.type === 'tcp fin') return [[CLOSES, n]]
     return this.messagesOf(segment)
       .filter(({ first, last }) => first <= n && n <= last)
-      .map(({ message }) => message.text)
+      .map(({ message, last }) => [message.text, last])
   }
 
-  private arrived(segment: Segment, stream: Stream, n: number): string[] {
+  private arrived(segment: Segment, stream: Stream, n: number): Ending[] {
     if (n < stream.next || stream.arrived.has(n)) return []
     stream.arrived.add(n)
     const before = stream.next
     while (stream.arrived.has(stream.next)) stream.next++
     if (stream.next === before) return []
     const messages = this.messagesOf(segment)
-    const texts: string[] = []
+    const texts: Ending[] = []
     for (; stream.got < messages.length && messages[stream.got].last < stream.next; stream.got++) {
-      const { message } = messages[stream.got]
-      texts.push(message.cut ? `${message.text} (the rest never came)` : message.text)
+      const { message, last } = messages[stream.got]
+      texts.push([message.cut ? `${message.text} (the rest never came)` : message.text, last])
     }
-    return segment.type === 'tcp fin' ? [...texts, 'closes the connection'] : texts
+    return segment.type === 'tcp fin' ? [...texts, [CLOSES, n]] : texts
   }
 
   private messagesOf({ id, up }: Segment): readonly Placed[] {

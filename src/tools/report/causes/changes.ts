@@ -46,7 +46,9 @@ function ofRecords(from: Fields, to: Fields, path: string): Change[] {
   // A field of the process itself has no container to which it could be added.
   const common = path === '' ? names : names.filter((name) => name in from && name in to)
   const only = (one: Fields, other: Fields): Fields | undefined => {
-    const entries = Object.entries(one).filter(([name]) => !(name in other))
+    const entries = Object.entries(one).flatMap(([name, part = 'none']) =>
+      name in other ? [] : [[name, part]],
+    )
     return entries.length === 0 || path === '' ? undefined : Object.fromEntries(entries)
   }
   const removed = only(from, to)

@@ -3,6 +3,7 @@ import { type Change, changesOf, isRecord, ofStored } from './changes.js'
 
 /** A write to a file, and its difference from the former content if it replaces that. */
 export interface Write {
+  /** An operation of the disk, or `begin` for a call whose write reaches the disk in another step, or never. */
   readonly operation: string
   readonly file: string
   readonly payload?: unknown
@@ -11,12 +12,16 @@ export interface Write {
   readonly isDurable?: true
   /** The key, if a member has called `store.set` or `store.delete`. */
   readonly key?: string
+  /** The time at which the write reached the disk, ms, if that was after its step. */
+  readonly doneAt?: number | undefined
 }
 
 /** The name of the file behind a member's `store`. */
-const MEMBER_STORE = 'store'
+export const MEMBER_STORE = 'store'
 
-const isStoreRecord = (record: unknown): record is { readonly key: string; readonly value?: unknown } =>
+export const isStoreRecord = (
+  record: unknown,
+): record is { readonly key: string; readonly value?: unknown } =>
   isRecord(record) &&
   typeof record.key === 'string' &&
   Object.keys(record).every((name) => name === 'key' || name === 'value')

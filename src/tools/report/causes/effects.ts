@@ -15,6 +15,7 @@ export interface Effect {
   readonly priority: Priority
   /** Where a changed field is. Changes in the same place form one list. */
   readonly group?: 'memory' | 'disk'
+  readonly isLog?: true
 }
 
 /** Prefers the changes that most often explain a violation: another role or state, lost or overwritten data, and a number that falls. */
@@ -39,10 +40,14 @@ export function fitEffects(effects: readonly Effect[], width: number): string {
     )
   }
   if (textOf(effects).length <= width) return textOf(effects)
-  const ranked = effects.toSorted((a, b) => a.priority - b.priority)
+  // Log lines take no room from changes. Errors continue on a further line, and other lines come last.
+  const logs = effects.some(({ group, priority }) => group && priority < Priority.low)
+    ? effects.filter(({ isLog }) => isLog)
+    : []
+  const ranked = effects.filter((one) => !logs.includes(one)).sort((a, b) => a.priority - b.priority)
   const fits = (effect: Effect): boolean => textOf([effect]).length <= width
   const kept = [ranked.find((one) => one.priority === ranked[0].priority && fits(one)) ?? ranked[0]]
-  for (const effect of ranked.filter((one) => one !== kept[0]))
+  for (const effect of [...ranked, ...logs].filter((one) => one !== kept[0]))
     if (effect.priority === Priority.required || textOf([...kept, effect]).length <= width) kept.push(effect)
   return textOf(kept)
 }

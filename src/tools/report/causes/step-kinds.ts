@@ -1,7 +1,6 @@
 import { normalizeLogLine } from '../../../engine/trace/log-level.js'
-import { typeIn } from '../text/shorten.js'
 import { grouped } from '../values.js'
-import type { Change } from './changes.js'
+import { type Change, isRecord } from './changes.js'
 import type { Message, TraceStep } from './steps.js'
 import { getTimerName } from '../../../engine/kernel/storage-event.js'
 
@@ -36,7 +35,24 @@ const isMostly = (votes: readonly boolean[]): boolean =>
 /** Returns the kind of a message. The texts of a program that differ only in numbers have one kind. */
 export function kindOf({ name, content, isOfProgram }: Message): string {
   if (isOfProgram) return normalizeLogLine(name).slice(0, OF_NAME)
-  return (isNameless(name) ? typeIn(content) : undefined) ?? name
+  return (isNameless(name) ? findType([content].flat()) : undefined) ?? name
+}
+
+/** The usual names of the field with the type of a message, the most reliable first. */
+const TYPE_FIELDS = [
+  /^(?:type|kind|f|op|method|action)$/,
+  /^(?:topic|subject|event|cmd|rpc|tag|t|(?:msg|message|rpc|event)?_?type)$/i,
+]
+
+/** Returns the outermost type, which may be within an envelope. Lists are skipped, because their types are those of entries. */
+function findType(level: readonly unknown[]): string | undefined {
+  const fields = level.filter(isRecord).flatMap((record) => Object.entries(record))
+  if (fields.length === 0) return undefined
+  const words = fields.filter(
+    ([, value]) => typeof value === 'string' && /^[a-z][\w./:-]{0,31}$/i.test(value),
+  )
+  const [type] = TYPE_FIELDS.flatMap((names) => words.filter(([name]) => names.test(name)))
+  return type ? String(type[1]) : findType(fields.map(([, value]) => value))
 }
 
 export const isNameless = (name: string): boolean => name === 'message' || name === 'request'

@@ -1,19 +1,20 @@
 import type { Fault } from '../../../engine/faults/index.js'
 import type { TraceEvent } from '../../../engine/trace/index.js'
-import { sentIn } from '../messages.js'
+import { isCorrupted } from '../messages.js'
 import { keepingError } from '../text/log-text.js'
 import { Shortener } from '../text/shorten.js'
 import { eventText, faultText, lostText } from '../text/trace-lines.js'
-import { brief, grouped, plain } from '../values.js'
+import { brief, grouped, plain, rounded } from '../values.js'
 import { atMost, describeChanges } from './change-text.js'
-import { type Change, isRecord, scalarsOf } from './changes.js'
+import { type Change, scalarsOf } from './changes.js'
 import type { Explanation } from './explanation.js'
 import { type Effect, joinEffects, Priority, priorityOf } from './effects.js'
 import { isNameless, kindOf } from './step-kinds.js'
 import { changesSomething } from './step-list.js'
 import type { Write } from './disk-contents.js'
 import type { Message, TraceStep } from './steps.js'
-import { getStorageLabel } from '../../../engine/kernel/storage-event.js'
+import { segmentText, timerText, wakeText } from './trigger-text.js'
+import { describeLoss, describeRecord, lossIn } from './write-text.js'
 
 /** `compact` is for rows that would not fit on one line. `all` leaves out no effect of a step, and `uncut` also shortens no value. */
 export type Detail = 'compact' | 'usual' | 'all' | 'uncut'
@@ -73,14 +74,18 @@ export class StepTexts {
     const { trace, wire } = this.context
     if (received !== undefined) return this.arrival(step, received)
     if (event.kind === 'log' || event.kind === 'note') return ''
-    if (event.kind === 'fault') return faultText(event.payload as Fault, trace.processes.fairPhase?.from)
-    if (event.kind === 'wake') return wakeText(step)
-    // A program may have several timers of one length.
-    if (event.kind === 'timeout')
+    const maxLost = this.limits.effects
+    if (event.kind === 'fault')
       return (
-        getStorageLabel(event.payload) ?? `timer ${String(event.payload).replace(/^(of .* ms), \d+$/, '$1')}`
+        faultText(event.payload as Fault, trace.processes.fairPhase?.from) +
+        (step.otherNodes ? ` (also ${step.otherNodes.join(' ')})` : '') +
+        describeLoss(lossIn(event, trace), this.show, maxLost)
       )
-    if (event.kind !== 'operate') return eventText(event, trace, wire, { show: this.show }) ?? event.kind
+    if (event.kind === 'wake') return wakeText(step)
+    if (event.kind === 'timeout') return timerText(step)
+    if (event.kind === 'deliver') return segmentText(step)
+    if (event.kind !== 'operate')
+      return eventText(event, trace, wire, { show: this.show, maxLost }) ?? event.kind
     const { command, given } = event.payload as { readonly command: string; readonly given?: unknown }
     return `gets ${command}${given === undefined ? '' : ` ${this.show(given)}`}`
   }
@@ -88,8 +93,11 @@ export class StepTexts {
   private arrival(step: TraceStep, message: Message): string {
     const { trace, wire, isLate } = this.context
     const { event } = step
-    const when = isLate(message) ? ` (sent at ${rounded(message.sentAt)} ms)` : ''
-    const isDamaged = !message.isOfProgram && (sentIn(event, trace) ?? event.payload) !== event.payload
+    const remarks = [message.repeat, isLate(message) && `sent at ${rounded(message.sentAt)} ms`].filter(
+      Boolean,
+    )
+    const when = remarks.length === 0 ? '' : ` (${remarks.join(', ')})`
+    const isDamaged = !message.isOfProgram && isCorrupted(event, trace)
     const text = isDamaged ? eventText(event, trace, wire, { show: this.show }) : undefined
     return `${text ?? `← ${this.sender(step)} ${this.isSummarized(step) ? kindOf(message) : this.message(message)}`}${when}`
   }
@@ -129,8 +137,10 @@ export class StepTexts {
   listEffects(step: TraceStep): Effect[] {
     const { event, ends, refusals = [], unknownHosts = [], logs } = step
     const { isClock } = this.context
-    // A client only stores and forgets its request when an operation begins and ends.
-    const changes = event.kind === 'invoke' || ends !== undefined ? [] : step.changes
+    // A client that waits for a server only stores and forgets its request when an operation begins and ends.
+    const isBookkeeping =
+      (event.kind === 'invoke') !== (ends !== undefined) && !this.context.run.devices.has(event.node)
+    const changes = isBookkeeping ? [] : step.changes
     const serious = logs.filter(({ severity }) => severity !== undefined)
     const lines = new Set([...serious, ...logs].slice(0, this.limits.logs))
     const withPriority = (priority: Priority, texts: readonly string[]): Effect[] =>
@@ -152,9 +162,12 @@ export class StepTexts {
         .filter((log) => lines.has(log))
         .map(({ text, severity }) => ({
           text: `logs ${keepingError(text, this.limit(severity ? OF_ERROR : OF_PROGRAM))}`,
-          priority: Priority.required,
+          priority: severity || changes.every(isClock) ? Priority.required : Priority.low,
+          isLog: true as const,
         })),
       ...this.sent(step),
+      ...withPriority(Priority.low, step.retransmitsTo ? [`retransmits to ${step.retransmitsTo}`] : []),
+      ...withPriority(Priority.required, step.isUnfinished ? ['goes down before this step ends'] : []),
     ]
   }
 
@@ -210,8 +223,10 @@ export class StepTexts {
     const isInField = step.changes.some(({ isOnDisk }) => isOnDisk)
     const textOf = (write: Write): string => {
       if (write.key !== undefined) return this.stored(write)
-      if (isRecordedCall(write.payload))
-        return `writes ${write.payload.method}(${this.show(write.payload.given).slice(1, -1)})`
+      const { operation, file, payload, doneAt } = write
+      const known = write.isDurable ? undefined : describeRecord(file, payload, this.show)
+      if (operation === 'begin') return `begins ${known ?? String(payload)}`
+      if (known) return `writes ${known}${doneAt === undefined ? '' : ` (done at ${rounded(doneAt)} ms)`}`
       if (!write.isDurable) return this.write(write, step)
       if (write.changes!.length === 0) return `writes ${write.file}`
       const isShown =
@@ -290,20 +305,23 @@ export class StepTexts {
     const isNamed = ({ isOfProgram, isAnswer }: Message): boolean => isCompact && !isOfProgram && !isAnswer
     const keyOf = (one: Message): string =>
       `${one.name} ${isNamed(one) ? kindOf(one) : plain(one.content, this.limit(OF_ERROR))}`
+    // Between programs whose state is not visible, the row of an arrival stands for the sending too.
+    const isImplied = this.context.run.isOpaque(step.event.node) && step.received?.isOfProgram !== false
     const unseen = step.sent.filter(
-      ({ isOfProgram, isAnswer, receiver }) =>
-        // The request of a program has a row of its own, unless it is omitted.
-        !isOfProgram || receiver === undefined || (isAnswer && !this.shown.has(receiver)),
+      ({ isOfProgram, isSplit, receiver }) =>
+        !isSplit && !(isOfProgram && isImplied && this.shown.has(receiver)),
     )
     const effects = [...grouped(unseen, keyOf).values()].map((same) => {
       const [first] = same
       const isShown = same.some(({ receiver }) => this.shown.has(receiver))
-      const name = first.isOfProgram ? first.name : kindOf(first)
-      const isLost = same.every(({ arrival }) => arrival?.kind === 'drop')
+      const name = first.isOfProgram
+        ? brief(first.name, this.limits.value + this.limits.extra)
+        : kindOf(first)
+      const isLost = same.every(isDropped)
       return {
         text: this.sending(same, isNamed(first) || isShown ? name : this.message(first), isCompact),
         priority:
-          first.isOfProgram || (first.isAnswer && !isShown)
+          (first.isOfProgram && same.some(isDropped)) || (first.isAnswer && !isShown)
             ? Priority.required
             : isLost
               ? Priority.high
@@ -320,29 +338,36 @@ export class StepTexts {
   /** Describes equal messages, with the receivers that lose them at the end. */
   private sending(same: readonly Message[], text: string, isCompact: boolean): string {
     const [first] = same
-    const fates = grouped(same, ({ arrival, sentAt }) => {
+    const copiesOf = ({ connection }: Message): Message[] =>
+      same.filter((one) => connection && one.connection === connection)
+    // Of the copies that TCP has sent, the first lost one stands for all.
+    const originals = same.filter((one) => (copiesOf(one).find(isDropped) ?? one) === one)
+    const fates = grouped(originals, (one) => {
+      const { arrival, sentAt } = one
       if (arrival?.kind !== 'drop') return ''
+      const later = copiesOf(one).every(isDropped) ? '' : ', then retransmitted'
       return isCompact && !first.isOfProgram
         ? ' (lost)'
-        : ` (${lostText(arrival, this.timeAfter(sentAt, arrival.at))})`
+        : ` (${lostText(arrival, this.timeAfter(sentAt, arrival.at))}${later})`
     })
     const [fate] = fates.keys()
     // These texts of the wire are verbs.
-    if (first.isOfProgram && /^(?:connects|closes the connection)$/.test(text))
-      return `${text} to ${first.to}${fate}`
+    const isVerb = first.isOfProgram && /^(?:connects|closes the connection)$/.test(text)
     const waited = this.timeAfter(first.sender!.event.at, first.sentAt)
-    if (fates.size === 1 && first.isAnswer && first.to === first.sender?.event.peer)
+    if (
+      !isVerb &&
+      fates.size === 1 &&
+      same.every(({ isAnswer, to, sender }) => isAnswer && to === sender?.event.peer)
+    )
       return `answers${` ${text}`.replace(/^ reply\b/, '')}${waited}${fate}`
     const [arrived, ...lost] = [...fates].sort(([a], [b]) => a.length - b.length)
     const receivers = (own: readonly Message[]): string => [...new Set(own.map(({ to }) => to))].join(' ')
     const others = lost.map(([why, own]) => ` (to ${receivers(own)} ${why.slice(2)}`)
-    return `sends ${text} to ${receivers(arrived[1])}${arrived[0]}${others.join('')}`
+    return `${isVerb ? '' : 'sends '}${text} to ${receivers(arrived[1])}${waited}${arrived[0]}${others.join('')}`
   }
 }
 
-/** Returns whether a record is a call of a member's persisted store. */
-const isRecordedCall = (record: unknown): record is { readonly method: string; readonly given: unknown[] } =>
-  isRecord(record) && typeof record.method === 'string' && Array.isArray(record.given)
+const isDropped = ({ arrival }: Message): boolean => arrival?.kind === 'drop'
 
 const isSameChange = (a: Change, b: Change): boolean =>
   b.isOnDisk === true && plain([a.kind, a.from, a.to], OF_ERROR) === plain([b.kind, b.from, b.to], OF_ERROR)
@@ -355,16 +380,4 @@ function shortenFrames(text: string, most: number): string {
   const shorten = (frame: string): string =>
     frame.length <= length ? frame : `${frame.slice(0, length * 0.6)} … ${frame.slice(-length * 0.4)}`
   return frames.map(shorten).join('; ')
-}
-
-const rounded = (ms: number): number => Number(ms.toFixed(3))
-
-/** Describes the end of a sleep, or of the time limit of a call. */
-function wakeText({ event, cause }: TraceStep): string {
-  const open = (cause?.sent ?? []).filter(
-    ({ isCall, reply }) => isCall && (reply?.arrival?.kind !== 'deliver' || reply.arrival.id > event.id),
-  )
-  const ms = rounded(event.at - (cause?.event.at ?? event.at))
-  const silent = [...new Set(open.map(({ to }) => to))].join(' ')
-  return `after ${ms} ms${silent === '' ? '' : ` without a reply from ${silent}`}`
 }

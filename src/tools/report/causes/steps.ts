@@ -1,82 +1,31 @@
 import type { Trace, TraceEvent } from '../../../engine/trace/index.js'
-import type { ProcessSnapshot } from '../../../engine/trace/process-log.js'
-import { isOfConnection, messageContent, messageName, sentIn } from '../messages.js'
-import { type Change, changesOf } from './changes.js'
+import type { ProcessLog, ProcessSnapshot } from '../../../engine/trace/process-log.js'
+import { isOfConnection } from '../messages.js'
+import { changesOf, isRecord } from './changes.js'
 import { DiskContents, type Write } from './disk-contents.js'
-import { LogEntries, type LogEntry } from './log-entries.js'
+import { LogEntries } from './log-entries.js'
 import { PolicyNotes } from './policy-notes.js'
+import { StepMessages } from './step-messages.js'
+import type { Message, TraceStep } from './step-types.js'
+import { lossIn } from './write-text.js'
 import type { Wire } from '../trace-reader.js'
 import { getStorageLabel } from '../../../engine/kernel/storage-event.js'
 
-/** A message between two steps. For a program, it is a whole request or answer, and not a segment. */
-export interface Message {
-  readonly sender: TraceStep | undefined
-  readonly to: string
-  /** Its type. For a program, its whole text. */
-  readonly name: string
-  readonly content?: unknown
-  readonly isOfProgram: boolean
-  /** Whether it is the reply to a call, or data from the server of a connection. */
-  readonly isAnswer: boolean
-  readonly isCall?: boolean
-  /** The connection of a program's message. */
-  readonly connection?: string
-  /** Whether it is only the first part of a write. */
-  readonly isSplit?: boolean
-  /** Whether it only closes a connection. */
-  readonly isClosing?: boolean
-  /** The reply to a call. */
-  reply?: Message
-  readonly sentAt: number
-  /** The event of its arrival or its loss. Absent if the run ended first. */
-  arrival?: TraceEvent
-  receiver?: TraceStep
-}
-
-/** One call of a process: what reached it, what it changed, and what it sent. A fault is a step without a process. */
-export interface TraceStep {
-  /** The event with which it begins. */
-  readonly event: TraceEvent
-  /** The step that sent its message or set its timer. */
-  readonly cause: TraceStep | undefined
-  /** The step of the same node before it. */
-  readonly previous: TraceStep | undefined
-  /** The step in which a client began the operation that has caused it. */
-  operation: TraceStep | undefined
-  /** The number of operations that are under way. */
-  readonly open: number
-  /** The first step of the operation that it ends. */
-  ends?: TraceStep | undefined
-  readonly received: Message | undefined
-  changes: readonly Change[]
-  /** The fields of its process after it, if it has changed them. */
-  fields?: ProcessSnapshot['fields']
-  readonly writes: Write[]
-  /** Its calls of `env` that have ended with an error, such as `writes log (refused: the disk is full)`. */
-  refusals?: readonly string[]
-  /** Notes, and the outcomes of operations. */
-  readonly results: TraceEvent[]
-  readonly logs: LogEntry[]
-  readonly sent: Message[]
-  /** The hosts that its program has looked up in vain for the first time. */
-  unknownHosts?: readonly string[]
-}
-
-interface Segment {
-  readonly type: string
-  readonly id: string
-  /** Absent in a datagram. */
-  readonly up?: boolean
-}
+export type { Message, TraceStep }
 
 /** The kinds of events that are part of the step that has caused them. */
-const EFFECTS = new Set<TraceEvent['kind']>(['send', 'drop', 'write', 'flush', 'note', 'log', 'complete'])
+const EFFECTS = new Set<TraceEvent['kind']>(['send', 'write', 'flush', 'note', 'log', 'complete'])
+/** The kinds of events in which no handler runs. */
+const FAULTS = new Set<TraceEvent['kind']>(['fault', 'crash', 'exit', 'pause', 'resume'])
 
 /** The time for which a process may work on a step or wait for its disk, ms. */
 const SOON = 20
 
 /** The notes of SQL servers that repeat what their messages say, and those that only the checks of this package read. */
 const REDUNDANT_NOTE = /^seedbed\/|^(?:postgres|mysql)\/(?:statement|waits|committed)$/
+
+/** The notes that only the devices of `syncDevices` write. */
+const DEVICE_NOTE = /^seedbed\/(?:acknowledged|state)$/
 
 /** The name of the timer that starts the code of a member. */
 const MEMBER_START = 'to start'
@@ -91,6 +40,8 @@ export class Steps {
   readonly all: TraceStep[] = []
   /** The nodes that host a program or a server for programs. */
   readonly hosts = new Set<string | undefined>()
+  /** The clients that hold a replica of the data. */
+  readonly devices = new Set<string | undefined>()
   /** The nodes that are no clients. */
   readonly serverIds: ReadonlySet<string | undefined>
   /** Those of them that are servers, such as a database. */
@@ -105,21 +56,24 @@ export class Steps {
   /** The operation of each client that has not ended. */
   private readonly open = new Map<string | undefined, TraceStep>()
   private readonly last = new Map<string | undefined, TraceStep>()
-  private readonly current = new Map<string | undefined, TraceStep>()
-  private readonly messages = new Map<number, Message>()
+  /** The last event that each node has handled. */
+  private readonly running = new Map<string | undefined, number>()
+  /** The events that become steps only if they have a visible effect, such as a TCP handshake or the end of a storage call. */
+  private readonly deferred = new Set<number>()
+  private readonly firstFaults = new Map<string, TraceStep>()
+  private readonly withFields: ReadonlySet<string | undefined>
+  /** The facts that are recorded by position. They do not apply to an excerpt with gaps. */
+  private readonly facts: ProcessLog | undefined
+  private readonly messages: StepMessages
   /** The fields of each process before its current step. */
   private readonly fieldsBefore = new Map<string, ProcessSnapshot['fields'] | undefined>()
-  /** The arrival of the unanswered request of each connection. */
-  private readonly requests = new Map<string, TraceEvent>()
-  private readonly calls = new Map<string, Message>()
   private readonly disks = new DiskContents()
-  private readonly flushing = new Set<TraceStep | undefined>()
   private readonly logs: LogEntries
 
   constructor(
     private readonly trace: Trace,
     private readonly wire: Wire,
-    private readonly hasPlannedSplits = false,
+    hasPlannedSplits = false,
   ) {
     this.logs = new LogEntries(trace)
     this.policyNotes = new PolicyNotes(trace)
@@ -127,15 +81,20 @@ export class Steps {
     this.servers = new Set(trace.formats.keys())
     for (const { kind, node, payload } of trace)
       if (kind === 'send' && isOfConnection(payload)) this.hosts.add(node)
-    // The positions of snapshots do not apply to an excerpt with gaps.
-    const snapshots = trace.gaps.length === 0 ? trace.processes.snapshots : []
+    this.messages = new StepMessages(trace, wire, this.ofEvent, hasPlannedSplits)
+    this.withFields = new Set(trace.processes.snapshots.map(({ node }) => node))
+    this.facts = trace.gaps.length === 0 ? trace.processes : undefined
+    const snapshots = this.facts?.snapshots ?? []
     this.knowsFields = trace.gaps.length === 0 && trace.processes.isComplete
     let next = 0
     for (const event of trace) {
       this.add(event)
-      if (trace.gaps.length === 0) this.addFromCode(event)
+      if (this.facts) this.addFromCode(event, this.facts)
       for (; snapshots[next]?.position === event.id + 1; next++) this.addChanges(snapshots[next])
     }
+    this.messages.finish()
+    // The effects of a slow node appear after later events.
+    this.all.sort((a, b) => a.event.id - b.event.id)
   }
 
   /** Returns the step that contains an event. */
@@ -143,36 +102,91 @@ export class Steps {
     return this.ofEvent[eventId]
   }
 
-  private addFromCode(event: TraceEvent): void {
-    const lookup = this.trace.processes.lookups.get(event.id + 1)
-    const asking = lookup && this.current.get(lookup.node)
-    if (asking) asking.unknownHosts = [...(asking.unknownHosts ?? []), ...lookup.hosts]
-    for (const { node, attempt, reason } of this.trace.processes.refusals.get(event.id + 1) ?? []) {
-      const refused = this.current.get(node)
-      if (refused)
-        refused.refusals = [...new Set([...(refused.refusals ?? []), `${attempt} (refused: ${reason})`])]
+  /** Returns whether a node is a program or a server of which only the messages are visible. */
+  isOpaque(node: string | undefined): boolean {
+    return this.servers.has(node) || (this.hosts.has(node) && !this.withFields.has(node))
+  }
+
+  private addFromCode(event: TraceEvent, { lookups, refusals, printed, $interruptions }: ProcessLog): void {
+    const position = event.id + 1
+    const at = (node: string, add: (step: TraceStep) => unknown): void => {
+      const step = this.runningStep(node)
+      if (step) add(step)
     }
-    for (const { node, text } of this.trace.processes.printed.get(event.id + 1) ?? [])
-      this.current.get(node)?.logs.push({ event, text, severity: undefined })
+    const lookup = lookups.get(position)
+    if (lookup)
+      at(lookup.node, (step) => (step.unknownHosts = [...(step.unknownHosts ?? []), ...lookup.hosts]))
+    for (const { node, attempt, reason } of refusals.get(position) ?? [])
+      at(node, (step) => (step.refusals = [...new Set(step.refusals).add(`${attempt} (refused: ${reason})`)]))
+    for (const { node, text } of printed.get(position) ?? [])
+      at(node, ({ logs }) => logs.push({ event, text, severity: undefined }))
+    for (const { node, call } of $interruptions.begun.get(position) ?? [])
+      if (!this.isOpaque(node))
+        at(node, ({ writes }) => writes.push({ operation: 'begin', file: '', payload: call }))
   }
 
   private add(event: TraceEvent): void {
-    if (this.trace.processes.grader.includes(event.node!))
-      return void ((event.kind === 'deliver' || event.kind === 'drop') && this.arrive(event))
-    // After a lost write, the last recorded content is no longer that of the disk.
-    if (event.kind === 'crash' && (event.payload as { readonly lost?: unknown[] } | undefined)?.lost?.length)
-      this.disks.forget(event.node)
-    const cause = event.cause === undefined ? undefined : this.ofEvent[event.cause]
-    const step = EFFECTS.has(event.kind) ? this.addEffect(event, cause) : this.begin(event, cause)
-    this.ofEvent[event.id] = step
-    if (step?.event.node === event.node && step !== undefined) this.current.set(event.node, step)
+    const { id, kind, node } = event
+    if (kind === 'drop' || this.trace.processes.grader.includes(node!))
+      return void ((kind === 'deliver' || kind === 'drop') && this.messages.arrive(event))
+    const cause = this.ofEvent[event.cause ?? -1]
+    this.ofEvent[id] = EFFECTS.has(kind)
+      ? this.addEffect(event, cause)
+      : FAULTS.has(kind)
+        ? this.addFault(event, cause)
+        : this.addTrigger(event, cause)
   }
 
-  private begin(event: TraceEvent, cause: TraceStep | undefined): TraceStep | undefined {
-    const { kind, node } = event
-    const received = kind === 'deliver' ? this.arrive(event) : undefined
+  /** Adds a fault or its consequence. The faults of a power loss share their steps or their causes, so that their rows are joined. */
+  private addFault(event: TraceEvent, cause: TraceStep | undefined): TraceStep {
+    const { kind, at, payload } = event
+    const { node = event.node, fault } = Object(payload) as {
+      readonly node?: string
+      readonly fault?: string
+    }
+    // After a lost write, the last recorded content is no longer that of the disk.
+    if (lossIn(event, this.trace)) this.disks.forget(node)
+    else if (kind === 'crash' || fault === 'disk-slow' || fault === 'disk-full') {
+      const key = JSON.stringify([at, { ...(payload as object), node: '' }])
+      const first = this.firstFaults.get(key)
+      if (first === undefined) return this.firstFaults.set(key, this.begin(event, cause)).get(key)!
+      if (kind === 'crash') return this.begin(event, first.cause)
+      return Object.assign(first, { otherNodes: [...(first.otherNodes ?? []), node!] })
+    }
+    return this.begin(event, cause)
+  }
+
+  private addTrigger(event: TraceEvent, cause: TraceStep | undefined): TraceStep | undefined {
+    const received = event.kind === 'deliver' ? this.messages.arrive(event) : undefined
     const continued = received === undefined ? this.continued(event, cause) : this.continuedBy(received)
-    if (continued !== undefined) return continued
+    this.running.set(event.node, event.id)
+    if (continued === undefined) return this.begin(event, cause, received)
+    if (!this.isOpaque(event.node) && !this.isPartOf(continued, event)) this.deferred.add(event.id)
+    return continued
+  }
+
+  /** Returns whether the effects of an event can be shown in an earlier step, without a wrong time or order. */
+  private isPartOf(step: TraceStep, { kind, node, peer, at }: TraceEvent): boolean {
+    if (step !== this.last.get(node) || (kind === 'deliver' && peer !== node)) return false
+    // The state with which a member starts belongs to its restart.
+    const isStarting = step.event.kind === 'start' && step.fields === undefined
+    return at - step.event.at <= (isStarting ? SOON : 0)
+  }
+
+  /** Returns the step of an event that has a visible effect. */
+  private reveal(eventId = -1): TraceStep | undefined {
+    if (this.deferred.delete(eventId))
+      this.ofEvent[eventId] = this.begin(this.trace.get(eventId), this.ofEvent[eventId])
+    return this.ofEvent[eventId]
+  }
+
+  private runningStep(node: string): TraceStep | undefined {
+    const step = this.reveal(this.running.get(node))
+    return step?.event.node === node ? step : this.last.get(node)
+  }
+
+  private begin(event: TraceEvent, cause: TraceStep | undefined, received?: Message): TraceStep {
+    const { kind, node } = event
     const previous = node === undefined ? undefined : this.last.get(node)
     const step: TraceStep = {
       event,
@@ -181,6 +195,7 @@ export class Steps {
       operation: undefined,
       open: this.open.size,
       received,
+      isUnfinished: this.facts?.$interruptions.unfinished.has(event.id) === true,
       changes: [],
       writes: [],
       results: [],
@@ -205,7 +220,7 @@ export class Steps {
 
   /** Returns the step that an event only continues: no time has passed for the process, or it has waited for its disk or its sockets. */
   private continued(
-    { kind, node, at, payload }: TraceEvent,
+    { id, kind, node, at, payload }: TraceEvent,
     cause = this.last.get(node),
   ): TraceStep | undefined {
     if (kind === 'deliver') return cause
@@ -213,9 +228,9 @@ export class Steps {
     if (getStorageLabel(payload) !== undefined) return this.continuedByStorage(node, cause)
     // The timers of a server only take the time of its work.
     if (this.servers.has(node) || isInternalTimer(payload, cause)) return cause
-    if (this.hosts.has(node)) return /^of /.test(String(payload)) ? undefined : cause
-    const isNext = kind === 'wake' && this.last.get(node) === cause
-    return isNext && (at === cause?.event.at || this.flushing.has(cause)) ? cause : undefined
+    if (kind === 'timeout') return this.hosts.has(node) && !/^of /.test(String(payload)) ? cause : undefined
+    const isStale = this.facts?.$staleWakes.has(id) ?? this.hosts.has(node)
+    return isStale || (this.last.get(node) === cause && at === cause?.event.at) ? cause : undefined
   }
 
   /** Once the storage calls of a node overlap with its other steps, each gets its own step, because their order may be the race. */
@@ -235,15 +250,33 @@ export class Steps {
     return last
   }
 
+  private sendOnSocket(event: TraceEvent, cause: TraceStep | undefined): TraceStep | undefined {
+    if (this.wire.isRetransmission(event.id) && cause?.event.id === event.cause && cause)
+      cause.retransmitsTo = event.peer
+    const name = this.wire.sentTextOf(event)
+    if (name === undefined && !(Object(event.payload).data && !this.wire.isRetransmission(event.id)))
+      return cause
+    const step = this.reveal(event.cause)
+    const isRoutine = name === 'connects' && this.isOpaque(event.node)
+    if (name && step && step.event.node === event.node && !isRoutine)
+      this.messages.sendOnSocket(event, name, step)
+    return step
+  }
+
   private addEffect(event: TraceEvent, cause: TraceStep | undefined): TraceStep | undefined {
-    const { kind, node, payload } = event
-    if (kind === 'drop') return void this.arrive(event)
-    if (kind === 'send' && isOfConnection(payload)) return cause
+    const { id, kind, payload } = event
+    if (kind === 'flush' || this.facts?.$interruptions.unfinished.has(id)) return cause
+    if (kind === 'write') return this.write(event, cause)
+    if (kind === 'send' && isOfConnection(payload)) return this.sendOnSocket(event, cause)
     const step = this.ownerOf(event, cause)
-    if (step === undefined) return undefined
-    if (kind === 'flush') this.flushing.add(step)
-    else if (kind === 'send') this.send(event, step)
-    else if (kind === 'write') this.write(payload as Write, step)
+    return step && this.addOutput(event, step)
+  }
+
+  private addOutput(event: TraceEvent, step: TraceStep): TraceStep {
+    const { kind, node, payload } = event
+    if (kind === 'note' && DEVICE_NOTE.test((payload as { readonly kind: string }).kind))
+      this.devices.add(node)
+    if (kind === 'send') this.messages.send(event, step)
     else if (kind === 'log') step.logs.push(...[this.logs.of(event) ?? []].flat())
     else if (kind === 'complete' || !this.isRedundant(event)) step.results.push(event)
     if (kind !== 'complete') return step
@@ -254,8 +287,9 @@ export class Steps {
 
   /** Returns the step of an effect. A note or a log line is a step of its own if it comes much later, or if an excerpt lacks its cause. */
   private ownerOf(event: TraceEvent, cause: TraceStep | undefined): TraceStep | undefined {
+    const own = this.reveal(event.cause)
     const last = this.last.get(event.node)
-    const step = cause?.event.node === event.node ? cause : last
+    const step = own?.event.node === event.node ? own : last
     const isReport = event.kind === 'log' || (event.kind === 'note' && !this.isRedundant(event))
     if (!isReport || (step !== undefined && event.at - step.event.at <= SOON)) return step
     return last?.event.at === event.at ? last : this.begin(event, cause)
@@ -266,116 +300,30 @@ export class Steps {
     return REDUNDANT_NOTE.test(kind) || (this.servers.has(node) && (at === 0 || kind === 'view'))
   }
 
-  private send({ id, at, node, peer, payload }: TraceEvent, sender: TraceStep): void {
-    // A host sends messages to itself to order its own work.
-    if (node === peer && this.hosts.has(node)) return
-    const message = { ...protocolMessage(payload), sender, to: peer!, sentAt: at }
-    this.messages.set(id, message)
-    sender.sent.push(message)
-    const call = (payload as { readonly id?: unknown } | null)?.id as number
-    if (message.isCall) this.calls.set(`${node} ${call}`, message)
-    const request = message.isAnswer ? this.calls.get(`${peer} ${call}`) : undefined
-    if (request !== undefined) request.reply = message
-  }
-
-  /** Returns the message that arrives or is lost in an event; undefined if the process does not notice the event. */
-  private arrive(event: TraceEvent): Message | undefined {
-    const { kind, node, peer, at, cause = -1, payload } = event
-    const sent = sentIn(event, this.trace) ?? payload
-    if (isOfConnection(sent)) return this.arriveAtProgram(event, sent)
-    const known = this.messages.get(cause)
-    if (known === undefined && (kind === 'drop' || (node === peer && this.hosts.has(node)))) return undefined
-    // The network may duplicate a message, and an excerpt may lack its sending.
-    if (known === undefined || known.arrival !== undefined)
-      return { ...protocolMessage(sent), sender: undefined, to: node!, sentAt: at, ...known, arrival: event }
-    known.arrival = event
-    return known
-  }
-
-  /** Describes the first part of a write, if the plan names splits, or the program logs or ends because of a part without a whole message. */
-  private splitIn(event: TraceEvent): string | undefined {
-    const split = this.wire.splitIn(event)
-    if (split === undefined || this.hasPlannedSplits) return split
-    const kinds = this.wire.textOf(event) === undefined ? ['log', 'exit'] : ['exit']
-    for (let id = event.id + 1; id < this.trace.length; id++) {
-      const { at, node, kind } = this.trace.get(id)
-      if (at > event.at || (node === event.node && kind === 'deliver')) break
-      if (node === event.node && kinds.includes(kind)) return split
-    }
-    return undefined
-  }
-
-  private arriveAtProgram(event: TraceEvent, segment: unknown): Message | undefined {
-    const split = this.splitIn(event)
-    const name = split ?? this.wire.textOf(event)
-    if (name === undefined) return undefined
-    const sending = this.wire.firstSendingOf(event)
-    const { id: connection, up = true, type } = segment as Segment
-    const origin = this.originOf(event, connection, up, sending)
-    const sender = origin?.event.node === event.peer ? origin : undefined
-    const sentAt = sending === undefined ? event.at : this.trace.get(sending).at
-    const kinds = { isOfProgram: true, isAnswer: !up, isClosing: type === 'tcp fin' && !name.includes(';') }
-    const message = {
-      ...kinds,
-      connection,
-      isSplit: split !== undefined,
-      sender,
-      to: event.node!,
-      name,
-      sentAt,
-      arrival: event,
-    }
-    sender?.sent.push(message)
-    return message
-  }
-
-  /** Returns the step that has sent the data of a program. */
-  private originOf(
-    event: TraceEvent,
-    connection: string,
-    up: boolean,
-    sending: number | undefined,
-  ): TraceStep | undefined {
-    // A server answers a request that has waited, such as one for a lock, in the step of another request.
-    const asked = up || !this.servers.has(event.peer) ? undefined : this.requests.get(connection)
-    const origin =
-      asked !== undefined && asked.id < sending! ? this.ofEvent[asked.id] : this.ofEvent[sending ?? -1]
-    if (event.kind === 'deliver' && up) this.requests.set(connection, event)
-    else if (event.kind === 'deliver') this.requests.delete(connection)
-    return origin
-  }
-
-  private write(write: Write, step: TraceStep): void {
-    const { node } = step.event
+  private write(event: TraceEvent, cause: TraceStep | undefined): TraceStep | undefined {
+    const { id, node, at, payload } = event
     // The files of programs and servers consist of pages and bytes. Their messages show the content.
-    if (this.hosts.has(node)) return
-    const described = this.disks.apply(node, write)
-    if (described !== undefined) step.writes.push(described)
+    if (this.isOpaque(node)) return cause
+    const call = this.facts?.$interruptions.ended.get(id)?.call
+    const last = this.last.get(node)
+    // A write stays in the step that has begun it, unless another step comes between.
+    const begun = isRecord(call) && last ? last.writes.findIndex((one) => one.payload === call) : -1
+    const step = begun === -1 ? this.ownerOf(event, cause) : last
+    const write = this.disks.apply(node, payload as Write)
+    if (step === undefined || write === undefined) return step
+    if (begun === -1) step.writes.push(write)
+    else step.writes[begun] = { ...write, doneAt: at > step.event.at ? at : undefined }
+    return step
   }
 
   private addChanges({ node, fields }: ProcessSnapshot): void {
     const before = this.lastFields.get(node)
-    const step = this.current.get(node)
+    const step = this.runningStep(node)
     this.lastFields.set(node, fields)
     if (step === undefined) return
     if (step.fields === undefined) this.fieldsBefore.set(node, before)
     step.fields = fields
     const from = this.fieldsBefore.get(node)
     if (from !== undefined) step.changes = changesOf(from, fields)
-  }
-}
-
-function protocolMessage(
-  payload: unknown,
-): Pick<Message, 'name' | 'content' | 'isAnswer' | 'isCall' | 'isOfProgram'> {
-  const type = (payload as { readonly type?: unknown } | null)?.type
-  const isCall = type === 'seedbed/request' || type === 'member/call'
-  const isAnswer = type === 'seedbed/reply' || type === 'member/reply'
-  return {
-    name: messageName(payload),
-    content: messageContent(payload),
-    isCall,
-    isAnswer,
-    isOfProgram: false,
   }
 }

@@ -3,7 +3,8 @@ import { describeCall } from '../../../checks/check/model.js'
 import { describeEffect, describeFault, type Fault } from '../../../engine/faults/index.js'
 import type { Trace, TraceEvent } from '../../../engine/trace/index.js'
 import { brief } from '../values.js'
-import { isOfConnection, messageContent, messageName, sentIn, stripHtml } from '../messages.js'
+import { describeLoss, lossIn } from '../causes/write-text.js'
+import { isCorrupted, isOfConnection, messageContent, messageName, sentIn, stripHtml } from '../messages.js'
 import { keepingError, logSummary, logText } from './log-text.js'
 import { timesUpTo } from './times.js'
 import { wireOf, type Wire } from '../trace-reader.js'
@@ -36,6 +37,8 @@ export function lineHead({ at, kind, node, peer }: TraceEvent, layout: Layout): 
 interface Wording {
   /** Formats a value within a number of characters. */
   readonly show?: (value: unknown, most: number) => string
+  /** The largest number of lost writes that are listed. */
+  readonly maxLost?: number
 }
 
 type Show = NonNullable<Wording['show']>
@@ -45,9 +48,10 @@ export function eventText(
   event: TraceEvent,
   trace: Trace,
   wire: Wire,
-  { show = brief }: Wording = {},
+  { show = brief, maxLost = 4 }: Wording = {},
 ): string | undefined {
   const { kind, payload, peer } = event
+  const loss = (): string => describeLoss(lossIn(event, trace), (value) => show(value, 100), maxLost)
   switch (kind) {
     case 'deliver': {
       const text = messageText(event, trace, wire, show)
@@ -81,14 +85,16 @@ export function eventText(
       return `log ${logSummary(logText(payload))}`
     case 'fault': {
       const { ended } = payload as { ended?: Fault }
-      return ended === undefined ? faultText(payload as Fault) : `fault ended: ${describeEffect(ended)}`
+      return ended === undefined
+        ? faultText(payload as Fault) + loss()
+        : `fault ended: ${describeEffect(ended)}`
     }
     case 'start':
       return payload === 1 ? 'started' : 'restarted'
     case 'crash':
-      return `crashed${lostWrites(payload, show)}`
+      return `crashed${loss()}`
     case 'exit':
-      return `stopped: ${String(payload)}${payload === 'killed by SIGTERM' ? ', for which it has no handler' : ''}`
+      return `stopped: ${String(payload)}${payload === 'killed by SIGTERM' ? ', for which it has no handler' : ''}${loss()}`
     case 'pause':
       return 'paused'
     case 'resume':
@@ -122,22 +128,6 @@ function outputText(outcome: string, output: unknown): string {
   return brief(output)
 }
 
-/** Describes the unflushed writes that were lost in a crash: the first one, and their number. */
-function lostWrites(crash: unknown, show: Show): string {
-  const { lost = [] } = (crash ?? {}) as { readonly lost?: readonly LostWrite[] }
-  if (lost.length === 0) return ''
-  const [{ file, kind, record }] = lost
-  const what = kind === 'append' ? show(record, 100) : `its last ${kind}`
-  const more = lost.length === 1 ? 'a write that was' : `${lost.length} writes that were`
-  return `, and lost ${more} not flushed: ${file} ${what}`
-}
-
-interface LostWrite {
-  readonly file: string
-  readonly kind: string
-  readonly record: unknown
-}
-
 interface Write {
   readonly operation: string
   readonly file: string
@@ -168,16 +158,17 @@ export function messageText(
   const text = wire.textOf(event)
   if (text !== undefined) return text
   const sent = sentIn(event, trace)
-  if (event.kind === 'deliver') return isOfConnection(event.payload) ? undefined : received(event, sent, show)
+  if (event.kind === 'deliver')
+    return isOfConnection(event.payload) ? undefined : received(event, trace, show)
   return isOfConnection(sent) ? undefined : message(sent, show, 60)
 }
 
 /** Describes a message as it arrived, and whether a fault has changed it. */
-function received({ payload }: TraceEvent, sent: unknown, show: Show): string {
-  const text = message(payload, show)
-  return sent === undefined || sent === payload
-    ? text
-    : `${text}, corrupted: sent as ${message(sent, show, 120)}`
+function received(event: TraceEvent, trace: Trace, show: Show): string {
+  const text = message(event.payload, show)
+  return isCorrupted(event, trace)
+    ? `${text}, corrupted: sent as ${message(sentIn(event, trace), show, 120)}`
+    : text
 }
 
 function message(payload: unknown, show: Show, most = 400): string {

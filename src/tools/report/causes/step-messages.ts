@@ -1,0 +1,164 @@
+import type { Trace, TraceEvent } from '../../../engine/trace/index.js'
+import { isOfConnection, messageContent, messageName, sendingOf } from '../messages.js'
+import type { Wire } from '../trace-reader.js'
+import type { Message, TraceStep } from './step-types.js'
+
+interface Segment {
+  readonly type: string
+  readonly id: string
+  /** Absent in a datagram. */
+  readonly up?: boolean
+}
+
+/** Links the steps that send messages to those that receive them. */
+export class StepMessages {
+  /** The messages by the event of their sending. */
+  private readonly messages = new Map<number | undefined, Message>()
+  /** The messages of programs that no arrival or loss has added to their steps yet. */
+  private readonly unlisted = new Set<Message>()
+  /** The sendings whose segment or datagram has arrived. */
+  private readonly arrived = new Set<number | undefined>()
+  /** The arrival of the unanswered request of each connection. */
+  private readonly requests = new Map<string, TraceEvent>()
+  private readonly calls = new Map<string, Message>()
+
+  constructor(
+    private readonly trace: Trace,
+    private readonly wire: Wire,
+    private readonly ofEvent: readonly (TraceStep | undefined)[],
+    private readonly hasPlannedSplits: boolean,
+  ) {}
+
+  send({ id, at, node, peer, payload }: TraceEvent, sender: TraceStep): void {
+    const message = { ...protocolMessage(payload), sender, to: peer!, sentAt: at }
+    this.messages.set(id, message)
+    sender.sent.push(message)
+    const call = (payload as { readonly id?: unknown } | null)?.id as number
+    if (message.isCall) this.calls.set(`${node} ${call}`, message)
+    const request = message.isAnswer ? this.calls.get(`${peer} ${call}`) : undefined
+    if (request !== undefined) request.reply = message
+  }
+
+  sendOnSocket({ id, at, peer, payload }: TraceEvent, name: string, sender: TraceStep): void {
+    const message = { ...programMessage(payload as Segment, name), sender, to: peer!, sentAt: at }
+    this.messages.set(id, message)
+    this.unlisted.add(message)
+  }
+
+  /** Adds the messages that are still in transit, or that arrived together with those of other steps. */
+  finish(): void {
+    for (const message of this.unlisted) {
+      message.receiver = this.ofEvent[message.arrival?.id ?? -1]
+      message.sender!.sent.push(message)
+    }
+  }
+
+  /** Returns the message that arrives or is lost in an event; undefined if the process does not notice the event. */
+  arrive(event: TraceEvent): Message | undefined {
+    const { kind, node, at } = event
+    const sending = sendingOf(event, this.trace)
+    const { payload } = sending ?? event
+    if (isOfConnection(payload)) return this.arriveAtProgram(event, payload as Segment, sending?.id)
+    const known = this.messages.get(sending?.id)
+    // An excerpt may lack the sending.
+    if (known === undefined)
+      return { ...protocolMessage(payload), sender: undefined, to: node!, sentAt: at, arrival: event }
+    if (known.arrival?.kind === 'deliver') return { ...known, arrival: event, repeat: 'duplicate' }
+    // A message is lost only if all its copies are.
+    if (known.arrival === undefined || kind === 'deliver') known.arrival = event
+    return known
+  }
+
+  /** Describes the first part of a write, if the plan names splits, or the program logs or ends because of a part without a whole message. */
+  private splitIn(event: TraceEvent): string | undefined {
+    const split = this.wire.splitIn(event)
+    if (split === undefined || this.hasPlannedSplits) return split
+    const kinds = this.wire.textOf(event) === undefined ? ['log', 'exit'] : ['exit']
+    for (let id = event.id + 1; id < this.trace.length; id++) {
+      const { at, node, kind } = this.trace.get(id)
+      if (at > event.at || (node === event.node && kind === 'deliver')) break
+      if (node === event.node && kinds.includes(kind)) return split
+    }
+    return undefined
+  }
+
+  private arriveAtProgram(
+    event: TraceEvent,
+    segment: Segment,
+    copy: number | undefined,
+  ): Message | undefined {
+    const { wire } = this
+    const sending = segment.type === 'udp' ? copy : wire.firstSendingOf(event)
+    const isDuplicate = this.arrived.has(sending)
+    if (event.kind === 'deliver' && sending !== undefined) this.arrived.add(sending)
+    const split = this.splitIn(event)
+    const name = split ?? wire.textOf(event)
+    if (name === undefined) return undefined
+    const origin = this.originOf(event, segment.id, segment.up ?? true, sending)
+    const message: Message = {
+      ...programMessage(segment, name),
+      isSplit: split !== undefined,
+      repeat: isDuplicate ? 'duplicate' : wire.isRetransmission(copy) ? 'TCP retransmission' : undefined,
+      sender: origin?.event.node === event.peer ? origin : undefined,
+      to: event.node!,
+      sentAt: sending === undefined ? event.at : this.trace.get(sending).at,
+      arrival: event,
+    }
+    if (!isDuplicate) this.addToSender(message, sending)
+    return message
+  }
+
+  /** Lists a message in the step that has sent it. If it joins the writes of several steps, each keeps its own part. */
+  private addToSender(message: Message, sending = -1): void {
+    const arrival = message.arrival!
+    const sendings = message.connection === undefined ? [sending] : this.wire.sendingsOf(arrival)
+    const parts = sendings.flatMap((id) => this.messages.get(id) ?? [])
+    const isWhole = arrival.kind === 'drop' || parts.every(({ sender }) => sender === this.ofEvent[sending])
+    if (isWhole) message.sender?.sent.push(message)
+    for (const part of parts)
+      if (isWhole && !message.isSplit) this.unlisted.delete(part)
+      else this.unlisted.add(Object.assign(part, { arrival }))
+  }
+
+  /** Returns the step that has sent the data of a program. */
+  private originOf(
+    event: TraceEvent,
+    connection: string,
+    up: boolean,
+    sending: number | undefined,
+  ): TraceStep | undefined {
+    // A server answers a request that has waited, such as one for a lock, in the step of another request.
+    const asked = up || !this.trace.formats.has(event.peer!) ? undefined : this.requests.get(connection)
+    const origin =
+      asked !== undefined && asked.id < sending! ? this.ofEvent[asked.id] : this.ofEvent[sending ?? -1]
+    if (event.kind === 'deliver' && up) this.requests.set(connection, event)
+    else if (event.kind === 'deliver') this.requests.delete(connection)
+    return origin
+  }
+}
+
+const programMessage = (
+  { id, up = true, type }: Segment,
+  name: string,
+): Omit<Message, 'sender' | 'to' | 'sentAt'> => ({
+  name,
+  connection: id,
+  isOfProgram: true,
+  isAnswer: !up,
+  isClosing: type === 'tcp fin' && !name.includes(';'),
+})
+
+function protocolMessage(
+  payload: unknown,
+): Pick<Message, 'name' | 'content' | 'isAnswer' | 'isCall' | 'isOfProgram'> {
+  const type = (payload as { readonly type?: unknown } | null)?.type
+  const isCall = type === 'seedbed/request' || type === 'member/call'
+  const isAnswer = type === 'seedbed/reply' || type === 'member/reply'
+  return {
+    name: messageName(payload),
+    content: messageContent(payload),
+    isCall,
+    isAnswer,
+    isOfProgram: false,
+  }
+}

@@ -1,0 +1,28 @@
+import { getStorageLabel } from '../../../engine/kernel/storage-event.js'
+import { messageName } from '../messages.js'
+import { rounded } from '../values.js'
+import type { TraceStep } from './steps.js'
+
+/** Describes the end of a sleep, or of the time limit of a call. */
+export function wakeText({ event, cause }: TraceStep): string {
+  const open = (cause?.sent ?? []).filter(
+    ({ isCall, reply }) => isCall && (reply?.arrival?.kind !== 'deliver' || reply.arrival.id > event.id),
+  )
+  const ms = rounded(event.at - (cause?.event.at ?? event.at))
+  const silent = [...new Set(open.map(({ to }) => to))].join(' ')
+  return `after ${ms} ms${silent === '' ? '' : ` without a reply from ${silent}`}`
+}
+
+export function timerText({ event: { payload }, retransmitsTo }: TraceStep): string {
+  // A program may have several timers of one length.
+  const name = String(payload).replace(/^(of .* ms), \d+$/, '$1')
+  if (name === 'of 0 ms') return 'continues'
+  return getStorageLabel(payload) ?? `${retransmitsTo ? 'TCP ' : ''}timer ${name}`
+}
+
+/** Describes the arrival of a segment that completes no message. */
+export function segmentText({ event: { peer, payload } }: TraceStep): string {
+  const { type } = Object(payload) as { readonly type?: string }
+  if (type === 'tcp syn-ack') return `connected to ${peer}`
+  return `← ${peer} ${type === 'tcp data' ? 'part of a message' : messageName(payload)}`
+}
