@@ -204,6 +204,8 @@ export interface HostEnv<M = any> extends Env<M> {
   $traceStorageCall?(describe: () => string, isWrite: boolean): void
   /** Annotates the trace with a write that reaches the disk later. Returns the function to call then. @internal */
   $traceWrite?(call: unknown): (() => void) | undefined
+  /** Annotates the trace with work that this event postpones. Returns the function to call when it runs. @internal */
+  $traceQueued?(): (() => void) | undefined
   /** Returns how often a node has moved to another address. */
   movesOf(node: NodeId): number
   /** Gives this node another address, without a restart. @internal */

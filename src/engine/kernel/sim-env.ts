@@ -242,6 +242,10 @@ export class SimEnv implements ClientEnv, HostEnv, QueueingEnv, EnvWithSettings 
     return turn.node?.env === this ? turn.onWriteBegun?.(call) : undefined
   }
 
+  $traceQueued(): (() => void) | undefined {
+    return this.world.turn.onQueued?.()
+  }
+
   movesOf(node: NodeId): number {
     return this.nodeNamed(node).moves
   }

@@ -64,6 +64,8 @@ export class Turn {
         lost?: readonly LostWrite[] | void,
       ) => void)
     | undefined
+  /** Called when a program queues a callback. Returns the function to call in the event that runs it. */
+  onQueued: (() => () => void) | undefined
   /** Called when the timeout of a call expires after its response. */
   onStaleWake: (() => void) | undefined
   /** Deep-freezes a value that a process sends or stores, and returns its hash. It is a no-op if `WorldOptions.seals` is false. */

@@ -74,6 +74,8 @@ export class ProcessLog {
   /** The `env` calls that threw an error, such as writes to a full disk, keyed by their position in the trace. */
   readonly refusals = new Map<number, (FailedEnvCall & { readonly node: string })[]>()
   readonly $interruptions = new Interruptions()
+  /** For each event that runs a queued callback of a program, the event that has queued it. */
+  readonly $queuedIn = new Map<number, number>()
   /** The `wake` events in which no code ran: the timeouts of calls that already had their response. */
   readonly $staleWakes = new Set<number>()
   /** The sends, writes and other actions of handlers, with their stack traces. For a long run, only some are kept. */

@@ -91,6 +91,7 @@ export class MemberTransport {
 
   private deliver(name: keyof typeof this.waiting, isReady: boolean, from: NodeId, act: () => void): void {
     if (isReady) return void this.site.act(() => this.site.loop.input(act))
+    this.site.loop.$traceOrigin(act)
     this.waiting[name].push(act)
     this.needs(name, from)
   }

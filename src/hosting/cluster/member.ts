@@ -56,7 +56,7 @@ export class Member extends Program implements MemberContext {
   /** Administrative commands for the member's `operate` method that arrived before it had finished starting. */
   readonly #earlyCommands: (() => void)[] = []
   /** Messages that arrived before the member's program started. */
-  readonly #early: [message: unknown, from: NodeId][] = []
+  readonly #early: [message: unknown, from: NodeId, onRun: (() => void) | undefined][] = []
 
   constructor(env: HostEnv, options: Running, role: SharedMemberOptions) {
     const main = (exports: unknown): unknown => this.#start(exports)
@@ -132,7 +132,9 @@ export class Member extends Program implements MemberContext {
     if (name !== this.#launch) return super.timeout(name)
     const next = this.#isLaunched ? this.#early.shift() : undefined
     if (this.#early.length > 0) this.effects.env.setTimer(name, 0)
-    if (next !== undefined) return this.receive(...next)
+    const [message, from, onRun] = next ?? []
+    onRun?.()
+    if (from !== undefined) return this.receive(message, from)
     this.#isLaunched = true
     this.resetUptime()
     return super.start()
@@ -148,7 +150,8 @@ export class Member extends Program implements MemberContext {
     const isCall = call?.type === 'member/call'
     if (this.#transport !== undefined && !isCall && !isSocketMessage(message))
       return Promise.resolve(this.#transport.receive(message, from))
-    if (!this.#isLaunched) return Promise.resolve(void this.#early.push([message, from]))
+    if (!this.#isLaunched)
+      return Promise.resolve(void this.#early.push([message, from, this.effects.env.$traceQueued?.()]))
     if (!isCall) return super.receive(message, from)
     return this.act(() => {
       const { calls } = this.#run

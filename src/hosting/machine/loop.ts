@@ -34,6 +34,8 @@ export class Loop {
   private readonly first: Callback[] = []
   /** The number of waiting callbacks. There is one timer for each, which runs whichever is next. */
   private size = 0
+  /** In a traced run, the functions that record where callbacks were queued. A wrapper would change the stacks of errors. */
+  #origins: Map<Callback, Callback> | undefined
 
   constructor(private readonly timers: Timers) {}
 
@@ -90,7 +92,14 @@ export class Loop {
     else this.add('timers', act)
   }
 
+  /** Records the current event as the origin of a callback, unless it has one. @internal */
+  $traceOrigin(act: Callback): void {
+    const record = this.timers.$traceQueued()
+    if (record && !this.#origins?.has(act)) (this.#origins ??= new Map()).set(act, record)
+  }
+
   private push(queue: Callback[], act: Callback): Timeout {
+    this.$traceOrigin(act)
     queue.push(act)
     this.size++
     return this.timers.after(0, this.runNext)
@@ -116,6 +125,8 @@ export class Loop {
 
   private runFirstOf(queue: Callback[]): void {
     this.size--
+    this.#origins?.get(queue[0])?.()
+    this.#origins?.delete(queue[0])
     queue.shift()!()
   }
 }

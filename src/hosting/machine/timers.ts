@@ -154,6 +154,11 @@ export class Timers {
     return this.names.get(timer)
   }
 
+  /** See `HostEnv.$traceQueued`. @internal */
+  $traceQueued(): (() => void) | undefined {
+    return this.effects.env.$traceQueued?.()
+  }
+
   /** Returns the running timer with this name. */
   named(name: string): Timeout | undefined {
     return this.running.get(name)

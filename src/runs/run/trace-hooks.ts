@@ -110,7 +110,12 @@ export function installTraceHooks(
     interruptions.interrupt(`${kind} ${id} ${toMillis(world.now)}`, id, until, lost ?? [])
   }
   const onStaleWake = (): void => void processes.$staleWakes.add(turn.cause)
-  Object.assign(turn, { onOutput, onRefusal, onStorageCall, onTimer, onWriteBegun, onDown, onStaleWake })
+  const onQueued = (): (() => void) => {
+    const { cause } = turn
+    return () => void (cause >= 0 && cause < turn.cause && processes.$queuedIn.set(turn.cause, cause))
+  }
+  Object.assign(turn, { onOutput, onRefusal, onStorageCall, onTimer, onWriteBegun, onDown })
+  if (traceAround === undefined) Object.assign(turn, { onStaleWake, onQueued })
   const onKept = (): void => {
     const event = trace.get(trace.length - 1)
     if (turn.node?.elapsed && (event.kind === 'note' || event.kind === 'log'))

@@ -51,47 +51,67 @@ const createProcess = (world) => (env) => {
   })
 }
 
-const createMember = (world, members) => async ({ id, send, call, onMessage, onCall, store, persist }) => {
-  const state = { items: [] }
-  const table = { rows: [], async insert(row) { this.rows.push(row) } }
-  await persist(table, ['insert'])
-  const lines = fs.existsSync('/tmp/rows') ? tokensIn(fs.readFileSync('/tmp/rows', 'utf8')) : []
-  world.recovered.set(id, [...store.keys(), ...table.rows, ...lines])
-  const sockets = new Map()
-  const read = (socket) =>
-    socket.on('error', () => {}).on('data', (data) => tokensIn(String(data)).forEach((one) => handle(`← .*${one}`)))
-  const handle = createHandler(world, id, state, {
-    send: ({ token, to }) => send(to, { type: token('m'), bytes: Buffer.from('x') }),
-    call: ({ token, to, ms }) =>
-      call(to, { type: token('m') }, { timeout: ms }).then(
-        () => handle(`← ${to} reply`),
-        () => handle(`after .* without a reply from .*${to}`),
-      ),
-    timer: ({ ms }) => setTimeout(() => handle(`timer of ${ms} ms`), ms),
-    write: ({ token }) => store.set(token('w'), 1, { flush: false }),
-    flush: () => store.flush(),
-    persist: ({ token }) => table.insert(token('w')).then(() => handle('insert.* completes')),
-    file: ({ token }) => fs.appendFileSync('/tmp/rows', `${token('w')} \n`),
-    socket: ({ token, to }) => sockets.get(to)?.writable && sockets.get(to).write(`${token('m')}\n`),
-  })
-  const connect = (to) => {
-    const socket = read(net.connect(7000, to, () => (sockets.set(to, socket), handle(`connected to ${to}`))))
+const createMember =
+  (world, members) =>
+  async ({ id, send, call, onMessage, onCall, store, persist }) => {
+    const state = { items: [] }
+    const table = {
+      rows: [],
+      async insert(row) {
+        this.rows.push(row)
+      },
+    }
+    await persist(table, ['insert'])
+    const lines = fs.existsSync('/tmp/rows') ? tokensIn(fs.readFileSync('/tmp/rows', 'utf8')) : []
+    world.recovered.set(id, [...store.keys(), ...table.rows, ...lines])
+    const sockets = new Map()
+    const read = (socket) =>
+      socket.on('error', () => {}).on('data', (data) => handle(`← .*${tokensIn(String(data))[0]}`))
+    const handle = createHandler(world, id, state, {
+      send: ({ token, to }) => send(to, { type: token('m'), bytes: Buffer.from('x') }),
+      call: ({ token, to, ms }) =>
+        call(to, { type: token('m') }, { timeout: ms }).then(
+          () => handle(`← ${to} reply`),
+          () => handle(`after .* without a reply from .*${to}`),
+        ),
+      timer: ({ ms }) => setTimeout(() => handle(`timer of ${ms} ms`), ms),
+      write: ({ token }) => store.set(token('w'), 1, { flush: false }),
+      flush: () => store.flush(),
+      persist: ({ token }) => table.insert(token('w')).then(() => handle('insert.* completes')),
+      file: ({ token }) => fs.appendFileSync('/tmp/rows', `${token('w')} \n`),
+      socket: ({ token, to }) => sockets.get(to)?.writable && sockets.get(to).write(`${token('m')}\n`),
+    })
+    const connect = (to) => {
+      const socket = read(
+        net.connect(7000, to, () => (sockets.set(to, socket), handle(`connected to ${to}`))),
+      )
+    }
+    net.createServer((socket) => sockets.set('n1', read(socket))).listen(7000)
+    if (id === 'n1' && world.hasSockets) setTimeout(() => members.slice(1).forEach(connect), 4)
+    for (const listen of [onMessage, onCall]) listen(({ type }, from) => handle(`← ${from} ${type}`))
+    for (const ms of [10, 40]) setTimeout(() => handle(`timer of ${ms} ms`), ms)
+    return state
   }
-  net.createServer((socket) => sockets.set('n1', read(socket))).listen(7000)
-  if (id === 'n1' && world.hasSockets) setTimeout(() => members.slice(1).forEach(connect), 4)
-  for (const listen of [onMessage, onCall]) listen(({ type }, from) => handle(`← ${from} ${type}`))
-  for (const ms of [10, 40]) setTimeout(() => handle(`timer of ${ms} ms`), ms)
-  return state
-}
 
 /** Returns the result of a run, the log of its handlers, and the writes that each node has found at its last start. */
 export async function runLogged({ memberCount, hasSockets, script, faults, seed }) {
   const world = { hasSockets }
-  const reset = ({ now }) => Object.assign(world, { now, script: [...script], count: 0, log: [], recovered: new Map() })
+  const reset = ({ now }) =>
+    Object.assign(world, { now, script: [...script], count: 0, log: [], recovered: new Map() })
   const names = NODES.slice(0, memberCount)
   const processes = NODES.slice(memberCount).map((id) => [id, createProcess(world)])
-  const beside = processes.length > 0 ? services(Object.fromEntries(processes)) : undefined
-  const servers = memberCount === 0 ? beside : cluster(createMember(world, names), { names, beside })
-  const logged = scenario({ name: 'logged', servers, faults, network: { splitWrites: false }, duration: 600, defaultChecks: false, checks: [failsAtEnd(reset)] })
-  return { result: await run(logged, { seed, trace: true, outsideModel: true }), ...world }
+  const beside = processes.length > 0 ? Object.fromEntries(processes) : undefined
+  const servers =
+    memberCount === 0 ? services(beside) : cluster(createMember(world, names), { names, beside })
+  const logged = scenario({
+    name: 'logged',
+    servers,
+    faults,
+    faultModel: { survives: faults.map(({ fault }) => fault) },
+    network: { splitWrites: false },
+    duration: 600,
+    defaultChecks: false,
+    checks: [failsAtEnd(reset)],
+  })
+  return { result: await run(logged, { seed, trace: true }), ...world }
 }

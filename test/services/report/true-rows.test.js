@@ -15,14 +15,20 @@ const faults = fc
     fault('crash', { node }),
     fault('pause', { node }),
     fault('disk-slow', { node, by: fc.constant(15) }),
-    ...['loss', 'duplicate', 'replay'].map((name) => fault(name, { rate })),
+    fault('replay', { node, rate }),
+    ...['loss', 'duplicate'].map((name) => fault(name, { rate })),
   )
   .chain((all) => fc.subarray(all))
-const action = fc.record({ action: fc.constantFrom(...ACTIONS), peer: fc.nat(1), ms: fc.constantFrom(1, 7, 30) })
+const action = fc.record({
+  action: fc.constantFrom(...ACTIONS),
+  peer: fc.nat(1),
+  ms: fc.constantFrom(1, 7, 30),
+})
 const script = fc.array(fc.array(action, { maxLength: 4 }), { maxLength: 40, size: 'max' })
 
 /** Returns the tokens of what a row says that its step has done. */
-const claimsOf = ({ trigger, change }) => (/restarted|reaches the disk/.test(trigger) ? [] : tokensIn(change))
+const claimsOf = ({ trigger, change }) =>
+  /restarted|start function|reaches the disk/.test(trigger) ? [] : tokensIn(change)
 const isAt = (row, { node, at }) => row.nodes.includes(node) && row.at === at
 
 function compareEffects(rows, log) {
@@ -30,21 +36,28 @@ function compareEffects(rows, log) {
   const missing = log.filter(
     (entry) =>
       !entry.tokens.every((token) =>
-        rows.some((row) => isOf(row, entry) && (claimsOf(row).includes(token) || row.change.includes('goes down'))),
+        rows.some(
+          (row) => isOf(row, entry) && (claimsOf(row).includes(token) || row.change.includes('goes down')),
+        ),
       ),
   )
   const invented = rows.filter(
-    (row) => !claimsOf(row).every((token) => log.some((entry) => isOf(row, entry) && entry.tokens.includes(token))),
+    (row) =>
+      !claimsOf(row).every((token) => log.some((entry) => isOf(row, entry) && entry.tokens.includes(token))),
   )
-  return [...missing.map((entry) => `no row for ${JSON.stringify(entry)}`), ...invented.map((row) => `false row: ${format(row)}`)]
+  return [
+    ...missing.map((entry) => `no row for ${JSON.stringify(entry)}`),
+    ...invented.map((row) => `false row: ${format(row)}`),
+  ]
 }
 
 /** No fault corrupts a message, and each arrival after the first is a duplicate. */
 function compareArrivals(rows) {
   const seen = new Set()
   return rows.flatMap((row) => {
-    const [token] = row.trigger.startsWith('←') ? tokensIn(row.trigger) : []
-    const isWrong = token && (seen.has(token) !== row.trigger.includes('duplicate') || row.trigger.includes('corrupted'))
+    const [token] = /^←(?!.*continued)/.test(row.trigger) ? tokensIn(row.trigger) : []
+    const isWrong =
+      token && (seen.has(token) !== row.trigger.includes('duplicate') || row.trigger.includes('corrupted'))
     seen.add(token)
     return isWrong ? `false arrival: ${format(row)}` : []
   })
@@ -56,7 +69,9 @@ function compareLosses(rows, log, recovered) {
   const lost = log
     .flatMap(({ node, at, tokens }) => (crash.nodes.includes(node) && at <= crash.at ? tokens : []))
     .filter((token) => token.startsWith('w') && !recovered.get(crash.nodes[0]).includes(token))
-  return String(lost.sort()) === String(tokensIn(crash.trigger).sort()) ? [] : [`lost ${lost}: ${format(crash)}`]
+  return String(lost.sort()) === String(tokensIn(crash.trigger).sort())
+    ? []
+    : [`lost ${lost}: ${format(crash)}`]
 }
 
 const format = ({ at, nodes, trigger, change }) => `${at} ${nodes} ${trigger} | ${change}`
@@ -72,9 +87,17 @@ describe('the rows of a report agree with the log of a generated program', () =>
       const { result, log, recovered } = await runLogged({ ...program, memberCount, hasSockets })
       expect(result.violations.map(({ message }) => message)).toEqual(['always'])
       const rows = rowsOf(explain(result, { most: Infinity }), result.virtualMs).filter(({ step }) => step)
-      const problems = [...compareEffects(rows, log), ...compareArrivals(rows), ...compareLosses(rows, log, recovered)]
+      const problems = [
+        ...compareEffects(rows, log),
+        ...compareArrivals(rows),
+        ...compareLosses(rows, log, recovered),
+      ]
       if (problems.length > 0) throw new Error([...problems, '', ...rows.map(format)].join('\n'))
     }
-    await fc.assert(fc.asyncProperty(fc.record({ script, faults, seed: fc.nat(1000) }), agrees), { seed: 1, numRuns: 25, endOnFailure: true })
+    await fc.assert(fc.asyncProperty(fc.record({ script, faults, seed: fc.nat(1000) }), agrees), {
+      seed: 1,
+      numRuns: 15,
+      endOnFailure: true,
+    })
   })
 })

@@ -72,6 +72,7 @@ export class StepTexts {
   trigger(step: TraceStep): string {
     const { event, received } = step
     const { trace, wire } = this.context
+    if (step.resumes) return `${this.trigger(step.resumes)} (continued)`
     if (received !== undefined) return this.arrival(step, received)
     if (event.kind === 'log' || event.kind === 'note') return ''
     const maxLost = this.limits.effects
@@ -166,6 +167,7 @@ export class StepTexts {
           isLog: true as const,
         })),
       ...this.sent(step),
+      ...withPriority(Priority.low, step.isResumed ? ['continues later'] : []),
       ...withPriority(Priority.low, step.retransmitsTo ? [`retransmits to ${step.retransmitsTo}`] : []),
       ...withPriority(Priority.required, step.isUnfinished ? ['goes down before this step ends'] : []),
     ]

@@ -58,6 +58,10 @@ export interface TraceStep {
   readonly sent: Message[]
   /** The hosts that its program has looked up in vain for the first time. */
   unknownHosts?: readonly string[]
+  /** The step whose queued callback it runs. That step has no row if it has done nothing else. */
+  resumes?: TraceStep
+  /** Whether a later step runs a callback that it has queued. */
+  isResumed?: true
   /** The node to which TCP has sent a segment again. */
   retransmitsTo?: string | undefined
   /** Whether its node went down while it was still busy with the step. */

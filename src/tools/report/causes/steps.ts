@@ -28,7 +28,7 @@ const REDUNDANT_NOTE = /^seedbed\/|^(?:postgres|mysql)\/(?:statement|waits|commi
 const DEVICE_NOTE = /^seedbed\/(?:acknowledged|state)$/
 
 /** The name of the timer that starts the code of a member. */
-const MEMBER_START = 'to start'
+export const MEMBER_START = 'to start'
 
 /** Returns whether a timer only continues a program, or starts the code of a member. */
 const isInternalTimer = (name: unknown, cause: TraceStep | undefined): boolean =>
@@ -60,6 +60,8 @@ export class Steps {
   private readonly running = new Map<string | undefined, number>()
   /** The events that become steps only if they have a visible effect, such as a TCP handshake or the end of a storage call. */
   private readonly deferred = new Set<number>()
+  /** For each event that runs a queued callback, the message or timer that has led to it. */
+  private readonly origins = new Map<number, number>()
   private readonly firstFaults = new Map<string, TraceStep>()
   private readonly withFields: ReadonlySet<string | undefined>
   /** The facts that are recorded by position. They do not apply to an excerpt with gaps. */
@@ -158,7 +160,10 @@ export class Steps {
 
   private addTrigger(event: TraceEvent, cause: TraceStep | undefined): TraceStep | undefined {
     const received = event.kind === 'deliver' ? this.messages.arrive(event) : undefined
-    const continued = received === undefined ? this.continued(event, cause) : this.continuedBy(received)
+    const queuedIn = this.isOpaque(event.node) ? undefined : this.facts?.$queuedIn.get(event.id)
+    const queuing = this.ofEvent[queuedIn ?? -1]
+    if (queuing) this.origins.set(event.id, this.origins.get(queuedIn!) ?? queuedIn!)
+    const continued = queuing ?? (received ? this.continuedBy(received) : this.continued(event, cause))
     this.running.set(event.node, event.id)
     if (continued === undefined) return this.begin(event, cause, received)
     if (!this.isOpaque(event.node) && !this.isPartOf(continued, event)) this.deferred.add(event.id)
@@ -175,9 +180,15 @@ export class Steps {
 
   /** Returns the step of an event that has a visible effect. */
   private reveal(eventId = -1): TraceStep | undefined {
-    if (this.deferred.delete(eventId))
-      this.ofEvent[eventId] = this.begin(this.trace.get(eventId), this.ofEvent[eventId])
-    return this.ofEvent[eventId]
+    const cause = this.ofEvent[eventId]
+    if (!this.deferred.delete(eventId)) return cause
+    const step = (this.ofEvent[eventId] = this.begin(this.trace.get(eventId), cause))
+    const origin = this.origins.get(eventId)
+    if (origin !== undefined)
+      step.resumes = this.deferred.has(origin)
+        ? { ...step, event: this.trace.get(origin) }
+        : Object.assign(this.ofEvent[origin]!, { isResumed: true })
+    return step
   }
 
   private runningStep(node: string): TraceStep | undefined {

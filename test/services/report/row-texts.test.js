@@ -1,0 +1,158 @@
+import fs from 'node:fs'
+import net from 'node:net'
+import { run, scenario } from 'seedbed'
+import { cluster, syncDevices } from 'seedbed/node'
+import { describe, expect, it } from 'vitest'
+import { rowTexts } from '../../tools/report/table-text.js'
+import { failsAtEnd } from './logged-programs.js'
+
+async function tableOf(parts, options) {
+  const failing = scenario({
+    name: 'rows',
+    duration: 400,
+    defaultChecks: false,
+    checks: [failsAtEnd()],
+    ...parts,
+  })
+  return rowTexts(
+    await run(failing, { seed: 0, trace: true, outsideModel: true, quiet: true }),
+    options,
+  ).join('\n')
+}
+
+/** Returns two processes, of which n1 acts at 10 ms. */
+const acting = (act, createState = () => ({})) => ({
+  count: 2,
+  process: (env) => ({
+    ...createState(),
+    start: () => void (env.id === 'n1' && env.setTimer('act', 10)),
+    timeout() {
+      act(env, this)
+    },
+    receive() {},
+  }),
+})
+const member = (start) => cluster(start, { count: 1 })
+const slow = (node = 'n1') => ({ fault: 'disk-slow', node, at: 5, until: 300, by: 100 })
+const crash = (at, node = 'n1') => ({ fault: 'crash', node, at })
+
+describe('a crash', () => {
+  const saving = (after = () => {}) =>
+    member(async ({ persist }) => {
+      const table = await persist({ async save() {} }, ['save'])
+      setTimeout(() => (table.save({ term: 2 }), after()), 10)
+    })
+
+  it('names a pending write, but not one that has reached the disk', async () => {
+    expect(await tableOf({ servers: saving(), faults: [slow(), crash(50)] })).toContain(
+      'crashed, and lost a pending write: save({term: 2}), begun at 10 ms',
+    )
+    expect(await tableOf({ servers: saving(), faults: [slow(), crash(350)] })).not.toContain('lost')
+  })
+
+  it('names a pending write if only the process ends', async () => {
+    const servers = saving(() => process.exit(0))
+    expect(await tableOf({ servers })).toMatch(/stopped: .*lost a pending write: save/)
+  })
+
+  it('names the changes of files on one line, and the calls in progress', async () => {
+    const servers = member(() => {
+      fs.appendFileSync('/tmp/log', 'a\nb')
+      setTimeout(() => fs.promises.writeFile('/tmp/vote', 'n2'), 10)
+    })
+    expect(await tableOf({ servers, faults: [slow(), crash(50)] })).toContain(
+      'crashed during writeFile("vote"), and lost 2 writes that were not flushed: /tmp/log (create); /tmp/log "a\\nb"',
+    )
+  })
+
+  it('removes only the notes after a flush that it interrupts', async () => {
+    const servers = acting((env) => {
+      env.note('before')
+      env.disk.replace('vote', ['n2'])
+      env.disk.flush()
+      env.note('after')
+    })
+    expect(await tableOf({ servers, faults: [slow(), crash(50)] })).toMatch(
+      /notes before · goes down before this step ends\n.*not flushed: vote n2/,
+    )
+    expect(await tableOf({ servers, faults: [slow(), crash(200)] })).toContain('notes after')
+  })
+
+  it('of several nodes has one row, as has the fault of their disks', async () => {
+    const faults = [slow(), slow('n2'), crash(50), crash(50, 'n2')]
+    expect(await tableOf({ servers: acting(() => {}), faults })).toMatch(
+      /fault: .*\(also n2\)\n.*\n50 n1 crashed \(also n2\)/,
+    )
+  })
+})
+
+describe('a row', () => {
+  it('names a TCP retransmission', async () => {
+    const servers = cluster(
+      ({ id }) => {
+        if (id === 'n1') return void net.createServer((socket) => socket.resume()).listen(7000)
+        const socket = net.connect(7000, 'n1')
+        for (const ms of [20, 50]) setTimeout(() => socket.write(`order-${ms}`), ms)
+      },
+      { count: 2 },
+    )
+    const faults = [{ fault: 'loss', rate: 1, at: 45, until: 60 }]
+    const table = await tableOf({ servers, faults, network: { splitWrites: false } }, { most: Infinity })
+    expect(table).toMatch(
+      /← n2 order-20\n.*order-50 to n1 \(lost, then retransmitted\).*retransmits to n1.*← n2 order-50 \(TCP retransmission/s,
+    )
+  })
+
+  it.each([
+    ['append', { topic: 'append', command: { type: 'set' } }],
+    ['vote', { from: 'n1', body: { type: 'vote' } }],
+    ['message', { entries: [{ type: 'set' }] }],
+  ])('names a message after its own type: %s', async (name, message) => {
+    expect(await tableOf({ servers: acting((env) => env.send('n2', message)) })).toContain(
+      `sends ${name} to n2`,
+    )
+  })
+
+  it('shows the private storage of a subclass of Map, and calls none of its methods', async () => {
+    class Cache extends Map {
+      #items = new Map()
+      reads = 0
+      set(key, value) {
+        this.#items.set(key, value)
+      }
+      get() {
+        this.reads++
+      }
+      keys() {
+        return this.#items.keys()
+      }
+    }
+    const servers = acting(
+      (_, { cache }) => cache.set('k', 1),
+      () => ({ cache: new Cache() }),
+    )
+    expect(await tableOf({ servers })).toContain('timer act cache.#items + {k: 1}\n')
+  })
+
+  it.each(['info', 'ERROR'])('keeps its changes beside a long log line of the level %s', async (level) => {
+    const elect = (env, state) => {
+      env.log(`${level} ${'a long line '.repeat(10)}`)
+      state.role = 'leader'
+    }
+    const servers = acting(elect, () => ({ role: 'follower' }))
+    expect(await tableOf({ servers }, { width: 80 })).toContain('role follower → leader')
+  })
+
+  it('shows the edit of a sync device', async () => {
+    const device = (env) => ({
+      items: [],
+      async change(id) {
+        this.items.push(id)
+        await env.sleep(1)
+      },
+      read: () => [],
+    })
+    const { clients } = syncDevices(device, { count: 2, changes: 1 })
+    expect(await tableOf({ servers: acting(() => {}), clients })).toContain('items + c1-1')
+  })
+})
