@@ -271,7 +271,7 @@ function readNativeMap(value: object): ReadonlyMap<unknown, unknown> | undefined
   if (!isMap(value)) return undefined
   if (Object.getPrototypeOf(value) === Map.prototype) return value
   const entries = new Map(Map.prototype.entries.call(value))
-  return entries.size > 0 || isBuiltIn(value.keys) ? entries : undefined
+  return entries.size > 0 || isBuiltIn(Reflect.get(value, 'keys')) ? entries : undefined
 }
 
 const isIgnoringRequestIds = ({ serve }: { readonly serve?: unknown }): boolean =>

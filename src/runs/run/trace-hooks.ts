@@ -114,8 +114,8 @@ export function installTraceHooks(
     const { cause } = turn
     return () => void (cause >= 0 && cause < turn.cause && processes.$queuedIn.set(turn.cause, cause))
   }
-  Object.assign(turn, { onOutput, onRefusal, onStorageCall, onTimer, onWriteBegun, onDown })
-  if (traceAround === undefined) Object.assign(turn, { onStaleWake, onQueued })
+  Object.assign(turn, { onOutput, onRefusal, onStorageCall, onTimer, onWriteBegun, onDown, onStaleWake })
+  if (traceAround === undefined) turn.onQueued = onQueued
   const onKept = (): void => {
     const event = trace.get(trace.length - 1)
     if (turn.node?.elapsed && (event.kind === 'note' || event.kind === 'log'))

@@ -70,7 +70,9 @@ export function sendingOf(
   // The cause of a replayed message is the later message that it accompanies.
   if (!replayable.has(trace)) {
     const byKind = grouped(trace, (event) => event.kind)
-    const replays = byKind.get('fault')?.some((event) => Object(event.payload).fault === 'replay')
+    const replays = byKind
+      .get('fault')
+      ?.some((event) => (event.payload as { readonly fault?: string }).fault === 'replay')
     replayable.set(
       trace,
       grouped(replays ? byKind.get('send')! : [], (event) => `${event.node} ${event.peer}`),

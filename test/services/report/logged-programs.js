@@ -1,3 +1,4 @@
+// @ts-nocheck
 /** Programs that follow a generated script, and log what they do. Each effect has a unique token, such as `w12_`, which its row must contain. */
 import fs from 'node:fs'
 import net from 'node:net'

@@ -58,7 +58,7 @@ describe('a crash', () => {
   it('names the changes of files on one line, and the calls in progress', async () => {
     const servers = member(() => {
       fs.appendFileSync('/tmp/log', 'a\nb')
-      setTimeout(() => fs.promises.writeFile('/tmp/vote', 'n2'), 10)
+      setTimeout(() => void fs.promises.writeFile('/tmp/vote', 'n2'), 10)
     })
     expect(await tableOf({ servers, faults: [slow(), crash(50)] })).toContain(
       'crashed during writeFile("vote"), and lost 2 writes that were not flushed: /tmp/log (create); /tmp/log "a\\nb"',

@@ -47,7 +47,7 @@ function ofRecords(from: Fields, to: Fields, path: string): Change[] {
   const common = path === '' ? names : names.filter((name) => name in from && name in to)
   const only = (one: Fields, other: Fields): Fields | undefined => {
     const entries = Object.entries(one).flatMap(([name, part = 'none']) =>
-      name in other ? [] : [[name, part]],
+      name in other ? [] : [[name, part] as const],
     )
     return entries.length === 0 || path === '' ? undefined : Object.fromEntries(entries)
   }

@@ -240,8 +240,13 @@ export class Steps {
     // The timers of a server only take the time of its work.
     if (this.servers.has(node) || isInternalTimer(payload, cause)) return cause
     if (kind === 'timeout') return this.hosts.has(node) && !/^of /.test(String(payload)) ? cause : undefined
+    return this.isSilentWake(id, node, at, cause) ? cause : undefined
+  }
+
+  /** Returns whether a wait has taken no time, or is the timeout of a call that has its response. */
+  private isSilentWake(id: number, node: string | undefined, at: number, cause?: TraceStep): boolean {
     const isStale = this.facts?.$staleWakes.has(id) ?? this.hosts.has(node)
-    return isStale || (this.last.get(node) === cause && at === cause?.event.at) ? cause : undefined
+    return isStale || (this.last.get(node) === cause && at === cause?.event.at)
   }
 
   /** Once the storage calls of a node overlap with its other steps, each gets its own step, because their order may be the race. */
@@ -262,11 +267,10 @@ export class Steps {
   }
 
   private sendOnSocket(event: TraceEvent, cause: TraceStep | undefined): TraceStep | undefined {
-    if (this.wire.isRetransmission(event.id) && cause?.event.id === event.cause && cause)
-      cause.retransmitsTo = event.peer
+    const isRetransmission = this.wire.isRetransmission(event.id)
+    if (isRetransmission && cause && cause.event.id === event.cause) cause.retransmitsTo = event.peer
     const name = this.wire.sentTextOf(event)
-    if (name === undefined && !(Object(event.payload).data && !this.wire.isRetransmission(event.id)))
-      return cause
+    if (isRetransmission || (name === undefined && !('data' in (event.payload as object)))) return cause
     const step = this.reveal(event.cause)
     const isRoutine = name === 'connects' && this.isOpaque(event.node)
     if (name && step && step.event.node === event.node && !isRoutine)
