@@ -32,6 +32,8 @@ export interface ExplanationLines {
   readonly happened: readonly string[]
   /** The caption above the table of steps that led to the failure, which says how many there are. Absent if `happened` is not such a table. */
   readonly stepCount?: string
+  /** Whether the violation is a missed time limit of a liveness check. */
+  readonly isOverdue?: boolean
   /** Lines that suggest a likely cause of the failure. */
   readonly hint?: readonly string[]
   /** How the run changes when each fault of the shrunk plan is removed. */

@@ -41,6 +41,7 @@ export function buildExplanation(
     race: raceLines(result, { width: width - INDENT }),
     happened: explanation ? stepTable(explanation, result, width - TABLE_INDENT, true) : [],
     ...(explanation && { stepCount: countSteps(explanation) }),
+    ...(explanation?.isStuck && { isOverdue: true }),
     ...(hint.length > 0 && { hint }),
   }
 }

@@ -6,13 +6,17 @@ import type { Plan } from '../../run/index.js'
 import { isCommand } from './operator-tasks.js'
 import { describePowerLoss, findImpairment, formatNodes, groupAcrossNodes } from './power-loss.js'
 
+const DEFAULT_LINES = 12
+/** Each fault of a shrunk plan is a cause of its failure, so none may be hidden. Plans with more lines are rarely shrunk. */
+const MAX_COMPLETE_FAULT_LINES = 40
+
 /** Options of `describePlan`. @public */
 export interface DescribePlanOptions {
   /** The time after which faults and operations are omitted, ms. Default: none are omitted. */
   readonly until?: number
   /**
    * The largest number of lines for each of faults, operations and decisions. If there are more faults, the last ones are described.
-   * Default: 12.
+   * Default: 12, but up to 40 lines of faults are listed completely.
    */
   readonly most?: number
 }
@@ -30,14 +34,14 @@ export interface DescribePlanOptions {
  * @public
  */
 export function describePlan(plan: Plan, options: DescribePlanOptions = {}): string[] {
-  const { until = Infinity, most = 12 } = options
+  const { until = Infinity, most = DEFAULT_LINES } = options
   const { storyEnd, furtherFaults = [] } = plan
   const faults = [...plan.faults, ...furtherFaults]
   return [
     ...(storyEnd === undefined ? [] : [until < storyEnd ? 'the story' : `the story, until ${storyEnd} ms`]),
     ...(storyEnd !== undefined && faults.length === 0
       ? []
-      : describeFaults({ ...plan, faults }, until, most)),
+      : describeFaults({ ...plan, faults }, until, options.most)),
     ...describeSplitWrites(plan, most),
     ...describeFaultsEnd(plan, until),
     ...describeOperations(plan, until, most),
@@ -46,12 +50,13 @@ export function describePlan(plan: Plan, options: DescribePlanOptions = {}): str
   ]
 }
 
-function describeFaults({ faults, splits }: Plan, until: number, most: number): string[] {
+function describeFaults({ faults, splits }: Plan, until: number, most?: number): string[] {
   if (faults.length === 0) return splits?.length ? [] : ['no fault']
   const groups = groupAcrossNodes(sortByTime(faults).filter(({ at }) => at <= until))
   const impairments = new Map(groups.map((group) => [group, findImpairment(group, groups)]))
   const merged = new Set(impairments.values())
-  const shown = groups.filter((group) => !merged.has(group)).slice(-most)
+  const all = groups.filter((group) => !merged.has(group))
+  const shown = all.slice(-(most ?? (all.length > MAX_COMPLETE_FAULT_LINES ? DEFAULT_LINES : all.length)))
   const described = new Set(shown.flatMap((group) => [group, impairments.get(group)]))
   const earlier = groups.filter((group) => !described.has(group)).flat().length
   const lines = shown.map((group) => {

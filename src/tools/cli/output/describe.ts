@@ -3,6 +3,7 @@ import type { FaultCounts } from 'seedbed/faults'
 import { describePlan } from 'seedbed/search'
 import type { SavedFailure, SavedShrunkFailure } from '../../campaign/saved-failure.js'
 import { formatDifferentBugNote, type ExplanationLines } from '../../campaign/explanation-layout.js'
+import { describePlace } from '../../report/text/violation-place.js'
 import { replayCommand } from '../../files/quoted.js'
 import { formatTime } from '../../report/text/times.js'
 import { type Exit, EXIT_OF } from '../exit-code.js'
@@ -107,7 +108,7 @@ export function failureLines(failure: PrintedFailure, shrunk?: SavedShrunkFailur
   ]
   const doubt = (shrunk ?? failure).mayBeAnotherBug ? formatDifferentBugNote(violation.check) : []
   return [
-    ...violationLines(violation),
+    ...violationLines(violation, (shrunk ?? failure).story?.isOverdue),
     `${label('seed')}${seed}`,
     `${label('plan')}${first}`,
     ...rest.map((line) => `${label('')}${line}`),
@@ -139,11 +140,12 @@ export function continueLine(file: string): string {
 }
 
 /** Describes a violation: the check, the message, the time and the node. */
-export function violationLines({ check, kind, message, at, node, stack, waiting = [] }: Violation): string[] {
+export function violationLines(
+  { check, kind, message, at, node, stack, waiting = [] }: Violation,
+  isOverdue = false,
+): string[] {
   const when =
-    at === undefined
-      ? 'found at the end of the run'
-      : `at ${formatTime(at)}${node === undefined ? '' : `, on ${node}`}`
+    at === undefined ? 'found at the end of the run' : `at ${formatTime(at)}${describePlace(node, isOverdue)}`
   return [
     `${label('violated')}${colour.bold(check.replaceAll('\n', '\\n'))}${kind === 'conformance' ? ' (a conformance rule, not a guarantee)' : ''}`,
     ...messageLines(message),

@@ -3,6 +3,7 @@ import type { RunResult, RunVerdict } from 'seedbed'
 import type { Failure, Replay } from 'seedbed/search'
 import { formatValue } from '../../../engine/input/index.js'
 import { describeSkipped } from '../../../runs/scenario/index.js'
+import { isOverdue } from '../../report/html/stall.js'
 import { version } from '../../system/own-package.js'
 import { softwareLines, unusedLines, verdictWord, violationLines } from '../output/describe.js'
 import { label } from '../output/layout.js'
@@ -104,7 +105,9 @@ export function printReplay(failure: Failure, again: Replay, withoutMutant: bool
       print(`${label('')}now ${kind}${where === '' ? '' : ` ${where}`} ${formatValue(payload)}`)
     }
   }
-  for (const violation of result.violations) for (const line of violationLines(violation)) print(line)
+  for (const violation of result.violations)
+    for (const line of violationLines(violation, result.trace !== null && isOverdue(violation, result.trace)))
+      print(line)
   for (const reason of result.undecided) print(`${label('undecided')}${reason}`)
   // Without the mutant, other messages are sent, so entries without effect are no mistake in the file.
   if (!withoutMutant) for (const line of unusedLines(result.unused)) print(line)

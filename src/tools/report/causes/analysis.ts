@@ -1,9 +1,10 @@
 import type { Violation } from '../../../checks/check/index.js'
 import type { Trace } from '../../../engine/trace/index.js'
 import type { RunResult } from '../../../runs/run/index.js'
-import { stallOf } from '../html/stall.js'
+import { isOverdue } from '../html/stall.js'
 import type { Wire } from '../trace-reader.js'
 import { type Cycle, cycleOf } from './cycle.js'
+import { followValues, listNamedValues } from './named-values.js'
 import { type Past, pastOf } from './past.js'
 import { findSourceLines, type SourceLine } from './source-lines.js'
 import { listSteps, type StepList } from './step-list.js'
@@ -22,6 +23,8 @@ export interface Analysis extends StepList {
   readonly isStuck: boolean
   /** One round of the steps that a stuck system repeats. */
   readonly cycle: Cycle | undefined
+  /** The last steps in which servers gain or lose the values that the violation names. */
+  readonly followed: readonly TraceStep[]
 }
 
 export function analyze(
@@ -36,12 +39,17 @@ export function analyze(
   const cycle = isStuck
     ? cycleOf(list.listed, trace.processes.fairPhase!.from, end, run.serverIds)
     : undefined
-  return { violation, trace, wire, run, past, ...list, lineOf: findSourceLines(trace, run), isStuck, cycle }
-}
-
-/** A liveness check may also report a violation of safety, which it does before its time limit. */
-function isOverdue(violation: Violation, { processes: { liveness, fairPhase } }: Trace): boolean {
-  const within = liveness.get(violation.check)
-  if (within === undefined || fairPhase === undefined) return false
-  return stallOf(violation) !== undefined || (violation.at ?? Infinity) >= fairPhase.from + within
+  const followed = followValues(listNamedValues(violation, result.history), list.listed, run, trace.nodeIds())
+  return {
+    violation,
+    trace,
+    wire,
+    run,
+    past,
+    ...list,
+    lineOf: findSourceLines(trace, run),
+    isStuck,
+    cycle,
+    followed,
+  }
 }

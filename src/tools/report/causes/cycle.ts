@@ -8,9 +8,22 @@ export interface Cycle {
   readonly steps: readonly TraceStep[]
   /** The number of further kinds. */
   readonly omitted: number
-  /** The length of the turn, ms. */
-  readonly period: number
+  /** The period of each step. */
+  readonly periods: readonly Period[]
 }
+
+interface Period {
+  /** The time after which a series of steps repeats; the mean time between them if it is irregular. */
+  readonly ms: number
+  /** The number of steps in that time. Several timers of one length form one series. */
+  readonly count: number
+  readonly isRegular: boolean
+}
+
+/** The share by which equal periods may differ. */
+export const PERIOD_TOLERANCE = 0.1
+/** The number of last steps of a series from which its period is computed. */
+const PERIOD_SAMPLE = 40
 
 const MAX_STEPS = 10
 /** The number of these that the requests of clients get for certain. */
@@ -27,6 +40,20 @@ const kindOf = (step: TraceStep): string => `${step.event.node} ${actionOf(step)
 /** Returns the mean time between the steps of a series, ms. */
 const gapOf = (own: readonly TraceStep[]): number =>
   (own.at(-1)!.event.at - own[0].event.at) / (own.length - 1)
+
+function findPeriod(series: readonly TraceStep[]): Period {
+  const times = series.slice(-PERIOD_SAMPLE).map(({ event }) => event.at)
+  for (let count = 1; 2 * count < times.length; count++) {
+    const gaps = times
+      .slice(count)
+      .map((at, i) => at - times[i])
+      .sort((a, b) => a - b)
+    const ms = gaps[gaps.length >> 1]
+    // Sums of many random gaps are similar too, so the tolerance refers to a single gap.
+    if (gaps.at(-1)! - gaps[0] < (PERIOD_TOLERANCE * ms) / count) return { ms, count, isRegular: true }
+  }
+  return { ms: gapOf(series), count: 1, isRegular: false }
+}
 
 const slowestOf = (series: readonly TraceStep[][]): TraceStep[] =>
   series.reduce((a, b) => (gapOf(b) > 1.2 * gapOf(a) ? b : a))
@@ -55,7 +82,8 @@ export function cycleOf(
   const drivers = recurring.filter(([{ received }]) => received === undefined)
   const driver = slowestOf(drivers.length > 0 ? drivers : recurring)
   const slower = recurring.filter((own) => isAmongServers(own[0]) && gapOf(own) > 2 * gapOf(driver))
-  const [first, next] = (slower.length > 0 ? slowestOf(slower) : driver).slice(-2).map(({ event }) => event)
+  const slowest = slower.length > 0 ? slowestOf(slower) : driver
+  const [first, next] = [findPeriod(slowest).count, 0].map((back) => slowest.at(-1 - back)!.event)
   const turn = recurring
     .flatMap((own) => own.find(({ event }) => event.id >= first.id && event.id < next.id) ?? [])
     .sort((a, b) => a.event.id - b.event.id)
@@ -69,7 +97,7 @@ export function cycleOf(
   return {
     steps: turn.filter((step) => chosen.has(step)),
     omitted: recurring.length - chosen.size,
-    period: next.at - first.at,
+    periods: recurring.filter((own) => own.some((step) => chosen.has(step))).map(findPeriod),
   }
 }
 

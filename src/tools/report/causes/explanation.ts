@@ -3,13 +3,15 @@ import type { RunResult } from '../../../runs/run/index.js'
 import { momentsOf } from '../html/focus.js'
 import { wireOf } from '../trace-reader.js'
 import { type Analysis, analyze } from './analysis.js'
-import { selectSteps } from './select-steps.js'
+import { findKeySteps, selectSteps } from './select-steps.js'
 import { type TraceStep, Steps } from './steps.js'
 
 /** The steps that explain the violation of a run, and what is needed to describe them. */
 export interface Explanation extends Analysis {
   /** The steps to show, in the order of time. */
   readonly shown: readonly TraceStep[]
+  /** The steps whose rows are not shortened. Empty if the caller has chosen the number of steps. */
+  readonly keySteps: ReadonlySet<TraceStep>
   /** Whether every step and every effect is wanted. */
   readonly hasAll: boolean
 }
@@ -47,7 +49,13 @@ export function explain(
   if (analysis?.violation !== violation)
     analyses.set(result, (analysis = analyze(stepsOf(result), result, violation)))
   const hasAll = most === Infinity
-  return { ...analysis, shown: hasAll ? analysis.complete : selectSteps(analysis, most), hasAll }
+  const keySteps = most === undefined ? findKeySteps(analysis) : new Set<TraceStep>()
+  return {
+    ...analysis,
+    keySteps,
+    shown: hasAll ? analysis.complete : selectSteps(analysis, keySteps, most),
+    hasAll,
+  }
 }
 
 /** The list of steps, the experiments and the pictures of a run all begin with the same analysis, which takes far longer than the run. */

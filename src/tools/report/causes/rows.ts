@@ -1,8 +1,10 @@
+import { getStorageLabel } from '../../../engine/kernel/storage-event.js'
 import type { ProcessFields } from '../../../engine/trace/process-log.js'
 import { isSameData } from '../../../engine/trace/same-data.js'
 import { grouped, plain } from '../values.js'
+import { atMost } from './change-text.js'
 import { fieldOf } from './changes.js'
-import type { Cycle } from './cycle.js'
+import { type Cycle, PERIOD_TOLERANCE } from './cycle.js'
 import { type Effect, joinEffects } from './effects.js'
 import type { Explanation } from './explanation.js'
 import { MAX_STATES } from './select-steps.js'
@@ -27,12 +29,18 @@ export interface Row {
   readonly place?: SourceLine | undefined
   /** Whether the violation has occurred in this step. */
   readonly isViolating?: boolean
+  /** Whether the row must not be shortened to fit a line. */
+  readonly isKey?: boolean
   /** Absent for the end of the faults, for a cycle, and for the state of a process at the end of the run. */
   readonly step?: TraceStep
 }
 
 /** The largest number of characters of a node's state. */
 const MAX_STATE_LENGTH = { compact: 120, usual: 360, all: 360 }
+
+/** The largest number of characters of a key row's uncut trigger, and of each of its effects. All effects together may have twice as many. */
+const MAX_KEY_LENGTH = 300
+const MAX_TIMERS = 4
 
 const heading = (at: number, trigger: string): Row => ({ at, nodes: [], trigger, change: '' })
 
@@ -42,34 +50,72 @@ const heading = (at: number, trigger: string): Row => ({ at, nodes: [], trigger,
  *
  * @param end - the end of the run, ms
  */
-export function rowsOf(explanation: Explanation, end: number, isCompact = false): Row[] {
+export function rowsOf(
+  explanation: Explanation,
+  end: number,
+  detail: Detail = explanation.hasAll ? 'uncut' : 'usual',
+): Row[] {
   const { shown, past, hasAll } = explanation
-  const detail: Detail = hasAll ? 'all' : isCompact ? 'compact' : 'usual'
   const round = hasAll ? [] : (explanation.cycle?.steps ?? [])
   const texts = new StepTexts(explanation, [...shown, ...round], detail)
-  const rows = (steps: readonly TraceStep[]): Row[] => stepRows(steps, explanation, texts)
+  const uncut = detail === 'usual' && new StepTexts(explanation, [...shown, ...round], 'uncut')
+  const rows = (steps: readonly TraceStep[]): Row[] =>
+    stepRows(steps, explanation, texts).map((row) =>
+      uncut && row.isKey ? expandRow(row, uncut, explanation) : row,
+    )
   const steps = withStory(rows(shown.filter((step) => !round.includes(step))), explanation)
   if (past.ends.length > 0) return withFairPhase(steps, explanation, past.ends.at(-1)!.event.at)
   return [
     ...withFairPhase(steps, explanation, end),
     ...(round.length === 0 ? [] : [cycleHeading(explanation.cycle!), ...rows(round)]),
-    ...stateRows(explanation, (fields) => texts.state(fields, MAX_STATE_LENGTH[detail]), end),
+    ...stateRows(
+      explanation,
+      (fields) =>
+        detail === 'uncut' ? plain(fields).slice(1, -1) : texts.state(fields, MAX_STATE_LENGTH[detail]),
+      end,
+    ),
   ]
 }
 
-function cycleHeading({ steps, omitted, period }: Cycle): Row {
-  const more = omitted === 0 ? '' : ` (${omitted} more are not shown)`
-  return heading(steps[0].event.at, `these steps repeat every ${Math.round(period)} ms until the end${more}:`)
+/** Gives a key row its uncut trigger and effects, unless they are too long. */
+function expandRow(row: Row, uncut: StepTexts, { run }: Explanation): Row {
+  const step = row.step!
+  const trigger = uncut.trigger(step)
+  const effects = uncut.listEffects(step)
+  const change = joinEffects(effects) || row.change
+  const fits =
+    change.length <= 2 * MAX_KEY_LENGTH && effects.every(({ text }) => text.length <= MAX_KEY_LENGTH)
+  // The summary of a policy's note is clearer than its data.
+  const hasSummary = step.results.some((event) => run.policyNotes.textOf(event) !== undefined)
+  return {
+    ...row,
+    ...(trigger.length <= MAX_KEY_LENGTH && { trigger }),
+    ...(fits && !hasSummary && { effects, change }),
+  }
 }
 
-function stepRows(steps: readonly TraceStep[], { lineOf, past, run }: Explanation, texts: StepTexts): Row[] {
+function cycleHeading({ steps, omitted, periods }: Cycle): Row {
+  const lengths = periods.map(({ ms }) => Math.round(ms))
+  const [least, most] = [Math.min(...lengths), Math.max(...lengths)]
+  const range = most - least <= PERIOD_TOLERANCE * most ? lengths[0] : `${least} to ${most}`
+  const average = periods.every(({ isRegular }) => isRegular) ? '' : ' on average'
+  const more = omitted === 0 ? '' : ` (${omitted} more are not shown)`
+  return heading(steps[0].event.at, `these steps repeat every ${range} ms${average} until the end${more}:`)
+}
+
+function stepRows(
+  steps: readonly TraceStep[],
+  { lineOf, past, run, keySteps }: Explanation,
+  texts: StepTexts,
+): Row[] {
   const rows: Row[] = []
   for (const step of steps) {
     const { at, node } = step.event
     const isViolating = past.ends.includes(step)
+    const isKey = keySteps.has(step)
     const before = rows.at(-1)
     if (before && node !== undefined && !isViolating && !before.isViolating && isAlike(before.step!, step))
-      rows[rows.length - 1] = { ...before, nodes: [...before.nodes, node] }
+      rows[rows.length - 1] = { ...before, nodes: [...before.nodes, node], ...(isKey && { isKey }) }
     else {
       const effects = texts.listEffects(step)
       const isIgnored = run.knowsFields && step.changes.length === 0 && isOfProcess(step, run)
@@ -80,7 +126,7 @@ function stepRows(steps: readonly TraceStep[], { lineOf, past, run }: Explanatio
         sentAt: texts.sendingTime(step),
         place: lineOf(step),
       }
-      rows.push({ at, nodes: node === undefined ? [] : [node], ...cells, effects, step, isViolating })
+      rows.push({ at, nodes: node === undefined ? [] : [node], ...cells, effects, step, isViolating, isKey })
     }
   }
   return rows
@@ -193,5 +239,16 @@ function waiting(steps: readonly TraceStep[], timers: readonly string[]): string
   const unanswered = isOpen
     ? `got no reply from ${call.to} to its last call, ${call.name} ${plain(call.content, 60)} · `
     : ''
-  return `${unanswered}${timers.length === 0 ? 'has no timer set' : `waits for the timer ${timers.slice(0, 4).join(', ')}`}`
+  return `${unanswered}${timers.length === 0 ? 'has no timer set' : `waits for ${describeTimers(timers)}`}`
+}
+
+/** Describes pending timers. Those of a program are named after their length, with a serial number from the second one on. */
+export function describeTimers(timers: readonly string[]): string {
+  const texts = [...grouped(timers, (name) => name.replace(/^(of .* ms), \d+$/, '$1'))].map(
+    ([name, { length }]) => {
+      if (getStorageLabel(name) !== undefined) return 'its storage'
+      return length === 1 ? `the timer ${name}` : `${length} timers ${name}`
+    },
+  )
+  return atMost([...new Set(texts)], MAX_TIMERS).join(' and ')
 }

@@ -21,12 +21,18 @@ const MAX_CHAIN = 8
 const MAX_REPEATS = 2
 const MAX_OF_KIND = 10
 const MAX_DISTANCE = 9
+/** The largest number of compared steps that are key steps. A counterexample may have hundreds of operations. */
+const MAX_COMPARED = 8
 
 /** Costs are measured in links between steps. */
 const COST = { doubling: 3, client: 2, noChange: 2, noEffect: 2, outsidePast: 2, clue: -4 }
 
 /** Returns the selected steps in the order of time. @param most - the largest number of steps */
-export function selectSteps(analysis: Analysis, most?: number): TraceStep[] {
+export function selectSteps(
+  analysis: Analysis,
+  keySteps: ReadonlySet<TraceStep>,
+  most?: number,
+): TraceStep[] {
   const { listed, past, isStuck, cycle } = analysis
   if (listed.length <= Math.min(most ?? Infinity, SHORT_RUN)) return [...listed]
   const witnesses = [...witnessesOf(analysis), ...(isStuck ? lastChangesOf(analysis) : [])]
@@ -43,7 +49,14 @@ export function selectSteps(analysis: Analysis, most?: number): TraceStep[] {
   const restarts = landmarks.filter(({ event }) => event.kind === 'start')
   const ranked = rankSteps(analysis, [...chains, ...(cycle?.steps ?? [])], restarts)
   fill(selected, ranked, budget, analysis)
-  return listed.filter((step) => selected.has(step))
+  // Within the budget, the key steps would displace other evidence.
+  return listed.filter((step) => selected.has(step) || keySteps.has(step))
+}
+
+/** Returns the steps that are listed whole: those that the check has compared, their direct causes, and those with the values that it names. */
+export function findKeySteps(analysis: Analysis): ReadonlySet<TraceStep> {
+  const compared = witnessesOf(analysis).slice(-MAX_COMPARED)
+  return new Set([...compared.flatMap((step) => chainTo(step, analysis).slice(0, 2)), ...analysis.followed])
 }
 
 interface Candidate {
@@ -156,7 +169,7 @@ function witnessesOf({ listed, run, past, violation, isStuck }: Analysis): Trace
 const wordsOf = (text: string): Set<string> => new Set(text.match(/[\p{L}\p{N}]+/gu))
 
 /** Returns for each server the last steps that gave a field the value that it has kept for the second half of the stall. */
-function lastChangesOf({ listed, run, trace, isClock }: Analysis): TraceStep[] {
+export function lastChangesOf({ listed, run, trace, isClock }: Analysis): TraceStep[] {
   const middle = (trace.processes.fairPhase!.from + (listed.at(-1)?.event.at ?? 0)) / 2
   const lastWriters = new Map<string, TraceStep>()
   for (const step of listed)

@@ -2,16 +2,18 @@ import type { RunResult } from '../../../runs/run/index.js'
 import { describePlan } from '../../../runs/search/shrink/describe-plan.js'
 import { explain, type Explanation, stepsOf } from '../causes/explanation.js'
 import { screenStyle } from '../picture/screen-style.js'
+import { describePlace } from '../text/violation-place.js'
 import { inspected } from './inspected.js'
 import type { Inspected } from './inspected-data.js'
 import { codeOnDisk } from './sources.js'
 import { escape } from './escape.js'
 import { counted, embedded, faultsTable, grouped, page, script, time, verdictBadge } from './page.js'
 import { raceCard } from './race-card.js'
+import { isOverdue } from './stall.js'
 import { stepsCard } from './steps-card.js'
 import { storyOf } from './story.js'
 import type { Story } from './story-data.js'
-import { explained, listAllSteps } from './story-steps.js'
+import { explained, findOpeningStep, listAllSteps, listUncutRows } from './story-steps.js'
 import { successesCard } from './successes-card.js'
 import { viewsCard } from './views-card.js'
 
@@ -34,7 +36,8 @@ export function runSection(result: RunResult, heading: string, options: RunRepor
       ? ''
       : `Long run: only ${grouped(data.steps.length)} steps, most near ${time(story.moment)}.`,
   }
-  const first = explanation && around === undefined ? findAnsweringStep(explanation, story) : undefined
+  const first = explanation && around === undefined ? findFirstStep(explanation, story) : undefined
+  const uncut = explanation && listUncutRows(explanation, story.end)
   const panels = {
     Source: '<div class="source"></div>',
     Race: raceCard(result),
@@ -45,7 +48,7 @@ export function runSection(result: RunResult, heading: string, options: RunRepor
   return `<div class="screen" data-first-step="${first ?? ''}">
 <header>${heading}<p class="sub">digest <span class="digest">${escape(result.digest)}</span></p>${studio === undefined ? '' : studioLink(result, studio)}</header>
 ${violationCard(result)}
-<div class="panes"><div>${stepsCard(story, all)}<div id="picture" class="card"></div></div>
+<div class="panes"><div>${stepsCard(story, all, uncut)}<div id="picture" class="card"></div></div>
 <div><div id="step" class="card"></div>${tabsCard(panels)}</div></div></div>
 ${embedded('story', { ...story, numbers: undefined, ...(command !== undefined && { command }) })}
 ${embedded('inspected', data)}`
@@ -57,6 +60,12 @@ const listInspectedSteps = ({ steps }: Inspected): Story['steps'] =>
     ...{ at, ids: [id], nodes: [node], trigger: title },
     change: effects.map(({ text }) => text).join(' · '),
   }))
+
+/** Returns the id of the step that is selected when the page opens; undefined for the step nearest to the violation. */
+function findFirstStep(explanation: Explanation, story: Story): number | undefined {
+  const opening = explanation.isStuck ? findOpeningStep(explanation)?.event : undefined
+  return opening?.at === story.moment ? opening.id : findAnsweringStep(explanation, story)
+}
 
 /** Returns the id of the server step whose response has shown the violation to a client. An error that the client throws is its own. */
 function findAnsweringStep({ run, violation }: Explanation, story: Story): number | undefined {
@@ -92,12 +101,13 @@ function studioLink(result: RunResult, studio: string): string {
 }
 
 /** Returns the violations and the reasons why checks are undecided. */
-function violationCard({ violations, undecided }: RunResult): string {
-  const broken = violations.map(({ check, message, at, node, stack, waiting }) => {
+function violationCard({ violations, undecided, trace }: RunResult): string {
+  const broken = violations.map((violation) => {
+    const { check, message, at, node, stack, waiting } = violation
     const when =
       at === undefined
         ? 'judged at the end of the run'
-        : `at ${time(at)}${node === undefined ? '' : `, on ${node}`}`
+        : `at ${time(at)}${describePlace(node, isOverdue(violation, trace!))}`
     const calls = [stack, waiting?.join('\n')]
       .map((text) => (text === undefined ? '' : `<pre class="sub">${escape(text)}</pre>`))
       .join('')

@@ -1,4 +1,5 @@
 import type { Violation } from '../../../checks/check/index.js'
+import type { Trace } from '../../../engine/trace/index.js'
 
 /** A run in which an expected event did not happen. Times are in ms. */
 export interface Stall {
@@ -32,4 +33,11 @@ export function stallOf({ details }: Violation): Stall | undefined {
     .filter(({ answered }) => answered === undefined)
     .map(({ client }) => client)
   return { from, until, waiting }
+}
+
+/** Returns whether a violation is a missed time limit. A liveness check may also report a violation of safety, which it does before its time limit. */
+export function isOverdue(violation: Violation, { processes: { liveness, fairPhase } }: Trace): boolean {
+  const within = liveness.get(violation.check)
+  if (within === undefined || fairPhase === undefined) return false
+  return stallOf(violation) !== undefined || (violation.at ?? Infinity) >= fairPhase.from + within
 }

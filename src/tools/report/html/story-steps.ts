@@ -2,8 +2,10 @@ import type { TraceEvent } from '../../../engine/trace/index.js'
 import type { RunResult } from '../../../runs/run/index.js'
 import { explain, type Explanation } from '../causes/explanation.js'
 import { type Row, rowsOf } from '../causes/rows.js'
+import { lastChangesOf } from '../causes/select-steps.js'
 import type { TraceStep } from '../causes/steps.js'
 import { namedOperations } from '../operations.js'
+import { brief } from '../values.js'
 import type { Steps } from './eventful-steps.js'
 import { violatingOperations } from './focus.js'
 import type { Inspected } from './inspected-data.js'
@@ -98,7 +100,30 @@ export function listAllSteps(result: RunResult, { steps }: Inspected): Story['st
   const ids = new Set(steps.map(({ id }) => id))
   const shown = explanation.shown.filter(({ event }) => event.node === undefined || ids.has(event.id))
   const chain = chainOf(explanation)
-  return rowsOf({ ...explanation, shown }, result.virtualMs).map((row) => toTableRow(row, shown, chain))
+  return listUncutRows({ ...explanation, shown }, result.virtualMs).map((row) =>
+    toTableRow(row, shown, chain),
+  )
+}
+
+/** The largest number of characters of a table with uncut values. Each message may contain a whole database. */
+const MAX_CHARACTERS = 1_000_000
+
+/** Returns rows with uncut values. If they are too large for a page, the longest cells are cut to an equal length. */
+export function listUncutRows(explanation: Explanation, end: number): Row[] {
+  const rows = rowsOf(explanation, end, 'uncut')
+  const lengths = rows.flatMap(({ trigger, change }) => [trigger.length, change.length]).sort((a, b) => a - b)
+  let left = MAX_CHARACTERS
+  for (const [i, length] of lengths.entries()) {
+    const share = Math.floor(left / (lengths.length - i))
+    if (length > share)
+      return rows.map((row) => ({
+        ...row,
+        trigger: brief(row.trigger, share),
+        change: brief(row.change, share),
+      }))
+    left -= length
+  }
+  return rows
 }
 
 /** Returns the causal chain. If the violation names one operation and has no step of its own, the chain leads to the end of that operation. */
@@ -130,14 +155,15 @@ function linkTo({ event, cause, received }: TraceStep, nodes: readonly string[])
 }
 
 /**
- * Returns the time to show first if a violation is about the end of the run, when the picture is often empty: that of the last fault or
- * lost message in the list, or else that of the last step.
- *
- * @param until - the time from which on nothing prevented progress, ms
+ * Returns the step to show first if no step has violated the check: the last fault or lost message before the recovery. Without one, it is
+ * the last lasting change of a stuck system, or else the last step.
  */
-function keyMoment({ shown }: Explanation, until: number): number {
+export function findOpeningStep(explanation: Explanation): TraceStep | undefined {
+  const { shown, violation, isStuck, trace } = explanation
+  const until = stallOf(violation)?.from ?? (isStuck ? trace.processes.fairPhase!.from : Infinity)
+  const lasting = isStuck ? lastChangesOf(explanation) : []
   const before = shown.filter(({ event }) => event.at <= until)
-  return (before.findLast(isDisruption) ?? before.at(-1))?.event.at ?? until
+  return before.findLast(isDisruption) ?? shown.findLast((step) => lasting.includes(step)) ?? before.at(-1)
 }
 
 /** Returns the violation with its place in the picture, and the time to show first. */
@@ -145,13 +171,13 @@ function placeOf(
   explanation: Explanation,
   { history, virtualMs: end }: RunResult,
 ): Required<Pick<Story, 'violation' | 'moment'>> {
-  const { violation, trace, past } = explanation
+  const { violation, trace, past, isStuck } = explanation
   const { check, message } = violation
   const graded = trace.processes.grader.length > 0 && past.ends.at(0)?.event
   if (graded) return { violation: { check, message, at: graded.at, node: graded.node }, moment: graded.at }
-  if (violation.at === undefined && namedOperations(history, violation).length === 0) {
-    const moment = keyMoment(explanation, stallOf(violation)?.from ?? end)
-    return { violation: { check, message, at: end }, moment }
+  if ((isStuck || violation.at === undefined) && namedOperations(history, violation).length === 0) {
+    const moment = findOpeningStep(explanation)?.event.at ?? stallOf(violation)?.from ?? end
+    return { violation: { check, message, at: violation.at ?? end }, moment }
   }
   const place = violatingOperations(violation, history, end)
   return { violation: { check, message, ...place }, moment: place.at }

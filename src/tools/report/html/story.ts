@@ -89,7 +89,9 @@ export function storyOf(result: RunResult, bad: Explained | undefined, around?: 
   const { trace, virtualMs: end, violations, states } = result
   if (trace === null)
     throw new RangeError('the report of a run needs its trace: run(scenario, { seed, trace: true })')
-  const held = trace.length > MAX_EVENTS ? Excerpt.of(trace, momentsOf(result, around)) : trace
+  const opening = bad && around === undefined && bad.moment < bad.violation.at ? [bad.moment] : []
+  const held =
+    trace.length > MAX_EVENTS ? Excerpt.of(trace, [...opening, ...momentsOf(result, around)]) : trace
   const { grader } = trace.processes
   const history = grader.length > 0 ? [] : result.history
   const all = [...held]

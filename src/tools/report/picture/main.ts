@@ -23,7 +23,7 @@ const moment = new SelectedTimePanel(find('#moment'), story, {
 })
 const picture = new Picture(find('#picture'), story, {
   // The rest of the diagram's pane is for its buttons, the overview, the axis and the faults.
-  lanesHeight: () => Math.min(innerHeight, find('.panes').clientHeight) * 0.52 - 192,
+  lanesHeight: () => Math.min(innerHeight, find('.panes').clientHeight) * 0.44 - 192,
   select: (at, message) => moment.show(at, isShown, message),
   pick({ at, node, messages: [message], isStep }) {
     if (message === undefined || isStep) return select(findNearestStep(at, node), at)
@@ -81,10 +81,12 @@ function readAddress(): void {
   const [id, time] = ['step', 'at'].map((name) => Number.parseFloat(parameters.get(name) ?? ''))
   if (hasStarted && Number.isNaN(id) && Number.isNaN(time)) return
   table.showsAll.checked = parameters.has('all') || story.steps.length === 0
-  if (steps.some((step) => step.id === id)) return select(id)
-  const row = table.findRow(id)
-  if (row) return selectRow(row)
-  if (Number.isNaN(time) && screen.dataset.firstStep) return select(Number(screen.dataset.firstStep))
+  const first = Number.isNaN(time) ? Number.parseInt(screen.dataset.firstStep!) : Number.NaN
+  for (const wanted of [id, first]) {
+    if (steps.some((step) => step.id === wanted)) return select(wanted)
+    const row = table.findRow(wanted)
+    if (row) return selectRow(row)
+  }
   const at = Number.isNaN(time) ? story.moment : Math.min(time, story.end)
   select(findNearestStep(at, at === story.violation?.at ? story.violation.node : undefined), at)
 }

@@ -66,7 +66,9 @@ export class StepTable {
     const words = this.filter.value.toLowerCase().match(/\S+/g) ?? []
     const rows = [...body.rows]
     for (const row of rows) {
-      const text = Array.from(row.cells, (cell) => cell.textContent.toLowerCase()).join(' ')
+      const text = [...Array.from(row.cells, (cell) => cell.textContent), row.dataset.uncut]
+        .join(' ')
+        .toLowerCase()
       row.hidden = !words.every((word) => text.includes(word))
     }
     const matches = `${rows.filter(({ hidden }) => !hidden).length} of ${rows.length} rows match.`

@@ -4,7 +4,7 @@ import { stepTable } from './step-table.js'
 
 /** Options of `decisiveLines`. @public */
 export interface DecisiveLinesOptions {
-  /** The largest number of steps, or `Infinity` for all. Default: as many as fit into 40 rows, or into 72 for programs. */
+  /** The largest number of steps, or `Infinity` for all. Default: as many as fit into 40 rows, or into 72 for programs, and the key steps. */
   readonly most?: number
   /** The largest number of characters in a line. Default: 160. */
   readonly width?: number

@@ -73,7 +73,7 @@ function mainFileOf(rows: readonly Row[]): string | undefined {
 }
 
 function cellsOf(rows: readonly Row[], explanation: Explanation, result: RunResult, file?: string): Cells[] {
-  const compact = explanation.hasAll ? rows : rowsOf(explanation, result.virtualMs, true)
+  const compact = explanation.hasAll ? rows : rowsOf(explanation, result.virtualMs, 'compact')
   const events = rows.flatMap(({ step }) => step?.event ?? []).sort((a, b) => a.id - b.id)
   const local = localTimes(explanation.trace, events, timesUpTo(events.at(-1)?.at ?? 0), result)
   const clocks = new Map(events.map((event, i) => [event, local[i].trim()]))
@@ -81,13 +81,13 @@ function cellsOf(rows: readonly Row[], explanation: Explanation, result: RunResu
     const { nodes, step, place } = row
     const others = nodes.length > 1 ? `(also ${nodes.slice(1).join(' ')})` : ''
     const suffix = [others, step && clocks.get(step.event)].map((text) => (text ? ` ${text}` : '')).join('')
-    const { change, effects = [] } = compact[i]
-    const isWhole = explanation.hasAll || row.isViolating || effects.length === 0
+    const { trigger, change, effects = [] } = row.isKey ? row : compact[i]
+    const isWhole = explanation.hasAll || row.isKey || row.isViolating || effects.length === 0
     // The state that a restart has lost may take two lines.
     const lines = step?.event.kind === 'start' ? 2 : 1
     const shortened = (width: number): string => (isWhole ? change : fitEffects(effects, lines * width))
     return {
-      trigger: [row.trigger, compact[i].trigger],
+      trigger: [row.trigger, trigger],
       change: (width) =>
         ((row.change + suffix).length <= width
           ? row.change + suffix

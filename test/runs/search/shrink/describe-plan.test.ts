@@ -41,6 +41,13 @@ describe('describePlan', () => {
     expect(describePlan({ faults, operations: [] }, { most: 1 })[0]).toBe('3 earlier faults')
   })
 
+  it('lists up to 40 faults completely, and the last 12 of more', () => {
+    const linesOf = (length: number) =>
+      describePlan({ faults: Array.from({ length }, (_, i) => crash(i)), operations: [] })
+    expect(linesOf(40)[0]).toBe('at 0 ms crash n1')
+    expect(linesOf(41)[0]).toBe('29 earlier faults')
+  })
+
   it('says when a shortened duration ends a fault', () => {
     const plan: Plan = { faults: [crash(10)], operations: [], duration: 80 }
     expect(describePlan(plan)).toEqual(['at 10 ms crash n1', 'at 80 ms the faults end'])

@@ -1,0 +1,93 @@
+/** Follows the values that a violation names through the state of the servers. */
+import type { Violation } from '../../../checks/check/index.js'
+import type { Operation } from '../../../checks/history/index.js'
+import { namedOperations } from '../operations.js'
+import { grouped, plain, verbOf } from '../values.js'
+import type { Steps, TraceStep } from './steps.js'
+
+/** The largest number of steps that are listed for the values, in addition to the budget of rows. */
+const MAX_STEPS = 12
+const MAX_VALUES = 40
+/** The largest number of parts of the details that are read. They may be large, or circular. */
+const MAX_PARTS = 500
+/** The largest number of characters of a change that are searched. */
+const MAX_SEARCHED = 4_000
+/** Smaller numbers cannot be distinguished from terms, indexes and counters. */
+const MIN_NUMBER = 100
+
+/** Returns the quoted strings and identifiers such as `k0` of a violation's message, and the values of its details. */
+export function listNamedValues(violation: Violation, history: readonly Operation[]): string[] {
+  const { message, details } = violation
+  const quoted = [...message.matchAll(/"([^"]*)"(:\S)?/g)].flatMap(([, text, isField]) =>
+    isField ? [] : text,
+  )
+  const words: string[] = message.match(/[\p{L}\p{N}_]+(?:[-.:][\p{L}\p{N}_]+)*/gu) ?? []
+  const identifiers = words.filter((word) => /\p{L}/u.test(word) && /[\d.:-]/.test(word))
+  const operations = namedOperations(history, violation)
+  const verbs = operations.map(({ input }) => verbOf(input))
+  const data = operations.length > 0 ? operations.map(({ input, output }) => [input, output]) : details
+  // The numbers in other details are mostly times.
+  const scalars = listScalars(data).filter(
+    (value) =>
+      typeof value === 'string' ||
+      (operations.length > 0 && typeof value === 'number' && value >= MIN_NUMBER),
+  )
+  return [...new Set([...quoted, ...identifiers, ...scalars.map(String)])]
+    .filter((value) => value !== '' && value.length < MAX_SEARCHED && !verbs.includes(value))
+    .slice(0, MAX_VALUES)
+}
+
+/** Returns the scalars within a value, the outermost first. */
+function listScalars(value: unknown): unknown[] {
+  const parts = [value]
+  for (const part of parts)
+    if (typeof part === 'object' && part !== null)
+      parts.push(...Object.values(part).slice(0, MAX_PARTS - parts.length))
+  return parts.filter((part) => typeof part !== 'object')
+}
+
+/** Returns for each value the last step in which each server gains or loses it. The rarest values come first. */
+export function followValues(
+  values: readonly string[],
+  listed: readonly TraceStep[],
+  run: Steps,
+  nodes: readonly string[],
+): TraceStep[] {
+  const patterns = values.filter((value) => !nodes.includes(value)).map(toPattern)
+  if (patterns.length === 0) return []
+  const facts = listed.filter(({ event }) => run.serverIds.has(event.node)).map(collectTexts)
+  const lastSteps = patterns
+    .map((pattern) =>
+      facts.flatMap(({ step, changes, input }) => {
+        const isChange = changes.some(([from, to]) => pattern.test(from) !== pattern.test(to))
+        return isChange || pattern.test(input) ? { step, isChange } : []
+      }),
+    )
+    .sort((a, b) => a.length - b.length)
+    .flatMap((found) => [...grouped(found, ({ step }) => step.event.node).values()])
+    .map((own) => (own.findLast(({ isChange }) => isChange) ?? own.at(-1)!).step)
+  return [...new Set(lastSteps)].slice(0, MAX_STEPS)
+}
+
+/** Returns a pattern that finds `k1`, but not `k10`. */
+const toPattern = (value: string): RegExp => new RegExp(`(?<!\\w)${value.replace(/[^\w\s]/g, '\\$&')}(?!\\w)`)
+
+interface SearchedStep {
+  readonly step: TraceStep
+  /** The text before and after each change. */
+  readonly changes: readonly (readonly string[])[]
+  /** What the step has written, and the message that a program has received. They stand for state that is not visible. */
+  readonly input: string
+}
+
+function collectTexts(step: TraceStep): SearchedStep {
+  const { changes, writes, received } = step
+  const written = writes.flatMap((write) => (write.changes ? [] : [write.key, write.payload]))
+  return {
+    step,
+    changes: [...changes, ...writes.flatMap((write) => write.changes ?? [])].map(({ path, from, to }) =>
+      [from, to].map((value) => (value === undefined ? '' : `${path} ${plain(value, MAX_SEARCHED)}`)),
+    ),
+    input: `${received?.isOfProgram ? received.name : ''} ${plain(written, MAX_SEARCHED)}`,
+  }
+}
