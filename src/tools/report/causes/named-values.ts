@@ -1,6 +1,7 @@
 /** Follows the values that a violation names through the state of the servers. */
 import type { Violation } from '../../../checks/check/index.js'
 import type { Operation } from '../../../checks/history/index.js'
+import { stallOf } from '../html/stall.js'
 import { namedOperations } from '../operations.js'
 import { grouped, plain, verbOf } from '../values.js'
 import type { Steps, TraceStep } from './steps.js'
@@ -17,6 +18,8 @@ const MIN_NUMBER = 100
 
 /** Returns the quoted strings and identifiers such as `k0` of a violation's message, and the values of its details. */
 export function listNamedValues(violation: Violation, history: readonly Operation[]): string[] {
+  // Clients that get no response have sent arbitrary values.
+  if (stallOf(violation)?.waiting.length) return []
   const { message, details } = violation
   const quoted = [...message.matchAll(/"([^"]*)"(:\S)?/g)].flatMap(([, text, isField]) =>
     isField ? [] : text,

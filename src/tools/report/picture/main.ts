@@ -23,7 +23,7 @@ const moment = new SelectedTimePanel(find('#moment'), story, {
 })
 const picture = new Picture(find('#picture'), story, {
   // The rest of the diagram's pane is for its buttons, the overview, the axis and the faults.
-  lanesHeight: () => Math.min(innerHeight, find('.panes').clientHeight) * 0.44 - 192,
+  lanesHeight: () => Math.min(innerHeight, find('.panes').clientHeight) * 0.47 - 192,
   select: (at, message) => moment.show(at, isShown, message),
   pick({ at, node, messages: [message], isStep }) {
     if (message === undefined || isStep) return select(findNearestStep(at, node), at)
