@@ -91,7 +91,7 @@ describe('the report of a liveness failure', () => {
 
   it('opens at the last lasting change, and blames no node for the deadline', async () => {
     const result = await runWith({ poll: [100, 70] })
-    const html = runReport(result)
+    const html = runReport(result, { source: false })
     expect(storyOf(html).moment).toBe(30)
     expect(html).not.toContain(', on n1')
     expect(buildExplanation(result).isOverdue).toBe(true)
