@@ -28,7 +28,8 @@ export function listNamedValues(violation: Violation, history: readonly Operatio
   const identifiers = words.filter((word) => /\p{L}/u.test(word) && /[\d.:-]/.test(word))
   const operations = namedOperations(history, violation)
   const verbs = operations.map(({ input }) => verbOf(input))
-  const data = operations.length > 0 ? operations.map(({ input, output }) => [input, output]) : details
+  const data =
+    operations.length > 0 ? operations.map(({ input, output }): unknown => [input, output]) : details
   // The numbers in other details are mostly times.
   const scalars = listScalars(data).filter(
     (value) =>
@@ -45,7 +46,7 @@ function listScalars(value: unknown): unknown[] {
   const parts = [value]
   for (const part of parts)
     if (typeof part === 'object' && part !== null)
-      parts.push(...Object.values(part).slice(0, MAX_PARTS - parts.length))
+      parts.push(...Object.values(part as Record<string, unknown>).slice(0, MAX_PARTS - parts.length))
   return parts.filter((part) => typeof part !== 'object')
 }
 
@@ -79,7 +80,7 @@ interface SearchedStep {
   readonly step: TraceStep
   /** The text before and after each change. */
   readonly changes: readonly (readonly string[])[]
-  /** What the step has written, and the message that a program has received. They stand for state that is not visible. */
+  /** The records that the step has written, and the message that a program has received. They stand for state that is not visible. */
   readonly input: string
 }
 
