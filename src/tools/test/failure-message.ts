@@ -10,6 +10,7 @@ import {
 } from '../campaign/explanation-layout.js'
 import { buildExplanation } from '../campaign/failure-record.js'
 import { messageContent, messageName } from '../report/messages.js'
+import { describePlace } from '../report/text/violation-place.js'
 import { brief } from '../report/values.js'
 import { getStorageLabel } from '../../engine/kernel/storage-event.js'
 
@@ -55,7 +56,7 @@ export function formatFailureMessage(details: FailureDetails): string {
     ...(violation.stack === undefined ? [] : [`    ${violation.stack.replaceAll('\n', '\n    ')}`]),
     '',
     ...formatSections({
-      event: describeViolatingEvent(failure, result?.trace ?? null),
+      event: describeViolatingEvent(failure, result?.trace ?? null, story?.isOverdue),
       waiting: violation.waiting,
       seed: String(seed),
       plan: [
@@ -101,10 +102,15 @@ function describeStoppedShrinking(ms: number, file: string | undefined, command:
 }
 
 /** Returns the event during which the check was first violated. */
-function describeViolatingEvent({ violation }: Failure, trace: RunResult['trace']): string {
+function describeViolatingEvent(
+  { violation }: Failure,
+  trace: RunResult['trace'],
+  isOverdue?: boolean,
+): string {
   const { at, node } = violation
   if (at === undefined) return 'found at the end of the run'
-  const when = `at ${at} ms${node === undefined ? '' : `, on ${node}`}`
+  const when = `at ${at} ms${describePlace(node, isOverdue)}`
+  if (isOverdue) return when
   const event = trace === null || node === undefined ? undefined : findLastStepStart([...trace], at, node)
   return event === undefined ? when : `${when}: ${describeEvent(event)}`
 }

@@ -148,7 +148,9 @@ function isAlike(a: TraceStep, b: TraceStep): boolean {
     logs,
     sent,
   }: TraceStep): unknown => [
-    received === undefined ? [event.kind, event.at, event.payload] : [received.name, received.content],
+    received === undefined
+      ? [event.kind, event.at, event.payload]
+      : [received.name, received.content, received.repeat],
     [changes, writes, refusals, results.map(({ payload }) => payload), logs.map(({ text }) => text)],
     sent.map(({ name, content, to, arrival }) => [name, content, to, arrival?.kind]),
   ]
@@ -157,6 +159,7 @@ function isAlike(a: TraceStep, b: TraceStep): boolean {
     a.event.node !== b.event.node &&
     a.event.kind !== 'invoke' &&
     a.cause === b.cause &&
+    ![a, b].some((step) => step.isUnfinished || step.isResumed || step.resumes || step.retransmitsTo) &&
     isSoon &&
     isSameData(factsOf(a), factsOf(b))
   )

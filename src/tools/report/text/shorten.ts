@@ -72,9 +72,6 @@ const typeLeafOf = (leaves: readonly Leaf[]): Leaf | undefined =>
     .filter(({ field, text }) => TYPE_FIELDS.has(field) && /^[a-z][\w./:-]{0,31}$/i.test(text))
     .sort((a, b) => a.path.length - b.path.length)[0]
 
-/** Returns the type of a message that has it in another field than `type`, or within an envelope. */
-export const typeIn = (content: unknown): string | undefined => typeLeafOf(leavesOf(content))?.text
-
 const isContainer = (value: unknown): value is object =>
   typeof value === 'object' && value !== null && !ArrayBuffer.isView(value) && Object.keys(value).length > 0
 
