@@ -278,7 +278,7 @@ const forbidden = [
       path: '^(src|protocols|scenarios|studio|labs|test/(engine|checks|runs|tools))/',
       pathNot: '^src/(hosting|services)/',
     },
-    to: { path: '^(src/hosting|src/services|servers|test/services)/' },
+    to: { path: '^(src/hosting|src/services|servers|test/hosting|test/services)/' },
   },
   {
     name: 'trace-kernel-types-only',
@@ -403,7 +403,7 @@ export default {
     exclude: {
       path: [
         '^(dist|\\.dist-[^/]+|build|coverage)/',
-        '^test/services/hosting/node/like-node/programs/',
+        '^test/hosting/node/like-node/programs/',
         '^bench/clients/.*cjs$',
         '^bench/races/services/.*[.]js$',
       ],

@@ -53,7 +53,7 @@ export default defineConfig({
     'build/',
     'coverage/',
     'test/**/fixtures/',
-    'test/services/hosting/node/like-node/programs/',
+    'test/hosting/node/like-node/programs/',
   ],
   plugins: ['typescript'],
   options: { typeAware: true },
@@ -199,7 +199,7 @@ export default defineConfig({
       // Programs that simulations start as they are: nobody has typed them.
       files: [
         'examples/**/*.{js,cjs}',
-        'test/services/hosting/node/programs/**',
+        'test/hosting/node/programs/**',
         'test/services/races/programs/**',
         'servers/*/test/{programs,probes}/**',
         'bench/{clients,clusters}/*.cjs',

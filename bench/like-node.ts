@@ -8,10 +8,10 @@ import {
   describeDifference,
   generate,
   shrink,
-} from '../test/services/hosting/node/generated/compare.js'
-import { families } from '../test/services/hosting/node/generated/families/index.js'
-import { knownReason } from '../test/services/hosting/node/generated/known.js'
-import { PlainNode } from '../test/services/hosting/node/generated/worlds.js'
+} from '../test/hosting/node/generated/compare.js'
+import { families } from '../test/hosting/node/generated/families/index.js'
+import { knownReason } from '../test/hosting/node/generated/known.js'
+import { PlainNode } from '../test/hosting/node/generated/worlds.js'
 
 /** The number of programs in one simulation. */
 const BATCH = 250

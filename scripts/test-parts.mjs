@@ -13,7 +13,7 @@ const SHORT = [
   ...['engine', 'checks', 'runs', 'tools', 'released', 'e2e'].map((folder) => `test/${folder}/`),
   ...[...PROTOCOLS, ...BASES].map((folder) => `protocols/${folder}/`),
   'studio/',
-  ...['cluster', 'persist'].map((prefix) => `test/services/hosting/programs/${prefix}`),
+  'test/hosting/cluster/',
   // One further protocol, from end to end.
   'protocols/primary-backup/test/family.test.ts',
 ]

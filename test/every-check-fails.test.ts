@@ -40,19 +40,13 @@ const tests: Readonly<
     ['runs/run/record-invariant', 'ends the run where it is violated', 'recordInvariant'],
     ['runs/run/default-checks', 'is that it recovers', 'recovers'],
   ],
-  runs: [['services/runs/smoke-test', 'ends a campaign with', 'smokeTest']],
+  runs: [['hosting/runs/smoke-test', 'ends a campaign with', 'smokeTest']],
   programs: [
-    ['services/hosting/programs/services', 'that ends after each start is in a restart loop', 'staysUp'],
-    [
-      'services/hosting/programs/services',
-      'that does not answer a request is reported',
-      'answersEveryRequest',
-    ],
-    ['services/hosting/programs/deployment', 'fails with a kept seed', 'answersWithoutErrors'],
+    ['hosting/programs/services', 'that ends after each start is in a restart loop', 'staysUp'],
+    ['hosting/programs/services', 'that does not answer a request is reported', 'answersEveryRequest'],
+    ['hosting/programs/deployment', 'fails with a kept seed', 'answersWithoutErrors'],
   ],
-  server: [
-    ['services/hosting/server/checks', 'reports a confirmed key that the server lacks', 'keepsConfirmed'],
-  ],
+  server: [['hosting/server/checks', 'reports a confirmed key that the server lacks', 'keepsConfirmed']],
   postgres: [
     [
       'postgres/test/rules',

@@ -19,8 +19,8 @@ import type { RunView } from 'seedbed/check'
 import { campaign } from 'seedbed/search'
 import { type DataTables, type Server, shown } from 'seedbed/server'
 import { root } from '../scripts/entries.mjs'
-import { type DataLab, withData } from './services/hosting/server/data-lab.js'
-import { CRASH, RESTART, suiteScenario, suiteService } from './services/hosting/server/suite-scenario.mjs'
+import { type DataLab, withData } from './hosting/server/data-lab.js'
+import { CRASH, RESTART, suiteScenario, suiteService } from './hosting/server/suite-scenario.mjs'
 
 /** What the suite must know about a server. */
 export interface ServerUnderTest<Options> {
@@ -257,7 +257,7 @@ async function interruptedCommand(
     join(folder, 'suite.scenario.mjs'),
     `import { writeSync } from 'node:fs'
     import { ${name} as server } from ${JSON.stringify(module)}
-    import { suiteScenario } from '../../test/services/hosting/server/suite-scenario.mjs'
+    import { suiteScenario } from '../../test/hosting/server/suite-scenario.mjs'
     const reports = { name: 'reports', monitor: (run) => ({ changed: () => void (run.now() > ${CRASH - 100} && run.now() < ${CRASH} && writeSync(3, '.')) }) }
     export default suiteScenario(server, ${JSON.stringify(options)}, ${JSON.stringify(fileURLToPath(client))}, [reports])`,
   )

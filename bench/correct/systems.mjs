@@ -49,7 +49,7 @@ export async function runSystems(only, values) {
   const { systems } = await jiti.import(SERVICES)
   for (const [system, { files, server }] of Object.entries(systems)) {
     campaign(system, 'nemesis()', ['run', SERVICES, '--set', `system=${system}`])
-    const paths = files.map((file) => fromRoot(`test/services/hosting/node/programs/correct/${file}`))
+    const paths = files.map((file) => fromRoot(`test/hosting/node/programs/correct/${file}`))
     campaign(system, 'seedbed node', ['node', ...paths, ...(server ? ['--with', server] : [])])
   }
 }

@@ -33,7 +33,7 @@ export default scenario({
   build({ system }) {
     const { files, server } = systems[system]
     const own = Object.fromEntries(
-      files.map((file) => [hostOf(file), `../services/hosting/node/programs/correct/${file}`]),
+      files.map((file) => [hostOf(file), `../hosting/node/programs/correct/${file}`]),
     )
     return {
       servers: programs({ ...own, ...(server && { [server]: { postgres, redis }[server]() }) }, { env }),

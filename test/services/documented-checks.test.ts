@@ -32,7 +32,7 @@ it.each([
   ['read-only', false, 'recovers'],
   ['read-only', true, 'pass'],
 ])('a failover to %s, with a client that reconnects (%s): %s', async (old, isRepaired, outcome) => {
-  const program = JSON.stringify(`${root}test/services/hosting/node/programs/visit-counter.cjs`)
+  const program = JSON.stringify(`${root}test/hosting/node/programs/visit-counter.cjs`)
   const edits = {
     "'./shop.js'": `{ file: ${program}, env: { CLIENT: 'ioredis', REPAIRED: '${isRepaired}' } }`,
   }

@@ -18,7 +18,7 @@ async function results(
     name: 'asks',
     servers: programs({
       rabbitmq: rabbitmq(options),
-      program: '../../../test/services/hosting/node/programs/asks-rabbitmq.cjs',
+      program: '../../../test/hosting/node/programs/asks-rabbitmq.cjs',
     }),
     clients: {
       count: 1,

@@ -33,7 +33,7 @@ async function violations(
       {
         kafka: kafka({ topics: { orders: 1 } }),
         carrier: stub({ 'PUT /:order': { status: 200 } }),
-        program: '../../../test/services/hosting/node/programs/asks-kafka.cjs',
+        program: '../../../test/hosting/node/programs/asks-kafka.cjs',
       },
       { env: { KAFKA: 'kafka:9092' } },
     ),

@@ -25,7 +25,7 @@ async function answers(
   const of = scenario({
     name: 'answers',
     servers: programs(
-      { ...servers, program: '../../../test/services/hosting/node/programs/asks-kafka.cjs' },
+      { ...servers, program: '../../../test/hosting/node/programs/asks-kafka.cjs' },
       { env: { KAFKA } },
     ),
     clients: {

@@ -42,7 +42,7 @@ async function sent(
     name: 'sends',
     servers: programs({
       mail: mailbox(options),
-      program: '../../../test/services/hosting/node/programs/sends-mails.cjs',
+      program: '../../../test/hosting/node/programs/sends-mails.cjs',
     }),
     clients: {
       count: 1,

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest'
 import 'seedbed/node'
 import { Decimal128, Long, MongoClient, ObjectId, UUID } from 'mongodb'
 import { mongodb } from 'seedbed/mongodb'
-import { PROXY, sleep, withData } from '../../../test/services/hosting/server/data-lab.js'
+import { PROXY, sleep, withData } from '../../../test/hosting/server/data-lab.js'
 import { readStatement } from '../statements.js'
 import { encode } from '../values.js'
 

@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest'
 import { mongodb } from 'seedbed/mongodb'
 import { programs } from 'seedbed/node'
-import { watching } from '../../../test/services/hosting/node/set-up.lab.js'
+import { watching } from '../../../test/hosting/node/set-up.lab.js'
 
 it('accepts any user with its password, and clients without a login', async () => {
   const args = [
@@ -13,7 +13,7 @@ it('accepts any user with its password, and clients without a login', async () =
     'root:secret@open',
   ]
   const app = {
-    file: '../../../test/services/hosting/node/programs/mongodb-login.cjs',
+    file: '../../../test/hosting/node/programs/mongodb-login.cjs',
     args: args.map((rest) => `mongodb://${rest}`),
   }
   const { seen } = await watching(

@@ -24,7 +24,7 @@ let rows = ''
 const conflicts = scenario({
   name: 'conflicts',
   servers: programs({
-    clients: '../../../test/services/hosting/node/programs/postgres-conflicts.cjs',
+    clients: '../../../test/hosting/node/programs/postgres-conflicts.cjs',
     db: postgres({ schema, server: true, settings: { synchronous_commit: crashes ? 'off' : 'on' } }),
   }),
   network: { latency: uniform(1, 5) },

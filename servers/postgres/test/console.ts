@@ -26,7 +26,7 @@ export function askAll(
   const of = scenario({
     name: 'console',
     servers: programs({
-      console: '../../../test/services/hosting/node/programs/postgres-console.cjs',
+      console: '../../../test/hosting/node/programs/postgres-console.cjs',
       db: postgres({ schema, ...options }),
       ...(hasReplica && { replica: postgres({ schema, ...options, replicaOf: 'db' }) }),
     }),

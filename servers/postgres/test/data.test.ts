@@ -3,7 +3,7 @@ import { createRequire } from 'node:module'
 import { describe, expect, it } from 'vitest'
 import 'seedbed/node'
 import { postgres } from 'seedbed/postgres'
-import { PROXY, sleep, withData } from '../../../test/services/hosting/server/data-lab.js'
+import { PROXY, sleep, withData } from '../../../test/hosting/server/data-lab.js'
 import { installation } from './installation.js'
 
 interface Client {

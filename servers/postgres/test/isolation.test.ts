@@ -138,7 +138,7 @@ describe.skipIf(installation === undefined)('an installed PostgreSQL server', ()
     )
     const servers = programs({
       schedules: {
-        file: '../../../test/services/hosting/node/programs/postgres-schedules.cjs',
+        file: '../../../test/hosting/node/programs/postgres-schedules.cjs',
         args: [JSON.stringify(Object.fromEntries(schedules))],
       },
       db: postgres({ server: true, schema: 'CREATE TABLE test (id text, n int)' }),

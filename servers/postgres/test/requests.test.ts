@@ -125,7 +125,7 @@ describe.skipIf(installation === undefined)('requests to an installed PostgreSQL
     const messages = scenario({
       name: 'messages',
       servers: programs({
-        client: '../../../test/services/hosting/node/programs/postgres-messages.cjs',
+        client: '../../../test/hosting/node/programs/postgres-messages.cjs',
         db: postgres({ server: true, schema }),
       }),
       duration: seconds(3),

@@ -5,11 +5,11 @@ import { dirname, join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { type ProgramFile, programs } from 'seedbed/node'
 import { postgres } from 'seedbed/postgres'
-import { watching } from '../../../test/services/hosting/node/set-up.lab.js'
+import { watching } from '../../../test/hosting/node/set-up.lab.js'
 import { scriptsOf } from '../../common/migrations.js'
 import { installation } from './installation.js'
 
-const file = '../../../test/services/hosting/node/programs/set-up/sql.cjs'
+const file = '../../../test/hosting/node/programs/set-up/sql.cjs'
 const app = (steps: readonly string[], args: readonly string[], HOST = 'db'): ProgramFile => ({
   file,
   args,

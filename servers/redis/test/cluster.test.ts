@@ -23,7 +23,7 @@ async function answers(
   const of = scenario({
     name: 'asks',
     servers: programs({
-      program: '../../../test/services/hosting/node/programs/asks-cluster.cjs',
+      program: '../../../test/hosting/node/programs/asks-cluster.cjs',
       ...Object.fromEntries(names),
     }),
     clients: {

@@ -4,7 +4,7 @@ import 'seedbed/node'
 import { Redis } from 'ioredis'
 import { createClient } from 'redis'
 import { redis } from 'seedbed/redis'
-import { PROXY, sleep, withData } from '../../../test/services/hosting/server/data-lab.js'
+import { PROXY, sleep, withData } from '../../../test/hosting/server/data-lab.js'
 import { tableOf } from '../statements.js'
 
 it.each([

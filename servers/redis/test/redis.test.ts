@@ -21,7 +21,7 @@ async function answers(
     name: 'answers',
     servers: programs({
       ...Object.fromEntries(nodes),
-      program: '../../../test/services/hosting/node/programs/asks-redis.cjs',
+      program: '../../../test/hosting/node/programs/asks-redis.cjs',
     }),
     clients: {
       count: 1,

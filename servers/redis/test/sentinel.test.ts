@@ -18,7 +18,7 @@ async function answers(
   const of = scenario({
     name: 'asks',
     servers: programs({
-      program: '../../../test/services/hosting/node/programs/asks-sentinels.cjs',
+      program: '../../../test/hosting/node/programs/asks-sentinels.cjs',
       'redis-1': redis(file),
       'redis-2': redis({ ...file, replicaOf: 'redis-1' }),
       'redis-3': redis({ ...file, replicaOf: 'redis-1' }),

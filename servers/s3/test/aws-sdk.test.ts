@@ -7,10 +7,7 @@ type Command = readonly [name: string, input: object]
 
 const at = (Key: string) => ({ Bucket: 'photos', Key })
 const ask = async (...commands: readonly Command[]) =>
-  (await answers('../../../test/services/hosting/node/programs/asks-s3.cjs', commands)) as Record<
-    string,
-    unknown
-  >[]
+  (await answers('../../../test/hosting/node/programs/asks-s3.cjs', commands)) as Record<string, unknown>[]
 
 describe('@aws-sdk/client-s3', () => {
   it('stores, reads, copies and deletes objects', async () => {

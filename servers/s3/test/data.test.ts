@@ -2,7 +2,7 @@
 import http from 'node:http'
 import { expect, it } from 'vitest'
 import { s3 } from 'seedbed/s3'
-import { PROXY, withData } from '../../../test/services/hosting/server/data-lab.js'
+import { PROXY, withData } from '../../../test/hosting/server/data-lab.js'
 
 it('reads requests with bodies of a known and an unknown length, and shows objects by a hash', () =>
   withData(s3, { port: 80, options: { buckets: ['photos'] } }, async (lab) => {

@@ -1,7 +1,7 @@
 /**
  * Everything that depends on undocumented parts of Go: the changes to its standard library, the layout of its modules and stacks, and the text of its
  * tracebacks. The code that is added to the standard library is in the folder `internals`, and `processes/overlay.ts` has further changes.
- * `test/services/hosting/go/internals.test.ts` shows what a new version has changed.
+ * `test/hosting/go/internals.test.ts` shows what a new version has changed.
  */
 import { existsSync, readFileSync } from 'node:fs'
 import path from 'node:path'

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { parse } from 'shell-quote'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { bugs, plant } from '../../../bench/go-test/bugs.mjs'
-import { COLD, folderOf, hasGo } from '../../services/hosting/go/installed.js'
+import { COLD, folderOf, hasGo } from '../../hosting/go/installed.js'
 import { folder, seedbed, struck, text as read, warm } from '../command.js'
 
 const cwd = folder()

@@ -8,7 +8,7 @@ import { folder, objects, warm } from '../command.js'
 const cwd = folder()
 afterAll(() => rmSync(cwd, { recursive: true, force: true }))
 
-const programs = join(root, 'test/services/hosting/node/programs')
+const programs = join(root, 'test/hosting/node/programs')
 for (const name of readdirSync(programs))
   if (name.startsWith('maelstrom-')) cpSync(join(programs, name), join(cwd, name))
 

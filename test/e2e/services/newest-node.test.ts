@@ -4,7 +4,7 @@ import { readdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
 import { root } from '../../../scripts/entries.mjs'
-import { hasBetterSqlite } from '../../services/hosting/node/better-sqlite3.js'
+import { hasBetterSqlite } from '../../hosting/node/better-sqlite3.js'
 import { folder } from '../command.js'
 
 const other = process.env.SEEDBED_NEWEST_NODE
@@ -59,7 +59,7 @@ describe.skipIf(!other)('on the newest Node', () => {
     const kept = join(out, name.slice(0, 4))
     await printedBy(
       [first],
-      ['node', 'test/services/hosting/node/programs/fills-buffer.cjs', '--seeds', '1', '--out', kept],
+      ['node', 'test/hosting/node/programs/fills-buffer.cjs', '--seeds', '1', '--out', kept],
     )
     const file = readdirSync(kept).find((one) => one.endsWith('.json'))!
     const replayed = await printedBy([second], ['replay', join(kept, file)])

@@ -144,7 +144,7 @@ const cases: Record<FaultKind, { felt?: (Fault | Written)[]; vacuous?: (Fault | 
       vacuous: [at(50).kill('n1'), at(100).fault('stop', { node: 'n1', grace: 10 })],
     },
     'new-address': { felt: [at(100).fault('new-address', { node: 'n1' }).until(200)] },
-    // Only programs that use the network notice these: see test/services/hosting/machine/machine-faults.test.ts.
+    // Only programs that use the network notice these: see test/hosting/machine/machine-faults.test.ts.
     'reset-connections': { vacuous: [at(100).fault('reset-connections', { node: 'n1' })] },
     'refuse-connections': { vacuous: [at(100).fault('refuse-connections', { node: 'n1' })] },
     'dns-failure': { vacuous: [at(100).fault('dns-failure', { node: 'n1' })] },

@@ -13,8 +13,7 @@ import { DEFAULTS, type Given } from '../../../src/hosting/maelstrom/parameters.
 import { maelstromScenario } from '../../../src/hosting/maelstrom/scenario.js'
 import { runnable, settingsOf } from '../../../src/hosting/maelstrom/settings.js'
 
-const program = (name: string): string =>
-  join(root, `test/services/hosting/node/programs/maelstrom-${name}.cjs`)
+const program = (name: string): string => join(root, `test/hosting/node/programs/maelstrom-${name}.cjs`)
 
 /** Returns a history of one client, with an operation every 10 ms. */
 const historyOf = (...all: (readonly [Asked, unknown])[]): Operation<Asked>[] =>

@@ -11,7 +11,7 @@ import { findRaces, type RacesResult } from 'seedbed/races'
 import { redis } from 'seedbed/redis'
 
 interface Service {
-  /** The name of its files in `test/services/hosting/node/programs/stores/`. */
+  /** The name of its files in `test/hosting/node/programs/stores/`. */
   readonly file: string
   readonly env?: Readonly<Record<string, string>>
   readonly servers: () => Readonly<Record<string, ProcessFactory>>
@@ -68,7 +68,7 @@ const services: Readonly<Record<string, Service>> = {
 }
 
 function racesOf({ file, env, servers }: Service, isFixed: boolean): Promise<RacesResult> {
-  const path = fileURLToPath(new URL(`../hosting/node/programs/stores/${file}`, import.meta.url))
+  const path = fileURLToPath(new URL(`../../hosting/node/programs/stores/${file}`, import.meta.url))
   const api = { file: `${path}.cjs`, env: { ...env, FIXED: String(isFixed) } }
   const system = scenario({
     name: file,

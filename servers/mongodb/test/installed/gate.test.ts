@@ -12,8 +12,8 @@ import { type Check, type Fault, run, scenario, seconds } from 'seedbed'
 import { documentsOf, mongodb, neverNegative, uniqueDocuments } from 'seedbed/mongodb'
 import { programs } from 'seedbed/node'
 import type { ServerProcess } from 'seedbed/server'
-import { watching } from '../../../../test/services/hosting/node/set-up.lab.js'
-import { type DataLab, sleep, withData } from '../../../../test/services/hosting/server/data-lab.js'
+import { watching } from '../../../../test/hosting/node/set-up.lab.js'
+import { type DataLab, sleep, withData } from '../../../../test/hosting/server/data-lab.js'
 import { installation } from './installation.js'
 
 interface Item {

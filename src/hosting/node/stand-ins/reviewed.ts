@@ -1,6 +1,6 @@
 /**
  * The names of Node's modules that programs get unchanged. They were reviewed on Node 20.20, 22.22, 24.16 and 26.10. Names that are simulated or refused
- * are not listed. `test/services/hosting/node/exports.test.ts` shows what a new version has added.
+ * are not listed. `test/hosting/node/exports.test.ts` shows what a new version has added.
  */
 
 /** Modules that only compute. Programs also get the names that later versions add to them. */

@@ -2,7 +2,7 @@ import net from 'node:net'
 
 /**
  * The undocumented parts of Node on which simulated connections depend, with the functions that `stand-ins/network.ts` replaces: `_writeGeneric`
- * and `_unrefTimer` of sockets, `_listen2` of servers. `test/services/hosting/node/internals.test.ts` checks each part, and shows which one a new version of Node has changed.
+ * and `_unrefTimer` of sockets, `_listen2` of servers. `test/hosting/node/internals.test.ts` checks each part, and shows which one a new version of Node has changed.
  */
 export type SocketOfNode<Handle> = net.Socket & {
   /** The operating system's side of the socket. */

@@ -1,0 +1,135 @@
+import { runInThisContext } from 'node:vm'
+import { describe, expect, it } from 'vitest'
+import { judgeCampaign } from 'seedbed/campaign'
+import { cluster, programs } from 'seedbed/node'
+import { formatLoadingHint } from '../../../src/hosting/node/member-modules/load-times.js'
+import { readModuleRequest } from '../../../src/hosting/node/member-modules/module-request.js'
+import { estimateWork } from '../../../src/runs/run/work.js'
+import * as counter from './fixtures/modules/counter.js'
+import { alone, notesOf, of, ran } from './members.js'
+
+const path = (name: string) => `./fixtures/modules/${name}`
+const loading = (files: string[], replace?: Record<string, string | object>) =>
+  cluster(
+    async ({ loadModule, note }) => {
+      for (const file of files) note('got', (await loadModule(path(file))).folder)
+    },
+    { count: 1, replace },
+  )
+async function warningsOf(servers: Parameters<typeof ran>[0]) {
+  const { doubts = [], idleChecks = [] } = await ran(servers)
+  return [...doubts, ...idleChecks].map((text) => /\[(.*)\]$/.exec(text)![1])
+}
+
+describe('the option replace', () => {
+  it('matches every import of a file, except in its replacement, and no other file of that name', async () => {
+    const servers = loading(['a/name', 'a/index.js', 'b/index.js'], {
+      [path('a/name.js')]: path('wrapper.js'),
+    })
+    expect(await notesOf(servers)).toEqual(['wrapped a', 'wrapped a', 'b'])
+    expect(await warningsOf(servers)).toEqual([])
+  })
+
+  it.each([
+    [['a/index.js'], ['wrapped a'], []],
+    [['a/index.js', 'b/index.js'], ['wrapped a', 'wrapped a'], ['replacement-ambiguous']],
+    [['a/index.js', 'a/name.js'], ['wrapped a', 'a'], ['replacement-ambiguous']],
+    [['b/name.js'], ['b'], ['replacement-unused']],
+    [[], [], ['replacement-unused']],
+  ])(
+    'matches a path without a file by its text: %j gives %j, and warns %j',
+    async (files, notes, warnings) => {
+      const servers = loading(files, { './name.js': path('wrapper.js') })
+      expect([await notesOf(servers), await warningsOf(servers)]).toEqual([notes, warnings])
+    },
+  )
+
+  it.each([
+    ['CommonJS exports', { size: 1 }],
+    ['the namespace of CommonJS exports', { default: { size: 1 } }],
+    ['an ES namespace', { default: {}, size: 1 }],
+  ])('shares %s with import and require', async (_, given) => {
+    const servers = cluster(
+      async ({ loadModule, note }) =>
+        note('got', [
+          (await loadModule('shared-package')).size,
+          (await loadModule(path('requires.cjs'))).folder.size,
+        ]),
+      { count: 1, replace: { 'shared-package': given } },
+    )
+    expect(await notesOf(servers)).toEqual([[1, 1]])
+  })
+
+  it('fails a campaign if a shared module carries data between members', async () => {
+    const servers = cluster(
+      async ({ loadModule, note }) => note('id', (await loadModule('counter')).next()),
+      {
+        replace: { counter },
+      },
+    )
+    const { result } = await judgeCampaign(of(servers), { seeds: 2 })
+    expect(result.failures[0].violations[0]).toMatchObject({
+      check: 'shared-state',
+      message: expect.stringContaining('remove counter from the option replace'),
+    })
+  })
+
+  it('compares more than five seeds if the state of a shared module varies', async () => {
+    const state = { last: 0 }
+    const servers = cluster(
+      async ({ loadModule, id, note }) => {
+        const own = (await loadModule('state')).state
+        if (id === 'n1') own.last = Math.random()
+        else if (Math.random() < 0.04) note('last', own.last)
+      },
+      { replace: { state: { state } } },
+    )
+    const { result } = await judgeCampaign(of(servers), { seeds: 30 })
+    expect(result.failures[0].violations[0].check).toBe('shared-state')
+    expect(result.failures[0].seed).toBeGreaterThan(4)
+  })
+
+  it('rejects a promise, and a module for a program in a file', () => {
+    expect(() => loading([], { zod: Promise.resolve({}) })).toThrow('cluster.replace.zod')
+    expect(() => programs({ app: path('wrapper.ts') }, { replace: { zod: {} as never } })).toThrow(
+      'only cluster(function)',
+    )
+  })
+})
+
+describe('loadModule', () => {
+  it('provides import.meta.env and ?raw imports', async () => {
+    expect(await notesOf(loading(['vite.mjs']))).toEqual([['test', 'n1', "export const folder = 'a'"]])
+  })
+
+  it('warns of .then in its arrow, also if the run fails because of it', async () => {
+    const servers = alone(async ({ loadModule }) =>
+      (await loadModule(() => import('./fixtures/modules/counter.js').then(({ next }) => next)))(),
+    )
+    expect(await warningsOf(servers)).toEqual(['arrow-not-called'])
+  })
+
+  it.each([
+    `import("a").then(s=>{const e="default";return s[e]&&typeof s[e]=="object"&&"__esModule"in s[e]?s[e]:s})`,
+    `Promise.resolve().then(() => jitiImport("a").then((m) => _interopRequireWildcard(m)))`,
+    `Promise.resolve().then(() => __importStar(require("a")))`,
+  ])("tells a compiler's .then from the user's in %s", (code) => {
+    const isWarned = (body: string) =>
+      readModuleRequest(runInThisContext(`() => ${body}`), readModuleRequest).warning !== undefined
+    expect([isWarned(code), isWarned(`${code}.then((m) => m.Raft)`)]).toEqual([false, true])
+  })
+
+  it('charges search budgets for each loaded module', async () => {
+    const [one, two] = [await ran(loading(['a/name.js'])), await ran(loading(['a/index.js']))]
+    expect(estimateWork(two, false)).toBeGreaterThan(estimateWork(one, false))
+  })
+
+  it('names the slowest package only if loading dominates the test', () => {
+    const times = new Map([
+      ['ms', 100],
+      ['zod/v4', 5000],
+    ])
+    expect(formatLoadingHint(times, 10_000)).toMatch(/50 %.*replace: \{ 'zod\/v4': zodV4 \}/)
+    expect(formatLoadingHint(times, 20_000)).toBeUndefined()
+  })
+})

@@ -1,0 +1,183 @@
+// @module-tag long
+import { EventEmitter } from 'node:events'
+import { describe, expect, it } from 'vitest'
+import { at, ensure, nemesis, scenario, type ScenarioOptions, story } from 'seedbed'
+import { judgeCampaign } from 'seedbed/campaign'
+import { cluster, type ClusterMember } from 'seedbed/node'
+import { unwrapFunction } from '../../../src/engine/kernel/guard/wrappers.js'
+
+type Start = (member: ClusterMember) => unknown
+
+const of = (start: Start, parts: Partial<ScenarioOptions> = {}, count = 3) =>
+  scenario({ name: 'members', servers: cluster(start, { count }), duration: 500, checks: [], ...parts })
+
+async function judged(members: ReturnType<typeof of>) {
+  const { verdict, result } = await judgeCampaign(members, { seeds: 5 })
+  const [violation] = result.failures.flatMap(({ violations }) => violations)
+  return { verdict, check: violation?.check, message: violation?.message, warnings: result.unknownFields }
+}
+const passes = { verdict: 'pass', check: undefined, message: undefined, warnings: undefined }
+const shares = (text: string) => ({
+  verdict: 'fail',
+  check: 'shared-state',
+  message: expect.stringMatching(text),
+})
+
+describe('a variable of a module', () => {
+  it('is reported if it is a counter, with the remedy', async () => {
+    let lastId = 0
+    const nextId = () => ++lastId
+    const found = await judged(of(({ note }) => note('id', nextId())))
+    expect(found).toMatchObject(shares('^lastId of cluster-sharing.test.ts carries data between members'))
+    expect(found.message).toContain('await loadModule(')
+  })
+
+  it('is reported if each run begins by resetting it', async () => {
+    let leader = ''
+    const start: Start = ({ id, note }) => {
+      if (id === 'n1') leader = id
+      setTimeout(() => note('leader', leader), 100)
+    }
+    expect(await judged(of(start))).toMatchObject(shares('^leader .* between members'))
+  })
+
+  it('is reported if it replaces the disk', async () => {
+    const terms = new Map<string, number>()
+    const start: Start = ({ id, note }) => {
+      setTimeout(() => terms.set(id, 1), 50)
+      setTimeout(() => note('term', terms.get(id) ?? 0), 10)
+      setTimeout(() => terms.delete(id), 400)
+    }
+    const found = await judged(of(start, { faults: [at(100).crash('n1').lasting(10)], duration: 600 }))
+    expect(found).toMatchObject(shares('^terms .* across a crash'))
+  })
+
+  it('is reported if it is a static field, a private one or an emitter', async () => {
+    class Registry {
+      static all: string[] = []
+      add(id: string) {
+        return Registry.all.push(id)
+      }
+    }
+    expect(await judged(of(({ id, note }) => note('n', new Registry().add(id))))).toMatchObject(
+      shares('^Registry'),
+    )
+    const book = new (class {
+      #ids = new Set()
+      add = (id: string) => this.#ids.add(id).size
+    })()
+    expect(await judged(of(({ id, note }) => note('n', book.add(id))))).toMatchObject(shares('^book'))
+    const bus = new EventEmitter()
+    const listen: Start = ({ id, note }) =>
+      note(
+        'n',
+        bus
+          .removeAllListeners(id)
+          .on(id, () => {})
+          .eventNames().length,
+      )
+    expect(await judged(of(listen))).toMatchObject(shares('^bus'))
+  })
+
+  it('is reported if it is a global that a member sets after its start', async () => {
+    const start: Start = ({ id, note }) => {
+      if (id === 'n1') setTimeout(() => Object.assign(globalThis, { leaderOfTest: id }), 10)
+      setTimeout(() => note('leader', Reflect.get(globalThis, 'leaderOfTest')), 100)
+    }
+    expect(await judged(of(start))).toMatchObject(shares('^globalThis.leaderOfTest'))
+    Reflect.deleteProperty(globalThis, 'leaderOfTest')
+  })
+
+  it('is reported beside an object that cannot be read', async () => {
+    const { proxy, revoke } = Proxy.revocable({}, {})
+    const ids = new Set<string>()
+    revoke()
+    expect(await judged(of(({ id, note }) => note(typeof proxy, ids.add(id).size)))).toMatchObject(
+      shares('^ids'),
+    )
+  })
+
+  it('is reported if the members also use ticks', async () => {
+    let lastId = 0
+    const start: Start = ({ note }) => process.nextTick(() => note('id', ++lastId))
+    expect(await judged(of(start))).toMatchObject(shares('^lastId'))
+  })
+
+  it('is named with the remedy if only a repeated run shows its effect', async () => {
+    const seen = new WeakMap<object, number>()
+    const start: Start = ({ note }) => note('n', seen.set(seen, (seen.get(seen) ?? 0) + 1).get(seen))
+    expect(await judged(of(start))).toMatchObject({
+      check: 'determinism',
+      warnings: [expect.stringMatching(/^a module or a package may keep state.*loadModule/)],
+    })
+  })
+
+  it('is reported if each run has a new one', async () => {
+    const build = () => {
+      const seen = new Set<string>()
+      return { servers: cluster(({ id, note }) => note('n', seen.add(id).size)), duration: 100, checks: [] }
+    }
+    expect(await judged(scenario({ name: 'built', build }) as never)).toMatchObject(shares('^seen'))
+  })
+
+  it('is reported instead of a failure that it causes, but not of another one', async () => {
+    const owners = new Set<string>()
+    const start: Start = ({ id, note }) => (note('n', owners.add(id).size), { owners: owners.size })
+    const checks = (most: number) => [ensure('few', ({ n3 }) => n3.view.owners <= most)]
+    expect(await judged(of(start, { checks: checks(1) }))).toMatchObject(shares('^owners'))
+    owners.clear()
+    expect(await judged(of(start, { checks: checks(0) }))).toMatchObject({ verdict: 'fail', check: 'few' })
+  })
+
+  it('is accepted if it is a cache, or only collects results', async () => {
+    const squares = new Map<number, number>()
+    const started: string[] = []
+    let ticks = 0
+    const start: Start = ({ id, note }) => {
+      started.push(id)
+      setInterval(() => ticks++, 100)
+      note('square', squares.get(3) ?? squares.set(3, 9).get(3))
+    }
+    expect(await judged(of(start, { faults: nemesis() }))).toEqual(passes)
+    expect(started).toContain('n3')
+    expect(ticks).toBeGreaterThan(0)
+  })
+
+  it('is accepted if a story steers the members with it', async () => {
+    let isFailing = false
+    const members = of(({ note }) => void setInterval(() => note('fails', isFailing), 100))
+    const told = story(members, async (sim) => {
+      isFailing = false
+      await sim.advance(150)
+      isFailing = true
+      await sim.advance(150)
+    })
+    expect(await judged(told)).toEqual(passes)
+  })
+})
+
+describe('a function of Node that a module has saved', () => {
+  const { now } = Date
+  const realNow = unwrapFunction(now) as typeof now
+  const realTimer = unwrapFunction(setTimeout) as typeof setTimeout
+
+  it('is simulated if it was saved after the import', async () => {
+    expect(await judged(of(({ note }) => note('now', now())))).toEqual(passes)
+  })
+
+  it('is reported if it is the real clock, although no run differs', async () => {
+    const found = await judged(of(({ note }) => note('is late', realNow() > 0)))
+    expect(found).toMatchObject({ verdict: 'fail', check: 'determinism' })
+    expect(found.message).toMatch(
+      /called the real Date.now\(\) \(cluster-sharing.test.ts:\d+\).*Import 'seedbed\/node' before/,
+    )
+  })
+
+  it('is reported if it is the real timer', async () => {
+    const found = await judged(of(() => void realTimer(() => {}, 1)))
+    expect(found).toMatchObject({
+      check: 'determinism',
+      message: expect.stringContaining("Import 'seedbed/node' before"),
+    })
+  })
+})
