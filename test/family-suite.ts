@@ -66,7 +66,7 @@ export function familySuite(folder: string, { scenarios, mutants }: Family): voi
     })
 
     it.each(mutants.map((mutant) => [`${mutant.family}/${mutant.name}`, mutant] as const))(
-      '%s is caught by its check, and the correct protocol passes the same plan',
+      '%s is detected by its expected check, and the correct protocol passes under the same faults',
       async (_name, mutant) => {
         const failure = keptFailures(mutant.family).find((kept) => kept.mutant === mutant.name)
         if (failure === undefined)
@@ -77,7 +77,7 @@ export function familySuite(folder: string, { scenarios, mutants }: Family): voi
       },
     )
 
-    it('have the options of their scenarios, whatever the parameters', () => {
+    it('inherit the server options of their scenario, also with changed parameters', () => {
       for (const mutant of mutants) {
         const where = scenarioOf(mutant)
         for (const parameters of [where.parameters, varied(where)]) {
@@ -95,7 +95,7 @@ export function familySuite(folder: string, { scenarios, mutants }: Family): voi
   describe.skipIf(!existsSync(readme))('the README', () => {
     const text = existsSync(readme) ? readFileSync(readme, 'utf8') : ''
 
-    it('says what each mutant teaches', () => {
+    it('mentions every mutant', () => {
       const told = (one: Mutant): boolean => {
         const own = `${root}protocols/${one.family}/README.md`
         return (
@@ -106,7 +106,7 @@ export function familySuite(folder: string, { scenarios, mutants }: Family): voi
       expect(mutants.filter((one) => !told(one)).map(({ name }) => name)).toEqual([])
     })
 
-    it('names files that are there', () => {
+    it('mentions only source files that exist', () => {
       const named = [...text.matchAll(/`([a-z/-]+\.ts)`/g)].map(([, file]) => file)
       const files = pathsBelow(root + folder)
       const there = (file: string): boolean =>

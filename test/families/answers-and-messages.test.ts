@@ -44,7 +44,7 @@ it.each([
   ['dead-letters-for-cause', givesUpEarly],
   ['released-is-free', keepsReleased],
   ['tokens-grow', tokensAnew],
-])('%s is violated by a server that notes nothing wrong', async (check, scenario) => {
+])('the check %s detects a faulty server that does not log its own mistake', async (check, scenario) => {
   const { failures } = await campaign(scenario, { seeds: 5, bail: true })
   expect(failures[0].violations[0].check).toBe(check)
 })

@@ -71,7 +71,10 @@ it.each<[string, Scenario, number]>([
   ['replicas-fit-the-load', withControllers(orchestratorAutoscaling, { autoscaler: NeverScalesDown }), 0],
   ['pods-get-an-open-machine', withControllers(orchestratorAutoscaling, { scheduler: InventsAMachine }), 0],
   ['endpoints-follow-pods', withControllers(orchestratorAutoscaling, { endpoints: ListsNoPods }), 0],
-])('%s catches a broken server without the conformance rules', async (check, scenario, from) => {
-  const { failures } = await campaign(scenario, { seeds: 60, from, bail: true })
-  expect(failures[0].violations.map((violation) => violation.check)).toContain(check)
-})
+])(
+  'the guarantee %s detects a faulty server while implementation-specific checks are off',
+  async (check, scenario, from) => {
+    const { failures } = await campaign(scenario, { seeds: 60, from, bail: true })
+    expect(failures[0].violations.map((violation) => violation.check)).toContain(check)
+  },
+)

@@ -92,13 +92,17 @@ function withoutNotes(scenario: Scenario): Scenario {
 
 /** Correct servers that differ from ours, and the first of the seeds that test them. */
 const variants: readonly (readonly [string, Scenario, number])[] = [
-  ['a chain with longer leases', variant(chainReplication, { server: chain.with({}, { lease: 80 }) }), 6],
+  [
+    'chain replication with longer leases',
+    variant(chainReplication, { server: chain.with({}, { lease: 80 }) }),
+    6,
+  ],
   [
     'replicas that remember what is stored',
     variant(abdRegister, { server: register.with(RemembersStored) }),
     6,
   ],
-  ['replicas with another file', variant(abdRegister, { server: register.with(OtherFile) }), 0],
+  ['replicas with another file name', variant(abdRegister, { server: register.with(OtherFile) }), 0],
   [
     'a gateway that verifies tokens later',
     variant(gateway, { server: services.with({ 'gateway-1': later, 'gateway-2': later }) }),
@@ -114,25 +118,28 @@ const variants: readonly (readonly [string, Scenario, number])[] = [
     variant(heartbeats, { server: detectorServer.with(IgnoresBursts, { look: 130 }) }),
     120,
   ],
-  ['a work queue without notes', withoutNotes(workQueue), 0],
-  ['a SWIM group without notes', withoutNotes(swim), 0],
-  ['a compacted log without notes', withoutNotes(partitionedLogCompacted), 0],
-  ['load balancers without notes', withoutNotes(balancedCalls), 0],
-  ['a retry storm without notes', withoutNotes(retryStorm), 0],
-  ['heuristic decisions without notes', withoutNotes(twoPhaseCommitHeuristic), 0],
-  ['a ZooKeeper lock without notes', withoutNotes(zookeeperLock), 0],
+  ['a work queue without env.note calls', withoutNotes(workQueue), 0],
+  ['a SWIM group without env.note calls', withoutNotes(swim), 0],
+  ['a compacted log without env.note calls', withoutNotes(partitionedLogCompacted), 0],
+  ['load balancers without env.note calls', withoutNotes(balancedCalls), 0],
+  ['a retry storm without env.note calls', withoutNotes(retryStorm), 0],
+  ['heuristic decisions without env.note calls', withoutNotes(twoPhaseCommitHeuristic), 0],
+  ['a ZooKeeper lock without env.note calls', withoutNotes(zookeeperLock), 0],
 ]
 
-it.each(variants)('%s passes', async (_name, scenario, from) => {
-  const { failures } = await campaign(scenario, { seeds: 2, from, bail: true })
-  expect(failures.map(({ violations }) => violations)).toEqual([])
-})
+it.each(variants)(
+  'a built-in scenario accepts a correct variant of its servers: %s',
+  async (_name, scenario, from) => {
+    const { failures } = await campaign(scenario, { seeds: 2, from, bail: true })
+    expect(failures.map(({ violations }) => violations)).toEqual([])
+  },
+)
 
 /** `VARIANT_SEEDS=100` runs full campaigns, which must also reach their states. */
 const seeds = Number(process.env.VARIANT_SEEDS ?? 2)
 
 it.each(Object.entries(otherMechanisms))(
-  '%s passes',
+  'a built-in scenario accepts correct servers with a different mechanism: %s',
   { timeout: seeds * 30_000 },
   async (_name, scenario) => {
     const result = await campaign(scenario, { seeds, bail: true })

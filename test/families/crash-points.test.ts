@@ -34,13 +34,13 @@ describe.each(
     crdtMap,
     abdRegister,
   ].map((one) => [one.name, one] as const),
-)('a crash in %s, at any point', (_name, scenario) => {
+)('the scenario %s', (_name, scenario) => {
   const { servers } = scenario.options(scenario.parameters)
   const nodes = Array.from({ length: servers.count }, (_, i) => `n${i + 1}`)
 
   // Each node tries every third crash point, so three nodes cover all twelve.
   it.each(nodes.map((node, index) => [node, 1 + (index % 3)] as const))(
-    'of %s, after each third of its next twelve effects, is survived',
+    'passes when %s crashes at each of four points inside its handlers',
     async (node, first) => {
       let struck = 0
       for (let effects = first; effects <= 12; effects += 3) {

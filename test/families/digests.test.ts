@@ -13,8 +13,8 @@ const digests = async (scenario: Scenario, seeds: readonly number[], strategy = 
   return found
 }
 
-describe('pinned digests', () => {
-  it('of a small scenario that never changes', async () => {
+describe('run digests keep their recorded values', () => {
+  it('for a small fixture scenario', async () => {
     expect(await digests(small, [0, 1, 2, 3, 7, 42, 1_000_000, Number.MAX_SAFE_INTEGER]))
       .toMatchInlineSnapshot(`
         {
@@ -30,7 +30,7 @@ describe('pinned digests', () => {
       `)
   })
 
-  it('of runs whose faults a generator draws', async () => {
+  it('for raft-kv with generated faults', async () => {
     expect(await digests(raftKv, [10, 11, 12, 14], 'portfolio')).toMatchInlineSnapshot(`
       {
         "10": "61db628a6344a8f7",
@@ -41,7 +41,7 @@ describe('pinned digests', () => {
     `)
   })
 
-  it('of raft-kv', async () => {
+  it('for raft-kv with the strategy portfolio-1', async () => {
     expect(await digests(raftKv, [0, 1, 2, 3, 7, 42, 1_000_000])).toMatchInlineSnapshot(`
       {
         "0": "be5364afe5b1ede4",

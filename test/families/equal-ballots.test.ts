@@ -4,8 +4,8 @@ import { run } from 'seedbed'
 import { multiPaxosAsksTwice, paxosAnswersAgain } from '../../examples/equal-ballot.js'
 
 /** An acceptor may answer a prepare request of an equal ballot again. No check may report it. */
-describe.each([paxosAnswersAgain, multiPaxosAsksTwice])('$name', (scenario) => {
-  it('has acceptors that promise one ballot to one proposer more than once', async () => {
+describe.each([paxosAnswersAgain, multiPaxosAsksTwice])('the Paxos scenario $name', (scenario) => {
+  it('makes an acceptor send the same promise more than once', async () => {
     const { trace } = await run(scenario, { seed: 1, trace: true })
     const promises = [...trace!].flatMap(({ kind, node, peer, payload }) =>
       kind === 'send' && JSON.stringify(payload).includes('"promise"')
@@ -15,7 +15,7 @@ describe.each([paxosAnswersAgain, multiPaxosAsksTwice])('$name', (scenario) => {
     expect(new Set(promises).size).toBeLessThan(promises.length)
   })
 
-  it('passes all checks', { timeout: 240_000 }, async () => {
+  it('passes all checks despite repeated promises', { timeout: 240_000 }, async () => {
     for (let seed = 0; seed < 5; seed++) {
       const { verdict, violations, undecided } = await run(scenario, { seed })
       expect({ seed, verdict, violations, undecided }).toEqual({

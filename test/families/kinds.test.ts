@@ -31,24 +31,24 @@ const findings = (of: (scenario: Scenario) => string[]): object =>
       .filter(([, found]) => found.length > 0),
   )
 
-describe('each scenario of the package', () => {
-  it('has only checks that are marked as a guarantee or a conformance rule', () => {
+describe('each built-in scenario', () => {
+  it('marks every check as either a guarantee or a conformance rule', () => {
     expect(findings((one) => partsOf(one).flatMap(({ checks }) => unmarked(checks)))).toEqual({})
   })
 
-  it('applies all its conformance rules to our own classes, and requires all its states', () => {
+  it('skips no conformance rule and no coverage goal with the built-in servers', () => {
     const skipped = ({ skippedRules = [], sometimes = [] }: ScenarioOptions): string[] =>
       [...skippedRules, ...sometimes.filter(({ isOptional }) => isOptional)].map(({ name }) => name)
     expect(findings((one) => partsOf(one).flatMap(skipped))).toEqual({})
   })
 
-  it('applies no conformance rule to other servers', () => {
+  it("applies no conformance rule to a user's servers", () => {
     const rules = ({ checks }: ScenarioOptions): string[] =>
       checks.filter(({ kind }) => kind === 'conformance').map(({ name }) => name)
     expect(findings((one) => partsOf(foreign(one)).flatMap(rules))).toEqual({})
   })
 
-  it('judges other servers by more than their recovery', () => {
+  it("checks more than recovery on a user's servers", () => {
     const isEmpty = (one: Scenario): boolean =>
       foreign(one)
         .options({})
@@ -56,7 +56,7 @@ describe('each scenario of the package', () => {
     expect(scenarios.filter(isEmpty).map(({ name }) => name)).toEqual([])
   })
 
-  it('still judges the progress of other servers', () => {
+  it("keeps its liveness checks with a user's servers", () => {
     const waits = (one: Scenario): boolean[] =>
       partsOf(one).map(({ checks }) => checks.some(({ fairPhase }) => fairPhase !== undefined))
     expect(scenarios.map((one) => waits(foreign(one)))).toEqual(scenarios.map(waits))
@@ -73,13 +73,13 @@ describe('the exports of protocols and scenarios', async () => {
   const isCheck = (value: unknown): value is Check =>
     typeof (value as Check | undefined)?.monitor === 'function' && !(value as Check).name.includes(' ')
 
-  it('contain only checks that are marked', () => {
+  it('mark every check as either a guarantee or a conformance rule', () => {
     // This check never fails, and a mark would suppress its warning that no breaker opened.
     const exceptions = ['breaker-is-used']
     expect(unmarked(exported.flatMap(([, value]) => value).filter(isCheck))).toEqual(exceptions)
   })
 
-  it('contain no list whose conformance rules judge without a request', () => {
+  it("contain no check list that applies conformance rules to a user's servers by default", () => {
     const judges = (value: unknown): boolean =>
       isCheck(value) && value.kind === 'conformance' && value.writtenFor === undefined
     const lists = exported.filter(([, value]) => Array.isArray(value) && value.some(judges))

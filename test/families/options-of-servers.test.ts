@@ -27,18 +27,26 @@ const counting =
   })
 
 it.each<[string, Record<string, ProcessFactory>, string[]]>([
-  ['the usual limit without options', { a: counting(4) }, ['above 3']],
-  ['a higher limit of the server', { a: counting(5, { limit: 5 }) }, []],
-  ['a lower limit of the server', { a: counting(2, { limit: 1 }) }, ['above 1']],
-  ['each of several limits', { a: counting(1, { limit: 1 }), b: counting(5, { limit: 5 }) }, []],
-  ['no more than all of them', { a: counting(1, { limit: 1 }), b: counting(6, { limit: 5 }) }, ['above 5']],
-])('a check with the options of servers allows %s', async (_what, servers, expected) => {
+  ['applies the default limit to a server without options', { a: counting(4) }, ['above 3']],
+  ['applies a higher limit that the server sets', { a: counting(5, { limit: 5 }) }, []],
+  ['applies a lower limit that the server sets', { a: counting(2, { limit: 1 }) }, ['above 1']],
+  [
+    'accepts servers within their different limits',
+    { a: counting(1, { limit: 1 }), b: counting(5, { limit: 5 }) },
+    [],
+  ],
+  [
+    'reports a value above the limits of all servers',
+    { a: counting(1, { limit: 1 }), b: counting(6, { limit: 5 }) },
+    ['above 5'],
+  ],
+])('a check built with byOptionsOfServers %s', async (_what, servers, expected) => {
   const of = scenario({ name: 'limits', servers: services(servers), duration: 10, checks })
   const { violations } = await run(of, { seed: 1 })
   expect(violations.map(({ message }) => message)).toEqual(expected)
 })
 
-it('ofEachGroup rejects a check that could never fail in it', async () => {
+it('ofEachGroup throws for a check that could never fail when applied per replica group', async () => {
   const of = variant(shardedKv, { checks: [ofEachGroup(linearizable(kv()))] })
   await expect(run(of, { seed: 1 })).rejects.toThrow('it could never fail')
 })

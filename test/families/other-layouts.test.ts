@@ -33,8 +33,8 @@ const withFiles = (of: Scenario, nameOf: (file: string) => string | undefined): 
 const other = (file: string): string => `my-${file}`
 const short = { seed: 1, parameters: { seconds: 2 } }
 
-describe('guarantees that read our files', () => {
-  it('do not judge servers with other files, and are named', async () => {
+describe('checks that read the disk files of the built-in servers', () => {
+  it('are skipped and listed if the servers use other file names', async () => {
     const { verdict, skippedRules } = await run(withFiles(sagaOrders, other), short)
     expect(verdict).toBe('pass')
     expect(describeSkipped(skippedRules!)).toMatch(
@@ -42,23 +42,23 @@ describe('guarantees that read our files', () => {
     )
   })
 
-  it('do not require their states of such servers', async () => {
+  it('make their coverage goals optional if the servers use other file names', async () => {
     const { verdict, optionalStates } = await run(withFiles(flashSale, other), { seed: 1 })
     expect(verdict).toBe('pass')
     expect(optionalStates).toContain('a piece that was sold')
   })
 
   it.each<[string, (file: string) => string | undefined]>([
-    ['omit one of our files', (file) => (file === 'records' ? undefined : file)],
+    ['omit one of the expected files', (file) => (file === 'records' ? undefined : file)],
     ['rename only some files', (file) => (file === 'records' ? other(file) : file)],
     ['use no file', () => undefined],
-  ])('judge servers that %s', async (_what, nameOf) => {
+  ])('still apply to servers that %s', async (_what, nameOf) => {
     const { verdict, skippedRules } = await run(withFiles(sagaOrders, nameOf), short)
     expect(verdict).toBe('fail')
     expect(describeSkipped(skippedRules!)).not.toContain('guarantee')
   })
 
-  it('report an earlier violation if a server opens one of our files later', async () => {
+  it('report an earlier violation once a server opens a file with an expected name', async () => {
     const late = withServers(sagaOrders, (create, env) =>
       create(renamed(env, (file) => (file === 'log' && env.uptime() > 1000 ? file : other(file)))),
     )
@@ -75,21 +75,21 @@ describe('guarantees that read our files', () => {
     expect(violations).toMatchObject([{ check: 'once', message: 'empty' }])
   })
 
-  it('leave the checks of other files in force', async () => {
+  it("are skipped without disabling a user's check of other files", async () => {
     const mine: Check = invariant('mine', () => (node) => node.readDisk('my-log').length > 0 && 'written')
     const { violations } = await run(variant(withFiles(sagaOrders, other), { checks: [mine] }), short)
     expect(violations).toMatchObject([{ check: 'mine' }])
   })
 
-  it('leave a check of client operations in force', async () => {
+  it('are skipped without disabling a check of client operations', async () => {
     const checks = [reachesAll(() => false, { isDurable: true })]
     const { violations } = await run(variant(withFiles(sagaOrders, other), { checks, faults: [] }), short)
     expect(violations).toMatchObject([{ check: 'reaches-all' }])
   })
 })
 
-describe('guarantees follow the settings of the servers', () => {
-  it.each([250, 1000])('with windows of %i ms', async (size) => {
+describe('the checks of built-in scenarios with changed server settings', () => {
+  it.each([250, 1000])('accept stream windows of %i ms', async (size) => {
     const resized = withServers(streamLateData, (create, env) => {
       const task = create(env)
       return env.id === 'windows' ? Object.assign(task, { options: { ...task.options, size } }) : task
@@ -97,7 +97,7 @@ describe('guarantees follow the settings of the servers', () => {
     expect((await run(resized, { seed: 1 })).violations).toEqual([])
   })
 
-  it('with a step timeout that some round trips exceed', async () => {
+  it('accept a saga step timeout that some round trips exceed', async () => {
     const hasty = withServers(sagaOrders, (create, env) => {
       const server = create(env)
       return Object.assign(server, { settings: { ...server.settings, stepTimeout: 15 } })
@@ -105,7 +105,7 @@ describe('guarantees follow the settings of the servers', () => {
     for (const seed of [1, 2]) expect((await run(hasty, { seed })).violations).toEqual([])
   })
 
-  it('but not with a step timeout that no round trip meets', async () => {
+  it('report a saga step timeout that every round trip exceeds', async () => {
     const { server } = mutants.find(({ name }) => name === 'saga-impatient')!
     const { violations } = await run(variant(sagaOrders, { server }), short)
     expect(violations).toMatchObject([{ check: 'aborted-only-for-cause' }])

@@ -214,8 +214,8 @@ const plainRaft = { electionTimeout: [90, 180], heartbeat: 30, preVote: false, b
 
 /** The variants, by their descriptions. */
 export const otherMechanisms: Readonly<Record<string, Scenario>> = {
-  'a ring with a balance of 2': ringWith(2),
-  'a ring without a bound': ringWith(Infinity),
+  'consistent hashing with a load bound of 2': ringWith(2),
+  'consistent hashing without a load bound': ringWith(Infinity),
   'a balancer that takes the first host with room': withPicker(FirstFit),
   'an autoscaler with a tolerance of 0.02': withControllers({ autoscaler: Sensitive }),
   'a scheduler that fills the fullest machine': withControllers({ scheduler: FillsTheFullest }),

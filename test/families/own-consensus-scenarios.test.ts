@@ -62,10 +62,13 @@ it.each([
   ['() => new Records()', () => twoPhaseCommit({ resource: Records as never })],
   ['Did you mean "abort"', () => twoPhaseCommit({ resource, presumes: 'aborts' as never })],
   ['keys must be', () => registersWorkload({ keys: 0 })],
-])('an argument that cannot work is an InputError with "%s"', (message, call) => {
-  expect(call).toThrow(InputError)
-  expect(call).toThrow(message)
-})
+])(
+  'an invalid argument of a consensus protocol\'s API throws an InputError that contains "%s"',
+  (message, call) => {
+    expect(call).toThrow(InputError)
+    expect(call).toThrow(message)
+  },
+)
 
 it('Raft suggests the correct spelling of an option and of a value', () => {
   const warn = vi.spyOn(console, 'warn').mockImplementation(() => {})
@@ -74,7 +77,7 @@ it('Raft suggests the correct spelling of an option and of a value', () => {
   warn.mockRestore()
 })
 
-it('an unknown command among valid ones fails with a warning', async () => {
+it('Raft fails unknown commands and prints a warning if the workload also has valid ones', async () => {
   const warn = vi.spyOn(console, 'warn').mockImplementation(() => {})
   const workload = workloadOf(({ n }) => (n % 2 ? { f: 'explode' } : put), { requests: 60 })
   const mixed = scenario({
@@ -91,7 +94,7 @@ it('an unknown command among valid ones fails with a warning', async () => {
 })
 
 it.each([true, false])(
-  'a campaign of a few unknown commands does not pass (defaultChecks: %s)',
+  'a Raft test whose workload has only unknown commands does not pass (defaultChecks: %s)',
   async (defaultChecks) => {
     const warn = vi.spyOn(console, 'warn').mockImplementation(() => {})
     const unknown = scenario({
@@ -128,17 +131,20 @@ it.each<[string, ProcessFactory, ProcessFactory, unknown[]]>([
   ['different participants', ...commit, [transfer('n3')]],
   ['only coordinates', ...commit, [transfer('n1')]],
   ['add: { name: amount }', ...commit, [[{ participant: 'n2', work: { read: ['a'], set: { a: 1 } } }]]],
-])('a run with a mistake in the test rejects with "%s"', async (message, ...given) => {
-  const running = runOnce(...given)
-  await expect(running).rejects.toThrow(InputError)
-  await expect(running).rejects.toThrow(message)
-})
+])(
+  'a misconfigured consensus scenario rejects with an InputError that contains "%s"',
+  async (message, ...given) => {
+    const running = runOnce(...given)
+    await expect(running).rejects.toThrow(InputError)
+    await expect(running).rejects.toThrow(message)
+  },
+)
 
 describe('Paxos', () => {
   it.each([
     ['put', 'get', paxos(), registerClient()],
     ['write', 'read', paxosRegisters(), registersClient()],
-  ])('carries out %s and %s', async (write, read, server, client) => {
+  ])('stores a value with %s and returns it with %s', async (write, read, server, client) => {
     const { history } = await runOnce(server, client, [
       { ...put, f: write },
       { f: read, key: 'x' },
@@ -149,8 +155,8 @@ describe('Paxos', () => {
   it.each([
     ['accepts put and get', 'x', null, /^$/],
     ['detects a wrong result of get', 'x', 7, /read.*null/],
-    ['does not check several keys', 'y', null, /cannot be judged/],
-  ])('the model of a register %s', async (_, key, initial, message) => {
+    ['reports that it cannot check several keys', 'y', null, /cannot be judged/],
+  ])('with the single-register linearizability model %s', async (_, key, initial, message) => {
     const { violations } = await runOnce(
       paxosRegisters(),
       registersClient(),
@@ -160,11 +166,11 @@ describe('Paxos', () => {
     expect(violations[0]?.message ?? '').toMatch(message)
   })
 
-  it('recovers although every later write to its register fails', async () => {
+  it('passes the liveness check although repeated writes to its write-once register fail', async () => {
     expect((await runOnce(paxos(), registerClient(), [put])).verdict).toBe('pass')
   })
 
-  it('does not recover if writes to unused registers fail', async () => {
+  it('fails the liveness check if writes to unused registers fail', async () => {
     class AlwaysLoses extends Paxos {
       protected override handlePut({ id }: RegisterRequest, client: string): void {
         this.tellLoser(id, client)
@@ -200,8 +206,8 @@ it.each<[string, ...Parameters<typeof sending>]>([
   for (let seed = 0; seed < 15; seed++) expect((await run(faulty, { seed })).verdict).toBe('pass')
 })
 
-describe('two-phase commit', () => {
-  it('keeps its quorum in verifyRun', async () => {
+describe("a user's scenario of two-phase commit", () => {
+  it('passes under faults with the same digest in verifyRun as in run', async () => {
     const faulty = variant(sending(...commit, [transfer()]), { faults: nemesis() })
     for (let seed = 0; seed < 10; seed++) {
       const { deterministic, result } = await verifyRun(faulty, { seed })
@@ -267,7 +273,7 @@ describe('two-phase commit', () => {
     expect(violations[0].message).toContain('n2 has 0 in b, but the sum of the initial 100')
   })
 
-  it('accepts the work that a subclass of Records adds', async () => {
+  it('accepts a custom operation that a subclass of Records adds', async () => {
     class Deposits extends Records {
       override execute(transaction: string, work: RecordsWork & { deposit?: number }) {
         return super.execute(transaction, { ...work, add: { a: work.deposit ?? 0 } })
@@ -283,13 +289,16 @@ describe('two-phase commit', () => {
   it.each([
     [1000, 'fail'],
     [8000, 'undecided'],
-  ])('with a participant that stays in doubt and asks every %i ms ends as %s', async (inquiry, expected) => {
-    class NeverDecides extends TwoPhaseParticipant {
-      protected override decide(): void {}
-    }
-    const server = twoPhaseCommit({ resource, inquiry }, { participant: NeverDecides })
-    expect((await runOnce(server, transactionClient(), [transfer()], commitInvariants)).verdict).toBe(
-      expected,
-    )
-  })
+  ])(
+    'with a participant that stays in doubt and inquires every %i ms has the verdict %s',
+    async (inquiry, expected) => {
+      class NeverDecides extends TwoPhaseParticipant {
+        protected override decide(): void {}
+      }
+      const server = twoPhaseCommit({ resource, inquiry }, { participant: NeverDecides })
+      expect((await runOnce(server, transactionClient(), [transfer()], commitInvariants)).verdict).toBe(
+        expected,
+      )
+    },
+  )
 })

@@ -47,7 +47,7 @@ export function promises(scenarios: readonly Scenario[]): void {
     const { name } = scenario
     const tags = scenario === scenarios[0] ? [] : 'long'
     it(
-      `passes ${name}, reaches what that promises, and each run is decided by its seed`,
+      `the scenario ${name} passes, reaches its required states, and is deterministic for a seed`,
       { tags },
       async () => {
         const { sometimes = [] } = scenario.options(scenario.parameters)

@@ -111,7 +111,7 @@ describe.each(factories)(
       })
 
     for (const name of Object.keys(recommended))
-      it(`warns of options without ${name}`, async () => {
+      it(`warns if the option ${name} is missing`, async () => {
         await create(omit(valid, name))
         expect(warnings.join()).toContain(`${name} is required`)
       })
@@ -124,7 +124,7 @@ describe.each(factories)(
   },
 )
 
-it('the list has every exported factory with replaceable classes', async () => {
+it('the option validation tests cover every exported factory that has a with() method', async () => {
   const listed = new Set<unknown>(factories.flatMap(([name, { make }]) => [name, make]))
   const exported: [string, unknown][] = []
   for (const { source } of entries())
@@ -155,7 +155,7 @@ it.each(clients.filter(([, { acceptsAnything }]) => acceptsAnything === undefine
   },
 )
 
-it('the ready scenarios start their processes without a warning about options', async () => {
+it('the built-in scenarios start their processes without a warning about options', async () => {
   for (const ready of scenarios) {
     const parts = ready.options(ready.parameters)
     const { events } = await run(
@@ -183,12 +183,12 @@ it.each<[string, (env: Env, options: never) => unknown, object]>([
     circuitBreaker,
     { window: { kind: 'time', ms: 100, buckets: 2, size: undefined }, slow: undefined },
   ],
-])('a policy accepts %s', async (_, create, options) => {
+])('a resilience policy accepts %s without a warning', async (_, create, options) => {
   const { verdict } = await runServers((env: Env) => ({ start: () => void create(env, options as never) }))
   expect([verdict, listOptionWarnings()]).toEqual(['pass', []])
 })
 
-it('a subclass only gets a warning for a missing option, because it may not need it', async () => {
+it('a subclass of Retry gets a warning instead of an error for a missing required option', async () => {
   class OwnRetry extends Retry {}
   const { verdict } = await runServers((env: Env) => ({
     start: () => void new OwnRetry(env, { attempts: 2 } as never),
@@ -196,6 +196,6 @@ it('a subclass only gets a warning for a missing option, because it may not need
   expect([verdict, listOptionWarnings()]).toEqual(['pass', [expect.stringContaining('backoff is required')]])
 })
 
-it('a lock cell needs a majority of its servers', () => {
+it('lockCell declares a quorum of 2 of 3 servers', () => {
   expect(getStatedQuorum({ count: 3, process: lockCell() })).toBe(2)
 })

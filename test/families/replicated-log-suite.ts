@@ -29,14 +29,14 @@ export function replicatedLogSuite({ name, mistakes, ...log }: ReplicatedLogUnde
     (requirement) => requirement !== membershipChanges || log.membership !== undefined,
   )
 
-  describe(`${name}: the suite of every replicated log`, { timeout: 600_000 }, () => {
-    it(names.filter(isJudged).join(', '), () => allJudged(log))
+  describe(`${name} as a replicated log`, { timeout: 600_000 }, () => {
+    it(`meets the requirements: ${names.filter(isJudged).join(', ')}`, () => allJudged(log))
 
-    it.each(names.filter((name) => !isJudged(name)))('%s', async (requirement) => {
+    it.each(names.filter((name) => !isJudged(name)))('meets the requirement "%s"', async (requirement) => {
       await requirements[requirement](log)
     })
 
-    it.each(names)('%s: reports servers that violate it', async (requirement) => {
+    it.each(names)('fails the requirement "%s" with deliberately faulty servers', async (requirement) => {
       const { server, shows } = mistakes[requirement]!
       const failing: LogScenarios = {
         store: variant(log.store, { server }),

@@ -65,18 +65,18 @@ it.each([
   ['a quorum store', 6, 7, quorumStore()],
   ['a quorum store that writes to all replicas', 7, 7, quorumStore({ w: 3 })],
   ['a sloppy quorum store', 4, 7, quorumStore({ sloppy: true })],
-])('%s needs %d of %d servers', (_name, quorum, count, process) => {
+])('%s declares a quorum of %d of %d servers', (_name, quorum, count, process) => {
   expect(getStatedQuorum({ count, process })).toBe(quorum)
 })
 
-it('detectorServer validates the options of a ready detector at the call', () => {
+it('detectorServer validates the options of a built-in failure detector when it is called', () => {
   const warn = vi.spyOn(console, 'warn').mockImplementation(() => {})
   expect(() => detectorServer({ probeInterval: 100 }, Swim)).toThrow(InputError)
   detectorServer({ probeIntervall: 100 } as object, Swim)
   expect(warn.mock.calls).toEqual([[expect.stringContaining('"probeInterval"')]])
 })
 
-describe('operations', () => {
+describe('client operations of the replication protocols', () => {
   it.each<[unknown, ProcessFactory, Client]>([
     [{ f: 'deposit', value: 1 }, replicas({ type: account }), gossipClient()],
     [{ f: 'delete', key: 'milk' }, replicas({ type: shoppingList }), gossipClient()],
@@ -87,11 +87,11 @@ describe('operations', () => {
     [{ f: 'increment', key: 'k' }, commitWait(), CommitWaitClient],
     [{ f: 'delete', key: 'k', w: 1 }, replicaSet(), driver()],
     [{ f: 'put', key: 'k', value: 1 }, replicaSet(), driver()],
-  ])('%j is an input error', async (input, server, client) => {
+  ])('the unsupported operation %j throws an error', async (input, server, client) => {
     await expect(runOperations(server, client, [input])).rejects.toThrow(/cannot carry out the operation/)
   })
 
-  it('a type that is derived from account may add one', async () => {
+  it('a CRDT type that extends account may define a new operation', async () => {
     const type: typeof account = {
       ...account,
       update: (copy, _request, site) => account.update(copy, { f: 'add', value: 7 }, site),
@@ -100,7 +100,7 @@ describe('operations', () => {
     expect(history[0].output).toBe(7)
   })
 
-  it('a transfer within one account keeps its balance', async () => {
+  it('a transfer from an account to itself leaves the balance unchanged', async () => {
     const { history } = await runOperations(
       commitWaitTransactions(),
       timestampAccountsClient({ opening: 10 }),
@@ -113,8 +113,8 @@ describe('operations', () => {
   })
 })
 
-describe('checks read the options of the servers', () => {
-  it('for the leaders and timeouts of HotStuff', async () => {
+describe('replication checks with custom server options', () => {
+  it('accept HotStuff with a custom leader order and timeout', async () => {
     const process = hotStuff({ timeout: 80, leaders: ['n1', 'n3', 'n3'], emptyBlocks: false })
     const { violations } = await runOperations(process, BlockClient, ['a', 'b'], {
       servers: { count: 4, process },
@@ -135,13 +135,16 @@ describe('checks read the options of the servers', () => {
     ['undecided', causalBroadcast({ rumours: 60_000, antiEntropy: 60_000 })],
     ['pass', causalBroadcast({ antiEntropy: 60_000, interest: 20 })],
     ['fail', causalBroadcast({ antiEntropy: 1_000 }, Deaf)],
-  ])('for the convergence of gossip: %s', async (verdict, server) => {
-    const workload = workloadOf(({ n }) => ({ f: 'broadcast', text: `${n}` }), { requests: 1 })
-    const more = { checks: gossipInvariants, clients: { count: 1, process: gossipClient(), workload } }
-    expect((await runOperations(server, gossipClient(), [], more)).verdict).toBe(verdict)
-  })
+  ])(
+    'derive the deadline for gossip convergence from the configured intervals (verdict: %s)',
+    async (verdict, server) => {
+      const workload = workloadOf(({ n }) => ({ f: 'broadcast', text: `${n}` }), { requests: 1 })
+      const more = { checks: gossipInvariants, clients: { count: 1, process: gossipClient(), workload } }
+      expect((await runOperations(server, gossipClient(), [], more)).verdict).toBe(verdict)
+    },
+  )
 
-  it('for a quorum store without hints', async () => {
+  it('accept a quorum store without hinted handoff', async () => {
     const more = {
       checks: quorumInvariants,
       conformance: true,
@@ -160,7 +163,7 @@ describe('checks read the options of the servers', () => {
     expect(verdict).toBe('pass')
   })
 
-  it('for a quorum store without anti-entropy', async () => {
+  it('leave convergence undecided for a quorum store without anti-entropy', async () => {
     const server = quorumStore({ antiEntropy: 0, contact: 'quorum' })
     const { verdict } = await runOperations(server, quorumClient(), [{ f: 'put', key: 'k', value: 1 }], {
       checks: eventualInvariants,

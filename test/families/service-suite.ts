@@ -14,8 +14,8 @@ const eventsOfRunningNodes = ['timeout', 'wake', 'invoke', 'complete', 'write', 
 
 /** Tests that a service does not continue after an `await` if its node has crashed meanwhile. */
 export function serviceSuite({ scenario, seeds = [0, 1, 2, 3, 4] }: ServicesUnderTest): void {
-  describe(`${scenario.name}: the suite of services that wait`, { timeout: 600_000 }, () => {
-    it('has no promise that outlives a crash and acts', { tags: 'long' }, async () => {
+  describe(`a service in the scenario ${scenario.name}`, { timeout: 600_000 }, () => {
+    it('does not resume after an await if its node has crashed', { tags: 'long' }, async () => {
       const whileDown: object[] = []
       let crashesWhileWaiting = 0
       for (const seed of seeds) {

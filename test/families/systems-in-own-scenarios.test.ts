@@ -73,7 +73,7 @@ it.each([
   ['after-work', []],
   ['automatic', ['confirmed-messages-kept']],
 ] as const)(
-  'the checks of a work queue find a broker with another name (%s)',
+  'the work queue checks apply to a broker with a custom node name (acknowledge: %s)',
   async (acknowledge, violated) => {
     const servers = services({
       rabbit: queueBroker(),
@@ -91,7 +91,7 @@ it.each([
   },
 )
 
-it('a transfer to the same account creates no money', async () => {
+it('a transfer from a sharded account to itself leaves the balance unchanged', async () => {
   const servers = { count: 3, process: shards({ stateMachine: accounts({ opening: 10 }), replicas: 1 }) }
   const { history } = await runWith(servers, transferClient({ replicas: 1 }), [
     { f: 'transfer', from: 'a', to: 'a', amount: 3 },
@@ -103,13 +103,13 @@ it('a transfer to the same account creates no money', async () => {
 it.each([
   [3, 'joined is 2'],
   [4, 'cannot be divided'],
-])('shards rejects %i servers', async (count, message) => {
+])('shards rejects %i servers, which do not fit its replica groups', async (count, message) => {
   await expect(runWith({ count, process: shards({ stateMachine: kv }) }, shardClient(), [])).rejects.toThrow(
     message,
   )
 })
 
-it('shards rejects a model in place of a state machine', () => {
+it('shards rejects a linearizability model in place of a state machine', () => {
   expect(() => shards({ stateMachine: kvModel as never })).toThrow('seedbed/protocols/state-machines')
 })
 
@@ -129,7 +129,7 @@ it.each([
   [12, []],
   [1, ['cancelled-only-for-cause']],
 ])(
-  'TCC with round trips of 2 to 20 ms and a tryTimeout of %i ms violates %j',
+  'try-confirm-cancel with round trips of 2 to 20 ms and a tryTimeout of %i ms violates the checks %j',
   async (tryTimeout, violated) => {
     const bookings = scenario({
       name: 'bookings',

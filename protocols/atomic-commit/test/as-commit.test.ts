@@ -35,12 +35,12 @@ async function judged(
   return said
 }
 
-it('the checks of atomic commit accept a correct server by another author, under all faults', async () => {
+it('commitInvariants accepts an independent, correct two-phase commit, with and without faults', async () => {
   expect(await judged(student(), { seeds: 3 })).toEqual([])
   expect(await judged(student(), { seeds: 8, faults: true })).toEqual([])
 })
 
-it('they catch a participant that commits without all votes', async () => {
+it('commitInvariants detects a participant that commits without all votes', async () => {
   expect(await judged(student('participant-commits-alone'))).toContainEqual(
     expect.stringMatching(
       /^commit-only-if-all-voted-yes: n\d has committed transaction t\d+, and n\d has (not voted|voted no)/,
@@ -48,12 +48,12 @@ it('they catch a participant that commits without all votes', async () => {
   )
 })
 
-it('they catch a coordinator that counts a missing vote as a yes', async () => {
+it('commitInvariants detects a coordinator that counts a missing vote as a yes', async () => {
   const said = await judged(student('silence-is-consent'), { seeds: 10, faults: true })
   expect(said).toContainEqual(expect.stringMatching(/^commit-only-if-all-voted-yes: /))
 })
 
-it('a field that is missing fails the run, once', async () => {
+it('commitInvariants reports a missing server field once, with the asCommit mapping to add', async () => {
   expect(await judged(StudentsCommit)).toEqual([
     expect.stringMatching(
       /has no field "votes"; .* asCommit\(StudentsCommit, \{ votes: \(server\) => server\.ballots \}\)$/,
@@ -64,26 +64,26 @@ it('a field that is missing fails the run, once', async () => {
   ])
 })
 
-it('votes and decisions must be ones that the checks know', async () => {
+it('commitInvariants reports a decision that is neither commit nor abort', async () => {
   const odd = { ...fields, decisions: () => ({ t1: 'maybe' }) }
   expect(await judged(student(undefined, odd))).toEqual([
     expect.stringMatching(/"decisions" of n1 \(StudentsCommit\) has "maybe" for transaction t1; it must be /),
   ])
 })
 
-it('commits are not accepted if no server shows the participants', async () => {
+it('commitInvariants reports a commit if no server exposes votes or participants', async () => {
   expect(await judged(student(undefined, { ...fields, votes: () => null }))).toContainEqual(
     expect.stringMatching(/no server shows who had to vote/),
   )
 })
 
-it('only participants must vote', async () => {
+it('commitInvariants requires votes only from the declared participants', async () => {
   const some = { ...fields, participants: () => ['n2'] }
   const said = await judged(student('participant-commits-alone', some), { checks: [commitInvariants[1]] })
   expect(said[0]).toMatch(/and n2 has /)
 })
 
-it('a participant that learns of an abort before it votes knows the outcome', async () => {
+it('commitInvariants does not treat a participant as in doubt if it learned of the abort before it voted', async () => {
   const late = (decisions: Record<string, string>) =>
     asCommit(
       (env: Env) => ({

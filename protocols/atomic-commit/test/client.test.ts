@@ -21,7 +21,7 @@ class SlowCoordinator implements Process<WorkMessage> {
   }
 }
 
-describe('a client of transactions', () => {
+describe('transactionClient', () => {
   const asked = (timeout: number) =>
     scenario({
       name: 'late-answer',
@@ -36,13 +36,13 @@ describe('a client of transactions', () => {
       defaultChecks: false,
     })
 
-  it('ignores a late answer after it has given up', async () => {
+  it('ignores a response that arrives after its timeout', async () => {
     const { violations, history } = await run(asked(300), { seed: 1 })
     expect(violations).toEqual([])
     expect(history.map(({ outcome }) => outcome)).toEqual(['info'])
   })
 
-  it('accepts a late answer while it still waits', async () => {
+  it('accepts a slow response that arrives before its timeout', async () => {
     const { history } = await run(asked(900), { seed: 1 })
     expect(history.map(({ outcome }) => outcome)).toEqual(['ok'])
   })

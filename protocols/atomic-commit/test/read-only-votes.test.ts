@@ -27,12 +27,12 @@ const yes: Noted = ['n3', 'voted', { vote: 'yes' }]
 const no: Noted = ['n2', 'voted', { vote: 'no' }]
 const aborted: Noted = ['n2', 'learned', { outcome: 'abort' }]
 
-describe.each([decidersAgree, commitOnlyIfAllVotedYes])('$name', (check) => {
-  it('has nothing against a participant that has only read, forgets it in a crash, and votes no when asked again', () => {
+describe.each([decidersAgree, commitOnlyIfAllVotedYes])('the atomic commit check $name', (check) => {
+  it('accepts a commit if a participant votes read-only, and votes no when asked again', () => {
     expect(judged(check, [['n2', 'voted', { vote: 'read-only' }], yes, aborted, no])).toBeUndefined()
   })
 
-  it('has something against one that votes yes, and then no', () => {
+  it('reports a commit if a participant votes yes, and later no', () => {
     expect(judged(check, [['n2', 'voted', { vote: 'yes' }], yes, aborted, no])).toMatch(/n2/)
   })
 })

@@ -2,15 +2,15 @@ import type { RunEnd } from 'seedbed'
 import { nobodyWaitsInVain, readsSeeCommits, Records } from 'seedbed/protocols/atomic-commit'
 import { describe, expect, it } from 'vitest'
 
-describe('records', () => {
-  it('are refused when any of them is locked, and none of the others is locked then', () => {
+describe('the transactional resource Records', () => {
+  it('rejects work that needs a locked record, and takes none of its other locks', () => {
     const records = new Records({ a: 1, b: 2 })
     records.execute('t1', { add: { b: 1 } })
     expect(records.execute('t2', { read: ['a'], add: { b: 1 } })).toEqual({ ok: false })
     expect([...records.locks]).toEqual([['b', 't1']])
   })
 
-  it('change all at once, when the branch is committed', () => {
+  it('applies changes only at commit, and then releases the locks', () => {
     const records = new Records({ a: 1, b: 2 })
     records.execute('t1', { add: { a: 4, b: -2 } })
     const prepared = records.prepare('t1')
@@ -21,14 +21,14 @@ describe('records', () => {
     expect(records.locks.size).toBe(0)
   })
 
-  it('are not to be changed if one of them would be below 0', () => {
+  it('votes no and releases its locks if a record would become negative', () => {
     const records = new Records({ a: 1, b: 2 })
     records.execute('t1', { add: { a: 4, b: -3 } })
     expect(records.prepare('t1')).toEqual({ vote: 'no' })
     expect(records.locks.size).toBe(0)
   })
 
-  it('are locked again after a restart, all that will change', () => {
+  it('locks the records of a prepared transaction again on recovery', () => {
     const records = new Records()
     records.recover('t1', { a: 1, b: 2 })
     expect(records.execute('t2', { read: ['b'] })).toEqual({ ok: false })
@@ -58,24 +58,24 @@ function judged(shown: number | null, others: readonly object[], injected = 1): 
   return readsSeeCommits.monitor({} as never).end!({ history, faults } as unknown as RunEnd).verdict
 }
 
-describe('reads-see-commits', () => {
-  it('wants what was committed before, and nothing that failed', () => {
+describe('the check reads-see-commits', () => {
+  it('requires a read to include earlier commits, and no failed transaction', () => {
     const before = [add(3, 0, 10, 'ok'), add(5, 20, 30, 'fail')]
     expect([3, 0, 8].map((shown) => judged(shown, before))).toEqual(['pass', 'fail', 'fail'])
   })
 
-  it('leaves open what was asked for meanwhile, or not answered', () => {
+  it('lets a read include or omit transactions that are concurrent or have an unknown outcome', () => {
     const open = [add(3, 0, 55, 'ok'), add(5, 20, 30, 'info'), add(7, 70, 80, 'ok')]
     expect([0, 3, 8, 9].map((shown) => judged(shown, open))).toEqual(['pass', 'pass', 'pass', 'fail'])
   })
 
-  it('wants to be shown something where there were no faults', () => {
+  it('reports a read without a value only in a run without faults', () => {
     expect([judged(null, []), judged(null, [], 0)]).toEqual(['pass', 'fail'])
   })
 })
 
-describe('nobody-waits-in-vain', () => {
-  it('wants an answer to everything', () => {
+describe('the check nobody-waits-in-vain', () => {
+  it('fails if a client operation gets no response', () => {
     const end = (outcome: string) =>
       nobodyWaitsInVain.monitor({} as never).end!({ history: [{ id: 0, outcome }] } as unknown as RunEnd)
         .verdict

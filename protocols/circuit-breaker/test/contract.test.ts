@@ -151,7 +151,7 @@ async function follow(options: CircuitBreakerOptions, steps: Steps): Promise<str
 }
 
 describe('a circuit breaker', () => {
-  it('behaves like its model with any options', async () => {
+  it('matches a reference model for generated options and calls', async () => {
     const property = fc.asyncProperty(
       anyOptions,
       stepsOf(upTo(4, 1), upTo(5, 1), 80),
@@ -162,7 +162,7 @@ describe('a circuit breaker', () => {
     await fc.assert(property, { seed: 1, numRuns: 300 })
   })
 
-  it.each(Object.entries(presets))('behaves like its model with the preset %s', async (_name, options) => {
+  it.each(Object.entries(presets))('matches a reference model with the preset %s', async (_name, options) => {
     const { minimumCalls, openFor, probes } = options
     const lengths = fc.constantFrom(1, probes, minimumCalls)
     const times = fc.constantFrom(1, 1_000, openFor - 1, openFor, openFor, 2 * openFor)
@@ -175,7 +175,7 @@ describe('a circuit breaker', () => {
   })
 
   it.each([7, 14, 28, 29, 55, 56, 57, 58])(
-    'opens at exactly %i of 100 calls, unless it is strict',
+    'opens when the failure rate equals a threshold of %i percent, unless strict is set',
     async (percent) => {
       for (const strict of [false, true]) {
         const pair = new Pair({ ...standard, minimumCalls: 100, failureRate: percent / 100, strict })
@@ -185,7 +185,7 @@ describe('a circuit breaker', () => {
     },
   )
 
-  it('notes each event with its era, and shows its state', async () => {
+  it('records each event with its state and the number of state changes, and exposes its state in toView', async () => {
     const pair = new Pair({ ...standard, minimumCalls: 1 })
     await pair.end(await pair.call(), 'ok')
     await pair.end(await pair.call(), 'unavailable')
@@ -203,7 +203,7 @@ describe('a circuit breaker', () => {
     })
   })
 
-  it('is a policy with a name', async () => {
+  it("created by circuitBreaker() returns the call's result, and records events under the given name", async () => {
     const { env, notes } = new Pair(standard)
     const call = circuitBreaker(env, standard, 'stock')(async () => success(1))
     expect(await call(Context.background(env))).toEqual(success(1))

@@ -95,7 +95,7 @@ describe('breakerInvariants', () => {
   })
 
   it.each(Object.entries(presets))(
-    'accepts the preset %s, unless it ignores failures',
+    'accepts the preset %s, and rejects a copy that ignores failures',
     async (_name, preset) => {
       const options = { ...preset, openFor: 30 }
       const size = { seeds: 1, calls: 200 + 1.5 * preset.minimumCalls }
@@ -114,7 +114,7 @@ describe('breakerInvariants', () => {
     ['failed', 'failure'],
     ['rejected', 'ignored'],
     ['cancelled', 'failure'],
-  ] as const)('accepts a subclass that classifies %s as %s', async (code, outcome) => {
+  ] as const)('accepts a subclass that classifies the result code "%s" as "%s"', async (code, outcome) => {
     expect(
       await check(
         classifying((result) => (!result.ok && result.code === code ? outcome : undefined)),
@@ -157,7 +157,7 @@ describe('breakerInvariants', () => {
     ['failed-probe-changes-nothing', 'probes-decide'],
     ['first-probe-closes', 'closes-by-its-probes'],
     ['waiting-calls-sleep-on', 'waits-only-for-probes'],
-  ])('catches %s by %s', async (name, expected) => {
+  ])('detects the bug %s with the check %s', async (name, expected) => {
     const tested = variant(breakerPlain, {
       name: 'mine',
       checks: breakerInvariants.filter((one) => one.name === expected),
@@ -169,7 +169,7 @@ describe('breakerInvariants', () => {
     expect(found).toBe(expected)
   })
 
-  it('is undecided without a breaker', async () => {
+  it('gives the verdict undecided if the scenario has no breaker', async () => {
     const empty = scenario({
       name: 'empty',
       servers: { count: 1, process: () => ({ start() {} }) },
@@ -183,7 +183,7 @@ describe('breakerInvariants', () => {
 describe('resilienceInvariants', () => {
   const checks: readonly Check[] = resilienceInvariants
 
-  it("accepts other limits and generated options in a user's service", async () => {
+  it("accepts a user's service with a custom rate limit and random breaker options", async () => {
     const create = (env: Env): CircuitBreaker => {
       const call = rateLimiter(env, { rate: 1000, burst: 50 })(async () => success(1))
       for (let n = 0; n < 50; n++) void call(Context.background(env))
@@ -204,17 +204,17 @@ describe('resilienceInvariants', () => {
   })
 })
 
-describe('the options of a breaker', () => {
+describe('circuit breaker options', () => {
   const read = (options?: object): unknown => Reflect.get(new CircuitBreaker({} as Env, options), 'options')
 
-  it('default to standard', () => {
+  it('take omitted values from the standard preset', () => {
     expect(read()).toEqual(standard)
     expect(read({ probes: 1, openFor: undefined })).toEqual({ ...standard, probes: 1 })
     expect(read(presets.opossum)).toBe(presets.opossum)
   })
 
   it.each([{ window: 10 }, { window: { kind: 'count', size: 'ten' } }, { openFor: '5s' }])(
-    'must not be %j',
+    'throw an InputError for %j',
     (options) => {
       expect(() => read(options)).toThrow(InputError)
     },
@@ -223,7 +223,7 @@ describe('the options of a breaker', () => {
   it.each([
     [{ failureRate: 50 }, 'use 0.5'],
     [{ window: { kind: 'count', size: 5 } }, 'never opens'],
-  ])('get a warning for %j', (options, text) => {
+  ])('cause a warning for %j', (options, text) => {
     const warn = vi.spyOn(console, 'warn').mockImplementation(() => {})
     read(options)
     expect(warn.mock.calls.join()).toContain(text)

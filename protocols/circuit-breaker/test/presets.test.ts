@@ -15,7 +15,7 @@ const rowsOf = (page: string): string[][] =>
         .map((cell) => cell.trim()),
     )
 
-describe('the circuit breakers of three libraries', () => {
+describe('the circuit breaker presets for opossum, resilience4j and cockatiel', () => {
   it('behave as docs/explanations/circuit-breakers.md describes', () => {
     expect(rowsOf(readFileSync(`${root}docs/explanations/circuit-breakers.md`, 'utf8'))).toEqual(comparison())
   })

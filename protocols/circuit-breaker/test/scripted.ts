@@ -7,7 +7,7 @@ import {
   type CircuitBreakerOptions,
 } from 'seedbed/protocols/circuit-breaker'
 
-/** A breaker on the bench: it is moved by hand, event by event. */
+/** A breaker that the test drives one event at a time. */
 class Bench {
   state: BreakerState
   at = 0
@@ -39,7 +39,7 @@ class Bench {
     return undefined
   }
 
-  /** Open, and its time over: the next call is a probe. */
+  /** Opens the breaker and waits for `openFor`, so that the next call is a probe. */
   rested(): this {
     this.untilOpen(() => 'failure')
     this.at += this.options.openFor
@@ -79,7 +79,7 @@ const asksAtOnce = (bench: Bench, count: number): string => {
   return `${admitted}; others ${effects.at(-1) === 'wait' ? 'wait' : 'rejected'}`
 }
 
-/** Each line of the comparison: what is done, and what it comes to for a breaker of these options. */
+/** The rows of the comparison: a sequence of calls, and a function that returns its result for a library. */
 export const sequences: readonly (readonly [string, (library: Library) => string])[] = [
   [
     'window',

@@ -51,66 +51,72 @@ const byHand = (type: 'force-open' | 'disable' | 'reset'): BreakerEvent => ({ ty
 
 type Row = [what: string, state: BreakerState, event: BreakerEvent, after: string, effect: string]
 
-/** Every cell of the table, and where a cell decides by more than that, each of its ways. */
+/** One case for each pair of state and event, and for each branch within a pair. */
 const cells: Row[] = [
-  ['closed, asked', closed(), ask(), 'closed', 'admit'],
-  ['closed, a success', closed(false), success(), 'closed', 'none'],
-  ['closed, too few calls yet', closed(), failure(), 'closed', 'none'],
-  ['closed, failures below the rate', closed(false, false), failure(), 'closed', 'none'],
-  ['closed, failures reach the rate', closed(false), failure(), 'open', 'none'],
-  ['closed, a success brings the window to its minimum', closed(true), success(), 'open', 'none'],
-  ['closed, a failure of an earlier era', closed(true), failure(3), 'closed', 'none'],
-  ['closed, a success of an earlier era', closed(true), success(3), 'closed', 'none'],
-  ['closed, an answer that says nothing', closed(true), ignored(), 'closed', 'none'],
-  ['closed, forced open', closed(), byHand('force-open'), 'forced-open', 'none'],
-  ['closed, disabled', closed(), byHand('disable'), 'disabled', 'none'],
-  ['closed, reset', closed(), byHand('reset'), 'closed', 'none'],
-  ['open, asked', open, ask(), 'open', 'reject'],
-  ['open, asked when its time is over', open, ask(1_100), 'half-open', 'probe'],
-  ['open, a late success', open, success(3), 'open', 'none'],
-  ['open, a late failure', open, failure(3), 'open', 'none'],
-  ['open, an answer that says nothing', open, ignored(3), 'open', 'none'],
-  ['open, forced open', open, byHand('force-open'), 'forced-open', 'none'],
-  ['open, disabled', open, byHand('disable'), 'disabled', 'none'],
-  ['open, reset', open, byHand('reset'), 'closed', 'none'],
-  ['half-open, asked, a place left', halfOpen(1), ask(), 'half-open', 'probe'],
-  ['half-open, asked, no place left', halfOpen(2), ask(), 'half-open', 'reject'],
-  ['half-open, asked, and probes never came back', halfOpen(2), ask(1_500), 'open', 'reject'],
-  ['half-open, a success, others to come', halfOpen(2), success(), 'half-open', 'none'],
-  ['half-open, the last success', halfOpen(2, false), success(), 'closed', 'none'],
-  ['half-open, a failure', halfOpen(2), failure(), 'open', 'none'],
-  ['half-open, a success of an earlier era', halfOpen(2, false), success(2), 'half-open', 'none'],
-  ['half-open, a failure of an earlier era', halfOpen(2), failure(2), 'half-open', 'none'],
-  ['half-open, a probe that says nothing', halfOpen(2), ignored(), 'half-open', 'none'],
-  ['half-open, forced open', halfOpen(1), byHand('force-open'), 'forced-open', 'none'],
-  ['half-open, disabled', halfOpen(1), byHand('disable'), 'disabled', 'none'],
-  ['half-open, reset', halfOpen(1), byHand('reset'), 'closed', 'none'],
-  ['forced open, asked', forcedOpen, ask(1e9), 'forced-open', 'reject'],
-  ['forced open, a success', forcedOpen, success(), 'forced-open', 'none'],
-  ['forced open, a failure', forcedOpen, failure(), 'forced-open', 'none'],
-  ['forced open, an answer that says nothing', forcedOpen, ignored(), 'forced-open', 'none'],
-  ['forced open, again', forcedOpen, byHand('force-open'), 'forced-open', 'none'],
-  ['forced open, disabled', forcedOpen, byHand('disable'), 'disabled', 'none'],
-  ['forced open, reset', forcedOpen, byHand('reset'), 'closed', 'none'],
-  ['disabled, asked', disabled, ask(), 'disabled', 'admit'],
-  ['disabled, a success', disabled, success(), 'disabled', 'none'],
-  ['disabled, a failure', disabled, failure(), 'disabled', 'none'],
-  ['disabled, an answer that says nothing', disabled, ignored(), 'disabled', 'none'],
-  ['disabled, forced open', disabled, byHand('force-open'), 'forced-open', 'none'],
-  ['disabled, again', disabled, byHand('disable'), 'disabled', 'none'],
-  ['disabled, reset', disabled, byHand('reset'), 'closed', 'none'],
+  ['a call', closed(), ask(), 'closed', 'admit'],
+  ['a success', closed(false), success(), 'closed', 'none'],
+  ['a failure below minimumCalls', closed(), failure(), 'closed', 'none'],
+  ['a failure below failureRate', closed(false, false), failure(), 'closed', 'none'],
+  ['a failure that reaches failureRate', closed(false), failure(), 'open', 'none'],
+  ['a success that reaches minimumCalls at failureRate', closed(true), success(), 'open', 'none'],
+  ['a failure from an earlier state', closed(true), failure(3), 'closed', 'none'],
+  ['a success from an earlier state', closed(true), success(3), 'closed', 'none'],
+  ['a cancelled call', closed(true), ignored(), 'closed', 'none'],
+  ['forceOpen()', closed(), byHand('force-open'), 'forced-open', 'none'],
+  ['disable()', closed(), byHand('disable'), 'disabled', 'none'],
+  ['reset()', closed(), byHand('reset'), 'closed', 'none'],
+  ['a call', open, ask(), 'open', 'reject'],
+  ['a call after openFor', open, ask(1_100), 'half-open', 'probe'],
+  ['a late success', open, success(3), 'open', 'none'],
+  ['a late failure', open, failure(3), 'open', 'none'],
+  ['a cancelled call', open, ignored(3), 'open', 'none'],
+  ['forceOpen()', open, byHand('force-open'), 'forced-open', 'none'],
+  ['disable()', open, byHand('disable'), 'disabled', 'none'],
+  ['reset()', open, byHand('reset'), 'closed', 'none'],
+  ['a call below the probe limit', halfOpen(1), ask(), 'half-open', 'probe'],
+  ['a call at the probe limit', halfOpen(2), ask(), 'half-open', 'reject'],
+  ['a call after halfOpenFor', halfOpen(2), ask(1_500), 'open', 'reject'],
+  ['the first of two successful probes', halfOpen(2), success(), 'half-open', 'none'],
+  ['the last successful probe', halfOpen(2, false), success(), 'closed', 'none'],
+  ['a failure', halfOpen(2), failure(), 'open', 'none'],
+  ['a success from an earlier state', halfOpen(2, false), success(2), 'half-open', 'none'],
+  ['a failure from an earlier state', halfOpen(2), failure(2), 'half-open', 'none'],
+  ['a cancelled probe', halfOpen(2), ignored(), 'half-open', 'none'],
+  ['forceOpen()', halfOpen(1), byHand('force-open'), 'forced-open', 'none'],
+  ['disable()', halfOpen(1), byHand('disable'), 'disabled', 'none'],
+  ['reset()', halfOpen(1), byHand('reset'), 'closed', 'none'],
+  ['a call', forcedOpen, ask(1e9), 'forced-open', 'reject'],
+  ['a success', forcedOpen, success(), 'forced-open', 'none'],
+  ['a failure', forcedOpen, failure(), 'forced-open', 'none'],
+  ['a cancelled call', forcedOpen, ignored(), 'forced-open', 'none'],
+  ['forceOpen()', forcedOpen, byHand('force-open'), 'forced-open', 'none'],
+  ['disable()', forcedOpen, byHand('disable'), 'disabled', 'none'],
+  ['reset()', forcedOpen, byHand('reset'), 'closed', 'none'],
+  ['a call', disabled, ask(), 'disabled', 'admit'],
+  ['a success', disabled, success(), 'disabled', 'none'],
+  ['a failure', disabled, failure(), 'disabled', 'none'],
+  ['a cancelled call', disabled, ignored(), 'disabled', 'none'],
+  ['forceOpen()', disabled, byHand('force-open'), 'forced-open', 'none'],
+  ['disable()', disabled, byHand('disable'), 'disabled', 'none'],
+  ['reset()', disabled, byHand('reset'), 'closed', 'none'],
 ]
 
-describe('the table of a circuit breaker', () => {
-  it.each(cells)('%s', (_what, state, event, after, effect) => {
+describe('the circuit breaker state machine', () => {
+  const titled = cells.map(([what, state, event, after, effect]) => {
+    const change = after === state.name ? `stays ${after}` : `goes from ${state.name} to ${after}`
+    const title = `${change} on ${what}${effect === 'none' ? '' : `, with the decision "${effect}"`}`
+    return [title, state, event, after, effect] as const
+  })
+
+  it.each(titled)('%s', (_title, state, event, after, effect) => {
     const next = step(state, event, options)
     expect([next.state.name, next.effect]).toEqual([after, effect])
-    // A new state is a new era, so that what was asked before it is known for late; by hand, always.
+    // Each state change and each manual command starts a new era, which identifies late responses.
     const changes = after !== state.name || ['force-open', 'disable', 'reset'].includes(event.type)
     expect(next.state.era).toBe(changes ? 5 : 4)
   })
 
-  it('has each of its cells in this list', () => {
+  it('has a test case for every pair of state and event', () => {
     const tested = new Set(cells.map(([, state, event]) => `${state.name} ${event.type}`))
     const all = Object.entries(transitions).flatMap(([state, row]) =>
       Object.keys(row).map((event) => `${state} ${event}`),
@@ -119,12 +125,12 @@ describe('the table of a circuit breaker', () => {
     expect([...tested].sort()).toEqual(all.sort())
   })
 
-  it('frees the place of a cancelled probe, unless the probe belongs to an earlier era', () => {
+  it('frees the slot of a cancelled probe, unless the probe started before the last state change', () => {
     expect(step(halfOpen(2), ignored(), options).state).toMatchObject({ admitted: 1 })
     expect(step(halfOpen(2), ignored(3), options).state).toMatchObject({ admitted: 2 })
   })
 
-  it('opens after enough slow successes', () => {
+  it('opens after enough slow successes, unless judgesSuccesses is false', () => {
     let state = closed()
     for (let n = 0; n < 3; n++) state = step(state, success(4, true), options).state
     expect(state.name).toBe('open')

@@ -24,7 +24,7 @@ export const put = (serial: number, client = 'c1'): ClientRequest & { readonly v
   }
 }
 
-/** One server, n1 of five, alone on the bench: what it hears is up to the test, and what it does is written down. */
+/** One server, n1 of five, without the others: the test sends it messages and reads its effects. */
 export class Bench {
   did: ('write' | 'flush' | { readonly to: string; readonly message: MultiPaxosMessage })[] = []
   readonly notes: string[] = []

@@ -5,7 +5,7 @@ import { ballot, Bench, put } from './bench.js'
 import { lostDisks } from './lost-disks.js'
 
 it.each([false, true])(
-  'servers lose their disks, and clients lose nothing; changing acceptors: %s',
+  'Multi-Paxos stays linearizable when servers lose their disks (membership changes: %s)',
   { tags: 'long' },
   async (changes) => {
     let lost = 0
@@ -18,7 +18,7 @@ it.each([false, true])(
   },
 )
 
-describe('a server that has lost its disk', () => {
+describe('a Multi-Paxos server that recovers from a lost disk', () => {
   const old = ballot(5, 'n2')
   const prepare = { type: 'prepare', ballot: ballot(9, 'n2'), from: 1 } as const
   const voteFor = (change: object) => ({
@@ -66,13 +66,13 @@ describe('a server that has lost its disk', () => {
     expect(bench.server.role).toBe('follower')
   })
 
-  it('needs two answers of each other acceptor, and no late one counts', () => {
+  it('rejoins only after every other acceptor has responded in two separate rounds', () => {
     const bench = new Admitted().answerTwice(['n2', 'n4', 'n5']).answer(['n3', 'n3']).answer(['n2'])
     expect(bench.takesPart).toBe(false)
     expect(bench.answer(['n3']).takesPart).toBe(true)
   })
 
-  it('adopts the highest promise and votes, and keeps them', () => {
+  it('adopts and persists the highest promise and votes of its peers', () => {
     const [high, low] = [old, ballot(4, 'n3')].map((ballot) => ({
       slot: 1,
       ballot,
@@ -87,7 +87,7 @@ describe('a server that has lost its disk', () => {
     expect(bench.hear('n2', prepare)).toMatchObject([['n2', { votes: [high] }]])
   })
 
-  it('adopts a snapshot, and keeps the values that it has learned meanwhile', () => {
+  it("adopts a peer's snapshot, and keeps the values that it has learned meanwhile", () => {
     const other = new Bench({ members: 3, snapshotThreshold: 1 })
     other.hear('n2', { type: 'chosen', promised: old, slot: 1, values: [put(1).value] })
     other.elapse('snapshot')
@@ -97,7 +97,7 @@ describe('a server that has lost its disk', () => {
     expect(bench.hear('n2', prepare)).toMatchObject([['n2', { snapshot: { slot: 2 } }]])
   })
 
-  it('waits for an acceptor that a vote may have added', () => {
+  it('also waits for an acceptor that a pending membership change adds', () => {
     const state = { votes: [voteFor({ add: ['n4'] })] }
     const bench = new Admitted().answerTwice(['n2', 'n3'], state)
     expect(bench.takesPart).toBe(false)
@@ -123,7 +123,7 @@ describe('a server that has lost its disk', () => {
     expect(bench.answerTwice(['n2', 'n3']).takesPart).toBe(true)
   })
 
-  it('no longer counts as a voter for open proposals', () => {
+  it('has its earlier votes for pending proposals discarded by the leader', () => {
     const leader = new Bench()
     leader.lead()
     leader.hear('c1', put(1))

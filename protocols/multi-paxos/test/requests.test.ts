@@ -25,8 +25,8 @@ const restartOfAll = (time: number) =>
       .until(time + 20),
   )
 
-describe('a request', () => {
-  it('that the state machine rejects fails, also when its answer is lost, and the servers restart with it', async () => {
+describe('a Multi-Paxos client request', () => {
+  it('fails if the state machine rejects it, even if responses are lost, and does not prevent a restart', async () => {
     const faults = [
       at(0).rule({ type: 'refused', to: 'c1', action: 'drop' }).until(600),
       ...restartOfAll(1_200),
@@ -38,7 +38,7 @@ describe('a request', () => {
     ])
   })
 
-  it('that meets a bug of the state machine fails the simulation', async () => {
+  it('fails the run if it triggers a bug in the state machine', async () => {
     const stateMachine = () => ({
       apply: (command: { f: string }) => command.f,
       snapshot: () => 0,
@@ -48,7 +48,7 @@ describe('a request', () => {
     expect((await run(buggy, { seed: 1 })).verdict).toBe('fail')
   })
 
-  it('that is too large or too deep is refused', async () => {
+  it('is rejected if it is too large or too deeply nested', async () => {
     const inputs = ['x'.repeat(900), nested(60)].map((value) => ({ f: 'put', key: 'x', value }))
     expect(await outcomes([...inputs, get], { options: { maxMessageBytes: 1_000 } })).toEqual([
       fails(/expected at most 500/),
@@ -57,13 +57,13 @@ describe('a request', () => {
     ])
   })
 
-  it('whose answer is too large gets an error', async () => {
+  it('gets an error if its response exceeds maxMessageBytes', async () => {
     const append = { f: 'append', key: 'x', value: 'x'.repeat(400) }
     const all = await outcomes([append, append, append, get], { options: { maxMessageBytes: 1_000 } })
     expect(all.at(-1)).toEqual(['info', expect.stringMatching(/^the answer has \d+ bytes/)])
   })
 
-  it('with unknown or malformed names changes no acceptors', async () => {
+  it('is rejected if it is a membership change with unknown or malformed server names', async () => {
     const changes = [{ add: ['n9'] }, { remove: ['n9'] }, { add: 'n3' }, { remove: null }, { add: ['n3'] }]
     const inputs = changes.map((change) => ({ f: 'changeMembership', ...change }))
     expect(await outcomes(inputs, { options: { members: 2 } })).toEqual([
@@ -78,18 +78,18 @@ describe('a request', () => {
     { type: 'prepare', ballot: ballot(9, 'c1'), from: 1 },
     { type: 'clientRequest' },
     { ...put(1), client: 'nobody' },
-  ])('that is malformed is ignored: %j', (message) => {
+  ])('is ignored if it is malformed: %j', (message) => {
     const bench = new Bench()
     bench.hear('c1', message as never)
     expect(bench.did).toEqual([])
   })
 
-  it('that names a server as its client does not end that server', () => {
+  it('whose rejection is delivered to a server does not crash that server', () => {
     expect(new Bench().hear('n2', { type: 'refused', serial: 1, reason: 'no' })).toEqual([])
   })
 })
 
-describe('a change in a stored log', () => {
+describe('a membership change in the Multi-Paxos log', () => {
   function benchAfter(change: object): Bench {
     const bench = new Bench({ members: 3, window: 1 })
     const values = [{ client: 'c2', serial: 1, input: { f: 'changeMembership', ...change } }]
@@ -101,7 +101,7 @@ describe('a change in a stored log', () => {
     expect(benchAfter(change).server.configurations.of(2)).toEqual(['n1', 'n2', 'n3'])
   })
 
-  it('with a smaller window stops a later leader before the slots of the new acceptors', () => {
+  it("limits a later leader's proposals to the smaller window that was stored with the change", () => {
     const bench = new Bench({ window: 8 })
     const value = { client: 'c2', serial: 1, input: { f: 'changeMembership', remove: ['n5'] }, window: 2 }
     bench.elapse('election')
@@ -111,7 +111,7 @@ describe('a change in a stored log', () => {
     expect([...bench.server.proposals.keys()]).toEqual([1, 2])
   })
 
-  it('adds an acceptor that the list lacks, which gets no message and can be removed', () => {
+  it('may add an unknown server, which gets no messages and can be removed again', () => {
     const bench = benchAfter({ add: ['n9'] })
     expect(bench.server.configurations.of(2)).toEqual(['n1', 'n2', 'n3', 'n9'])
     expect(bench.server.firstMembers).toEqual(['n1', 'n2', 'n3'])
@@ -121,14 +121,14 @@ describe('a change in a stored log', () => {
   })
 })
 
-it('a snapshot keeps all plain data', async () => {
+it('a Multi-Paxos snapshot preserves values that JSON lacks, such as bytes, bigints and NaN', async () => {
   const value = [NaN, -0, 10n, undefined, Uint8Array.of(1, 2), '~u']
   const more = { options: { snapshotThreshold: 1 }, faults: restartOfAll(650) }
   const [, [, read]] = await outcomes([{ f: 'put', key: 'x', value }, get], more)
   expect(encodeSnapshot(read)).toBe(encodeSnapshot(value))
 })
 
-it('maxMessageBytes must leave room for a command', () => {
+it('multiPaxos rejects a maxMessageBytes below 1000', () => {
   expect(() => multiPaxos({ stateMachine: kv, maxMessageBytes: 999 })).toThrow(
     'maxMessageBytes must be an integer of at least 1000',
   )

@@ -12,8 +12,8 @@ const vote = (slot: number, under = low, value: typeof other | null = other) => 
   value,
 })
 
-describe('an acceptor (Paxos Made Simple, §2.2, §3)', () => {
-  it('promises once for all slots, on disk before it answers, with the votes it was asked for', () => {
+describe('a Multi-Paxos acceptor (Paxos Made Simple, §2.2, §3)', () => {
+  it('flushes one promise for all slots, and returns its votes from the requested slot onward', () => {
     const bench = new Bench()
     for (const slot of [1, 2, 4]) bench.hear('n4', { type: 'accept', ...vote(slot) })
     expect(bench.hear('n2', { type: 'prepare', ballot: high, from: 2 })).toEqual([
@@ -24,7 +24,7 @@ describe('an acceptor (Paxos Made Simple, §2.2, §3)', () => {
     expect(bench.server.promised).toEqual(high)
   })
 
-  it('answers an equal ballot again, and refuses a lower one', () => {
+  it('repeats its promise for an equal ballot, and rejects a lower one', () => {
     const bench = new Bench()
     bench.hear('n2', { type: 'prepare', ballot: high, from: 1 })
     expect(bench.hear('n2', { type: 'prepare', ballot: high, from: 1 })).toMatchObject([
@@ -36,7 +36,7 @@ describe('an acceptor (Paxos Made Simple, §2.2, §3)', () => {
     expect(bench.hear('n4', { type: 'heartbeat', ballot: low, chosenUpTo: 0 })).toEqual([['n4', refused]])
   })
 
-  it('votes on disk before it tells, once, and a vote is a promise too', () => {
+  it('flushes a vote once before it responds, and treats the vote as a promise', () => {
     const bench = new Bench()
     const accepted = ['n2', { type: 'accepted', ballot: high, slot: 1 }]
     expect(bench.hear('n2', { type: 'accept', ...vote(1, high) })).toEqual([accepted])
@@ -49,8 +49,8 @@ describe('an acceptor (Paxos Made Simple, §2.2, §3)', () => {
   })
 })
 
-describe('a leader (§3)', () => {
-  it('prepares all slots at once, in a ballot above all it knows, and never the same twice', () => {
+describe('a Multi-Paxos leader (§3)', () => {
+  it('prepares all slots with a ballot above every known one, even after a restart', () => {
     const bench = new Bench()
     bench.hear('n4', { type: 'prepare', ballot: low, from: 1 })
     expect(bench.elapse('election')).toEqual(
@@ -64,7 +64,7 @@ describe('a leader (§3)', () => {
     expect(bench.server.ballot).toEqual(ballot(9, 'n1'))
   })
 
-  it('goes on with the vote of the highest ballot in each slot, and fills gaps with no-ops', () => {
+  it('proposes the value with the highest ballot in each slot, and fills gaps with no-ops', () => {
     const bench = new Bench()
     bench.elapse('election')
     bench.promise('n2', [vote(1), vote(3, ballot(0, 'n3'), null)])
@@ -99,7 +99,7 @@ describe('a leader (§3)', () => {
     expect(bench.accepted('n5', 1)).toContainEqual(['c1', { type: 'clientReply', serial: 1, result: null }])
   })
 
-  it('proposes no more than a window ahead, and applies in the order of slots', () => {
+  it('limits pending proposals to the window size, and applies them in slot order', () => {
     const bench = new Bench({ window: 2 })
     bench.lead()
     for (const client of ['c1', 'c2', 'c3']) bench.hear(client, put(1, client))
@@ -111,7 +111,7 @@ describe('a leader (§3)', () => {
     expect([...bench.server.proposals.keys()]).toEqual([3])
   })
 
-  it('stands down when it hears of a higher ballot, and sends clients to who leads', () => {
+  it('steps down when it sees a higher ballot, and redirects clients to the new leader', () => {
     const bench = new Bench()
     bench.lead()
     bench.hear('n2', { type: 'heartbeat', ballot: high, chosenUpTo: 0 })
@@ -123,7 +123,7 @@ describe('a leader (§3)', () => {
     ])
   })
 
-  it('answers a retry from the session, and proposes what is under way no second time', () => {
+  it('does not propose a retry again, and returns the stored result once it is applied', () => {
     const bench = new Bench()
     bench.lead()
     bench.hear('c1', put(1))
@@ -133,8 +133,8 @@ describe('a leader (§3)', () => {
   })
 })
 
-describe('a learner (§2.3)', () => {
-  it('takes its votes in the leader’s own ballot for chosen, and asks about all others', () => {
+describe('a Multi-Paxos learner (§2.3)', () => {
+  it("learns a chosen value from its own vote only if that has the leader's ballot, and requests the others", () => {
     const bench = new Bench()
     bench.hear('n4', { type: 'accept', ...vote(1) })
     bench.hear('n2', { type: 'accept', ...vote(2, high) })
@@ -146,7 +146,7 @@ describe('a learner (§2.3)', () => {
     expect(bench.server.lastApplied).toBe(2)
   })
 
-  it('gets the ballot with the chosen values, so that a replaced leader does not report them in its own ballot', () => {
+  it('steps down as leader when chosen values arrive with a higher ballot', () => {
     const bench = new Bench()
     bench.lead()
     bench.hear('n2', { type: 'chosen', promised: high, slot: 1, values: [other] })
@@ -154,7 +154,7 @@ describe('a learner (§2.3)', () => {
     expect(bench.timers.has('heartbeat')).toBe(false)
   })
 
-  it('is sent values as long as they are there, and the snapshot in place of those that are not', () => {
+  it("catches up from a peer's log, or from its snapshot if the slots are compacted", () => {
     const bench = new Bench({ snapshotThreshold: 2, catchUpLimit: 1 })
     bench.hear('n2', { type: 'chosen', promised: high, slot: 1, values: [other, null] })
     bench.elapse('snapshot')
@@ -174,7 +174,7 @@ describe('a learner (§2.3)', () => {
     expect(behind.server.stateMachine.apply({ f: 'get', key: 'x' })).toBe('c2.7')
   })
 
-  it('an acceptor that has dropped votes promises with the snapshot that stands for them', () => {
+  it('responds with its snapshot to a prepare or accept request for a compacted slot', () => {
     const bench = new Bench({ snapshotThreshold: 1 })
     bench.hear('n4', { type: 'accept', ...vote(1) })
     bench.hear('n4', { type: 'heartbeat', ballot: low, chosenUpTo: 1 })
@@ -188,8 +188,8 @@ describe('a learner (§2.3)', () => {
   })
 })
 
-describe('quorums (Flexible Paxos)', () => {
-  it('must meet across the phases', () => {
+describe('Flexible Paxos quorums', () => {
+  it('are rejected unless those of phase 1 and phase 2 intersect', () => {
     expect(quorumsOf(5)).toEqual({ phase1: 3, phase2: 3 })
     expect(quorumsOf(4, { phase1: 3, phase2: 2 })).toEqual({ phase1: 3, phase2: 2 })
     expect(() => quorumsOf(4, { phase1: 2, phase2: 2 })).toThrow(
@@ -198,7 +198,7 @@ describe('quorums (Flexible Paxos)', () => {
     expect(() => quorumsOf(4, { phase1: 5, phase2: 1 })).toThrow('quorums.phase1 is 5')
   })
 
-  it('of phase 2 are enough to choose', () => {
+  it('let two of five acceptors choose a value after four have promised', () => {
     const bench = new Bench({ quorums: { phase1: 4, phase2: 2 } })
     bench.lead()
     expect(bench.server.role).toBe('preparing')
@@ -209,13 +209,13 @@ describe('quorums (Flexible Paxos)', () => {
   })
 })
 
-describe('a change of the acceptors (§3, at its end)', () => {
+describe('a Multi-Paxos membership change (end of §3)', () => {
   const change = {
     ...put(1),
     command: { f: 'changeMembership', add: ['n4'], remove: ['n2'] },
   }
 
-  it('holds α slots after it was chosen, brought on by no-ops, once the new ones have promised', () => {
+  it('takes effect one window of slots after it is chosen, and the leader fills the slots between', () => {
     const bench = new Bench({ members: 3, window: 2 })
     bench.lead()
     bench.hear('c1', change)
@@ -228,7 +228,7 @@ describe('a change of the acceptors (§3, at its end)', () => {
     expect(sent).not.toContainEqual(['n2', expect.objectContaining({ type: 'accept', slot: 3 })])
   })
 
-  it('asks new acceptors for promises where those of the old ones are not enough', () => {
+  it('makes the leader request promises from the new acceptors if it lacks a quorum of them', () => {
     const bench = new Bench({ members: 3, window: 2 })
     bench.lead()
     const sent = [
@@ -245,7 +245,7 @@ describe('a change of the acceptors (§3, at its end)', () => {
     expect([...bench.server.proposals.keys()]).toEqual([3])
   })
 
-  it('asks new acceptors for promises when a leader learns of them from a snapshot', () => {
+  it('makes a leader that learns of it from a snapshot request promises from the new acceptors', () => {
     const options = { members: 3, window: 2, snapshotThreshold: 3 }
     const other = new Bench(options)
     const { client, serial } = change
@@ -276,7 +276,7 @@ describe('a change of the acceptors (§3, at its end)', () => {
     expect([...bench.server.proposals.keys()]).toEqual([4])
   })
 
-  it('is refused where quorums are of a given size', () => {
+  it('is rejected if the quorum sizes are fixed', () => {
     const bench = new Bench({ quorums: { phase1: 3, phase2: 3 } })
     bench.lead()
     bench.hear('c1', change)
@@ -284,7 +284,7 @@ describe('a change of the acceptors (§3, at its end)', () => {
     expect(bench.accepted('n3', 1)).toContainEqual(['c1', { type: 'clientReply', serial: 1, result: false }])
   })
 
-  it('is refused when no acceptor would be left', () => {
+  it('is rejected if no acceptor would remain', () => {
     const bench = new Bench({ members: 2 })
     bench.lead()
     bench.hear('c1', { ...change, command: { f: 'changeMembership', remove: ['n1', 'n2'] } })
@@ -292,14 +292,14 @@ describe('a change of the acceptors (§3, at its end)', () => {
   })
 })
 
-describe('options', () => {
+describe('multiPaxos', () => {
   it.each([
     [{ electionTimeout: [0, 1] }, 'electionTimeout must be an array [min, max]'],
     [{ heartbeat: 150 }, 'heartbeat is 150 ms'],
     [{ window: 0 }, 'window must be an integer of at least 1'],
     [{ snapshotThreshold: -1 }, 'snapshotThreshold must be an integer of at least 0'],
     [{ members: 0 }, 'members must be an integer of at least 1'],
-  ] as const)('%j are refused', (options, message) => {
+  ] as const)('rejects the options %j', (options, message) => {
     expect(() => multiPaxos({ stateMachine: kv, ...options })).toThrow(message)
   })
 })

@@ -9,11 +9,11 @@ import { duellingProposers, multiPaxosMembership } from 'seedbed/scenarios'
 import { describe, expect, it } from 'vitest'
 
 describe('scenario multi-paxos-membership', () => {
-  it('knows that a change which is chosen after a later one of its client changes nothing', async () => {
+  it('passes when a membership change is chosen after a later request of the same client', async () => {
     expect(await run(multiPaxosMembership, { seed: 421 })).toMatchObject({ verdict: 'pass', violations: [] })
   })
 
-  it('goes on under a leader that learns of new acceptors from a snapshot', async () => {
+  it('makes progress under a leader that learns of new acceptors from a snapshot', async () => {
     const file = new URL('fixtures/new-acceptors-in-a-snapshot.json', import.meta.url)
     const failure = JSON.parse(readFileSync(file, 'utf8')) as Failure
     // The stored run has no snapshots at the changes of the acceptors.
@@ -33,35 +33,39 @@ describe('scenario multi-paxos-membership', () => {
   })
 })
 
-describe('the duel', () => {
-  it('is told in words', { tags: 'long' }, async () => {
-    class EveryoneProposes extends MultiPaxos {
-      protected override redirect(): void {
-        if (this.role === 'follower') this.prepare()
+describe('a livelock of duelling Multi-Paxos proposers', () => {
+  it(
+    'is reported with its duration, the ballots of each proposer and the waiting clients',
+    { tags: 'long' },
+    async () => {
+      class EveryoneProposes extends MultiPaxos {
+        protected override redirect(): void {
+          if (this.role === 'follower') this.prepare()
+        }
+        protected override overtaken(): void {
+          super.overtaken()
+          this.env.setTimer('election', 0)
+        }
       }
-      protected override overtaken(): void {
-        super.overtaken()
-        this.env.setTimer('election', 0)
+      const mutant: Mutant = {
+        name: 'everyone-proposes',
+        family: 'multi-paxos',
+        summary: 'no distinguished proposer',
+        source: 'Lamport, "Paxos Made Simple", §2.4',
+        caughtBy: 'no-endless-duel',
+        difficulty: 'd0',
+        scenario: 'duelling-proposers',
+        server: multiPaxos({ stateMachine: kv }, EveryoneProposes),
       }
-    }
-    const mutant: Mutant = {
-      name: 'everyone-proposes',
-      family: 'multi-paxos',
-      summary: 'no distinguished proposer',
-      source: 'Lamport, "Paxos Made Simple", §2.4',
-      caughtBy: 'no-endless-duel',
-      difficulty: 'd0',
-      scenario: 'duelling-proposers',
-      server: multiPaxos({ stateMachine: kv }, EveryoneProposes),
-    }
-    const { violations } = await run(duellingProposers, { seed: 1, mutant })
-    expect(violations.find(({ check }) => check === 'no-endless-duel')?.message).toMatch(
-      /^for \d+ ms without a fault, proposers preempted each other: n\d began \d+, n\d began \d+.* ballots, and 0 values were chosen; c1, c2, c3, c4 waited all the time$/,
-    )
-  })
+      const { violations } = await run(duellingProposers, { seed: 1, mutant })
+      expect(violations.find(({ check }) => check === 'no-endless-duel')?.message).toMatch(
+        /^for \d+ ms without a fault, proposers preempted each other: n\d began \d+, n\d began \d+.* ballots, and 0 values were chosen; c1, c2, c3, c4 waited all the time$/,
+      )
+    },
+  )
 })
 
-it('can be explored, because all its state is in ordinary fields', () => {
+it('the model checker explores a two-server Multi-Paxos, and reaches a state with an applied command', () => {
   const world = worldModel({
     name: 'multi-paxos',
     servers: { count: 2, process: multiPaxos({ stateMachine: kv, snapshotThreshold: 1 }) },

@@ -42,9 +42,9 @@ async function timesIn(parts: Operation, seed: number): Promise<Record<string, n
   return times
 }
 
-describe.each([1, 2, 3])('with small messages, seed %i', (seed) => {
+describe.each([1, 2, 3])('Multi-Paxos with a message limit of 1000 bytes, seed %i', (seed) => {
   it.each([0, 10])(
-    'a server catches up although pieces are lost, with snapshotThreshold %i',
+    'a server catches up although chunks are lost, with snapshotThreshold %i',
     async (snapshotThreshold) => {
       const faults = [
         at(100).crash('n3').until(2_000),
@@ -77,7 +77,7 @@ describe.each([1, 2, 3])('with small messages, seed %i', (seed) => {
   })
 })
 
-describe('a large message', () => {
+describe('a large Multi-Paxos message', () => {
   const large = { client: 'c1', serial: 1, input: { f: 'put', key: 'x', value: 'x'.repeat(60_000) } }
   const head = { type: 'chosen', promised: ballot(1, 'n2'), slot: 1, values: [] } as const
   const offer = { type: 'offer', id: 7, head, characters: 0, items: 2 } as const
@@ -86,7 +86,7 @@ describe('a large message', () => {
       bench.elapse(timer).some(([, sent]) => sent.type === type),
     )
 
-  it('with a proposal is repeated less and less often, and then only after the answer to a probe', () => {
+  it('with a proposal is resent with backoff, and later only if the receiver has responded to a probe', () => {
     const bench = new Bench()
     bench.lead()
     bench.hear('c1', { ...put(1), command: large.input })
@@ -106,7 +106,7 @@ describe('a large message', () => {
     expect(bench.hear('n3', offer)).toHaveLength(1)
   })
 
-  it('is given up at once when its sender has restarted', () => {
+  it('is no longer fetched once its sender reports that it has lost it', () => {
     const bench = new Bench()
     const [[, gone]] = new Bench().hear('n2', { type: 'fetch', id: 7, offset: 0 })
     bench.hear('n2', offer)
@@ -114,7 +114,7 @@ describe('a large message', () => {
     expect(bench.hear('n3', offer)).toHaveLength(1)
   })
 
-  it('is kept by its sender only while it is fetched', () => {
+  it('is discarded by its sender after a long time without a fetch request', () => {
     const bench = new Bench()
     bench.hear('n2', { ...head, values: [large] })
     const [[, offered]] = bench.hear('n3', { type: 'catchUp', from: 1 })
@@ -129,14 +129,14 @@ describe('a large message', () => {
     ])
   })
 
-  it('with a promise also stops a proposer that gets no prepare, because it is no acceptor for the other one', () => {
+  it('that delays phase 1 is announced with "preparing", which makes a proposer with a lower ballot step down', () => {
     const bench = new Bench()
     bench.elapse('election')
     bench.hear('n2', { type: 'preparing', ballot: ballot(9, 'n2') })
     expect(bench.server).toMatchObject({ role: 'follower', promised: ballot(9, 'n2') })
   })
 
-  it('may be a promise with more votes than a function takes arguments', () => {
+  it('with 200,000 votes in one promise does not overflow the stack', () => {
     const bench = new Bench()
     bench.elapse('election')
     bench.promise(
@@ -148,7 +148,7 @@ describe('a large message', () => {
   })
 })
 
-describe('a server with a large snapshot', () => {
+describe('a Multi-Paxos server with a large snapshot', () => {
   const chosen = { type: 'chosen', promised: ballot(1, 'n2') } as const
 
   function benchAfter(slots: number): Bench {
@@ -163,7 +163,7 @@ describe('a server with a large snapshot', () => {
 
   const answerFrom = (bench: Bench, from: number) => bench.hear('n3', { type: 'catchUp', from })[0][1]
 
-  it('keeps only as many replaced values as the snapshot is large, and none after it has installed another', () => {
+  it('retains compacted values up to the size of the snapshot, and drops them when it installs another', () => {
     const bench = benchAfter(10)
     expect(answerFrom(bench, 8)).toMatchObject({ type: 'chosen', slot: 8, values: [{ serial: 8 }] })
     expect(answerFrom(bench, 4).type).toBe('offer')
@@ -171,7 +171,7 @@ describe('a server with a large snapshot', () => {
     expect(answerFrom(bench, 12).type).toBe('offer')
   })
 
-  it('is asked for the next values at once, but not after a duplicate', () => {
+  it('requests the next values at once while it catches up, but not after a duplicate response', () => {
     const learner = benchAfter(7)
     const answer = answerFrom(benchAfter(10), 8)
     expect(learner.hear('n2', answer)).toEqual([['n2', { type: 'catchUp', from: 9 }]])

@@ -36,7 +36,7 @@ const judged = async (process: ProcessFactory, checks = paxosInvariants) => {
 
 const only = (name: string) => paxosInvariants.filter((check) => check.name === name)
 
-it('the checks of Paxos judge a server through its own fields, by value', async () => {
+it('asPaxos lets the Paxos invariants read custom fields, and they compare values structurally', async () => {
   expect(await judged(asPaxos(Hermit, fields), only('agreement'))).toEqual([
     expect.stringMatching(/^agreement: n\d has learned \{"of":"n\d"\} and n\d \{"of":"n\d"\}$/),
   ])
@@ -74,7 +74,7 @@ it.each([
   { crashes: true, reports: true, found: [{ message: TWO }] },
   { crashes: true, reports: false, found: [] },
 ])(
-  'a majority chooses a value, unless a crash loses an unreported vote: %j',
+  'the Paxos agreement check counts every vote except an unsent one that a crash loses (crash: $crashes, sent: $reports)',
   async ({ crashes, reports, found }) => {
     const process = voting(
       {
@@ -100,7 +100,7 @@ it.each([
   },
 )
 
-it('agreement names the values of two majorities before a server learns the second one', async () => {
+it('the Paxos agreement check reports two values that majorities have accepted, even if no server learns them', async () => {
   class IgnoresAccepted extends Paxos {
     protected override chooseValue() {
       return this.firstWish()
@@ -132,7 +132,7 @@ it('agreement names the values of two majorities before a server learns the seco
   )
 })
 
-it('a field that is missing fails the run', async () => {
+it('the Paxos invariants fail the run and name the field if a server lacks one', async () => {
   expect(await judged(Hermit)).toEqual([
     expect.stringMatching(
       /n1 \(Hermit\) has no field "promised"; .* asPaxos\(Hermit, \{ promised: \(server\) => server\.highest \}\)$/,

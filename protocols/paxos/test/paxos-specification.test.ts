@@ -8,8 +8,8 @@ import { follow, naive } from '../../../test/runs/explore/naive.js'
 const sizes = { acceptors: 3, values: 2, ballots: 2 }
 const model = new PaxosSpecification(sizes)
 
-describe('the specification of Paxos', () => {
-  it('has the states and the depth that are published for it, and holds its properties', () => {
+describe('model checking of the Paxos specification', () => {
+  it('finds the published state count and depth, and no violation', () => {
     expect(explore(buildModel(paxosSpec).model)).toMatchObject({
       states: 3921,
       depth: 17,
@@ -19,7 +19,7 @@ describe('the specification of Paxos', () => {
     })
   })
 
-  it('has the states that a plain search counts, in either order', () => {
+  it('finds as many states as a naive search, both breadth-first and depth-first', () => {
     for (const other of [{}, { ballots: 1 }, { values: 1 }, { acceptors: 2 }, { acceptors: 1, ballots: 3 }]) {
       const some = new PaxosSpecification({ ...sizes, ...other })
       const { distances, generated, depth } = naive(some)
@@ -28,7 +28,7 @@ describe('the specification of Paxos', () => {
     }
   })
 
-  it('holds states apart in its keys, numbers and text', () => {
+  it('gives distinct states distinct keys, both as numbers and as strings', () => {
     for (const ballots of [2, 3]) {
       const some = new PaxosSpecification({ ...sizes, ballots })
       const bound = { depth: 9 }
@@ -50,7 +50,7 @@ describe('the specification of Paxos', () => {
     }
   })
 
-  it('has fewer states where acceptors are interchangeable, one for each that differs in more than names', () => {
+  it('with symmetry counts states that differ only in acceptor names once', () => {
     const orbits = new Set(
       [...naive(model).distances.keys()].map((text) => model.key(model.canonical(JSON.parse(text)))),
     )
@@ -59,13 +59,16 @@ describe('the specification of Paxos', () => {
     expect(explore(model, { symmetry: true, reduction: true }).states).toBe(orbits.size)
   })
 
-  it.each(['breadth', 'depth'] as const)('keeps its states when orders are left out, %s first', (order) => {
-    const reduced = explore(model, { reduction: true, order })
-    expect(reduced.states).toBe(3921)
-    expect(reduced.generated).toBeLessThan(explore(model).generated / 2)
-  })
+  it.each(['breadth', 'depth'] as const)(
+    'with partial-order reduction finds all states with under half the transitions (%s-first)',
+    (order) => {
+      const reduced = explore(model, { reduction: true, order })
+      expect(reduced.states).toBe(3921)
+      expect(reduced.generated).toBeLessThan(explore(model).generated / 2)
+    },
+  )
 
-  it('calls independent what does commute, in its variants too', () => {
+  it('treats actions as independent only if they commute, also in the faulty variants', () => {
     for (const name of [undefined, ...paxosSpec.variants.map((variant) => variant.name)]) {
       const { pairs, wrong } = commuting(buildModel(paxosSpec, { values: 1, acceptors: 2 }, name).model)
       expect(wrong).toEqual([])
@@ -74,13 +77,13 @@ describe('the specification of Paxos', () => {
     expect(commuting(new PaxosSpecification({ ...sizes, values: 1 })).wrong).toEqual([])
   })
 
-  it('is gone through completely with three ballots, text for keys', () => {
+  it('completes with three ballots', () => {
     const larger = new PaxosSpecification({ ...sizes, values: 1, ballots: 3 })
     expect(explore(larger, { symmetry: true })).toMatchObject({ verdict: 'pass', complete: true })
   })
 })
 
-describe('mistakes in Paxos', () => {
+describe('the faulty variants of the Paxos specification', () => {
   it.each([
     ['ignores-accepted-value', 12],
     ['promise-not-recorded', 12],
@@ -90,7 +93,7 @@ describe('mistakes in Paxos', () => {
     ['quorum-of-half', 12],
     ['crash-forgets-promise', 13],
     ['crash-forgets-vote', 13],
-  ])('%s: two values are chosen after %i steps, and no fewer', (name, least) => {
+  ])('%s violates agreement with a shortest counterexample of %i steps', (name, least) => {
     const built = buildModel(paxosSpec, {}, name)
     for (const symmetry of [false, true]) {
       const { violations } = explore(built.model, { symmetry, stopAt: { property: 'agreement' } })
@@ -101,7 +104,7 @@ describe('mistakes in Paxos', () => {
     }
   })
 
-  it('are all there', () => {
+  it('are eight in number', () => {
     expect(paxosSpec.variants).toHaveLength(8)
   })
 })

@@ -68,8 +68,8 @@ class Bench {
   }
 }
 
-describe('ballots', () => {
-  it('are ordered by round, then by name, and none is below the lowest', () => {
+describe('Paxos ballots', () => {
+  it('are ordered by round and then by node name, starting with LOWEST', () => {
     expect(compareBallots(ballot(1, 'n3'), ballot(2, 'n1'))).toBeLessThan(0)
     expect(compareBallots(ballot(2, 'n2'), ballot(2, 'n1'))).toBeGreaterThan(0)
     expect(compareBallots(ballot(2, 'n2'), ballot(2, 'n2'))).toBe(0)
@@ -77,8 +77,8 @@ describe('ballots', () => {
   })
 })
 
-describe('an acceptor', () => {
-  it('promises once for each higher ballot, on disk before it answers', () => {
+describe('a Paxos acceptor', () => {
+  it('flushes a promise before it responds, and rejects a lower ballot', () => {
     const bench = new Bench()
     expect(bench.hear('n2', { type: 'prepare', ballot: ballot(1, 'n2') })).toEqual([
       'write',
@@ -104,7 +104,7 @@ describe('an acceptor', () => {
     ])
   })
 
-  it('keeps promise and acceptance through a crash', () => {
+  it('keeps its promise and its accepted proposal across a crash', () => {
     const bench = new Bench()
     bench.hear('n2', { type: 'accept', ballot: ballot(2, 'n2'), proposal: proposal('c', 'v') })
     bench.hear('n3', { type: 'prepare', ballot: ballot(3, 'n3') })
@@ -116,14 +116,14 @@ describe('an acceptor', () => {
   })
 })
 
-describe('a proposer', () => {
+describe('a Paxos proposer', () => {
   const promised = (of: Ballot, accepted: Acceptance | null = null): PaxosMessage => ({
     type: 'promise',
     ballot: of,
     accepted,
   })
 
-  it('takes the value of the highest ballot that a majority reports, not its own', () => {
+  it('proposes the accepted value with the highest ballot among the promises, instead of its own', () => {
     const bench = new Bench()
     bench.hear('n2', { type: 'accept', ballot: ballot(1, 'n2'), proposal: proposal('c2', 'older') })
     expect(
@@ -147,7 +147,7 @@ describe('a proposer', () => {
     ])
   })
 
-  it('stands down when a higher ballot has overtaken its own', () => {
+  it('abandons its ballot after it has promised a higher one', () => {
     const bench = new Bench()
     bench.hear('c1', { type: 'put', id: 1, value: 'own' })
     const own = bench.paxos.promised
@@ -155,7 +155,7 @@ describe('a proposer', () => {
     expect(bench.answers('n2', promised(own))).toEqual([])
   })
 
-  it('counts a promise once, however often it arrives, and none after a restart', () => {
+  it('ignores duplicate promises, and responses to a ballot from before its restart', () => {
     const bench = new Bench()
     bench.hear('c1', { type: 'put', id: 1, value: 'own' })
     const own = bench.paxos.promised
@@ -166,7 +166,7 @@ describe('a proposer', () => {
     expect(bench.answers('n2', { type: 'accepted', ballot: own })).toEqual([])
   })
 
-  it('tries again above the ballot that refused it', () => {
+  it('retries with a ballot above the one named in a rejection', () => {
     const bench = new Bench()
     bench.hear('c1', { type: 'put', id: 1, value: 'own' })
     bench.hear('n2', { type: 'refused', ballot: bench.paxos.promised, promised: ballot(7, 'n2') })
@@ -175,7 +175,7 @@ describe('a proposer', () => {
     expect(bench.paxos.promised).toEqual(ballot(8, 'n1'))
   })
 
-  it('answers reads with null when a majority has accepted nothing, those alone that came before the ballot', () => {
+  it('completes a read of an empty register only with a ballot that started after the read arrived', () => {
     const bench = new Bench()
     bench.hear('c1', { type: 'get', id: 1 })
     const first = bench.paxos.promised

@@ -41,31 +41,27 @@ async function sentence(server: ProcessFactory): Promise<string> {
   return violations[0].message
 }
 
-describe("a student's Raft, seen through its own fields", () => {
-  it(
-    'passes where it is right, and reaches all that a campaign of Raft must reach',
-    { tags: 'long' },
-    async () => {
-      const reached = new Set<string>()
-      for (let seed = 0; seed < 25; seed++) {
-        const { verdict, violations, reached: here } = await run(lab(studentsRaft()), { seed })
-        expect({ seed, verdict, violations }).toEqual({ seed, verdict: 'pass', violations: [] })
-        for (const name of here) reached.add(name)
-      }
-      expect([...reached]).toEqual(expect.arrayContaining(raftSometimes.map(({ name }) => name)))
-    },
-  )
+describe('asRaft with an independent Raft implementation', () => {
+  it('passes a correct server, which reaches every state of raftSometimes', { tags: 'long' }, async () => {
+    const reached = new Set<string>()
+    for (let seed = 0; seed < 25; seed++) {
+      const { verdict, violations, reached: here } = await run(lab(studentsRaft()), { seed })
+      expect({ seed, verdict, violations }).toEqual({ seed, verdict: 'pass', violations: [] })
+      for (const name of here) reached.add(name)
+    }
+    expect([...reached]).toEqual(expect.arrayContaining(raftSometimes.map(({ name }) => name)))
+  })
 
   it.each<[Mistake, string]>([
     ['votes-twice', 'election-safety'],
     ['leader-rewrites-its-log', 'log-matching'],
     ['applies-too-much', 'commit-index-within-log'],
-  ])('%s is caught by %s', async (mistake, check) => {
+  ])('detects the bug %s with the check %s', async (mistake, check) => {
     expect(await firstViolation(studentsRaft(mistake), 60)).toBe(check)
   })
 })
 
-describe('a server whose fields are not found', () => {
+describe('asRaft with a missing or invalid field', () => {
   const server = (fields: Parameters<typeof asRaft<StudentsRaft>>[1]) => asRaft(StudentsRaft, fields)
 
   it('fails the run, and the message names the missing field and the code to add', async () => {
@@ -76,7 +72,7 @@ describe('a server whose fields are not found', () => {
     )
   })
 
-  it('fails the run where a field holds something else', async () => {
+  it('fails the run if a field has an invalid value, and states the expected form', async () => {
     expect(await sentence(server({ ...studentsFields, commitIndex: ({ committed }) => committed - 1 }))).toBe(
       'the "commitIndex" that asRaft finds in n1 (StudentsRaft) is -1; it must be an index that counts from 1, or 0 for none ' +
         '(add 1 to one that counts from 0).',
@@ -90,7 +86,7 @@ describe('a server whose fields are not found', () => {
     )
   })
 
-  it('waits for a value, and fails at the end where there never was one', async () => {
+  it('fails at the end of the run if a field stays undefined', async () => {
     class Late extends StudentsRaft {
       role?: string
       constructor(env: Env) {

@@ -12,13 +12,13 @@ async function settledLeader(sim: Sim<typeof raftKv>) {
   return sim.until(() => sim.servers.find(({ process }) => process?.role === 'leader'))
 }
 
-simTest('five servers elect one leader, which all follow', raftKv, options, async (sim) => {
+simTest('five Raft servers agree on one leader', raftKv, options, async (sim) => {
   const leader = await settledLeader(sim)
   for (const { process } of sim.servers)
     expect([process!.leaderId, process!.currentTerm]).toEqual([leader.id, leader.process!.currentTerm])
 })
 
-simTest('another leader follows a crash, and loses no command', raftKv, options, async (sim) => {
+simTest('Raft keeps a write when its leader crashes', raftKv, options, async (sim) => {
   await sim.ask('c1', put('a'))
   const old = await settledLeader(sim)
   const { currentTerm } = old.process!
@@ -29,20 +29,20 @@ simTest('another leader follows a crash, and loses no command', raftKv, options,
   expect(old.process).toMatchObject({ role: 'follower', commitIndex: 2, lastApplied: 2 })
 })
 
-simTest('every command survives a restart of all servers', raftKv, options, async (sim) => {
+simTest('Raft keeps writes when all servers restart', raftKv, options, async (sim) => {
   for (const value of ['a', 'b']) await sim.ask('c1', { f: 'append', key: 'x', value })
   for (const server of sim.servers) sim.restart(server)
   expect(await sim.ask('c1', get)).toBe('ab')
 })
 
-simTest('without a majority, the outcome of a request stays unknown', raftKv, options, async (sim) => {
+simTest('Raft commits nothing without a majority', raftKv, options, async (sim) => {
   await settledLeader(sim)
   for (const server of sim.servers.slice(2)) sim.crash(server)
   await expect(sim.ask('c1', put('a'))).rejects.toThrow('unknown outcome')
   expect(sim.servers.flatMap(({ process }) => process?.commitIndex ?? [])).toEqual([0, 0])
 })
 
-simTest('the log of a deposed leader is brought back in line', raftKv, options, async (sim) => {
+simTest('Raft overwrites uncommitted entries of an old leader', raftKv, options, async (sim) => {
   const old = await settledLeader(sim)
   sim.request('c1', put('lost'))
   await sim.until(() => old.process!.log.entries.length)

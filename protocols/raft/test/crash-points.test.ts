@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { appendEntries, entries, OneServer, requestVote } from './one-server.js'
 
-/** Lets a server with the log [1, 1, 2] hear something and crash after each of its effects in turn. */
+/** Crashes a server with the log [1, 1, 2] after each effect of one event in turn. */
 function atEveryEffect(
   hear: (server: OneServer) => unknown,
   afterwards: (server: OneServer, sent: readonly unknown[]) => void,
@@ -19,8 +19,8 @@ function atEveryEffect(
   }
 }
 
-describe('a crash between any two effects', () => {
-  it('takes back no vote that was sent', () => {
+describe('a Raft server that crashes after any single write, flush or send', () => {
+  it('remembers every vote that it has sent', () => {
     let votes = 0
     atEveryEffect(
       (server) => server.hear('n2', requestVote(5, 3, 2)),
@@ -33,7 +33,7 @@ describe('a crash between any two effects', () => {
     expect(votes).toBeGreaterThan(0)
   })
 
-  it('takes back no entry that was answered for, and leaves the log whole', () => {
+  it('keeps the entries that it has acknowledged, and restarts with either the old or the new log', () => {
     const found = new Set<string>()
     atEveryEffect(
       (server) =>
@@ -49,7 +49,7 @@ describe('a crash between any two effects', () => {
     expect([...found]).toEqual(['[1,1,2]', '[1,1,3,3]'])
   })
 
-  it('lets no candidate ask for votes in a term it would forget', () => {
+  it('remembers the term in which it has requested votes', () => {
     let asked = 0
     atEveryEffect(
       (server) => server.elapse('election'),

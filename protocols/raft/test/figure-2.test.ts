@@ -4,8 +4,8 @@ import { appendEntries, conflicts, entries, matches, OneServer, requestVote } fr
 const put = { f: 'put', key: 'x', value: 1 } as const
 const request = (serial: number) => ({ type: 'clientRequest', client: 'c1', serial, command: put }) as const
 
-describe('Figure 2, RequestVote RPC', () => {
-  it('1. refuses a candidate of an older term, and says which term it is', () => {
+describe("Raft's RequestVote handler (Figure 2)", () => {
+  it('rejects a candidate of an older term, and returns the current term', () => {
     const server = new OneServer()
     server.hear('n2', appendEntries({ term: 5 }))
     expect(server.hear('n3', requestVote(4))).toEqual([
@@ -13,7 +13,7 @@ describe('Figure 2, RequestVote RPC', () => {
     ])
   })
 
-  it('2. grants one vote in a term, and the same one again', () => {
+  it('votes for one candidate per term, and repeats that vote on request', () => {
     const server = new OneServer()
     expect(server.hear('n2', requestVote(1))).toMatchObject([{ voteGranted: true }])
     expect(server.hear('n3', requestVote(1))).toMatchObject([{ voteGranted: false }])
@@ -29,7 +29,7 @@ describe('Figure 2, RequestVote RPC', () => {
     expect(server.hear('n3', requestVote(1))).toMatchObject([{ voteGranted: false }])
   })
 
-  it('has the vote on disk before it sends it', () => {
+  it('flushes the vote to disk before it responds', () => {
     const server = new OneServer()
     server.hear('n2', requestVote(1))
     expect(server.effects.slice(-3)).toMatchObject([{ wrote: 'state' }, { flushed: true }, { to: 'n2' }])
@@ -45,8 +45,8 @@ describe('Figure 2, RequestVote RPC', () => {
   })
 })
 
-describe('Figure 2, AppendEntries RPC', () => {
-  it('1. refuses a leader of an older term', () => {
+describe("Raft's AppendEntries handler (Figure 2)", () => {
+  it('rejects a leader of an older term', () => {
     const server = new OneServer()
     server.hold([], 3)
     expect(server.hear('n2', appendEntries({ term: 2, entries: entries(1, 2) }))).toMatchObject([
@@ -55,7 +55,7 @@ describe('Figure 2, AppendEntries RPC', () => {
     expect(server.terms).toEqual([])
   })
 
-  it('2. refuses entries that its log does not lead up to, and says where to try', () => {
+  it('rejects entries if the previous entry does not match, and returns the index to retry from', () => {
     const server = new OneServer()
     server.hold([1, 2, 2, 2])
     expect(server.hear('n2', appendEntries({ term: 4, prevLogIndex: 7, prevLogTerm: 3 }))).toMatchObject([
@@ -66,7 +66,7 @@ describe('Figure 2, AppendEntries RPC', () => {
     ])
   })
 
-  it('3. deletes what conflicts, and all that follows it; 4. appends what is new', () => {
+  it('truncates the log at the first conflict, and appends the new entries', () => {
     const server = new OneServer()
     server.hold([1, 1, 2, 2])
     const replies = server.hear(
@@ -79,7 +79,7 @@ describe('Figure 2, AppendEntries RPC', () => {
     expect(server.terms).toEqual([1, 1, 3])
   })
 
-  it('keeps what follows when nothing conflicts: the message may have been overtaken', () => {
+  it('keeps later entries when a delayed request has no conflict', () => {
     const server = new OneServer()
     server.hold([1, 1, 1])
     const replies = server.hear('n5', appendEntries({ term: 1, entries: entries(1, 1) }))
@@ -87,7 +87,7 @@ describe('Figure 2, AppendEntries RPC', () => {
     expect(replies).toMatchObject([{ success: true, matchIndex: 1 }])
   })
 
-  it('has the entries on disk before it answers for them', () => {
+  it('flushes entries to disk before it acknowledges them', () => {
     const server = new OneServer()
     server.hear('n2', appendEntries({ term: 1, entries: entries(1, 1, 1) }))
     expect(server.effects.slice(-4)).toMatchObject([
@@ -98,7 +98,7 @@ describe('Figure 2, AppendEntries RPC', () => {
     ])
   })
 
-  it('5. commits no further than the last entry the leader has shown', () => {
+  it('advances commitIndex no further than the last entry that the request covers', () => {
     const server = new OneServer()
     server.hold([1, 1, 1])
     server.hear('n2', appendEntries({ term: 2, prevLogIndex: 1, prevLogTerm: 1, leaderCommit: 3 }))
@@ -111,8 +111,8 @@ describe('Figure 2, AppendEntries RPC', () => {
   })
 })
 
-describe('Figure 2, Rules for Servers', () => {
-  it('all: a higher term makes a follower of anyone', () => {
+describe("Raft's rules for servers (Figure 2)", () => {
+  it('a leader becomes a follower when it sees a higher term', () => {
     const server = new OneServer()
     server.elect()
     server.hear('n2', matches(9, 0))
@@ -121,7 +121,7 @@ describe('Figure 2, Rules for Servers', () => {
     expect(server.timers.has('heartbeat')).toBe(false)
   })
 
-  it('followers: without a leader, become candidate, vote for themselves and ask the others', () => {
+  it('a follower that times out becomes a candidate, votes for itself and requests votes', () => {
     const server = new OneServer({ preVote: false })
     const sent = server.elapse('election')
     expect(server.raft).toMatchObject({ role: 'candidate', currentTerm: 1, votedFor: 'n1' })
@@ -129,7 +129,7 @@ describe('Figure 2, Rules for Servers', () => {
     expect(server.effects.slice(0, 2)).toEqual([{ wrote: 'state' }, { flushed: true }])
   })
 
-  it('candidates: a majority of votes makes leader, each server counted once', () => {
+  it('a candidate becomes leader with a majority of votes, and counts each voter once', () => {
     const server = new OneServer({ preVote: false })
     server.elapse('election')
     const vote = { type: 'requestVoteReply', term: 1, voteGranted: true } as const
@@ -140,7 +140,7 @@ describe('Figure 2, Rules for Servers', () => {
     expect(server.raft.role).toBe('leader')
   })
 
-  it('candidates: votes of an earlier election do not count', () => {
+  it('a candidate ignores votes of an earlier election', () => {
     const server = new OneServer({ preVote: false })
     server.elapse('election')
     server.elapse('election')
@@ -149,7 +149,7 @@ describe('Figure 2, Rules for Servers', () => {
     expect(server.raft).toMatchObject({ role: 'candidate', currentTerm: 2 })
   })
 
-  it('candidates: ask again those who have not answered', () => {
+  it('a candidate resends RequestVote to the servers that have not responded', () => {
     const server = new OneServer({ preVote: false })
     server.elapse('election')
     server.hear('n2', { type: 'requestVoteReply', term: 1, voteGranted: true })
@@ -157,14 +157,14 @@ describe('Figure 2, Rules for Servers', () => {
     expect(server.effects).toMatchObject([{ to: 'n3' }, { to: 'n4' }, { to: 'n5' }])
   })
 
-  it('candidates: give way to a leader of the same term', () => {
+  it('a candidate becomes a follower when it hears from a leader of the same term', () => {
     const server = new OneServer({ preVote: false })
     server.elapse('election')
     server.hear('n2', appendEntries({ term: 1 }))
     expect(server.raft).toMatchObject({ role: 'follower', currentTerm: 1, votedFor: 'n1', leaderId: 'n2' })
   })
 
-  it('leaders: commit once a majority has the entry, and answer once it is applied', () => {
+  it('a leader commits an entry once a majority has it, and then responds to the client', () => {
     const server = new OneServer()
     const term = server.elect()
     expect(server.hear('c1', request(1))).toMatchObject(
@@ -177,7 +177,7 @@ describe('Figure 2, Rules for Servers', () => {
     expect(server.raft).toMatchObject({ commitIndex: 1, lastApplied: 1 })
   })
 
-  it('leaders: commit entries of earlier terms only with one of their own (§5.4.2)', () => {
+  it('a leader commits entries of earlier terms only together with one of its own term (§5.4.2)', () => {
     const server = new OneServer()
     server.hold([1, 1])
     const term = server.elect()
@@ -188,7 +188,7 @@ describe('Figure 2, Rules for Servers', () => {
     expect(server.raft.commitIndex).toBe(3)
   })
 
-  it('leaders: go back where logs conflict, and send on from where they match', () => {
+  it('a leader lowers nextIndex after a rejection, and ignores duplicate or stale rejections', () => {
     const server = new OneServer()
     server.hold([1, 1, 1])
     const term = server.elect()
@@ -201,7 +201,7 @@ describe('Figure 2, Rules for Servers', () => {
     expect(server.raft.nextIndex['n2']).toBe(4)
   })
 
-  it('leaders: believe no answer to an earlier term', () => {
+  it('a leader ignores responses from an earlier term', () => {
     const server = new OneServer({ checkQuorum: false })
     server.hold([1, 1])
     const term = server.elect()
@@ -213,8 +213,8 @@ describe('Figure 2, Rules for Servers', () => {
   })
 })
 
-describe('pre-vote (dissertation §9.6) and the check of the quorum (§6.2)', () => {
-  it('asks before it starts an election, and uses up no term', () => {
+describe("Raft's pre-vote (dissertation §9.6) and quorum check (§6.2)", () => {
+  it('a server increments its term only after a majority has granted a pre-vote', () => {
     const server = new OneServer()
     server.hold([], 4)
     expect(server.elapse('election')).toMatchObject(Array(4).fill({ type: 'preVote', term: 4 }))
@@ -224,7 +224,7 @@ describe('pre-vote (dissertation §9.6) and the check of the quorum (§6.2)', ()
     expect(server.raft).toMatchObject({ role: 'candidate', currentTerm: 5 })
   })
 
-  it('grants no pre-vote while it hears a leader, or leads', () => {
+  it('a server denies pre-votes while it is the leader or has recently heard from one', () => {
     const ask = { type: 'preVote', term: 3, lastLogIndex: 0, lastLogTerm: 0 } as const
     const server = new OneServer()
     server.hear('n2', appendEntries({ term: 3 }))
@@ -247,8 +247,8 @@ describe('pre-vote (dissertation §9.6) and the check of the quorum (§6.2)', ()
   })
 })
 
-describe('clients (§8)', () => {
-  it('a request that is not for the leader is passed on once, and answered with a hint the second time', () => {
+describe("Raft's handling of client requests (§8)", () => {
+  it('forwards a request to the leader at most once, and otherwise responds with notLeader', () => {
     const server = new OneServer()
     expect(server.hear('c1', request(1))).toEqual([{ type: 'notLeader', serial: 1, leader: null }])
     server.hold([], 1)
@@ -260,7 +260,7 @@ describe('clients (§8)', () => {
     expect(server.effects).toMatchObject([{ to: 'c1' }])
   })
 
-  it('a retry of what was done gets the first result, and one from before is ignored', () => {
+  it('returns the stored result for a retry of an applied request, and ignores older requests', () => {
     const server = new OneServer()
     const term = server.elect()
     const cas = { ...request(4), command: { f: 'cas', key: 'x', from: null, to: 1 } } as const
@@ -271,7 +271,7 @@ describe('clients (§8)', () => {
     expect(server.raft.log.lastIndex).toBe(1)
   })
 
-  it('a retry of what is under way is not appended again', () => {
+  it('does not append a retry of a pending request', () => {
     const server = new OneServer()
     server.elect()
     server.hear('c1', request(4))
@@ -279,7 +279,7 @@ describe('clients (§8)', () => {
     expect(server.raft.log.lastIndex).toBe(1)
   })
 
-  it('a retry that reached the log through another leader takes effect once', () => {
+  it('applies a request once although two leaders have appended it', () => {
     const server = new OneServer()
     const cas = { f: 'cas', key: 'x', from: null, to: 1 } as const
     const first = { index: 1, term: 1, command: { client: 'c1', serial: 4, input: cas } }
@@ -292,7 +292,7 @@ describe('clients (§8)', () => {
   })
 })
 
-describe('options', () => {
+describe('Raft options', () => {
   it('with noOpOnElection, a new leader commits earlier entries with an empty one', () => {
     const server = new OneServer({ noOpOnElection: true })
     server.hold([1])
@@ -306,7 +306,7 @@ describe('options', () => {
     [{ electionTimeout: [300, 150] as [number, number] }, /electionTimeout must be .* 0 < min <= max/],
     [{ heartbeat: 150 }, /heartbeat is 150 ms; it must be above 0 and below the shortest election timeout/],
     [{ maxEntriesPerMessage: 0 }, /maxEntriesPerMessage must be an integer of at least 1/],
-  ])('times that cannot work are refused: %o', (options, message) => {
+  ])('the invalid value %o throws an error', (options, message) => {
     expect(() => new OneServer(options)).toThrow(message)
   })
 })

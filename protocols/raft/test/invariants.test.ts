@@ -90,7 +90,7 @@ function log(terms: number[], command = 1) {
   }
 }
 
-describe('logs of any shape', () => {
+describe('Raft invariants on custom log formats', () => {
   const entry = (term: number, command: unknown) => ({ term, command })
   /** Shows a leader's log before and after a change, in any form. */
   const leads = (check: Check, ...logs: unknown[]): Finding[] => {
@@ -98,7 +98,7 @@ describe('logs of any shape', () => {
     return logs.map((log) => servers.set('n1', { role: 'leader', log: log as never }))
   }
 
-  it('are reported with the first difference of long commands, in any field order', () => {
+  it('report the first difference between two long commands, regardless of field order', () => {
     const servers = new Servers(logMatching)
     const key = 'k'.repeat(80)
     servers.set('n1', { log: [entry(1, { key, op: 'put', value: 1 })] as never })
@@ -107,7 +107,7 @@ describe('logs of any shape', () => {
     )
   })
 
-  it('are compared by value: a copy of what was there is the same log', () => {
+  it('compare entries by value, including Maps and Sets', () => {
     const log = () => [entry(1, { put: new Map([['x', 1]]) }), entry(1, new Set([2]))]
     expect(leads(leaderAppendOnly, log(), [...log(), entry(1, 3)])).toEqual([undefined, undefined])
     expect(leads(leaderAppendOnly, log(), [entry(1, { put: new Map([['x', 2]]) }), log()[1]])[1]).toMatch(
@@ -115,7 +115,7 @@ describe('logs of any shape', () => {
     )
   })
 
-  it('may be changed in place', () => {
+  it('detect an entry that is overwritten in place', () => {
     const servers = new Servers(leaderAppendOnly)
     const log = [entry(1, 'a'), entry(1, 'b')]
     expect(servers.set('n1', { role: 'leader', log: log as never })).toBeUndefined()
@@ -128,7 +128,7 @@ describe('logs of any shape', () => {
   it.each([
     ['an array', [entry(1, 'a'), entry(2, 'b')]],
     ['an array with a placeholder', [entry(0, null), entry(1, 'a'), entry(2, 'b')]],
-    ['a placeholder with a command', [entry(0, 'noop'), entry(1, 'a'), entry(2, 'b')]],
+    ['an array whose placeholder has a command', [entry(0, 'noop'), entry(1, 'a'), entry(2, 'b')]],
     ['an array with a hole', [, entry(1, 'a'), entry(2, 'b')]], // eslint-disable-line no-sparse-arrays
     [
       'entries with an index',
@@ -140,15 +140,18 @@ describe('logs of any shape', () => {
       },
     ],
     [
-      'commands in another field',
+      'entries with the command in another field',
       [
         { term: 1, op: 'a' },
         { term: 2, op: 'b' },
       ],
     ],
     ['entries after a snapshot', { entries: [entry(2, 'b')], snapshotIndex: 1, snapshotTerm: 1 }],
-    ['names as in Figure 13', { entries: [entry(2, 'b')], lastIncludedIndex: 1, lastIncludedTerm: 1 }],
-  ])('%s is read as the same log', (_name, log) => {
+    [
+      'entries with lastIncludedIndex and lastIncludedTerm',
+      { entries: [entry(2, 'b')], lastIncludedIndex: 1, lastIncludedTerm: 1 },
+    ],
+  ])('accept a log given as %s', (_name, log) => {
     const servers = new Servers(logMatching)
     servers.set('n2', { log: [entry(1, 'a'), entry(2, 'b')] as never })
     expect(servers.set('n1', { log: log as never })).toBeUndefined()
@@ -159,7 +162,7 @@ describe('logs of any shape', () => {
   })
 })
 
-describe('a first element of term 0', () => {
+describe('Raft invariants on a log whose first element has term 0', () => {
   const applied = (...entries: object[]) => ({
     log: entries as never,
     commitIndex: entries.length,
@@ -170,28 +173,31 @@ describe('a first element of term 0', () => {
     { term: 1, command: 'a' },
   ]
 
-  it('is a real entry once it is committed, also after a restart', () => {
+  it('treat the element as a real entry once it is committed, also after a restart', () => {
     const servers = new Servers(stateMachineSafety)
     expect(servers.set('n1', applied(first))).toBeUndefined()
     expect(servers.restart('n1', applied(first, second))).toBeUndefined()
     expect(servers.set('n2', applied({ term: 0, command: 'others' }))).toContain('at index 1')
   })
 
-  it.each([stateMachineSafety, commitIndexWithinLog])('otherwise needs an index for $name', (check) => {
-    expect(new Servers(check).set('n1', applied({ ...first, index: 1 }, second))).toBeFalsy()
-    expect(new Servers(check).set('n1', applied(first, second))).toContain('give it index: 1')
-  })
+  it.each([stateMachineSafety, commitIndexWithinLog])(
+    '$name requires an explicit index if the element could be a placeholder',
+    (check) => {
+      expect(new Servers(check).set('n1', applied({ ...first, index: 1 }, second))).toBeFalsy()
+      expect(new Servers(check).set('n1', applied(first, second))).toContain('give it index: 1')
+    },
+  )
 
   it.each([{ term: 0 }, { term: 0, command: null }, { ...first, index: 0 }])(
-    'cannot be applied as %j',
+    'report a server that applies the placeholder %j',
     (one) => {
       expect(new Servers(stateMachineSafety).set('n1', applied(one))).toContain('beyond the end')
     },
   )
 })
 
-describe('the invariants of Figure 3', () => {
-  it('election-safety remembers leaders that are gone', () => {
+describe('Raft invariants', () => {
+  it('election-safety reports a second leader of a term after the first has restarted', () => {
     const servers = new Servers(electionSafety)
     expect(servers.set('n1', { role: 'leader', currentTerm: 2 })).toBeUndefined()
     expect(servers.set('n2', { role: 'leader', currentTerm: 3 })).toBeUndefined()
@@ -201,7 +207,7 @@ describe('the invariants of Figure 3', () => {
     )
   })
 
-  it('leader-append-only holds for leaders, and not for followers', () => {
+  it('leader-append-only reports a leader that truncates its log, but not a follower', () => {
     const servers = new Servers(leaderAppendOnly)
     servers.set('n1', { log: log([1, 1]) })
     expect(servers.set('n1', { log: log([1]) })).toBeUndefined()
@@ -209,7 +215,7 @@ describe('the invariants of Figure 3', () => {
     expect(servers.set('n1', { log: log([1]) })).toMatch(/no longer has the entry it had at index 2/)
   })
 
-  it('log-matching compares logs of any time', () => {
+  it('log-matching also compares with entries that have since been deleted', () => {
     const servers = new Servers(logMatching)
     servers.set('n1', { log: log([1, 1, 2]) })
     servers.set('n1', { log: log([]) })
@@ -218,7 +224,7 @@ describe('the invariants of Figure 3', () => {
     expect(servers.set('n3', { log: log([1], 7) })).toMatch(/at index 1 of term 1, n3 has request 7 of c1/)
   })
 
-  it('leader-completeness holds leaders of higher terms to what was committed', () => {
+  it('leader-completeness reports a later leader that lacks a committed entry', () => {
     const servers = new Servers(leaderCompleteness)
     servers.set('n1', { role: 'leader', currentTerm: 2, log: log([1, 2]), commitIndex: 2 })
     expect(servers.set('n2', { role: 'leader', currentTerm: 3, log: log([1, 2, 2]) })).toBeUndefined()
@@ -227,7 +233,7 @@ describe('the invariants of Figure 3', () => {
     )
   })
 
-  it('leader-completeness sees an entry committed behind the back of a later leader', () => {
+  it('leader-completeness reports a commit of an entry that a leader of a higher term already lacks', () => {
     const servers = new Servers(leaderCompleteness)
     servers.set('n2', { role: 'leader', currentTerm: 3, log: log([3]) })
     expect(servers.set('n1', { role: 'leader', currentTerm: 2, log: log([1]), commitIndex: 1 })).toMatch(
@@ -235,7 +241,7 @@ describe('the invariants of Figure 3', () => {
     )
   })
 
-  it('state-machine-safety compares what was applied, also by one server before and after a restart', () => {
+  it('state-machine-safety reports a server that applies a different entry after a restart', () => {
     const servers = new Servers(stateMachineSafety)
     servers.set('n1', { log: log([1, 1]), lastApplied: 2 })
     expect(servers.set('n2', { log: log([1, 1, 1]), lastApplied: 2 })).toBeUndefined()
@@ -244,7 +250,7 @@ describe('the invariants of Figure 3', () => {
     )
   })
 
-  it('committed-on-quorum counts again what a server comes back without', () => {
+  it('committed-on-quorum reports a committed entry that loses its majority in a restart', () => {
     const servers = new Servers(committedOnQuorum)
     const entries = log([1, 1])
     servers.set('n2', { log: entries })
@@ -254,7 +260,7 @@ describe('the invariants of Figure 3', () => {
     )
   })
 
-  it('committed-on-quorum counts what a server stored in the very event in which it crashed', () => {
+  it('committed-on-quorum counts entries that a server stored in the event in which it crashed', () => {
     const servers = new Servers(committedOnQuorum)
     const live = log([1])
     servers.set('n2', { log: live })
@@ -264,7 +270,7 @@ describe('the invariants of Figure 3', () => {
     expect(servers.set('n1', { role: 'leader', log: log([1, 1]), commitIndex: 2 })).toBeUndefined()
   })
 
-  it('commit-index-within-log looks over restarts, but not at what was still being written', () => {
+  it('commit-index-within-log reports a commitIndex that decreases or exceeds the log, but lets a crash lose the last write', () => {
     const servers = new Servers(commitIndexWithinLog)
     expect(servers.set('n1', { commitIndex: 1 })).toMatch(/commitIndex 1, although its last log index is 0/)
     servers.set('n2', { log: log([1]), commitIndex: 1 })
@@ -275,7 +281,7 @@ describe('the invariants of Figure 3', () => {
     expect(servers.restart('n3')).toMatch(/had committed up to 1, and after a restart its log ends at 0/)
   })
 
-  it('term-monotone looks over restarts, but not at what was still being written', () => {
+  it('term-monotone reports a lower term after a restart, but lets a crash lose the last write', () => {
     const servers = new Servers(termMonotone)
     servers.set('n1', { currentTerm: 4 })
     servers.set('n1', { currentTerm: 5 })
@@ -283,7 +289,7 @@ describe('the invariants of Figure 3', () => {
     expect(servers.restart('n1', { currentTerm: 3 })).toMatch(/in term 3 after a restart/)
   })
 
-  it('steady-leader minds elections only while a majority hears the leader', () => {
+  it('steady-leader reports an election only while a majority hears from the leader', () => {
     const servers = new Servers(steadyLeader({ after: 100 }))
     servers.set('n1', { role: 'leader', leaderId: 'n1', currentTerm: 2 })
     servers.set('n2', { leaderId: 'n1', hearsLeader: true, currentTerm: 2 })
@@ -294,7 +300,7 @@ describe('the invariants of Figure 3', () => {
     expect(servers.set('n3', { role: 'candidate', currentTerm: 5 })).toBeUndefined()
   })
 
-  it('a snapshot stands for what it covers, and what follows it must follow it', () => {
+  it('count entries in a snapshot as stored, and still compare the entries after it', () => {
     const compacted = (terms: number[], snapshotIndex: number, snapshotTerm: number) => ({
       snapshotIndex,
       snapshotTerm,
@@ -320,7 +326,7 @@ describe('the invariants of Figure 3', () => {
     ).toMatch(/before it their logs differ: an entry of term 2 versus one of term 1/)
   })
 
-  it('none of them looks at clients', () => {
+  it('ignore client nodes', () => {
     for (const check of raftInvariants) {
       const monitor = check.monitor({ nodes: [], now: () => 0 })
       const place = { id: 'c1', role: 'client', incarnation: 1, version: 0 }
@@ -336,21 +342,24 @@ it.each([
     140,
     'n1 started an election 140 ms after it had voted for n2, and should have waited for at least 150 ms',
   ],
-])('a voter waits from the request on, even if a slow disk delays its reply: %i ms', (election, message) => {
-  let now = 0
-  const place = { id: 'n1', role: 'server', incarnation: 1, version: 0 }
-  const voter = { ...place, up: true, process: {}, readDisk: () => [], monotonic: () => now }
-  const monitor = votersWait({ timeout: 150 }).monitor({ nodes: [voter], now: () => now })
-  const toCandidate = { from: 'n1', to: 'n2', kind: 'message' } as const
-  monitor.received!({ from: 'n2', to: 'n1', kind: 'message', body: { type: 'requestVote', term: 2 } })
-  now = 100
-  monitor.sent!({ ...toCandidate, body: { type: 'requestVoteReply', term: 2, voteGranted: true } })
-  now = election
-  monitor.sent!({ ...toCandidate, body: { type: 'requestVote', term: 3 } })
-  expect((monitor.end!({ history: [], faults: {} }) as { message?: string }).message).toBe(message)
-})
+])(
+  'the check that Raft voters wait 150 ms measures from the vote request, not from a delayed response: election at %i ms',
+  (election, message) => {
+    let now = 0
+    const place = { id: 'n1', role: 'server', incarnation: 1, version: 0 }
+    const voter = { ...place, up: true, process: {}, readDisk: () => [], monotonic: () => now }
+    const monitor = votersWait({ timeout: 150 }).monitor({ nodes: [voter], now: () => now })
+    const toCandidate = { from: 'n1', to: 'n2', kind: 'message' } as const
+    monitor.received!({ from: 'n2', to: 'n1', kind: 'message', body: { type: 'requestVote', term: 2 } })
+    now = 100
+    monitor.sent!({ ...toCandidate, body: { type: 'requestVoteReply', term: 2, voteGranted: true } })
+    now = election
+    monitor.sent!({ ...toCandidate, body: { type: 'requestVote', term: 3 } })
+    expect((monitor.end!({ history: [], faults: {} }) as { message?: string }).message).toBe(message)
+  },
+)
 
-it('voters-wait accepts a timer that was set while the clock ran fast', () => {
+it('the check that Raft voters wait accepts an early election if the clock ran fast when the timer was set', () => {
   let [now, own] = [0, 0]
   const place = { id: 'n1', role: 'server', incarnation: 1, version: 0 }
   const voter = { ...place, up: true, process: {}, readDisk: () => [], monotonic: () => own }

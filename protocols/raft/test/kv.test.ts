@@ -2,7 +2,7 @@ import { kv } from 'seedbed/protocols/raft'
 import { describe, expect, it } from 'vitest'
 
 describe('the key-value store', () => {
-  it('answers as its table says', () => {
+  it('executes get, put, append, cas and delete', () => {
     const store = kv()
     expect(store.apply({ f: 'get', key: 'x' })).toBeNull()
     expect(store.apply({ f: 'cas', key: 'x', from: null, to: 1 })).toBe(true)
@@ -15,7 +15,7 @@ describe('the key-value store', () => {
     expect(store.apply({ f: 'get', key: 'x' })).toBeNull()
   })
 
-  it('is the same after a snapshot, and apart from the first from then on', () => {
+  it('restores an independent copy from a snapshot, even with the key __proto__', () => {
     const store = kv()
     store.apply({ f: 'put', key: '__proto__', value: 1 })
     const copy = kv()

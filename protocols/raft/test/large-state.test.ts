@@ -48,14 +48,14 @@ function converse(one: OneServer, follower: OneServer): RaftMessage[] {
   return sent
 }
 
-describe('messages', () => {
+describe('a Raft leader with large entries', () => {
   const texts = ['a'.repeat(300), '€'.repeat(100), '"'.repeat(150), '😀'.repeat(70), '\u0001'.repeat(50), '']
 
   it.each([
     ['batches', {}],
     ['pipelined batches', { pipeline: 3 }],
-    ['pieces of snapshots', { snapshotThreshold: 1, snapshotChunk: 10_000 }],
-  ])('stay within maxMessageBytes as %s', (_, options) => {
+    ['snapshot chunks', { snapshotThreshold: 1, snapshotChunk: 10_000 }],
+  ])('keeps %s within maxMessageBytes', (_, options) => {
     const [one, follower] = [leader({ maxMessageBytes: 1_500, ...options }), new OneServer()]
     for (let i = 0; i < 36; i++) put(one, texts[Math.floor(i / 6)], `k${i}`)
     commit(one)
@@ -65,7 +65,7 @@ describe('messages', () => {
     expect(one.notes).not.toContain('pipeline-broken')
   })
 
-  it('stay within the limit for entries of earlier leaders, also where a leader has measured others before', () => {
+  it('keeps messages within maxMessageBytes after another leader has replaced its entries with larger ones', () => {
     const one = leader({ maxMessageBytes: 1_500, maxEntriesPerMessage: 2 })
     for (let i = 0; i < 3; i++) put(one, i)
     const input = 'a'.repeat(900)
@@ -80,7 +80,7 @@ describe('messages', () => {
     expect(one.hear('n5', conflicts(term, 2, 1))).toMatchObject([{ entries: [{ index: 1 }] }])
   })
 
-  it('have at most 1 MiB of entries, but always one', () => {
+  it('sends at most 1 MiB of entries per message, but at least one entry', () => {
     const one = leader()
     for (const length of [11e5, 4e5, 4e5, 4e5]) put(one, 'a'.repeat(length))
     const follower = new OneServer()
@@ -93,14 +93,14 @@ describe('messages', () => {
   it.each([
     ['a large entry', ['a'.repeat(60_000)]],
     ['a large entry behind a small one', [1, 'a'.repeat(60_000)]],
-  ])('with %s are repeated for a heartbeat, but not for each command', (_, values) => {
+  ])('resends %s with a heartbeat, but not with each new command', (_, values) => {
     const one = leader()
     for (const value of values) put(one, value)
     expect(put(one, 2)).toEqual([])
     expect(heartbeat(one)).toHaveLength(1)
   })
 
-  it('with a piece of a large snapshot are not repeated for each command', () => {
+  it('does not resend a snapshot chunk with each new command', () => {
     const one = new OneServer({ snapshotThreshold: 1 })
     const input = { f: 'put', key: 'x', value: 'a'.repeat(60_000) }
     const entries = [{ index: 1, term: 1, command: { client: 'c2', serial: 1, input } }]
@@ -115,8 +115,8 @@ describe('messages', () => {
   })
 })
 
-describe('a snapshot', () => {
-  it('keeps all plain data', () => {
+describe('a Raft snapshot', () => {
+  it('preserves values that JSON lacks, such as bytes, bigints, NaN and undefined', () => {
     const value = [
       new Uint8Array([0, 255]),
       Buffer.from('a'),
@@ -134,7 +134,7 @@ describe('a snapshot', () => {
     expect(one.raft.stateMachine.apply({ f: 'get', key: 'x' })).toStrictEqual(value)
   })
 
-  it('of an earlier version keeps its texts that begin with ~', () => {
+  it('in the old format restores strings that begin with the escape character ~ unchanged', () => {
     const data = '{"state":[["~u","~n1"]],"sessions":{"time":0,"latest":[]}}'
     const one = new OneServer()
     one.hear('n2', {
@@ -149,7 +149,7 @@ describe('a snapshot', () => {
     expect(one.raft.stateMachine.apply({ f: 'get', key: '~u' })).toBe('~n1')
   })
 
-  it('is sent only when the entries that a follower lacks are larger', () => {
+  it('is sent only if it is smaller than the entries that the follower lacks', () => {
     const one = leader({ snapshotThreshold: 1 })
     put(one, 'a'.repeat(60_000), 'large')
     commit(one)
@@ -165,7 +165,7 @@ describe('a snapshot', () => {
   })
 })
 
-describe('a new member', () => {
+describe('a Raft leader that adds new members', () => {
   const abandoned = { type: 'clientReply', serial: 1, result: false }
 
   function joining(options: Partial<RaftOptions> = {}, add = ['n5']): OneServer {
@@ -176,7 +176,7 @@ describe('a new member', () => {
     return one
   }
 
-  it('is not abandoned while it gets pieces of a snapshot', () => {
+  it('keeps waiting while a new member acknowledges snapshot chunks', () => {
     const one = joining({ snapshotThreshold: 1 })
     const [{ lastIndex }] = one.hear('n5', conflicts(1, 4, 1)) as InstallSnapshot[]
     for (const received of [1024, 2048]) {
@@ -186,7 +186,7 @@ describe('a new member', () => {
     expect(one.elapse('catchUp')).toEqual([abandoned])
   })
 
-  it('is waited for by another that has all entries, but not if it gets no further', () => {
+  it('waits for the slower of two new members only while it makes progress', () => {
     const one = joining({}, ['n4', 'n5'])
     one.hear('n4', matches(1, 4))
     for (const index of [1, 2]) {
@@ -198,7 +198,7 @@ describe('a new member', () => {
     expect(other.elapse('catchUp')).toEqual([abandoned])
   })
 
-  it('gets more than ten slow rounds while they become shorter', () => {
+  it('allows more than ten slow catch-up rounds while they become shorter', () => {
     const one = joining()
     const round = (commands: number) => {
       const target = one.raft.log.lastIndex
@@ -211,7 +211,7 @@ describe('a new member', () => {
   })
 })
 
-describe('a follower that was down', () => {
+describe('a restarted Raft follower on a network with a message size limit', () => {
   const LIMIT = 8_000
   const down: Nemesis = () => [at(0).crash('n3').lasting(1_700)]
 
@@ -238,20 +238,20 @@ describe('a follower that was down', () => {
       checks: [...raftInvariants, catchesUp({ within: seconds(2) })],
     })
 
-  it('is stranded by batches that the network does not carry', async () => {
+  it("never catches up if the leader's batches exceed the limit", async () => {
     const { violations } = await run(largeValues({}, 2), { seed: 1 })
     expect(violations).toMatchObject([{ check: 'replicas-catch-up' }])
   })
 
   it.each([{}, { pipeline: 3 }, { snapshotThreshold: 10, snapshotChunk: 100_000 }])(
-    'catches up if Raft knows the limit, with %j',
+    'catches up if maxMessageBytes is set, with the options %j',
     async (options) => {
       const result = await run(largeValues({ maxMessageBytes: LIMIT, ...options }, 2), { seed: 1 })
       expect(result).toMatchObject({ verdict: 'pass', violations: [] })
     },
   )
 
-  it('needs one large snapshot, although the leader takes many more while clients keep writing', async () => {
+  it('catches up with one snapshot, although the leader takes newer ones during the transfer', async () => {
     const options = { maxMessageBytes: LIMIT, snapshotThreshold: 5, snapshotChunk: 1_500 }
     const { violations, trace } = await run(largeValues(options, 3), { seed: 1, trace: true })
     const last = [...trace!].filter(

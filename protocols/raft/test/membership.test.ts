@@ -39,8 +39,8 @@ const entry = (index: number, voters: string[], term = 1): LogEntry => ({
 const answers = (one: OneServer) =>
   one.effects.flatMap((effect) => ('to' in effect && effect.to === 'c9' ? [effect.message] : []))
 
-describe('configurations (dissertation §4.1)', () => {
-  it('contain the voters: other servers are not asked, not counted, and no candidates', () => {
+describe('Raft cluster configurations (dissertation §4.1)', () => {
+  it('only voters are asked for votes and start elections', () => {
     const one = server()
     expect(one.elapse('election')).toHaveLength(2)
     const spare = server({ members: 3 })
@@ -49,7 +49,7 @@ describe('configurations (dissertation §4.1)', () => {
     expect(spare.raft.role).toBe('follower')
   })
 
-  it('count from when they are in the log, and go with their entry', () => {
+  it('a configuration takes effect when it is appended, and is reverted when its entry is overwritten', () => {
     const one = server()
     one.hear('n5', appendEntries({ term: 1, entries: [entry(1, ['n1', 'n4', 'n5'])] }))
     expect(one.raft.configuration?.voters).toEqual(['n1', 'n4', 'n5'])
@@ -57,7 +57,7 @@ describe('configurations (dissertation §4.1)', () => {
     expect(one.raft.configuration?.voters).toEqual(['n1', 'n2', 'n3'])
   })
 
-  it('survive restarts, and snapshots', () => {
+  it('a configuration survives restarts and log compaction', () => {
     const one = server({ snapshotThreshold: 1 })
     one.hear('n5', appendEntries({ term: 1, entries: [entry(1, ['n1', 'n4'])], leaderCommit: 1 }))
     one.restart()
@@ -95,8 +95,8 @@ describe('configurations (dissertation §4.1)', () => {
   })
 })
 
-describe('a change of one voter (§4.1)', () => {
-  it('is made when the leader has committed an entry of its term (the correction of 2015)', () => {
+describe('a single-server membership change in Raft (§4.1)', () => {
+  it('is rejected until the leader has committed an entry of its term (the correction of 2015)', () => {
     const one = server({ membership: 'single' })
     const term = elected(one)
     one.hear('c9', request(1, { remove: ['n3'] }))
@@ -108,7 +108,7 @@ describe('a change of one voter (§4.1)', () => {
     expect(answers(one)).toEqual([{ type: 'clientReply', serial: 2, result: true }])
   })
 
-  it('is one at a time, and of one voter', () => {
+  it('is rejected if it changes two voters, or if another change is pending', () => {
     const [one] = leader({ membership: 'single' })
     one.hear('c9', request(1, { add: ['n4'], remove: ['n3'] }))
     expect(answers(one)).toMatchObject([{ result: false }])
@@ -117,7 +117,7 @@ describe('a change of one voter (§4.1)', () => {
     expect(one.effects).toMatchObject([{ to: 'c8', message: { result: false } }])
   })
 
-  it('a leader that removes itself does not count, and leaves when that is committed (§4.2.2)', () => {
+  it('that removes the leader commits without counting it, and the leader then steps down (§4.2.2)', () => {
     const [one, term] = leader({ membership: 'single' })
     one.hear('c9', request(1, { remove: ['n1'] }))
     one.hear('n2', matches(term, 2))
@@ -129,8 +129,8 @@ describe('a change of one voter (§4.1)', () => {
   })
 })
 
-describe('new servers (§4.2.1)', () => {
-  it('catch up before they count', () => {
+describe('servers that join a Raft cluster (§4.2.1)', () => {
+  it('catch up before they count toward the majority', () => {
     const [one, term] = leader({ membership: 'single' })
     expect(one.hear('c9', request(1, { add: ['n4'] }))).toMatchObject([{ type: 'appendEntries' }])
     expect(one.effects).toMatchObject([{ to: 'n4' }])
@@ -145,7 +145,7 @@ describe('new servers (§4.2.1)', () => {
     expect(one.raft.commitIndex).toBe(2)
   })
 
-  it('begin another round when one was slow, and are given up when they do not answer', () => {
+  it('get another catch-up round after a slow one, and are abandoned if they stop responding', () => {
     const [one, term] = leader({ membership: 'single' })
     one.hear('c9', request(1, { add: ['n4'] }))
     one.elapse('catchUpRound')
@@ -156,7 +156,7 @@ describe('new servers (§4.2.1)', () => {
     expect(one.elapse('heartbeat')).toHaveLength(2)
   })
 
-  it('as learners are sent the log and do not count', () => {
+  it('receive the log as learners, but do not count toward the majority', () => {
     const [one, term] = leader()
     one.hear('c9', request(1, { learn: ['n4'] }))
     expect(one.raft.configuration).toEqual({ voters: ['n1', 'n2', 'n3'], learners: ['n4'] })
@@ -168,8 +168,8 @@ describe('new servers (§4.2.1)', () => {
   })
 })
 
-describe('joint consensus (§4.3)', () => {
-  /** n1 leads {n1 n2 n3}, which n3 leaves for n4 and n5. */
+describe('Raft joint consensus (§4.3)', () => {
+  /** Returns a leader n1 in the joint configuration that replaces n2 and n3 with n4 and n5. */
   function joint(): [OneServer, number] {
     const [one, term] = leader()
     one.hear('c9', request(1, { add: ['n4', 'n5'], remove: ['n2', 'n3'] }))
@@ -178,7 +178,7 @@ describe('joint consensus (§4.3)', () => {
     return [one, term]
   }
 
-  it('needs majorities of both the old and the new', () => {
+  it('commits only with majorities of both the old and the new voters', () => {
     const [one, term] = joint()
     expect(one.raft.configuration).toEqual({
       voters: ['n1', 'n4', 'n5'],
@@ -191,7 +191,7 @@ describe('joint consensus (§4.3)', () => {
     expect(one.raft.commitIndex).toBe(2)
   })
 
-  it('gives way to the new configuration when it is committed, and then the change is done', () => {
+  it('appends the new configuration after the joint one commits, and responds after both have committed', () => {
     const [one, term] = joint()
     for (const from of ['n4', 'n2']) one.hear(from, matches(term, 2))
     expect(answers(one)).toEqual([])
@@ -201,7 +201,7 @@ describe('joint consensus (§4.3)', () => {
     expect(answers(one)).toEqual([{ type: 'clientReply', serial: 1, result: true }])
   })
 
-  it('is left by the next leader, if the one that entered it is gone', () => {
+  it('is completed by the next leader after a leader change', () => {
     const one = server()
     const configuration = { voters: ['n1', 'n4', 'n5'], outgoing: ['n1', 'n2', 'n3'], learners: [] }
     one.hear('n5', appendEntries({ term: 1, entries: [{ index: 1, term: 1, command: null, configuration }] }))

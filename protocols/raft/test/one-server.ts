@@ -38,7 +38,7 @@ export class OneServer {
     this.raft = this.start()
   }
 
-  /** The process is thrown away; what was flushed is there for the next one. */
+  /** Restarts the server. Only flushed data survives. */
   restart(): void {
     this.disk.crash(0)
     this.timers.clear()

@@ -19,11 +19,11 @@ async function firstViolations(server: ProcessFactory) {
 }
 
 describe('PlainRaft', () => {
-  it.each([0, 1, 6])('passes seed %i of raft-plain', async (seed) => {
+  it.each([0, 1, 6])('passes the scenario raft-plain with seed %i', async (seed) => {
     expect(await run(raftPlain, { seed })).toMatchObject({ verdict: 'pass', violations: [] })
   })
 
-  it('survives Figure 8, with the times of that scenario', async () => {
+  it('stays safe when an old-term entry on a majority is overwritten (Figure 8)', async () => {
     const { electionTimeout, heartbeat, maxEntriesPerMessage } = hasty
     const server = (env: Env) => new PlainRaft(env, { electionTimeout, heartbeat, maxEntriesPerMessage })
     const { verdict, reached } = await run(variant(raftFigure8, { server }), { seed: 1 })
@@ -31,7 +31,7 @@ describe('PlainRaft', () => {
     expect(reached).toContain('an entry of an old term on a majority, and removed')
   })
 
-  it('runs all methods of Figure 2 as they are written, except becomeLeader', () => {
+  it('overrides no method of the class Figure2 except becomeLeader', () => {
     expect(Object.getPrototypeOf(PlainRaft)).toBe(RaftClients)
     expect(Object.getPrototypeOf(RaftClients)).toBe(Figure2)
     const overridden = (base: { prototype: object }, by: { prototype: object }) =>
@@ -40,7 +40,7 @@ describe('PlainRaft', () => {
     expect(overridden(RaftClients, PlainRaft)).toEqual([])
   })
 
-  it('goes back one entry when logs conflict, and has no empty entries', async () => {
+  it('backtracks one entry per log conflict, and appends no no-op entries', async () => {
     const steps = new Set<number>()
     const commands = new Set<unknown>()
     class Watched extends PlainRaft {
@@ -59,17 +59,17 @@ describe('PlainRaft', () => {
   it.each([
     [{ preVote: true }, 'preVote is not an option of PlainRaft; it has stateMachine, electionTimeout'],
     [{ heartbeat: 500 }, 'heartbeat'],
-  ])('refuses the options %j', (options: object, message) => {
+  ])('rejects the options %j', (options: object, message) => {
     expect(() => new PlainRaft({} as Env, options)).toThrow(message)
   })
 
-  it('fails on a message of an extension', async () => {
+  it('fails the run when it receives the unsupported request transferLeadership', async () => {
     const { violations } = await run(variant(raftHandovers, { server: PlainRaft }), { seed: 1 })
     expect(violations[0].message).toContain('PlainRaft received transferLeadership from c1')
   })
 })
 
-describe('raft-plain catches a subclass of PlainRaft', () => {
+describe('the scenario raft-plain detects a subclass of PlainRaft', () => {
   it('that votes twice', async () => {
     class VotesTwice extends PlainRaft {
       protected override mayVoteFor({ term, lastLogIndex, lastLogTerm }: RequestVote) {

@@ -6,18 +6,18 @@ import { describe, expect, it } from 'vitest'
 const readme = readFileSync(new URL('../README.md', import.meta.url), 'utf8')
 const untold = (names: readonly string[]) => names.filter((name) => !readme.includes(`\`${name}\``))
 
-describe('the page of Raft', () => {
-  it('says what each mutant teaches', () => {
+describe('the Raft README', () => {
+  it('mentions every mutant', () => {
     expect(untold(raftMutants.map(({ name }) => name))).toEqual([])
   })
 
-  it('has a line for each scenario', () => {
+  it('mentions every Raft scenario', () => {
     const ofRaft = scenarios.map(({ name }) => name).filter((name) => name.startsWith('raft-'))
     expect(ofRaft.length).toBeGreaterThan(20)
     expect(untold(ofRaft)).toEqual([])
   })
 
-  it('says what each invariant claims', () => {
+  it('mentions every invariant', () => {
     expect(untold(raftInvariants.map(({ name }) => name))).toEqual([])
   })
 })

@@ -30,10 +30,10 @@ function leader(options: ConstructorParameters<typeof OneServer>[0]): [OneServer
   return [server, term]
 }
 
-describe('ReadIndex (dissertation §6.4)', () => {
+describe('Raft reads with ReadIndex (dissertation §6.4)', () => {
   const options = { reads: 'readIndex', followerReads: true } as const
 
-  it('answers after a round of heartbeats that was begun for the read', () => {
+  it('complete after a majority has acknowledged a heartbeat that was sent after the read arrived', () => {
     const [server, term] = leader(options)
     const sent = server.hear('c1', get(7))
     expect(sent).toMatchObject(Array(4).fill({ type: 'appendEntries', round: 1 }))
@@ -46,7 +46,7 @@ describe('ReadIndex (dissertation §6.4)', () => {
     expect(server.raft.log.lastIndex).toBe(2)
   })
 
-  it('counts no answer to heartbeats of an earlier term, in which rounds had other numbers', () => {
+  it('ignore heartbeat responses from an earlier term', () => {
     const [server, term] = leader(options)
     server.hear('c1', get(7))
     for (const from of ['n2', 'n3']) expect(server.hear(from, answers(term - 1, 2, 9))).toEqual([])
@@ -54,7 +54,7 @@ describe('ReadIndex (dissertation §6.4)', () => {
     expect(server.hear('n3', answers(term, 2, 1))).toMatchObject([{ type: 'clientReply', serial: 7 }])
   })
 
-  it('lets those who come meanwhile share the next round', () => {
+  it('share the next heartbeat round if they arrive during a round', () => {
     const [server, term] = leader(options)
     server.hear('c1', get(7))
     expect(server.hear('c2', { ...get(3), client: 'c2' })).toEqual([])
@@ -70,7 +70,7 @@ describe('ReadIndex (dissertation §6.4)', () => {
     ])
   })
 
-  it('waits until the leader has committed an entry of its own term', () => {
+  it('wait until the leader has committed an entry of its own term', () => {
     const server = new OneServer(options)
     server.hold([1])
     const term = server.elect()
@@ -81,14 +81,14 @@ describe('ReadIndex (dissertation §6.4)', () => {
     ).toHaveLength(4)
   })
 
-  it('is answered for no more by a leader that has stepped down', () => {
+  it('get no response from a leader that has stepped down', () => {
     const [server, term] = leader(options)
     server.hear('c1', get(7))
     server.hear('n4', appendEntries({ term: term + 1 }))
     for (const from of ['n2', 'n3']) expect(server.hear(from, answers(term, 2, 1))).toEqual([])
   })
 
-  it('at a follower: asks the leader for the index, and waits until that is applied', () => {
+  it('complete at a follower once it has applied the index that it got from the leader', () => {
     const server = new OneServer(options)
     server.hear('n5', appendEntries({ term: 2, entries: entries(1, 1, 2), leaderCommit: 1 }))
     expect(server.hear('c1', get(7))).toEqual([{ type: 'readIndex', term: 2, client: 'c1', serial: 7 }])
@@ -100,7 +100,7 @@ describe('ReadIndex (dissertation §6.4)', () => {
     expect(server.hear('n5', index)).toEqual([])
   })
 
-  it('for a follower: the leader says how far it must be, after a round', () => {
+  it('make the leader send a follower the read index after a heartbeat round', () => {
     const [server, term] = leader(options)
     server.hear('n4', { type: 'readIndex', term, client: 'c1', serial: 7 })
     server.hear('n2', answers(term, 2, 1))
@@ -111,7 +111,7 @@ describe('ReadIndex (dissertation §6.4)', () => {
     })
   })
 
-  it('is off by default: reads go through the log', () => {
+  it('are disabled by default, so reads go through the log', () => {
     const server = new OneServer()
     server.elect()
     server.hear('c1', get(7))
@@ -119,7 +119,7 @@ describe('ReadIndex (dissertation §6.4)', () => {
   })
 })
 
-describe('leases (dissertation §6.4.1)', () => {
+describe('Raft leader leases (dissertation §6.4.1)', () => {
   const options = { reads: 'lease', clockDriftBound: 1.5 } as const
 
   /** A leader that holds a lease. */
@@ -134,7 +134,7 @@ describe('leases (dissertation §6.4.1)', () => {
     ...server.elapse('leaseRead'),
   ]
 
-  it('answer at once, for less than an election timeout from when the heartbeats were sent', () => {
+  it('serve reads without a heartbeat round until the lease expires', () => {
     const [server] = leaseholder()
     expect(server.timers.get('lease/0')).toBe(100)
     expect(readNow(server)).toEqual([{ type: 'clientReply', serial: 7, result: '1/1' }])
@@ -142,7 +142,7 @@ describe('leases (dissertation §6.4.1)', () => {
     expect(readNow(server)).toMatchObject(Array(4).fill({ type: 'appendEntries' }))
   })
 
-  it('are looked at once more when everything that came before the read has been handled', () => {
+  it('do not serve a read if the lease expires while the read is queued', () => {
     const [server] = leaseholder()
     expect(server.hear('c1', get(7))).toEqual([])
     expect(server.timers.get('leaseRead')).toBe(0)
@@ -161,7 +161,7 @@ describe('leases (dissertation §6.4.1)', () => {
     expect(readNow(server)).toMatchObject(Array(4).fill({ type: 'appendEntries' }))
   })
 
-  it('end with the office, and begin anew with the next', () => {
+  it('end when the leader steps down, and need a new heartbeat round after its re-election', () => {
     const [server, term] = leaseholder()
     server.elapse('heartbeat')
     server.hear('c1', get(6))
@@ -178,7 +178,7 @@ describe('leases (dissertation §6.4.1)', () => {
     expect(readNow(server)).toMatchObject([{ type: 'clientReply' }])
   })
 
-  it('require that servers elect no other leader while they hear one, or right after a restart', () => {
+  it('make servers ignore vote requests shortly after a heartbeat or a restart', () => {
     const server = new OneServer({ ...options, preVote: false })
     server.elapse('leaderSilence')
     server.hear('n5', appendEntries({ term: 1 }))
@@ -191,7 +191,7 @@ describe('leases (dissertation §6.4.1)', () => {
   })
 })
 
-describe('options of reads', () => {
+describe('Raft read options', () => {
   it.each([
     [
       { reads: 'readIndex', noOpOnElection: false },
@@ -199,12 +199,12 @@ describe('options of reads', () => {
     ],
     [{ reads: 'lease', leaderStickiness: false }, /reads: 'lease' is unsafe without leaderStickiness: true/],
     [{ clockDriftBound: 0.9 }, /clockDriftBound must be a ratio of at least 1/],
-  ] as const)('what cannot be safe is refused: %o', (options, message) => {
+  ] as const)('the unsafe setting %o throws an error', (options, message) => {
     expect(() => new OneServer(options)).toThrow(message)
   })
 })
 
-it('a server that refuses an earlier leader names no round: in the present term they have other numbers', () => {
+it('a Raft follower omits the heartbeat round number when it rejects a leader of an earlier term', () => {
   const server = new OneServer({ reads: 'readIndex' })
   server.hear('n3', appendEntries({ term: 5 }))
   const [refusal] = server.hear('n2', { ...appendEntries({ term: 3 }), round: 20 } as RaftMessage)
@@ -212,7 +212,7 @@ it('a server that refuses an earlier leader names no round: in the present term 
   expect(refusal).not.toHaveProperty('round')
 })
 
-describe('a leader that is the only voter', () => {
+describe('a Raft leader that is the only voter', () => {
   it.each(['readIndex', 'lease'] as const)(
     'answers reads without any replies to its heartbeats (%s)',
     (reads) => {

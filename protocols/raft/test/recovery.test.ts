@@ -51,8 +51,8 @@ function answer(one: OneServer, answers = ALL): OneServer {
 const grants = (one: OneServer, request: RaftMessage): boolean =>
   one.hear('n3', request).some((reply) => 'voteGranted' in reply && reply.voteGranted)
 
-describe('a server that has lost its disk', () => {
-  it('neither votes, confirms nor stands until all other voters have answered', () => {
+describe('a Raft server that recovers from a lost disk', () => {
+  it('does not vote, acknowledge entries or start elections until all other voters have responded', () => {
     const one = answer(admitted(), { n2: {}, n3: {}, n4: {} })
     expect(one.hear('n2', requestVote(4, 9, 3))).toEqual([])
     expect(one.hear('n2', appendEntries({ term: 3, entries: entries(1, 2) }))).toEqual([])
@@ -60,14 +60,14 @@ describe('a server that has lost its disk', () => {
     expect(grants(answer(one), requestVote(4, 9, 3))).toBe(true)
   })
 
-  it('goes on asking after a restart', () => {
+  it('resumes the recovery after a restart', () => {
     const one = admitted()
     one.restart()
     expect(one.hear('n2', requestVote(4, 9, 3))).toEqual([])
     expect(isRecovering(answer(one))).toBe(false)
   })
 
-  it('ignores the answers to an earlier question', () => {
+  it('ignores responses to an earlier recovery request', () => {
     const one = admitted()
     const nonce = answerOnce(one, {})
     one.admit()
@@ -75,13 +75,13 @@ describe('a server that has lost its disk', () => {
     expect(isRecovering(one)).toBe(true)
   })
 
-  it('does not vote in the latest term of the others, also after a restart', () => {
+  it('does not vote in the highest term that its peers reported, even after a restart', () => {
     const one = answer(admitted())
     one.restart()
     expect(grants(one, requestVote(3, 9, 3))).toBe(false)
   })
 
-  it('votes only for a log that reaches the best one, also after a restart', () => {
+  it('votes only for a candidate whose log is as up to date as every reported log, even after a restart', () => {
     const one = answer(admitted(), { ...ALL, n4: { lastLogIndex: 5 } })
     expect(grants(one, requestVote(4, 4, 2))).toBe(false)
     one.restart()
@@ -89,7 +89,7 @@ describe('a server that has lost its disk', () => {
     expect(grants(one, requestVote(6, 5, 2))).toBe(true)
   })
 
-  it('stands only when it has that log itself', () => {
+  it('starts no election until its log is as up to date as every reported log', () => {
     const one = answer(admitted())
     expect(one.elapse('election')).toEqual([])
     one.hold([2, 2], 3)
@@ -100,7 +100,7 @@ describe('a server that has lost its disk', () => {
     expect(answer(admitted()).hear('n2', { type: 'timeoutNow', term: 3 })).toEqual([])
   })
 
-  it('asks twice, because its old confirmation may commit an entry while the first answers arrive', () => {
+  it('queries its peers twice, to learn of entries that commit during the first round', () => {
     const one = admitted()
     // After n2 has answered, the leader n3 commits entry 3 with it. n3 then loses its unflushed copy, and answers.
     answerOnce(one, ALL)
@@ -109,17 +109,17 @@ describe('a server that has lost its disk', () => {
   })
 })
 
-describe('a server that has lost its disk while members change', () => {
+describe('a Raft server that recovers from a lost disk with dynamic membership', () => {
   const joint = { membership: 'joint', members: 3 } as const
   const voters = ['n1', 'n2', 'n3']
 
-  it('does not start a cluster of its own if it was the only first member', () => {
+  it('does not elect itself if it was the only initial member', () => {
     const one = admitted({ ...joint, members: 1 })
     one.elapse('election')
     expect(one.raft.role).toBe('follower')
   })
 
-  it('does not believe the voters of followers, which may have been removed without knowing it', () => {
+  it('keeps waiting if only followers have reported the set of voters', () => {
     expect(isRecovering(answer(admitted(joint), { n2: { voters }, n3: { voters } }))).toBe(true)
   })
 
@@ -127,20 +127,20 @@ describe('a server that has lost its disk while members change', () => {
     expect(isRecovering(answer(admitted(joint), { ...ALL, n5: { voters: ['n1', 'n5', 'n6'] } }))).toBe(true)
   })
 
-  it('needs no other servers than the voters of the leader, also of one that is elected later', () => {
+  it('finishes once a leader and all of its voters have responded', () => {
     const one = answer(admitted(joint), { n2: { voters }, n3: { voters } })
     expect(one.elapse('recovery')).toHaveLength(4)
     expect(isRecovering(answer(one, { n2: { voters, isSettled: true }, n3: { voters } }))).toBe(false)
   })
 
-  it('does not believe the voters of a deposed leader', () => {
+  it('keeps waiting if the set of voters comes from a deposed leader', () => {
     const answers = { n2: { voters, isSettled: true }, n3: { voters, term: 4 } }
     expect(isRecovering(answer(admitted(joint), answers))).toBe(true)
   })
 })
 
-describe('a server that is asked by such a server', () => {
-  it('sends it the entries that the lost disk had confirmed', () => {
+describe('a Raft server that receives a recovery request from a peer with a lost disk', () => {
+  it('resends the entries that the peer had acknowledged before the loss', () => {
     const one = new OneServer()
     const term = one.elect()
     one.hear('c1', command(1, { f: 'get', key: 'x' }))
@@ -149,7 +149,7 @@ describe('a server that is asked by such a server', () => {
     expect(one.hear('n2', conflicts(term, 1, 1))).toMatchObject([{ entries: [{ index: 1 }] }])
   })
 
-  it('reports only a log that it keeps in a crash', () => {
+  it('flushes its log before it reports its last index', () => {
     const one = new OneServer({ diskWriteDelay: 10 })
     one.elect()
     one.hear('c1', command(1, { f: 'get', key: 'x' }))
@@ -157,7 +157,7 @@ describe('a server that is asked by such a server', () => {
     expect(one.effects[0]).toEqual({ flushed: true })
   })
 
-  it('vouches for its voters only while it is one of them, and has committed them and an entry of its term', () => {
+  it('reports its configuration as settled only if it is a voter, and has committed the configuration and an entry of its term', () => {
     const one = new OneServer({ membership: 'single', members: 3 })
     const isSettled = () => (one.hear('n5', asked)[0] as RecoveryReply).isSettled
     const commit = (index: number) => ['n2', 'n3'].forEach((id) => one.hear(id, matches(1, index)))
@@ -169,7 +169,7 @@ describe('a server that is asked by such a server', () => {
   })
 
   it.each([
-    ['only committed entries if it never stands', 2, 2],
+    ['only committed entries if it can no longer become a candidate', 2, 2],
     ['all entries until its removal is committed', 1, 3],
   ])('reports %s', (_, leaderCommit, lastLogIndex) => {
     const one = new OneServer({ membership: 'single', members: 3 })
@@ -179,14 +179,14 @@ describe('a server that is asked by such a server', () => {
     expect(one.hear('n2', asked)).toMatchObject([{ lastLogIndex }])
   })
 
-  it('does not vouch for its voters as a follower', () => {
+  it('does not report its configuration as settled while it is a follower', () => {
     const one = new OneServer()
     one.hear('n5', appendEntries({ term: 1, entries: entries(1, 1), leaderCommit: 1 }))
     expect(one.hear('n2', asked)).toMatchObject([{ isSettled: false }])
   })
 })
 
-describe('a cluster in which a server loses its disk again and again', () => {
+describe('a Raft cluster in which one server repeatedly loses its disk', () => {
   // Without `admitted`, each of these seeds violates an invariant.
   it.each([
     ['snapshots', 3, compacting, [7, 8, 18, 26]],

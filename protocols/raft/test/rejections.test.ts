@@ -52,10 +52,10 @@ const carryOut = (one: OneServer, request: RaftMessage) => [
 ]
 const nested = (levels: number): unknown => (levels === 0 ? 1 : [nested(levels - 1)])
 
-describe('a command that the state machine rejects', () => {
+describe('a Raft command that the state machine rejects', () => {
   const refused = [{ type: 'refused', serial: 1, reason: 'rejected at 0' }]
 
-  it('gets the same answer for each retry, also after a snapshot and a restart', () => {
+  it('gets the same rejection on each retry, even after a snapshot and a restart', () => {
     const one = leader({ snapshotThreshold: 2 })
     expect(carryOut(one, command(1, { f: 'reject' }))).toEqual(refused)
     one.hear('c2', { type: 'clientRequest', client: 'c2', serial: 1, command: { f: 'add' } })
@@ -67,18 +67,18 @@ describe('a command that the state machine rejects', () => {
     expect(one.hear('c1', command(1, { f: 'reject' }))).toEqual(refused)
   })
 
-  it('is refused as a read that bypasses the log', () => {
+  it('returns the rejection to the client if it is a read that bypasses the log', () => {
     expect(carryOut(leader({ reads: 'readIndex' }), command(1, { f: 'peek' }))).toEqual(refused)
   })
 
-  it('may be rejected by isRead already', () => {
+  it('returns the rejection to the client if isRead throws it', () => {
     const isRead = () => touchy().apply({ f: 'reject' }) as boolean
     const one = leader({ reads: 'readIndex', stateMachine: () => ({ ...touchy(), isRead }) })
     expect(carryOut(one, command(1, { f: 'reject' }))).toEqual(refused)
   })
 })
 
-describe('a simulation', () => {
+describe('a simulated Raft cluster', () => {
   const asking = (kinds: string[], checks: Check[] = []) =>
     scenario({
       name: 'rejections',
@@ -97,7 +97,7 @@ describe('a simulation', () => {
       checks,
     })
 
-  it('ends rejected commands as fail, and goes on', async () => {
+  it('records rejected commands as failed, and keeps serving other commands', async () => {
     const checks = [...replicatedLogInvariants, integrity(touchy)]
     for (const seed of [1, 2, 3]) {
       const { violations, history } = await run(asking(['add', 'reject'], checks), { seed })
@@ -107,20 +107,20 @@ describe('a simulation', () => {
     }
   })
 
-  it('fails for a bug of the state machine', async () => {
+  it('fails the run if the state machine throws a TypeError', async () => {
     const { verdict, violations } = await run(asking(['break']), { seed: 1 })
     expect(verdict).toBe('fail')
     expect(violations[0].message).toContain('a bug')
   })
 })
 
-describe('a server in an environment that survives bugs', () => {
-  it('ends at a bug for a command of the log', () => {
+describe('a Raft server in a production environment that tolerates errors', () => {
+  it('still throws if the state machine has a bug in a logged command', () => {
     const one = leader({}, { survives() {} })
     expect(() => carryOut(one, command(1, { f: 'break' }))).toThrow('a bug')
   })
 
-  it('reports a bug for a read outside the log, tells the client that the outcome is unknown, and goes on', () => {
+  it('reports a bug in an unlogged read, sends the client an error, and keeps serving', () => {
     const bugs: unknown[] = []
     const stateMachine = () => ({ ...touchy(), isRead: ({ f }: { f: string }) => f === 'break' })
     const one = leader({ reads: 'readIndex', stateMachine }, { survives: (bug: unknown) => bugs.push(bug) })
@@ -131,7 +131,7 @@ describe('a server in an environment that survives bugs', () => {
     expect(carryOut(one, command(2, { f: 'add' }))).toMatchObject([{ result: 1 }])
   })
 
-  it('refuses the request of an extension as PlainRaft', () => {
+  it('rejects a membership change without crashing if it is a PlainRaft', () => {
     const sent: unknown[] = []
     const env = {
       id: 'n1',
@@ -144,24 +144,24 @@ describe('a server in an environment that survives bugs', () => {
   })
 })
 
-describe('a leader', () => {
+describe('a Raft leader that validates client requests', () => {
   const valid = command(1, { f: 'add' })
 
   it.each([
     ['null', null],
-    ['a text', 'put'],
-    ['no serial', { ...valid, serial: undefined }],
+    ['a string', 'put'],
+    ['no serial number', { ...valid, serial: undefined }],
     ['an unknown client', { ...valid, client: 'c7' }],
-    ['the type of a server', { ...valid, type: 'appendEntries' }],
+    ['a message type that only servers send', { ...valid, type: 'appendEntries' }],
     ['a session that is nested too deeply', { ...valid, session: nested(62) }],
-  ])('ignores a request with %s', (_, message) => {
+  ])('ignores a malformed request: %s', (_, message) => {
     const one = leader({ sessionTimeout: 1_000 })
     one.hear('c1', message as RaftMessage)
     expect(one.effects).toEqual([])
   })
 
   it.each([{ term: 9 }, { session: 'x'.repeat(2_000) }])(
-    'neither adopts nor logs a foreign field of a request',
+    'ignores an extra term or an invalid session field (case %#)',
     (fields) => {
       const [one, other] = [leader({ sessionTimeout: 1_000 }), leader({ sessionTimeout: 1_000 })]
       one.hear('c1', { ...valid, ...fields } as RaftMessage)
@@ -173,13 +173,13 @@ describe('a leader', () => {
   it.each([
     [nested(57), 'the command is nested more than 56 levels deep'],
     ['€'.repeat(200), 'the command has 602 bytes; expected at most 500'],
-  ])('refuses a command that no message of the log can carry', (input, reason) => {
+  ])('rejects a command that is too deeply nested or too large (case %#)', (input, reason) => {
     const one = leader({ stateMachine: kv, maxMessageBytes: 1_000 })
     expect(one.hear('c1', command(1, input))).toEqual([{ type: 'refused', serial: 1, reason }])
   })
 
   it.each([{ add: ['n9'] }, { learn: ['n4', 'n4'] }, { remove: ['n9'] }, { add: 'n4' }, { remove: null }])(
-    'refuses to change the members with %j',
+    'rejects the invalid membership change %j',
     (change) => {
       const request = { type: 'changeMembership', client: 'c1', serial: 1, ...change } as RaftMessage
       const reason = `${Object.keys(change)[0]} must be a list of different servers among n1, n2, n3, n4, n5`
@@ -188,7 +188,7 @@ describe('a leader', () => {
     },
   )
 
-  it('removes a member that is no longer in its list of servers', () => {
+  it('allows the removal of a member that is no longer in its list of servers', () => {
     const servers = ['n1', 'n2', 'n3', 'n4']
     const one = leader({ membership: 'single' }, { nodes: () => servers })
     servers.pop()
@@ -196,7 +196,7 @@ describe('a leader', () => {
     expect(one.raft.members).toEqual(['n1', 'n2', 'n3'])
   })
 
-  it('refuses to open a session if sessions do not expire', () => {
+  it('rejects registerClient if sessionTimeout is not set', () => {
     const answers = leader().hear('c1', { type: 'registerClient', client: 'c1', serial: 1 })
     expect(answers).toMatchObject([{ type: 'refused' }])
   })

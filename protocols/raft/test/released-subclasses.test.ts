@@ -8,7 +8,7 @@ it.each([
   ['raft-leader-keeps-books', ['5972860a31170974', '5a94e63269f5048c', '066299f69daa0a37']],
   ['raft-prefers-a-leader', ['360475f8a0c81db4', '9727faac05525620', '6dc79e2f2828e770']],
   ['raft-limits-its-backlog', ['2ee8611efdfa6d7b', '9d2236dcd72cf4f7', '9e1d18b73f482471']],
-])('%s runs as in d5708c6', async (name, digests) => {
+])('the Raft subclass %s produces the same run digests as in release d5708c6', async (name, digests) => {
   const program = `../../../test/released/programs/${name}.ts`
   const { default: scenario } = (await import(program)) as { default: Scenario }
   for (const [i, digest] of digests.entries())

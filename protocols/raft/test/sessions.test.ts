@@ -24,12 +24,12 @@ function applied(...entries: LogEntry[]): OneServer {
 }
 const value = (server: OneServer): unknown => server.raft.stateMachine.apply({ f: 'get', key: 'x' })
 
-describe('sessions that expire (dissertation §6.3)', () => {
-  it('let a command take effect once, while they are open', () => {
+describe('Raft client sessions with a timeout (dissertation §6.3)', () => {
+  it('apply a duplicate command only once', () => {
     expect(value(applied(opens(1, 'c1', 0), command(2, 5, 1, 10), command(3, 5, 1, 20)))).toBe('a')
   })
 
-  it('are let go by the clock of the log, and what comes then is not carried out', () => {
+  it('expire by the timestamps in the log, after which their commands are not applied', () => {
     const server = applied(
       opens(1, 'c1', 0),
       command(2, 5, 1, 10),
@@ -43,16 +43,16 @@ describe('sessions that expire (dissertation §6.3)', () => {
     ).toBeDefined()
   })
 
-  it('a clock that was set back lets none go', () => {
+  it('do not expire when a timestamp goes backwards', () => {
     const server = applied(opens(1, 'c1', 5_000), command(2, 5, 1, 0), command(3, 6, 1, 5_900))
     expect(value(server)).toBe('aa')
   })
 
-  it('a session that was opened again is another one', () => {
+  it('skip a command with the old session id after the client has registered again', () => {
     expect(value(applied(opens(1, 'c1', 0), opens(2, 'c1', 0), command(3, 5, 1, 10)))).toBeNull()
   })
 
-  it('the leader says that a session is open, and which; or that it has expired', () => {
+  it('return a session id on registration, and sessionExpired for an unknown id', () => {
     const server = new OneServer(options)
     const term = server.elect()
     server.hear('c1', { type: 'registerClient', client: 'c1', serial: 7 })
@@ -68,8 +68,8 @@ describe('sessions that expire (dissertation §6.3)', () => {
   })
 })
 
-describe('a retry is not applied twice', () => {
-  it('after sessions were switched on', () => {
+describe('Raft does not apply a retry twice', () => {
+  it('if session expiry was enabled between the two attempts', () => {
     const plain = (index: number): LogEntry => ({
       index,
       term: 1,
@@ -78,7 +78,7 @@ describe('a retry is not applied twice', () => {
     expect(value(applied(plain(1), opens(2, 'c2', 9_000), plain(3)))).toBe('a')
   })
 
-  it('after its session has expired, by a leader without a sessionTimeout', () => {
+  it('if its session has expired and the new leader has no sessionTimeout', () => {
     const server = new OneServer()
     const entries = [opens(1, 'c1', 0), command(2, 5, 1, 10), opens(3, 'c2', 2_000)].map((entry) => ({
       ...entry,

@@ -40,8 +40,8 @@ function compacted(): OneServer {
   return server
 }
 
-describe('a snapshot of one’s own (dissertation §5.1)', () => {
-  it('is due when enough has been applied, and is on disk before the log gives way', () => {
+describe('Raft log compaction (dissertation §5.1)', () => {
+  it('starts at snapshotThreshold, and flushes the snapshot before it truncates the log', () => {
     const server = applied(1, 1, 1)
     expect(server.timers.get('snapshot')).toBe(0)
     server.elapse('snapshot')
@@ -60,7 +60,7 @@ describe('a snapshot of one’s own (dissertation §5.1)', () => {
     })
   })
 
-  it('is what the server begins with after a restart', () => {
+  it('lets a server restart from the snapshot and the remaining entries', () => {
     const server = compacted()
     const state = server.raft.stateMachine.snapshot()
     server.hear('n5', appendEntries({ term: 1, prevLogIndex: 3, prevLogTerm: 1, entries: entries(4, 1) }))
@@ -70,7 +70,7 @@ describe('a snapshot of one’s own (dissertation §5.1)', () => {
     expect(server.raft.log.entries.map(({ index }) => index)).toEqual([4])
   })
 
-  it('loses nothing in a crash between any two effects', () => {
+  it('loses no entry in a crash after any write or flush', () => {
     for (let fuse = 1; fuse <= 4; fuse++) {
       const server = applied(1, 1, 1)
       server.fuse = fuse
@@ -85,13 +85,13 @@ describe('a snapshot of one’s own (dissertation §5.1)', () => {
     }
   })
 
-  it('holds what each client was answered', () => {
+  it('preserves the last result of each client', () => {
     const server = compacted()
     server.restart()
     expect(server.raft.sessions.of('c1')).toEqual({ serial: 3, result: null })
   })
 
-  it('matches what a leader sends again of what it stands for', () => {
+  it('lets a follower acknowledge resent entries that its snapshot covers', () => {
     const server = compacted()
     expect(server.hear('n5', appendEntries({ term: 1, entries: entries(1, 1, 1, 1, 1) }))).toMatchObject([
       { success: true, matchIndex: 4 },
@@ -102,8 +102,8 @@ describe('a snapshot of one’s own (dissertation §5.1)', () => {
   })
 })
 
-describe('InstallSnapshot (Figure 13)', () => {
-  it('goes to a follower whose next entry is gone, a piece at a time', () => {
+describe("Raft's InstallSnapshot (Figure 13)", () => {
+  it('is sent in chunks to a follower whose next entry has been compacted', () => {
     const pieces = piecesFrom(compacted())
     expect(pieces.length).toBeGreaterThan(2)
     expect(pieces.map(({ type, lastIndex, lastTerm }) => [type, lastIndex, lastTerm])).toEqual(
@@ -112,7 +112,7 @@ describe('InstallSnapshot (Figure 13)', () => {
     expect(pieces.map(({ data }) => data).join('')).toContain('3/1')
   })
 
-  it('sends a piece again with the next heartbeat, and goes on with entries when all have arrived', () => {
+  it('resends an unacknowledged chunk with the next heartbeat, and is followed by AppendEntries', () => {
     const leader = compacted()
     const pieces = piecesFrom(leader)
     const { term, lastIndex } = pieces[0]
@@ -122,7 +122,7 @@ describe('InstallSnapshot (Figure 13)', () => {
     expect(leader.elapse('heartbeat')).toMatchObject([{ type: 'appendEntries', prevLogIndex: 3 }, {}, {}, {}])
   })
 
-  it('is installed when it is complete, despite duplicates, and is on disk before it is acknowledged', () => {
+  it('ignores duplicate chunks, and flushes the complete snapshot before the last acknowledgement', () => {
     const leader = compacted()
     const follower = new OneServer(options)
     const pieces = piecesFrom(leader)
@@ -140,7 +140,7 @@ describe('InstallSnapshot (Figure 13)', () => {
     expect(follower.raft).toMatchObject({ commitIndex: 3, lastApplied: 3 })
   })
 
-  it('begins again with another leader', () => {
+  it('restarts at offset 0 after a leader change', () => {
     const pieces = piecesFrom(compacted())
     const follower = new OneServer(options)
     follower.hear('n1', pieces[0])
@@ -150,7 +150,7 @@ describe('InstallSnapshot (Figure 13)', () => {
     ])
   })
 
-  it('removes a log that conflicts with it, and keeps what follows one that does not', () => {
+  it('discards a conflicting log, but keeps the later entries of a matching log', () => {
     const pieces = piecesFrom(compacted())
     const [first] = pieces
     const whole = { ...first, data: pieces.map(({ data }) => data).join(''), done: true }
@@ -164,7 +164,7 @@ describe('InstallSnapshot (Figure 13)', () => {
     expect(other.raft.log).toMatchObject({ snapshotIndex: 3, lastIndex: 3, lastTerm: 1 })
   })
 
-  it('changes nothing where it is committed already, nor in an older term', () => {
+  it('has no effect if its entries are already committed or its term is stale', () => {
     const [first] = piecesFrom(compacted())
     const server = applied(1, 1, 1, 1)
     expect(server.hear('n1', { ...first, term: 2, done: true })).toMatchObject([{ done: true }])
@@ -175,7 +175,7 @@ describe('InstallSnapshot (Figure 13)', () => {
     expect(later.raft.lastApplied).toBe(0)
   })
 
-  it('counts as an answer for the check of the quorum', () => {
+  it("responses count toward the leader's quorum check", () => {
     const leader = compacted()
     const { term, lastIndex } = piecesFrom(leader)[0]
     leader.hear('n2', { type: 'installSnapshotReply', term, lastIndex, received: 0, done: false })

@@ -9,8 +9,8 @@ class OtherMessages extends StudentsRaft {
   protected override readonly request = 'RequestVote'
 }
 
-describe('a story with a server of your own', () => {
-  it('runs with it, and all checks judge it', async () => {
+describe("a scripted Raft scenario with a user's implementation", () => {
+  it('passes a correct server, and reaches the scripted leader change', async () => {
     const story = variant(raftStaleReads, { server: studentsRaft() })
     const reached = new Set<string>()
     for (let seed = 0; seed < 5; seed++) {
@@ -21,7 +21,7 @@ describe('a story with a server of your own', () => {
     expect([...reached]).toContain('a leader elected while another of an older term still ran')
   })
 
-  it('is undecided where the messages that its faults strike have other names', async () => {
+  it('is undecided if the server never sends the message type that the faults target', async () => {
     const server = asRaft(OtherMessages, studentsFields)
     const { verdict, undecided } = await run(variant(raftStaleReads, { server }), { seed: 1 })
     expect(verdict).toBe('undecided')

@@ -7,8 +7,8 @@ const put = (serial: number) =>
 const transfer = (serial: number, to: string) =>
   ({ type: 'transferLeadership', client: 'c9', serial, to }) as const
 
-describe('leadership transfer (dissertation §3.10)', () => {
-  it('brings the target up to date, takes no requests meanwhile, and has it start an election', () => {
+describe('Raft leadership transfer (dissertation §3.10)', () => {
+  it('brings the target up to date, redirects clients meanwhile, and then sends TimeoutNow', () => {
     const server = new OneServer()
     const term = server.elect()
     server.hear('c1', put(1))
@@ -23,7 +23,7 @@ describe('leadership transfer (dissertation §3.10)', () => {
     })
   })
 
-  it('is given up after an election timeout', () => {
+  it('is aborted after an election timeout', () => {
     const server = new OneServer()
     server.elect()
     server.hear('c9', transfer(1, 'n2'))
@@ -32,7 +32,7 @@ describe('leadership transfer (dissertation §3.10)', () => {
     expect(server.hear('c1', put(2))).toMatchObject(Array(4).fill({ type: 'appendEntries' }))
   })
 
-  it('is refused by a follower, and already done if the target is the leader', () => {
+  it('is rejected by a follower or for an unknown target, and succeeds at once if the target is the leader', () => {
     const server = new OneServer()
     expect(server.hear('c9', transfer(1, 'n2'))).toEqual([{ type: 'notLeader', serial: 1, leader: null }])
     server.elect()
@@ -40,7 +40,7 @@ describe('leadership transfer (dissertation §3.10)', () => {
     expect(server.hear('c9', transfer(1, 'n9'))).toMatchObject([{ result: false }])
   })
 
-  it('a server that receives TimeoutNow asks for votes at once, with the transfer flag, and only in that term', () => {
+  it('makes the target request votes at once on TimeoutNow, unless the term is stale', () => {
     const server = new OneServer()
     server.hold([1])
     expect(server.hear('n5', { type: 'timeoutNow', term: 0 })).toEqual([])
@@ -51,7 +51,7 @@ describe('leadership transfer (dissertation §3.10)', () => {
     expect(server.hear('n4', { type: 'timeoutNow', term: 1 })).toEqual([])
   })
 
-  it('servers that stick to their leader accept such a request', () => {
+  it('gets votes despite leaderStickiness', () => {
     const server = new OneServer({ leaderStickiness: true })
     server.hear('n5', appendEntries({ term: 1 }))
     expect(server.hear('n2', requestVote(2))).toEqual([])
@@ -66,8 +66,8 @@ describe('leadership transfer (dissertation §3.10)', () => {
   })
 })
 
-describe('batching and pipelining (dissertation §10.2.2)', () => {
-  it('commands that come close together share a write and a message', () => {
+describe('Raft batching and pipelining (dissertation §10.2.2)', () => {
+  it('commands within batchDelay share one flush and one message per follower', () => {
     const server = new OneServer({ batchDelay: 2 })
     server.elect()
     for (const serial of [1, 2, 3]) expect(server.hear('c1', put(serial))).toEqual([])
@@ -89,7 +89,7 @@ describe('batching and pipelining (dissertation §10.2.2)', () => {
   const toN2 = (server: OneServer) =>
     server.effects.flatMap((effect) => ('to' in effect && effect.to === 'n2' ? [effect.message] : []))
 
-  it('the next message does not wait for the answer to the last, up to a limit', () => {
+  it('the leader sends entries without waiting for acknowledgements, up to the pipeline limit', () => {
     const [server, term] = pipelined()
     const first = (serial: number) => {
       server.hear('c1', put(serial))
@@ -102,7 +102,7 @@ describe('batching and pipelining (dissertation §10.2.2)', () => {
     expect(toN2(server)).toMatchObject([{ prevLogIndex: 3, entries: [{ index: 4 }] }])
   })
 
-  it('falls back to one message at a time when one was lost', () => {
+  it('the leader falls back to one message at a time after a lost message', () => {
     const [server, term] = pipelined()
     server.hear('c1', put(2))
     server.hear('c1', put(3))
@@ -115,7 +115,7 @@ describe('batching and pipelining (dissertation §10.2.2)', () => {
     expect(toN2(server)).toMatchObject([{ prevLogIndex: 2, entries: [{ index: 3 }] }])
   })
 
-  it('goes back one entry at a time without the optimisation of §5.3', () => {
+  it('a follower makes the leader go back one entry at a time if fastBacktracking is off', () => {
     const server = new OneServer({ fastBacktracking: false })
     server.hold([1, 2, 2, 2])
     expect(server.hear('n2', appendEntries({ term: 4, prevLogIndex: 7, prevLogTerm: 3 }))).toMatchObject([
@@ -124,7 +124,7 @@ describe('batching and pipelining (dissertation §10.2.2)', () => {
   })
 })
 
-describe('writing to the leader’s disk in parallel (dissertation §10.2.1)', () => {
+describe('a Raft leader that writes to disk in parallel with replication (dissertation §10.2.1)', () => {
   /** A leader that has sent an entry it has not flushed. */
   function writing(): [OneServer, number] {
     const server = new OneServer({ diskWriteDelay: 5 })
@@ -133,7 +133,7 @@ describe('writing to the leader’s disk in parallel (dissertation §10.2.1)', (
     return [server, term]
   }
 
-  it('sends entries before they are on disk, and counts itself only after', () => {
+  it('sends entries before its flush, and counts itself toward the majority only afterwards', () => {
     const [server, term] = writing()
     expect(server.effects).toMatchObject([{ wrote: 'log' }, {}, {}, {}, {}])
     expect(server.raft.durableIndex).toBe(0)
@@ -144,23 +144,21 @@ describe('writing to the leader’s disk in parallel (dissertation §10.2.1)', (
     expect(server.effects[0]).toEqual({ flushed: true })
   })
 
-  it('lets a majority of followers commit without it', () => {
+  it('commits before its own flush if a majority of servers has acknowledged', () => {
     const [server, term] = writing()
     for (const from of ['n2', 'n3', 'n4']) server.hear(from, matches(term, 1))
     expect(server.raft.commitIndex).toBe(1)
     expect(server.notes).toContain('committed-before-own-write')
   })
 
-  it('writes before it answers for its log as a follower', () => {
+  it('flushes its log before it responds to a new leader', () => {
     const [server, term] = writing()
     server.hear('n2', appendEntries({ term: term + 1 }))
-    expect(server.effects.findIndex((effect) => 'flushed' in effect)).toBeLessThan(
-      server.effects.findIndex((effect) => 'to' in effect),
-    )
+    expect(server.effects.slice(-2)).toMatchObject([{ flushed: true }, { to: 'n2' }])
     expect(server.raft.durableIndex).toBe(1)
   })
 
-  it('loses in a crash what it had not flushed', () => {
+  it('loses unflushed entries in a crash', () => {
     const [server] = writing()
     server.restart()
     expect(server.raft.log.lastIndex).toBe(0)

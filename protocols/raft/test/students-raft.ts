@@ -50,7 +50,7 @@ export class StudentsRaft implements Process {
 
   receive(message: any, from: NodeId) {
     if (message.term > this.term) {
-      // A leader had no time to run out.
+      // A leader has no election timer running.
       if (this.state === 'LEADER') this.waitForLeader()
       this.term = message.term
       this.state = 'FOLLOWER'
@@ -179,7 +179,7 @@ export class StudentsRaft implements Process {
   }
 }
 
-/** Where it has what the checks read. */
+/** The accessors for the fields that the checks read. */
 export const studentsFields = {
   role: (server: StudentsRaft) => server.state,
   currentTerm: (server: StudentsRaft) => server.term,

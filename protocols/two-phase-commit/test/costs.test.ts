@@ -20,7 +20,7 @@ describe.each([2, 3, 4, 5, 6, 7, 8])('two-phase commit of %i participants', (n) 
     })
   })
 
-  it('takes 3N−3 messages and 3 delays when the coordinator is on the node of the first', async () => {
+  it('takes 3N−3 messages and 3 delays if the coordinator shares a node with the first participant', async () => {
     const server = twoPhaseCommit({ resource, initiator: 'participant', colocated: true })
     expect(await commitCost({ server, servers: n, branches: changes(1, n) })).toEqual({
       messages: 3 * n - 3,

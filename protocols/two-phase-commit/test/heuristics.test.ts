@@ -50,8 +50,8 @@ interface Story {
   readonly processes: ReadonlyMap<NodeId, unknown>
 }
 
-describe('participants in doubt that decide alone', () => {
-  it('report it when the coordinator is back, and forget it when an operator has seen the report', async () => {
+describe('in-doubt XA participants that decide heuristically', () => {
+  it('report the decision to the restarted coordinator, and forget it after an operator has seen the report', async () => {
     const mixed = new Set<boolean>()
     for (const seed of [1, 2, 3, 4]) {
       const { notes, processes } = await abandoned(seed)
@@ -84,7 +84,7 @@ describe('participants in doubt that decide alone', () => {
     expect(mixed.size).toBe(2)
   })
 
-  it('have one log, that of the resource manager', async () => {
+  it('write only to the log of the resource manager', async () => {
     const { lab } = await abandoned(1)
     const disk = lab.disks.get('n2')!
     expect(disk.recover('xa').map((record) => (record as { type: string }).type)).toEqual([
@@ -98,7 +98,7 @@ describe('participants in doubt that decide alone', () => {
   })
 })
 
-describe('heuristicAfter', () => {
+describe('twoPhaseCommit with heuristicAfter', () => {
   it.each([
     [{ heuristicAfter: 0 }, 'heuristicAfter must be an integer of at least 1, or null'],
     [
@@ -106,7 +106,7 @@ describe('heuristicAfter', () => {
       "presumes is 'abort'; with heuristicAfter it must be null",
     ],
     [{ heuristicAfter: 2, colocated: true }, 'colocated is true; with heuristicAfter it must be false'],
-  ])('%j makes no sense', (options, message) => {
+  ])('rejects the options %j', (options, message) => {
     expect(() => twoPhaseCommit({ resource, ...options })).toThrow(message)
   })
 })

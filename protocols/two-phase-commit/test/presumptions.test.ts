@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest'
 
 const resource = () => new Records()
 
-/** N participants that change something; the last may ask for what is not there. */
+/** Returns the work of `n` participants. A negative `last` makes the last one vote no. */
 function branches(n: number, last: number): BranchWork[] {
   return Array.from({ length: n }, (_, i) => ({
     participant: `n${i + 2}`,
@@ -13,13 +13,13 @@ function branches(n: number, last: number): BranchWork[] {
 }
 
 /** Mohan, Lindsay & Obermarck (1986), §4: messages and forced writes of coordinator and subordinates, added up. */
-describe.each([2, 3, 4, 5, 6, 7, 8])('a transaction of %i participants', (n) => {
+describe.each([2, 3, 4, 5, 6, 7, 8])('two-phase commit with %i participants', (n) => {
   it.each([
     ['nothing', 3 * n, n, 1 + 2 * n],
     ['abort', 3 * n, n, 1 + 2 * n],
     ['commit', 3 * n, 0, 2 + n],
   ] as const)(
-    'that commits where %s is presumed: %i messages, %i acknowledgements, %i forced writes',
+    'commits under "presumed %s" with %i messages, %i acknowledgements and %i forced writes',
     async (presumes, messages, afterwards, forcedWrites) => {
       const server = twoPhaseCommit({ resource, presumes })
       const cost = await commitCost({ server, servers: n + 1, branches: branches(n, 1) })
@@ -32,7 +32,7 @@ describe.each([2, 3, 4, 5, 6, 7, 8])('a transaction of %i participants', (n) => 
     ['abort', 0, n - 1],
     ['commit', n - 1, 1 + 2 * (n - 1)],
   ] as const)(
-    'of which one votes no, where %s is presumed: %i acknowledgements, %i forced writes',
+    'aborts after one no vote under "presumed %s" with %i acknowledgements and %i forced writes',
     async (presumes, afterwards, forcedWrites) => {
       const server = twoPhaseCommit({ resource, presumes })
       const cost = await commitCost({ server, servers: n + 1, branches: branches(n, -1) })
@@ -41,16 +41,15 @@ describe.each([2, 3, 4, 5, 6, 7, 8])('a transaction of %i participants', (n) => 
   )
 })
 
-describe('read-only votes', () => {
+describe('read-only votes in two-phase commit', () => {
   const read = (n: number): BranchWork[] =>
     Array.from({ length: n }, (_, i) => ({ participant: `n${i + 2}`, work: { read: ['a'] } }))
 
-  it('spare a participant its log and the second phase, and where abort is presumed, the coordinator as well', async () => {
+  it("save the participant's forced writes and second phase, and under presumed abort also the coordinator's write", async () => {
     const cost = (presumes: 'nothing' | 'abort' | 'commit', work: BranchWork[]) =>
       commitCost({ server: twoPhaseCommit({ resource, presumes }), servers: 4, branches: work })
-    const [change, ...rest] = branches(3, 1)
+    const [change] = branches(3, 1)
     const mixed = await cost('abort', [change, ...read(3).slice(1)])
-    expect(rest).toHaveLength(2)
     // All three participants vote. Only one gets the decision, and acknowledges it.
     expect(mixed).toEqual({ messages: 7, delays: 3, afterwards: 1, forcedWrites: 3 })
     expect((await cost('abort', read(3))).forcedWrites).toBe(0)

@@ -17,14 +17,14 @@ const counts = (model: Model<any, any>, options: ExploreOptions = {}) => {
   return [states, generated, depth]
 }
 
-describe('the specifications of commit', () => {
-  it('have the states, generated states and depth that are published for them', () => {
+describe('model checking of the two-phase commit specifications', () => {
+  it('finds the published state counts and depths', () => {
     expect(counts(buildModel(tcommitSpec, { n: 3 }).model)).toEqual([34, 94, 7])
     expect(counts(buildModel(twoPhaseSpec, { n: 3 }).model)).toEqual([288, 1146, 11])
     expect(explore(new TwoPhase(6)).states).toBe(50_816)
   })
 
-  it.each([2, 3, 4])('have those that a plain search counts, with %i resource managers', (n) => {
+  it.each([2, 3, 4])('finds as many states as a naive search, with %i resource managers', (n) => {
     for (const model of [new TCommit(n), new TwoPhase(n), new TwoPhaseCrashes(n)] as Model<any, any>[]) {
       const { distances, generated, depth } = naive(model)
       expect(counts(model)).toEqual([distances.size, generated, depth])
@@ -32,16 +32,19 @@ describe('the specifications of commit', () => {
     }
   })
 
-  it.each([tcommitSpec, twoPhaseSpec, twoPhaseCrashes])('$name holds its properties', (explorable) => {
-    for (const n of [2, 3, 4])
-      expect(explore(buildModel(explorable, { n }).model)).toMatchObject({
-        verdict: 'pass',
-        complete: true,
-        reached: ['all-commit', 'all-abort'],
-      })
-  })
+  it.each([tcommitSpec, twoPhaseSpec, twoPhaseCrashes])(
+    'finds no violation in $name, and reaches both commit and abort',
+    (explorable) => {
+      for (const n of [2, 3, 4])
+        expect(explore(buildModel(explorable, { n }).model)).toMatchObject({
+          verdict: 'pass',
+          complete: true,
+          reached: ['all-commit', 'all-abort'],
+        })
+    },
+  )
 
-  it('hold distinct states apart in their keys, up to nine resource managers', () => {
+  it('gives distinct states distinct keys with nine resource managers', () => {
     for (const model of [new TwoPhase(9), new TwoPhaseCrashes(9)] as Model<any, any>[]) {
       const { states, complete } = explore({ ...bare(model), key: (state) => JSON.stringify(state) }, bound)
       expect({ states, complete }).toEqual({ states: explore(model, bound).states, complete: false })
@@ -60,13 +63,13 @@ const bare = (model: Model<any, any>): Model<any, any> => ({
   describeState: (state) => model.describeState(state),
 })
 
-describe('symmetry and reduction', () => {
+describe('state-space reduction of the two-phase commit specifications', () => {
   const models = [2, 3].flatMap((n) => [
     ...[tcommitSpec, twoPhaseSpec, twoPhaseCrashes].map((of) => buildModel(of, { n }).model),
     ...twoPhaseCrashes.variants.map(({ name }) => buildModel(twoPhaseCrashes, { n }, name).model),
   ])
 
-  it('find fewer states that differ in more than names, and the same verdicts on paths as short', () => {
+  it('by symmetry visits fewer states, and finds equally short counterexamples', () => {
     for (const model of models) {
       const whole = explore(model, { stopAt: 'never' })
       const orbits = new Set(
@@ -82,7 +85,7 @@ describe('symmetry and reduction', () => {
     }
   })
 
-  it('generate fewer when orders of independent steps are left out, and lose none', () => {
+  it('by partial order takes fewer transitions, and finds the same states and violations', () => {
     for (const model of models) {
       const whole = explore(model, { stopAt: 'never' })
       for (const options of [{ reduction: true }, { reduction: true, order: 'depth' }] as const) {
@@ -98,7 +101,7 @@ describe('symmetry and reduction', () => {
     }
   })
 
-  it('rest on steps that do commute', () => {
+  it('treats actions as independent only if they commute', () => {
     for (const model of models) {
       const { pairs, wrong } = commuting(model)
       expect(wrong).toEqual([])
@@ -107,19 +110,22 @@ describe('symmetry and reduction', () => {
   })
 })
 
-describe('mistakes in two-phase commit', () => {
+describe('the faulty variants of the two-phase commit specification', () => {
   it.each([
     ['half-suffices', 5, 7],
     ['vote-not-forced', 7, 9],
     ['prepared-times-out-and-aborts', 7, 9],
     ['prepared-times-out-and-commits', 3, 3],
     ['decision-not-forced', 9, 11],
-  ])('%s: breaks agreement after %i steps with two resource managers, %i with three', (name, two, three) => {
-    const steps = [2, 3].map((n) => {
-      const { model, variant } = buildModel(twoPhaseCrashes, { n }, name)
-      const { violations } = explore(model, { stopAt: { property: variant!.violates } })
-      return violations.find(({ property }) => property === 'agreement')!.path.length
-    })
-    expect(steps).toEqual([two, three])
-  })
+  ])(
+    '%s violates agreement after %i steps with two resource managers, and after %i with three',
+    (name, two, three) => {
+      const steps = [2, 3].map((n) => {
+        const { model, variant } = buildModel(twoPhaseCrashes, { n }, name)
+        const { violations } = explore(model, { stopAt: { property: variant!.violates } })
+        return violations.find(({ property }) => property === 'agreement')!.path.length
+      })
+      expect(steps).toEqual([two, three])
+    },
+  )
 })

@@ -131,13 +131,16 @@ const cells = Object.entries(table).flatMap(([verb, row]) =>
   row.map(([code, next], i) => [verb as Verb, states[i], code, next] as const),
 )
 
-describe('XA', () => {
-  it.each(cells)('%s in state %s returns %s and leaves it in %s', (verb, state, code, next) => {
-    const { rm } = inState(state)
-    expect([say(rm, verb), rm.stateOf(xid)]).toEqual([code, next])
-  })
+describe('XaResourceManager', () => {
+  it.each(cells)(
+    '%s on a branch in state %s returns %s, and the next state is %s',
+    (verb, state, code, next) => {
+      const { rm } = inState(state)
+      expect([say(rm, verb), rm.stateOf(xid)]).toEqual([code, next])
+    },
+  )
 
-  it('votes read-only, and no, and is done with the branch', () => {
+  it('forgets a branch after a read-only vote or a no vote', () => {
     const { rm } = new Bench()
     const works: RecordsWork[] = [{ read: ['a'] }, { add: { a: -11 } }]
     const votes = works.map((work) => {
@@ -152,7 +155,7 @@ describe('XA', () => {
     ])
   })
 
-  it('lists the branches in doubt after a crash, and ends them as requested', () => {
+  it('lists a prepared branch after a crash, and can still commit it', () => {
     const bench = inState('prepared')
     bench.restart()
     expect(bench.rm.recover()).toEqual([xid])
@@ -161,16 +164,16 @@ describe('XA', () => {
     expect([bench.rm.recover(), bench.value]).toEqual([[], 15])
   })
 
-  it('forgets in a crash what was not prepared', () => {
+  it('loses an unprepared branch in a crash', () => {
     const bench = inState('idle')
     bench.restart()
     expect([bench.rm.commit(xid), bench.rm.recover(), bench.value]).toEqual(['XAER_NOTA', [], 10])
   })
 
-  it('keeps a heuristic outcome through crashes, against what is decided, until it is forgotten', () => {
+  it('keeps a heuristic rollback despite a crash and a commit request, until forget is called', () => {
     const bench = inState('heuristically-completed')
     bench.restart()
-    // The transaction was committed everywhere else: this is what atomicity was given up for.
+    // The other participants have committed, so the heuristic decision has broken atomicity.
     expect([bench.rm.commit(xid), bench.value]).toEqual(['XA_HEURRB', 10])
     expect(bench.rm.recover()).toEqual([xid])
     expect(bench.rm.forget(xid)).toBe('XA_OK')
