@@ -11,7 +11,7 @@ export type ByTransaction<V> = ReadonlyMap<any, V> | { readonly [transaction: st
  */
 export interface CommitFields<S = any> {
   /**
-   * The votes of this server: `yes`, `no` or `read-only`, or true or false. Refused work is a vote of no. Null for a
+   * The votes of this server: `yes`, `no` or `read-only`, or true or false. Rejected work is a vote of no. Null for a
    * server that never votes, such as a coordinator.
    */
   readonly votes?: (server: S) => ByTransaction<unknown> | null
@@ -25,7 +25,7 @@ export interface CommitFields<S = any> {
 }
 
 /**
- * Lets the checks of atomic commit (`commitInvariants`) judge a server of your own. The functions in `fields` tell the
+ * Lets the checks of atomic commit (`commitInvariants`) run on your own server. The functions in `fields` tell the
  * checks where the server keeps its state. They read it after each event, so a vote or a decision must stay there until
  * the event is over. After a restart, votes of yes must be there again.
  *

@@ -7,7 +7,7 @@ import { milliseconds } from '../common/option-rules.js'
 
 /** Options of `transactionClient`. Times in ms. @public */
 export interface TransactionClientOptions {
-  /** How long the client waits for an answer before it repeats a request. Default: 100. */
+  /** How long the client waits for a response before it repeats a request. Default: 100. */
   readonly retry?: number
   /** How long the client waits before it gives up without knowing the outcome. Default: 1,500. */
   readonly timeout?: number
@@ -48,10 +48,10 @@ export class TransactionClient implements ClientProcess<WorkMessage, readonly Br
   timeout(name: string): void {
     if (name === 'retry') return this.askNext()
     this.env.cancelTimer('retry')
-    // A transaction without an id has not been requested.
+    // Without an id, the commit was never requested, so the transaction has certainly failed.
     if (this.transaction === null) this.env.fail('the coordinator does not answer')
     else this.env.info('no answer')
-    // Ignore later answers.
+    // Ignore later responses.
     this.transaction = null
     this.request = 0
   }
@@ -104,7 +104,7 @@ function checkBranches(branches: readonly BranchWork[], servers: readonly string
 }
 
 /**
- * Makes clients of transactions. An operation is a list of branches, at most one for each participant. It returns the
+ * Creates clients of transactions. An operation is a list of branches, at most one for each participant. It returns the
  * results of their reads.
  *
  * @throws InputError for options that cannot work

@@ -3,7 +3,7 @@ import type { Branch, ResourceManager } from './resource-manager.js'
 import type { Transaction, TransactionManager } from './transaction-manager.js'
 
 /** The messages for participants. All others are for coordinators. */
-const FOR_PARTICIPANTS = new Set(['work', 'prepare', 'decision'])
+const PARTICIPANT_MESSAGE_TYPES = new Set(['work', 'prepare', 'decision'])
 
 /** A coordinator and a participant on one node. Messages between them do not use the network. @internal */
 export class Colocated implements Process<{ readonly type: string }> {
@@ -26,7 +26,7 @@ export class Colocated implements Process<{ readonly type: string }> {
   }
 
   receive(message: { readonly type: string }, from: NodeId): void {
-    const one = FOR_PARTICIPANTS.has(message.type) ? this.participant : this.coordinator
+    const one = PARTICIPANT_MESSAGE_TYPES.has(message.type) ? this.participant : this.coordinator
     one.receive(message, from)
   }
 

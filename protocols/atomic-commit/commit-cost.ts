@@ -9,7 +9,7 @@ export interface CommitCost {
   readonly messages: number
   /** The number of consecutive message delays before the last participant knows the outcome. */
   readonly delays: number
-  /** The messages after that, which let servers forget the transaction. */
+  /** The messages after all participants know the outcome, such as acknowledgements. */
   readonly afterwards: number
   /** Records that were forced to disk. */
   readonly forcedWrites: number
@@ -22,8 +22,8 @@ export interface CommitTrial {
   readonly branches: readonly BranchWork[]
 }
 
-/** The messages of the work, which are not counted. */
-const WORK = new Set(['work', 'worked'])
+/** The message types that distribute the work. They are not part of the commit's cost. */
+const WORK_MESSAGE_TYPES = new Set(['work', 'worked'])
 
 /**
  * Runs one transaction and counts messages and disk writes in its trace, as J. Gray and L. Lamport do ("Consensus on
@@ -56,10 +56,10 @@ export async function commitCost({ server, servers, branches }: CommitTrial): Pr
     defaultChecks: false,
   })
   const { trace } = await run(one, { seed: 1, trace: true })
-  return costIn(trace!)
+  return measureCost(trace!)
 }
 
-function costIn(trace: Trace): CommitCost {
+function measureCost(trace: Trace): CommitCost {
   const sent: number[] = []
   let forcedWrites = 0
   let known = 0
@@ -68,7 +68,7 @@ function costIn(trace: Trace): CommitCost {
     if (kind === 'flush' && at > 0) forcedWrites++
     if (kind === 'note' && (payload as { kind: string }).kind === 'learned') known = at
     if (kind !== 'send' || node === peer || isClient(node) || isClient(peer)) continue
-    if (!WORK.has((payload as { type: string }).type)) sent.push(at)
+    if (!WORK_MESSAGE_TYPES.has((payload as { type: string }).type)) sent.push(at)
   }
   const messages = sent.filter((at) => at < known).length
   return { messages, delays: known - sent[0], afterwards: sent.length - messages, forcedWrites }

@@ -19,7 +19,7 @@ export type Results = Readonly<Record<NodeId, Json>>
 /** A client's request for a transaction id. An unused id costs nothing. @internal */
 export interface Open {
   readonly type: 'open'
-  /** The number of the client's request, which identifies the answer. */
+  /** The number of the client's request, which identifies the response. */
   readonly request: number
 }
 
@@ -54,7 +54,7 @@ export interface Work {
   readonly prepares?: readonly NodeId[]
 }
 
-/** Reports that the work is done, with the id of the branch; null if the participant refused the work. @internal */
+/** Reports that the work is done, with the id of the branch; null if the participant rejected the work. @internal */
 export interface Worked {
   readonly type: 'worked'
   readonly transaction: string

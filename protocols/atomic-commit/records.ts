@@ -12,8 +12,8 @@ export type RecordsWork = {
 type Amounts = Readonly<Record<string, number>>
 
 /**
- * Records with whole numbers from 0 on. A branch locks the records that it uses. If a record is already locked, the
- * work is refused at once, so there are no deadlocks. A branch votes no if a record would become negative, and
+ * Records with non-negative numbers. A branch locks the records that it uses. If a record is already locked, the
+ * work is rejected at once, so there are no deadlocks. A branch votes no if a record would become negative, and
  * read-only if it adds nothing.
  *
  * @example

@@ -51,7 +51,7 @@ export function isInDoubt({ status }: Branch): boolean {
 export interface ResourceManagerSettings {
   /** How long finished work waits for a prepare message before it is rolled back. */
   readonly workTimeout: number
-  /** How long a prepared branch waits for the decision before it asks, and between two questions. */
+  /** How long a prepared branch waits for the decision before it asks, and between two inquiries. */
   readonly inquiry: number
 }
 
@@ -105,7 +105,7 @@ export abstract class ResourceManager<M extends { readonly type: string } = any>
 
   /** Handles a timer, whose name contains the transaction. */
   timeout(name: string): void {
-    const branch = this.branches.get(name.slice(TIMER.length))
+    const branch = this.branches.get(name.slice(TIMER_PREFIX.length))
     if (branch?.status === 'working') this.abandon(branch)
     else if (branch !== undefined && isInDoubt(branch)) this.inDoubt(branch)
   }
@@ -148,11 +148,11 @@ export abstract class ResourceManager<M extends { readonly type: string } = any>
       changes: null,
     }
     this.branches.set(transaction, branch)
-    this.env.setTimer(TIMER + transaction, this.settings.workTimeout)
+    this.env.setTimer(TIMER_PREFIX + transaction, this.settings.workTimeout)
     return branch
   }
 
-  /** The number of starts, which makes ids unique. */
+  /** The incarnation number, which keeps branch ids unique across restarts. */
   protected get life(): number {
     return this.log.life
   }
@@ -202,7 +202,7 @@ export abstract class ResourceManager<M extends { readonly type: string } = any>
   protected prepare(branch: Branch, prepare: Prepare): void {
     const { transaction, coordinator } = branch
     const prepared = this.prepareWork(branch)
-    this.env.cancelTimer(TIMER + transaction)
+    this.env.cancelTimer(TIMER_PREFIX + transaction)
     if (prepared.vote === 'no') {
       branch.status = 'aborted'
       return this.voteNo(prepare, coordinator)
@@ -232,7 +232,7 @@ export abstract class ResourceManager<M extends { readonly type: string } = any>
   }
 
   protected awaitDecision({ transaction }: Branch): void {
-    this.env.setTimer(TIMER + transaction, this.settings.inquiry)
+    this.env.setTimer(TIMER_PREFIX + transaction, this.settings.inquiry)
   }
 
   private voteNo(prepare: Prepare, from: NodeId): void {
@@ -250,7 +250,7 @@ export abstract class ResourceManager<M extends { readonly type: string } = any>
     const branch = this.branches.get(transaction)
     if (branch === undefined || branch.status === 'aborted') return this.decidedUnknown(transaction, outcome)
     if (!isInDoubt(branch) && !(branch.status === 'working' && outcome === 'abort')) return
-    this.env.cancelTimer(TIMER + transaction)
+    this.env.cancelTimer(TIMER_PREFIX + transaction)
     if (isInDoubt(branch))
       this.recordOutcome({ type: outcome === 'commit' ? 'committed' : 'aborted', transaction })
     this.carryOut(branch, outcome)
@@ -290,10 +290,10 @@ export abstract class ResourceManager<M extends { readonly type: string } = any>
   }
 }
 
-/** The prefix of its timer names. */
-const TIMER = 'branch/'
+/** The prefix of the per-branch timer names. */
+const TIMER_PREFIX = 'branch/'
 
-/** The result of a branch's work, or a refusal, after which the branch does not exist. @internal */
+/** The result of a branch's work, or a rejection, after which the branch does not exist. @internal */
 export type Executed<R extends Json = Json> =
   | { readonly ok: true; readonly result: R }
   | { readonly ok: false }
@@ -309,7 +309,7 @@ export type Prepared<C extends Json = Json> =
  * `recover` for each prepared branch, then `commit` or `rollback` for each decided one, in the order of the log.
  *
  * A branch locks what it has read and changed from `execute` until it is committed or rolled back. When the resource
- * refuses `execute`, or votes other than yes, it must release the locks of the branch. It gets no further calls for it.
+ * rejects `execute`, or votes other than yes, it must release the locks of the branch. It gets no further calls for it.
  *
  * @typeParam W - the work of a branch, plain data
  * @typeParam R - the result of the work

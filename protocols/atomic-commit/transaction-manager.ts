@@ -90,7 +90,7 @@ export abstract class TransactionManager<
 
   /** Handles a timer, whose name contains the transaction. */
   timeout(name: string): void {
-    const transaction = this.transactions.get(name.slice(TIMER.length))
+    const transaction = this.transactions.get(name.slice(TIMER_PREFIX.length))
     if (transaction !== undefined) this.waited(transaction)
   }
 
@@ -182,11 +182,11 @@ export abstract class TransactionManager<
   }
 
   protected wait({ id }: Transaction, ms: number): void {
-    this.env.setTimer(TIMER + id, ms)
+    this.env.setTimer(TIMER_PREFIX + id, ms)
   }
 
   protected waitNoMore({ id }: Transaction): void {
-    this.env.cancelTimer(TIMER + id)
+    this.env.cancelTimer(TIMER_PREFIX + id)
   }
 
   /** Handles a timeout: aborts the transaction if it is not decided yet. */
@@ -223,5 +223,5 @@ export function participantsOf({ branches }: Pick<Transaction, 'branches'>): Nod
   return branches.map(({ participant }) => participant)
 }
 
-/** The prefix of its timer names. */
-const TIMER = 'transaction/'
+/** The prefix of the per-transaction timer names. */
+const TIMER_PREFIX = 'transaction/'

@@ -31,11 +31,11 @@ export class WriteAheadLog<E extends { readonly type: string }> {
     private readonly file: string,
   ) {}
 
-  /** Opens the log after a start, passes all records to `told`, oldest first, and counts the start. */
-  open(told: (record: E) => void): void {
+  /** Opens the log after a start, passes all records to `redo`, oldest first, and counts the start. */
+  open(redo: (record: E) => void): void {
     for (const record of this.disk.recover<E | Started>(this.file))
       if (record.type === 'started') this.life++
-      else told(record as E)
+      else redo(record as E)
     this.life++
     this.disk.append(this.file, STARTED)
     this.disk.flush()

@@ -3,7 +3,7 @@ import type { BreakerNote, NoteDetails } from './note.js'
 import type { CircuitBreakerOptions } from './presets.js'
 import { CallWindow } from './transitions.js'
 
-/** A note, with the options and the classification by which a check evaluates it. */
+/** A breaker event, with the options and the outcome that a check uses to evaluate it. */
 export interface Observation {
   readonly note: BreakerNote
   readonly details: NoteDetails | undefined
@@ -18,11 +18,11 @@ export class BreakerLog {
   era = 0
   /** The uptime at the last state change, ms. */
   since = 0
-  /** The number of probes of this era without a result. */
+  /** The number of pending probes since the last state change. */
   activeProbes = 0
-  /** The number of probes of this era, except those with an ignored result. */
+  /** The number of probes since the last state change, except those with an ignored result. */
   sentProbes = 0
-  /** The message for the first call of this era that was rejected without a reason. */
+  /** The violation message for the first needless rejection since the last state change. */
   needlessRejection: string | undefined
   window: CallWindow
   probeResults = createUnlimitedWindow()
@@ -36,7 +36,10 @@ export class BreakerLog {
     return era !== this.era || state !== this.state
   }
 
-  /** Returns whether the note reports a result of an earlier era, which the options exclude. */
+  /**
+   * Returns whether the note reports a result that `lateAnswers` excludes, because its call began before the last state
+   * change.
+   */
   isStale({ note, outcome, options: { lateAnswers } }: Observation): boolean {
     if (outcome === undefined || note.of === this.era || lateAnswers === 'counted') return false
     return lateAnswers !== 'failures-counted' || outcome !== 'failure'

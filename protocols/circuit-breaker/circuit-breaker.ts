@@ -14,15 +14,15 @@ import {
 import { type BreakerNote, type NoteDetails, noteDetails } from './note.js'
 import { readBreakerOptions } from './options.js'
 
-/** How a breaker counts an answer. @internal */
+/** How a breaker counts the result of a call. @internal */
 export type Outcome = 'success' | 'failure' | 'ignored'
 
-const THROWN = failure('internal')
+const THROWN_ERROR_RESULT = failure('internal')
 
 /**
- * Stops calls to a failing service, and tries from time to time whether it has recovered (Nygard, Release It!, "Circuit
- * Breaker"). The table `transitions` contains the rules; this class applies them. A rejection by the service itself does not
- * count as a failure. The README of `protocols/circuit-breaker` has the contract.
+ * Stops calls to a failing service, and probes it periodically for recovery (Nygard, Release It!, "Circuit Breaker").
+ * The table `transitions` contains the rules; this class applies them. An application error (the code `failed`) counts
+ * as a success. The README of `protocols/circuit-breaker` has the contract.
  * @public
  */
 export class CircuitBreaker {
@@ -95,8 +95,8 @@ export class CircuitBreaker {
     if (effect === 'reject') return failure('rejected', 'circuit-open')
     const { era } = this.state
     const began = this.clock()
-    // A call that throws has failed. Without an answer, a probe would keep its place for ever.
-    let result: Result<T> = THROWN
+    // A call that throws counts as a failure. Otherwise, a probe would occupy its slot forever.
+    let result: Result<T> = THROWN_ERROR_RESULT
     let threwTimeout = false
     try {
       return (result = await next(context))
@@ -140,7 +140,7 @@ export class CircuitBreaker {
     return effect
   }
 
-  /** Lets the calls that wait for a probe ask again. */
+  /** Wakes the calls that wait for a probe, so that they request admission again. */
   protected wakeWaiting(): void {
     for (const turn of this.turns.splice(0)) turn()
   }

@@ -46,9 +46,10 @@ export function createBreakerCheck(
   })
 }
 
-const BY_OWN_OPTIONS: Interpretation = {
+const DEFAULT_INTERPRETATION: Interpretation = {
   getOptions: (own) => own,
-  // A subclass may classify responses as it likes. If it could also excuse an unreachable service, it would never have to open.
+  // Timeouts and `unavailable` are always failures. If a subclass could reclassify them, a breaker that never opens would
+  // pass.
   classify: ({ code, event }, details) =>
     code === 'deadline-exceeded' || code === 'unavailable' || details?.threwTimeout
       ? 'failure'
@@ -61,7 +62,10 @@ const breakerOpens = sometimes('a breaker is open', () => ({
   noted: (_node, _kind, note?: BreakerNote) => note?.state === 'open',
 }))
 
-/** Prevents a pass if the other checks had nothing to evaluate. It has no `kind`, so that its unreached state gets a warning. */
+/**
+ * Makes a run undecided if no breaker handled a call. It has no `kind`, because that would suppress the warning that no
+ * breaker opened.
+ */
 const breakerIsUsed: Check = {
   name: 'breaker-is-used',
   reaches: [{ ...breakerOpens, isOptional: true }],
@@ -97,6 +101,6 @@ export const breakerInvariants: readonly Check[] = [
     'probes-decide': rules.probesDecide,
     'waits-only-for-probes': rules.waitsOnlyForProbes,
     'breaker-obeys-commands': rules.obeysCommands,
-  }).map(([name, rule]) => guarantee(createBreakerCheck(name, rule, BY_OWN_OPTIONS))),
+  }).map(([name, rule]) => guarantee(createBreakerCheck(name, rule, DEFAULT_INTERPRETATION))),
   breakerIsUsed,
 ]

@@ -13,7 +13,7 @@ const TIME_WINDOW = {
   buckets: positiveInteger,
 }
 
-const RULES: rule.OptionRules<CircuitBreakerOptions> = {
+const BREAKER_OPTION_RULES: rule.OptionRules<CircuitBreakerOptions> = {
   window: { ...rule.object, expected: "{ kind: 'count', size } or { kind: 'time', ms, buckets }" },
   minimumCalls: rule.integer(0),
   failureRate: rule.fraction,
@@ -35,7 +35,7 @@ export function readBreakerOptions(
   given: Partial<CircuitBreakerOptions> | undefined,
   hasSubclass: boolean,
 ): CircuitBreakerOptions {
-  const read = readOptions('circuitBreaker', given, RULES, hasSubclass)
+  const read = readOptions('circuitBreaker', given, BREAKER_OPTION_RULES, hasSubclass)
   // A complete object is not copied, because it may have getters or change later.
   const isComplete = Object.keys(standard).every((name) => name in read)
   const options = isComplete ? (read as CircuitBreakerOptions) : { ...standard, ...read }

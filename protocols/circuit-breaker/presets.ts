@@ -1,5 +1,5 @@
 /**
- * The answers that a breaker considers: the last `size` ones, or those of the last `ms`, which are stored in buckets and dropped
+ * The responses that a breaker considers: the last `size` ones, or those of the last `ms`, which are stored in buckets and dropped
  * bucket by bucket.
  * @internal
  */
@@ -19,7 +19,10 @@ export interface CircuitBreakerOptions {
   readonly strict: boolean
   /** It also opens when this share of the calls took longer than `ms`. Default: none. */
   readonly slow?: { readonly ms: number; readonly rate: number }
-  /** The total for the rates: answered calls only, or all calls, including rejected and unanswered ones. Default: `answered`. */
+  /**
+   * The denominator of the rates: completed calls only, or all calls, including rejected and pending ones. Default:
+   * `answered`.
+   */
   readonly rateOf: 'answered' | 'asked'
   /** Whether a success can also open it, by bringing the window to its minimum or by being slow. Default: true. */
   readonly judgesSuccesses: boolean
@@ -29,16 +32,19 @@ export interface CircuitBreakerOptions {
   readonly openFor: number
   /** The number of calls that a half-open breaker lets through. Default: 3. */
   readonly probes: number
-  /** `each`: the first failed probe opens it again. `by-rate`: all probes are awaited and judged by the same rates. Default: `each`. */
+  /**
+   * `each`: the first failed probe reopens the breaker. `by-rate`: it awaits all probes, and applies the rate
+   * thresholds. Default: `each`.
+   */
   readonly probesJudged: 'each' | 'by-rate'
   /** What happens to further calls during the probes. A waiting call is handled according to the result. Default: `reject`. */
   readonly whileProbing: 'reject' | 'wait'
   /**
    * The time after which a half-open breaker without a decision opens again, ms. Otherwise a probe that never returns would block
-   * it for ever. Default: 10000.
+   * it forever. Default: 10000.
    */
   readonly halfOpenFor: number
-  /** How an answer counts if its call was made before the last change of state. Default: `ignored`. */
+  /** How a response counts if its call was made before the last change of state. Default: `ignored`. */
   readonly lateAnswers: 'ignored' | 'counted' | 'failures-counted'
 }
 

@@ -1,7 +1,7 @@
 /** The contract of a breaker, as rules for its notes. */
 import type { BreakerLog, Observation } from './breaker-log.js'
 import type { BreakerNote } from './note.js'
-import { isTooMuch } from './transitions.js'
+import { reachesThreshold } from './transitions.js'
 
 /** Returns the message of a violation. The log has the state before the note, and its windows include the note. */
 export type BreakerRule = (seen: Observation, log: BreakerLog) => string | undefined
@@ -40,7 +40,7 @@ export const opensByItsRate: BreakerRule = (seen, log) => {
   const { note, options, outcome } = seen
   if (log.state !== 'closed' || isCommand(note) || isBlocked(note) || log.isStale(seen)) return undefined
   const canOpen = outcome === 'failure' || (outcome === 'success' && options.judgesSuccesses)
-  const isDue = canOpen ? isTooMuch(log.window, note.at, options, options.minimumCalls) : false
+  const isDue = canOpen ? reachesThreshold(log.window, note.at, options, options.minimumCalls) : false
   if (isDue === (note.state === 'open')) return undefined
   const counts = log.window.counts(note.at)
   const slow = counts.slow > 0 ? `, ${counts.slow} had been slow` : ''
@@ -74,7 +74,7 @@ function getStateAfterProbes({ note, options }: Observation, log: BreakerLog): B
   const isByRate = options.probesJudged !== 'each'
   if (!isByRate && failed > 0) return 'open'
   if (answered < options.probes) return 'half-open'
-  return isByRate && isTooMuch(log.probeResults, note.at, options, options.probes) ? 'open' : 'closed'
+  return isByRate && reachesThreshold(log.probeResults, note.at, options, options.probes) ? 'open' : 'closed'
 }
 
 export const probesDecide: BreakerRule = (seen, log) => {

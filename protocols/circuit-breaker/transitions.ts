@@ -2,40 +2,40 @@ import { SHOWN_AS } from '../common/shown-as.js'
 import type { CircuitBreakerOptions, WindowKind } from './presets.js'
 
 /** Each change of state starts a new era. A call belongs to the era in which it was let through. */
-interface Era {
+interface BaseState {
   readonly era: number
   readonly window: CallWindow
 }
 
 /** Calls pass and are counted. @internal */
-export interface Closed extends Era {
+export interface Closed extends BaseState {
   readonly name: 'closed'
 }
 
 /** Calls are rejected. @internal */
-export interface Open extends Era {
+export interface Open extends BaseState {
   readonly name: 'open'
   /** The time of the change to this state by the monotonic clock, ms. */
   readonly since: number
 }
 
 /** A few calls pass as probes. @internal */
-export interface HalfOpen extends Era {
+export interface HalfOpen extends BaseState {
   readonly name: 'half-open'
   readonly since: number
-  /** The number of probes that were let through and not given back. */
+  /** The number of admitted probes, except cancelled ones. */
   readonly admitted: number
   /** The results of the probes. */
   readonly probes: CallWindow
 }
 
-/** Kept open by hand. @internal */
-export interface ForcedOpen extends Era {
+/** Held open by `forceOpen()`. @internal */
+export interface ForcedOpen extends BaseState {
   readonly name: 'forced-open'
 }
 
 /** Switched off: all calls pass and none is counted. @internal */
-export interface Disabled extends Era {
+export interface Disabled extends BaseState {
   readonly name: 'disabled'
 }
 
@@ -44,17 +44,17 @@ export type BreakerState = Closed | Open | HalfOpen | ForcedOpen | Disabled
 
 /** An event of a breaker, with its time by the monotonic clock, ms. @internal */
 export type BreakerEvent =
-  /** A call asks whether it may pass. */
+  /** A call requests admission. */
   | { readonly type: 'ask'; readonly at: number }
-  /** A call of that era has succeeded. */
+  /** A call that began in `era` has succeeded. */
   | { readonly type: 'success'; readonly at: number; readonly era: number; readonly slow: boolean }
-  /** A call of that era has failed. */
+  /** A call that began in `era` has failed. */
   | { readonly type: 'failure'; readonly at: number; readonly era: number; readonly slow: boolean }
-  /** A call of that era has ended without information about the service, for example by a cancellation. */
+  /** A call that began in `era` has ended without information about the service, for example by a cancellation. */
   | { readonly type: 'ignored'; readonly at: number; readonly era: number }
   | { readonly type: 'force-open'; readonly at: number }
   | { readonly type: 'disable'; readonly at: number }
-  /** The breaker was closed by hand. */
+  /** `reset()` was called. */
   | { readonly type: 'reset'; readonly at: number }
 
 /** How a call is handled; `none` for other events. @internal */
@@ -91,12 +91,12 @@ export class CallWindow {
 
   constructor(private readonly kind: WindowKind) {}
 
-  /** Counts a call that asks whether it may pass. */
+  /** Counts a call that requests admission. */
   asked(at: number): void {
     if (this.kind.kind === 'time') this.bucketAt(at).asked++
   }
 
-  /** Counts an answer. */
+  /** Counts a response. */
   answered(at: number, failed: boolean, slow: boolean): void {
     const bucket = this.bucketAt(at)
     bucket.answered++
@@ -142,8 +142,8 @@ export class CallWindow {
   }
 }
 
-/** Returns whether the calls of a window open a closed breaker. */
-export function isTooMuch(
+/** Returns whether the share of failed or slow calls in a window reaches the threshold for opening. */
+export function reachesThreshold(
   window: CallWindow,
   at: number,
   options: CircuitBreakerOptions,
@@ -153,30 +153,30 @@ export function isTooMuch(
   const counts = window.counts(at)
   const calls = counts[rateOf]
   if (calls === 0 || calls < minimum) return false
-  // A product would miss the exact rate: 0.55 * 100 is above 55, but 55 / 100 is 0.55.
+  // Divide instead of multiplying: in floating point, 0.55 * 100 is above 55, but 55 / 100 is 0.55.
   const exceeds = (count: number, rate: number): boolean =>
     strict ? count / calls > rate : count / calls >= rate
   return exceeds(counts.failed, failureRate) || (slow !== undefined && exceeds(counts.slow, slow.rate))
 }
 
-type Of<T extends BreakerEvent['type']> = Extract<BreakerEvent, { type: T }>
+type EventOfType<T extends BreakerEvent['type']> = Extract<BreakerEvent, { type: T }>
 
-type In<N extends BreakerState['name']> = Extract<BreakerState, { name: N }>
+type StateNamed<N extends BreakerState['name']> = Extract<BreakerState, { name: N }>
 
-type Cell<N extends BreakerState['name'], T extends BreakerEvent['type']> = (
-  state: In<N>,
-  event: Of<T>,
+type Transition<N extends BreakerState['name'], T extends BreakerEvent['type']> = (
+  state: StateNamed<N>,
+  event: EventOfType<T>,
   options: CircuitBreakerOptions,
 ) => Step
 
 /** The rules: for each state and event, the next state and the effect. @public */
 export type Transitions = {
-  readonly [N in BreakerState['name']]: { readonly [T in BreakerEvent['type']]: Cell<N, T> }
+  readonly [N in BreakerState['name']]: { readonly [T in BreakerEvent['type']]: Transition<N, T> }
 }
 
-type Answer = Of<'success'> | Of<'failure'>
+type ResultEvent = EventOfType<'success'> | EventOfType<'failure'>
 
-const stay = (state: BreakerState, effect: Step['effect'] = 'none'): Step => ({ state, effect })
+const toStep = (state: BreakerState, effect: Step['effect'] = 'none'): Step => ({ state, effect })
 
 /** Starts a new era in the closed state. @internal */
 export function closed(
@@ -211,65 +211,78 @@ export function halfOpen(
   }
 }
 
-/** Returns whether an answer counts: it belongs to the current era, or late answers count as well. */
-function counts(state: BreakerState, event: Answer, { lateAnswers }: CircuitBreakerOptions): boolean {
+/** Returns whether a response counts: it belongs to the current era, or late responses count as well. */
+function shouldCountResult(
+  state: BreakerState,
+  event: ResultEvent,
+  { lateAnswers }: CircuitBreakerOptions,
+): boolean {
   if (event.era === state.era || lateAnswers === 'counted') return true
   return lateAnswers === 'failures-counted' && event.type === 'failure'
 }
 
-function answeredWhileClosed(state: Closed, event: Answer, options: CircuitBreakerOptions): Step {
-  if (!counts(state, event, options)) return stay(state)
+function handleResultWhileClosed(state: Closed, event: ResultEvent, options: CircuitBreakerOptions): Step {
+  if (!shouldCountResult(state, event, options)) return toStep(state)
   const failed = event.type === 'failure'
   state.window.answered(event.at, failed, event.slow)
-  const judged = failed || options.judgesSuccesses
-  const tooMuch = judged && isTooMuch(state.window, event.at, options, options.minimumCalls)
-  return stay(tooMuch ? open(state, event.at) : state)
+  const canOpen = failed || options.judgesSuccesses
+  const shouldOpen = canOpen && reachesThreshold(state.window, event.at, options, options.minimumCalls)
+  return toStep(shouldOpen ? open(state, event.at) : state)
 }
 
-function answeredWhileHalfOpen(state: HalfOpen, event: Answer, options: CircuitBreakerOptions): Step {
-  if (!counts(state, event, options)) return stay(state)
+function handleResultWhileHalfOpen(
+  state: HalfOpen,
+  event: ResultEvent,
+  options: CircuitBreakerOptions,
+): Step {
+  if (!shouldCountResult(state, event, options)) return toStep(state)
   const failed = event.type === 'failure'
   state.probes.answered(event.at, failed, event.slow)
   if (options.keepsWindow) state.window.answered(event.at, failed, event.slow)
   const all = state.probes.counts(event.at).answered >= options.probes
   if (options.probesJudged === 'each') {
-    if (failed) return stay(open(state, event.at))
-    return stay(all ? closed(state, options) : state)
+    if (failed) return toStep(open(state, event.at))
+    return toStep(all ? closed(state, options) : state)
   }
-  if (!all) return stay(state)
-  const tooMuch = isTooMuch(state.probes, event.at, options, options.probes)
-  return stay(tooMuch ? open(state, event.at) : closed(state, options))
+  if (!all) return toStep(state)
+  const shouldOpen = reachesThreshold(state.probes, event.at, options, options.probes)
+  return toStep(shouldOpen ? open(state, event.at) : closed(state, options))
 }
 
-function askedWhileHalfOpen(state: HalfOpen, { at }: Of<'ask'>, options: CircuitBreakerOptions): Step {
+function handleCallWhileHalfOpen(
+  state: HalfOpen,
+  { at }: EventOfType<'ask'>,
+  options: CircuitBreakerOptions,
+): Step {
   const isFull = state.admitted >= options.probes
   const isOver = at - state.since >= options.halfOpenFor
   // A call that waits will ask again, and is counted then.
-  if (isFull && !isOver && options.whileProbing === 'wait') return stay(state, 'wait')
+  if (isFull && !isOver && options.whileProbing === 'wait') return toStep(state, 'wait')
   state.window.asked(at)
-  if (!isFull) return stay({ ...state, admitted: state.admitted + 1 }, 'probe')
-  return stay(isOver ? open(state, at) : state, 'reject')
+  if (!isFull) return toStep({ ...state, admitted: state.admitted + 1 }, 'probe')
+  return toStep(isOver ? open(state, at) : state, 'reject')
 }
 
-function askedWhileOpen(state: Open, { at }: Of<'ask'>, options: CircuitBreakerOptions): Step {
+function handleCallWhileOpen(state: Open, { at }: EventOfType<'ask'>, options: CircuitBreakerOptions): Step {
   state.window.asked(at)
-  if (at - state.since < options.openFor) return stay(state, 'reject')
-  return stay(halfOpen(state, at, options), 'probe')
+  if (at - state.since < options.openFor) return toStep(state, 'reject')
+  return toStep(halfOpen(state, at, options), 'probe')
 }
 
 /** Manual commands work the same in every state. */
-const byHand = {
-  'force-open': ({ era, window }: BreakerState): Step => stay({ name: 'forced-open', era: era + 1, window }),
-  disable: ({ era, window }: BreakerState): Step => stay({ name: 'disabled', era: era + 1, window }),
+const manualTransitions = {
+  'force-open': ({ era, window }: BreakerState): Step =>
+    toStep({ name: 'forced-open', era: era + 1, window }),
+  disable: ({ era, window }: BreakerState): Step => toStep({ name: 'disabled', era: era + 1, window }),
   reset: (state: BreakerState, _event: BreakerEvent, options: CircuitBreakerOptions): Step =>
-    stay(closed(state, { ...options, keepsWindow: false })),
+    toStep(closed(state, { ...options, keepsWindow: false })),
 }
 
-/** Answers have no effect in these states. */
-const unmoved = {
-  success: (state: BreakerState): Step => stay(state),
-  failure: (state: BreakerState): Step => stay(state),
-  ignored: (state: BreakerState): Step => stay(state),
+/** The transitions of states that ignore the results of calls. */
+const ignoreResults = {
+  success: (state: BreakerState): Step => toStep(state),
+  failure: (state: BreakerState): Step => toStep(state),
+  ignored: (state: BreakerState): Step => toStep(state),
 }
 
 /** The transition table of the breaker. @public */
@@ -277,24 +290,25 @@ export const transitions: Transitions = {
   closed: {
     ask(state, { at }) {
       state.window.asked(at)
-      return stay(state, 'admit')
+      return toStep(state, 'admit')
     },
-    success: answeredWhileClosed,
-    failure: answeredWhileClosed,
-    ignored: (state) => stay(state),
-    ...byHand,
+    success: handleResultWhileClosed,
+    failure: handleResultWhileClosed,
+    ignored: (state) => toStep(state),
+    ...manualTransitions,
   },
-  open: { ask: askedWhileOpen, ...unmoved, ...byHand },
+  open: { ask: handleCallWhileOpen, ...ignoreResults, ...manualTransitions },
   'half-open': {
-    ask: askedWhileHalfOpen,
-    success: answeredWhileHalfOpen,
-    failure: answeredWhileHalfOpen,
-    // A cancelled probe frees its place for another one.
-    ignored: (state, { era }) => stay(era === state.era ? { ...state, admitted: state.admitted - 1 } : state),
-    ...byHand,
+    ask: handleCallWhileHalfOpen,
+    success: handleResultWhileHalfOpen,
+    failure: handleResultWhileHalfOpen,
+    // A cancelled probe frees its slot.
+    ignored: (state, { era }) =>
+      toStep(era === state.era ? { ...state, admitted: state.admitted - 1 } : state),
+    ...manualTransitions,
   },
-  'forced-open': { ask: (state) => stay(state, 'reject'), ...unmoved, ...byHand },
-  disabled: { ask: (state) => stay(state, 'admit'), ...unmoved, ...byHand },
+  'forced-open': { ask: (state) => toStep(state, 'reject'), ...ignoreResults, ...manualTransitions },
+  disabled: { ask: (state) => toStep(state, 'admit'), ...ignoreResults, ...manualTransitions },
 }
 
 /** Returns the step that the table gives for an event. @internal */
@@ -304,6 +318,6 @@ export function step(
   options: CircuitBreakerOptions,
   table: Transitions = transitions,
 ): Step {
-  const cell = table[state.name][event.type] as Cell<any, any>
+  const cell = table[state.name][event.type] as Transition<any, any>
   return cell(state, event, options)
 }

@@ -50,7 +50,7 @@ abstract class Acceptor {
     }
   }
 
-  /** Phase 1b. An equal ballot gets the same answer again, because the first one may have been lost. */
+  /** Phase 1b. An equal ballot gets the same response again, because the first one may have been lost. */
   protected handlePrepare({ ballot, from }: Prepare, proposer: NodeId): void {
     if (compareBallots(ballot, this.promised) < 0) return this.refuse(ballot, proposer)
     if (compareBallots(ballot, this.promised) === 0) this.env.note('promised-again', { ballot })
@@ -83,7 +83,7 @@ abstract class Acceptor {
     this.storage.flush()
   }
 
-  /** Phase 2b. */
+  /** Phase 2b: votes for a proposal unless a higher ballot was promised. */
   protected handleAccept({ slot, ballot, value }: Accept, proposer: NodeId): void {
     if (!this.mayAccept(ballot)) return this.refuse(ballot, proposer)
     this.observeAccept(ballot)
@@ -143,7 +143,7 @@ abstract class Acceptor {
 export abstract class Learner extends Acceptor {
   /** The values that are known to be chosen, in slots after the snapshot. */
   readonly learned = new Map<number, Value>()
-  /** The last slot of which all values up to it are known and applied. */
+  /** The last applied slot. All earlier slots are applied, too. */
   lastApplied = 0
 
   /** Records the chosen value of a slot. */

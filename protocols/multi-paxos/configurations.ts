@@ -14,19 +14,27 @@ export function isMembershipChange(input: Json): boolean {
   return typeof input === 'object' && input !== null && 'f' in input && input.f === 'changeMembership'
 }
 
-/** Returns the α with which a leader has proposed a change: 0 if it has quorums of a fixed size. Versions 1.0 and 1.1 did not log it. */
-export const windowIn = (value: Value | undefined): number | undefined =>
+/**
+ * Returns the window size α that was logged with a membership change; 0 if the quorum sizes were fixed. Versions 1.0 and
+ * 1.1 did not log it.
+ */
+export const getLoggedWindow = (value: Value | undefined): number | undefined =>
   value && isMembershipChange(value.input) ? (value as { window?: number }).window : undefined
 
-/** Returns the α for changes under these options: 0 if they allow none. */
-export const windowOf = ({ window, quorums }: Pick<MultiPaxosSettings, 'window' | 'quorums'>): number =>
-  quorums === undefined ? window : 0
+/** Returns the window size α for membership changes under these options; 0 if they allow no changes. */
+export const getChangeWindow = ({
+  window,
+  quorums,
+}: Pick<MultiPaxosSettings, 'window' | 'quorums'>): number => (quorums === undefined ? window : 0)
 
 /**
  * Returns the acceptors after a change, or none if it cannot be applied. A stored log may contain any change. One that
  * can be applied is not validated, because the snapshot of another server may already contain its result.
  */
-function changed(acceptors: readonly NodeId[], { add = [], remove = [] }: MembershipChange): NodeId[] {
+function applyMembershipChange(
+  acceptors: readonly NodeId[],
+  { add = [], remove = [] }: MembershipChange,
+): NodeId[] {
   try {
     const kept = acceptors.filter((id) => !add.includes(id) && !remove.includes(id))
     return [...new Set([...kept, ...add])].sort()
@@ -59,7 +67,7 @@ export class Configurations {
     return this.list.findLast(({ from }) => from <= slot)!.acceptors
   }
 
-  /** Returns the acceptors of this slot, and the different ones of later slots. */
+  /** Returns the acceptor set of this slot, followed by those of all later configurations. */
   after(slot: number): readonly (readonly NodeId[])[] {
     return [this.of(slot), ...this.list.filter(({ from }) => from > slot).map(({ acceptors }) => acceptors)]
   }
@@ -76,7 +84,7 @@ export class Configurations {
 
   /** Changes the latest configuration, unless the change is malformed or leaves no acceptor. Returns whether it did. */
   change(change: MembershipChange, from: number): boolean {
-    const acceptors = changed(this.latest.acceptors, change)
+    const acceptors = applyMembershipChange(this.latest.acceptors, change)
     if (acceptors.length === 0) return false
     this.list = [...this.list, { from, acceptors }]
     return true

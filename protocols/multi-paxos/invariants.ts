@@ -2,7 +2,7 @@ import { type Ballot, showBallot, compareBallots, LOWEST } from 'seedbed/protoco
 import { type NodeView, type RunView, invariant, type Check, type CheckResult } from 'seedbed'
 import { PASS } from 'seedbed/check'
 import { PerNode, replicatedLogInvariants } from 'seedbed/protocols/replicated-log'
-import { sameValue, showValue, type Value, type Vote, VOTES } from './storage.js'
+import { isSameValue, formatSlotValue, type Value, type Vote, VOTES_FILE } from './storage.js'
 import type { Role } from './leader.js'
 import { Configurations, isMembershipChange, type MembershipChange } from './configurations.js'
 import { guarantee } from '../common/kinds.js'
@@ -26,7 +26,7 @@ class BallotBox {
   /** Counts a vote. Returns its tally. */
   add(node: string, { slot, ballot, value }: Vote): Tally {
     const tallies = this.talliesIn(slot)
-    let tally = tallies.find((one) => sameBallot(one.ballot, ballot) && sameValue(one.value, value))
+    let tally = tallies.find((one) => isSameBallot(one.ballot, ballot) && isSameValue(one.value, value))
     if (tally === undefined) tallies.push((tally = { slot, ballot, value, voters: new Set() }))
     tally.voters.add(node)
     return tally
@@ -40,7 +40,7 @@ class BallotBox {
   }
 }
 
-const sameBallot = (a: Ballot, b: Ballot): boolean => a.round === b.round && a.node === b.node
+const isSameBallot = (a: Ballot, b: Ballot): boolean => a.round === b.round && a.node === b.node
 
 /** The state that the invariants read, which every correct acceptor and learner must have. @internal */
 export interface MultiPaxosView {
@@ -63,11 +63,11 @@ export type QuorumSize = (servers: number) => number
 
 const majority: QuorumSize = (servers) => Math.floor(servers / 2) + 1
 
-const NONE: readonly Vote[] = []
+const NO_VOTES: readonly Vote[] = []
 
 /** A history variable: the votes that a server has cast since the last call. */
 class CastVotes {
-  private readonly seen = new PerNode(() => ({ incarnation: 0, count: 0, pending: NONE }))
+  private readonly seen = new PerNode(() => ({ incarnation: 0, count: 0, pending: NO_VOTES }))
 
   /**
    * Returns the new votes as `cast`, including votes that only the disk shows after a crash during an event. `firm` are
@@ -77,18 +77,19 @@ class CastVotes {
     const seen = this.seen.get(node.id)
     const server = serverOn(node)
     if (server === null) {
-      seen.pending = NONE
+      seen.pending = NO_VOTES
       seen.incarnation = 0
-      return { cast: node.role === 'server' ? node.readDisk<Vote>(VOTES) : NONE, firm: NONE }
+      return { cast: node.role === 'server' ? node.readDisk<Vote>(VOTES_FILE) : NO_VOTES, firm: NO_VOTES }
     }
     if (seen.incarnation !== node.incarnation) {
       seen.incarnation = node.incarnation
       seen.count = 0
-      seen.pending = NONE
+      seen.pending = NO_VOTES
     }
     const { votes, dropped } = server.votes
     const firm = seen.pending
-    const cast = votes.length + dropped > seen.count ? votes.slice(Math.max(0, seen.count - dropped)) : NONE
+    const cast =
+      votes.length + dropped > seen.count ? votes.slice(Math.max(0, seen.count - dropped)) : NO_VOTES
     seen.pending = cast
     seen.count = votes.length + dropped
     return { cast, firm }
@@ -138,7 +139,7 @@ export interface ElectorateOptions {
 }
 
 /** A history variable: the acceptors of each slot, according to the learned changes. */
-class Electorate {
+class AcceptorTracker {
   private readonly configurations: Configurations
   private readonly learned = new LearnedValues()
   private readonly enough: QuorumSize
@@ -153,7 +154,7 @@ class Electorate {
     this.window = window
   }
 
-  /** Processes the values that this server has newly learned. The first server that learns a change shows it. */
+  /** Processes the values that this server has newly learned. A membership change counts as soon as any server learns it. */
   update(node: NodeView): void {
     this.learned.each(node, (slot, value) => {
       if (slot === this.known + 1) this.takeUp(slot, value)
@@ -195,7 +196,7 @@ class Electorate {
 export function learnedIsChosen(options: ElectorateOptions = {}): Check {
   return guarantee(
     invariant('learned-is-chosen', (run: RunView) => {
-      const electorate = new Electorate(run, options)
+      const electorate = new AcceptorTracker(run, options)
       const votes = new CastVotes()
       const box = new BallotBox()
       const values = new LearnedValues()
@@ -203,11 +204,11 @@ export function learnedIsChosen(options: ElectorateOptions = {}): Check {
         electorate.update(node)
         for (const vote of votes.update(node).cast) box.add(node.id, vote)
         return values.each(node, (slot, value) => {
-          const tallies = box.talliesIn(slot).filter((tally) => sameValue(tally.value, value))
+          const tallies = box.talliesIn(slot).filter((tally) => isSameValue(tally.value, value))
           if (tallies.some(({ voters }) => electorate.chooses(slot, voters))) return undefined
           const most = Math.max(0, ...tallies.map(({ voters }) => electorate.votersIn(slot, voters)))
           return (
-            `in slot ${slot}, ${node.id} has learned ${showValue(value)}, for which no more than ${most} acceptors have voted ` +
+            `in slot ${slot}, ${node.id} has learned ${formatSlotValue(value)}, for which no more than ${most} acceptors have voted ` +
             `under one ballot; a quorum needs ${electorate.enoughIn(slot)} votes`
           )
         })
@@ -275,11 +276,11 @@ export const oneValuePerBallot = guarantee(
         const tally = box.add(node.id, vote)
         const other = box
           .talliesIn(vote.slot)
-          .find((one) => one !== tally && sameBallot(one.ballot, vote.ballot))
+          .find((one) => one !== tally && isSameBallot(one.ballot, vote.ballot))
         if (other !== undefined)
           return (
             `in slot ${vote.slot}, under ballot ${showBallot(vote.ballot)}, ${[...other.voters].join(', ')} voted for ` +
-            `${showValue(other.value)} and ${node.id} for ${showValue(vote.value)}`
+            `${formatSlotValue(other.value)} and ${node.id} for ${formatSlotValue(vote.value)}`
           )
       }
     }
@@ -348,7 +349,7 @@ export const votesKept = guarantee(
       for (const { slot, ballot, value } of kept.votes.values()) {
         const now = latest.get(slot)
         if (now !== undefined && compareBallots(now.ballot, ballot) >= 0) continue
-        return `${node.id} had voted in slot ${slot} for ${showValue(value)} under ${showBallot(ballot)}, but lost this vote when it restarted`
+        return `${node.id} had voted in slot ${slot} for ${formatSlotValue(value)} under ${showBallot(ballot)}, but lost this vote when it restarted`
       }
     }
   }),
@@ -362,21 +363,21 @@ export const votesKept = guarantee(
 export function votesSafe(options: ElectorateOptions = {}): Check {
   return guarantee(
     invariant('votes-safe', (run: RunView) => {
-      const electorate = new Electorate(run, options)
+      const electorate = new AcceptorTracker(run, options)
       const votes = new CastVotes()
       const written = new BallotBox()
       const cast = new BallotBox()
       const chosen: (Tally | undefined)[] = []
 
-      const unsafe = (slot: number): string | undefined => {
+      const findUnsafeVote = (slot: number): string | undefined => {
         const choice = chosen[slot]
         if (choice === undefined) return undefined
         for (const other of cast.talliesIn(slot)) {
-          if (compareBallots(other.ballot, choice.ballot) <= 0 || sameValue(other.value, choice.value))
+          if (compareBallots(other.ballot, choice.ballot) <= 0 || isSameValue(other.value, choice.value))
             continue
           return (
-            `in slot ${slot}, ${[...choice.voters].join(', ')} have chosen ${showValue(choice.value)} under ballot ` +
-            `${showBallot(choice.ballot)}, and ${[...other.voters].join(', ')} voted for ${showValue(other.value)} under ` +
+            `in slot ${slot}, ${[...choice.voters].join(', ')} have chosen ${formatSlotValue(choice.value)} under ballot ` +
+            `${showBallot(choice.ballot)}, and ${[...other.voters].join(', ')} voted for ${formatSlotValue(other.value)} under ` +
             showBallot(other.ballot)
           )
         }
@@ -392,12 +393,12 @@ export function votesSafe(options: ElectorateOptions = {}): Check {
           const known = chosen[vote.slot]
           if (known !== undefined && compareBallots(known.ballot, tally.ballot) <= 0) continue
           chosen[vote.slot] = tally
-          const found = unsafe(vote.slot)
+          const found = findUnsafeVote(vote.slot)
           if (found !== undefined) return found
         }
         for (const vote of fresh) {
           cast.add(node.id, vote)
-          const found = unsafe(vote.slot)
+          const found = findUnsafeVote(vote.slot)
           if (found !== undefined) return found
         }
       }

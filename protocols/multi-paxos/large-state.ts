@@ -3,17 +3,17 @@ import { encodedSize, fitsIn } from 'seedbed/kernel'
 import { linesOf } from 'seedbed/protocols/replicated-log'
 import type { Chosen } from './messages.js'
 import type { Snapshot, Value } from './storage.js'
-import { isRepeatedAfter, Transfers } from './transfers.js'
+import { isResendDue, Transfers } from './transfers.js'
 import { unhidden } from '../common/added-members.js'
 
 /** Three rules for large state, large values and slow learners. */
 export abstract class LargeState extends Transfers {
-  /** Volatile: the values of the last slots up to the snapshot's, without a gap. */
+  /** Volatile: the most recent compacted values, contiguous up to the snapshot's slot. */
   declare private $replacedValues: { readonly value: Value; readonly bytes: number }[] | undefined
 
   /**
-   * 1. A server keeps replaced values in memory, until they are larger than the snapshot. Otherwise, a learner that is one
-   * slot behind would need the whole snapshot. And a learner that has just got one would need the next.
+   * Rule 1: a server keeps compacted values in memory, up to the size of the snapshot. Otherwise, a learner that is one
+   * slot behind would need the whole snapshot, and one that has just installed a snapshot would need the next.
    */
   protected override save(snapshot: Snapshot): void {
     const isSmall = snapshot.data.length <= this.largeFrom && fitsIn(snapshot.data, this.largeFrom)
@@ -55,18 +55,18 @@ export abstract class LargeState extends Transfers {
     })
   }
 
-  /** 2. A learner that is far behind does not wait for a heartbeat before it asks for the next values. */
+  /** Rule 2: a learner that is far behind requests the next values without waiting for a heartbeat. */
   protected learnFrom(chosen: Chosen, sender: NodeId): void {
     const known = this.lastApplied
     this.handleChosen(chosen)
     if (chosen.more && this.lastApplied > known) this.askForChosen(sender)
   }
 
-  /** 3. A large proposal is not repeated with every heartbeat, because it may still be on its way. */
+  /** Rule 3: a large proposal is not resent with every heartbeat, because it may still be in flight. */
   protected override sendAccept(slot: number): void {
     const proposal = this.proposals.get(slot)!
     const age = proposal.age ?? 0
     if (age > 0 || !fitsIn(proposal.value, this.largeFrom)) proposal.age = age + 1
-    if (isRepeatedAfter(age)) super.sendAccept(slot)
+    if (isResendDue(age)) super.sendAccept(slot)
   }
 }

@@ -4,7 +4,7 @@ import type { Accepted, MultiPaxosMessage, PromiseMessage, Refused } from './mes
 import { type Quorums, quorumsOf } from './options.js'
 import { Replica } from './replica.js'
 import type { Snapshot, Value, Vote } from './storage.js'
-import { type MembershipChange, windowIn } from './configurations.js'
+import { type MembershipChange, getLoggedWindow } from './configurations.js'
 import { withInputErrors } from '../common/ready-factory.js'
 
 /** The role of a server as proposer: none, phase 1 in its own ballot, or phase 2 as the leader. @internal */
@@ -15,7 +15,7 @@ abstract class Proposer extends Replica {
   role: Role = 'follower'
   /** This server's own ballot, the current or the last one. */
   ballot: Ballot = LOWEST
-  /** The highest round in refusals. */
+  /** The highest round that a rejection has reported. */
   protected heardRound = 0
   /** The acceptors that have promised in the current ballot, with their votes. */
   protected readonly promises = new Map<NodeId, readonly Vote[]>()
@@ -36,7 +36,7 @@ abstract class Proposer extends Replica {
     this.resetElectionTimer()
   }
 
-  /** Promises a ballot, and gives its proposer time. */
+  /** Promises a ballot, and resets the election timer so that its proposer can finish. */
   protected override promise(ballot: Ballot): void {
     super.promise(ballot)
     this.resetElectionTimer()
@@ -133,7 +133,7 @@ abstract class Proposer extends Replica {
   /** Handles a promise that arrives after this server has become the leader. */
   protected abstract learnOfVotes(): void
 
-  /** Handles a refusal: the acceptor has promised a higher ballot, so the current one fails. */
+  /** Handles a rejection: the acceptor has promised a higher ballot, so the current one fails. */
   protected handleRefused({ ballot, promised }: Refused): void {
     this.heardRound = Math.max(this.heardRound, promised.round)
     if (compareBallots(ballot, this.ballot) === 0) this.overtaken()
@@ -158,7 +158,7 @@ abstract class Proposer extends Replica {
 export interface Proposal {
   readonly value: Value
   readonly acceptors: NodeId[]
-  /** The heartbeat intervals since it was proposed. Only a large value has it. */
+  /** The number of heartbeat intervals since the proposal. It is set only for large values. */
   age?: number
 }
 
@@ -224,7 +224,7 @@ export abstract class Leader extends Proposer {
   /** Returns whether a change of an earlier leader, which had a smaller window, may give this slot other acceptors. */
   private $followsUnappliedChange(slot: number): boolean {
     for (let at = this.lastApplied + 1; at < slot && at <= this.lastBegun; at++) {
-      const window = windowIn(this.learned.get(at) ?? this.inherited.get(at)?.value)
+      const window = getLoggedWindow(this.learned.get(at) ?? this.inherited.get(at)?.value)
       if (window && at + window <= slot) return true
     }
     return false
@@ -249,7 +249,10 @@ export abstract class Leader extends Proposer {
     for (const [slot] of own) this.handleAccepted({ type: 'accepted', ballot, slot }, this.env.id)
   }
 
-  /** Sends a proposal to the acceptors that have not accepted it yet. The list of a real server may lack some of them. */
+  /**
+   * Sends a proposal to the acceptors that have not accepted it yet. Acceptors that are missing from this server's peer
+   * list are skipped.
+   */
   protected sendAccept(slot: number): void {
     const { value, acceptors } = this.proposals.get(slot)!
     for (const peer of this.configurations.of(slot))
@@ -308,7 +311,7 @@ export abstract class Leader extends Proposer {
     const changed = super.changeMembership(change)
     if (changed && this.role === 'leader') {
       this.sendPrepare()
-      const window = windowIn(this.learned.get(this.lastApplied)) ?? this.settings.window
+      const window = getLoggedWindow(this.learned.get(this.lastApplied)) ?? this.settings.window
       for (let slot = 0; slot < window; slot++) this.waiting.push(null)
     }
     return changed

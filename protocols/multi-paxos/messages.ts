@@ -74,16 +74,16 @@ export interface Chosen {
   readonly more?: true
 }
 
-/** The question of a server that has lost its disk. */
+/** The request that a server sends to all peers after it has lost its disk. */
 export interface Recovery {
   readonly type: 'recovery'
-  /** The number that identifies this round of questions. */
+  /** The number that identifies this round of requests. */
   readonly nonce: number
   /** The first slot whose votes it needs. */
   readonly from: number
 }
 
-/** The state of an acceptor, as in a promise for the ballot that it has promised last. */
+/** The response to `Recovery`: an acceptor's highest promise and its votes. */
 export interface RecoveryReply extends Omit<PromiseMessage, 'type'> {
   readonly type: 'recoveryReply'
   readonly nonce: number

@@ -11,13 +11,13 @@ import {
   type Session,
 } from 'seedbed/protocols/replicated-log'
 import { type Json, kv } from 'seedbed/protocols/state-machines'
-import { isMembershipChange, type MembershipChange, windowOf } from './configurations.js'
+import { isMembershipChange, type MembershipChange, getChangeWindow } from './configurations.js'
 import type { MultiPaxosMessage } from './messages.js'
 import {
   contending,
   countNeededServers,
-  MULTI_PAXOS_RULES,
-  multiPaxosSettings,
+  MULTI_PAXOS_OPTION_RULES,
+  resolveMultiPaxosSettings,
   type MultiPaxosOptions,
   type MultiPaxosSettings,
 } from './options.js'
@@ -25,10 +25,10 @@ import { RecoveringServer } from './recovery.js'
 import { unhidden } from '../common/added-members.js'
 import { readyFactory } from '../common/ready-factory.js'
 
-const REQUESTS = ['clientRequest']
+const CLIENT_REQUEST_TYPES = ['clientRequest']
 
-/** A field of each message that the papers do not have. It tells this message from that of a subclass with the same type. */
-const MARKS: Readonly<Record<string, string>> = {
+/** A required field of each extension message. It distinguishes the message from one of a subclass with the same `type`. */
+const EXTENSION_MARKER_FIELDS: Readonly<Record<string, string>> = {
   offer: 'head',
   fetch: 'offset',
   piece: 'offset',
@@ -53,7 +53,7 @@ export class MultiPaxos extends RecoveringServer implements Process<MultiPaxosMe
 
   receive(message: MultiPaxosMessage, from: NodeId): void {
     if (
-      !isWellFormed(this.env, message, from, REQUESTS) ||
+      !isWellFormed(this.env, message, from, CLIENT_REQUEST_TYPES) ||
       unhidden(this, 'abstainsFrom').abstainsFrom(message)
     )
       return
@@ -68,7 +68,7 @@ export class MultiPaxos extends RecoveringServer implements Process<MultiPaxosMe
       case 'accepted':
         return this.handleAccepted(message, from)
       case 'refused':
-        // A request may name a server as its client, which then gets the refusal of the command.
+        // A request may name a server as its client, which then gets the rejection of the command.
         return 'promised' in message ? this.handleRefused(message) : undefined
       case 'heartbeat':
         return this.handleHeartbeat(message, from)
@@ -83,9 +83,9 @@ export class MultiPaxos extends RecoveringServer implements Process<MultiPaxosMe
     }
   }
 
-  /** Handles the messages that the papers do not have. */
+  /** Handles the messages for chunked transfers and disk recovery, which are not in the papers. */
   private $receiveExtension(message: MultiPaxosMessage, from: NodeId): void {
-    if (!Object.hasOwn(message, MARKS[message.type])) return
+    if (!Object.hasOwn(message, EXTENSION_MARKER_FIELDS[message.type])) return
     switch (message.type) {
       case 'offer':
         return unhidden(this, 'handleOffer').handleOffer(message, from)
@@ -132,7 +132,7 @@ export class MultiPaxos extends RecoveringServer implements Process<MultiPaxosMe
     const invalid = this.$whyInvalidChange(command)
     if (invalid !== undefined) return this.$refuseCommand(request, invalid)
     this.proposed[client] = serial
-    const window = isMembershipChange(command) && { window: windowOf(this.settings) }
+    const window = isMembershipChange(command) && { window: getChangeWindow(this.settings) }
     this.propose({ client, serial, input: command, ...window })
   }
 
@@ -183,11 +183,11 @@ export class MultiPaxos extends RecoveringServer implements Process<MultiPaxosMe
   }
 }
 
-/** A class of Multi-Paxos servers: `MultiPaxos`, or one with a mistake in it. @internal */
+/** A class of Multi-Paxos servers: `MultiPaxos`, or one with a deliberate bug. @internal */
 export type MultiPaxosClass = new (env: Env<MultiPaxosMessage>, settings: MultiPaxosSettings) => MultiPaxos
 
 /**
- * Makes Multi-Paxos servers. Their clients are those of every replicated log: `logClient`.
+ * Creates Multi-Paxos servers. Their clients are those of every replicated log: `logClient`.
  *
  * @param server - a subclass of `MultiPaxos`, to change a rule
  * @throws InputError for options that cannot work; during the run, if the quorums need not overlap
@@ -207,8 +207,12 @@ export const multiPaxos = readyFactory(
     options: MultiPaxosOptions,
     server: MultiPaxosClass = MultiPaxos,
   ): ProcessFactory<MultiPaxosMessage> & Makes<MultiPaxos> => {
-    const filled = multiPaxosSettings(options)
+    const filled = resolveMultiPaxosSettings(options)
     return (env: Env<MultiPaxosMessage>) => new server(env, filled)
   },
-  { usual: { stateMachine: kv, ...contending }, options: MULTI_PAXOS_RULES, quorum: countNeededServers },
+  {
+    usual: { stateMachine: kv, ...contending },
+    options: MULTI_PAXOS_OPTION_RULES,
+    quorum: countNeededServers,
+  },
 )

@@ -29,13 +29,13 @@ export interface MultiPaxosOptions {
   /** How many chosen values one message contains for a server that lags behind. Default: 32. */
   readonly catchUpLimit?: number
   /**
-   * The most bytes that the network carries in a message, at least 1,000. A command that needs more is refused. Batches and
-   * pieces of snapshots also stay below 1 MiB. Default: 16 MiB, as in `seedbed/real`.
+   * The network's message size limit in bytes, at least 1,000. Larger commands are rejected. Batches and snapshot chunks
+   * also stay below 1 MiB. Default: 16 MiB, as in `seedbed/real`.
    */
   readonly maxMessageBytes?: number
   /**
-   * How many servers are acceptors at the beginning. They are the first of their role; the others learn, and can become
-   * acceptors. Default: all.
+   * The number of initial acceptors, counted from the first server. The others are learners, and can become acceptors.
+   * Default: all.
    */
   readonly members?: number
   /**
@@ -46,7 +46,7 @@ export interface MultiPaxosOptions {
 
 const quorumSize = rule.required(finiteInteger(1))
 
-export const MULTI_PAXOS_RULES: rule.OptionRules<MultiPaxosOptions> = {
+export const MULTI_PAXOS_OPTION_RULES: rule.OptionRules<MultiPaxosOptions> = {
   ...LOG_SERVER_RULES,
   window: finiteInteger(1),
   catchUpLimit: finiteInteger(1),
@@ -63,8 +63,8 @@ export function countNeededServers(count: number, { members = count, quorums }: 
 export type MultiPaxosSettings = Required<Omit<MultiPaxosOptions, 'quorums'>> &
   Pick<MultiPaxosOptions, 'quorums'>
 
-/** Fills in the defaults. @throws RangeError when an option makes no sense. */
-export function multiPaxosSettings(options: MultiPaxosOptions): MultiPaxosSettings {
+/** Fills in the defaults. @throws RangeError if the timeouts are incompatible */
+export function resolveMultiPaxosSettings(options: MultiPaxosOptions): MultiPaxosSettings {
   const filled: MultiPaxosSettings = {
     electionTimeout: [150, 300],
     heartbeat: 50,
@@ -133,7 +133,7 @@ export const flexible = {
   quorums: { phase1: 3, phase2: 2 },
 } as const satisfies Partial<MultiPaxosOptions>
 
-/** `contending` with three acceptors at first, which change all the time. @internal */
+/** Short timeouts and three initial acceptors, for scenarios with membership changes. @internal */
 export const reconfigured = {
   ...contending,
   members: 3,

@@ -6,13 +6,13 @@ import type { MultiPaxosMessage, Offer, Recovery, RecoveryReply } from './messag
 import type { Vote } from './storage.js'
 import { unhidden } from '../common/added-members.js'
 
-/** The file that has a record while a server recovers. */
-const RECOVERY = 'recovery'
+/** The file that marks a recovery from a lost disk. It is empty otherwise. */
+const RECOVERY_FILE = 'recovery'
 
-/** One round of questions to the other servers. */
-interface Round {
+/** One round of recovery requests, with its responses. */
+interface RecoveryRound {
   readonly nonce: number
-  /** The servers that have answered in earlier rounds. They no longer count anything that the lost disk has said. */
+  /** The servers that have responded in earlier rounds, and have therefore discarded the votes of the lost disk. */
   readonly informed: ReadonlySet<NodeId>
   readonly answered: Set<NodeId>
   /** For each slot, the reported vote with the highest ballot. */
@@ -20,34 +20,32 @@ interface Round {
 }
 
 /** Returns the servers that a vote would make acceptors. */
-function addedBy({ value }: Vote): readonly NodeId[] {
+function listAddedAcceptors({ value }: Vote): readonly NodeId[] {
   if (value === null || !isMembershipChange(value.input)) return []
   const { add } = value.input as unknown as MembershipChange
   return Array.isArray(add) ? (add as NodeId[]) : []
 }
 
 /**
- * The return of a server that has lost its disk. It has forgotten its promises and votes, so it is only a learner until all
- * other acceptors have reported theirs. It cannot have promised a ballot above theirs, because a proposer promises first.
- * And a value that was chosen with its vote has the vote of one of them.
- *
- * It asks at least twice. After the first round, no leader can choose a value with a lost vote. Only then are the votes of the
- * others complete.
+ * Recovery from a lost disk. The server has forgotten its promises and votes, so it is only a learner until all other
+ * acceptors have reported theirs. It cannot have promised a higher ballot than they have, because a proposer promises
+ * first. Every value that was chosen with its vote also has one of theirs. Recovery takes at least two rounds: the
+ * reported votes are complete only after the first round has stopped leaders from counting lost votes.
  */
 export abstract class RecoveringServer extends LargeState {
   /** Volatile: the current round, while this server recovers. */
-  declare private $recoveryRound: Round | undefined
+  declare private $recoveryRound: RecoveryRound | undefined
 
   /** Tells this server, after its start, that its disk replaces a lost one. `seedbed/real` calls it for the option `admit`. */
   admitted(): void {
-    this.env.disk.replace(RECOVERY, [true])
+    this.env.disk.replace(RECOVERY_FILE, [true])
     this.env.disk.flush()
     this.$beginRecovery()
   }
 
   protected override restore(): void {
     super.restore()
-    if (this.env.disk.read(RECOVERY)[0] === true) this.$beginRecovery()
+    if (this.env.disk.read(RECOVERY_FILE)[0] === true) this.$beginRecovery()
   }
 
   private $beginRecovery(): void {
@@ -84,7 +82,7 @@ export abstract class RecoveringServer extends LargeState {
     return this.$recoveryRound === undefined && super.mayLead()
   }
 
-  /** Forgets the votes of the lost disk, and answers. */
+  /** Discards the sender's votes for pending proposals, and reports this acceptor's state. */
   protected handleRecovery({ nonce, from }: Recovery, server: NodeId): void {
     for (const { acceptors } of this.proposals.values())
       if (acceptors.includes(server)) acceptors.splice(acceptors.indexOf(server), 1)
@@ -121,9 +119,9 @@ export abstract class RecoveringServer extends LargeState {
   }
 
   /**
-   * Returns the servers that must answer: those that can be acceptors or leaders in slots that this server has not learned.
-   * That is any server if this one may have chosen values alone. The same holds for α slots after a change, in which a
-   * removed leader can still propose.
+   * Returns the servers that must respond: the possible acceptors and leaders of the slots that this server has not
+   * learned. All servers are required if this one was a quorum by itself. They are also required for α slots after a
+   * membership change, while a removed leader can still propose.
    */
   private $witnesses(open: readonly Vote[]): readonly NodeId[] {
     const next = this.lastApplied + 1
@@ -133,7 +131,11 @@ export abstract class RecoveringServer extends LargeState {
     )
     const changedAt = this.configurations.beginningOf(next)
     const needsAll = choseAlone || (changedAt > 0 && next < changedAt + this.settings.window)
-    return [...configurations.flat(), ...open.flatMap(addedBy), ...(needsAll ? remainingPeers(this.env) : [])]
+    return [
+      ...configurations.flat(),
+      ...open.flatMap(listAddedAcceptors),
+      ...(needsAll ? remainingPeers(this.env) : []),
+    ]
   }
 
   /** Adopts the reported votes. A snapshot replaces the lost votes in the slots that this server has learned. */
@@ -146,7 +148,7 @@ export abstract class RecoveringServer extends LargeState {
     const best = new Map<number, Vote>()
     for (const vote of [...this.votes.from(0), ...open]) this.preferHighest(best, vote)
     this.vote([...best.values()].filter((vote) => vote !== this.votes.voteIn(vote.slot)))
-    this.env.disk.replace(RECOVERY, [])
+    this.env.disk.replace(RECOVERY_FILE, [])
     this.env.disk.flush()
     this.$recoveryRound = undefined
     this.env.cancelTimer('recovery')

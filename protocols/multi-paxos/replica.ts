@@ -17,13 +17,13 @@ import {
   Configurations,
   isMembershipChange,
   type MembershipChange,
-  windowIn,
-  windowOf,
+  getLoggedWindow,
+  getChangeWindow,
 } from './configurations.js'
 import { Learner } from './acceptor.js'
 import type { MultiPaxosMessage } from './messages.js'
 import { checkEarlierQuorums, type MultiPaxosSettings } from './options.js'
-import { type Snapshot, type Value, VOTES } from './storage.js'
+import { type Snapshot, type Value, VOTES_FILE } from './storage.js'
 import { setOwn, unhidden } from '../common/added-members.js'
 
 /** The content of a snapshot. */
@@ -47,10 +47,10 @@ export abstract class Replica extends Learner implements ReplicatedLog {
     const { window, quorums } = settings
     for (const earlier of recordedOptions<MultiPaxosSettings>(env.disk))
       checkEarlierQuorums(this.firstMembers.length, quorums, earlier.quorums)
-    recordOptions(env.disk, { window, quorums }, VOTES, 'value')
+    recordOptions(env.disk, { window, quorums }, VOTES_FILE, 'value')
   }
 
-  /** The acceptors of the first slots. `seedbed/real` lets only servers talk to each other that agree on them. */
+  /** The initial acceptors. `seedbed/real` connects two servers only if they agree on this set. */
   get firstMembers(): readonly NodeId[] {
     return this.env.nodes('server').slice(0, this.settings.members)
   }
@@ -104,12 +104,12 @@ export abstract class Replica extends Learner implements ReplicatedLog {
   }
 
   /**
-   * Changes the acceptors from α slots after the one in which the change was chosen. This is not possible with quorums
-   * of a fixed size. The options of the leader that proposed the change decide both, and not those of this server.
+   * Applies a membership change, effective α slots after its own slot. It fails with fixed quorum sizes. Both α and the
+   * quorums are those of the leader that proposed the change.
    */
   protected changeMembership(change: MembershipChange): boolean {
     const [first = this.settings] = recordedOptions<MultiPaxosSettings>(this.env.disk)
-    const window = windowIn(this.learned.get(this.lastApplied)) ?? windowOf(first)
+    const window = getLoggedWindow(this.learned.get(this.lastApplied)) ?? getChangeWindow(first)
     return window > 0 && this.configurations.change(change, this.lastApplied + window)
   }
 
@@ -168,7 +168,7 @@ export abstract class Replica extends Learner implements ReplicatedLog {
   protected override install(snapshot: Snapshot): void {
     if (snapshot.slot <= this.lastApplied) return
     this.env.note('snapshot-installed', { slot: snapshot.slot })
-    // The error of `restore` must end the server before its votes are deleted.
+    // If `restore` throws, the server must crash before its votes are deleted.
     if (!spareRestores(this.stateMachine, snapshot.data)) this.adopt(snapshot)
     this.save(snapshot)
     this.adopt(snapshot)

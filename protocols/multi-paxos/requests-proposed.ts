@@ -2,8 +2,8 @@ import type { Check, MessageView } from 'seedbed'
 import type { Ballot } from 'seedbed/protocols/paxos'
 import type { MultiPaxosMessage } from './messages.js'
 
-/** How long a leader without other work may keep a request, ms: ten times the default heartbeat. */
-const WITHIN = 500
+/** How long an idle leader may delay a request, ms: ten times the default heartbeat. */
+const MAX_PROPOSAL_DELAY = 500
 
 /** A leader in one ballot. */
 interface Leadership {
@@ -27,10 +27,10 @@ export const requestsProposed: Check = {
     const leaders = new Map<string, Leadership>()
     /** By client: the serial number of its last request. */
     const latest = new Map<string, number>()
-    const judge = (leader: string, { ignored }: Leadership): string | undefined => {
+    const findIgnoredRequest = (leader: string, { ignored }: Leadership): string | undefined => {
       for (const [client, { serial, since }] of ignored)
         if (latest.get(client) !== serial) ignored.delete(client)
-        else if (run.now() - since > WITHIN)
+        else if (run.now() - since > MAX_PROPOSAL_DELAY)
           return `${leader} leads, has received request ${serial} of ${client} at ${Math.round(since)} ms, and has neither proposed it nor responded, although no other proposal is pending`
       return undefined
     }
@@ -50,7 +50,7 @@ export const requestsProposed: Check = {
             const { ballot, chosenUpTo } = body
             if (leader?.ballot.round !== ballot.round)
               leaders.set(from, { ballot, lastSlot: 0, ignored: new Map() })
-            else if (chosenUpTo >= leader.lastSlot) return judge(from, leader)
+            else if (chosenUpTo >= leader.lastSlot) return findIgnoredRequest(from, leader)
             return undefined
           }
           case 'accept':

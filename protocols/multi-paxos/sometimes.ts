@@ -54,7 +54,7 @@ export const gapFilled = sometimes('a gap filled by another leader', () => {
   }
 })
 
-/** States that a campaign of Multi-Paxos must reach to test it well. @internal */
+/** States that a campaign of Multi-Paxos must reach for adequate coverage. @internal */
 export const multiPaxosSometimes: readonly Sometimes[] = [
   leaderChange,
   twoLeaders,

@@ -14,14 +14,14 @@ export interface Vote {
 }
 
 /** Returns whether two values are the same request of the same client, or both no-ops. */
-export function sameValue(a: Value, b: Value): boolean {
+export function isSameValue(a: Value, b: Value): boolean {
   if (a === b) return true
   if (a === null || b === null) return false
   return a.client === b.client && a.serial === b.serial && sameJson(a.input, b.input)
 }
 
-/** Describes a value for a message. */
-export function showValue(value: Value): string {
+/** Formats a value for a violation message. */
+export function formatSlotValue(value: Value): string {
   return value === null ? 'the no-op' : `request ${value.serial} of ${value.client}`
 }
 
@@ -65,13 +65,13 @@ export interface Snapshot {
   readonly data: string
 }
 
-const PROMISE = 'promise'
+const PROMISE_FILE = 'promise'
 
 /** The file of the snapshot. */
-export const SNAPSHOT = 'snapshot'
+export const SNAPSHOT_FILE = 'snapshot'
 
 /** The file of the votes, which checks read while a server is down. */
-export const VOTES = 'votes'
+export const VOTES_FILE = 'votes'
 
 /**
  * The persistent state of an acceptor ("Paxos Made Simple", §2.5): its promise, and its votes as a write-ahead log. A
@@ -80,36 +80,36 @@ export const VOTES = 'votes'
  */
 export class AcceptorStorage {
   constructor(private readonly disk: Disk) {
-    markOldCommands(disk, VOTES, 'value')
+    markOldCommands(disk, VOTES_FILE, 'value')
   }
 
   readPromise(): Ballot {
-    return this.disk.read<Ballot>(PROMISE)[0] ?? LOWEST
+    return this.disk.read<Ballot>(PROMISE_FILE)[0] ?? LOWEST
   }
 
   writePromise(ballot: Ballot): void {
-    this.disk.replace(PROMISE, [ballot])
+    this.disk.replace(PROMISE_FILE, [ballot])
   }
 
   readVotes(): readonly Vote[] {
-    return this.disk.recover<Vote>(VOTES)
+    return this.disk.recover<Vote>(VOTES_FILE)
   }
 
   appendVote(vote: Vote): void {
-    this.disk.append(VOTES, vote)
+    this.disk.append(VOTES_FILE, vote)
   }
 
   /** Replaces all votes by these. */
   replaceVotes(votes: readonly Vote[]): void {
-    this.disk.replace(VOTES, [...votes])
+    this.disk.replace(VOTES_FILE, [...votes])
   }
 
   readSnapshot(): Snapshot | null {
-    return this.disk.read<Snapshot>(SNAPSHOT)[0] ?? null
+    return this.disk.read<Snapshot>(SNAPSHOT_FILE)[0] ?? null
   }
 
   writeSnapshot(snapshot: Snapshot): void {
-    this.disk.replace(SNAPSHOT, [snapshot])
+    this.disk.replace(SNAPSHOT_FILE, [snapshot])
   }
 
   flush(): void {

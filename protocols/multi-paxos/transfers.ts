@@ -7,14 +7,14 @@ import type { Bulk, Fetch, MultiPaxosMessage, Offer, Piece, Preparing } from './
 import type { Value, Vote } from './storage.js'
 import { setOwn, unhidden } from '../common/added-members.js'
 
-/** The most votes or values in one piece. */
-const MOST_ITEMS = 4_096
+/** The maximum number of votes or values in one piece. */
+const MAX_ITEMS_PER_PIECE = 4_096
 /** The number of election timeouts without progress after which a transfer is given up. */
-const PATIENCE = 10
+const MAX_IDLE_TIMEOUTS = 10
 /** The limits for the bytes in a piece. A transfer begins with the lower one. */
-const [SMALLEST_PIECE, LARGEST_PIECE] = [2 ** 14, 2 ** 20]
-/** The id of no transfer. Servers answer a `fetch` for it with its offset, so it serves as a probe. */
-const PROBE = -1
+const [MIN_PIECE_BYTES, MAX_PIECE_BYTES] = [2 ** 14, 2 ** 20]
+/** A transfer id that is never assigned. Servers echo the offset of a `fetch` for it, so it serves as a probe. */
+const PROBE_ID = -1
 
 type Item = Vote | Value
 
@@ -41,7 +41,7 @@ interface Incoming extends Transfer {
   readonly items: Item[]
 }
 
-interface UnderWay {
+interface ActiveTransfers {
   /** The offered messages, by their ids. */
   readonly outgoing: Map<number, Outgoing>
   /** The messages that this server fetches. It fetches chosen values from one sender at a time. */
@@ -49,10 +49,10 @@ interface UnderWay {
   isTimerSet: boolean
 }
 
-const dataOf = (message: Bulk): string => message.snapshot?.data ?? ''
-const itemsOf = (message: Bulk): readonly Item[] =>
+const getSnapshotData = (message: Bulk): string => message.snapshot?.data ?? ''
+const getItems = (message: Bulk): readonly Item[] =>
   message.type === 'chosen' ? message.values : message.votes
-const offsetOf = ({ data, items }: Incoming): number => data.length + items.length
+const getReceivedOffset = ({ data, items }: Incoming): number => data.length + items.length
 
 function withContent(message: Bulk, data: string, items: readonly Item[]): Bulk {
   const snapshot = message.snapshot && { snapshot: { ...message.snapshot, data } }
@@ -62,7 +62,7 @@ function withContent(message: Bulk, data: string, items: readonly Item[]): Bulk 
 }
 
 /** Returns whether a large message is repeated after so many heartbeat intervals: after 2, 4, 8, and then every 8. */
-export const isRepeatedAfter = (intervals: number): boolean =>
+export const isResendDue = (intervals: number): boolean =>
   intervals === 2 || intervals === 4 || intervals % 8 === 0
 
 /**
@@ -70,16 +70,16 @@ export const isRepeatedAfter = (intervals: number): boolean =>
  * piece after the other. The receiver handles it when it is complete. For Paxos, this is just a slow message.
  */
 export abstract class Transfers extends Leader {
-  /** Volatile: the transfers, once there has been one. */
-  declare private $underWay: UnderWay | undefined
+  /** Volatile: the active transfers. It is created on first use. */
+  declare private $underWay: ActiveTransfers | undefined
 
-  private $transfers(): UnderWay {
+  private $transfers(): ActiveTransfers {
     return (this.$underWay ??= { outgoing: new Map(), incoming: new Map(), isTimerSet: false })
   }
 
   abstract receive(message: MultiPaxosMessage, from: NodeId): void
 
-  /** The most bytes in a message that is sent without an offer. */
+  /** The size in bytes above which a message is transferred in pieces. */
   protected get largeFrom(): number {
     return Math.min(LARGE, this.settings.maxMessageBytes)
   }
@@ -89,34 +89,37 @@ export abstract class Transfers extends Leader {
   }
 
   protected override sendBulk(to: NodeId, message: Bulk): void {
-    if (!this.$isLarge(message)) return this.$sendPaced(to, copyKeyOf(message), message)
+    if (!this.$isLarge(message)) return this.$sendPaced(to, toRetransmissionKey(message), message)
     // A counter would repeat its ids after a restart.
     const id = this.env.random('transfer').int(0, 2 ** 30)
     if (this.$transfers().outgoing.has(id)) return unhidden(this, 'sendBulk').sendBulk(to, message)
-    const pace = { bytes: SMALLEST_PIECE, offset: -1, sentAt: this.env.uptime(), roundTrip: Infinity }
+    const pace = { bytes: MIN_PIECE_BYTES, offset: -1, sentAt: this.env.uptime(), roundTrip: Infinity }
     this.$transfers().outgoing.set(id, { message, idle: 0, ...pace })
-    const sizes = { characters: dataOf(message).length, items: itemsOf(message).length }
+    const sizes = { characters: getSnapshotData(message).length, items: getItems(message).length }
     this.env.send(to, { type: 'offer', id, head: withContent(message, '', []), ...sizes })
     this.$watchTransfers()
   }
 
-  /** Sends a probe instead of a copy to a slow server. See `Line`. */
+  /** Sends a message. If an earlier copy may still be in flight to a slow server, sends a probe instead; see `Line`. */
   protected override $sendPaced(to: NodeId, key: string, message: MultiPaxosMessage): void {
     const line = lineTo(this, to)
     if (line.admits(key, message)) return this.env.send(to, message)
     const probe = line.nextProbe(this.env.uptime(), this.settings.heartbeat / 2)
-    if (probe !== undefined) this.env.send(to, { type: 'fetch', id: PROBE, offset: probe })
+    if (probe !== undefined) this.env.send(to, { type: 'fetch', id: PROBE_ID, offset: probe })
   }
 
-  /** Measures the parts first, because the whole may be too long for a string. */
+  /**
+   * Returns whether a message must be sent in pieces. Its parts are measured first, because the whole may exceed the
+   * maximum string length.
+   */
   private $isLarge(message: Bulk): boolean {
-    let room = this.largeFrom - dataOf(message).length
-    if (room < 0 || itemsOf(message).some((item) => (room -= encodedSize(item)) < 0)) return true
+    let room = this.largeFrom - getSnapshotData(message).length
+    if (room < 0 || getItems(message).some((item) => (room -= encodedSize(item)) < 0)) return true
     return !fitsIn(message, this.largeFrom)
   }
 
   protected handleOffer(offer: Offer, sender: NodeId): void {
-    const key = keyOf(offer, sender)
+    const key = toTransferKey(offer, sender)
     const current = this.$transfers().incoming.get(key)
     if (
       !unhidden(this, 'needs').needs(offer, sender) ||
@@ -137,7 +140,11 @@ export abstract class Transfers extends Leader {
   }
 
   private $fetchPiece(transfer: Incoming): void {
-    this.env.send(transfer.sender, { type: 'fetch', id: transfer.offer.id, offset: offsetOf(transfer) })
+    this.env.send(transfer.sender, {
+      type: 'fetch',
+      id: transfer.offer.id,
+      offset: getReceivedOffset(transfer),
+    })
   }
 
   protected handleFetch({ id, offset }: Fetch, receiver: NodeId): void {
@@ -149,39 +156,39 @@ export abstract class Transfers extends Leader {
     this.$sendPaced(receiver, `piece ${id} ${offset}`, { type: 'piece', id, offset, content })
   }
 
-  /** Doubles or halves the pieces, so that the heartbeats behind one arrive before an election timeout. */
+  /** Doubles or halves the piece size, so that a heartbeat queued behind a piece arrives within an election timeout. */
   private $adaptPieces(transfer: Outgoing, offset: number): void {
     const now = this.env.uptime()
     const [timeout] = this.settings.electionTimeout
     transfer.roundTrip = Math.min(transfer.roundTrip, now - transfer.sentAt)
     const delay = now - transfer.sentAt - transfer.roundTrip
-    if (delay > timeout / 2) transfer.bytes = Math.max(SMALLEST_PIECE, transfer.bytes / 2)
-    else if (delay < timeout / 4 && offset > 0) transfer.bytes = Math.min(LARGEST_PIECE, transfer.bytes * 2)
+    if (delay > timeout / 2) transfer.bytes = Math.max(MIN_PIECE_BYTES, transfer.bytes / 2)
+    else if (delay < timeout / 4 && offset > 0) transfer.bytes = Math.min(MAX_PIECE_BYTES, transfer.bytes * 2)
     transfer.offset = offset
     transfer.sentAt = now
   }
 
   private $contentAt({ message, bytes }: Outgoing, offset: number): Piece['content'] {
     const maxMessageBytes = Math.min(bytes, this.settings.maxMessageBytes)
-    const data = dataOf(message)
+    const data = getSnapshotData(message)
     if (offset < data.length) return pieceOf(data, offset, Infinity, maxMessageBytes)
     const first = offset - data.length
-    return batchOf(itemsOf(message).slice(first, first + MOST_ITEMS), maxMessageBytes)
+    return batchOf(getItems(message).slice(first, first + MAX_ITEMS_PER_PIECE), maxMessageBytes)
   }
 
   protected handlePiece({ id, offset, content }: Piece, sender: NodeId): void {
-    if (id === PROBE) return linesOf(this).get(sender)?.answered(offset)
+    if (id === PROBE_ID) return linesOf(this).get(sender)?.answered(offset)
     const transfer = [...this.$transfers().incoming.values()].find(
       (one) => one.sender === sender && one.offer.id === id,
     )
-    if (transfer === undefined || offset !== offsetOf(transfer)) return
+    if (transfer === undefined || offset !== getReceivedOffset(transfer)) return
     const { offer } = transfer
-    if (content === null) return void this.$transfers().incoming.delete(keyOf(offer, sender))
+    if (content === null) return void this.$transfers().incoming.delete(toTransferKey(offer, sender))
     if (typeof content === 'string') transfer.data += content
     else transfer.items.push(...content)
     transfer.idle = 0
-    if (offsetOf(transfer) < offer.characters + offer.items) return this.$fetchPiece(transfer)
-    this.$transfers().incoming.delete(keyOf(offer, sender))
+    if (getReceivedOffset(transfer) < offer.characters + offer.items) return this.$fetchPiece(transfer)
+    this.$transfers().incoming.delete(toTransferKey(offer, sender))
     this.receive(withContent(offer.head, transfer.data, transfer.items), sender)
   }
 
@@ -197,13 +204,13 @@ export abstract class Transfers extends Leader {
   /** Asks again for lost pieces, and ends the transfers that are stuck or no longer needed. */
   protected checkTransfers(): void {
     const { heartbeat, electionTimeout } = this.settings
-    const mostIdle = (PATIENCE * electionTimeout[1]) / heartbeat
+    const maxIdle = (MAX_IDLE_TIMEOUTS * electionTimeout[1]) / heartbeat
     for (const [id, transfer] of this.$transfers().outgoing)
-      if (++transfer.idle > mostIdle) this.$transfers().outgoing.delete(id)
+      if (++transfer.idle > maxIdle) this.$transfers().outgoing.delete(id)
     for (const [key, transfer] of this.$transfers().incoming)
-      if (++transfer.idle > mostIdle || !unhidden(this, 'needs').needs(transfer.offer, transfer.sender))
+      if (++transfer.idle > maxIdle || !unhidden(this, 'needs').needs(transfer.offer, transfer.sender))
         this.$transfers().incoming.delete(key)
-      else if (isRepeatedAfter(transfer.idle)) this.$fetchPiece(transfer)
+      else if (isResendDue(transfer.idle)) this.$fetchPiece(transfer)
     if ([...this.$transfers().incoming.values()].some(({ offer }) => offer.head.type === 'promise'))
       unhidden(this, 'prolongBallot').prolongBallot()
     this.$transfers().isTimerSet = false
@@ -217,18 +224,21 @@ export abstract class Transfers extends Leader {
     for (const peer of this.env.peers) this.env.send(peer, { type: 'preparing', ballot: this.ballot })
   }
 
-  /** Gives a proposer time. A server that is no acceptor in its view learns of its ballot only here. */
+  /**
+   * Resets the election timer while a proposer fetches promises. Servers that are not its acceptors learn of its ballot
+   * only from this message.
+   */
   protected handlePreparing({ ballot }: Preparing): void {
     this.observe(ballot)
     if (compareBallots(ballot, this.promised) === 0) this.resetElectionTimer()
   }
 }
 
-/** Returns what a message has in common with its copies. One with a newer snapshot counts as a copy. */
-function copyKeyOf(message: Bulk): string {
+/** Returns the key that identifies retransmissions of a message. A message with a newer snapshot counts as a retransmission. */
+function toRetransmissionKey(message: Bulk): string {
   if (message.type !== 'chosen') return `${message.type} ${message.ballot.round} ${message.ballot.node}`
   return message.snapshot === undefined ? `chosen ${message.slot}` : 'snapshot'
 }
 
-const keyOf = ({ head }: Offer, sender: NodeId): string =>
+const toTransferKey = ({ head }: Offer, sender: NodeId): string =>
   head.type === 'chosen' ? head.type : `${head.type} ${sender}`

@@ -3,14 +3,21 @@ import { readingInvariant, readingMonitor, reportedLast } from 'seedbed/protocol
 import type { AcceptorState } from './acceptor.js'
 import { compareBy } from '../common/compare-by.js'
 import { type Acceptance, type Ballot, LOWEST, showBallot } from './messages.js'
-import { ballotKey, registersOn, sameProposal, show, type Vote, WrittenVotes } from './paxos-view.js'
+import {
+  ballotKey,
+  registersOn,
+  isSameProposal,
+  formatProposal,
+  type Vote,
+  WrittenVotes,
+} from './paxos-view.js'
 import type { Check, MessageView, RunView } from 'seedbed'
 import { guarantee } from '../common/kinds.js'
 
 const compareBallots = compareBy<Ballot>('round', 'node')
 
-/** The last known promise, and the part of it that was on disk by then. */
-interface Seen {
+/** An acceptor's latest promise, and its latest promise that is known to be on disk. */
+interface ObservedPromise {
   readonly incarnation: number
   readonly written: Ballot | null
   readonly latest: Ballot
@@ -23,12 +30,12 @@ interface Seen {
  */
 export const promisesKept = guarantee(
   readingInvariant('promises-kept', () => {
-    const nodes = new Map<string, Map<string, Seen>>()
+    const nodes = new Map<string, Map<string, ObservedPromise>>()
     return (node): string | void => {
       let promises = nodes.get(node.id)
-      if (promises === undefined) nodes.set(node.id, (promises = new Map<string, Seen>()))
+      if (promises === undefined) nodes.set(node.id, (promises = new Map<string, ObservedPromise>()))
       for (const [register, state] of registersOn(node)) {
-        const promised = ballotOf(state)
+        const promised = getEffectivePromise(state)
         const { chosen } = state
         const seen = promises.get(register)
         const restarted = seen?.incarnation !== node.incarnation
@@ -47,7 +54,7 @@ export const promisesKept = guarantee(
 )
 
 /** Returns the ballot that binds an acceptor. An acceptance is also a promise. */
-function ballotOf({ promised, accepted }: AcceptorState): Ballot {
+function getEffectivePromise({ promised, accepted }: AcceptorState): Ballot {
   return accepted !== null && compareBallots(accepted.ballot, promised) > 0 ? accepted.ballot : promised
 }
 
@@ -116,22 +123,22 @@ export const votesKept: Check = guarantee(
 export function acceptedOther(one: Vote, other: Vote): string | undefined {
   const { ballot, proposal } = one.accepted
   if (compareBallots(ballot, other.accepted.ballot) !== 0) return undefined
-  if (sameProposal(proposal, other.accepted.proposal)) return undefined
+  if (isSameProposal(proposal, other.accepted.proposal)) return undefined
   return (
-    `under ballot ${showBallot(ballot)}, ${one.node} has accepted ${show(proposal)} ` +
-    `and ${other.node} ${show(other.accepted.proposal)}`
+    `under ballot ${showBallot(ballot)}, ${one.node} has accepted ${formatProposal(proposal)} ` +
+    `and ${other.node} ${formatProposal(other.accepted.proposal)}`
   )
 }
 
 /** Checks that all acceptors accept the same value under one ballot, in every register. @internal */
 export const oneValuePerBallot = guarantee(
   readingInvariant('one-value-per-ballot', () => {
-    const judged = new WeakSet<Acceptance>()
+    const checked = new WeakSet<Acceptance>()
     const votes = new Map<string, Vote>()
     return (node): string | void => {
       for (const [register, { accepted }] of registersOn(node)) {
-        if (accepted === null || judged.has(accepted)) continue
-        judged.add(accepted)
+        if (accepted === null || checked.has(accepted)) continue
+        checked.add(accepted)
         const key = `${register}/${ballotKey(accepted.ballot)}`
         const vote = { node: node.id, accepted }
         const first = votes.get(key) ?? vote
@@ -169,10 +176,10 @@ export class Votes {
     if (this.chosen === null) return undefined
     for (const other of this.ballots.values()) {
       if (compareBallots(other.vote.ballot, this.chosen.ballot) <= 0) continue
-      if (sameProposal(other.vote.proposal, this.chosen.proposal)) continue
+      if (isSameProposal(other.vote.proposal, this.chosen.proposal)) continue
       return (
-        `a majority has accepted ${show(this.chosen.proposal)} under ballot ${showBallot(this.chosen.ballot)}, and ` +
-        `${[...other.voters].join(', ')} ${show(other.vote.proposal)} under ${showBallot(other.vote.ballot)}`
+        `a majority has accepted ${formatProposal(this.chosen.proposal)} under ballot ${showBallot(this.chosen.ballot)}, and ` +
+        `${[...other.voters].join(', ')} ${formatProposal(other.vote.proposal)} under ${showBallot(other.vote.ballot)}`
       )
     }
     return undefined

@@ -25,7 +25,7 @@ export abstract class Acceptor {
   accepted: Acceptance | null = null
   /** The value that it knows to be chosen. */
   chosen: Proposal | null = null
-  /** How many acceptors are a majority. */
+  /** The size of a majority. */
   protected readonly quorum: number
 
   constructor(protected readonly env: Env<PaxosMessage>) {
@@ -34,18 +34,18 @@ export abstract class Acceptor {
 
   /** Restores the state after a restart. */
   protected restore(): void {
-    const state = this.env.disk.read<AcceptorState>(FILE)[0]
+    const state = this.env.disk.read<AcceptorState>(ACCEPTOR_FILE)[0]
     if (state !== undefined)
       ({ promised: this.promised, accepted: this.accepted, chosen: this.chosen } = state)
   }
 
   /**
-   * Writes the state to disk before any answer: "an acceptor records its intended response in stable storage before
+   * Writes the state to disk before any response: "an acceptor records its intended response in stable storage before
    * actually sending" (§2.5).
    */
   protected persist(): void {
     const { promised, accepted, chosen } = this
-    this.env.disk.replace(FILE, [{ promised, accepted, chosen }])
+    this.env.disk.replace(ACCEPTOR_FILE, [{ promised, accepted, chosen }])
     this.env.disk.flush()
   }
 
@@ -78,7 +78,7 @@ export abstract class Acceptor {
     this.env.send(from, { type: 'accepted', ballot })
   }
 
-  /** Returns whether it has not responded to a prepare request with a higher number. */
+  /** Returns whether the acceptor has promised no higher ballot. */
   protected mayAccept(ballot: Ballot): boolean {
     return compareBallots(ballot, this.promised) >= 0
   }
@@ -93,4 +93,4 @@ export abstract class Acceptor {
   protected refuse(_ballot: Ballot, _from: NodeId): void {}
 }
 
-const FILE = 'acceptor'
+const ACCEPTOR_FILE = 'acceptor'

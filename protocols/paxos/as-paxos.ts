@@ -19,7 +19,7 @@ export interface PaxosFields<S = any> {
 }
 
 /**
- * Lets the checks of Paxos judge a server of your own that decides one value. The functions in `fields` tell the checks
+ * Lets the checks of Paxos run on your own server that decides one value. The functions in `fields` tell the checks
  * where the server keeps its state.
  *
  * @param server - the class, or a function that makes servers

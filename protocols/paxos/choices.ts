@@ -3,12 +3,12 @@ import type { AnyBallot } from './as-paxos.js'
 import { type Acceptance, compareBallots } from './messages.js'
 import {
   ballotKey,
-  ballotOf,
+  toBallot,
   isBallot,
-  ONLY_REGISTER,
+  DEFAULT_REGISTER_NAME,
   type RegistersView,
-  sameProposal,
-  show,
+  isSameProposal,
+  formatProposal,
 } from './paxos-view.js'
 
 /** A proposal in one ballot, and the servers that have accepted it. */
@@ -17,24 +17,24 @@ interface Tally extends Acceptance {
 }
 
 /** A message in which an acceptor may report a vote. */
-interface Report {
+interface VoteReport {
   readonly type?: string
   readonly register?: string
   readonly ballot?: AnyBallot
 }
 
-function describe({ voters, proposal, ballot: { round, node } }: Tally): string {
+function describeTally({ voters, proposal, ballot: { round, node } }: Tally): string {
   const names = [...voters].sort()
   const who =
     names.length > 1 ? `${names.slice(0, -1).join(', ')} and ${names.at(-1)} have` : `${names[0]} has`
-  return `${who} accepted ${show(proposal)} in ballot ${round}${node === '' ? '' : `.${node}`}`
+  return `${who} accepted ${formatProposal(proposal)} in ballot ${round}${node === '' ? '' : `.${node}`}`
 }
 
 /**
  * Finds the values that a majority has accepted. A vote counts as soon as an acceptor has it in memory. If a crash loses it before the
  * acceptor has reported it, it no longer counts: an acceptor may write its votes later.
  */
-export class Choices {
+export class ChosenValueTracker {
   private readonly tallies = new Map<string, Tally[]>()
   private readonly reported = new Set<string>()
   private readonly incarnations = new Map<string, number>()
@@ -45,9 +45,11 @@ export class Choices {
     this.majority = Math.floor(servers / 2) + 1
   }
 
-  sent({ from, body }: MessageView<Report | undefined>): undefined {
+  sent({ from, body }: MessageView<VoteReport | undefined>): undefined {
     if (body?.type === 'accepted' && isBallot(body.ballot))
-      this.reported.add(`${from} ${body.register ?? ONLY_REGISTER} ${ballotKey(ballotOf(body.ballot!))}`)
+      this.reported.add(
+        `${from} ${body.register ?? DEFAULT_REGISTER_NAME} ${ballotKey(toBallot(body.ballot!))}`,
+      )
   }
 
   /** Removes the unreported votes that a restarted server no longer has. */
@@ -64,7 +66,7 @@ export class Choices {
     }
   }
 
-  /** Counts a vote. Returns an error message if two values are chosen with it. */
+  /** Counts a vote. Returns an error message if the vote causes a second value to be chosen. */
   add(node: string, register: string, vote: Acceptance | null): string | undefined {
     if (vote === null || this.counted.has(vote)) return undefined
     this.counted.add(vote)
@@ -74,13 +76,13 @@ export class Choices {
     const tallies = this.tallies.get(register) ?? []
     this.tallies.set(register, tallies)
     let tally = tallies.find(
-      (one) => compareBallots(one.ballot, ballot) === 0 && sameProposal(one.proposal, proposal),
+      (one) => compareBallots(one.ballot, ballot) === 0 && isSameProposal(one.proposal, proposal),
     )
     if (tally === undefined) tallies.push((tally = { ballot, proposal, voters: new Set() }))
     if (tally.voters.add(node).size < this.majority) return undefined
     const other = tallies.find(
-      (one) => one.voters.size >= this.majority && !sameProposal(one.proposal, proposal),
+      (one) => one.voters.size >= this.majority && !isSameProposal(one.proposal, proposal),
     )
-    return other && `two values are chosen: ${describe(other)}, and ${describe(tally)}`
+    return other && `two values are chosen: ${describeTally(other)}, and ${describeTally(tally)}`
   }
 }

@@ -8,8 +8,14 @@ import {
   type Proposal,
   showBallot,
 } from './messages.js'
-import { Choices } from './choices.js'
-import { ballotKey, ONLY_REGISTER, registersOn, sameProposal, show } from './paxos-view.js'
+import { ChosenValueTracker } from './choices.js'
+import {
+  ballotKey,
+  DEFAULT_REGISTER_NAME,
+  registersOn,
+  isSameProposal,
+  formatProposal,
+} from './paxos-view.js'
 import type { Check, MessageView } from 'seedbed'
 import { settles } from 'seedbed/protocols/journal'
 import type { RegisterRequest } from 'seedbed/protocols/register'
@@ -29,8 +35,8 @@ export interface Learned {
  * @internal
  */
 export function learnedOther(one: Learned, other: Learned): string | undefined {
-  if (sameProposal(one.chosen, other.chosen)) return undefined
-  return `${one.node} has learned ${show(one.chosen)} and ${other.node} ${show(other.chosen)}`
+  if (isSameProposal(one.chosen, other.chosen)) return undefined
+  return `${one.node} has learned ${formatProposal(one.chosen)} and ${other.node} ${formatProposal(other.chosen)}`
 }
 
 /**
@@ -41,24 +47,26 @@ export function learnedOther(one: Learned, other: Learned): string | undefined {
 export const agreement: Check = guarantee({
   name: 'agreement',
   monitor(run) {
-    const judged = new WeakSet<Proposal>()
+    const checked = new WeakSet<Proposal>()
     const learned = new Map<string, Learned>()
-    const choices = new Choices(run.nodes.filter(isMember).length)
-    function learns(node: string, register: string, chosen: Proposal | null): string | undefined {
-      if (chosen === null || judged.has(chosen)) return undefined
-      judged.add(chosen)
+    const choices = new ChosenValueTracker(run.nodes.filter(isMember).length)
+    function checkLearnedValue(node: string, register: string, chosen: Proposal | null): string | undefined {
+      if (chosen === null || checked.has(chosen)) return undefined
+      checked.add(chosen)
       const first = learned.get(register) ?? { node, chosen }
       learned.set(register, first)
       return learnedOther(first, { node, chosen })
     }
     return readingMonitor(run, {
-      sent: (message: Parameters<Choices['sent']>[0]) => choices.sent(message),
+      sent: (message: Parameters<ChosenValueTracker['sent']>[0]) => choices.sent(message),
       changed(node) {
         const registers = registersOn(node)
         choices.dropLostVotes(node, registers)
         for (const [register, { accepted, chosen }] of registers) {
-          const found = choices.add(node.id, register, accepted) ?? learns(node.id, register, chosen)
-          if (found !== undefined) return register === ONLY_REGISTER ? found : `of ${register}, ${found}`
+          const found =
+            choices.add(node.id, register, accepted) ?? checkLearnedValue(node.id, register, chosen)
+          if (found !== undefined)
+            return register === DEFAULT_REGISTER_NAME ? found : `of ${register}, ${found}`
         }
         return undefined
       },
@@ -66,17 +74,17 @@ export const agreement: Check = guarantee({
   },
 })
 
-type Ballots = PromiseMessage | Accepted | Chosen
+type BallotMessage = PromiseMessage | Accepted | Chosen
 
-/** The answers that a proposer needs before it sends a message of this type, and the words for an error message. */
-const NEEDED = {
+/** For each message type, the responses that a proposer needs before sending it, and the phrases for the violation. */
+const REQUIRED_RESPONSES = {
   accept: { answer: 'promise', why: 'asks others to accept a value', short: 'have promised it' },
   chosen: { answer: 'accepted', why: 'says that a value is chosen', short: 'have accepted a value' },
 } as const
 
 /**
  * Checks that a proposer has promises of a majority in its ballot before phase 2, and acceptances of a majority in it
- * before a value is chosen ("Paxos Made Simple", §2.2). The check counts the answers that a proposer has received, one
+ * before a value is chosen ("Paxos Made Simple", §2.2). The check counts the responses that a proposer has received, one
  * for each acceptor. It skips proposers with other messages.
  * @internal
  */
@@ -85,15 +93,19 @@ export const majoritiesAnswered: Check = {
   kind: 'conformance',
   monitor({ nodes }) {
     const majority = Math.floor(nodes.filter(isMember).length / 2) + 1
-    /** The acceptors that have answered, by ballot and type of answer. */
+    /** The acceptors that have answered, by ballot and type of response. */
     const answers = new Map<string, Set<string>>()
-    /** The proposers with these messages, and the types of answers that they have received. */
+    /** The pairs of proposer and response type seen so far. Proposers with other message types are not checked. */
     const known = new Set<string>()
-    /** The ballots in which a value was chosen. Any server may repeat this. */
+    /** The ballots in which a value was chosen. Any server may announce these again. */
     const chosen = new Set<string>()
     return {
-      received({ from, to, body }: MessageView<(Ballots & { readonly register?: string }) | undefined>) {
-        if ((body?.type !== 'promise' && body?.type !== 'accepted') || !isBallot(body.ballot))
+      received({
+        from,
+        to,
+        body,
+      }: MessageView<(BallotMessage & { readonly register?: string }) | undefined>) {
+        if ((body?.type !== 'promise' && body?.type !== 'accepted') || !isClassicBallot(body.ballot))
           return undefined
         const key = `${to} ${body.type} ${body.register} ${ballotKey(body.ballot)}`
         const answered = answers.get(key) ?? new Set([to])
@@ -102,8 +114,10 @@ export const majoritiesAnswered: Check = {
         return undefined
       },
       sent({ from, body }: MessageView<(Chosen & { readonly register?: string }) | undefined>) {
-        const needed = NEEDED[body?.type as keyof typeof NEEDED] as (typeof NEEDED)['accept'] | undefined
-        if (needed === undefined || !isBallot(body!.ballot) || !known.has(`${from} ${needed.answer}`))
+        const needed = REQUIRED_RESPONSES[body?.type as keyof typeof REQUIRED_RESPONSES] as
+          | (typeof REQUIRED_RESPONSES)['accept']
+          | undefined
+        if (needed === undefined || !isClassicBallot(body!.ballot) || !known.has(`${from} ${needed.answer}`))
           return undefined
         const { register, ballot, type } = body!
         const name = `${register} ${ballotKey(ballot)}`
@@ -121,12 +135,12 @@ export const majoritiesAnswered: Check = {
 /**
  * Returns whether this is a classic ballot. Their rounds begin at 1; the fast round of Fast Paxos needs other quorums.
  */
-const isBallot = (ballot: Chosen['ballot'] | undefined): boolean => (ballot?.round ?? 0) > 0
+const isClassicBallot = (ballot: Chosen['ballot'] | undefined): boolean => (ballot?.round ?? 0) > 0
 
-type About = PaxosMessage & { readonly register?: string }
+type KeyedMessage = PaxosMessage & { readonly register?: string }
 
 /** A request that a server has received and not answered. */
-interface Open {
+interface PendingRequest {
   readonly server: string
   readonly incarnation: number
   readonly text: string
@@ -144,7 +158,7 @@ export const requestsPursued: Check = {
   fairPhase: 5_000,
   monitor(run) {
     const servers = new Map(run.nodes.filter(isMember).map((node) => [node.id, node]))
-    const open = new Map<string, Open>()
+    const open = new Map<string, PendingRequest>()
     const settled = settles('requests-pursued', { within: 5_000 }, (nodes) => {
       const running = new Set(nodes.map(({ id }) => id))
       for (const [key, { server, incarnation, text }] of open)
@@ -154,14 +168,14 @@ export const requestsPursued: Check = {
     }).monitor(run)
     return {
       ...settled,
-      received({ from, to, body }: MessageView<About | undefined>) {
+      received({ from, to, body }: MessageView<KeyedMessage | undefined>) {
         const server = servers.get(to)
         if (server === undefined || (body?.type !== 'put' && body?.type !== 'get')) return
         const { register } = body
         const text = `${to} had sent no response to ${from}, which asked for ${register ?? 'the register'} at ${Math.round(run.now())} ms`
         open.set(`${to} ${from} ${register}`, { server: to, incarnation: server.incarnation, text })
       },
-      sent({ from, to, body }: MessageView<About | undefined>) {
+      sent({ from, to, body }: MessageView<KeyedMessage | undefined>) {
         if (open.size > 0) open.delete(`${from} ${to} ${body?.register}`)
       },
     }
@@ -171,37 +185,38 @@ export const requestsPursued: Check = {
 /** Checks that every chosen value was proposed by a client ("Paxos Made Simple", §2.1). @internal */
 export const validity = guarantee(
   readingInvariant('validity', () => {
-    const judged = new WeakSet<Proposal>()
-    const wished = new Set<string>()
+    const checked = new WeakSet<Proposal>()
+    const proposed = new Set<string>()
     /**
      * The number of clients that have crashed. If a client crashes right after sending a request, the check does not see
      * that request.
      */
-    let hidden = 0
+    let clientCrashes = 0
     let seesRequests = false
-    const wish = (client: string, id: number, value: unknown): string => `${client}/${id}/${toJson(value)}`
+    const toProposalKey = (client: string, id: number, value: unknown): string =>
+      `${client}/${id}/${toJson(value)}`
     return (node): string | void => {
       if (node.role === 'client') {
-        if (node.process === null) hidden++
+        if (node.process === null) clientCrashes++
         const request = (node.process as { request?: RegisterRequest | null } | null)?.request
         seesRequests ||= request !== undefined
         if (request?.type === 'put') {
-          wished.add(wish(node.id, request.id, request.value))
-          wished.add(wish('', 0, request.value))
+          proposed.add(toProposalKey(node.id, request.id, request.value))
+          proposed.add(toProposalKey('', 0, request.value))
         }
       }
-      // The members of a cluster may propose their own values, or get them in requests of any form.
+      // Skip hosted programs: they may propose their own values, or receive them in requests of any format.
       if (!seesRequests && hasView(node)) return
       for (const [register, { chosen }] of registersOn(node)) {
-        if (chosen === null || judged.has(chosen)) continue
-        judged.add(chosen)
+        if (chosen === null || checked.has(chosen)) continue
+        checked.add(chosen)
         const { client, id, value } = chosen
-        if (wished.has(wish(client, id, value))) continue
-        if (hidden > 0) {
-          hidden--
-          wished.add(wish(client, id, value)).add(wish('', 0, value))
+        if (proposed.has(toProposalKey(client, id, value))) continue
+        if (clientCrashes > 0) {
+          clientCrashes--
+          proposed.add(toProposalKey(client, id, value)).add(toProposalKey('', 0, value))
         } else
-          return `in register ${register}, ${node.id} has learned ${show(chosen)}, which no client has proposed`
+          return `in register ${register}, ${node.id} has learned ${formatProposal(chosen)}, which no client has proposed`
       }
     }
   }),

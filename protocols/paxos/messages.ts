@@ -21,7 +21,7 @@ export function compareBallots(a: Ballot, b: Ballot): number {
   return a.node < b.node ? -1 : a.node === b.node ? 0 : 1
 }
 
-/** Describes a ballot for a message. @internal */
+/** Formats a ballot for a violation message. @internal */
 export function showBallot({ round, node }: Ballot): string {
   return `(${round}, ${node})`
 }
@@ -83,7 +83,7 @@ export interface Chosen {
  */
 export interface Refused {
   readonly type: 'refused'
-  /** The refused ballot. */
+  /** The rejected ballot. */
   readonly ballot: Ballot
   readonly promised: Ballot
 }

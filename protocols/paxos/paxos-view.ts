@@ -11,40 +11,40 @@ import { asNumber, toJson } from '../common/views.js'
 export type RegistersView = ReadonlyMap<string, AcceptorState>
 
 /** The name of the register of a server that has only one. */
-export const ONLY_REGISTER = 'the register'
+export const DEFAULT_REGISTER_NAME = 'the register'
 
-const NONE: RegistersView = new Map()
+const NO_REGISTERS: RegistersView = new Map()
 
 /**
- * Returns the registers of a running server. Servers by other authors have one register, which is read through its
+ * Returns the registers of a running server. User-written servers have one register, which is read through its
  * fields.
  * @internal
  */
 export function registersOn(node: NodeView): RegistersView {
   const process = isMember(node) ? (node.process as { registers?: unknown } | null) : null
-  if (process === null) return NONE
-  if (isTable(process.registers) && fieldsOf(process) === undefined) return process.registers
+  if (process === null) return NO_REGISTERS
+  if (isRegisterMap(process.registers) && fieldsOf(process) === undefined) return process.registers
   const isOwn = process instanceof Acceptor && fieldsOf(process) === undefined
-  return new Map([[ONLY_REGISTER, isOwn ? process : stateOf(node, process)]])
+  return new Map([[DEFAULT_REGISTER_NAME, isOwn ? process : copyAcceptorState(node, process)]])
 }
 
 /** Returns whether a value is a table of registers: any object with the methods of a Map. */
-const isTable = (value: unknown): value is RegistersView =>
+const isRegisterMap = (value: unknown): value is RegistersView =>
   typeof (value as Partial<RegistersView> | null | undefined)?.entries === 'function'
 
 export const isBallot = (value: unknown): boolean =>
   Number.isFinite(asNumber(value)) ||
   Number.isFinite(asNumber((value as Partial<Ballot> | null | undefined)?.round))
 
-const ballotIn = (vote: { readonly ballot?: unknown } | undefined): unknown => vote?.ballot
+const getVoteBallot = (vote: { readonly ballot?: unknown } | undefined): unknown => vote?.ballot
 
-const present: Expected = {
+const CHOSEN_FIELD: Expected = {
   what: 'the value that is chosen, or null',
   accepts: (value) => value !== undefined,
   aliases: ['decided', 'decision', 'learned', 'value'],
 }
 
-const reader = new ProcessReader('asPaxos', {
+const fieldReader = new ProcessReader('asPaxos', {
   promised: {
     what: 'a number, { round, node }, or null',
     accepts: (value) => value === null || isBallot(value),
@@ -52,16 +52,16 @@ const reader = new ProcessReader('asPaxos', {
   },
   accepted: {
     what: '{ ballot, value }, or null',
-    accepts: (value) => value === null || isBallot(ballotIn(value)),
+    accepts: (value) => value === null || isBallot(getVoteBallot(value)),
     aliases: ['vote'],
   },
-  chosen: present,
+  chosen: CHOSEN_FIELD,
 })
 
-/** Copies the state, because servers by other authors may change theirs in place. */
-function stateOf(node: NodeView, process: object): AcceptorState {
-  const promised = reader.read(node, process, 'promised') as AnyBallot | null
-  const accepted = reader.read(node, process, 'accepted') as { ballot: AnyBallot; value: unknown } | null
+/** Copies the state, because user-written servers may change theirs in place. */
+function copyAcceptorState(node: NodeView, process: object): AcceptorState {
+  const promised = fieldReader.read(node, process, 'promised') as AnyBallot | null
+  const accepted = fieldReader.read(node, process, 'accepted') as { ballot: AnyBallot; value: unknown } | null
   // The value may be undefined while nothing is chosen, but a missing field is an error.
   const found = fieldsOf(process)?.chosen
   const chosen =
@@ -69,33 +69,33 @@ function stateOf(node: NodeView, process: object): AcceptorState {
       ? found(process)
       : 'chosen' in process
         ? process.chosen
-        : reader.read(node, process, 'chosen')
+        : fieldReader.read(node, process, 'chosen')
   return {
-    promised: ballotOf(promised),
-    accepted: accepted && { ballot: ballotOf(accepted.ballot), proposal: proposalOf(accepted.value) },
-    chosen: chosen === undefined || chosen === null ? null : proposalOf(chosen),
+    promised: toBallot(promised),
+    accepted: accepted && { ballot: toBallot(accepted.ballot), proposal: toProposal(accepted.value) },
+    chosen: chosen === undefined || chosen === null ? null : toProposal(chosen),
   }
 }
 
-export const ballotOf = (ballot: AnyBallot | null): Ballot =>
+export const toBallot = (ballot: AnyBallot | null): Ballot =>
   ballot === null
     ? LOWEST
     : typeof ballot === 'object'
       ? { ...ballot, round: asNumber(ballot.round) }
       : { round: asNumber(ballot), node: '' }
 
-/** Makes a proposal of a value, because servers by other authors need not name the client. */
-const proposalOf = (value: unknown): Proposal => ({ client: '', id: 0, value: value as Proposal['value'] })
+/** Creates a proposal of a value, because user-written servers need not name the client. */
+const toProposal = (value: unknown): Proposal => ({ client: '', id: 0, value: value as Proposal['value'] })
 
-export function sameProposal(a: Proposal, b: Proposal): boolean {
+export function isSameProposal(a: Proposal, b: Proposal): boolean {
   return a.client === b.client && a.id === b.id && (a.client !== '' || sameValue(a.value, b.value))
 }
 
 /** Returns a key for a ballot. */
 export const ballotKey = ({ round, node }: Ballot): string => `${round}/${node}`
 
-/** Describes a proposal for a message. */
-export const show = ({ client, id, value }: Proposal): string =>
+/** Formats a proposal for a violation message. */
+export const formatProposal = ({ client, id, value }: Proposal): string =>
   client === '' ? toJson(value) : `${toJson(value)} (request ${id} of ${client})`
 
 /** A proposal that an acceptor has accepted. @internal */

@@ -12,11 +12,11 @@ export interface PaxosOptions {
    * The range from which each proposer draws its waiting time before it tries a higher ballot, ms. Default: 30 to 90.
    */
   readonly retry?: readonly [min: number, max: number]
-  /** The limit for the growth of this time, as a factor. The time doubles after each failed ballot. Default: 8. */
+  /** The maximum backoff, as a multiple of `retry`. The delay doubles after each failed ballot. Default: 8. */
   readonly longestRetry?: number
 }
 
-export const PAXOS_RULES: OptionRules<PaxosOptions> = {
+export const PAXOS_OPTION_RULES: OptionRules<PaxosOptions> = {
   retry: intervalRange,
   longestRetry: limited('a finite number of at least 1', (factor) => factor >= 1 && factor < Infinity),
 }
@@ -25,7 +25,7 @@ export const PAXOS_RULES: OptionRules<PaxosOptions> = {
 export type PaxosSettings = Required<PaxosOptions>
 
 /** Fills in the defaults. */
-export function paxosSettings(options: PaxosOptions): PaxosSettings {
+export function resolvePaxosSettings(options: PaxosOptions): PaxosSettings {
   const filled: PaxosSettings = { retry: [30, 90], longestRetry: 8, ...options }
   if (filled.retry[1] === Infinity) throw new RangeError('retry must have a finite maximum')
   return filled
@@ -34,7 +34,7 @@ export function paxosSettings(options: PaxosOptions): PaxosSettings {
 /**
  * Single-decree Paxos, the synod of L. Lamport, "Paxos Made Simple" (2001), §2. Every server is proposer, acceptor and
  * learner. Together they choose one of the values that clients ask them to write. This class contains only the
- * algorithm of the paper: a proposer waits for missing answers, and does not retry after a higher ballot.
+ * algorithm of the paper: a proposer waits for missing responses, and does not retry after a higher ballot.
  * @public
  */
 export class Synod extends Proposer implements Process<PaxosMessage> {
@@ -53,20 +53,20 @@ export class Synod extends Proposer implements Process<PaxosMessage> {
     })
     return {
       role: chosen !== null ? 'has learned' : proposes ? phase : 'acceptor',
-      promised: promised.round === 0 ? null : `ballot ${ballotText(promised)}`,
-      accepted: accepted && `${valueText(accepted.proposal)} in ${ballotText(accepted.ballot)}`,
-      chosen: chosen ? [{ text: valueText(chosen), isFinal: true }] : undefined,
+      promised: promised.round === 0 ? null : `ballot ${formatBallot(promised)}`,
+      accepted: accepted && `${formatValue(accepted.proposal)} in ${formatBallot(accepted.ballot)}`,
+      chosen: chosen ? [{ text: formatValue(chosen), isFinal: true }] : undefined,
       ...(proposes && { promises: among(this.promises.keys()), acceptances: among(this.acceptances) }),
       onDisk: ['promised', 'accepted', 'chosen'],
     }
   }
 
   toLabel(message: PaxosMessage): string {
-    if (!('ballot' in message)) return 'value' in message ? valueText(message) : ''
-    const ballot = ballotText(message.ballot)
-    if ('proposal' in message) return `${valueText(message.proposal)} in ${ballot}`
+    if (!('ballot' in message)) return 'value' in message ? formatValue(message) : ''
+    const ballot = formatBallot(message.ballot)
+    if ('proposal' in message) return `${formatValue(message.proposal)} in ${ballot}`
     return 'accepted' in message && message.accepted
-      ? `${ballot}, has ${valueText(message.accepted.proposal)}`
+      ? `${ballot}, has ${formatValue(message.accepted.proposal)}`
       : `ballot ${ballot}`
   }
 
@@ -97,7 +97,7 @@ export class Synod extends Proposer implements Process<PaxosMessage> {
   /** Handles messages that arrive after the decision. They change nothing. */
   protected handleBelated(_message: PeerMessage, _from: NodeId): void {}
 
-  /** Handles a refusal, after which a proposer may give up its ballot. This one waits. */
+  /** Handles a rejected ballot. The basic synod ignores it; `Paxos` uses it to choose its next ballot. */
   protected handleRefused(_promised: Ballot): void {}
 
   /** Proposes a client's value, unless this server already proposes another. */
@@ -141,17 +141,17 @@ export class Synod extends Proposer implements Process<PaxosMessage> {
 }
 
 /**
- * A register based on the synod, with what a service needs besides: proposers retry with higher ballots, refusals name
+ * A register based on the synod, with what a service needs besides: proposers retry with higher ballots, rejections name
  * the higher ballot, late servers learn the decision, reads are answered before a value is chosen, and clients learn
  * when another value was chosen. The register is written once: the first chosen value stays.
  * @public
  */
 export class Paxos extends Synod {
-  /** The last request of each client that waits for an answer. */
+  /** The last request of each client that waits for a response. */
   waiting = new Map<NodeId, RegisterRequest>()
   /** The requests that were waiting when the current ballot began. */
   inBallot = new Map<NodeId, number>()
-  /** The highest round in refusals. */
+  /** The highest round that a rejection has reported. */
   heardRound = 0
   /** The number of failed ballots in a row. */
   attempts = 0
@@ -255,7 +255,7 @@ export class Paxos extends Synod {
     this.waiting.clear()
   }
 
-  /** Does nothing: the client gets the answer from the server that it has asked, or it retries. */
+  /** Does nothing: the client gets the response from the server that it has asked, or it retries. */
   protected override tellOwner(): void {}
 
   protected answer(request: RegisterRequest, client: NodeId, chosen: Proposal): void {
@@ -283,11 +283,11 @@ export class Paxos extends Synod {
   }
 }
 
-/** A class of Paxos servers: `Paxos`, or one with a mistake in it. @internal */
+/** A class of Paxos servers: `Paxos`, or one with a deliberate bug. @internal */
 export type PaxosClass = new (env: Env<PaxosMessage>, settings: PaxosSettings) => Paxos
 
 /**
- * Makes servers of one register, which is written once.
+ * Creates servers of one register, which is written once.
  *
  * @param server - a subclass of `Paxos`, to change a rule
  * @throws InputError for options that cannot work
@@ -302,13 +302,13 @@ export type PaxosClass = new (env: Env<PaxosMessage>, settings: PaxosSettings) =
 export const paxos = readyFactory(
   'paxos',
   (options: PaxosOptions = {}, server: PaxosClass = Paxos): ProcessFactory<PaxosMessage> & Makes<Paxos> => {
-    const filled = paxosSettings(options)
+    const filled = resolvePaxosSettings(options)
     return (env: Env<PaxosMessage>) => new server(env, filled)
   },
-  { options: PAXOS_RULES },
+  { options: PAXOS_OPTION_RULES },
 )
 
-const ballotText = ({ round, node }: Ballot): string => `${round}.${node}`
+const formatBallot = ({ round, node }: Ballot): string => `${round}.${node}`
 
-const valueText = ({ value }: Pick<Proposal, 'value'>): string =>
+const formatValue = ({ value }: Pick<Proposal, 'value'>): string =>
   typeof value === 'string' ? value : JSON.stringify(value)

@@ -11,10 +11,10 @@ import {
 import type { PaxosMessage } from './messages.js'
 import {
   Paxos,
-  PAXOS_RULES,
+  PAXOS_OPTION_RULES,
   type PaxosClass,
   type PaxosOptions,
-  paxosSettings,
+  resolvePaxosSettings,
   type PaxosSettings,
 } from './paxos.js'
 import { RegisterClient, type RegisterClientOptions, type RegisterRequest } from 'seedbed/protocols/register'
@@ -161,7 +161,7 @@ export class PaxosRegisters implements Process<AboutRegister> {
 }
 
 /**
- * Makes servers of many registers, each of which is written once.
+ * Creates servers of many registers, each of which is written once.
  *
  * @param server - a subclass of `Paxos`, to change a rule
  * @throws InputError for options that cannot work
@@ -176,10 +176,10 @@ export class PaxosRegisters implements Process<AboutRegister> {
 export const paxosRegisters = readyFactory(
   'paxosRegisters',
   (options: PaxosOptions = {}, server: PaxosClass = Paxos): ProcessFactory<AboutRegister> => {
-    const filled = paxosSettings(options)
+    const filled = resolvePaxosSettings(options)
     return (env: Env<AboutRegister>) => new PaxosRegisters(env, filled, server)
   },
-  { options: PAXOS_RULES },
+  { options: PAXOS_OPTION_RULES },
 )
 
 /** The requests of clients: the operations of a key-value store, whose keys are the names of the registers. @internal */
@@ -207,7 +207,7 @@ export class RegistersClient extends RegisterClient<AboutRegister> {
 }
 
 /**
- * Makes clients of `paxosRegisters`, with the operations `{ f: 'put', key, value }` and `{ f: 'get', key }`. A put fails if another value was
+ * Creates clients of `paxosRegisters`, with the operations `{ f: 'put', key, value }` and `{ f: 'get', key }`. A put fails if another value was
  * chosen. By default, a client retries after 150 ms and gives up after 1,500 ms.
  * @public
  */

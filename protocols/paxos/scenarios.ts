@@ -43,12 +43,12 @@ export const paxosRegisters = ownScenario({
  * only one server in common with the first, and this server has crashed in between. Only its disk shows the accepted
  * value.
  */
-const crossingMajorities: Nemesis = ({ random, duration, servers }) =>
-  Array.from({ length: Math.floor(duration / EPISODE) - 1 }, (_, n) => {
-    const begin = (n + 1) * EPISODE
+const overlappingMajorityFaults: Nemesis = ({ random, duration, servers }) =>
+  Array.from({ length: Math.floor(duration / FAULT_INTERVAL) - 1 }, (_, n) => {
+    const begin = (n + 1) * FAULT_INTERVAL
     const [one, two, common, four, five] = random.shuffle(servers) as [string, string, string, string, string]
     const crash = begin + random.int(40, 150)
-    const end = begin + EPISODE - 50
+    const end = begin + FAULT_INTERVAL - 50
     return [
       at(begin).rule({ type: 'chosen', action: 'drop' }).until(end),
       at(begin).partition([one, two, common], [four, five]).until(crash),
@@ -57,7 +57,7 @@ const crossingMajorities: Nemesis = ({ random, duration, servers }) =>
     ]
   }).flat()
 
-const EPISODE = 350
+const FAULT_INTERVAL = 350
 
 /** Registers that are written once, while two majorities with one server in common decide in turn. @public */
 export const paxosTwoMajorities = ownScenario({
@@ -72,7 +72,7 @@ export const paxosTwoMajorities = ownScenario({
       workload: registersWorkload({ keys, operations }),
     },
     network: { latency: uniform(1, 10) },
-    faults: crossingMajorities,
+    faults: overlappingMajorityFaults,
     faultModel: honestDisks,
     duration: seconds(length),
     checks: [...paxosInvariants, linearizable(kvModel()), recovers({ within: seconds(10) })],

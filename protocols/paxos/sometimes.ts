@@ -24,7 +24,7 @@ const duel = readingSometimes('two proposers in a duel', (run) => {
   }
 })
 
-/** States that a campaign of Paxos must reach to test it well. @internal */
+/** States that a campaign of Paxos must reach for adequate coverage. @internal */
 export const paxosSometimes: readonly Sometimes[] = [
   duel,
   noted("a proposer went on with another's value", 'value-adopted'),

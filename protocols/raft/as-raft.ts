@@ -17,7 +17,7 @@ export type AnyLog =
  * @public
  */
 export interface RaftFields<S = any> {
-  /** `follower`, `candidate` or `leader`, in capitals or not. */
+  /** The role: `follower`, `candidate` or `leader`, case-insensitive. */
   readonly role?: (server: S) => unknown
   readonly currentTerm?: (server: S) => number
   /** The log. An array may begin with a placeholder (of term 0, or empty), so that the first entry is at 1. Give a real first entry of term 0 `index: 1`. */
@@ -29,22 +29,25 @@ export interface RaftFields<S = any> {
   readonly entry?: (entry: any) => { readonly term: number; readonly command: unknown }
   /** The index of the last committed entry: 1 for the first, 0 for none. */
   readonly commitIndex?: (server: S) => number
-  /** The index of the last applied entry, counted likewise. */
+  /** The index of the last applied entry: 1 for the first, 0 for none. */
   readonly lastApplied?: (server: S) => number
-  /** The last index that a crash would leave. Default: the end of the log. */
+  /** The last index that would survive a crash. Default: the end of the log. */
   readonly durableIndex?: (server: S) => number
   /** The voters, if they can change. Default: all servers. */
   readonly configuration?: (server: S) => {
     readonly voters: readonly string[]
     readonly outgoing?: readonly string[]
   }
-  /** Only for `steadyLeader`: the leader that the server follows, or null, and whether it hears that leader. */
+  /**
+   * The leader that the server follows, or null, and whether it has recently heard from it. Only `steadyLeader` reads
+   * these two.
+   */
   readonly leaderId?: (server: S) => string | null
   readonly hearsLeader?: (server: S) => boolean
 }
 
 /**
- * Lets the checks of Raft judge a server of your own, in any scenario. The functions in `fields` tell the checks where
+ * Lets the checks of Raft run on your own server, in any scenario. The functions in `fields` tell the checks where
  * the server keeps its state.
  *
  * @param server - the class, or a function that makes servers

@@ -32,7 +32,7 @@ export interface PreVote {
   readonly lastLogTerm: number
 }
 
-/** The answer to a pre-vote. It does not bind the voter. @internal */
+/** The response to a pre-vote. It does not bind the voter. @internal */
 export interface PreVoteReply {
   readonly type: 'preVoteReply'
   readonly term: number
@@ -47,7 +47,10 @@ export interface AppendEntries {
   readonly prevLogTerm: number
   readonly entries: readonly LogEntry[]
   readonly leaderCommit: number
-  /** The round of heartbeats to which this message belongs, if reads wait for a round (dissertation §6.4). A probe has its number here, negated. */
+  /**
+   * The heartbeat round, if reads bypass the log (dissertation §6.4). In a flow-control probe, it is the negated probe
+   * number.
+   */
   readonly round?: number
 }
 
@@ -113,10 +116,7 @@ export interface ChangeMembership extends ConfigurationChange, NumberedRequest {
   readonly type: 'changeMembership'
 }
 
-/**
- * A follower's question to the leader: which index must it have applied to answer a client's read (dissertation §6.4)?
- * @internal
- */
+/** A follower's request for the index that it must apply before it serves a read (dissertation §6.4). @internal */
 export interface ReadIndex {
   readonly type: 'readIndex'
   readonly term: number
@@ -124,11 +124,7 @@ export interface ReadIndex {
   readonly serial: number
 }
 
-/**
- * The leader's answer: the log was committed up to `index` when the question arrived, and the sender was still the
- * leader.
- * @internal
- */
+/** The leader's response: the commit index for the read, sent after it has confirmed its leadership. @internal */
 export interface ReadIndexReply {
   readonly type: 'readIndexReply'
   readonly term: number
@@ -137,15 +133,15 @@ export interface ReadIndexReply {
   readonly index: number
 }
 
-/** The question of a server that has lost its disk to all others. @internal */
+/** The request that a server sends to all peers after it has lost its disk. @internal */
 export interface Recovery {
   readonly type: 'recovery'
   readonly term: number
-  /** A random number, by which it recognises the answers. */
+  /** A random number that matches responses to this request. */
   readonly nonce: number
 }
 
-/** The answer to that question: how far a server has got. @internal */
+/** The response to `Recovery`: the sender's term, the end of its log and its voters. @internal */
 export interface RecoveryReply {
   readonly type: 'recoveryReply'
   readonly term: number
@@ -154,7 +150,7 @@ export interface RecoveryReply {
   readonly lastLogTerm: number
   /** The servers that may vote, according to its log. */
   readonly voters: readonly NodeId[]
-  /** Whether it is a voter that leads, and has committed this configuration and an entry of its term. */
+  /** Whether the sender is the leader and a voter, and has committed this configuration and an entry of its term. */
   readonly isSettled: boolean
 }
 
@@ -177,5 +173,5 @@ export type PeerMessage =
 /** The requests of operators. @internal */
 export type OperatorRequest = TransferLeadership | ChangeMembership
 
-/** Everything that Raft sends. @public */
+/** All messages of Raft servers, clients and operators. @public */
 export type RaftMessage = PeerMessage | OperatorRequest | ClientMessage

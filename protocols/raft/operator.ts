@@ -27,7 +27,7 @@ export function isOperatorCommand(input: unknown): input is OperatorCommand {
 export class RaftOperator extends LogClient {
   protected override requestFor(input: Json, serial: number): NumberedRequest | OperatorRequest {
     return isOperatorCommand(input)
-      ? operatorRequest(this.env.id, serial, input)
+      ? createOperatorRequest(this.env.id, serial, input)
       : super.requestFor(input, serial)
   }
 }
@@ -36,17 +36,17 @@ export class RaftOperator extends LogClient {
 export class RaftSessionOperator extends LogSessionClient {
   protected override requestFor(input: Json, serial: number): NumberedRequest | OperatorRequest {
     return isOperatorCommand(input)
-      ? operatorRequest(this.env.id, serial, input)
+      ? createOperatorRequest(this.env.id, serial, input)
       : super.requestFor(input, serial)
   }
 }
 
-function operatorRequest(client: NodeId, serial: number, command: OperatorCommand): OperatorRequest {
+function createOperatorRequest(client: NodeId, serial: number, command: OperatorCommand): OperatorRequest {
   const { f: type, ...asked } = command
   return { type, client, serial, ...asked } as OperatorRequest
 }
 
-/** Makes clients that also send the commands of an operator. @public */
+/** Creates clients that also send the commands of an operator. @public */
 export const raftOperator = readyFactory(
   'raftOperator',
   (options: LogClientOptions = {}, client: typeof LogClient = RaftOperator): ProcessFactory<ClientAnswer> => {
@@ -56,7 +56,7 @@ export const raftOperator = readyFactory(
 )
 
 /**
- * Makes clients that open sessions, for servers with a `sessionTimeout`, and also send the commands of an operator.
+ * Creates clients that open sessions, for servers with a `sessionTimeout`, and also send the commands of an operator.
  * @internal
  */
 export const raftSessionOperator = readyFactory(

@@ -18,8 +18,8 @@ export interface RaftOptions {
   /** How many entries one AppendEntries carries at most. Default: 64. */
   readonly maxEntriesPerMessage?: number
   /**
-   * The most bytes that the network carries in a message, at least 1,000. A command that needs more is refused. Batches and
-   * pieces of snapshots also stay below 1 MiB. Default: 16 MiB, as in `seedbed/real`.
+   * The network's message size limit in bytes, at least 1,000. Larger commands are rejected. Batches and snapshot chunks
+   * also stay below 1 MiB. Default: 16 MiB, as in `seedbed/real`.
    */
   readonly maxMessageBytes?: number
   /** Whether a server asks if it could win before it starts an election (dissertation §9.6). Default: true. */
@@ -60,7 +60,7 @@ export interface RaftOptions {
    */
   readonly batchDelay?: number
   /**
-   * How many messages with entries may be under way to a follower before it answers (§10.2.2). Default: 0, no pipeline.
+   * How many messages with entries may be in flight to a follower before it answers (§10.2.2). Default: 0, no pipeline.
    */
   readonly pipeline?: number
   /**
@@ -74,18 +74,18 @@ export interface RaftOptions {
    */
   readonly membership?: 'fixed' | 'single' | 'joint'
   /**
-   * How many servers are voters at the beginning. They are the first of their role; the others can be added later.
-   * It has no effect with `membership: 'fixed'`. Default: all.
+   * The number of initial voters, counted from the first server. The others can be added later. It has no effect with
+   * `membership: 'fixed'`. Default: all.
    */
   readonly members?: number
   /**
-   * How long a client's session lasts after its last command, ms by the clock of the log (dissertation §6.3). Use
-   * clients of `logSessionClient`. Another value holds only for new entries. Default: 0, clients need no session.
+   * How long a client's session lasts after its last command, ms by the timestamps in the log (dissertation §6.3). It
+   * requires `logSessionClient`. A changed value applies only to new entries. Default: 0, clients need no session.
    */
   readonly sessionTimeout?: number
 }
 
-export const RAFT_RULES: rule.OptionRules<RaftOptions> = {
+export const RAFT_OPTION_RULES: rule.OptionRules<RaftOptions> = {
   ...LOG_SERVER_RULES,
   maxEntriesPerMessage: finiteInteger(1),
   preVote: rule.boolean,
@@ -108,7 +108,7 @@ export const RAFT_RULES: rule.OptionRules<RaftOptions> = {
 export type RaftSettings = Required<RaftOptions>
 
 /** Fills in the defaults. @throws RangeError when the times cannot work together. */
-export function settings(options: RaftOptions): RaftSettings {
+export function resolveRaftSettings(options: RaftOptions): RaftSettings {
   const { reads = 'log', membership = 'fixed' } = options
   const filled: RaftSettings = {
     electionTimeout: [150, 300],
@@ -135,9 +135,10 @@ export function settings(options: RaftOptions): RaftSettings {
   }
   const { heartbeat } = filled
   checkLeaderTimes(filled)
-  if (reads !== 'log' && !filled.noOpOnElection) needs(`reads: '${reads}'`, 'noOpOnElection')
-  if (membership !== 'fixed' && !filled.noOpOnElection) needs(`membership: '${membership}'`, 'noOpOnElection')
-  if (reads === 'lease' && !filled.leaderStickiness) needs(`reads: 'lease'`, 'leaderStickiness')
+  if (reads !== 'log' && !filled.noOpOnElection) throwMissingOption(`reads: '${reads}'`, 'noOpOnElection')
+  if (membership !== 'fixed' && !filled.noOpOnElection)
+    throwMissingOption(`membership: '${membership}'`, 'noOpOnElection')
+  if (reads === 'lease' && !filled.leaderStickiness) throwMissingOption(`reads: 'lease'`, 'leaderStickiness')
   for (const name of ['batchDelay', 'diskWriteDelay'] as const) {
     if (filled[name] >= heartbeat) {
       throw new RangeError(
@@ -154,7 +155,7 @@ const PLAIN_OPTIONS = ['stateMachine', 'electionTimeout', 'heartbeat', 'maxEntri
 export type PlainOptions = Pick<RaftOptions, (typeof PLAIN_OPTIONS)[number]>
 
 /** Returns the settings of Figure 2: every extension is off. @throws InputError for an option that `PlainRaft` lacks. */
-export function plainSettings(options: PlainOptions): RaftSettings {
+export function resolvePlainSettings(options: PlainOptions): RaftSettings {
   const other = Object.keys(options).find((name) => !PLAIN_OPTIONS.some((plain) => plain === name))
   if (other !== undefined) {
     throw new OptionError(
@@ -162,13 +163,13 @@ export function plainSettings(options: PlainOptions): RaftSettings {
       `${other} is not an option of PlainRaft; it has ${PLAIN_OPTIONS.join(', ')}`,
     )
   }
-  const valid = readOptions<RaftOptions>('PlainRaft', options, RAFT_RULES)
+  const valid = readOptions<RaftOptions>('PlainRaft', options, RAFT_OPTION_RULES)
   return withInputErrors('PlainRaft', () =>
-    settings({ ...valid, preVote: false, checkQuorum: false, fastBacktracking: false }),
+    resolveRaftSettings({ ...valid, preVote: false, checkQuorum: false, fastBacktracking: false }),
   )
 }
 
-function needs(option: string, needed: string): never {
+function throwMissingOption(option: string, needed: string): never {
   throw new RangeError(`${option} is unsafe without ${needed}: true`)
 }
 
@@ -185,14 +186,14 @@ export const hasty = {
   checkQuorum: false,
 } as const satisfies Partial<RaftOptions>
 
-/** `hasty` with logs of a few entries: servers constantly take snapshots and send them in several chunks. @internal */
+/** Short timeouts and a low snapshot threshold: servers constantly take snapshots and send them in several chunks. @internal */
 export const compacting = {
   ...hasty,
   snapshotThreshold: 6,
   snapshotChunk: 100,
 } as const satisfies Partial<RaftOptions>
 
-/** `hasty` with reads that bypass the log, at every server. @internal */
+/** Short timeouts, and ReadIndex reads at every server. @internal */
 export const reading = {
   ...hasty,
   reads: 'readIndex',
@@ -235,7 +236,7 @@ export const whole = {
   sessionTimeout: 1_500,
 } as const satisfies Partial<RaftOptions>
 
-/** `hasty` with sessions that often expire. @internal */
+/** Short timeouts, and sessions that often expire. @internal */
 export const expiring = {
   ...hasty,
   snapshotThreshold: 30,

@@ -4,8 +4,8 @@ import { kv } from 'seedbed/protocols/state-machines'
 import { hasTerm, RaftClients } from './core/clients.js'
 import { type Log, WholeLog } from './core/log.js'
 import type { RaftMessage } from './messages.js'
-import { plainSettings, type PlainOptions } from './options.js'
-import { labelOf, viewOf } from './view.js'
+import { resolvePlainSettings, type PlainOptions } from './options.js'
+import { formatMessageLabel, createServerView } from './view.js'
 
 /**
  * A Raft server without extensions: Figure 2 of the paper, and the interaction with clients (§8). To change a rule,
@@ -30,7 +30,7 @@ export class PlainRaft extends RaftClients implements Process<RaftMessage> {
    * @throws InputError for any other option, and when the times cannot work together
    */
   constructor(env: Env<RaftMessage>, options: Partial<PlainOptions> = {}) {
-    super(env, plainSettings({ ...options, stateMachine: options?.stateMachine ?? kv }))
+    super(env, resolvePlainSettings({ ...options, stateMachine: options?.stateMachine ?? kv }))
   }
 
   start(): void {
@@ -57,7 +57,10 @@ export class PlainRaft extends RaftClients implements Process<RaftMessage> {
     }
   }
 
-  /** Fails a simulation. A real server goes on, because the client's retries would end one server after the other. */
+  /**
+   * Throws in a simulation. A real server only rejects the request, because the client's retries would otherwise crash
+   * every server in turn.
+   */
   private refuseExtension(message: RaftMessage, from: NodeId): void {
     const text = `PlainRaft received ${message.type} from ${from}, a message of an extension; use raft()`
     const { reason } = rejectionOf(this.env, new TypeError(text))
@@ -78,10 +81,10 @@ export class PlainRaft extends RaftClients implements Process<RaftMessage> {
 
   toView(): View {
     const { env, votes } = this
-    return viewOf(this, { id: env.id, votes, configuration: { voters: env.nodes('server') } })
+    return createServerView(this, { id: env.id, votes, configuration: { voters: env.nodes('server') } })
   }
 
   toLabel(message: RaftMessage): string | undefined {
-    return labelOf(message)
+    return formatMessageLabel(message)
   }
 }

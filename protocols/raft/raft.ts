@@ -2,9 +2,15 @@ import { type Env, type Process, type Makes, type ProcessFactory, type View } fr
 import { kv } from 'seedbed/protocols/state-machines'
 import { hasTerm } from './core/clients.js'
 import type { RaftMessage } from './messages.js'
-import { hasty, RAFT_RULES, settings, type RaftOptions, type RaftSettings } from './options.js'
+import {
+  hasty,
+  RAFT_OPTION_RULES,
+  resolveRaftSettings,
+  type RaftOptions,
+  type RaftSettings,
+} from './options.js'
 import { RaftRecovery } from './extensions/recovery.js'
-import { labelOf, viewOf } from './view.js'
+import { formatMessageLabel, createServerView } from './view.js'
 import { unhidden } from '../common/added-members.js'
 import { readyFactory } from '../common/ready-factory.js'
 
@@ -22,11 +28,11 @@ export class Raft extends RaftRecovery implements Process<RaftMessage> {
 
   toView(): View {
     const { env, votes, configuration = { voters: env.nodes('server') } } = this
-    return viewOf(this, { id: env.id, votes, configuration })
+    return createServerView(this, { id: env.id, votes, configuration })
   }
 
   toLabel(message: RaftMessage): string | undefined {
-    return labelOf(message)
+    return formatMessageLabel(message)
   }
 
   receive(message: RaftMessage, from: string): void {
@@ -140,11 +146,11 @@ export class Raft extends RaftRecovery implements Process<RaftMessage> {
   }
 }
 
-/** A class of Raft servers: `Raft`, or one with a mistake in it. @internal */
+/** A class of Raft servers: `Raft`, or one with a deliberate bug. @internal */
 export type RaftClass = new (env: Env<RaftMessage>, settings: RaftSettings) => Raft
 
 /**
- * Makes Raft servers.
+ * Creates Raft servers.
  *
  * @param server - a subclass of `Raft`, to change a rule
  * @throws InputError for options that cannot work
@@ -159,12 +165,12 @@ export type RaftClass = new (env: Env<RaftMessage>, settings: RaftSettings) => R
 export const raft = readyFactory(
   'raft',
   (options: RaftOptions, server: RaftClass = Raft): ProcessFactory<RaftMessage> & Makes<Raft> => {
-    const filled = settings(options)
+    const filled = resolveRaftSettings(options)
     return (env: Env<RaftMessage>) => new server(env, filled)
   },
   {
     usual: { stateMachine: kv, ...hasty },
-    options: RAFT_RULES,
+    options: RAFT_OPTION_RULES,
     // After membership changes, any one server may be the only voter.
     quorum: (count, { membership = 'fixed' }) => (membership === 'fixed' ? Math.floor(count / 2) + 1 : count),
   },

@@ -1,6 +1,6 @@
 import { sometimes, type NodeView, type Sometimes } from 'seedbed'
 import { readingSometimes } from 'seedbed/protocols/view'
-import { othersServersOf, serverOn, serversOf } from './invariants/server-on.js'
+import { listUserServers, serverOn, serversOf } from './invariants/server-on.js'
 import { entryAt, lastIndexOf, PerNode } from './invariants/raft-view.js'
 import type { Configuration } from './extensions/configuration.js'
 
@@ -20,7 +20,7 @@ const leaderChange = readingSometimes('leader change', () => {
 /** §5.3: a follower deletes entries that conflict with the leader's. */
 const logTruncation = sometimes('log truncation at a follower', (run) => ({
   noted: (_node, kind) => kind === 'log-truncated',
-  end: () => othersServersOf(run).some(({ truncated }) => truncated),
+  end: () => listUserServers(run).some(({ truncated }) => truncated),
 }))
 
 /**
@@ -29,7 +29,7 @@ const logTruncation = sometimes('log truncation at a follower', (run) => ({
  */
 const retriedRequest = sometimes('a retried request answered once', (run) => ({
   noted: (_node, kind) => kind === 'retry-recognised',
-  end: () => othersServersOf(run).some(({ hasRetry }) => hasRetry),
+  end: () => listUserServers(run).some(({ hasRetry }) => hasRetry),
 }))
 
 /** Two leaders at once, in two terms. This is legal, and the reason why a leader must not answer reads from memory. */
@@ -40,9 +40,9 @@ const twoLeaders = readingSometimes('a leader elected while another of an older 
     changed(node: NodeView) {
       const server = serverOn(node)
       if (server?.role !== 'leader') return false
-      const office = leading.get(node.id)
-      if (office.term === server.currentTerm) return false
-      office.term = server.currentTerm
+      const leadership = leading.get(node.id)
+      if (leadership.term === server.currentTerm) return false
+      leadership.term = server.currentTerm
       return servers.some((one) => {
         const other = one.id === node.id ? null : serverOn(one)
         return other?.role === 'leader' && other.currentTerm !== server.currentTerm
@@ -69,7 +69,7 @@ const indirectCommit = readingSometimes('an entry of an old term committed indir
   }
 })
 
-/** States that a campaign of Raft must reach to test it well. @internal */
+/** States that a campaign of Raft must reach for adequate coverage. @internal */
 export const raftSometimes: readonly Sometimes[] = [
   leaderChange,
   logTruncation,
@@ -78,7 +78,7 @@ export const raftSometimes: readonly Sometimes[] = [
   indirectCommit,
 ]
 
-/** Dissertation §9.6: a server that asked for a pre-vote heard from a leader instead, and used up no term. */
+/** Dissertation §9.6: a pre-candidate becomes a follower again without incrementing its term. */
 const preventedElection = readingSometimes('an election that a pre-vote prevented', () => {
   const asking = new PerNode(() => ({ term: -1 }))
   return {
@@ -111,21 +111,21 @@ const lostQuorum = readingSometimes('a leader that stepped down because it heard
 })
 
 /** A leader with its state for each follower. */
-interface Leading {
+interface LeaderState {
   readonly nextIndex: Readonly<Record<string, number>>
-  /** The followers whose log is known to match, and which get messages without waiting for answers. */
+  /** The followers whose log is known to match, and which get messages without waiting for responses. */
   readonly inFlight: Readonly<Record<string, unknown>>
 }
 
-/** The end of §5.3: after one refusal, the leader goes back more than one entry. */
-const wentBackFar = readingSometimes('a leader that went back several entries at once', () => {
+/** The end of §5.3: after one rejection, the leader goes back more than one entry. */
+const fastBacktrack = readingSometimes('a leader that went back several entries at once', () => {
   const before = new PerNode(() => ({ term: -1, probed: new Map<string, number>() }))
   return {
     changed(node: NodeView) {
       const server = serverOn(node)
       if (server?.role !== 'leader') return false
-      const { nextIndex, inFlight } = node.process as Partial<Leading>
-      // Servers of other authors keep this state in other fields.
+      const { nextIndex, inFlight } = node.process as Partial<LeaderState>
+      // User-written servers keep this state in other fields.
       if (nextIndex === undefined || inFlight === undefined) return false
       const seen = before.get(node.id)
       const far =
@@ -138,7 +138,7 @@ const wentBackFar = readingSometimes('a leader that went back several entries at
 })
 
 /** States that a campaign with pre-vote, check quorum and fast backtracking must reach. @internal */
-export const electionSometimes: readonly Sometimes[] = [preventedElection, lostQuorum, wentBackFar]
+export const electionSometimes: readonly Sometimes[] = [preventedElection, lostQuorum, fastBacktrack]
 
 /** States that a campaign with membership changes must reach. @internal */
 export const membershipSometimes: readonly Sometimes[] = [
@@ -183,7 +183,7 @@ const waitingRead = readingSometimes('a read that had to wait until its server h
 }))
 
 /** Dissertation §6.4: at the start of its term a leader does not know what is committed. */
-const earlyRead = readingSometimes(
+const readBeforeFirstCommit = readingSometimes(
   'a read that had to wait for the first commitment of a new leader',
   () => ({
     changed(node: NodeView) {
@@ -195,7 +195,7 @@ const earlyRead = readingSometimes(
 )
 
 /** States that a campaign with reads that bypass the log must reach. @internal */
-export const readSometimes: readonly Sometimes[] = [waitingRead, earlyRead]
+export const readSometimes: readonly Sometimes[] = [waitingRead, readBeforeFirstCommit]
 
 /** States that a campaign with leases must reach. @internal */
 export const leaseSometimes: readonly Sometimes[] = [
@@ -219,7 +219,7 @@ const installedSnapshot = sometimes('a snapshot installed', () => ({
   noted: (_node, kind) => kind === 'snapshot-installed',
 }))
 
-/** Chunks of one leader's snapshot are useless when the next leader sends its own. */
+/** A follower installs a snapshot after a leader change has interrupted an earlier transfer. */
 const interruptedSnapshot = sometimes('a snapshot installed after a change of leaders cut one off', () => {
   const begun = new PerNode(() => ({ term: Infinity }))
   return {

@@ -6,7 +6,7 @@ import type { Configuration } from './extensions/configuration.js'
 import type { AppendEntries, RaftMessage } from './messages.js'
 
 /** The number of last entries that are shown. */
-const SHOWN = 12
+const MAX_SHOWN_ENTRIES = 12
 
 /** The name of a server, the votes that it has got, and the servers that may vote. */
 interface Cluster {
@@ -15,25 +15,28 @@ interface Cluster {
   readonly configuration: Pick<Configuration, 'voters' | 'outgoing'>
 }
 
-export function viewOf(server: Figure2, cluster: Cluster): View {
+export function createServerView(server: Figure2, cluster: Cluster): View {
   const { role, currentTerm, votedFor, log, commitIndex } = server
   return {
     role,
     term: currentTerm,
     'voted for': votedFor,
-    log: log.entries.slice(-SHOWN).map((entry) => ({
-      text: entryText(entry),
+    log: log.entries.slice(-MAX_SHOWN_ENTRIES).map((entry) => ({
+      text: formatEntry(entry),
       index: entry.index,
       term: entry.term,
       isFinal: entry.index <= commitIndex,
     })),
-    ...(role !== 'follower' && quorumsOf(server, cluster)),
+    ...(role !== 'follower' && createQuorumView(server, cluster)),
     onDisk: ['term', 'voted for', 'log'],
   }
 }
 
-/** A candidate counts its votes. A leader counts the copies of its last entry. A joint configuration needs two majorities. */
-function quorumsOf({ role, currentTerm, log, matchIndex }: Figure2, cluster: Cluster): View {
+/**
+ * Returns the progress toward a majority: a candidate's votes, or the replicas of a leader's last entry. A joint
+ * configuration has two majorities.
+ */
+function createQuorumView({ role, currentTerm, log, matchIndex }: Figure2, cluster: Cluster): View {
   const { voters, outgoing } = cluster.configuration
   const countsCopies = role === 'leader' && log.lastIndex > 0
   const name = countsCopies ? `copies of entry ${log.lastIndex}` : `votes in term ${currentTerm}`
@@ -49,26 +52,26 @@ function quorumsOf({ role, currentTerm, log, matchIndex }: Figure2, cluster: Clu
     : { [name]: among(voters) }
 }
 
-function entryText({ command, configuration }: LogEntry): string {
+function formatEntry({ command, configuration }: LogEntry): string {
   if (configuration) return configuration.outgoing ? 'old+new' : `${configuration.voters.length} members`
-  return command === null ? 'empty' : commandText('input' in command && command.input)
+  return command === null ? 'empty' : formatCommand('input' in command && command.input)
 }
 
-export function labelOf(message: RaftMessage): string | undefined {
-  if (message.type === 'clientRequest') return commandText(message.command) || undefined
+export function formatMessageLabel(message: RaftMessage): string | undefined {
+  if (message.type === 'clientRequest') return formatCommand(message.command) || undefined
   if ('result' in message) return message.result === null ? 'ok' : `value ${JSON.stringify(message.result)}`
   if (message.type === 'notLeader') return `ask ${message.leader ?? 'later'}`
   if (!('term' in message)) return undefined
   const term = `term ${message.term}`
   if ('voteGranted' in message) return `${term}, ${message.voteGranted ? 'yes' : 'no'}`
-  if ('success' in message) return `${term}, ${message.success ? confirmedText(message) : 'refused'}`
-  return 'entries' in message ? term + entriesText(message) : term
+  if ('success' in message) return `${term}, ${message.success ? formatAcknowledgement(message) : 'refused'}`
+  return 'entries' in message ? term + formatEntryRange(message) : term
 }
 
-const confirmedText = ({ matchIndex }: { readonly matchIndex: number }): string =>
+const formatAcknowledgement = ({ matchIndex }: { readonly matchIndex: number }): string =>
   matchIndex > 0 ? `ok up to ${matchIndex}` : 'ok'
 
-function entriesText({ entries, prevLogIndex, prevLogTerm }: AppendEntries): string {
+function formatEntryRange({ entries, prevLogIndex, prevLogTerm }: AppendEntries): string {
   if (entries.length === 0) return prevLogIndex > 0 ? `, after entry ${prevLogIndex} (t${prevLogTerm})` : ''
   const which =
     entries.length === 1
@@ -77,7 +80,7 @@ function entriesText({ entries, prevLogIndex, prevLogTerm }: AppendEntries): str
   return `, ${which}${prevLogIndex > 0 ? ` after t${prevLogTerm}` : ''}`
 }
 
-function commandText(input: unknown): string {
+function formatCommand(input: unknown): string {
   const { f = '', key = '', value } = Object(input) as Partial<Record<string, string>>
   return f === 'put' ? `${key}=${value}` : `${f} ${key}`.trim()
 }

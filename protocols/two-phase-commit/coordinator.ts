@@ -41,7 +41,7 @@ export class TwoPhaseCoordinator extends TransactionManager<CommitMessage, Coord
     if (transaction.status === 'preparing' && this.mayCommit(transaction)) this.commit(transaction)
   }
 
-  /** Returns whether all participants have voted yes. */
+  /** Returns whether all participants have voted. A no vote has already aborted the transaction. */
   protected mayCommit({ branches, votes }: Transaction): boolean {
     return votes.size === branches.length
   }
@@ -88,8 +88,8 @@ export class TwoPhaseCoordinator extends TransactionManager<CommitMessage, Coord
   }
 
   /**
-   * Answers a question about an unknown transaction with abort: the coordinator had not decided before a crash, and
-   * will not commit it now.
+   * Responds to an inquiry about an unknown transaction with abort. The coordinator had not committed it before a crash,
+   * and never will.
    */
   protected answerUnknown(transaction: string, from: NodeId): void {
     this.env.note('asked-of-unknown', { transaction })

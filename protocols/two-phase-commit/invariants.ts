@@ -29,28 +29,25 @@ interface Coordinator {
   readonly transactions?: ReadonlyMap<string, Transaction>
 }
 
-/**
- * The additional time for a participant when a question is overdue, ms: after a pause, its timers may fire later than
- * the first message arrives.
- */
-const GRACE = 200
+/** The grace period for an overdue inquiry, ms. After a pause, a participant may handle a message before its timers fire. */
+const INQUIRY_GRACE_PERIOD = 200
 
 /** A participant's wait for the outcome of a transaction, by the participant's own clock. */
-interface Wait {
+interface DecisionWait {
   since: number
-  /** The time at which the check found the question overdue. */
+  /** The time at which the check found the inquiry overdue. */
   overdue?: number
 }
 
 /** Options of `asksInTime`. @internal */
 export interface AsksInTimeOptions {
-  /** How long a participant in doubt may wait before it asks, and between two questions, ms. Choose several times the configured time. */
+  /** How long a participant in doubt may wait before it asks, and between two inquiries, ms. Choose several times the configured time. */
   readonly within: number
 }
 
 /**
  * Checks that a participant in doubt asks for the outcome again and again: until it knows the outcome, its records stay locked. The check reads votes,
- * questions and decisions.
+ * inquiries and decisions.
  *
  * @example
  * ```ts
@@ -65,9 +62,9 @@ export function asksInTime({ within }: AsksInTimeOptions): Check {
     kind: 'conformance',
     monitor(run) {
       const nodes = new Map(run.nodes.map((node) => [node.id, node]))
-      const waits = new Map<string, { incarnation: number; readonly of: Map<string, Wait> }>()
+      const waits = new Map<string, { incarnation: number; readonly of: Map<string, DecisionWait> }>()
       const clock = (node: NodeView): number => node.monotonic?.() ?? run.now()
-      const waitsOf = (node: NodeView): Map<string, Wait> => {
+      const waitsOf = (node: NodeView): Map<string, DecisionWait> => {
         let known = waits.get(node.id)
         if (known?.incarnation !== node.incarnation)
           waits.set(node.id, (known = { incarnation: node.incarnation, of: new Map() }))
@@ -93,11 +90,11 @@ export function asksInTime({ within }: AsksInTimeOptions): Check {
           const now = clock(node)
           const known = waitsOf(node)
           for (const [transaction, wait] of known) {
-            // The map is in the order of the last question, so all later entries have waited for less time.
+            // The map is in the order of the last inquiry, so all later entries have waited for less time.
             if (now - wait.since <= within) return undefined
             const branch = branchesOn(node).get(transaction)
             if (branch !== undefined && !isInDoubt(branch)) known.delete(transaction)
-            else if (now - (wait.overdue ??= now) > GRACE)
+            else if (now - (wait.overdue ??= now) > INQUIRY_GRACE_PERIOD)
               return `${node.id} has voted yes in transaction ${transaction}, knows no outcome, and has not asked for it for ${Math.round(now - wait.since)} ms`
           }
           return undefined
@@ -107,23 +104,23 @@ export function asksInTime({ within }: AsksInTimeOptions): Check {
   }
 }
 
-/** A participant's own (heuristic) decision that is on its disk. */
-interface HeuristicMade {
+/** A heuristic decision that a participant has written to disk. */
+interface HeuristicDecision {
   readonly transaction: string
   readonly outcome: Outcome
 }
 
-/** Finds the participants' own decisions in the state of their resource managers after each event. */
-class HeuristicsMade {
+/** Collects heuristic decisions from the resource managers after each event. */
+class HeuristicDecisionTracker {
   private readonly byNode = new Map<string, Map<string, Outcome>>()
 
   /** Returns the decisions of a participant. */
-  of(node: string): readonly HeuristicMade[] {
+  of(node: string): readonly HeuristicDecision[] {
     return [...(this.byNode.get(node) ?? [])].map(([transaction, outcome]) => ({ transaction, outcome }))
   }
 
   look(node: NodeView): void {
-    const rm = resourceManagerOn(node)
+    const rm = getResourceManager(node)
     for (const xid of rm?.recover() ?? []) {
       const outcome = rm!.heuristicOf(xid)
       if (outcome === null) continue
@@ -134,18 +131,18 @@ class HeuristicsMade {
 }
 
 /** Returns the resource manager of a running participant; null for other nodes. */
-function resourceManagerOn({ process }: NodeView): XaResourceManager | null {
+function getResourceManager({ process }: NodeView): XaResourceManager | null {
   return (process as { rm?: XaResourceManager } | null)?.rm ?? null
 }
 
 /** Returns the running coordinator; null for other nodes. */
-function heuristicCoordinatorOn({ process }: NodeView): HeuristicCoordinator | null {
+function getHeuristicCoordinator({ process }: NodeView): HeuristicCoordinator | null {
   const coordinator = process as HeuristicCoordinator | null
   return coordinator?.reports === undefined ? null : coordinator
 }
 
 /**
- * Checks that a participant remembers its own decision, also after crashes, until an operator has seen it at the
+ * Checks that a participant remembers its heuristic decision, also after crashes, until an operator has seen it at the
  * coordinator.
  * @internal
  */
@@ -153,8 +150,8 @@ export const heuristicsAreKept: Check = {
   name: 'heuristics-are-kept',
   kind: 'guarantee',
   monitor: () => {
-    const made = new HeuristicsMade()
-    /** The coordinator writes down which decisions an operator has seen. */
+    const made = new HeuristicDecisionTracker()
+    /** The coordinator's log, which records the heuristic decisions that an operator has seen. */
     const records = new JournalReader<CoordinatorRecord>('coordinator', () => undefined)
     const seen = new Set<string>()
     return {
@@ -162,7 +159,7 @@ export const heuristicsAreKept: Check = {
         for (const record of records.next(node))
           if (record.type === 'seen') seen.add(`${record.transaction} ${record.participant}`)
         made.look(node)
-        const rm = resourceManagerOn(node)
+        const rm = getResourceManager(node)
         if (rm === null || made.of(node.id).length === 0) return
         const known = new Map(rm.recover().map((xid) => [xid.global, rm.heuristicOf(xid)]))
         for (const { transaction, outcome } of made.of(node.id))
@@ -174,21 +171,21 @@ export const heuristicsAreKept: Check = {
   },
 }
 
-const within = 5_000
+const MAX_RECOVERY_TIME = 5_000
 
 /**
- * Checks that the coordinator has a record of every participant's own decision that differs from the coordinator's. AC1
- * may be violated, but not without a report. The check judges the end of a run, after the faults.
+ * Checks that the coordinator has a record of every heuristic decision that differs from its own. Atomicity (AC1) may be
+ * violated, but not silently. The check runs at the end, after the faults.
  * @internal
  */
 export const heuristicsAreReported: Check = {
   name: 'heuristics-are-reported',
   kind: 'guarantee',
-  fairPhase: within,
+  fairPhase: MAX_RECOVERY_TIME,
   monitor(run) {
-    const made = new HeuristicsMade()
-    const silent = (nodes: readonly NodeView[]): string | undefined => {
-      for (const { reports, transactions } of nodes.flatMap((node) => heuristicCoordinatorOn(node) ?? []))
+    const made = new HeuristicDecisionTracker()
+    const findUnreported = (nodes: readonly NodeView[]): string | undefined => {
+      for (const { reports, transactions } of nodes.flatMap((node) => getHeuristicCoordinator(node) ?? []))
         for (const { id } of nodes)
           for (const { transaction, outcome } of made.of(id)) {
             // Unknown transactions were not committed.
@@ -198,7 +195,9 @@ export const heuristicsAreReported: Check = {
           }
       return
     }
-    const settled = settles('heuristics-are-reported', { within }, silent).monitor(run)
+    const settled = settles('heuristics-are-reported', { within: MAX_RECOVERY_TIME }, findUnreported).monitor(
+      run,
+    )
     return {
       changed: (node) => void made.look(node),
       waits: () => settled.waits!(),
@@ -209,13 +208,13 @@ export const heuristicsAreReported: Check = {
 
 /**
  * Checks that after the faults, `recover` of every resource manager returns nothing: no transaction is in doubt, and
- * all own decisions are forgotten.
+ * all heuristic decisions are forgotten.
  * @internal
  */
 export const nothingStaysInDoubt: Check = guarantee(
   settles('nothing-stays-in-doubt', { within: 5_000 }, (nodes) => {
     for (const node of nodes)
-      for (const { global } of resourceManagerOn(node)?.recover() ?? [])
+      for (const { global } of getResourceManager(node)?.recover() ?? [])
         return `${node.id} still has transaction ${global} in doubt, or has not received "forget" for it`
     return undefined
   }),

@@ -15,14 +15,14 @@ export interface VoteMessage {
   readonly result: Json
 }
 
-/** The decision. @internal */
+/** The coordinator's decision to commit or abort. @internal */
 export interface DecisionMessage {
   readonly type: 'decision'
   readonly transaction: string
   readonly outcome: Outcome
 }
 
-/** A participant's question for the decision. @internal */
+/** A participant's request for the decision. @internal */
 export interface Inquiry {
   readonly type: 'inquiry'
   readonly transaction: string
@@ -34,7 +34,7 @@ export interface Acknowledgement {
   readonly transaction: string
 }
 
-/** Reports after a decision that the participant had already decided by itself. @internal */
+/** A participant's response to a decision, if it had already decided heuristically. @internal */
 export interface HeuristicMessage {
   readonly type: 'heuristic'
   readonly transaction: string
@@ -43,13 +43,13 @@ export interface HeuristicMessage {
   readonly code: XaCode
 }
 
-/** Allows a participant to forget its own decision, after an operator has seen it at the coordinator. @internal */
+/** Allows a participant to forget its heuristic decision, after an operator has seen it at the coordinator. @internal */
 export interface Forget {
   readonly type: 'forget'
   readonly transaction: string
 }
 
-/** @internal */
+/** The messages between the coordinator and the participants after the prepare request. @internal */
 export type CommitMessage =
   | VoteMessage
   | DecisionMessage
@@ -69,7 +69,7 @@ export type CoordinatorRecord =
       readonly participants: readonly NodeId[]
       readonly results: Results
     }
-  /** Only with presumptions: the participants, before they are asked to prepare, or an abort. */
+  /** Only with `presumes`: the list of participants before the prepare requests (`collecting`), or a decision to abort. */
   | {
       readonly type: 'collecting' | 'aborted'
       readonly transaction: string
@@ -77,11 +77,11 @@ export type CoordinatorRecord =
     }
   /** All participants have acknowledged the outcome, so the transaction is forgotten. */
   | { readonly type: 'end'; readonly transaction: string }
-  /** A participant's own decision, or the note that an operator has seen it. */
+  /** A participant's heuristic decision, or the note that an operator has seen it. */
   | ({ readonly type: 'heuristic' } & HeuristicReport)
   | { readonly type: 'seen'; readonly transaction: string; readonly participant: NodeId }
 
-/** A participant's own decision, and the decision of the coordinator. @internal */
+/** A participant's heuristic decision, and the decision of the coordinator. @internal */
 export interface HeuristicReport {
   readonly transaction: string
   readonly participant: NodeId
@@ -111,13 +111,13 @@ export interface TwoPhaseOptions {
   /** Whether the first node, the coordinator, is also a participant. Default: false. */
   readonly colocated?: boolean
   /**
-   * The number of unanswered questions after which a participant in doubt decides by itself, at random. This violates
-   * AC1. Such participants access their resource through XA. Default: never.
+   * The number of unanswered inquiries after which an in-doubt participant commits or aborts at random. This can violate
+   * atomicity (AC1). Such participants access their resource through XA. Default: never.
    */
   readonly heuristicAfter?: number | null
 }
 
-export const TWO_PHASE_RULES: rule.OptionRules<TwoPhaseOptions> = {
+export const TWO_PHASE_OPTION_RULES: rule.OptionRules<TwoPhaseOptions> = {
   resource: rule.required(rule.creatorOf('resource')),
   workTimeout: positiveTime,
   inquiry: positiveTime,
@@ -132,8 +132,8 @@ export const TWO_PHASE_RULES: rule.OptionRules<TwoPhaseOptions> = {
 /** Options with every default filled in. @internal */
 export type TwoPhaseSettings = Required<TwoPhaseOptions>
 
-/** Fills in the defaults. @throws RangeError when an option makes no sense. */
-export function twoPhaseSettings(options: TwoPhaseOptions): TwoPhaseSettings {
+/** Fills in the defaults. @throws RangeError if options are incompatible */
+export function resolveTwoPhaseSettings(options: TwoPhaseOptions): TwoPhaseSettings {
   const filled: TwoPhaseSettings = {
     workTimeout: 100,
     inquiry: 80,

@@ -51,9 +51,9 @@ export abstract class ForgetfulCoordinator extends TwoPhaseCoordinator {
 
   protected override announce(transaction: Transaction): void {
     super.announce(transaction)
-    const told = toBeTold(transaction)
-    if (told.length === 0 || !this.remembers(transaction)) return
-    this.awaited.set(transaction.id, new Set(told))
+    const recipients = toBeTold(transaction)
+    if (recipients.length === 0 || !this.remembers(transaction)) return
+    this.awaited.set(transaction.id, new Set(recipients))
     this.wait(transaction, this.how.inquiry)
   }
 
@@ -97,10 +97,10 @@ export abstract class ForgetfulCoordinator extends TwoPhaseCoordinator {
     this.env.send(from, { type: 'decision', transaction, outcome: this.presumed })
   }
 
-  /** The answer for unknown transactions. */
+  /** The response for unknown transactions. */
   protected readonly presumed: Outcome = 'abort'
 
-  /** Handles a client's question about a transaction that may have been forgotten. */
+  /** Handles a client's inquiry about a transaction that may have been forgotten. */
   protected override answerForgotten(transaction: string, client: NodeId): void {
     this.tell(client, transaction, 'unknown', {})
   }
@@ -125,7 +125,7 @@ export class PresumedAbort extends ForgetfulCoordinator {
 }
 
 /**
- * Presumed commit (R*, §3.2): a commit is not acknowledged, and the answer for unknown transactions is commit.
+ * Presumed commit (R*, §3.2): a commit is not acknowledged, and the response for unknown transactions is commit.
  * Therefore, an abort must be remembered as long as a participant can ask. Before the coordinator asks for votes, it
  * writes the names of the participants to disk.
  * @public

@@ -45,19 +45,19 @@ import { byOptionsOfServers } from '../common/options-of-servers.js'
 
 const ownScenario = ownScenarioOf('two-phase-commit')
 
-const asksByItsInterval = byOptionsOfServers({ inquiry: 80 }, ({ inquiry }) => [
+const inquiryIntervalChecks = byOptionsOfServers({ inquiry: 80 }, ({ inquiry }) => [
   asksInTime({ within: Math.max(seconds(1), 4 * inquiry) }),
 ])
 
 /** Returns whether the coordinator is down and participants that have voted yes know no outcome. */
-const blocked = ({ nodes }: RunView): boolean =>
+const hasBlockedParticipant = ({ nodes }: RunView): boolean =>
   !nodes[0].up &&
   nodes.some((node) => [...branchesOn(node).values()].some(({ status }) => status === 'prepared'))
 
 /**
- * Two-phase commit does not guarantee AC5: the coordinator crashes when it has all votes and has sent no decision. A
- * participant that has voted yes must neither commit nor abort, and keeps its records locked forever. This is expected,
- * and no check reports it.
+ * Two-phase commit is a blocking protocol: the coordinator fails permanently before its decision arrives. A participant
+ * that has voted yes must neither commit nor abort, and keeps its records locked forever. This violates termination
+ * (AC5) as expected, so no check reports it.
  * @public
  */
 export const twoPhaseCommitBlocked = ownScenario({
@@ -90,23 +90,23 @@ export const twoPhaseCommitBlocked = ownScenario({
       sometimes(
         'the coordinator is dead, and to the end a participant that voted yes waits for its decision',
         (run) => ({
-          end: () => blocked(run),
+          end: () => hasBlockedParticipant(run),
         }),
       ),
       sometimes(
         'a client was told that all is committed, and a participant that voted yes will never know',
         (run) => {
-          const told = new Set<string>()
+          const confirmedCommits = new Set<string>()
           return {
             noted: (_node, kind, data: { transaction: string; outcome: string }) => {
-              if (kind === 'answered' && data.outcome === 'commit') told.add(data.transaction)
+              if (kind === 'answered' && data.outcome === 'commit') confirmedCommits.add(data.transaction)
               return false
             },
             end: () =>
-              blocked(run) &&
+              hasBlockedParticipant(run) &&
               run.nodes.some((node) =>
                 [...branchesOn(node).values()].some(
-                  ({ transaction, status }) => status === 'prepared' && told.has(transaction),
+                  ({ transaction, status }) => status === 'prepared' && confirmedCommits.has(transaction),
                 ),
               ),
           }
@@ -120,16 +120,16 @@ export const twoPhaseCommitBlocked = ownScenario({
 })
 
 /**
- * Returns faults in which the coordinator has the votes, loses its decisions, and is down for longer than participants
- * in doubt wait.
+ * Returns faults that drop the coordinator's decisions, and then keep it down until in-doubt participants decide
+ * heuristically.
  */
-function longAbsences(): Nemesis {
+function createCoordinatorOutages(): Nemesis {
   const draw: Nemesis = ({ random, duration, servers: [coordinator] }) => {
     const faults = []
     for (
       let begin = random.int(300, 900);
-      begin < duration - EPISODE;
-      begin += EPISODE + random.int(0, 400)
+      begin < duration - FAULT_INTERVAL;
+      begin += FAULT_INTERVAL + random.int(0, 400)
     ) {
       const gone = begin + random.int(20, 100)
       faults.push(
@@ -142,7 +142,7 @@ function longAbsences(): Nemesis {
   return Object.assign(draw, { mixes: true })
 }
 
-const EPISODE = 1_500
+const FAULT_INTERVAL = 1_500
 
 /**
  * Participants in doubt that commit or roll back by themselves after some time, as XA allows. Their decision may differ
@@ -165,10 +165,10 @@ export const twoPhaseCommitHeuristic = ownScenario({
       workload: transfers({ participants, records, operations }),
     },
     network: { latency: uniform(1, 10) },
-    faults: together(longAbsences(), nemesis()),
+    faults: together(createCoordinatorOutages(), nemesis()),
     faultModel: serversReturn,
     duration: seconds(length),
-    // AC1 to AC4 for all participants that wait. The others are judged by their reports.
+    // The safety checks apply to participants that wait for the decision. Heuristic decisions must only be reported.
     checks: [
       ...commitSafety,
       recordsAddUp,
@@ -200,8 +200,8 @@ interface Variant {
   readonly faults?: Nemesis
 }
 
-/** Makes a scenario for a variant of two-phase commit, under every fault that it claims to survive. */
-function variantOf({ name, summary, options, sometimes, faults = () => [] }: Variant): Scenario {
+/** Creates a scenario for a variant of two-phase commit, under every fault that it claims to survive. */
+function createVariantScenario({ name, summary, options, sometimes, faults = () => [] }: Variant): Scenario {
   /** The number of nodes that only coordinate. */
   const coordinators = options.colocated === true ? 0 : 1
   return ownScenario({
@@ -229,50 +229,49 @@ function variantOf({ name, summary, options, sometimes, faults = () => [] }: Var
         answersShowReads,
         ...(options.presumes === undefined ? [] : [allIsForgotten]),
         recovers({ within: seconds(5) }),
-        ...asksByItsInterval,
+        ...inquiryIntervalChecks,
       ],
       sometimes,
     }),
   })
 }
 
-/** @public */
-export const twoPhaseCommitPresumedNothing = variantOf({
+/** Two-phase commit in which every outcome is acknowledged before the coordinator forgets it. @public */
+export const twoPhaseCommitPresumedNothing = createVariantScenario({
   name: 'two-phase-commit-presumed-nothing',
   summary: 'presumed nothing (R*): each outcome is acknowledged, then forgotten',
   options: { presumes: 'nothing' },
   sometimes: presumptionSometimes,
 })
 
-/** @public */
-export const twoPhaseCommitPresumedAbort = variantOf({
+/** Two-phase commit in which an unknown transaction counts as aborted. @public */
+export const twoPhaseCommitPresumedAbort = createVariantScenario({
   name: 'two-phase-commit-presumed-abort',
   summary: 'presumed abort: a transaction without a record was aborted',
   options: { presumes: 'abort' },
   sometimes: presumptionSometimes,
 })
 
-/** @public */
-export const twoPhaseCommitPresumedCommit = variantOf({
+/** Two-phase commit in which an unknown transaction counts as committed. @public */
+export const twoPhaseCommitPresumedCommit = createVariantScenario({
   name: 'two-phase-commit-presumed-commit',
   summary: 'presumed commit: a transaction without a record was committed',
   options: { presumes: 'commit' },
   sometimes: presumptionSometimes,
 })
 
-/** @public */
-export const twoPhaseCommitCooperative = variantOf({
+/** Two-phase commit in which in-doubt participants also ask each other for the decision. @public */
+export const twoPhaseCommitCooperative = createVariantScenario({
   name: 'two-phase-commit-cooperative',
   summary: 'cooperative termination: participants in doubt ask each other',
   options: { cooperative: true },
   sometimes: cooperativeSometimes,
-  // A participant that is prepared asks the others after 80 ms. By default, a participant waits 100 ms for the prepare
-  // message.
+  // Delay prepare requests so that they race with a peer's inquiry (after 80 ms) and with `workTimeout` (100 ms).
   faults: lateMessages({ type: 'prepare', by: [70, 100], every: [100, 600] }),
 })
 
-/** @public */
-export const twoPhaseCommitColocated = variantOf({
+/** Two-phase commit in which the coordinator is also a participant, and the last participant votes without a request. @public */
+export const twoPhaseCommitColocated = createVariantScenario({
   name: 'two-phase-commit-colocated',
   summary: 'two-phase commit with an unsolicited vote and a coordinator that takes part',
   // The last participant works and votes after the others have worked, which takes twice as long.
@@ -306,13 +305,13 @@ export const twoPhaseCommit = ownScenario({
       ...recordsInvariants,
       answersShowReads,
       recovers({ within: seconds(5) }),
-      ...asksByItsInterval,
+      ...inquiryIntervalChecks,
     ],
     sometimes: twoPhaseSometimes,
   }),
 })
 
-/** All scenarios of two-phase commit except the bank. */
+/** The scenarios of two-phase commit. */
 export const twoPhaseScenarios = [
   twoPhaseCommit,
   twoPhaseCommitPresumedNothing,

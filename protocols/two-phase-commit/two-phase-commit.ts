@@ -1,11 +1,11 @@
 import { type Env, type Process, type ProcessFactory } from 'seedbed'
 import { Colocated, Records } from 'seedbed/protocols/atomic-commit'
 import {
-  TWO_PHASE_RULES,
+  TWO_PHASE_OPTION_RULES,
   type TwoPhaseMessage,
   type TwoPhaseOptions,
   type TwoPhaseSettings,
-  twoPhaseSettings,
+  resolveTwoPhaseSettings,
 } from './messages.js'
 import { PresumedAbort, PresumedCommit, PresumedNothing } from './presumptions.js'
 import { TwoPhaseCoordinator } from './coordinator.js'
@@ -21,7 +21,7 @@ export interface TwoPhaseClasses {
 }
 
 /**
- * Makes the servers of two-phase commit: the first node coordinates, all others are participants. Progress needs all of them, so that
+ * Creates the servers of two-phase commit: the first node coordinates, all others are participants. Progress needs all of them, so that
  * is the default `quorum` of the scenario.
  *
  * @throws InputError for options that cannot work
@@ -37,28 +37,30 @@ export interface TwoPhaseClasses {
 export const twoPhaseCommit = readyFactory(
   'twoPhaseCommit',
   (options: TwoPhaseOptions, classes: TwoPhaseClasses = {}): ProcessFactory => {
-    const settings = twoPhaseSettings(options)
-    const { coordinator = coordinatorThat(settings), participant = participantThat(settings) } = classes
+    const settings = resolveTwoPhaseSettings(options)
+    const { coordinator = selectCoordinatorClass(settings), participant = selectParticipantClass(settings) } =
+      classes
     return (env: Env<TwoPhaseMessage>): Process => {
-      const takesPart = (): TwoPhaseParticipant => new participant(env, settings.resource(env.id), settings)
-      if (env.id !== env.nodes('server')[0]) return takesPart()
+      const createParticipant = (): TwoPhaseParticipant =>
+        new participant(env, settings.resource(env.id), settings)
+      if (env.id !== env.nodes('server')[0]) return createParticipant()
       const coordinates = new coordinator(env, settings)
-      return settings.colocated ? new Colocated(coordinates, takesPart()) : coordinates
+      return settings.colocated ? new Colocated(coordinates, createParticipant()) : coordinates
     }
   },
   {
     usual: { resource: () => new Records() },
     classes: ['coordinator', 'participant'],
-    options: TWO_PHASE_RULES,
+    options: TWO_PHASE_OPTION_RULES,
     quorum: allServers,
   },
 )
 
-function participantThat({ heuristicAfter }: TwoPhaseSettings): typeof TwoPhaseParticipant {
+function selectParticipantClass({ heuristicAfter }: TwoPhaseSettings): typeof TwoPhaseParticipant {
   return heuristicAfter === null ? TwoPhaseParticipant : XaParticipant
 }
 
-function coordinatorThat({
+function selectCoordinatorClass({
   presumes,
   heuristicAfter,
 }: TwoPhaseSettings): NonNullable<TwoPhaseClasses['coordinator']> {

@@ -1,10 +1,10 @@
 import type { Check, MessageView, NodeView, RunView } from 'seedbed'
-import { bodyOf, branchesOn, type CommitView, voteIn } from './facts.js'
+import { bodyOf, branchesOn, type CommitView, readVote } from './facts.js'
 import { Unreadable } from 'seedbed/protocols/view'
 import type { Vote } from '../messages.js'
-import { commitCheck, countedVote, type Decided, decisionMonitor } from './decisions.js'
+import { withDerivedNotes, countedVote, type Decided, createDecisionMonitor } from './decisions.js'
 import type { RecordsWork } from '../records.js'
-import { holderOf, recordsOn, transactionsOn } from './records.js'
+import { parseTransactionId, getRecords, getTransactions } from './records.js'
 import { guarantee } from '../../common/kinds.js'
 import { nodeOf } from '../../common/nodes.js'
 
@@ -12,7 +12,7 @@ import { nodeOf } from '../../common/nodes.js'
  * The servers that must vote in a transaction, from the notes of its coordinator or the fields that `asCommit`
  * describes.
  */
-export class Electorate {
+export class ParticipantTracker {
   private readonly noted = new Map<string, readonly string[]>()
   private everywhere: readonly string[] | null = null
   /** Whether any server shows the participants of its transactions. */
@@ -47,7 +47,7 @@ export class Electorate {
     return this.listed || this.voters.size === 0 ? undefined : [...this.voters]
   }
 
-  /** Returns whether the participants are an assumption: all servers that vote. */
+  /** Returns whether the participants are unknown, and therefore assumed to be all voting servers. */
   isGuessed(transaction: string): boolean {
     return !this.noted.has(transaction) && this.everywhere === null
   }
@@ -65,7 +65,7 @@ export class Electorate {
   }
 }
 
-interface Noted {
+interface VoteNote {
   readonly transaction: string
   readonly participants: readonly string[]
   readonly vote: Vote
@@ -81,58 +81,58 @@ export function objection(vote: Vote | undefined): string | undefined {
   return vote === 'no' ? 'has voted no' : undefined
 }
 
-/** Checks AC2 for every transaction. @internal */
+/** Checks that a transaction commits only if all participants have voted yes or read-only (AC2). @internal */
 export const commitOnlyIfAllVotedYes: Check = guarantee(
-  commitCheck({
+  withDerivedNotes({
     name: 'commit-only-if-all-voted-yes',
     monitor: () => {
-      const electorate = new Electorate()
+      const tracker = new ParticipantTracker()
       const votes = new Map<string, Vote>()
-      /** Commits that the check cannot judge yet, by transaction. */
+      /** The commits whose votes are not all known yet, by transaction. */
       const open = new Map<string, Decided>()
-      const judge = (decided: Decided): string | undefined => {
+      const checkDecision = (decided: Decided): string | undefined => {
         const { transaction, outcome, node } = decided
         if (outcome === 'abort') return
         const voteOf = (id: string): Vote | undefined => votes.get(`${transaction} ${id}`)
-        const participants = electorate.of(transaction)
+        const participants = tracker.of(transaction)
         const without = participants?.filter(
-          (id) => objection(voteOf(id)) && (voteOf(id) === 'no' || !electorate.mayHaveForgotten(id)),
+          (id) => objection(voteOf(id)) && (voteOf(id) === 'no' || !tracker.mayHaveForgotten(id)),
         )
         if (without?.length === 0) return void open.delete(transaction)
-        const sure = without?.find((id) => voteOf(id) === 'no' || !electorate.mayHaveVoted(id))
+        const sure = without?.find((id) => voteOf(id) === 'no' || !tracker.mayHaveVoted(id))
         if (sure === undefined) return void open.set(transaction, decided)
         const help =
-          voteOf(sure) === undefined && electorate.isGuessed(transaction)
+          voteOf(sure) === undefined && tracker.isGuessed(transaction)
             ? `. If ${sure} takes no part in it, say who does: asCommit(…, { participants: (server) => … })`
             : ''
         return `${node} has committed transaction ${transaction}, and ${sure} ${objection(voteOf(sure))}${help}`
       }
       const reconsider = (): string | undefined => {
         for (const decided of open.values()) {
-          const wrong = judge(decided)
+          const wrong = checkDecision(decided)
           if (wrong !== undefined) return wrong
         }
         return
       }
-      const decisions = decisionMonitor(judge)
+      const decisions = createDecisionMonitor(checkDecision)
       return {
         ...decisions,
-        noted(node, kind, data: Noted) {
-          if (kind === 'shown') electorate.show(node, data as unknown as CommitView)
-          if (kind === 'begun') electorate.note(data.transaction, data.participants)
+        noted(node, kind, data: VoteNote) {
+          if (kind === 'shown') tracker.show(node, data as unknown as CommitView)
+          if (kind === 'begun') tracker.note(data.transaction, data.participants)
           const part = `${data.transaction} ${node.id}`
           if (kind === 'voted') votes.set(part, countedVote(votes.get(part), data.vote))
           return decisions.noted!(node, kind, data)
         },
         changed(node: NodeView) {
-          if (node.process === null) electorate.wentDown(node)
+          if (node.process === null) tracker.wentDown(node)
           return decisions.changed!(node) ?? (open.size > 0 ? reconsider() : undefined)
         },
         end(end) {
           const result = decisions.end!(end)
           if (result.verdict !== 'pass') return result
           for (const [transaction, { node }] of open)
-            if (electorate.of(transaction) === undefined)
+            if (tracker.of(transaction) === undefined)
               throw new Unreadable(
                 `${node} has committed transaction ${transaction}, and no server shows who had to vote: ` +
                   'asCommit(…, { participants: (server) => … }) says who, or a note "begun" with { transaction, participants }',
@@ -144,18 +144,18 @@ export const commitOnlyIfAllVotedYes: Check = guarantee(
   }),
 )
 
-/** Returns whether an event allows an abort: refused or abandoned work, or a vote of no. @internal */
+/** Returns whether an event allows an abort: rejected or abandoned work, or a vote of no. @internal */
 export const isCause = (kind: string, vote?: Vote): boolean =>
   kind === 'refused' || kind === 'abandoned' || (kind === 'voted' && vote === 'no')
 
-/** Checks AC3: if no participant has refused and no fault had an effect, the transaction must commit. @internal */
+/** Checks AC3: if no participant has rejected and no fault had an effect, the transaction must commit. @internal */
 export const abortOnlyForCause: Check = guarantee(
-  commitCheck({
+  withDerivedNotes({
     name: 'abort-only-for-cause',
     monitor: () => {
       const aborted = new Set<string>()
       const causes = new Set<string>()
-      const decisions = decisionMonitor(({ transaction, outcome }) => {
+      const decisions = createDecisionMonitor(({ transaction, outcome }) => {
         if (outcome === 'abort') aborted.add(transaction)
         return undefined
       })
@@ -185,7 +185,7 @@ type Amounts = NonNullable<RecordsWork['add']>
 
 /**
  * Checks that participants with `Records` vote no only if a record would become negative. (In general, a participant
- * may vote no for any reason.) The check judges only votes on work that existed when the event began.
+ * may vote no for any reason.) The check evaluates only votes on work that existed when the event began.
  * @internal
  */
 export const votesNoOnlyForCause: Check = {
@@ -193,25 +193,25 @@ export const votesNoOnlyForCause: Check = {
   kind: 'conformance',
   monitor: ({ nodes }) => {
     /** By node: the work of its branches after the last event. */
-    const standing = new Map<string, ReadonlyMap<string, Amounts>>()
+    const pendingWork = new Map<string, ReadonlyMap<string, Amounts>>()
     return {
       sent(message: MessageView) {
         const body = bodyOf(message)
-        if (body === undefined || voteIn(message.from, body) !== 'no') return
+        if (body === undefined || readVote(message.from, body) !== 'no') return
         const { transaction } = body
         const node = nodeOf(nodes, message.from)
-        const works = standing.get(node.id) ?? []
-        const [, work] = [...works].find(([holder]) => holderOf(holder) === transaction) ?? []
+        const works = pendingWork.get(node.id) ?? []
+        const [, work] = [...works].find(([holder]) => parseTransactionId(holder) === transaction) ?? []
         if (work === undefined || mayPrecedeRestart(node, transaction)) return
-        const values = recordsOn(node)?.values
+        const values = getRecords(node)?.values
         if (values === undefined) return
         if (Object.keys(work).some((name) => (values.get(name) ?? 0) + work[name] < 0)) return
         return `${node.id} voted no in transaction ${transaction}, although it was able to commit it`
       },
       changed(node) {
-        const changes = recordsOn(node)?.changes
-        if (changes !== undefined && changes.size > 0) standing.set(node.id, new Map(changes))
-        else standing.delete(node.id)
+        const changes = getRecords(node)?.changes
+        if (changes !== undefined && changes.size > 0) pendingWork.set(node.id, new Map(changes))
+        else pendingWork.delete(node.id)
         return undefined
       },
     }
@@ -219,14 +219,14 @@ export const votesNoOnlyForCause: Check = {
 }
 
 /**
- * Returns whether a no may refer to a branch that was lost in a restart, while repeated work of the same transaction
- * exists.
+ * Returns whether a no vote may refer to a branch that was lost in a restart, rather than to the transaction's current
+ * branch.
  */
 function mayPrecedeRestart(node: NodeView, transaction: string): boolean {
   return node.incarnation > 1 && branchesOn(node).get(transaction)?.status === 'working'
 }
 
-/** Checks that work is refused only if another branch has locked one of its records. @internal */
+/** Checks that work is rejected only if another branch has locked one of its records. @internal */
 export const refusesOnlyForCause: Check = {
   name: 'refuses-only-for-cause',
   kind: 'conformance',
@@ -236,13 +236,13 @@ export const refusesOnlyForCause: Check = {
       if (body?.type !== 'worked' || body.branch !== null) return
       const { transaction } = body
       const node = nodeOf(run.nodes, message.from)
-      const records = recordsOn(node)
-      const work = workOf(run, transaction, node.id)
+      const records = getRecords(node)
+      const work = findWork(run, transaction, node.id)
       if (records === null || work === undefined) return
       const { read = [], add = {} } = work
       const held = [...read, ...Object.keys(add)].some((name) => {
         const holder = records.locks.get(name)
-        return holder !== undefined && holderOf(holder) !== transaction
+        return holder !== undefined && parseTransactionId(holder) !== transaction
       })
       return held
         ? undefined
@@ -252,8 +252,8 @@ export const refusesOnlyForCause: Check = {
 }
 
 /** Returns the work of a participant, if a running coordinator knows it. */
-function workOf({ nodes }: RunView, transaction: string, participant: string): RecordsWork | undefined {
-  const branches = nodes.flatMap((node) => transactionsOn(node).get(transaction)?.branches ?? [])
+function findWork({ nodes }: RunView, transaction: string, participant: string): RecordsWork | undefined {
+  const branches = nodes.flatMap((node) => getTransactions(node).get(transaction)?.branches ?? [])
   return branches.find((branch) => branch.participant === participant && branch.work !== null)
     ?.work as RecordsWork
 }

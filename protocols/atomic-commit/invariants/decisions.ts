@@ -1,7 +1,14 @@
 import type { Check, CheckResult, MessageView, Monitor, NodeView } from 'seedbed'
 import type { Outcome, Vote } from '../messages.js'
 import { readingMonitor } from 'seedbed/protocols/view'
-import { bodyOf, branchesOn, factSent, isShown, type MessageFact, ShownFacts } from './facts.js'
+import {
+  bodyOf,
+  branchesOn,
+  deriveMessageFact,
+  exposesCommitFields,
+  type MessageFact,
+  FieldFactReader,
+} from './facts.js'
 import { isInDoubt } from '../resource-manager.js'
 import { guarantee } from '../../common/kinds.js'
 import { nodeOf } from '../../common/nodes.js'
@@ -29,10 +36,10 @@ export const isDecision = (kind: string, vote: Vote | undefined): boolean =>
 export const countedVote = (before: Vote | undefined, vote: Vote): Vote =>
   before === 'read-only' ? before : vote
 
-interface Held {
+interface PendingFacts {
   readonly incarnation: number
   readonly facts: any[]
-  /** Whether the event of these notes is over. */
+  /** Whether the event that emitted these notes has finished. */
   over: boolean
 }
 
@@ -42,7 +49,7 @@ interface Held {
  * @internal
  */
 export class HeldFacts<F> {
-  private readonly held = new Map<string, Held>()
+  private readonly held = new Map<string, PendingFacts>()
 
   hold({ id, incarnation }: NodeView, fact: F): void {
     const held = this.held.get(id)
@@ -73,11 +80,11 @@ export class HeldFacts<F> {
 }
 
 /**
- * Makes a monitor of decisions. A `decided` note counts when its write is complete, a `learned` note at once.
+ * Creates a monitor of decisions. A `decided` note counts when its write is complete, a `learned` note at once.
  *
  * @param judge - returns an error message for a wrong decision
  */
-export function decisionMonitor(judge: (decided: Decided) => string | undefined): Monitor {
+export function createDecisionMonitor(judge: (decided: Decided) => string | undefined): Monitor {
   const held = new HeldFacts<Decided>()
   const votes = new Map<string, Vote>()
   const release = (node: NodeView): string | undefined => {
@@ -115,13 +122,13 @@ export function decisionMonitor(judge: (decided: Decided) => string | undefined)
   }
 }
 
-/** Makes a monitor that compares each decision with the first one that has the same key. */
-export function comparingMonitor(
+/** Creates a monitor that compares each decision with the first one that has the same key. */
+export function createComparingMonitor(
   keyOf: (decided: Decided) => string,
   contradiction: (first: Decided, decided: Decided) => string | undefined,
 ): Monitor {
   const firsts = new Map<string, Decided>()
-  return decisionMonitor((decided) => {
+  return createDecisionMonitor((decided) => {
     const key = keyOf(decided)
     const first = firsts.get(key) ?? decided
     firsts.set(key, first)
@@ -133,25 +140,25 @@ export function comparingMonitor(
 export const past: Readonly<Record<Outcome, string>> = { commit: 'committed', abort: 'aborted' }
 
 /**
- * Returns the same check with more evidence: the content of messages, and the fields that `asCommit` describes. So the
- * check does not depend on notes.
+ * Wraps a check so that it also derives votes and decisions from messages and from the fields of `asCommit`. The check
+ * then works without notes.
  */
-export function commitCheck(check: Check): Check {
+export function withDerivedNotes(check: Check): Check {
   return {
     ...check,
     monitor(run) {
-      const watching = check.monitor(run)
-      const shown = new ShownFacts()
-      const tell = (id: string, fact: MessageFact | undefined): string | undefined => {
+      const inner = check.monitor(run)
+      const shown = new FieldFactReader()
+      const forwardFact = (id: string, fact: MessageFact | undefined): string | undefined => {
         if (fact === undefined) return undefined
         const node = nodeOf(run.nodes, id)
-        return isShown(node) ? undefined : (watching.noted!(node, ...fact) as string | undefined)
+        return exposesCommitFields(node) ? undefined : (inner.noted!(node, ...fact) as string | undefined)
       }
       return readingMonitor(run, {
-        ...watching,
-        noted: (node, kind, data) =>
-          shown.counts(node, kind) ? watching.noted!(node, kind, data) : undefined,
-        sent: (message: MessageView) => tell(message.from, factSent(message)) ?? watching.sent?.(message),
+        ...inner,
+        noted: (node, kind, data) => (shown.counts(node, kind) ? inner.noted!(node, kind, data) : undefined),
+        sent: (message: MessageView) =>
+          forwardFact(message.from, deriveMessageFact(message)) ?? inner.sent?.(message),
         /** A participant in doubt follows the decision that it receives. */
         received(message: MessageView) {
           const body = bodyOf(message)
@@ -159,18 +166,18 @@ export function commitCheck(check: Check): Check {
           const { transaction, outcome } = body
           const branch = branchesOn(nodeOf(run.nodes, message.to)).get(transaction)
           if (branch === undefined || !isInDoubt(branch)) return undefined
-          return tell(message.to, ['learned', { transaction, outcome } as MessageFact[1]])
+          return forwardFact(message.to, ['learned', { transaction, outcome } as MessageFact[1]])
         },
         changed(node) {
           for (const [of, kind, data] of shown.since(node)) {
-            const wrong = watching.noted!(of, kind, data)
+            const wrong = inner.noted!(of, kind, data)
             if (wrong !== undefined) return wrong
           }
-          return watching.changed!(node)
+          return inner.changed!(node)
         },
         end(end) {
           shown.end()
-          return watching.end!(end)
+          return inner.end!(end)
         },
       })
     },
@@ -183,11 +190,11 @@ export function decidedAnew(before: Decided, now: Decided): string | undefined {
   return `${now.node} had ${past[before.outcome]} transaction ${now.transaction}, and has ${past[now.outcome]} it now`
 }
 
-/** Checks AC4 for every transaction. @internal */
+/** Checks that no server changes its decision (AC4). @internal */
 export const decisionsAreFinal: Check = guarantee(
-  commitCheck({
+  withDerivedNotes({
     name: 'decisions-are-final',
-    monitor: () => comparingMonitor(({ transaction, node }) => `${transaction} ${node}`, decidedAnew),
+    monitor: () => createComparingMonitor(({ transaction, node }) => `${transaction} ${node}`, decidedAnew),
   }),
 )
 
@@ -197,15 +204,15 @@ export function decidedOtherwise(one: Decided, other: Decided): string | undefin
   return `${one.node} has ${past[one.outcome]} transaction ${one.transaction}, and ${other.node} has ${past[other.outcome]} it`
 }
 
-/** Checks AC1 for every transaction. @internal */
+/** Checks that all servers make the same decision (AC1). @internal */
 export const decidersAgree: Check = guarantee(
-  commitCheck({
+  withDerivedNotes({
     name: 'deciders-agree',
-    monitor: () => comparingMonitor(({ transaction }) => transaction, decidedOtherwise),
+    monitor: () => createComparingMonitor(({ transaction }) => transaction, decidedOtherwise),
   }),
 )
 
-/** Returns an error message if an answer differs from the decision. @internal */
+/** Returns an error message if a response differs from the decision. @internal */
 export function toldOtherwise(answer: Decision, decision: Decision): string | undefined {
   if (answer.outcome === decision.outcome) return undefined
   return `a client received the response that transaction ${answer.transaction} is ${past[answer.outcome]}, but it was ${past[decision.outcome]}`
@@ -213,7 +220,7 @@ export function toldOtherwise(answer: Decision, decision: Decision): string | un
 
 /** Checks that clients get the outcome that was decided. @internal */
 export const answersHold: Check = guarantee(
-  commitCheck({
+  withDerivedNotes({
     name: 'answers-hold',
     monitor: () => {
       const answers = new Map<string, Decision>()
@@ -223,7 +230,7 @@ export const answersHold: Check = guarantee(
         const decision = latest.get(transaction)
         return answer && decision && toldOtherwise(answer, decision)
       }
-      const decisions = decisionMonitor((decided) => {
+      const decisions = createDecisionMonitor((decided) => {
         latest.set(decided.transaction, decided)
         return contradiction(decided.transaction)
       })

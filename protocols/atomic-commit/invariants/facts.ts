@@ -5,7 +5,7 @@ import type { BranchWork, Outcome, Vote } from '../messages.js'
 import type { Branch } from '../resource-manager.js'
 import { isHosted } from '../../common/views.js'
 
-/** The state of a server by other authors, by transaction. */
+/** The state of a user-written server, by transaction. */
 export interface CommitView {
   /** Null for a server that never votes. */
   readonly votes: ReadonlyMap<string, Vote> | null
@@ -46,7 +46,7 @@ const entriesOf = (table: object): [string, unknown][] =>
     .filter(([, value]) => value !== undefined && value !== null)
     .map(([transaction, value]) => [String(transaction), value])
 
-const reader = new ProcessReader('asCommit', {
+const fieldReader = new ProcessReader('asCommit', {
   votes: {
     what: 'its own votes by transaction, in a Map or an object, or null for a server that never votes',
     accepts: (value) => value === null || isTable(value),
@@ -124,7 +124,7 @@ interface ServerCopy {
   view?: CommitView
 }
 
-const copies = new WeakMap<NodeView, ServerCopy>()
+const serverCopies = new WeakMap<NodeView, ServerCopy>()
 
 function createCopy(node: NodeView, process: object): ServerCopy {
   const table = <V>(field: string, meanings: ReadonlyMap<unknown, V>, allowed: string): TableCopy<V> =>
@@ -144,17 +144,18 @@ function createCopy(node: NodeView, process: object): ServerCopy {
   }
 }
 
-/** Returns the present state of a server. */
+/** Returns the current state of a server. */
 function readServer(node: NodeView, process: object): ServerCopy {
-  if (copies.get(node)?.incarnation !== node.incarnation) copies.set(node, createCopy(node, process))
-  const copy = copies.get(node)!
+  if (serverCopies.get(node)?.incarnation !== node.incarnation)
+    serverCopies.set(node, createCopy(node, process))
+  const copy = serverCopies.get(node)!
   if (node.events !== undefined && copy.events === node.events) return copy
-  const participants = reader.read(node, process, 'participants') as object | null | undefined
-  const votes = reader.read(node, process, 'votes') as object | null
+  const participants = fieldReader.read(node, process, 'participants') as object | null | undefined
+  const votes = fieldReader.read(node, process, 'votes') as object | null
   copy.view = {
     votes: votes && copy.votes.update(votes),
     hasOnlyRead: copy.votes.seen.has('read-only'),
-    decisions: copy.decisions.update(reader.read(node, process, 'decisions') as object),
+    decisions: copy.decisions.update(fieldReader.read(node, process, 'decisions') as object),
     participants:
       participants && !isIds(participants)
         ? new Map(entriesOf(participants) as [string, readonly string[]][])
@@ -165,14 +166,14 @@ function readServer(node: NodeView, process: object): ServerCopy {
   return copy
 }
 
-/** A fact in the form of a note. */
+/** A vote, decision or state of a server, in the format of a note. */
 type Fact = readonly [node: NodeView, kind: string, data: any]
 
-const NONE: readonly Fact[] = []
-const NOTED = new Set(['begun', 'voted', 'decided', 'learned'])
+const NO_FACTS: readonly Fact[] = []
+const COMMIT_NOTE_KINDS = new Set(['begun', 'voted', 'decided', 'learned'])
 
 /** Returns whether the checks read the fields of this server instead of its notes. */
-export function isShown(node: NodeView): boolean {
+export function exposesCommitFields(node: NodeView): boolean {
   if (node.role !== 'server' || node.process === null) return false
   return fieldsOf(node.process as object) !== undefined || hasView(node)
 }
@@ -181,11 +182,13 @@ export function isShown(node: NodeView): boolean {
  * Returns whether a process has the fields of a participant of this package, from which checks read the state of its
  * branches.
  */
-const isReadable = (process: { readonly branches?: unknown; readonly resource?: unknown }): boolean =>
-  process.branches !== undefined && process.resource !== undefined
+const hasParticipantFields = (process: {
+  readonly branches?: unknown
+  readonly resource?: unknown
+}): boolean => process.branches !== undefined && process.resource !== undefined
 
-/** Converts the fields of servers into the facts that servers of this package note. */
-export class ShownFacts {
+/** Converts the fields of a user's servers into the notes that the built-in servers emit. */
+export class FieldFactReader {
   /** The number of changes of each table that were returned. */
   private readonly cursors = new Map<object, number>()
   /** A server without notes and without `asCommit`. */
@@ -196,16 +199,16 @@ export class ShownFacts {
 
   /** Returns whether a note counts. It does not if the checks read the fields of the server. */
   counts(node: NodeView, kind: string): boolean {
-    if (isShown(node)) return false
-    if (node.role === 'server' && NOTED.has(kind)) this.known = true
+    if (exposesCommitFields(node)) return false
+    if (node.role === 'server' && COMMIT_NOTE_KINDS.has(kind)) this.known = true
     return true
   }
 
   /** Returns the new facts of this server since the last call, votes before decisions. */
   since(node: NodeView): readonly Fact[] {
-    if (!isShown(node)) {
+    if (!exposesCommitFields(node)) {
       if (!this.known) this.meet(node)
-      return NONE
+      return NO_FACTS
     }
     this.known = true
     const { view, votes, decisions } = readServer(node, node.process as object)
@@ -229,7 +232,7 @@ export class ShownFacts {
 
   private meet(node: NodeView): void {
     if (node.role !== 'server' || node.process === null) return
-    if (isReadable(node.process as object)) this.known = true
+    if (hasParticipantFields(node.process as object)) this.known = true
     else this.stranger ??= [node, node.process as object]
   }
 
@@ -246,7 +249,7 @@ export class ShownFacts {
 
 /** Returns the branches of a participant while it runs. @internal */
 export function branchesOn(node: NodeView): ReadonlyMap<string, Branch> {
-  if (node.role !== 'server' || isShown(node)) return NO_BRANCHES
+  if (node.role !== 'server' || exposesCommitFields(node)) return NO_BRANCHES
   return (node.process as { branches?: ReadonlyMap<string, Branch> } | null)?.branches ?? NO_BRANCHES
 }
 
@@ -260,7 +263,7 @@ export interface CommitBody {
   readonly branch?: string | null
   readonly vote?: Vote
   readonly outcome?: Outcome | 'unknown'
-  /** The decision that a participant reports to have made by itself. */
+  /** The XA code of a participant's heuristic decision. */
   readonly code?: string
   readonly ballot?: { readonly round: number }
   readonly choices?: Readonly<Record<string, { readonly vote: Vote }>>
@@ -278,17 +281,17 @@ export function bodyOf({ kind, body }: MessageView): CommitBody | undefined {
 }
 
 /** Returns the vote that a participant casts with a message, in two-phase or three-phase commit or in ballot 0 of Paxos Commit. */
-export function voteIn(from: string, { type, vote, ballot, choices }: CommitBody): Vote | undefined {
+export function readVote(from: string, { type, vote, ballot, choices }: CommitBody): Vote | undefined {
   if (type === 'vote') return vote
   return type === 'phase2a' && ballot?.round === 0 ? choices?.[from]?.vote : undefined
 }
 
-/** Returns the fact that a message proves: a request, a vote, a refusal or an answer. */
-export function factSent(message: MessageView): MessageFact | undefined {
+/** Returns the fact that a message proves: a request, a vote, a rejection or a response. */
+export function deriveMessageFact(message: MessageView): MessageFact | undefined {
   const body = bodyOf(message)
   if (body === undefined) return undefined
   const { type, transaction, branches, branch, outcome } = body
-  const vote = voteIn(message.from, body)
+  const vote = readVote(message.from, body)
   if (vote !== undefined) return ['voted', { transaction, vote } as MessageFact[1]]
   if (type === 'worked' && branch === null) return ['refused', { transaction }]
   if (type === 'ended' && (outcome === 'commit' || outcome === 'abort'))

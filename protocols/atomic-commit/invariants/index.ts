@@ -10,7 +10,7 @@ import { locksAreHeld, locksAreReleased, readsSeeCommits, recordsAddUp } from '.
 import { participantsDecide, toldUnasked } from './progress.js'
 import { checkList } from '../../common/kinds.js'
 
-/** AC1 to AC4 and correct answers to clients. These must hold even if participants wait forever. @public */
+/** AC1 to AC4 and correct responses to clients. These must hold even if participants wait forever. @public */
 export const commitSafety: readonly Check[] = [
   decidersAgree,
   commitOnlyIfAllVotedYes,

@@ -1,23 +1,23 @@
 import type { Check, MessageView, NodeView } from 'seedbed'
 import { settles } from 'seedbed/protocols/journal'
-import { bodyOf, branchesOn, isShown, type CommitView } from './facts.js'
-import { commitCheck, HeldFacts, past } from './decisions.js'
+import { bodyOf, branchesOn, exposesCommitFields, type CommitView } from './facts.js'
+import { withDerivedNotes, HeldFacts, past } from './decisions.js'
 import { guarantee } from '../../common/kinds.js'
 import type { Outcome } from '../messages.js'
 
-const ENDED = new Set(['committed', 'aborted', 'read-only'])
+const FINAL_STATUSES = new Set(['committed', 'aborted', 'read-only'])
 
 const HEURISTIC_OUTCOMES: Readonly<Record<string, Outcome | undefined>> = {
   XA_HEURCOM: 'commit',
   XA_HEURRB: 'abort',
 }
 
-const within = 5_000
+const MAX_RECOVERY_TIME = 5_000
 
 /** Returns whether a server's options let a participant wait for longer than the check does. */
 function hasLongTimeout({ process }: NodeView): boolean {
   const { settings } = Object(process) as { readonly settings?: Record<string, number> }
-  return ['patience', 'workTimeout', 'inquiry'].some((name) => (settings?.[name] ?? 0) >= within)
+  return ['patience', 'workTimeout', 'inquiry'].some((name) => (settings?.[name] ?? 0) >= MAX_RECOVERY_TIME)
 }
 
 /** Returns whether a participant uses XA, whose resource manager keeps no record of a branch that has ended. */
@@ -32,18 +32,18 @@ function usesXa({ process }: NodeView): boolean {
  * @internal
  */
 export const participantsDecide: Check = guarantee(
-  commitCheck({
+  withDerivedNotes({
     name: 'participants-decide',
-    fairPhase: within,
+    fairPhase: MAX_RECOVERY_TIME,
     monitor(run) {
       const votes = new HeldFacts<string>()
       const yes = new Map<string, Set<string>>()
       /**
-       * The decisions of servers that `asCommit` describes, since they last showed their vote. After that, they may
-       * forget both. So may participants that use XA.
+       * The transaction and server of each decision made since that server's last vote. Servers of `asCommit` and XA
+       * participants may then forget the transaction.
        */
       const decided = new Set<string>()
-      /** The decisions that each such server shows now. An abort may arrive before the request for a vote. */
+      /** The current decisions of each `asCommit` server. An abort may arrive before the request for a vote. */
       const shown = new Map<string, CommitView['decisions']>()
       /** Describes the heuristic decisions that differ from the coordinator's, by transaction and participant. */
       const mismatches = new Map<string, string>()
@@ -55,19 +55,19 @@ export const participantsDecide: Check = guarantee(
         for (const node of nodes) {
           const branches = branchesOn(node)
           for (const { transaction, status } of branches.values())
-            if (!ENDED.has(status))
+            if (!FINAL_STATUSES.has(status))
               return `${node.id} was ${status} in transaction ${transaction}, and knew no outcome`
           for (const transaction of yes.get(node.id) ?? []) {
             if (branches.has(transaction)) continue
             const part = `${transaction} ${node.id}`
             if (mismatches.has(part)) return mismatches.get(part)
             if (!decided.has(part))
-              return `${node.id}, which had voted yes, knew ${isShown(node) ? 'no outcome' : 'nothing'} of transaction ${transaction}`
+              return `${node.id}, which had voted yes, knew ${exposesCommitFields(node) ? 'no outcome' : 'nothing'} of transaction ${transaction}`
           }
         }
         return
       }
-      const settled = settles('participants-decide', { within }, undecided).monitor(run)
+      const settled = settles('participants-decide', { within: MAX_RECOVERY_TIME }, undecided).monitor(run)
       return {
         sent(message: MessageView) {
           const body = bodyOf(message)
@@ -87,7 +87,7 @@ export const participantsDecide: Check = guarantee(
           for (const transaction of votes.release(node)) count(node.id, transaction)
           if (kind === 'voted' && data.vote === 'yes') votes.hold(node, data.transaction)
           if (kind === 'learned' && usesXa(node)) decided.add(`${data.transaction} ${node.id}`)
-          if (isShown(node)) {
+          if (exposesCommitFields(node)) {
             const part = `${data.transaction} ${node.id}`
             if (kind === 'shown') shown.set(node.id, (data as unknown as CommitView).decisions)
             if (kind === 'voted' && shown.get(node.id)?.has(data.transaction) !== true) decided.delete(part)
@@ -106,7 +106,7 @@ export const participantsDecide: Check = guarantee(
           if (result.verdict !== 'fail' || !run.nodes.some(hasLongTimeout)) return result
           return {
             verdict: 'undecided',
-            reason: `participants-decide waits only ${within} ms. Choose a shorter patience, workTimeout and inquiry, or use commitSafety`,
+            reason: `participants-decide waits only ${MAX_RECOVERY_TIME} ms. Choose a shorter patience, workTimeout and inquiry, or use commitSafety`,
           }
         },
       }
@@ -147,20 +147,20 @@ export const nobodyWaitsInVain: Check = {
 /** The messages that ask for the outcome of a transaction. In Paxos Commit, a participant in doubt repeats its vote. */
 const OUTCOME_REQUESTS = new Set(['inquiry', 'stateRequest', 'phase2a', 'requestCommit'])
 
-/** The longest time between messages to different receivers, ms. */
-const GRACE = 30
+/** The maximum delay between the messages that announce one decision, ms. */
+const MAX_ANNOUNCEMENT_DELAY = 30
 
 /** The servers and clients to which a server has sent an outcome since its last start. */
 interface Announcement {
-  /** The time of the first message that was not an answer, ms. */
+  /** The time at which the decision was first sent without an inquiry, ms. */
   since: number
   readonly to: Set<string>
 }
 
 /**
  * Checks that a server sends its decision to every participant that waits for it, and to the client. Otherwise, the
- * receiver must ask, which hides the mistake, and keeps its locks until then. Answers to questions do not count. The
- * check judges runs in which no fault had an effect.
+ * receiver must ask, which hides the mistake, and keeps its locks until then. Responses to inquiries do not count. The
+ * check evaluates runs in which no fault had an effect.
  * @internal
  */
 export const toldUnasked: Check = {
@@ -170,7 +170,7 @@ export const toldUnasked: Check = {
     const nodesById = new Map(run.nodes.map((node) => [node.id, node]))
     const announced = new Map<string, Announcement>()
     /**
-     * By server: the sender and the transaction of the last question. The server handles nothing else while it answers.
+     * By server: the sender and the transaction of the last inquiry. The server handles nothing else while it answers.
      */
     const asked = new Map<string, string>()
     /** The nodes that have sent their request or vote, by server and transaction. */
@@ -199,12 +199,17 @@ export const toldUnasked: Check = {
         const { type, transaction } = body
         asked.set(to, `${from} ${transaction}`)
         const key = keyOf(to, transaction)
-        // The first request or vote is not a question. It may arrive after the decision.
+        // The first request or vote is not an inquiry. It may arrive after the decision.
         const speaksFirst = type === 'requestCommit' || type === 'phase2a'
         const first = speaksFirst && !heard.has(`${key} ${from}`)
         if (speaksFirst) heard.add(`${key} ${from}`)
         const known = announced.get(key)
-        if (known === undefined || first || known.to.has(from) || run.now() - known.since < GRACE)
+        if (
+          known === undefined ||
+          first ||
+          known.to.has(from) ||
+          run.now() - known.since < MAX_ANNOUNCEMENT_DELAY
+        )
           return undefined
         wrong ??= `${to} has sent the outcome of transaction ${transaction} to ${[...known.to].join(', ')}, but not to ${from}, which had to ask`
         return undefined

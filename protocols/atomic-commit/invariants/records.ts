@@ -3,7 +3,7 @@ import type { Records, RecordsWork } from '../records.js'
 import type { Transaction } from '../transaction-manager.js'
 import { type Branch, isInDoubt } from '../resource-manager.js'
 import type { BranchWork, Outcome, Results } from '../messages.js'
-import { decisionMonitor } from './decisions.js'
+import { createDecisionMonitor } from './decisions.js'
 import { bodyOf, branchesOn } from './facts.js'
 import type { Operation } from 'seedbed/history'
 import { nodeOf } from '../../common/nodes.js'
@@ -12,12 +12,12 @@ import { nodeOf } from '../../common/nodes.js'
 export type RecordsView = Pick<Records, 'values' | 'locks' | 'changes'>
 
 /** Returns the records of a running participant; null for other nodes and other resources. */
-export function recordsOn({ process }: { readonly process: unknown }): RecordsView | null {
+export function getRecords({ process }: { readonly process: unknown }): RecordsView | null {
   const resource = (process as { readonly resource?: Partial<RecordsView> } | null)?.resource
   return resource?.values && resource.locks && resource.changes ? (resource as RecordsView) : null
 }
 
-/** The difference that sums of fractions may have because of their order. */
+/** The tolerance for floating-point sums, which depend on the order of addition. */
 const MAX_ROUNDING_ERROR = 1e-6
 
 /** The values with which the records of each participant begin. */
@@ -28,7 +28,7 @@ class OpeningBalances {
   observe({ id, process }: NodeView<unknown>): void {
     if (process === null || this.byNode.has(id)) return
     const { participant } = process as { readonly participant?: unknown }
-    const records = recordsOn({ process }) ?? recordsOn({ process: participant })
+    const records = getRecords({ process }) ?? getRecords({ process: participant })
     this.byNode.set(id, new Map(records?.values))
   }
 
@@ -37,13 +37,13 @@ class OpeningBalances {
   }
 }
 
-/** Returns the transaction of a lock or of work. With XA, branches have longer names. */
-export function holderOf(name: string): string {
+/** Returns the transaction id of a lock holder. With XA, the holder is `transaction/branch`. */
+export function parseTransactionId(name: string): string {
   return name.split('/')[0]
 }
 
 /** Returns the transactions of a running coordinator. */
-export function transactionsOn({ process }: NodeView): ReadonlyMap<string, Transaction> {
+export function getTransactions({ process }: NodeView): ReadonlyMap<string, Transaction> {
   return (process as { transactions?: ReadonlyMap<string, Transaction> } | null)?.transactions ?? new Map()
 }
 
@@ -60,26 +60,27 @@ export const recordsAddUp: Check = {
     const works = new Map<string, readonly BranchWork<RecordsWork>[]>()
     const opening = new OpeningBalances()
     const committed = new Set<string>()
-    /** The outcomes that participants report as their own (heuristic) decisions, by transaction and participant. */
-    const alone = new Map<string, Outcome>()
-    const decisions = decisionMonitor(({ transaction, outcome }) => {
+    /** The outcomes that participants report as their heuristic decisions, by transaction and participant. */
+    const heuristicOutcomes = new Map<string, Outcome>()
+    const decisions = createDecisionMonitor(({ transaction, outcome }) => {
       if (outcome === 'commit') committed.add(transaction)
       return undefined
     })
-    /** Adds outcomes that a server knows but has not noted because it crashed before. */
-    const known = (node: NodeView): void => {
+    /** Adds the commits that a server has in its state, but did not emit as notes because it crashed. */
+    const addKnownCommits = (node: NodeView): void => {
       for (const { transaction, status } of branchesOn(node).values())
         if (status === 'committed') committed.add(transaction)
-      for (const { id, outcome } of transactionsOn(node).values()) if (outcome === 'commit') committed.add(id)
+      for (const { id, outcome } of getTransactions(node).values())
+        if (outcome === 'commit') committed.add(id)
     }
-    const due = (node: NodeView): Map<string, number> => {
+    const computeExpectedValues = (node: NodeView): Map<string, number> => {
       const branches = branchesOn(node)
       const sums = new Map(opening.of(node.id))
       for (const [transaction, work] of works) {
         const branch = branches.get(transaction)
         const waits = branch !== undefined && isInDoubt(branch)
         const outcome = committed.has(transaction) && !waits ? 'commit' : 'abort'
-        if ((alone.get(`${transaction} ${node.id}`) ?? outcome) === 'abort') continue
+        if ((heuristicOutcomes.get(`${transaction} ${node.id}`) ?? outcome) === 'abort') continue
         const { add = {} } = work.find(({ participant }) => participant === node.id)?.work ?? {}
         for (const [name, by] of Object.entries(add)) sums.set(name, (sums.get(name) ?? 0) + by)
       }
@@ -91,33 +92,36 @@ export const recordsAddUp: Check = {
         if (body?.type === 'requestCommit')
           works.set(body.transaction, body.branches as readonly BranchWork<RecordsWork>[])
         else if (body?.type === 'heuristic')
-          alone.set(`${body.transaction} ${message.from}`, body.code === 'XA_HEURCOM' ? 'commit' : 'abort')
+          heuristicOutcomes.set(
+            `${body.transaction} ${message.from}`,
+            body.code === 'XA_HEURCOM' ? 'commit' : 'abort',
+          )
         return undefined
       },
       noted: (...note) => decisions.noted!(...note),
       changed(node) {
         opening.observe(node)
         decisions.changed!(node)
-        for (const [name, value] of recordsOn(node)?.values ?? [])
+        for (const [name, value] of getRecords(node)?.values ?? [])
           if (value < 0 && value !== opening.of(node.id).get(name))
             return `${name} of ${node.id} is ${value}, below 0`
         return
       },
       end(end) {
         decisions.end!(end)
-        for (const node of run.nodes) known(node)
+        for (const node of run.nodes) addKnownCommits(node)
         for (const node of run.nodes) {
-          const values = recordsOn(node)?.values
+          const values = getRecords(node)?.values
           if (values === undefined) continue
-          const sums = due(node)
+          const sums = computeExpectedValues(node)
           for (const name of new Set([...values.keys(), ...sums.keys()])) {
-            const is = values.get(name) ?? 0
-            const should = sums.get(name) ?? 0
+            const actual = values.get(name) ?? 0
+            const expected = sums.get(name) ?? 0
             const initial = opening.of(node.id).get(name)
-            if (is !== should && !(Math.abs(is - should) < MAX_ROUNDING_ERROR))
+            if (actual !== expected && !(Math.abs(actual - expected) < MAX_ROUNDING_ERROR))
               return {
                 verdict: 'fail',
-                message: `${node.id} has ${is} in ${name}, but the sum of ${initial ? `the initial ${initial} and ` : ''}the committed changes is ${should}`,
+                message: `${node.id} has ${actual} in ${name}, but the sum of ${initial ? `the initial ${initial} and ` : ''}the committed changes is ${expected}`,
               }
           }
         }
@@ -139,9 +143,9 @@ export const locksAreHeld: Check = {
     /** Reads a participant when it sends a message about a transaction. */
     sent(message: MessageView) {
       const body = bodyOf(message)
-      return body && unlocked(nodeOf(nodes, message.from), body.transaction)
+      return body && findMissingLock(nodeOf(nodes, message.from), body.transaction)
     },
-    changed: leftLocked,
+    changed: findLeakedLock,
   }),
 }
 
@@ -149,43 +153,43 @@ export const locksAreHeld: Check = {
 export const locksAreReleased: Check = {
   name: 'locks-are-released',
   kind: 'guarantee',
-  monitor: () => ({ changed: leftLocked }),
+  monitor: () => ({ changed: findLeakedLock }),
 }
 
 /** Returns an error message if a branch that has ended holds a lock. */
-function leftLocked(node: NodeView): string | undefined {
-  const records = recordsOn(node)
+function findLeakedLock(node: NodeView): string | undefined {
+  const records = getRecords(node)
   if (records === null || records.locks.size === 0) return
   const branches = branchesOn(node)
   for (const [name, holder] of records.locks) {
-    const transaction = holderOf(holder)
+    const transaction = parseTransactionId(holder)
     const branch = branches.get(transaction)
-    if (branch === undefined || !isAlive(branch))
+    if (branch === undefined || !isOpenBranch(branch))
       return `${name} of ${node.id} is locked by transaction ${transaction}, which is ${branch?.status ?? 'not known'} there`
   }
   return
 }
 
 /** Returns an error message if a branch in doubt has not locked a record. */
-function unlocked(node: NodeView, transaction: string): string | undefined {
+function findMissingLock(node: NodeView, transaction: string): string | undefined {
   const branch = branchesOn(node).get(transaction)
-  const records = branch && isInDoubt(branch) ? recordsOn(node) : null
+  const records = branch && isInDoubt(branch) ? getRecords(node) : null
   if (records === null || branch!.changes === null) return undefined
   const names = Object.keys({ ...(branch!.result as object | null), ...(branch!.changes as object) })
-  const free = names.find((name) => holderOf(records.locks.get(name) ?? '') !== transaction)
+  const free = names.find((name) => parseTransactionId(records.locks.get(name) ?? '') !== transaction)
   return free && `${node.id} is prepared in transaction ${transaction}, which has not locked ${free}`
 }
 
-const isAlive = (branch: Branch): boolean => branch.status === 'working' || isInDoubt(branch)
+const isOpenBranch = (branch: Branch): boolean => branch.status === 'working' || isInDoubt(branch)
 
-type RecordsOperation = Operation<readonly BranchWork<RecordsWork>[], Shown>
+type RecordsOperation = Operation<readonly BranchWork<RecordsWork>[], ReadResults>
 
-/** The results of reads, by participant and record. They may be lost if the outcome was found in spite of a fault. */
-type Shown = Readonly<Record<string, Readonly<Record<string, number>> | null>>
+/** The results of reads, by participant and record. After a fault, a response may lack them. */
+type ReadResults = Readonly<Record<string, Readonly<Record<string, number>> | null>>
 
 /**
  * Checks that the result of a read is possible: it contains everything that was committed before the request, perhaps
- * changes that were requested before the answer, and nothing else. Without faults, the client must get all results.
+ * changes that were requested before the response, and nothing else. Without faults, the client must get all results.
  * @internal
  */
 export const readsSeeCommits: Check = {
@@ -197,15 +201,15 @@ export const readsSeeCommits: Check = {
       changed: (node) => void opening.observe(node),
       end({ history, faults }) {
         const operations = history as readonly RecordsOperation[]
-        const calm = Object.values(faults).every(({ injected }) => injected === 0)
+        const isFaultFree = Object.values(faults).every(({ injected }) => injected === 0)
         for (const operation of operations) {
           if (operation.outcome !== 'ok') continue
           for (const { participant, work } of operation.input)
             for (const name of work.read ?? []) {
               const shown = operation.output?.[participant]?.[name]
-              if (shown === undefined && !calm) continue
+              if (shown === undefined && !isFaultFree) continue
               const initial = opening.of(participant).get(name) ?? 0
-              const [least, most] = range(operations, operation, participant, name).map(
+              const [least, most] = computeChangeBounds(operations, operation, participant, name).map(
                 (sum) => initial + sum,
               )
               if (
@@ -228,7 +232,7 @@ export const readsSeeCommits: Check = {
 }
 
 /** Returns the possible sums of the changes to a record when an operation read it. */
-function range(
+function computeChangeBounds(
   operations: readonly RecordsOperation[],
   reader: RecordsOperation,
   participant: string,
@@ -247,7 +251,7 @@ function range(
 }
 
 /**
- * Checks that the answer to a committed transaction contains the results of all its reads, even after faults. Use it
+ * Checks that the response to a committed transaction contains the results of all its reads, even after faults. Use it
  * for coordinators that log these results with the decision.
  * @public
  */
@@ -256,10 +260,13 @@ export const answersShowReads: Check = {
   kind: 'conformance',
   monitor: () => ({
     end({ history }) {
-      for (const { id, input, outcome, output } of history as readonly Operation<Asked, Results>[]) {
+      for (const { id, input, outcome, output } of history as readonly Operation<
+        RecordsTransaction,
+        Results
+      >[]) {
         if (outcome !== 'ok') continue
         const unshown = input.find(({ participant, work }) =>
-          work.read?.some((name) => !isShown(output, participant, name)),
+          work.read?.some((name) => !hasReadResult(output, participant, name)),
         )
         if (unshown === undefined) continue
         const { participant, work } = unshown
@@ -273,8 +280,8 @@ export const answersShowReads: Check = {
   }),
 }
 
-type Asked = readonly BranchWork<RecordsWork>[]
+type RecordsTransaction = readonly BranchWork<RecordsWork>[]
 
-function isShown(output: Results | undefined, participant: string, name: string): boolean {
+function hasReadResult(output: Results | undefined, participant: string, name: string): boolean {
   return (output?.[participant] as Readonly<Record<string, number>> | null)?.[name] !== undefined
 }

@@ -2,7 +2,7 @@ import { multiPaxos, type MultiPaxosClass } from '../multi-paxos.js'
 import { mutantsOf } from '../../common/mutants-of.js'
 
 /**
- * Makes a mutant of Multi-Paxos: the servers of its scenario (default: `multi-paxos-leaders`), with one mistake in
+ * Creates a mutant of Multi-Paxos: the servers of its scenario (default: `multi-paxos-leaders`), with one bug in
  * their class.
  */
 export const mutant = mutantsOf('multi-paxos', 'multi-paxos-leaders', (server: MultiPaxosClass) =>

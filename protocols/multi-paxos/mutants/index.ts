@@ -3,7 +3,7 @@ import { acceptorMutants } from './acceptors.js'
 import { persistenceMutants } from './persistence.js'
 import { proposerMutants } from './proposers.js'
 
-/** Known mistakes in Multi-Paxos implementations. Each mutant changes a few lines. @internal */
+/** Known bugs in Multi-Paxos implementations. Each mutant changes a few lines. @internal */
 export const multiPaxosMutants: readonly Mutant[] = [
   ...acceptorMutants,
   ...persistenceMutants,

@@ -210,7 +210,7 @@ export const proposerMutants: readonly Mutant[] = [
     },
     class extends MultiPaxos {
       protected override answerAgain(): void {
-        // Nothing: the request has been answered before.
+        // The bug: a retry gets no response.
       }
     },
   ),

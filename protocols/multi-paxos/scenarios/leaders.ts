@@ -98,8 +98,8 @@ export const duellingProposers = ownScenario({
   }),
 })
 
-/** A random change, also of all acceptors at once, because each slot has its own acceptors. */
-const anyChange =
+/** Generates a random membership change. It may replace all acceptors at once, because each slot has its own. */
+const generateMembershipChange =
   (servers: number) =>
   (random: RandomStream): MembershipChange => {
     const all = Array.from({ length: servers }, (_, i) => `n${i + 1}`)
@@ -124,11 +124,11 @@ export const multiPaxosMembership = ownScenario({
       operator: {
         client: 'c1',
         every: [100, 500],
-        command: anyChange(servers),
+        command: generateMembershipChange(servers),
       },
     }),
-    // A majority of the acceptors must come back. The faults cannot know who they are, so no server may be lost for
-    // good.
+    // A majority of the acceptors must recover. Faults are generated without knowing the acceptors, so no server may fail
+    // permanently.
     faultModel: everyFaultBut('equivocate', 'lying-flush', 'lost-record', 'kill', 'corrupt-record'),
     checks: [
       ...multiPaxosInvariants({ members: reconfigured.members }),

@@ -27,19 +27,19 @@ import { kvOnLog } from '../../common/kv-on-log.js'
 const ownScenario = ownScenarioOf('multi-paxos')
 
 /** The time before the end in which no fault begins, ms. In short runs, it is half of the duration. */
-const LAST = 4_000
+const FINAL_QUIET_PERIOD = 4_000
 
 /**
  * Returns faults that create gaps in a log (Lamport, "Paxos Made Simple", §3). A leader's proposals are lost until
- * several slots are under way. Then a later slot reaches one acceptor, and an earlier one reaches none. Finally, the
+ * several slots are in flight. Then a later slot reaches one acceptor, and an earlier one reaches none. Finally, the
  * leader is cut off, and another must fill the gap. Because the leader is not known in advance, the faults select
  * messages by type, not by sender.
  */
-function lostAccepts(): Nemesis {
+function createLogGapFaults(): Nemesis {
   const draw: Nemesis = ({ random, duration, servers }) => {
     const faults: Fault[] = []
-    if (duration < LAST || random.chance(0.5)) return faults
-    const last = duration - Math.min(LAST, duration / 2)
+    if (duration < FINAL_QUIET_PERIOD || random.chance(0.5)) return faults
+    const last = duration - Math.min(FINAL_QUIET_PERIOD, duration / 2)
     for (let i = random.int(2, 8); i > 0; i--) {
       const begin = random.int(300, last)
       const through = begin + random.int(500, 1_500)
@@ -66,7 +66,7 @@ export const multiPaxosKv = ownScenario({
   shrinks: { servers: 3, clients: 1 },
   build: ({ servers, snapshots, ...sizes }) => ({
     servers: { count: servers, process: multiPaxos({ stateMachine: kv, snapshotThreshold: snapshots }) },
-    ...kvOnLog(sizes, { faults: together(nemesis(), lostAccepts()) }),
+    ...kvOnLog(sizes, { faults: together(nemesis(), createLogGapFaults()) }),
     checks: [
       ...multiPaxosInvariants(),
       linearizable(kvModel()),
@@ -83,22 +83,22 @@ export const multiPaxosKv = ownScenario({
   }),
 })
 
-/** The interval at which answers to clients begin to be lost, ms. */
-const EPISODE = 500
+/** The interval at which responses to clients begin to be lost, ms. */
+const FAULT_INTERVAL = 500
 
-/** Returns faults that drop answers to clients for some time. The last one lasts until the end of the faults. */
-const lostAnswers: Nemesis = ({ random, duration }) => {
-  const spells = Array.from({ length: Math.floor((duration - 300) / EPISODE) }, (_, n) => {
-    const from = 300 + n * EPISODE + random.int(0, 100)
+/** Returns faults that drop responses to clients for some time. The last one lasts until the end of the faults. */
+const dropClientReplies: Nemesis = ({ random, duration }) => {
+  const outages = Array.from({ length: Math.floor((duration - 300) / FAULT_INTERVAL) }, (_, n) => {
+    const from = 300 + n * FAULT_INTERVAL + random.int(0, 100)
     return at(from)
       .rule({ type: 'clientReply', action: 'drop' })
       .until(from + random.int(100, 350))
   })
   const last = at(duration - random.int(100, 400)).rule({ type: 'clientReply', action: 'drop' })
-  return [...spells, last.until(duration)]
+  return [...outages, last.until(duration)]
 }
 
-/** Commands are applied, but their answers are lost: clients retry, and must get the result. @public */
+/** Commands are applied, but their responses are lost: clients retry, and must get the result. @public */
 export const multiPaxosLostAnswers = ownScenario({
   name: 'multi-paxos-lost-answers',
   summary: 'replies are lost, so clients retry requests that have already been executed',
@@ -107,7 +107,7 @@ export const multiPaxosLostAnswers = ownScenario({
     servers: { count: servers, process: multiPaxos({ stateMachine: kv, ...contending }) },
     ...kvOnLog(
       { ...sizes, latency: 5 },
-      { clientOptions: { retry: [60, 120], timeout: 2_000 }, mix: { append: 4 }, faults: lostAnswers },
+      { clientOptions: { retry: [60, 120], timeout: 2_000 }, mix: { append: 4 }, faults: dropClientReplies },
     ),
     checks: [
       ...multiPaxosInvariants(),
@@ -120,21 +120,21 @@ export const multiPaxosLostAnswers = ownScenario({
   }),
 })
 
-const TURN = 600
+const TURN_DURATION = 600
 
 /**
- * Returns faults in which a leader's proposals reach one acceptor, whose answers are late. Meanwhile, another server
+ * Returns faults in which a leader's proposals reach one acceptor, whose responses are late. Meanwhile, another server
  * leads without success. Then the first one leads again in another ballot. Its new proposals reach another acceptor,
- * and the late answers arrive.
+ * and the late responses arrive.
  */
-const lateAcceptances: Nemesis = ({ random, duration, servers }) =>
-  Array.from({ length: Math.floor((duration - 300) / TURN) }, (_, n) => {
+const delayAcceptances: Nemesis = ({ random, duration, servers }) =>
+  Array.from({ length: Math.floor((duration - 300) / TURN_DURATION) }, (_, n) => {
     const [first, between, one, other] = random.shuffle(servers) as [string, string, string, string]
-    const begin = 300 + n * TURN
+    const begin = 300 + n * TURN_DURATION
     const proposes = begin + random.int(100, 150)
     const falls = proposes + random.int(60, 100)
     const again = falls + random.int(100, 140)
-    const end = begin + TURN
+    const end = begin + TURN_DURATION
     const without = (...ids: string[]) => servers.filter((id) => !ids.includes(id))
     const only = (leader: string, from: number, until: number): Fault[] =>
       without(leader).flatMap((id) =>
@@ -159,7 +159,7 @@ const lateAcceptances: Nemesis = ({ random, duration, servers }) =>
     ]
   }).flat()
 
-/** Leaders whose proposals are lost and whose answers are late, and which are elected again. @public */
+/** Leaders whose proposals are lost and whose responses are late, and which are elected again. @public */
 export const multiPaxosLateAcceptances = ownScenario({
   name: 'multi-paxos-late-acceptances',
   summary: 'acceptances arrive late, when the same leader has a new ballot',
@@ -168,7 +168,7 @@ export const multiPaxosLateAcceptances = ownScenario({
     servers: { count: servers, process: multiPaxos({ stateMachine: kv, ...contending }) },
     ...kvOnLog(
       { ...sizes, latency: 5 },
-      { clientOptions: { retry: [60, 120], timeout: 1_000 }, faults: lateAcceptances },
+      { clientOptions: { retry: [60, 120], timeout: 1_000 }, faults: delayAcceptances },
     ),
     checks: [
       ...multiPaxosInvariants(),

@@ -3,7 +3,7 @@ import { paxosRegisters } from '../registers.js'
 import { mutantsOf } from '../../common/mutants-of.js'
 
 /**
- * Makes a mutant of Paxos: the servers of its scenario (default: `paxos-registers`), with one mistake in their class.
+ * Creates a mutant of Paxos: the servers of its scenario (default: `paxos-registers`), with one bug in their class.
  */
 export const mutant = mutantsOf('paxos', 'paxos-registers', (server: PaxosClass) =>
   paxosRegisters.with(server),

@@ -2,5 +2,5 @@ import type { Mutant } from 'seedbed'
 import { acceptorMutants } from './acceptors.js'
 import { proposerMutants } from './proposers.js'
 
-/** Known mistakes in Paxos implementations. Each mutant changes one method. @internal */
+/** Known bugs in Paxos implementations. Each mutant changes one method. @internal */
 export const paxosMutants: readonly Mutant[] = [...acceptorMutants, ...proposerMutants]

@@ -7,10 +7,10 @@ import {
   type PaxosSizes,
   type PaxosSpecAction,
   type PaxosSpecState,
-  quorumsOf,
+  listQuorums,
   Sizing,
   type SpecAcceptor,
-  specificationProperties,
+  createSpecProperties,
 } from './state.js'
 
 /** A promise as a proposer reads it, with the last vote of the acceptor, if any. @internal */
@@ -41,8 +41,8 @@ export class PaxosSpecification implements Model<PaxosSpecState, PaxosSpecAction
 
   constructor(readonly sizes: PaxosSizes) {
     this.sizing = new Sizing(sizes)
-    this.quorums = quorumsOf(sizes.acceptors, this.quorumSize())
-    this.properties = specificationProperties(this.sizing, this.quorums)
+    this.quorums = listQuorums(sizes.acceptors, this.quorumSize())
+    this.properties = createSpecProperties(this.sizing, this.quorums)
   }
 
   protected quorumSize(): number {
@@ -82,7 +82,7 @@ export class PaxosSpecification implements Model<PaxosSpecState, PaxosSpecAction
     visit: Visit<PaxosSpecState, PaxosSpecAction>,
   ): void {
     const own = state.acceptors[acceptor]
-    if (!has(state.prepares, bal) || !this.mayPromise(own, bal)) return
+    if (!hasBit(state.prepares, bal) || !this.mayPromise(own, bal)) return
     const { maxVBal, maxVal } = this.told(own)
     const promises = own.promises | (1 << this.sizing.promise(bal, maxVBal, maxVal))
     const next = { ...own, maxBal: this.promised(own, bal), promises }
@@ -113,8 +113,8 @@ export class PaxosSpecification implements Model<PaxosSpecState, PaxosSpecAction
     if (!this.mayPropose(state, bal)) return
     const promises = state.acceptors.map((acceptor) => this.promisesOf(acceptor, bal))
     const safe = this.quorums.some((quorum) => {
-      const told = quorum.map((acceptor) => promises[acceptor])
-      return told.every((one) => one.length > 0) && this.showsSafe(told.flat(), value)
+      const quorumPromises = quorum.map((acceptor) => promises[acceptor])
+      return quorumPromises.every((one) => one.length > 0) && this.showsSafe(quorumPromises.flat(), value)
     })
     if (!safe) return
     const accepts = state.accepts | (1 << this.sizing.vote(bal, value))
@@ -137,9 +137,9 @@ export class PaxosSpecification implements Model<PaxosSpecState, PaxosSpecAction
     const found: Promised[] = []
     const { values } = this.sizes
     const first = this.sizing.promise(bal, NONE, NONE)
-    if (has(promises, first)) found.push({ maxVBal: NONE, maxVal: NONE })
+    if (hasBit(promises, first)) found.push({ maxVBal: NONE, maxVal: NONE })
     for (let vote = 0; vote < bal * values; vote++)
-      if (has(promises, first + 1 + vote))
+      if (hasBit(promises, first + 1 + vote))
         found.push({ maxVBal: Math.floor(vote / values), maxVal: vote % values })
     return found
   }
@@ -154,7 +154,7 @@ export class PaxosSpecification implements Model<PaxosSpecState, PaxosSpecAction
   ): void {
     const own = state.acceptors[acceptor]
     const vote = this.sizing.vote(bal, value)
-    if (!has(state.accepts, vote) || !this.mayAccept(own, bal)) return
+    if (!hasBit(state.accepts, vote) || !this.mayAccept(own, bal)) return
     const next = { ...own, maxBal: bal, maxVBal: bal, maxVal: value, votes: own.votes | (1 << vote) }
     const acceptors = state.acceptors.with(acceptor, next)
     visit({ type: 'Phase2b', acceptor, bal, value }, { ...state, acceptors })
@@ -199,6 +199,6 @@ export class PaxosSpecification implements Model<PaxosSpecState, PaxosSpecAction
   }
 }
 
-function has(set: Bits, element: number): boolean {
+function hasBit(set: Bits, element: number): boolean {
   return ((set >> element) & 1) !== 0
 }

@@ -3,7 +3,7 @@ import type { Property } from 'seedbed/explore'
 /** A set of small whole numbers, one bit each. @internal */
 export type Bits = number
 
-/** Stands for no ballot and no value. */
+/** The sentinel for "no ballot" and "no value". */
 export const NONE = -1
 
 /** The state of an acceptor, and all messages that it has sent. @internal */
@@ -75,7 +75,7 @@ export class Sizing {
     return (sent * (this.sizes.ballots + 1) + maxBal + 1) * (this.votes + 1) + vote
   }
 
-  /** Returns the key of a state: a number if all states fit, otherwise a text. */
+  /** Returns the key of a state: a number if all states fit into a safe integer, otherwise a string. */
   key({ prepares, accepts, acceptors }: PaxosSpecState): number | string {
     const sent = accepts * 2 ** this.sizes.ballots + prepares
     if (!this.numeric)
@@ -86,7 +86,7 @@ export class Sizing {
   }
 }
 
-/** @public */
+/** A step of the Paxos specification. @public */
 export interface PaxosSpecAction {
   readonly type: 'Phase1a' | 'Phase1b' | 'Phase2a' | 'Phase2b' | 'Crash'
   readonly bal?: number
@@ -126,7 +126,7 @@ export function describeSpecState(state: PaxosSpecState, { sizes }: Sizing): str
 }
 
 /** Returns all sets of `size` acceptors. Larger quorums need no check, because each contains one of these. */
-export function quorumsOf(acceptors: number, size: number): number[][] {
+export function listQuorums(acceptors: number, size: number): number[][] {
   const extended = (quorum: readonly number[]): number[][] => {
     if (quorum.length === size) return [[...quorum]]
     const found: number[][] = []
@@ -138,7 +138,7 @@ export function quorumsOf(acceptors: number, size: number): number[][] {
 }
 
 /** Returns the properties that must hold in every state. */
-export function specificationProperties(
+export function createSpecProperties(
   sizing: Sizing,
   quorums: readonly (readonly number[])[],
 ): Property<PaxosSpecState>[] {
@@ -162,7 +162,7 @@ export function specificationProperties(
    * Returns whether no other value was or will be chosen in this ballot: some quorum has voted for this value, or will
    * not vote.
    */
-  const noOther = (state: PaxosSpecState, value: number, bal: number): boolean =>
+  const isNoOtherValueChoosable = (state: PaxosSpecState, value: number, bal: number): boolean =>
     quorums.some((quorum) =>
       quorum.every(
         (acceptor) =>
@@ -171,7 +171,7 @@ export function specificationProperties(
       ),
     )
   const safeAt = (state: PaxosSpecState, value: number, bal: number): boolean => {
-    for (let lower = 0; lower < bal; lower++) if (!noOther(state, value, lower)) return false
+    for (let lower = 0; lower < bal; lower++) if (!isNoOtherValueChoosable(state, value, lower)) return false
     return true
   }
 

@@ -70,7 +70,7 @@ class CrashForgetsVote extends Crashing {
 }
 
 const violates = 'agreement'
-const variant = (
+const createVariant = (
   name: string,
   summary: string,
   Mistaken: new (sizes: PaxosSizes) => PaxosSpecification,
@@ -83,22 +83,26 @@ const variant = (
   model: (sizes) => new Mistaken(sizes),
 })
 
-/** Known mistakes in Paxos. Each variant changes one condition or one part of the state. @internal */
+/** Known bugs in Paxos. Each variant changes one condition or one part of the state. @internal */
 export const paxosVariants: readonly ModelVariant<keyof PaxosSizes>[] = [
-  variant(
+  createVariant(
     'ignores-accepted-value',
     'A proposer asks for votes for its own value, even if the promises contain votes.',
     IgnoresAcceptedValue,
   ),
-  variant('promise-not-recorded', 'An acceptor does not record its promises.', PromiseNotRecorded),
-  variant(
+  createVariant('promise-not-recorded', 'An acceptor does not record its promises.', PromiseNotRecorded),
+  createVariant(
     'accepts-lower-ballot',
     'An acceptor votes in a ballot below the one it has promised.',
     AcceptsLowerBallot,
   ),
-  variant('promise-omits-vote', 'An acceptor promises without reporting its last vote.', PromiseOmitsVote),
-  variant('duplicate-ballots', 'Two proposers use the same ballot, for two values.', DuplicateBallots),
-  variant(
+  createVariant(
+    'promise-omits-vote',
+    'An acceptor promises without reporting its last vote.',
+    PromiseOmitsVote,
+  ),
+  createVariant('duplicate-ballots', 'Two proposers use the same ballot, for two values.', DuplicateBallots),
+  createVariant(
     'quorum-of-half',
     'Half of the acceptors are a quorum: two quorums may not overlap.',
     QuorumOfHalf,
@@ -106,15 +110,19 @@ export const paxosVariants: readonly ModelVariant<keyof PaxosSizes>[] = [
       acceptors: 4,
     },
   ),
-  variant(
+  createVariant(
     'crash-forgets-promise',
     'A promise is not on disk when it is sent: a crash loses it.',
     CrashForgetsPromise,
   ),
-  variant('crash-forgets-vote', 'A vote is not on disk when it is sent: a crash loses it.', CrashForgetsVote),
+  createVariant(
+    'crash-forgets-vote',
+    'A vote is not on disk when it is sent: a crash loses it.',
+    CrashForgetsVote,
+  ),
 ]
 
-/** @public */
+/** The Paxos specification and its faulty variants, for `seedbed explore`. @public */
 export const paxosSpec = explorable({
   name: 'paxos-spec',
   summary: 'Single-decree Paxos in atomic steps, over messages that are never lost and never removed.',

@@ -18,11 +18,11 @@ import type { Command, LogEntry } from './log.js'
 import { Figure2 } from './figure-2.js'
 import { setOwn, unhidden } from '../../common/added-members.js'
 
-const REQUESTS = ['clientRequest', 'registerClient', 'transferLeadership', 'changeMembership']
+const CLIENT_REQUEST_TYPES = ['clientRequest', 'registerClient', 'transferLeadership', 'changeMembership']
 
-/** Returns whether a message has the term of a server. A field `term` in a request belongs to the application. */
+/** Returns whether a message carries a Raft term. In a client request, a field `term` is application data. */
 export const hasTerm = (message: RaftMessage): message is Extract<RaftMessage, { term: number }> =>
-  'term' in message && !REQUESTS.includes(message.type)
+  'term' in message && !CLIENT_REQUEST_TYPES.includes(message.type)
 
 /** Client interaction (§8): the leader serves requests, and a command that a client repeats is applied once. */
 export abstract class RaftClients extends Figure2 implements ReplicatedLog {
@@ -50,8 +50,8 @@ export abstract class RaftClients extends Figure2 implements ReplicatedLog {
   }
 
   /**
-   * The servers of the first configuration, in any order. `seedbed/real` lets only servers talk to each other that agree on
-   * them.
+   * The servers of the initial configuration, in any order. `seedbed/real` connects two servers only if they agree on
+   * this set.
    */
   get firstMembers(): readonly NodeId[] {
     return this.env.nodes('server')
@@ -62,10 +62,13 @@ export abstract class RaftClients extends Figure2 implements ReplicatedLog {
   }
 
   protected isWellFormed(message: RaftMessage, from: NodeId): boolean {
-    return isWellFormed(this.env, message, from, REQUESTS)
+    return isWellFormed(this.env, message, from, CLIENT_REQUEST_TYPES)
   }
 
-  /** Refuses a command that no message of the log could carry, because it would block all later ones. Returns whether it did. */
+  /**
+   * Rejects a command that does not fit into an AppendEntries, because it would block all later ones. Returns whether it
+   * was rejected.
+   */
   protected refusesUnfit({ client, serial, command }: ClientRequest): boolean {
     const reason = whyUnfit(command, this.settings.maxMessageBytes)
     if (reason !== undefined) this.env.send(client, { type: 'refused', serial, reason })
@@ -92,10 +95,7 @@ export abstract class RaftClients extends Figure2 implements ReplicatedLog {
     return { client, serial, input: command }
   }
 
-  /**
-   * Returns whether this leader has appended the request and will answer it. If it appended each retry, the log would
-   * swell under load.
-   */
+  /** Returns whether this leader has already appended the request. Appending every retry would inflate the log under load. */
   protected isUnderWay({ client, serial }: ClientRequest): boolean {
     return serial <= (this.proposed[client] ?? 0)
   }
@@ -109,7 +109,7 @@ export abstract class RaftClients extends Figure2 implements ReplicatedLog {
     redirect(this.env, request, this.leaderId)
   }
 
-  /** The leader that received a command answers it, once it is applied. */
+  /** Applies an entry, and responds to the client if this leader appended it. */
   protected override applyEntry({ term, command }: LogEntry): void {
     if (command === null) return
     const session = this.applyCommand(command)
@@ -120,7 +120,10 @@ export abstract class RaftClients extends Figure2 implements ReplicatedLog {
     return this.role === 'leader' && term === this.currentTerm
   }
 
-  /** A command is applied once. The client has given up commands older than its latest, which are ignored (§8). */
+  /**
+   * Applies a command at most once. Commands older than the client's latest are ignored, because the client has
+   * abandoned them (§8).
+   */
   protected applyCommand(command: Command): Session | undefined {
     const { client, serial, input } = command
     const last = this.sessions.of(client)
@@ -137,7 +140,7 @@ export abstract class RaftClients extends Figure2 implements ReplicatedLog {
     return { serial, result }
   }
 
-  /** Returns the result of the first request when a retry has reached the log, too. The retry changes nothing. */
+  /** Handles a retry that has also reached the log: returns the original result, and changes nothing. */
   protected applyAgain(client: string, last: Session): Session {
     this.env.note('retry-recognised', { client, serial: last.serial })
     return last
@@ -147,7 +150,7 @@ export abstract class RaftClients extends Figure2 implements ReplicatedLog {
     this.env.send(client, answerOf(session, this.settings.maxMessageBytes))
   }
 
-  /** A retry of a command that has been applied gets the stored result. */
+  /** Sends the stored result for a retry of an applied command. */
   protected answerAgain(client: string, session: Session): void {
     this.env.note('retry-recognised', { client, serial: session.serial })
     this.answer(client, session)

@@ -1,7 +1,7 @@
 import type { Env, NodeId } from 'seedbed'
 import { batchOf, recordOptions } from 'seedbed/protocols/replicated-log'
 import { markOldCommands } from 'seedbed/protocols/state-machines'
-import { type Command, Log, LOG, type LogEntry, Storage } from './log.js'
+import { type Command, Log, LOG_FILE, type LogEntry, Storage } from './log.js'
 import type {
   AppendEntries,
   AppendEntriesReply,
@@ -14,10 +14,10 @@ import type { RaftSettings } from '../options.js'
 import { unhidden } from '../../common/added-members.js'
 
 /**
- * Returns the highest index that at least `count` servers have, given the last index of each. For so few servers, this
+ * Returns the highest index that at least `count` servers have, given the last index of each. For small clusters, this
  * is faster than sorting.
  */
-export function highestHeldBy(count: number, indexes: readonly number[]): number {
+export function findHighestReplicatedIndex(count: number, indexes: readonly number[]): number {
   let highest = 0
   for (const index of indexes) {
     let holders = 0
@@ -58,20 +58,20 @@ export abstract class Figure2 {
   role: Role = 'follower'
   /** The leader of the current term, as far as this server knows. */
   leaderId: NodeId | null = null
-  /** The servers that have granted the vote that this server asks for. */
+  /** The servers that have voted for this server in the current election or pre-vote. */
   protected votes: NodeId[] = []
   protected readonly storage: Storage
   /** All other servers. */
   protected peers: readonly NodeId[]
-  /** How many servers are a majority. */
+  /** The size of a majority. */
   protected readonly quorum: number
 
   constructor(
     protected readonly env: Env<RaftMessage>,
     protected readonly settings: RaftSettings,
   ) {
-    markOldCommands(env.disk, LOG, 'command')
-    recordOptions(env.disk, { sessionTimeout: settings.sessionTimeout }, LOG, 'command')
+    markOldCommands(env.disk, LOG_FILE, 'command')
+    recordOptions(env.disk, { sessionTimeout: settings.sessionTimeout }, LOG_FILE, 'command')
     this.storage = new Storage(env.disk)
     this.peers = env.peers
     this.quorum = Math.floor((env.peers.length + 1) / 2) + 1
@@ -252,7 +252,7 @@ export abstract class Figure2 {
     this.leaveOffice(led)
   }
 
-  /** In a new term the server knows no leader and has not voted. */
+  /** Advances to a new term, and clears the vote and the known leader. */
   protected enterTerm(term: number): void {
     this.currentTerm = term
     this.votedFor = null
@@ -260,7 +260,7 @@ export abstract class Figure2 {
     this.persistState()
   }
 
-  /** Stops what only candidates do and, if the server `led`, what only leaders do. */
+  /** Stops the candidate's timer. If the server was the leader (`led`), also stops its heartbeats. */
   protected leaveOffice(led: boolean): void {
     this.env.cancelTimer('requestVotes')
     if (!led) return
@@ -302,7 +302,7 @@ export abstract class Figure2 {
     else this.requestVotes()
   }
 
-  /** Asks the servers that have not granted their vote, and again until the election ends: servers retry RPCs (§5.1). */
+  /** Sends RequestVote to the servers that have not granted their vote, and retries until the election ends (§5.1). */
   protected requestVotes(): void {
     const request = this.voteRequest()
     for (const peer of this.peers) {
@@ -378,7 +378,7 @@ export abstract class Figure2 {
     this.advanceCommitIndex()
   }
 
-  /** The same message serves as heartbeat: it is repeated before an election timeout can elapse (§5.2). */
+  /** Sends AppendEntries to all followers, and schedules the next heartbeat before their election timeouts elapse (§5.2). */
   protected broadcastAppendEntries(): void {
     for (const peer of this.peers) this.sendAppendEntries(peer)
     this.env.setTimer('heartbeat', this.settings.heartbeat)
@@ -412,7 +412,7 @@ export abstract class Figure2 {
     else this.followerConflicts(from, reply)
   }
 
-  /** A reply to a leader of an earlier term, even to this server, says nothing about the follower's present log. */
+  /** A reply to a leader of an earlier term, even to this server, says nothing about the follower's current log. */
   protected answersThisTerm(reply: AppendEntriesReply): boolean {
     return this.role === 'leader' && reply.term === this.currentTerm
   }
@@ -450,7 +450,7 @@ export abstract class Figure2 {
   protected majorityMatchIndex(): number {
     const indexes = this.peers.map((peer) => this.matchIndex[peer])
     indexes.push(this.durableIndex)
-    return highestHeldBy(this.quorum, indexes)
+    return findHighestReplicatedIndex(this.quorum, indexes)
   }
 
   /** Counting replicas commits entries of the leader's own term only; earlier entries are committed with them (§5.4.2). */

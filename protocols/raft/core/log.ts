@@ -5,8 +5,8 @@ import { type Disk, DiskError, type NodeId } from 'seedbed'
 /** A client's command as the log holds it, with the client's serial number, by which a retry is recognised (§8). @internal */
 export interface Command extends LogCommand {
   /**
-   * Only where sessions expire (dissertation §6.3): the client's session, whether the command opens one, the leader's
-   * clock when it received the command, and the leader's option.
+   * These four fields exist only if sessions expire (dissertation §6.3): the session id, whether the command opens a
+   * session, the leader's clock when it received the command, and the leader's `sessionTimeout`.
    */
   readonly session?: number
   readonly registers?: true
@@ -67,7 +67,7 @@ export class Log {
   }
 }
 
-/** A log that tells the checks that it has no snapshot and keeps its entries. They then read it without a copy, which is faster. */
+/** A log without compaction. It implements `LogView`, so checks can read it without copying it. */
 export class WholeLog extends Log {
   get keepsEntries(): true {
     return true
@@ -82,23 +82,26 @@ export class WholeLog extends Log {
   }
 }
 
-/** The two values that must survive together (Figure 2, persistent state). @internal */
+/** The term and the vote, which must be persisted atomically (Figure 2, persistent state). @internal */
 export interface TermAndVote {
   readonly currentTerm: number
   readonly votedFor: NodeId | null
 }
 
-const STATE = 'state'
+const STATE_FILE = 'state'
 
 /** The name of the log's file. */
-export const LOG = 'log'
+export const LOG_FILE = 'log'
 
 /** Thrown when an entry is missing from the log on disk, although later entries are there. @internal */
 export class LogGapError extends DiskError {
   override readonly name = 'LogGapError'
 
   constructor(found: number, expected: number) {
-    super(`the log on disk goes on with index ${found} where ${expected} is due: an entry has been lost`, LOG)
+    super(
+      `the log on disk goes on with index ${found} where ${expected} is due: an entry has been lost`,
+      LOG_FILE,
+    )
   }
 }
 
@@ -116,12 +119,12 @@ export class Storage {
   constructor(protected readonly disk: Disk) {}
 
   readState(): TermAndVote {
-    return this.disk.read<TermAndVote>(STATE)[0] ?? { currentTerm: 0, votedFor: null }
+    return this.disk.read<TermAndVote>(STATE_FILE)[0] ?? { currentTerm: 0, votedFor: null }
   }
 
   /** @throws LogGapError when an entry is missing, in the middle or before the first */
   readLog(): readonly LogEntry[] {
-    return this.withoutGaps(this.disk.recover<LogEntry>(LOG))
+    return this.withoutGaps(this.disk.recover<LogEntry>(LOG_FILE))
   }
 
   protected withoutGaps(entries: readonly LogEntry[]): readonly LogEntry[] {
@@ -132,16 +135,16 @@ export class Storage {
   }
 
   writeState(state: TermAndVote): void {
-    this.disk.replace(STATE, [state])
+    this.disk.replace(STATE_FILE, [state])
   }
 
   append(entry: LogEntry): void {
-    this.disk.append(LOG, entry)
+    this.disk.append(LOG_FILE, entry)
   }
 
   /** Removes the entry at `index` and all that follow it. */
   truncateFrom(index: number): void {
-    this.disk.truncate(LOG, index - this.firstIndex)
+    this.disk.truncate(LOG_FILE, index - this.firstIndex)
   }
 
   flush(): void {

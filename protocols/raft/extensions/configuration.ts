@@ -19,7 +19,10 @@ export interface ConfigurationChange {
 }
 
 /** Returns the configuration after a change. */
-export function changed({ voters, learners }: Configuration, change: ConfigurationChange): Configuration {
+export function applyConfigurationChange(
+  { voters, learners }: Configuration,
+  change: ConfigurationChange,
+): Configuration {
   const { add = [], remove = [], learn = [] } = change
   const kept = (of: readonly NodeId[], ...without: (readonly NodeId[])[]): NodeId[] =>
     of.filter((id) => !without.some((ids) => ids.includes(id)))
@@ -30,7 +33,7 @@ export function changed({ voters, learners }: Configuration, change: Configurati
 }
 
 /** Returns all servers that receive the log. */
-export function members({ voters, outgoing = [], learners }: Configuration): Set<NodeId> {
+export function listMembers({ voters, outgoing = [], learners }: Configuration): Set<NodeId> {
   return new Set([...voters, ...outgoing, ...learners])
 }
 
@@ -40,19 +43,19 @@ export function isVoter({ voters, outgoing }: Configuration, id: NodeId): boolea
 }
 
 /** Returns whether two configurations have the same servers, in any order. */
-export function sameConfiguration(a: Configuration, b: Configuration): boolean {
+export function isSameConfiguration(a: Configuration, b: Configuration): boolean {
   return (
-    sameServers(a.voters, b.voters) &&
-    sameServers(a.outgoing ?? [], b.outgoing ?? []) &&
-    sameServers(a.learners, b.learners)
+    areSameServers(a.voters, b.voters) &&
+    areSameServers(a.outgoing ?? [], b.outgoing ?? []) &&
+    areSameServers(a.learners, b.learners)
   )
 }
 
 /** Returns how many servers are in one of two lists and not in the other. */
-export function difference(a: readonly NodeId[], b: readonly NodeId[]): number {
+export function countDifferentServers(a: readonly NodeId[], b: readonly NodeId[]): number {
   return a.filter((id) => !b.includes(id)).length + b.filter((id) => !a.includes(id)).length
 }
 
-function sameServers(a: readonly NodeId[], b: readonly NodeId[]): boolean {
-  return difference(a, b) === 0
+function areSameServers(a: readonly NodeId[], b: readonly NodeId[]): boolean {
+  return countDifferentServers(a, b) === 0
 }

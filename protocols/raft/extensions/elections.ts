@@ -3,8 +3,8 @@ import { RaftClients } from '../core/clients.js'
 import type { AppendEntriesReply, PreVote, PreVoteReply, RequestVote } from '../messages.js'
 
 /**
- * Pre-vote (dissertation §9.6): a server asks whether it could win before it starts an election. Asking uses up no term, so
- * a server that was cut off does not depose the leader when it comes back.
+ * Pre-vote (dissertation §9.6): a server asks whether it could win before it starts an election. A pre-vote does not
+ * increment the term, so a partitioned server does not depose the leader when it rejoins.
  */
 abstract class RaftPreVote extends RaftClients {
   /** Whether this server has heard the current leader within the shortest election timeout. */
@@ -45,7 +45,7 @@ abstract class RaftPreVote extends RaftClients {
     return this.role === 'preCandidate' ? { ...request, type: 'preVote' } : request
   }
 
-  /** Refuses the pre-vote if this server hears a leader: then no election is needed. */
+  /** Rejects the pre-vote if this server hears a leader: then no election is needed. */
   protected handlePreVote(request: PreVote, from: NodeId): void {
     const voteGranted =
       request.term >= this.currentTerm &&

@@ -7,36 +7,42 @@ import { RaftSnapshots, type Snapshot } from './snapshots.js'
 import { unhidden } from '../../common/added-members.js'
 
 /** The entries that a snapshot has replaced, and the term of the preceding entry. */
-interface Replaced {
+interface CompactedEntries {
   readonly prevLogTerm: number
   readonly entries: readonly LogEntry[]
   readonly bytes: number
 }
 
-/** The part of a leader's log that has been measured in a term, and its last entry that is not tiny. */
-interface Measured {
+/**
+ * The index range of a leader's log whose entry sizes were measured in a term. `notTiny` is the last entry that could
+ * make a batch large.
+ */
+interface MeasuredRange {
   readonly term: number
   first: number
   last: number
   notTiny: number
 }
 
-/** A cache, which is no state of a server: an exploration copies servers without it. */
-const measurements = new WeakMap<object, Measured>()
+/**
+ * The measured range of each server. This cache is kept outside the server, so that the model checker does not copy it
+ * as state.
+ */
+const measuredRanges = new WeakMap<object, MeasuredRange>()
 
-/** For each line, the entries from `first` to `last` that are on their way. */
-const batches = new WeakMap<Line, { readonly first: number; readonly last: number }>()
+/** The index range of the batch in flight on each follower connection. */
+const batchesInFlight = new WeakMap<Line, { readonly first: number; readonly last: number }>()
 
 /** Four rules that let a follower catch up while clients go on writing, if the state is large or the follower is slow. */
 export abstract class RaftLargeState extends RaftSnapshots {
-  /** Volatile, on leaders: the latest entries that snapshots have replaced, without a gap. */
-  declare private $replacedEntries: Replaced[] | undefined
-  /** Volatile, on leaders: for each follower, the beginning of the last large message and when it was sent. */
+  /** Volatile, on leaders: the most recent compacted entries, as contiguous ranges. */
+  declare private $replacedEntries: CompactedEntries[] | undefined
+  /** Volatile, on leaders: for each follower, the start position and the send time of the last large message. */
   declare private $largeSent: Record<NodeId, { readonly place: string; readonly at: number }> | undefined
 
   /**
-   * 1. A leader keeps replaced entries in memory, until they are larger than the snapshot. Otherwise, a follower that is one entry
-   * behind would need the whole snapshot. And a follower that has just got one would need the next.
+   * Rule 1: a leader keeps compacted entries in memory, up to the size of the snapshot. Otherwise, a follower that is
+   * one entry behind would need the whole snapshot, and one that has just installed a snapshot would need the next.
    */
   protected override discardLog(snapshot: Snapshot): void {
     const { data, lastIndex } = snapshot
@@ -68,13 +74,16 @@ export abstract class RaftLargeState extends RaftSnapshots {
     }
   }
 
-  private $replacedAt(index: number): Replaced | undefined {
+  private $replacedAt(index: number): CompactedEntries | undefined {
     return this.$replacedEntries?.find(
       ({ entries }) => entries[0].index <= index && index <= entries.at(-1)!.index,
     )
   }
 
-  /** 2. A large message is repeated at most twice in a heartbeat. Otherwise, each command of a client would send it again. */
+  /**
+   * Rule 2: a large message is resent at most twice per heartbeat interval. Otherwise, every client command would resend
+   * it.
+   */
   protected override sendAppendEntries(follower: NodeId): void {
     const next = this.nextIndex[follower]
     if (next > this.log.snapshotIndex && this.$isTinyFrom(next)) return this.$sendEntries(follower)
@@ -97,25 +106,28 @@ export abstract class RaftLargeState extends RaftSnapshots {
     return super.entriesFrom(next)
   }
 
-  /** Returns whether any batch from an index on is small. It measures each entry once, and not for each message. */
+  /** Returns whether every batch from this index on is small. Each entry is measured only once. */
   private $isTinyFrom(next: number): boolean {
     const { lastIndex } = this.log
     if (next > lastIndex) return true
-    let measured = measurements.get(this)
+    let measured = measuredRanges.get(this)
     if (measured?.term !== this.currentTerm)
-      measurements.set(this, (measured = { term: this.currentTerm, first: next, last: next - 1, notTiny: 0 }))
+      measuredRanges.set(
+        this,
+        (measured = { term: this.currentTerm, first: next, last: next - 1, notTiny: 0 }),
+      )
     while (measured.first > next) this.$measure(--measured.first, measured)
     while (measured.last < lastIndex) this.$measure(++measured.last, measured)
     return next > measured.notTiny
   }
 
-  private $measure(index: number, measured: Measured): void {
+  private $measure(index: number, measured: MeasuredRange): void {
     const { maxEntriesPerMessage, maxMessageBytes } = this.settings
     const tiny = Math.min(LARGE, maxMessageBytes / 2) / maxEntriesPerMessage - 1
     if (index > measured.notTiny && !fitsIn(this.log.entryAt(index), tiny)) measured.notTiny = index
   }
 
-  /** 3. A follower that was down does not begin with a snapshot which is so old that it would need a second one. */
+  /** Rule 3: a transfer that has not begun switches to the latest snapshot if the follower would otherwise need two. */
   protected override sendSnapshot(follower: NodeId): void {
     const isLarge = this.snapshot!.data.length >= LARGE
     const sending = this.outgoing[follower]
@@ -145,7 +157,7 @@ export abstract class RaftLargeState extends RaftSnapshots {
     return `${this.nextIndex[follower]} ${this.outgoing[follower]?.offset}`
   }
 
-  /** 4. A slow follower gets each entry once, and again only if it is lost. See `Line`. */
+  /** Rule 4: a slow follower gets each entry once, unless it is lost. `Line` implements this flow control. */
   private $sendEntries(follower: NodeId): void {
     const next = this.nextIndex[follower]
     if (next > this.log.lastIndex) return super.sendAppendEntries(follower)
@@ -154,15 +166,18 @@ export abstract class RaftLargeState extends RaftSnapshots {
       ? this.appendEntries(next).entries
       : unhidden(this, 'entriesFrom').entriesFrom(next)
     const line = lineTo(this, follower)
-    const batch = batches.get(line)
+    const batch = batchesInFlight.get(line)
     const first = batch !== undefined && batch.first <= next && next <= batch.last ? batch.first : next
     if (!line.admits(first, entries)) return this.$probe(follower)
-    batches.set(line, { first, last: next + entries.length - 1 })
+    batchesInFlight.set(line, { first, last: next + entries.length - 1 })
     if (isReplaced) this.env.send(follower, this.appendEntries(next))
     else super.sendAppendEntries(follower)
   }
 
-  /** Sends a heartbeat that matches every log. Followers of all versions return its `round`. */
+  /**
+   * Sends a probe: an empty AppendEntries that matches every log. Its number is in `round`, which followers of all
+   * versions echo.
+   */
   private $probe(follower: NodeId): void {
     const probe = lineTo(this, follower).nextProbe(this.env.uptime(), this.settings.heartbeat / 2)
     if (probe === undefined) return
@@ -176,7 +191,7 @@ export abstract class RaftLargeState extends RaftSnapshots {
     const { round = 0 } = reply
     if (round < 0) return this.$probeAnswered(from, -round)
     super.handleAppendEntriesReply(reply, from)
-    // A follower that has the whole log gets a new allowance.
+    // The follower has caught up, so reset its flow control.
     if (this.matchIndex[from] >= this.log.lastIndex) linesOf(this).delete(from)
   }
 

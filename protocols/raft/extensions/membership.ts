@@ -4,8 +4,8 @@ import type { RaftMessage, TimeoutNow, TransferLeadership } from '../messages.js
 import type { RaftSettings } from '../options.js'
 import { RaftParallelWrite } from './streaming.js'
 import type { LogEntry } from '../core/log.js'
-import { highestHeldBy } from '../core/figure-2.js'
-import { isVoter, type Configuration, members } from './configuration.js'
+import { findHighestReplicatedIndex } from '../core/figure-2.js'
+import { isVoter, type Configuration, listMembers } from './configuration.js'
 import type { SnapshotContent } from './snapshots.js'
 import { setOwn } from '../../common/added-members.js'
 
@@ -28,7 +28,7 @@ export abstract class RaftMembership extends RaftParallelWrite {
 
   /** All servers that receive the log; undefined if the members never change. */
   get members(): readonly NodeId[] | undefined {
-    return this.configuration && [...members(this.configuration)]
+    return this.configuration && [...listMembers(this.configuration)]
   }
 
   override get firstMembers(): readonly NodeId[] {
@@ -51,7 +51,7 @@ export abstract class RaftMembership extends RaftParallelWrite {
   protected updatePeers(): void {
     if (this.configuration === undefined) return
     const known = this.peers
-    const now = members(this.configuration)
+    const now = listMembers(this.configuration)
     this.peers = this.env.peers.filter((id) => now.has(id) || this.speaksToo(id))
     if (this.role !== 'leader') return
     for (const peer of this.peers) if (!known.includes(peer)) this.expectNothingOf(peer)
@@ -81,7 +81,7 @@ export abstract class RaftMembership extends RaftParallelWrite {
     this.findConfiguration()
   }
 
-  /** A configuration in the log holds even if this server has `membership: 'fixed'`. */
+  /** Adopts the latest configuration in the log, even if this server has `membership: 'fixed'`. */
   protected findConfiguration(): void {
     const latest = this.configurationAsOf(this.log.lastIndex)
     if ((latest ?? this.firstConfiguration ?? this.configuration) === undefined) return
@@ -140,7 +140,7 @@ export abstract class RaftMembership extends RaftParallelWrite {
    */
   protected majorityMatchIndexOf(voters: readonly NodeId[]): number {
     const indexes = voters.map((id) => (id === this.env.id ? this.durableIndex : (this.matchIndex[id] ?? 0)))
-    return highestHeldBy(Math.floor(voters.length / 2) + 1, indexes)
+    return findHighestReplicatedIndex(Math.floor(voters.length / 2) + 1, indexes)
   }
 
   protected isVoter(id: NodeId = this.env.id): boolean {

@@ -16,7 +16,7 @@ import { type ClientRequest, outcomeOf } from 'seedbed/protocols/replicated-log'
  */
 abstract class RaftStickiness extends RaftLargeState {
   /**
-   * Refuses votes for an election timeout after a restart: a heartbeat that this server answered before may have given
+   * Rejects votes for an election timeout after a restart: a heartbeat that this server answered before may have given
    * the leader a lease, which still holds.
    */
   protected promiseAfterRestart(): void {
@@ -36,20 +36,23 @@ abstract class RaftStickiness extends RaftLargeState {
 interface PendingRead {
   readonly asker: NodeId
   readonly request: ClientRequest | ReadIndex
-  /** The index that must be applied before the read is answered; -1 until the read has begun. */
+  /** The index that must be applied before the read is served; -1 until its heartbeat round has begun. */
   index: number
-  /** The round of heartbeats that must be answered first. */
+  /** The heartbeat round that a majority must acknowledge first. */
   round: number
 }
 
-/** Reads that bypass the log (dissertation §6.4): the leader answers once it knows that it still led when it received them. */
+/**
+ * Reads that bypass the log (dissertation §6.4). The leader serves a read after confirming that it was still the leader
+ * when the read arrived.
+ */
 abstract class RaftReads extends RaftStickiness {
   /** Volatile, on leaders: the reads that wait, in the order of their arrival. */
   protected reads: PendingRead[] = []
-  /** Volatile, on leaders: the last round of heartbeats begun, and the last one that a majority has answered. */
+  /** Volatile, on leaders: the last heartbeat round started, and the last one that a majority has acknowledged. */
   protected round = 0
   protected confirmedRound = 0
-  /** Volatile, on leaders: for each follower, the last round that it has answered. */
+  /** Volatile, on leaders: the last round that each follower has acknowledged. */
   protected answeredRound: Record<NodeId, number> = {}
   /** Volatile, on followers: the reads of clients for which this server has asked the leader for an index. */
   protected asked: ClientRequest[] = []
@@ -91,14 +94,14 @@ abstract class RaftReads extends RaftStickiness {
     this.confirmAlone()
   }
 
-  /** Confirms rounds at once if the leader is a majority by itself, because no answers will come. */
+  /** Confirms rounds at once if the leader is a majority by itself, because no responses will come. */
   protected confirmAlone(): void {
     this.confirmRounds()
   }
 
   /**
-   * 1. A leader knows the latest commitIndex once it has committed an entry of its own term. `noOpOnElection` provides
-   * one.
+   * Step 1 of dissertation §6.4: a leader knows the latest commitIndex once it has committed an entry of its own term.
+   * `noOpOnElection` provides one.
    */
   protected knowsCommitIndex(): boolean {
     return this.log.termAt(this.commitIndex) === this.currentTerm
@@ -111,7 +114,7 @@ abstract class RaftReads extends RaftStickiness {
 
   protected override replyTo(request: AppendEntries, from: NodeId, reply: AppendEntriesReply): void {
     const { term, round } = request
-    // A refusal of a request of an earlier term carries the current term, in which rounds are numbered from 1 again.
+    // Omit the round of a stale request: the reply carries the current term, whose rounds start at 1 again.
     const answersRound = round !== undefined && term === this.currentTerm
     super.replyTo(request, from, answersRound ? { ...reply, round } : reply)
   }
@@ -127,7 +130,10 @@ abstract class RaftReads extends RaftStickiness {
     return reply.round!
   }
 
-  /** 3. If a majority has answered a heartbeat of this term, no later leader had been elected when the round began. */
+  /**
+   * Step 3 of dissertation §6.4: if a majority acknowledges a heartbeat of this term, no later leader existed when the
+   * round began.
+   */
   protected confirmRounds(): void {
     let confirmed = this.round
     while (confirmed > this.confirmedRound && !this.isConfirmed(confirmed)) confirmed--
@@ -155,14 +161,14 @@ abstract class RaftReads extends RaftStickiness {
     this.env.send(asker, { type: 'readIndexReply', term: this.currentTerm, client, serial, index })
   }
 
-  /** 4. The state machine must have applied the log up to the commitIndex at the time of the read. */
+  /** Step 4 of dissertation §6.4: waits until the state machine has applied the log up to the read index. */
   protected serveRead(request: ClientRequest, index: number): void {
     if (this.lastApplied >= index) return this.answerFromState(request)
     this.env.note('read-waited', { index })
     this.unapplied.push({ request, index })
   }
 
-  /** 5. The state machine answers the read, which changes nothing and is not in the log. */
+  /** Step 5 of dissertation §6.4: runs the read on the state machine, without a log entry. */
   protected answerFromState({ client, serial, command }: ClientRequest): void {
     this.answer(client, { serial, ...outcomeOf(this.env, () => this.stateMachine.apply(command)) })
   }
@@ -189,7 +195,7 @@ abstract class RaftReads extends RaftStickiness {
     if (this.role === 'leader' && this.reads.length > 0) this.beginReads()
   }
 
-  /** A follower asks the leader how far it must have applied, and answers from its own state. */
+  /** Requests the read index from the leader, so that this follower can serve the read from its own state. */
   protected askLeader(request: ClientRequest, leader: NodeId): void {
     const { client, serial } = request
     this.asked = this.asked.filter((other) => other.client !== client)
@@ -202,7 +208,8 @@ abstract class RaftReads extends RaftStickiness {
   }
 
   /**
-   * Uses the answer to an earlier attempt as well, because the client had invoked this read before that attempt, too.
+   * Serves a read at the leader's read index. A response to an earlier attempt is also valid, because the read had
+   * already been invoked.
    */
   protected handleReadIndexReply({ client, serial, index }: ReadIndexReply): void {
     const request = this.asked.find((asked) => asked.client === client && asked.serial === serial)
@@ -220,7 +227,7 @@ abstract class RaftReads extends RaftStickiness {
  * The lease is measured with timers, because the wall clock may jump.
  */
 export abstract class RaftLeases extends RaftReads {
-  /** The timer of the present lease: 0, 1, or null if the leader has no lease. */
+  /** Which of the two alternating timers measures the current lease; null without a lease. */
   protected lease: 0 | 1 | null = null
   /** The round of heartbeats that will renew the lease, and the timer that was started with it. */
   protected nextLease: { readonly round: number; readonly timer: 0 | 1 } | null = null
@@ -272,8 +279,8 @@ export abstract class RaftLeases extends RaftReads {
   }
 
   /**
-   * Checks the lease again behind all timers that are due. After a pause, a server may handle waiting messages before
-   * timers that have expired.
+   * Defers the read until all due timers have fired. After a pause, a server may handle queued messages before the timer
+   * of an expired lease.
    */
   protected readUnderLease(request: ClientRequest): void {
     this.underLease.push(request)

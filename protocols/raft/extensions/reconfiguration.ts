@@ -1,6 +1,12 @@
 import type { NodeId } from 'seedbed'
 import { whyUnknown } from 'seedbed/protocols/replicated-log'
-import { changed, type Configuration, difference, members, sameConfiguration } from './configuration.js'
+import {
+  applyConfigurationChange,
+  type Configuration,
+  countDifferentServers,
+  listMembers,
+  isSameConfiguration,
+} from './configuration.js'
 import { RaftMembership } from './membership.js'
 import type { AppendEntriesReply, ChangeMembership } from '../messages.js'
 
@@ -9,12 +15,15 @@ import type { AppendEntriesReply, ChangeMembership } from '../messages.js'
  * joint configuration (§4.3). New servers catch up first (§4.2.1).
  */
 export abstract class RaftReconfiguration extends RaftMembership {
-  /** Volatile, on leaders: the change under way. */
+  /** Volatile, on leaders: the change in progress. */
   protected change: ChangeMembership | null = null
-  /** Volatile, on leaders: the new servers that catch up, and their present round. */
+  /** Volatile, on leaders: the new servers that are catching up, and their current catch-up round. */
   protected joining: readonly NodeId[] = []
   protected catchUp = { round: 0, target: 0, slow: false }
-  /** Volatile, on leaders: how far each new server had got at the last look, and the entries that the last round began with. */
+  /**
+   * Volatile, on leaders: the progress of each new server at the last check, and the backlog at the start of the last
+   * round.
+   */
   declare private $joined: { progress?: number[]; backlog?: number } | undefined
 
   protected handleChangeMembership(request: ChangeMembership): void {
@@ -29,13 +38,16 @@ export abstract class RaftReconfiguration extends RaftMembership {
       return this.answer(client, { serial, result: false })
     }
     this.change = request
-    const known = members(this.configuration!)
-    const strangers = this.targetOf(request).voters.filter((id) => !known.has(id) && id !== this.env.id)
-    if (strangers.length > 0) this.bringUpToDate(strangers)
+    const known = listMembers(this.configuration!)
+    const newVoters = this.targetOf(request).voters.filter((id) => !known.has(id) && id !== this.env.id)
+    if (newVoters.length > 0) this.bringUpToDate(newVoters)
     else this.reconfigure()
   }
 
-  /** A server that has left may be missing in this leader's list of servers, and can still be removed. */
+  /**
+   * Returns why a change is invalid, or undefined. A member can be removed even if it is missing from this leader's list
+   * of servers.
+   */
   private $whyInvalid({ add, learn, remove }: ChangeMembership): string | undefined {
     const servers = this.env.nodes('server')
     const removable = [...new Set([...servers, ...(this.members ?? [])])]
@@ -43,7 +55,7 @@ export abstract class RaftReconfiguration extends RaftMembership {
   }
 
   protected targetOf(request: ChangeMembership): Configuration {
-    return changed(this.configuration!, request)
+    return applyConfigurationChange(this.configuration!, request)
   }
 
   /** One change at a time, none before this leader knows the commitIndex, and none during a leadership transfer (§3.10). */
@@ -71,7 +83,9 @@ export abstract class RaftReconfiguration extends RaftMembership {
   /** If one voter changes, any old and any new majority overlap. Larger changes need a joint configuration. */
   protected isAllowed({ voters }: Configuration): boolean {
     if (voters.length === 0) return false
-    return this.settings.membership === 'joint' || difference(voters, this.configuration!.voters) <= 1
+    return (
+      this.settings.membership === 'joint' || countDifferentServers(voters, this.configuration!.voters) <= 1
+    )
   }
 
   /**
@@ -96,11 +110,14 @@ export abstract class RaftReconfiguration extends RaftMembership {
     return this.matchIndex[id] + (this.outgoing[id]?.offset ?? 0)
   }
 
-  /** Goes on while each server that lacks entries of this round gets further. A large snapshot may take any time. */
+  /**
+   * Abandons the change if a lagging new server, or every new server, has made no progress. There is no overall
+   * deadline, because a large snapshot may take any time.
+   */
   protected checkProgress(): void {
-    const still = this.joining.filter((id, i) => this.$progressOf(id) === this.$joined?.progress?.[i])
+    const stalled = this.joining.filter((id, i) => this.$progressOf(id) === this.$joined?.progress?.[i])
     const isBehind = (id: NodeId): boolean => this.matchIndex[id] < this.catchUp.target
-    if (still.length === this.joining.length || still.some(isBehind)) this.abandonChange()
+    if (stalled.length === this.joining.length || stalled.some(isBehind)) this.abandonChange()
     else this.$awaitProgress()
   }
 
@@ -153,7 +170,7 @@ export abstract class RaftReconfiguration extends RaftMembership {
   /** Voters are exchanged through a configuration in which both the old and the new must agree (§4.3). */
   protected firstStep(target: Configuration): Configuration {
     const { voters } = this.configuration!
-    const joint = this.settings.membership === 'joint' && difference(voters, target.voters) > 0
+    const joint = this.settings.membership === 'joint' && countDifferentServers(voters, target.voters) > 0
     return joint ? { ...target, outgoing: voters } : target
   }
 
@@ -183,7 +200,7 @@ export abstract class RaftReconfiguration extends RaftMembership {
   }
 
   protected changeCommitted(configuration: Configuration): void {
-    if (this.change !== null && sameConfiguration(this.targetOf(this.change), configuration))
+    if (this.change !== null && isSameConfiguration(this.targetOf(this.change), configuration))
       this.endChange(true)
     if (!this.isVoter()) this.env.setTimer('removed', 0)
   }

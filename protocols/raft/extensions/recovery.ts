@@ -4,29 +4,35 @@ import type { RaftMessage, Recovery, RecoveryReply, TimeoutNow } from '../messag
 import { RaftSessionExpiry } from './session-expiry.js'
 import { aliasFields, unhidden } from '../../common/added-members.js'
 
-/** The file of a server that has lost its disk. It has null until the others have answered, and then the end of their best log. */
-const RECOVERY = 'recovery'
+/**
+ * The file that marks a recovery from a lost disk. It holds null until the peers have responded, and then the end of
+ * their most up-to-date log.
+ */
+const RECOVERY_FILE = 'recovery'
 
 type LogEnd = Pick<RecoveryReply, 'lastLogIndex' | 'lastLogTerm'>
 
-/** One round of asking the other servers. */
-interface Question {
+/** One round of recovery requests, with its responses. */
+interface RecoveryRound {
   readonly nonce: number
   readonly isLast: boolean
   readonly replies: Map<NodeId, RecoveryReply>
 }
 
 /** Returns whether a log is at least as up-to-date as another (§5.4.1). */
-const reaches = (log: LogEnd, other: LogEnd): boolean =>
+const isAtLeastAsUpToDate = (log: LogEnd, other: LogEnd): boolean =>
   (log.lastLogTerm - other.lastLogTerm || log.lastLogIndex - other.lastLogIndex) >= 0
 
 /**
- * The return of a server that has lost its disk, like the recovery of Viewstamped Replication (Liskov & Cowling, 2012, §4.3). It
- * has forgotten its votes and the entries that it had confirmed, so it first asks all other voters. It cannot have voted in a
- * term above theirs, or have confirmed a log that is more up-to-date than their best one. It then behaves as if it had done both.
+ * Recovery from a lost disk, as in Viewstamped Replication (Liskov & Cowling, 2012, §4.3). The server has forgotten its
+ * votes and acknowledged entries, so it first queries all other voters. Their highest term and their most up-to-date log
+ * are upper bounds for what it has lost. It then behaves as if it had voted in that term and acknowledged that log.
  */
 export abstract class RaftRecovery extends RaftSessionExpiry {
-  /** The fields of version 1.1; see `aliasFields`. Unlike a field, a signature lets a subclass declare the name in any way. */
+  /**
+   * Aliases for the field names of version 1.1; see `aliasFields`. An index signature lets subclasses declare these
+   * names with any type or visibility.
+   */
   [alias: `${'recovering' | 'lostLog' | 'replacedEntries' | 'largeSent'}${string}`]: any
 
   static {
@@ -38,8 +44,8 @@ export abstract class RaftRecovery extends RaftSessionExpiry {
     })
   }
 
-  /** Volatile: the question of this server and the latest answers, until it has all. */
-  declare private $recovering: Question | undefined
+  /** Volatile: the current round of recovery requests; undefined unless the server is recovering. */
+  declare private $recovering: RecoveryRound | undefined
   /** Persistent: the end of the most up-to-date log that this server may have had. */
   declare private $lostLog: LogEnd | undefined
 
@@ -50,13 +56,13 @@ export abstract class RaftRecovery extends RaftSessionExpiry {
   }
 
   private $writeRecovery(lostLog: LogEnd | null): void {
-    this.env.disk.replace(RECOVERY, [lostLog])
+    this.env.disk.replace(RECOVERY_FILE, [lostLog])
     this.env.disk.flush()
   }
 
   protected override restore(): void {
     super.restore()
-    const [lostLog] = this.env.disk.read<LogEnd | null>(RECOVERY)
+    const [lostLog] = this.env.disk.read<LogEnd | null>(RECOVERY_FILE)
     if (lostLog === null) this.$beginRecovery()
     else if (lostLog?.lastLogTerm !== undefined) this.$lostLog = lostLog
   }
@@ -71,7 +77,10 @@ export abstract class RaftRecovery extends RaftSessionExpiry {
     unhidden(this, 'askForRecovery').askForRecovery()
   }
 
-  /** Asks also those that have answered: one of them may have become the leader that knows the voters. */
+  /**
+   * Sends the recovery request to all peers. One that has already responded may since have become the leader, which
+   * knows the voters.
+   */
   protected askForRecovery(): void {
     // A subclass may have a timer, a message or a file with the name `recovery`.
     if (this.$recovering === undefined) return
@@ -82,7 +91,10 @@ export abstract class RaftRecovery extends RaftSessionExpiry {
     this.$continueRecovery()
   }
 
-  /** Forgets the entries that the lost disk had confirmed, and answers. The asker will wait for the reported log, so it must be durable. */
+  /**
+   * Resets the sender's matchIndex, and reports this server's log. The log is flushed first, because the sender will
+   * wait until it has these entries.
+   */
   protected handleRecovery({ nonce }: Recovery, from: NodeId): void {
     if (nonce === undefined) return
     const leads = this.role === 'leader'
@@ -106,14 +118,15 @@ export abstract class RaftRecovery extends RaftSessionExpiry {
   }
 
   /**
-   * Asks twice. Until the leader has answered, it may commit an entry with a confirmation of the lost disk, and with that of a
-   * follower which has answered before. The leader itself may lose this entry, if it writes in parallel.
+   * Ends a round once all required peers have responded. A second round is necessary: during the first, the leader may
+   * commit an entry with acknowledgements from the lost disk and from a follower that has already responded. A leader
+   * that writes in parallel may then lose that entry itself.
    */
   private $continueRecovery(): void {
     const { replies, isLast } = this.$recovering!
     const answers = [...replies.values()]
     const own = { ...this.$logEnd, voters: this.$knownVoters }
-    const best = answers.reduce((best, reply) => (reaches(reply, best) ? reply : best), own)
+    const best = answers.reduce((best, reply) => (isAtLeastAsUpToDate(reply, best) ? reply : best), own)
     // Only a leader knows the latest voters. In any other log, even the best one so far, they may be outdated.
     const leader = answers.find(({ isSettled, term }) => isSettled && term === this.currentTerm)
     const needed = leader?.voters ?? [...remainingPeers(this.env), ...best.voters]
@@ -122,7 +135,7 @@ export abstract class RaftRecovery extends RaftSessionExpiry {
     else this.$beginQuestion(true)
   }
 
-  /** Takes part again. The answers have raised `currentTerm`, in which the lost disk may have voted. */
+  /** Rejoins the cluster. The server gives up its vote in `currentTerm`, because the lost disk may have voted in it. */
   private $endRecovery({ lastLogIndex, lastLogTerm }: LogEnd): void {
     this.votedFor ??= this.env.id
     this.persistState()
@@ -133,7 +146,10 @@ export abstract class RaftRecovery extends RaftSessionExpiry {
     this.env.log('takes part again')
   }
 
-  /** A server that never stands reports only committed entries. No candidate may have its others, so the asker could vote for none. */
+  /**
+   * The log position to report. A server that cannot become a candidate reports only committed entries: if no candidate
+   * had its other entries, the recovering server could never vote.
+   */
   private get $reportedEnd(): LogEnd {
     if (this.isVoter() || this.mayBeNeeded()) return this.$logEnd
     return { lastLogIndex: this.commitIndex, lastLogTerm: this.log.termAt(this.commitIndex) }
@@ -147,7 +163,10 @@ export abstract class RaftRecovery extends RaftSessionExpiry {
     return { lastLogIndex: this.log.lastIndex, lastLogTerm: this.log.lastTerm }
   }
 
-  /** Until it knows the latest term, even a confirmation could give a deposed leader its majority. */
+  /**
+   * Ignores other Raft messages during recovery. Without the latest term, an acknowledgement could give a deposed leader
+   * a majority.
+   */
   protected override ignores(message: RaftMessage): boolean {
     if (this.$recovering === undefined) return super.ignores(message)
     return 'term' in message && message.type !== 'recovery' && message.type !== 'recoveryReply'
@@ -156,14 +175,15 @@ export abstract class RaftRecovery extends RaftSessionExpiry {
   /** Votes only for a candidate that has everything that the lost disk may have had. */
   protected override upToDate(lastLogIndex: number, lastLogTerm: number): boolean {
     const lostLog = this.$lostLog
-    if (lostLog !== undefined && !reaches({ lastLogIndex, lastLogTerm }, lostLog)) return false
+    if (lostLog !== undefined && !isAtLeastAsUpToDate({ lastLogIndex, lastLogTerm }, lostLog)) return false
     return super.upToDate(lastLogIndex, lastLogTerm)
   }
 
-  /** The same rule holds for its vote for itself. */
+  /** Whether this server may become a candidate. Its own log must have everything that the lost disk may have had. */
   private get $mayStand(): boolean {
     return (
-      this.$recovering === undefined && (this.$lostLog === undefined || reaches(this.$logEnd, this.$lostLog))
+      this.$recovering === undefined &&
+      (this.$lostLog === undefined || isAtLeastAsUpToDate(this.$logEnd, this.$lostLog))
     )
   }
 

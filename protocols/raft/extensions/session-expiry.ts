@@ -10,8 +10,8 @@ import type { RaftSettings } from '../options.js'
 import type { SnapshotContent } from './snapshots.js'
 import { fitsIn } from 'seedbed/kernel'
 
-/** The servers in whose tables every client has a time. This cache is no state of a server. */
-const allTimed = new WeakSet<object>()
+/** The servers whose sessions all have a timestamp. This is a cache, so it is kept outside the server's state. */
+const serversWithTimestampedSessions = new WeakSet<object>()
 
 /**
  * Sessions that clients open, and that expire (dissertation §6.3). Each entry carries the time at which the leader
@@ -40,7 +40,7 @@ export abstract class RaftSessionExpiry extends RaftReconfiguration {
   protected override commandOf(request: ClientRequest): Command {
     const command = super.commandOf(request)
     if (!this.sessionsExpire && !this.$hasEarlierSession(request)) return command
-    // A large value names no session, and might fit into no message of the log.
+    // A large value cannot be a session id, and might not fit into an AppendEntries.
     const session = fitsIn(request.session, 100) ? request.session : 0
     const sessionTimeout = this.sessionsExpire ? this.settings.sessionTimeout : Infinity
     return { ...command, session: session ?? 0, time: this.env.now(), sessionTimeout }
@@ -66,7 +66,7 @@ export abstract class RaftSessionExpiry extends RaftReconfiguration {
     if (command === null) return super.applyEntry(entry)
     const timeout = this.$timeoutOf(command)
     if (timeout === 0) {
-      allTimed.delete(this)
+      serversWithTimestampedSessions.delete(this)
       return super.applyEntry(entry)
     }
     this.$expire(this.timeOf(command), timeout)
@@ -75,20 +75,23 @@ export abstract class RaftSessionExpiry extends RaftReconfiguration {
     else this.refuseExpired(command, entry)
   }
 
-  /** The last answer to a client without a session has no time yet. It lasts a whole timeout from now on, because a retry may still come. */
+  /**
+   * Expires sessions. Results that were stored without a session get their timestamp now, so that retries are recognised
+   * for a full timeout.
+   */
   private $expire(time: number, timeout: number): void {
-    if (!allTimed.has(this)) {
+    if (!serversWithTimestampedSessions.has(this)) {
       const { latest } = this.sessions.snapshot() as unknown as { latest: [string, Session][] }
       for (const [client, last] of latest)
         if (last.time === undefined)
           this.sessions.record(client, { ...last, time: Math.max(time, this.sessions.time) })
-      allTimed.add(this)
+      serversWithTimestampedSessions.add(this)
     }
     this.sessions.expire(time, timeout)
   }
 
   protected override restoreContent(content: SnapshotContent): void {
-    allTimed.delete(this)
+    serversWithTimestampedSessions.delete(this)
     super.restoreContent(content)
   }
 
@@ -107,7 +110,7 @@ export abstract class RaftSessionExpiry extends RaftReconfiguration {
     return this.sessions.of(client)?.session === session
   }
 
-  /** Refuses a command whose session has expired, because it is unknown whether the command was applied before. */
+  /** Rejects a command whose session has expired, because it is unknown whether the command was applied before. */
   protected refuseExpired({ client, serial }: Command, { term }: LogEntry): void {
     this.env.note('session-expired', { client })
     if (this.isAnsweredHere(term)) this.env.send(client, { type: 'sessionExpired', serial })

@@ -1,4 +1,4 @@
-import { Log, LOG, type LogEntry, Storage } from '../core/log.js'
+import { Log, LOG_FILE, type LogEntry, Storage } from '../core/log.js'
 import type { NodeId } from 'seedbed'
 import { decodeSnapshot, encodeSnapshot } from 'seedbed/kernel'
 import { isRestorable, pieceOf, spareRestores } from 'seedbed/protocols/replicated-log'
@@ -26,7 +26,7 @@ export class RaftLog extends Log {
     return this.snapshotIndex + this.entries.length
   }
 
-  /** Returns the same as `Log`, and -1 if a snapshot has replaced the entry. */
+  /** Returns the term of the entry at `index`, or -1 if the entry is missing or lies before the snapshot's last index. */
   override termAt(index: number): number {
     if (index === this.snapshotIndex) return this.snapshotTerm
     return this.entries[index - this.snapshotIndex - 1]?.term ?? -1
@@ -37,7 +37,7 @@ export class RaftLog extends Log {
   }
 
   override from(index: number, limit: number): readonly LogEntry[] {
-    if (index > this.lastIndex) return NOTHING
+    if (index > this.lastIndex) return NO_ENTRIES
     return super.from(index - this.snapshotIndex, limit)
   }
 
@@ -57,7 +57,7 @@ export class RaftLog extends Log {
   }
 }
 
-const NOTHING: readonly LogEntry[] = Object.freeze([])
+const NO_ENTRIES: readonly LogEntry[] = Object.freeze([])
 
 /** A snapshot, which replaces the first entries of a log (dissertation §5.1). @internal */
 export interface Snapshot {
@@ -68,7 +68,7 @@ export interface Snapshot {
   readonly data: string
 }
 
-const SNAPSHOT = 'snapshot'
+const SNAPSHOT_FILE = 'snapshot'
 
 /** The persistent state of a server that takes snapshots. The log on disk may begin after the first entry. @internal */
 export class RaftStorage extends Storage {
@@ -78,24 +78,24 @@ export class RaftStorage extends Storage {
    * @throws LogGapError when an entry is missing, in the middle or before the first
    */
   override readLog(snapshotIndex = 0): readonly LogEntry[] {
-    const entries = this.disk.recover<LogEntry>(LOG)
+    const entries = this.disk.recover<LogEntry>(LOG_FILE)
     this.firstIndex = Math.min(entries[0]?.index ?? Infinity, snapshotIndex + 1)
     return this.withoutGaps(entries)
   }
 
   /** Returns the latest snapshot, if there is one. */
   readSnapshot(): Snapshot | null {
-    return this.disk.read<Snapshot>(SNAPSHOT)[0] ?? null
+    return this.disk.read<Snapshot>(SNAPSHOT_FILE)[0] ?? null
   }
 
   /** Replaces the earlier snapshot atomically. */
   writeSnapshot(snapshot: Snapshot): void {
-    this.disk.replace(SNAPSHOT, [snapshot])
+    this.disk.replace(SNAPSHOT_FILE, [snapshot])
   }
 
   /** Keeps only these entries, which follow a snapshot that ends before `firstIndex`. */
   replaceLog(firstIndex: number, entries: readonly LogEntry[]): void {
-    this.disk.replace(LOG, [...entries])
+    this.disk.replace(LOG_FILE, [...entries])
     this.firstIndex = firstIndex
   }
 }
@@ -260,7 +260,7 @@ export abstract class RaftSnapshots extends RaftCheckQuorum {
   protected installSnapshot(snapshot: Snapshot): void {
     this.incoming = null
     this.env.note('snapshot-installed', { lastIndex: snapshot.lastIndex, term: this.currentTerm })
-    // The error of `restore` must end the server before its log is cut.
+    // If `restore` throws, the server must crash before its log is truncated.
     if (!spareRestores(this.stateMachine, snapshot.data)) this.adoptSnapshot(snapshot)
     this.saveSnapshot(snapshot)
     this.adoptSnapshot(snapshot)

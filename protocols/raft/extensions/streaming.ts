@@ -61,7 +61,7 @@ abstract class RaftPipelining extends RaftTransfer {
     return last
   }
 
-  /** Sends an empty message. The answer shows whether all entries sent so far have arrived. */
+  /** Sends an empty message. The response shows whether all entries sent so far have arrived. */
   protected sendHeartbeat(follower: NodeId): void {
     this.env.send(follower, { ...this.appendEntries(this.nextIndex[follower]), entries: [] })
   }

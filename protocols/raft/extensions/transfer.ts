@@ -8,7 +8,7 @@ import { RaftLeases } from './reads.js'
  * once.
  */
 export abstract class RaftTransfer extends RaftLeases {
-  /** Volatile, on leaders: the transfer under way. */
+  /** Volatile, on leaders: the transfer in progress. */
   protected transfer: TransferLeadership | null = null
   /** Volatile, on leaders: whether this leader has sent a TimeoutNow in this term. The message may arrive at any time. */
   protected timeoutNowSent = false
@@ -29,13 +29,13 @@ export abstract class RaftTransfer extends RaftLeases {
     this.continueTransfer(to)
   }
 
-  /** 1. The leader refuses new requests. */
+  /** Step 1 of a transfer: the leader stops accepting client requests. */
   protected override handleClientRequest(request: ClientRequest): void {
     if (this.role !== 'leader' || this.transfer === null) return super.handleClientRequest(request)
     this.env.send(request.client, { type: 'notLeader', serial: request.serial, leader: this.transfer.to })
   }
 
-  /** 2. The leader completes the target's log. 3. Then it asks the target to start an election. */
+  /** Steps 2 and 3 of a transfer: the leader brings the target's log up to date, and then sends TimeoutNow. */
   protected continueTransfer(follower: NodeId): void {
     if (this.transfer?.to !== follower) return
     if (this.matchIndex[follower] < this.log.lastIndex) return this.sendAppendEntries(follower)

@@ -3,8 +3,8 @@ import type { Check, NodeView, RunView } from 'seedbed'
 import { readingInvariant, reportedLast } from 'seedbed/protocols/view'
 import { type Committed, committedBeyond } from './figure-3.js'
 import { serverOn, serversOf } from './server-on.js'
-import { entryAt, lastIndexOf, PerNode, sameEntry, show } from './raft-view.js'
-import { SeenLog } from './others-log.js'
+import { entryAt, lastIndexOf, PerNode, isSameEntry, formatEntry } from './raft-view.js'
+import { ObservedLog } from './others-log.js'
 import { guarantee } from '../../common/kinds.js'
 
 /**
@@ -16,10 +16,10 @@ import { guarantee } from '../../common/kinds.js'
 export const committedOnQuorum = guarantee(
   readingInvariant('committed-on-quorum', (run: RunView) => {
     const committed: Committed[] = []
-    const logs = new Map(serversOf(run).map(({ id }) => [id, new SeenLog()]))
+    const logs = new Map(serversOf(run).map(({ id }) => [id, new ObservedLog()]))
     const everyone = [...logs.keys()]
 
-    const scarce = (entries: readonly Committed[]): string | undefined => {
+    const findUnderReplicated = (entries: readonly Committed[]): string | undefined => {
       for (const { index, entry, configuration } of entries) {
         if (entry === undefined) continue
         for (const voters of [configuration?.voters ?? everyone, configuration?.outgoing]) {
@@ -27,7 +27,7 @@ export const committedOnQuorum = guarantee(
           let holders = 0
           for (const id of voters) if (logs.get(id)!.has(index, entry)) holders++
           if (2 * holders > voters.length) continue
-          return `${show(entry)} was committed at index ${index}, but is in the logs of only ${holders} of ${voters.length} servers`
+          return `${formatEntry(entry)} was committed at index ${index}, but is in the logs of only ${holders} of ${voters.length} servers`
         }
       }
       return undefined
@@ -41,13 +41,13 @@ export const committedOnQuorum = guarantee(
       const had = log.entries.length
       const changed = log.update(server.log)
       if (changed !== 0 && changed <= had) {
-        const found = scarce(committed.slice(changed - 1, had))
+        const found = findUnderReplicated(committed.slice(changed - 1, had))
         if (found !== undefined) return found
       }
       const fresh = committedBeyond(committed.length, node.id, server)
       if (fresh.length === 0) return
       committed.push(...fresh)
-      return scarce(fresh)
+      return findUnderReplicated(fresh)
     }
   }),
 )
@@ -109,7 +109,7 @@ export const commitsOwnTerm: Check = guarantee(
         if (!isCounted || entry === undefined || entry.term === currentTerm) return
         const holders = serversOf(run).filter((one) => {
           const other = serverOn(one)
-          return other !== null && sameEntry(entryAt(other.log, commitIndex), entry)
+          return other !== null && isSameEntry(entryAt(other.log, commitIndex), entry)
         })
         if (holders.length < serversOf(run).length)
           return `${node.id}, leader of term ${currentTerm}, committed an entry of term ${entry.term} at index ${commitIndex} without one of its own term`

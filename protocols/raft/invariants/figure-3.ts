@@ -1,19 +1,19 @@
 import { readingInvariant } from 'seedbed/protocols/view'
-import { logInvariant, serverOn, serversOf } from './server-on.js'
+import { createLogInvariant, serverOn, serversOf } from './server-on.js'
 import {
-  confirmedEntryAt,
+  readFreshEntry,
   entryAt,
   lastIndexOf,
   type LogView,
   PerNode,
   type Place,
   type RaftView,
-  sameEntry,
-  show,
-  showDifference,
+  isSameEntry,
+  formatEntry,
+  formatEntryDifference,
 } from './raft-view.js'
 import type { LogEntry } from '../core/log.js'
-import { SeenLog } from './others-log.js'
+import { ObservedLog } from './others-log.js'
 import type { NodeView, RunView } from 'seedbed'
 import { guarantee } from '../../common/kinds.js'
 
@@ -56,7 +56,7 @@ export const electionSafety = guarantee(
  * @public
  */
 export const leaderAppendOnly = guarantee(
-  logInvariant('leader-append-only', () => {
+  createLogInvariant('leader-append-only', () => {
     const led = new PerNode<{ term: number; length: number; last: LogEntry | undefined }>(() => ({
       term: -1,
       length: 0,
@@ -69,7 +69,7 @@ export const leaderAppendOnly = guarantee(
       const { log } = server
       const kept = before.length <= log.snapshotIndex || entryAt(log, before.length) === before.last
       if (before.term === server.currentTerm && !kept) {
-        const where = sameEntry(entryAt(log, before.length), before.last) ? 'below' : 'at'
+        const where = isSameEntry(entryAt(log, before.length), before.last) ? 'below' : 'at'
         return `${node.id}, leader of term ${before.term}, no longer has the entry it had ${where} index ${before.length}`
       }
       before.term = server.currentTerm
@@ -106,8 +106,8 @@ export function mismatch(one: Logged, other: Logged): string | undefined {
   const { index, entry } = one
   const { term } = entry
   if (other.index !== index || other.entry.term !== term) return undefined
-  if (!sameEntry(entry, other.entry))
-    return `at index ${index} of term ${term}, ${other.node} has ${show(other.entry)} where ${one.node} has ${show(entry)}${showDifference(other.entry, entry)}`
+  if (!isSameEntry(entry, other.entry))
+    return `at index ${index} of term ${term}, ${other.node} has ${formatEntry(other.entry)} where ${one.node} has ${formatEntry(entry)}${formatEntryDifference(other.entry, entry)}`
   if (one.previous === other.previous) return undefined
   return (
     `${other.node} and ${one.node} have the same entry at index ${index}, of term ${term}, but before it ` +
@@ -116,12 +116,12 @@ export function mismatch(one: Logged, other: Logged): string | undefined {
 }
 
 /** An upper bound for terms, so that an index and a term fit into one number. */
-const TERMS = 2 ** 21
+const MAX_TERMS = 2 ** 21
 
 /** Checks Log Matching: each new entry is compared with the first one that had the same index and term. @public */
 export const logMatching = guarantee(
-  logInvariant('log-matching', () => {
-    const logs = new PerNode(() => new SeenLog())
+  createLogInvariant('log-matching', () => {
+    const logs = new PerNode(() => new ObservedLog())
     const entries = new Map<number, Logged>()
     return (node): string | void => {
       const server = serverOn(node)
@@ -130,7 +130,7 @@ export const logMatching = guarantee(
       const changed = logs.get(node.id).update(log)
       if (changed === 0) return
       for (const logged of entriesIn(node.id, log, changed)) {
-        const key = logged.index * TERMS + logged.entry.term
+        const key = logged.index * MAX_TERMS + logged.entry.term
         const first = entries.get(key) ?? logged
         entries.set(key, first)
         const found = mismatch(first, logged)
@@ -147,20 +147,20 @@ export interface Committed extends Place {
   readonly configuration: RaftView['configuration']
 }
 
-const NONE: readonly Committed[] = []
+const NO_COMMITS: readonly Committed[] = []
 
 /**
- * Returns the entries that a leader has committed beyond the first `known` ones. Together, these entries are a history
- * variable.
+ * Returns the entries that a leader has committed beyond the first `known` ones. Checks accumulate them to track all
+ * commits of a run.
  * @internal
  */
 export function committedBeyond(known: number, node: string, server: RaftView): readonly Committed[] {
   const { role, commitIndex, currentTerm: term, log, configuration } = server
   const last = Math.min(commitIndex, lastIndexOf(log))
-  if (role !== 'leader' || last <= known) return NONE
+  if (role !== 'leader' || last <= known) return NO_COMMITS
   const committed: Committed[] = []
   for (let index = known + 1; index <= last; index++)
-    committed.push({ node, index, entry: confirmedEntryAt(log, index), term, configuration })
+    committed.push({ node, index, entry: readFreshEntry(log, index), term, configuration })
   return committed
 }
 
@@ -174,12 +174,12 @@ export function lacking(id: string, leader: RaftView, committed: readonly Commit
   const { role, currentTerm, log } = leader
   if (role !== 'leader') return undefined
   for (const { index, entry, term } of committed) {
-    const own = confirmedEntryAt(log, index)
-    if (entry === undefined || term >= currentTerm || index <= log.snapshotIndex || sameEntry(entry, own))
+    const own = readFreshEntry(log, index)
+    if (entry === undefined || term >= currentTerm || index <= log.snapshotIndex || isSameEntry(entry, own))
       continue
     return (
-      `${id} leads term ${currentTerm} with ${show(own)} at index ${index}, where ` +
-      `${show(entry)} had been committed in term ${term}${showDifference(own, entry)}`
+      `${id} leads term ${currentTerm} with ${formatEntry(own)} at index ${index}, where ` +
+      `${formatEntry(entry)} had been committed in term ${term}${formatEntryDifference(own, entry)}`
     )
   }
   return undefined
@@ -199,9 +199,9 @@ export const leaderCompleteness = guarantee(
     return (node: NodeView): string | void => {
       const server = serverOn(node)
       if (server?.role !== 'leader') return
-      const office = elected.get(node.id)
-      if (office.term !== server.currentTerm) {
-        office.term = server.currentTerm
+      const leadership = elected.get(node.id)
+      if (leadership.term !== server.currentTerm) {
+        leadership.term = server.currentTerm
         const found = lacking(node.id, server, committed)
         if (found !== undefined) return found
       }
@@ -223,8 +223,8 @@ export const leaderCompleteness = guarantee(
  * @internal
  */
 export function appliedOther(one: Place, other: Place): string | undefined {
-  if (one.index !== other.index || sameEntry(one.entry, other.entry)) return undefined
-  return `at index ${one.index}, ${one.node} applied ${show(one.entry)} and ${other.node} applied ${show(other.entry)}${showDifference(one.entry, other.entry)}`
+  if (one.index !== other.index || isSameEntry(one.entry, other.entry)) return undefined
+  return `at index ${one.index}, ${one.node} applied ${formatEntry(one.entry)} and ${other.node} applied ${formatEntry(other.entry)}${formatEntryDifference(one.entry, other.entry)}`
 }
 
 /** Checks State Machine Safety. The entries in a snapshot were checked when its server applied them. @public */
@@ -243,7 +243,7 @@ export const stateMachineSafety = guarantee(
       own.lastApplied = Math.max(own.lastApplied, server.log.snapshotIndex)
       while (own.lastApplied < server.lastApplied) {
         const index = ++own.lastApplied
-        const entry = confirmedEntryAt(server.log, index)
+        const entry = readFreshEntry(server.log, index)
         if (entry === undefined)
           return `${node.id} applied index ${index}, beyond the end of its log${server.log.placeholderHint ?? ''}`
         const place = { node: node.id, index, entry }

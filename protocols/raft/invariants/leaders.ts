@@ -32,7 +32,7 @@ export const termMonotone = guarantee(
 )
 
 /**
- * Checks that a server adopts a later term when it receives AppendEntries or an answer to it (§5.1). Otherwise, a
+ * Checks that a server adopts a later term when it receives AppendEntries or a response to it (§5.1). Otherwise, a
  * leader that was replaced keeps leading, and its clients wait forever.
  * @public
  */
@@ -72,7 +72,7 @@ interface FollowerView extends RaftView {
  * partitions.
  *
  * @param options.after - how long a server must have followed the leader to count, ms: a pre-vote that it granted before may
- * still be under way
+ * still be in flight
  * @internal
  */
 export function steadyLeader({ after }: { readonly after: number }): Check {
@@ -230,7 +230,7 @@ export const votersWait = ({ timeout }: { readonly timeout: number }): Check =>
             if (body?.type === 'requestVoteReply' && body.voteGranted)
               votes.set(from, requests.get(`${from} ${to} ${body.term}`))
             if (body?.type !== 'requestVote' && body?.type !== 'preVote') return undefined
-            // A pre-vote uses up no term: the election that follows it is the same one.
+            // A pre-vote does not increment the term. It and the following election count as one attempt.
             const term = body.type === 'preVote' ? body.term : body.term - 1
             if (term <= (started.get(from) ?? -1)) return undefined
             started.set(from, term)
@@ -238,7 +238,8 @@ export const votersWait = ({ timeout }: { readonly timeout: number }): Check =>
             const node = servers.get(from)!
             if (vote === undefined || vote.incarnation !== node.incarnation) return undefined
             const waited = node.monotonic!() - vote.at
-            // Clocks are rounded. A timer keeps the pace at which it was set, so a drift that begins or ends makes it early by the node's clock.
+            // Allow for rounded clocks. A timer keeps the clock rate at which it was set, so it can fire early by the
+            // node's clock if the drift changes.
             const hasDrifted = Math.abs(run.now() - vote.trueAt - waited) > 1
             if (waited >= (hasDrifted ? timeout / 2 : timeout - 2)) return undefined
             return `${from} started an election ${Math.round(waited)} ms after it had voted for ${vote.to}, and should have waited for at least ${timeout} ms`
@@ -249,7 +250,7 @@ export const votersWait = ({ timeout }: { readonly timeout: number }): Check =>
   )
 
 /** The longest time that a leader may collect requests before it writes them, ms. */
-const LONGEST_BATCH = 50
+const MAX_BATCH_DELAY = 50
 
 /**
  * Checks that a leader handles requests: when a client repeats a request within a term, the leader has it in its log or answers (§8).
@@ -285,7 +286,7 @@ export const requestsTakenUp: Check = conformance(
           for (let i = entries.length - 1; i >= 0; i--) {
             const command = entries[i].command as Partial<ClientRequest> | null
             if (command === null) continue
-            // Servers of other authors may write other commands.
+            // A user's implementation may log commands in another format.
             if (command.serial === undefined) return undefined
             if (command.client === client && command.serial >= serial) return undefined
           }
@@ -293,8 +294,8 @@ export const requestsTakenUp: Check = conformance(
           const first = ignored.get(client)
           const now = node.monotonic!()
           if (first?.request !== request) return void ignored.set(client, { request, at: now })
-          // The first copy may still wait for others, to be written together with them.
-          if (now - first.at < LONGEST_BATCH) return undefined
+          // The first request may still be waiting in a batch.
+          if (now - first.at < MAX_BATCH_DELAY) return undefined
           return `${node.id}, leader of term ${server.currentTerm}, has received request ${serial} of ${client} again, and has neither responded nor appended it to its log`
         },
       })

@@ -35,11 +35,11 @@ export const oneChangeAtATime: Check = guarantee(
   ),
 )
 
-/** The number of answers after which at least one must report a change. */
-const ANSWERS = 20
+/** The number of completed membership requests from which the check requires at least one successful change. */
+const MIN_CHANGE_REQUESTS = 20
 
 /**
- * Checks that membership changes are possible (dissertation ch. 4): a cluster that refuses every change is safe, but
+ * Checks that membership changes are possible (dissertation ch. 4): a cluster that rejects every change is safe, but
  * useless.
  * @internal
  */
@@ -53,7 +53,7 @@ export const changesMade: Check = {
         ({ input, outcome }) =>
           outcome === 'ok' && isOperatorCommand(input) && input.f === 'changeMembership',
       )
-      if (answers.length < ANSWERS || answers.some(({ output }) => output === true)) return PASS
+      if (answers.length < MIN_CHANGE_REQUESTS || answers.some(({ output }) => output === true)) return PASS
       return {
         verdict: 'fail',
         message: `the operator asked for ${answers.length} membership changes, but every response reported that nothing had changed`,
@@ -63,8 +63,8 @@ export const changesMade: Check = {
   }),
 }
 
-/** The longest time that counts for one pause of a server, ms. */
-const GAP = 50
+/** The maximum time that is counted between two events of a server, ms. It keeps a pause from counting as leadership. */
+const MAX_EVENT_GAP = 50
 
 /**
  * Checks that a leader steps down after its removal from the voters is committed (dissertation §4.2.2).
@@ -83,7 +83,7 @@ export const removedLeadersLeave = ({ within }: { readonly within: number }): Ch
           const seen = removed.get(node.id)
           const isRemoved =
             server?.role === 'leader' && !voters.includes(node.id) && !outgoing?.includes(node.id)
-          seen.led = isRemoved ? seen.led + Math.min(run.now() - seen.at, GAP) : 0
+          seen.led = isRemoved ? seen.led + Math.min(run.now() - seen.at, MAX_EVENT_GAP) : 0
           seen.at = run.now()
           if (seen.led > within)
             return `${node.id} still leads term ${server!.currentTerm}, ${within} ms after it was removed from the voters`
@@ -110,7 +110,7 @@ interface Transfer {
 
 /**
  * Checks that leadership transfers work (dissertation §3.10): without failures, the target is elected next, and the
- * operator gets the answer. If the target is down, the leader stays, and the operator learns that, too. `recovers` does
+ * operator gets the response. If the target is down, the leader stays, and the operator learns that, too. `recovers` does
  * not notice failed transfers, because other elections follow.
  * @internal
  */
@@ -124,7 +124,13 @@ export function handsOver({ within, settled }: HandsOverOptions): Check {
       const seen = new PerNode(() => ({ incarnation: 1, up: true, term: -1 }))
 
       /** Returns an error message for a failed transfer, and nothing if a fault or another event interfered. */
-      const judged = ({ input, invoked, completed, outcome, output }: Operation<Transfer>): string | void => {
+      const checkTransfer = ({
+        input,
+        invoked,
+        completed,
+        outcome,
+        output,
+      }: Operation<Transfer>): string | void => {
         const until = invoked + within
         if (until > (run.fairPhase?.begun ?? run.fairPhase?.from ?? run.now())) return
         if (disturbances.some(({ at }) => at > invoked - settled && at <= until)) return
@@ -162,11 +168,11 @@ export function handsOver({ within, settled }: HandsOverOptions): Check {
           const transfers = history.filter(isTransfer)
           for (const [i, transfer] of transfers.entries()) {
             const [before, after] = [transfers[i - 1], transfers[i + 1]] as (Operation | undefined)[]
-            // Only one transfer at a time: a leader may still work on a transfer whose answer the operator already has
-            // from a retry.
+            // Skip transfers that are close together: a leader may still work on one after a retry has returned its
+            // result.
             if ((before?.completed ?? -settled) > transfer.invoked - settled) continue
             if ((after?.invoked ?? Infinity) <= transfer.invoked + within) continue
-            const message = judged(transfer)
+            const message = checkTransfer(transfer)
             if (message !== undefined) return { verdict: 'fail', message }
           }
           return PASS

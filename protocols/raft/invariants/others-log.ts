@@ -2,7 +2,7 @@ import type { NodeView } from 'seedbed'
 import { sameValue, structureKey } from 'seedbed/check'
 import { describe, fieldsOf, nameOf, Unreadable } from 'seedbed/protocols/view'
 import type { LogEntry } from '../core/log.js'
-import { type LogView, sameEntry } from './raft-view.js'
+import { type LogView, isSameEntry } from './raft-view.js'
 import { asNumber, isHosted } from '../../common/views.js'
 
 /** The parts that `asRaft` reads from an entry of a log. */
@@ -11,35 +11,41 @@ interface EntryParts {
   readonly command: unknown
 }
 
-/** Each event compares this many last entries, and as many older ones in rotation. Comparing all would make a run quadratic. */
-const WINDOW = 32
+/**
+ * The number of newest entries that are compared after each event. As many older ones are sampled in rotation, because
+ * comparing all would take quadratic time.
+ */
+const SAMPLE_SIZE = 32
 
-/** The nodes whose first element of term 0 is known to be a real entry. A restart resets the commit index that showed it. */
-const bootstrapped = new WeakSet<NodeView>()
+/**
+ * The nodes whose first log element of term 0 is a real entry. This is remembered because the evidence, the commit
+ * index, is lost in a restart.
+ */
+const nodesWithBootstrapEntry = new WeakSet<NodeView>()
 
 /** A log in one of the forms that `asRaft` accepts. */
-type Shape =
+type UserLogFormat =
   | readonly unknown[]
   | {
       readonly entries: readonly unknown[]
       readonly snapshotIndex?: number
       readonly snapshotTerm?: number
-      /** As in Figure 13. */
+      /** The names of Figure 13 for `snapshotIndex` and `snapshotTerm`. */
       readonly lastIncludedIndex?: number
       readonly lastIncludedTerm?: number
     }
 
 /**
- * A copy of the log of a server by other authors. Entries with equal values remain the same objects, so that checks can
+ * A copy of the log of a user-written server. Entries with equal values remain the same objects, so that checks can
  * compare them by identity. After the first changed entry, all objects are new.
  */
-export class OthersLog implements LogView {
+export class UserLogCopy implements LogView {
   readonly entries: LogEntry[] = []
   snapshotIndex = 0
   snapshotTerm = 0
   /** Whether entries have been replaced or removed. */
   truncated = false
-  /** The event of the node after which the copy was made. */
+  /** The node's event count when the copy was last updated. */
   private event = -1
   private rotation = 0
   /** The number of old entries that the last update has skipped. */
@@ -68,10 +74,10 @@ export class OthersLog implements LogView {
   }
 
   refresh(maySample = false): void {
-    const shape = this.read(this.node, this.process, 'log') as Shape
+    const shape = this.read(this.node, this.process, 'log') as UserLogFormat
     const [kept, index, term] = Array.isArray(shape)
       ? [shape, 0, 0]
-      : snapshotOf(shape as Exclude<Shape, readonly unknown[]>)
+      : readCompactedLog(shape as Exclude<UserLogFormat, readonly unknown[]>)
     const first = kept.length > 0 && index === 0 && this.hasPlaceholder(kept) ? 1 : 0
     const { entries } = this
     if (index !== this.snapshotIndex)
@@ -85,7 +91,7 @@ export class OthersLog implements LogView {
     for (let at = first + same; at < kept.length; at++) {
       const parts = this.parts(kept[at], index + at - first + 1)
       const before = entries[at - first]
-      if (same === at - first && before !== undefined && isSame(before, parts)) same++
+      if (same === at - first && before !== undefined && matchesEntry(before, parts)) same++
       else entries[at - first] = this.entry(parts, index + at - first + 1)
     }
     entries.length = kept.length - first
@@ -99,9 +105,9 @@ export class OthersLog implements LogView {
 
   /** Returns the number of old entries that need no comparison now; 0 if a sample of them has changed. */
   private countUnchanged(): number {
-    const count = Math.min(this.entries.length, this.kept.length - this.first) - WINDOW
-    if (count <= WINDOW || !this.isUnchanged(count - 1)) return 0
-    for (let n = 0; n < WINDOW; n++)
+    const count = Math.min(this.entries.length, this.kept.length - this.first) - SAMPLE_SIZE
+    if (count <= SAMPLE_SIZE || !this.isUnchanged(count - 1)) return 0
+    for (let n = 0; n < SAMPLE_SIZE; n++)
       if (!this.isUnchanged((this.rotation = (this.rotation + 1) % count))) return 0
     return count
   }
@@ -109,7 +115,7 @@ export class OthersLog implements LogView {
   private isUnchanged(position: number): boolean {
     const copy = this.entries[position]
     const at = this.first + position
-    return at < this.kept.length && isSame(copy, this.parts(this.kept[at], copy.index))
+    return at < this.kept.length && matchesEntry(copy, this.parts(this.kept[at], copy.index))
   }
 
   /**
@@ -123,8 +129,8 @@ export class OthersLog implements LogView {
     const { term } = this.partsOf(first)
     if (term !== 0) return Object.keys(first).length === 0 || term === null || term < 0
     if ('index' in first) return Number(first.index) !== 1
-    if (this.entries.length === 0 && this.isCommittedInTermZero(kept)) bootstrapped.add(this.node)
-    return !bootstrapped.has(this.node)
+    if (this.entries.length === 0 && this.isCommittedInTermZero(kept)) nodesWithBootstrapEntry.add(this.node)
+    return !nodesWithBootstrapEntry.has(this.node)
   }
 
   /** Returns whether all elements are commands of term 0, and the server counts each of them as committed. */
@@ -175,7 +181,7 @@ export class OthersLog implements LogView {
   }
 
   private partsOf(entry: object): EntryParts {
-    const parts = (fieldsOf(this.process)?.entry ?? usualParts)(entry) as EntryParts
+    const parts = (fieldsOf(this.process)?.entry ?? readDefaultEntryParts)(entry) as EntryParts
     return typeof parts?.term === 'bigint' ? { ...parts, term: asNumber(parts.term) } : parts
   }
 
@@ -196,25 +202,25 @@ export class OthersLog implements LogView {
   }
 }
 
-function snapshotOf({
+function readCompactedLog({
   entries,
   snapshotIndex,
   snapshotTerm,
   lastIncludedIndex = 0,
   lastIncludedTerm = 0,
-}: Exclude<Shape, readonly unknown[]>): [entries: readonly unknown[], index: number, term: number] {
+}: Exclude<UserLogFormat, readonly unknown[]>): [entries: readonly unknown[], index: number, term: number] {
   return [entries, asNumber(snapshotIndex ?? lastIncludedIndex), asNumber(snapshotTerm ?? lastIncludedTerm)]
 }
 
 /** Returns the field `command`. Without this field, all fields except `term` and `index` are the command. */
-function usualParts(entry: object): EntryParts {
+function readDefaultEntryParts(entry: object): EntryParts {
   if (Object.hasOwn(entry, 'command')) return entry as EntryParts
   const { term, index: _, ...rest } = entry as { term: number; index?: number }
   const values = Object.values(rest)
   return { term, command: values.length === 1 ? values[0] : rest }
 }
 
-function isSame({ term, command }: LogEntry, now: EntryParts): boolean {
+function matchesEntry({ term, command }: LogEntry, now: EntryParts): boolean {
   return term === now.term && sameValue(command, now.command ?? null)
 }
 
@@ -222,7 +228,7 @@ function isSame({ term, command }: LogEntry, now: EntryParts): boolean {
  * The log of a server when the check last read it. The copy keeps the entries when the server goes down, and when a
  * snapshot replaces them.
  */
-export class SeenLog {
+export class ObservedLog {
   /** The entry with index 1 is at 0. An entry is undefined if a snapshot replaced it before the check read it. */
   readonly entries: (LogEntry | undefined)[] = []
   /** The last index that the snapshot covers. */
@@ -257,13 +263,10 @@ export class SeenLog {
 
   /** Returns whether the server has this entry, or a snapshot that covers it. */
   has(index: number, entry: LogEntry): boolean {
-    return index <= this.snapshotIndex || sameEntry(this.entries[index - 1], entry)
+    return index <= this.snapshotIndex || isSameEntry(this.entries[index - 1], entry)
   }
 
-  /**
-   * Records that the server went down, perhaps between two effects: the entries that it had stored and acknowledged
-   * still count.
-   */
+  /** Reads the log a last time after a crash. Entries that the server stored during the interrupted event still count. */
   leave(): void {
     this.live.refresh?.()
     this.update(this.live)

@@ -26,7 +26,7 @@ export interface LogView {
   readonly snapshotTerm: number
   /** Whether an unchanged entry remains the same object, so that checks need no copy of the log. */
   readonly keepsEntries?: boolean
-  /** A sentence for violations, if the log may seem too short because a real entry was read as a placeholder. @internal */
+  /** A hint for violation messages, if a real entry may have been mistaken for a placeholder. @internal */
   readonly placeholderHint?: string
   /** Updates a log that is a copy. Undefined for a server's own log. */
   refresh?(): void
@@ -53,32 +53,35 @@ export function entryAt({ snapshotIndex, entries }: LogView, index: number): Log
   return entries[index - snapshotIndex - 1]
 }
 
-/** Does the same as `entryAt`, for a check that reads the entry only once. A copy of a long log may not have its last change yet. */
-export function confirmedEntryAt(log: LogView, index: number): LogEntry | undefined {
+/**
+ * Returns the entry at an index after verifying it against the server's log, because the copy of a long log may be
+ * stale. Use it if a check reads the entry only once.
+ */
+export function readFreshEntry(log: LogView, index: number): LogEntry | undefined {
   log.confirm?.(index)
   return entryAt(log, index)
 }
 
 /** Returns whether two entries have the same term and an equal command. */
-export function sameEntry(a: LogEntry | undefined, b: LogEntry | undefined): boolean {
+export function isSameEntry(a: LogEntry | undefined, b: LogEntry | undefined): boolean {
   if (a === b) return true
   if (a === undefined || b === undefined || a.term !== b.term) return false
   return sameValue(a.command, b.command) && sameValue(a.configuration, b.configuration)
 }
 
-/** Describes an entry for a message. */
-export function show(entry: LogEntry | undefined): string {
+/** Formats an entry for a violation message. */
+export function formatEntry(entry: LogEntry | undefined): string {
   if (entry === undefined) return 'nothing'
-  return `${showCommand(entry)} (term ${entry.term})`
+  return `${formatCommand(entry)} (term ${entry.term})`
 }
 
-/** Returns a remark that shows where the commands of two entries differ, if `show` prints the same for both. */
-export function showDifference(a: LogEntry | undefined, b: LogEntry | undefined): string {
-  if (a === undefined || b === undefined || showCommand(a) !== showCommand(b)) return ''
+/** Returns a remark that shows where the commands of two entries differ, if `formatEntry` prints the same for both. */
+export function formatEntryDifference(a: LogEntry | undefined, b: LogEntry | undefined): string {
+  if (a === undefined || b === undefined || formatCommand(a) !== formatCommand(b)) return ''
   return formatFirstDifference(toJson(a.command), toJson(b.command))
 }
 
-function showCommand({ command, configuration }: LogEntry): string {
+function formatCommand({ command, configuration }: LogEntry): string {
   if (configuration !== undefined) return `the configuration ${configuration.voters.join(' ')}`
   if (command === null) return 'no command'
   const { client, serial } = command as Partial<typeof command>

@@ -8,33 +8,33 @@ import type { Json } from 'seedbed/protocols/state-machines'
 import type { Command } from '../core/log.js'
 import { conformance } from '../../common/kinds.js'
 
-/** The heartbeats that a leader sent in one term and the answers, by its own clock. */
-interface Office {
+/** The heartbeat rounds of one leader in one term. Times are by the leader's clock. */
+interface Leadership {
   readonly name: string
   /** The time at which each round of heartbeats began. */
   readonly begun: Map<number, number>
   /** The last round that each follower has answered. */
   readonly answered: Map<string, number>
-  /** The time at which the last round began that a majority has answered. */
+  /** The start time of the last round that a majority has acknowledged. */
   confirmed: number
 }
 
-const confirmedReads = (name: string, lease: number): Check =>
+const createReadConfirmationCheck = (name: string, lease: number): Check =>
   reportedLast({
     name,
     monitor: (run: RunView) => {
       const servers = new Map(serversOf(run).map((node) => [node.id, node]))
-      const offices = new Map<string, Office>()
+      const leaderships = new Map<string, Leadership>()
       /** For each server and read, the time at which it first arrived. */
       const reads = new Map<string, { readonly office: string; readonly at: number }>()
-      const officeOf = (node: NodeView): Office | undefined => {
+      const getLeadership = (node: NodeView): Leadership | undefined => {
         const server = serverOn(node)
         if (server?.role !== 'leader') return undefined
         const name = `${node.incarnation} ${server.currentTerm}`
-        let office = offices.get(node.id)
+        let office = leaderships.get(node.id)
         if (office?.name !== name) {
           office = { name, begun: new Map(), answered: new Map(), confirmed: -Infinity }
-          offices.set(node.id, office)
+          leaderships.set(node.id, office)
         }
         return office
       }
@@ -48,14 +48,14 @@ const confirmedReads = (name: string, lease: number): Check =>
           if (node === undefined || !('type' in body)) return
           const answers = body.type === 'appendEntriesReply' && body.round !== undefined
           if (!answers && !isRead(body)) return
-          const office = officeOf(node)
+          const office = getLeadership(node)
           if (body.type !== 'appendEntriesReply') {
             const { client, serial } = body as { client: string; serial: number }
             const key = `${to} ${client} ${serial}`
             const before = reads.get(key)
             const name = office?.name ?? ''
             if (before === undefined) reads.set(key, { office: name, at: node.monotonic!() })
-            // The server may answer now what was confirmed in an earlier term or by another leader.
+            // Skip this read: it may have been confirmed in an earlier term or by another leader.
             else if (before.office !== name) reads.set(key, { ...before, office: '' })
           } else if (`${node.incarnation} ${body.term}` === office?.name) {
             office.answered.set(from, Math.max(body.round!, office.answered.get(from) ?? 0))
@@ -68,14 +68,14 @@ const confirmedReads = (name: string, lease: number): Check =>
           const node = servers.get(from)
           if (node === undefined) return undefined
           if (body.type === 'appendEntries' && body.round !== undefined && body.round >= 0) {
-            const office = officeOf(node)
+            const office = getLeadership(node)
             if (office?.begun.has(body.round) === false) office.begun.set(body.round, node.monotonic!())
           }
           if (body.type !== 'clientReply' && body.type !== 'readIndexReply') return undefined
           const client = body.type === 'clientReply' ? to : body.client
           const read = reads.get(`${from} ${client} ${body.serial}`)
-          const office = read && officeOf(node)
-          // Servers of other authors may not number their rounds.
+          const office = read && getLeadership(node)
+          // User-written servers may not number their rounds.
           if (
             read === undefined ||
             office === undefined ||
@@ -83,7 +83,8 @@ const confirmedReads = (name: string, lease: number): Check =>
             office.begun.size === 0
           )
             return undefined
-          // A slow leader may answer after its lease, with the result of the time at which the read arrived. Clocks are rounded.
+          // A slow leader may respond after its lease has ended, so compare with the arrival time of the read. The extra 1
+          // ms allows for rounded clocks.
           if (office.confirmed + (lease > 0 ? lease + 1 : 0) >= read.at) return undefined
           return `${from} served request ${body.serial} of ${client}, a read that arrived at ${read.at} ms by its clock, but the last heartbeat that a majority acknowledged was sent at ${office.confirmed} ms`
         },
@@ -96,7 +97,7 @@ const confirmedReads = (name: string, lease: number): Check =>
  * after the read arrived (dissertation §6.4). The check reads the messages. Use it without leases.
  * @internal
  */
-export const readsConfirmed: Check = conformance(confirmedReads('reads-confirmed', 0))
+export const readsConfirmed: Check = conformance(createReadConfirmationCheck('reads-confirmed', 0))
 
 /**
  * Checks that a leader answers a read that bypasses the log only if it had a lease when the read arrived, or has confirmed
@@ -107,7 +108,7 @@ export const readsConfirmed: Check = conformance(confirmedReads('reads-confirmed
  * @internal
  */
 export const leasedReadsConfirmed = ({ lease }: { readonly lease: number }): Check =>
-  conformance(confirmedReads('leased-reads-confirmed', lease))
+  conformance(createReadConfirmationCheck('leased-reads-confirmed', lease))
 
 /** Options of `readsAnswered`. @internal */
 export interface ReadsAnsweredOptions {
@@ -121,9 +122,9 @@ export interface ReadsAnsweredOptions {
 }
 
 /**
- * Checks that reads that bypass the log are answered (dissertation §6.4). After the faults, no client may wait for a
- * read while one server of the core is the only leader and has committed an entry of its own term. `recovers` does not
- * notice this if other requests of the clients succeed.
+ * Checks that reads that bypass the log get a response (dissertation §6.4). It applies after the faults, while the
+ * healthy majority has a single leader that has committed an entry of its term. `recovers` misses a stuck read if other
+ * requests succeed.
  * @internal
  */
 export function readsAnswered({ within, isRead }: ReadsAnsweredOptions): Check {
@@ -138,7 +139,7 @@ export function readsAnswered({ within, isRead }: ReadsAnsweredOptions): Check {
       return {
         changed: (): string | undefined => {
           if (run.fairPhase === undefined) return undefined
-          const leader = leaderOf(run)
+          const leader = findEstablishedLeader(run)
           for (const { id, role, process } of run.nodes) {
             if (role !== 'client') continue
             const { request } = (process ?? {}) as { request?: NumberedRequest | null }
@@ -160,7 +161,7 @@ export function readsAnswered({ within, isRead }: ReadsAnsweredOptions): Check {
 }
 
 /** Returns the only leader, if it has committed an entry of its own term. */
-function leaderOf(run: RunView): NodeView | undefined {
+function findEstablishedLeader(run: RunView): NodeView | undefined {
   const leader = leaderOfCore(run)
   return leader !== undefined && knowsCommitIndex(serverOn(leader)!) ? leader : undefined
 }
@@ -195,19 +196,19 @@ export function sessionsLast({ timeout }: { readonly timeout: number }): Check {
   return conformance(
     invariant<SessionsView>('sessions-last', () => {
       const history = new SessionHistory(timeout)
-      const looked = new PerNode(() => ({ incarnation: 0, appliedIndex: 0 }))
+      const lastChecked = new PerNode(() => ({ incarnation: 0, appliedIndex: 0 }))
       return ({ id, role, process: server, incarnation }): string | void => {
         if (role !== 'server' || server === null) return
         const undated = history.learnFrom(server)
         if (undated !== undefined) return undated
         const { appliedIndex } = server
-        const before = looked.get(id)
+        const before = lastChecked.get(id)
         if (before.appliedIndex === appliedIndex && before.incarnation === incarnation) return
         Object.assign(before, { appliedIndex, incarnation })
-        const should = history.openAfter(appliedIndex)
-        const is = show(openAt(server))
-        if (should !== undefined && should !== is)
-          return `${id} has applied the log up to index ${appliedIndex} and has ${is} open; by the clock of the log, it should be ${should}`
+        const expected = history.openAfter(appliedIndex)
+        const actual = formatSessions(listOpenSessions(server))
+        if (expected !== undefined && expected !== actual)
+          return `${id} has applied the log up to index ${appliedIndex} and has ${actual} open; by the clock of the log, it should be ${expected}`
       }
     }),
   )
@@ -217,7 +218,7 @@ export function sessionsLast({ timeout }: { readonly timeout: number }): Check {
 class SessionHistory {
   private clock = 0
   private readonly open = new Map<NodeId, { session: number; serial: number; used: number }>()
-  private readonly after = [show([])]
+  private readonly after = [formatSessions([])]
 
   constructor(private readonly timeout: number) {}
 
@@ -234,7 +235,7 @@ class SessionHistory {
       if (command !== null && command.time === undefined)
         return `at index ${index}, request ${command.serial} of ${command.client} is committed and does not say when its leader received it`
       if (command !== null) this.add(index, command)
-      this.after.push(show([...this.open].map(([client, { session }]) => [client, session])))
+      this.after.push(formatSessions([...this.open].map(([client, { session }]) => [client, session])))
     }
     return undefined
   }
@@ -250,14 +251,14 @@ class SessionHistory {
   }
 }
 
-function openAt({ sessions }: SessionsView): [NodeId, number][] {
+function listOpenSessions({ sessions }: SessionsView): [NodeId, number][] {
   const { latest } = sessions.snapshot() as unknown as { latest: [NodeId, { session: number }][] }
   return latest.map(([client, { session }]) => [client, session])
 }
 
-/** Describes sessions for a message, in the order of their clients. */
-function show(sessions: [NodeId, number][]): string {
+/** Formats sessions for a violation message, in the order of their clients. */
+function formatSessions(sessions: [NodeId, number][]): string {
   if (sessions.length === 0) return 'no session'
-  const told = sessions.map(([client, session]) => `session ${session} of ${client}`)
-  return told.sort().join(', ')
+  const descriptions = sessions.map(([client, session]) => `session ${session} of ${client}`)
+  return descriptions.sort().join(', ')
 }

@@ -4,7 +4,7 @@ import type { Role } from '../core/figure-2.js'
 import type { Check, NodeView, RunView } from 'seedbed'
 import { fieldsOf, ProcessReader, readingMonitor } from 'seedbed/protocols/view'
 import type { LogView, RaftView } from './raft-view.js'
-import { OthersLog } from './others-log.js'
+import { UserLogCopy } from './others-log.js'
 
 const ROLES: Readonly<Record<string, Role>> = {
   follower: 'follower',
@@ -13,11 +13,11 @@ const ROLES: Readonly<Record<string, Role>> = {
   leader: 'leader',
 }
 
-const roleOf = (value: unknown): Role | undefined =>
+const parseRole = (value: unknown): Role | undefined =>
   typeof value === 'string' ? ROLES[value.toLowerCase().replace(/[^a-z]/g, '')] : undefined
 
 const isCount = (value: unknown): value is number => Number.isSafeInteger(value) && (value as number) >= 0
-const anIndex = 'an index that counts from 1, or 0 for none (add 1 to one that counts from 0)'
+const INDEX_DESCRIPTION = 'an index that counts from 1, or 0 for none (add 1 to one that counts from 0)'
 
 const isLog = (value: unknown): boolean =>
   Array.isArray(value) || Array.isArray((value as { entries?: unknown } | null | undefined)?.entries)
@@ -26,10 +26,10 @@ const isConfiguration = (value: unknown): boolean =>
   Array.isArray((value as { voters?: unknown } | null | undefined)?.voters)
 
 /** The fields of Figure 2, and those that further checks need. */
-const reader = new ProcessReader('asRaft', {
+const fieldReader = new ProcessReader('asRaft', {
   role: {
     what: '"follower", "candidate" or "leader"',
-    accepts: (value) => roleOf(value) !== undefined,
+    accepts: (value) => parseRole(value) !== undefined,
     aliases: ['state', 'status', 'kind', 'mode'],
   },
   currentTerm: { what: 'a whole number', accepts: isCount, aliases: ['term', 'epoch'], inView: 'term' },
@@ -38,10 +38,18 @@ const reader = new ProcessReader('asRaft', {
     accepts: isLog,
     aliases: ['entries', 'logs', 'journal'],
   },
-  commitIndex: { what: anIndex, accepts: isCount, aliases: ['committed', 'committedIndex', 'commit'] },
-  lastApplied: { what: anIndex, accepts: isCount, aliases: ['applied', 'appliedIndex', 'commitIndex'] },
+  commitIndex: {
+    what: INDEX_DESCRIPTION,
+    accepts: isCount,
+    aliases: ['committed', 'committedIndex', 'commit'],
+  },
+  lastApplied: {
+    what: INDEX_DESCRIPTION,
+    accepts: isCount,
+    aliases: ['applied', 'appliedIndex', 'commitIndex'],
+  },
   durableIndex: {
-    what: anIndex,
+    what: INDEX_DESCRIPTION,
     accepts: (value) => isCount(value) || value === Infinity,
     optional: true,
   },
@@ -54,10 +62,10 @@ const reader = new ProcessReader('asRaft', {
   hearsLeader: { what: 'true or false', accepts: (value) => typeof value === 'boolean' },
 })
 
-/** A server by other authors, as the invariants read it. Each field is read when a check asks for it. */
-class OthersServer implements RaftView {
+/** A user-written server, as the invariants read it. Each field is read when a check asks for it. */
+class UserServerView implements RaftView {
   private incarnation: number
-  private copy: OthersLog
+  private copy: UserLogCopy
   private wasTruncated = false
 
   constructor(private readonly node: NodeView) {
@@ -76,8 +84,8 @@ class OthersServer implements RaftView {
     this.copy.process = this.node.process as object
   }
 
-  private newCopy(): OthersLog {
-    return new OthersLog(this.node, this.node.process as object, (...of) => reader.read(...of))
+  private newCopy(): UserLogCopy {
+    return new UserLogCopy(this.node, this.node.process as object, (...of) => fieldReader.read(...of))
   }
 
   /** Compares the whole log, if only a sample was compared after the last event. */
@@ -99,7 +107,7 @@ class OthersServer implements RaftView {
   }
 
   get role(): Role {
-    return roleOf(this.read('role'))!
+    return parseRole(this.read('role'))!
   }
 
   get currentTerm(): number {
@@ -135,15 +143,16 @@ class OthersServer implements RaftView {
     return this.read('hearsLeader') as boolean
   }
 
-  private read(field: Parameters<typeof reader.read>[2]): unknown {
-    return reader.read(this.node, this.node.process as object, field)
+  private read(field: Parameters<typeof fieldReader.read>[2]): unknown {
+    return fieldReader.read(this.node, this.node.process as object, field)
   }
 }
 
-const others = new WeakMap<NodeView, OthersServer>()
+const userServerViews = new WeakMap<NodeView, UserServerView>()
 
 /**
- * Returns the Raft server on a node while it runs. The fields of servers by other authors are read as `asRaft` says.
+ * Returns the Raft server on a node, or null if the node is down. A user's implementation is read through the accessors
+ * of `asRaft`.
  * @internal
  */
 export function serverOn(node: NodeView): RaftView | null {
@@ -151,15 +160,15 @@ export function serverOn(node: NodeView): RaftView | null {
   const process = node.process as RaftView | null
   if (process === null || (process.log?.keepsEntries === true && fieldsOf(process) === undefined))
     return process
-  let server = others.get(node)
-  if (server === undefined) others.set(node, (server = new OthersServer(node)))
+  let server = userServerViews.get(node)
+  if (server === undefined) userServerViews.set(node, (server = new UserServerView(node)))
   server.look()
   return server
 }
 
-/** Returns the servers by other authors that were read so far. They send no notes to the checks. */
-export function othersServersOf(run: RunView): OthersServer[] {
-  return run.nodes.flatMap((node) => others.get(node) ?? [])
+/** Returns the user-written servers that were read so far. They send no notes to the checks. */
+export function listUserServers(run: RunView): UserServerView[] {
+  return run.nodes.flatMap((node) => userServerViews.get(node) ?? [])
 }
 
 /** Returns all nodes with Raft servers. */
@@ -167,8 +176,11 @@ export function serversOf(run: RunView): NodeView[] {
   return run.nodes.filter(isMember)
 }
 
-/** Makes an invariant about whole logs. At the end of a run it also sees the changes of old entries that sampling has missed so far. */
-export function logInvariant(name: string, watch: () => (node: NodeView) => string | void): Check {
+/**
+ * Creates an invariant on logs. Long logs are only sampled after each event, so it checks them in full at the end of the
+ * run.
+ */
+export function createLogInvariant(name: string, watch: () => (node: NodeView) => string | void): Check {
   return {
     name,
     monitor(run) {
@@ -176,8 +188,8 @@ export function logInvariant(name: string, watch: () => (node: NodeView) => stri
       return readingMonitor(run, {
         changed,
         end() {
-          for (const node of run.nodes.filter((one) => others.has(one) && serverOn(one) !== null)) {
-            others.get(node)!.rereadLog()
+          for (const node of run.nodes.filter((one) => userServerViews.has(one) && serverOn(one) !== null)) {
+            userServerViews.get(node)!.rereadLog()
             const message = changed(node)
             if (message) return { verdict: 'fail', message }
           }

@@ -1,7 +1,7 @@
 import { decodeSnapshot } from 'seedbed/kernel'
 import type { NodeView } from 'seedbed'
 import { readingInvariant, reportedLast } from 'seedbed/protocols/view'
-import { type Configuration, sameConfiguration } from '../extensions/configuration.js'
+import { type Configuration, isSameConfiguration } from '../extensions/configuration.js'
 import type { Snapshot, SnapshotContent } from '../extensions/snapshots.js'
 import { entryAt, PerNode } from './raft-view.js'
 import { serverOn } from './server-on.js'
@@ -18,16 +18,16 @@ export const snapshotsMatchLog = conformance(
       const committed: { readonly index: number; readonly configuration: Configuration }[] = []
       /** The index up to which `committed` is complete. */
       let known = 0
-      const judged = new PerNode(() => ({ index: 0 }))
+      const lastChecked = new PerNode(() => ({ index: 0 }))
 
-      const judge = (node: NodeView): string | void => {
+      const checkSnapshot = (node: NodeView): string | void => {
         const [snapshot] = node.readDisk<Partial<Snapshot>>('snapshot')
         const { lastIndex = Infinity, data } = snapshot ?? {}
-        const due = committed.findLast(({ index }) => index <= lastIndex)?.configuration
-        if (lastIndex > known || data === undefined || due === undefined) return
+        const expected = committed.findLast(({ index }) => index <= lastIndex)?.configuration
+        if (lastIndex > known || data === undefined || expected === undefined) return
         const found = (decodeSnapshot(data) as SnapshotContent).configuration as Configuration | undefined
-        if (found === undefined || sameConfiguration(found, due)) return
-        return `the snapshot of ${node.id} up to index ${lastIndex} has ${show(found)}, but at this index the log has ${show(due)}`
+        if (found === undefined || isSameConfiguration(found, expected)) return
+        return `the snapshot of ${node.id} up to index ${lastIndex} has ${formatConfiguration(found)}, but at this index the log has ${formatConfiguration(expected)}`
       }
 
       return (node): string | void => {
@@ -40,16 +40,16 @@ export const snapshotsMatchLog = conformance(
           const { configuration } = entry
           if (configuration !== undefined) committed.push({ index: known + 1, configuration })
         }
-        const last = judged.get(node.id)
+        const last = lastChecked.get(node.id)
         if (last.index === log.snapshotIndex) return
         last.index = log.snapshotIndex
-        return judge(node)
+        return checkSnapshot(node)
       }
     }),
   ),
 )
 
-function show({ voters, outgoing, learners }: Configuration): string {
+function formatConfiguration({ voters, outgoing, learners }: Configuration): string {
   const joint = outgoing === undefined ? '' : ` joint with ${outgoing.join(' ')}`
   const others = learners.length === 0 ? '' : ` and the learners ${learners.join(' ')}`
   return `the voters ${voters.join(' ')}${joint}${others}`

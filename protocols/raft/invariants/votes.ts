@@ -7,7 +7,7 @@ import { guarantee } from '../../common/kinds.js'
  * Checks that a server votes for at most one candidate in a term (§5.2). A request for votes counts as a vote for the
  * sender. The check reads messages, so it also finds a second vote that elects no second leader.
  */
-export const oneVoteATerm: Check = guarantee(
+export const oneVotePerTerm: Check = guarantee(
   reportedLast({
     name: 'one-vote-a-term',
     monitor: () => {

@@ -110,7 +110,7 @@ export const clientMutants: readonly Mutant[] = [
     },
     class extends Raft {
       protected override answerAgain(): void {
-        // Nothing: the request has been answered before.
+        // The bug: a retry gets no response.
       }
     },
   ),

@@ -3,7 +3,7 @@ import { raft, type RaftClass } from '../raft.js'
 import { mutantsOf } from '../../common/mutants-of.js'
 
 /**
- * Makes a mutant of Raft: the servers of its scenario (default: `raft-kv`), with one mistake in their class.
+ * Creates a mutant of Raft: the servers of its scenario (default: `raft-kv`), with one bug in their class.
  *
  * @param options - the options that the mistake requires; all others are those of the scenario
  */

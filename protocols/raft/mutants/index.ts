@@ -6,7 +6,7 @@ import { clientMutants } from './clients.js'
 import { readMutants } from './reads.js'
 import { membershipMutants } from './membership.js'
 
-/** Known mistakes in Raft implementations. Each mutant changes a few lines. @internal */
+/** Known bugs in Raft implementations. Each mutant changes a few lines. @internal */
 export const raftMutants: readonly Mutant[] = [
   ...persistenceMutants,
   ...electionMutants,

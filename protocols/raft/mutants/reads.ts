@@ -8,7 +8,7 @@ import { mutant } from './define.js'
 const scenario = 'raft-reads'
 
 /** The length of a lease in ticks. */
-const TICKS = 4
+const LEASE_TICKS = 4
 
 export const readMutants: readonly Mutant[] = [
   mutant(
@@ -71,7 +71,7 @@ export const readMutants: readonly Mutant[] = [
     },
     class extends Raft {
       protected override answerFromState(): void {
-        // Nothing: the client may ask again.
+        // The bug: the read gets no response.
       }
     },
   ),
@@ -88,7 +88,7 @@ export const readMutants: readonly Mutant[] = [
     },
     class extends Raft {
       protected override confirmAlone(): void {
-        // Nothing: the leader waits for an answer.
+        // The bug: a single voter waits for acknowledgements that never come.
       }
     },
   ),
@@ -200,7 +200,7 @@ export const readMutants: readonly Mutant[] = [
       protected override beginLease(): void {
         super.beginLease()
         const { timer } = this.nextLease!
-        this.left[timer] = TICKS
+        this.left[timer] = LEASE_TICKS
         this.nextTick(timer)
       }
 
@@ -210,7 +210,7 @@ export const readMutants: readonly Mutant[] = [
       }
 
       private nextTick(timer: 0 | 1): void {
-        this.env.setTimer(`lease/${timer}`, this.leaseLength() / TICKS)
+        this.env.setTimer(`lease/${timer}`, this.leaseLength() / LEASE_TICKS)
       }
     },
   ),

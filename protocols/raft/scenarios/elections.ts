@@ -15,7 +15,7 @@ import {
   streamingSometimes,
   votersWait,
 } from '../index.js'
-import { oneVoteATerm } from '../invariants/votes.js'
+import { oneVotePerTerm } from '../invariants/votes.js'
 import { everyKindAnswered, leaderStays, retriesAnswered } from 'seedbed/protocols/replicated-log'
 import { withoutOperator } from '../../common/workloads.js'
 import { ownScenario } from '../../common/own-scenario.js'
@@ -40,7 +40,7 @@ export const raftElections = ownScenario({
       ...byOptionsOfServers({ electionTimeout: hasty.electionTimeout }, ({ electionTimeout: [timeout] }) => [
         votersWait({ timeout }),
       ]),
-      oneVoteATerm,
+      oneVotePerTerm,
       requestsTakenUp,
       linearizable(kvModel()),
       recovers({ within: seconds(30) }),
@@ -53,7 +53,7 @@ export const raftElections = ownScenario({
 })
 
 /** Cuts off one server at a time. */
-const cutsOffOne: Nemesis = ({ random, duration, servers }) => {
+const isolateOneServerAtATime: Nemesis = ({ random, duration, servers }) => {
   const faults = []
   for (let ms = 1_500; ms < duration - 3_000; ms += random.int(2_500, 4_000)) {
     const one = random.pick(servers)
@@ -71,7 +71,7 @@ export const raftRejoin = ownScenario({
   shrinks: { servers: 3, clients: 1 },
   build: ({ servers, ...sizes }) => ({
     servers: { count: servers, process: raft({ stateMachine: kv }) },
-    ...kvOnLog(sizes, { faults: cutsOffOne }),
+    ...kvOnLog(sizes, { faults: isolateOneServerAtATime }),
     checks: [
       ...raftInvariants,
       steadyLeader({ after: 150 }),
@@ -110,14 +110,18 @@ export const raftTransfers = ownScenario({
   }),
 })
 
-/** One server is down for a while. */
-const oneIsAway: Nemesis = ({ random, duration, servers }) => [
+/** Crashes one server for a third of the run. */
+const crashOneServer: Nemesis = ({ random, duration, servers }) => [
   at(Math.round(duration / 4))
     .crash(random.pick(servers))
     .lasting(Math.round(duration / 3)),
 ]
 
-/** Leadership transfers without other faults: the chosen server must lead next. @public */
+/**
+ * Leadership transfers in a healthy network, with one server down for a while. A running target must become the next
+ * leader.
+ * @public
+ */
 export const raftHandovers = ownScenario({
   name: 'raft-handovers',
   summary: 'leadership transfers in a healthy network: the chosen server leads next',
@@ -134,7 +138,7 @@ export const raftHandovers = ownScenario({
         every: [500, 800],
         command: (random) => ({ f: 'transferLeadership', to: `n${random.int(1, 5)}` }),
       },
-      faults: oneIsAway,
+      faults: crashOneServer,
     }),
     // The checks depend on the duration of a transfer.
     schedules: false,

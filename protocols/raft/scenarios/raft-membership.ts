@@ -37,7 +37,7 @@ import { kvUnderElections } from '../../common/kv-on-log.js'
  * A random command of an operator: add or remove a server, add one that does not vote, exchange three at once, or
  * transfer leadership.
  */
-const anyChange =
+const generateOperatorCommand =
   (servers: number) =>
   (random: RandomStream): OperatorCommand => {
     const all = Array.from({ length: servers }, (_, i) => `n${i + 1}`)
@@ -60,11 +60,11 @@ const anyChange =
   }
 
 /** The differences between the scenarios with changing members. */
-interface ChangingMembers extends Pick<Scenario, 'name' | 'summary'> {
+interface MembershipScenarioOptions extends Pick<Scenario, 'name' | 'summary'> {
   readonly options: Partial<RaftOptions>
   /** The longest latency, ms. */
   readonly slowest: number
-  /** Makes clients, of which the first is the operator. Default: `raftOperator`. */
+  /** Creates clients, of which the first is the operator. Default: `raftOperator`. */
   readonly client?: typeof raftOperator
   /** The faults. Default: an election storm. */
   readonly faults?: Nemesis
@@ -75,9 +75,9 @@ interface ChangingMembers extends Pick<Scenario, 'name' | 'summary'> {
 }
 
 /**
- * Makes a scenario of Raft in which an operator changes the members all the time, while elections follow each other.
+ * Creates a scenario of Raft in which an operator changes the members all the time, while elections follow each other.
  */
-export function changingMembers({
+export function createMembershipScenario({
   options,
   slowest,
   client = raftOperator,
@@ -85,7 +85,7 @@ export function changingMembers({
   checks = [],
   sometimes = [],
   ...of
-}: ChangingMembers): Scenario {
+}: MembershipScenarioOptions): Scenario {
   return ownScenario({
     ...of,
     parameters: {
@@ -109,11 +109,12 @@ export function changingMembers({
         operator: {
           client: 'c1',
           every: [100, 500],
-          command: anyChange(servers),
+          command: generateOperatorCommand(servers),
         },
         faults,
       }),
-      // A majority of the voters must come back. The faults cannot know who votes, so no server may be lost for good.
+      // A majority of the voters must recover. Faults are generated without knowing the voters, so no server may fail
+      // permanently.
       faultModel: everyFaultBut('equivocate', 'lying-flush', 'lost-record', 'kill', 'corrupt-record'),
       checks: [
         ...raftInvariants,
@@ -139,7 +140,7 @@ export function changingMembers({
 }
 
 /** Membership changes all the time, of one or several servers, while leaders change as well. @public */
-export const raftMembership = changingMembers({
+export const raftMembership = createMembershipScenario({
   name: 'raft-membership',
   summary: 'constant membership changes in Raft: 3 voters out of 5 servers',
   options: reconfiguring,

@@ -1,7 +1,7 @@
 import { linearizable, recovers, seconds, sometimesFault } from 'seedbed'
 import { kv as kvModel } from 'seedbed/check'
 import { PlainRaft, raftInvariants, raftSometimes, requestsTakenUp, votersWait } from '../index.js'
-import { oneVoteATerm } from '../invariants/votes.js'
+import { oneVotePerTerm } from '../invariants/votes.js'
 import { everyKindAnswered, retriesAnswered } from 'seedbed/protocols/replicated-log'
 import { ownScenario } from '../../common/own-scenario.js'
 import { byOptionsOfServers } from '../../common/options-of-servers.js'
@@ -24,7 +24,7 @@ export const raftPlain = ownScenario({
       ...byOptionsOfServers({ electionTimeout: [150] }, ({ electionTimeout: [timeout] }) => [
         votersWait({ timeout }),
       ]),
-      oneVoteATerm,
+      oneVotePerTerm,
       requestsTakenUp,
       linearizable(kvModel()),
       recovers({ within: seconds(15) }),

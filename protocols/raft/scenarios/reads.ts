@@ -19,8 +19,8 @@ import { ownScenario } from '../../common/own-scenario.js'
 import { kvUnderElections } from '../../common/kv-on-log.js'
 import { type KvCommand } from 'seedbed/protocols/state-machines'
 
-/** Requires answers to reads that bypass the log, for clients that retry after 80 to 160 ms. */
-export const getsAnswered = readsAnswered({
+/** Requires responses to reads that bypass the log, for clients that retry after 80 to 160 ms. */
+export const readLivenessCheck = readsAnswered({
   within: seconds(1.2),
   isRead: (command) => (command as KvCommand).f === 'get',
 })
@@ -37,7 +37,7 @@ export const raftReads = ownScenario({
       ...raftInvariants,
       linearizable(kvModel()),
       recovers({ within: seconds(30) }),
-      getsAnswered,
+      readLivenessCheck,
       readsConfirmed,
       everyKindAnswered,
     ],
@@ -45,7 +45,7 @@ export const raftReads = ownScenario({
   }),
 })
 
-const clocks = nemesis({
+const clockFaults = nemesis({
   only: ['clock-offset', 'clock-drift', 'clock-jump', 'clock-strobe', 'clock-freeze', 'pause', 'slow'],
 })
 
@@ -60,13 +60,13 @@ export const raftLeases = ownScenario({
   parameters: { servers: 5, clients: 4, keys: 2, operations: 150, seconds: 15, latency: 5 },
   build: ({ servers, ...sizes }) => ({
     servers: { count: servers, process: raft({ stateMachine: kv, ...leasing }) },
-    ...kvUnderElections(sizes, { mix: { get: 8 }, faults: together(electionStorm(), clocks) }),
+    ...kvUnderElections(sizes, { mix: { get: 8 }, faults: together(electionStorm(), clockFaults) }),
     checks: [
       ...raftInvariants,
       leasedReadsConfirmed({ lease: leasing.electionTimeout[0] / leasing.clockDriftBound }),
       linearizable(kvModel()),
       recovers({ within: seconds(30) }),
-      getsAnswered,
+      readLivenessCheck,
       everyKindAnswered,
     ],
     sometimes: [

@@ -25,8 +25,8 @@ import {
   logStaysShort,
 } from 'seedbed/protocols/replicated-log'
 import { electionStorm, together } from '../../common/faults.js'
-import { getsAnswered } from './reads.js'
-import { changingMembers } from './raft-membership.js'
+import { readLivenessCheck } from './reads.js'
+import { createMembershipScenario } from './raft-membership.js'
 import { ownScenario } from '../../common/own-scenario.js'
 import { byOptionsOfServers } from '../../common/options-of-servers.js'
 import { kvUnderElections } from '../../common/kv-on-log.js'
@@ -52,7 +52,7 @@ export const raftSnapshots = ownScenario({
   }),
 })
 
-const clocks = nemesis({
+const clockFaults = nemesis({
   only: ['clock-offset', 'clock-drift', 'clock-jump', 'clock-strobe', 'clock-freeze'],
 })
 
@@ -66,7 +66,7 @@ export const raftSessions = ownScenario({
     ...kvUnderElections(sizes, {
       client: logSessionClient,
       mix: { cas: 4 },
-      faults: together(electionStorm(), clocks),
+      faults: together(electionStorm(), clockFaults),
     }),
     checks: [
       ...raftInvariants,
@@ -82,7 +82,7 @@ export const raftSessions = ownScenario({
   }),
 })
 
-/** The states that show each feature once. Some need two features. */
+/** The states that a campaign must reach to cover every Raft extension. */
 const statesOfAllFeatures = new Set([
   ...electionSometimes,
   ...leaseSometimes,
@@ -93,7 +93,7 @@ const statesOfAllFeatures = new Set([
 ])
 
 /** All features at once, under every fault that they claim to survive. @public */
-export const raftFull = changingMembers({
+export const raftFull = createMembershipScenario({
   name: 'raft-full',
   summary:
     'all Raft features at once: membership changes, leases, snapshots, pipelining, transfers, sessions',
@@ -101,6 +101,6 @@ export const raftFull = changingMembers({
   slowest: 8,
   client: raftSessionOperator,
   faults: together(electionStorm(), nemesis()),
-  checks: [sessionsLast({ timeout: whole.sessionTimeout }), getsAnswered],
+  checks: [sessionsLast({ timeout: whole.sessionTimeout }), readLivenessCheck],
   sometimes: [...statesOfAllFeatures].filter((one) => !raftSometimes.includes(one)),
 })

@@ -3,7 +3,7 @@ import { twoPhaseCommit, type TwoPhaseClasses } from '../two-phase-commit.js'
 import { mutantsOf } from '../../common/mutants-of.js'
 
 /**
- * Makes a mutant of two-phase commit: the servers of its scenario (default: `two-phase-commit`), with a mistake in one
+ * Creates a mutant of two-phase commit: the servers of its scenario (default: `two-phase-commit`), with a mistake in one
  * of their classes, or in their records.
  */
 export const mutant = mutantsOf(

@@ -3,7 +3,7 @@ import { coordinatorMutants } from './coordinators.js'
 import { participantMutants } from './participants.js'
 import { presumptionMutants } from './presumptions.js'
 
-/** Known mistakes in two-phase commit. Each mutant changes a few lines. @internal */
+/** Known bugs in two-phase commit. Each mutant changes a few lines. @internal */
 export const twoPhaseMutants: readonly Mutant[] = [
   ...coordinatorMutants,
   ...participantMutants,

@@ -16,10 +16,10 @@ import { HeuristicCoordinator } from '../xa/heuristic-coordinator.js'
 import { XaParticipant } from '../xa/xa-participant.js'
 import { XaResourceManager } from '../xa/xa-resource-manager.js'
 
-const mohan = 'Mohan, Lindsay & Obermarck, "Transaction Management in R*" (1986)'
+const R_STAR_PAPER = 'Mohan, Lindsay & Obermarck, "Transaction Management in R*" (1986)'
 
 const scenario = 'two-phase-commit-heuristic'
-const xa = 'X/Open, "The XA Specification" (1991)'
+const XA_SPECIFICATION = 'X/Open, "The XA Specification" (1991)'
 
 export const presumptionMutants: readonly Mutant[] = [
   mutant(
@@ -28,7 +28,7 @@ export const presumptionMutants: readonly Mutant[] = [
       name: 'commit-forgotten-early',
       summary:
         'with presumed abort, the coordinator forgets a commit as soon as it has sent it: a participant that asks gets abort',
-      source: `${mohan}, §3.1: it forgets a commit when all have acknowledged`,
+      source: `${R_STAR_PAPER}, §3.1: it forgets a commit when all have acknowledged`,
       caughtBy: 'deciders-agree',
       difficulty: 'd1',
     },
@@ -45,7 +45,7 @@ export const presumptionMutants: readonly Mutant[] = [
       scenario: 'two-phase-commit-presumed-abort',
       name: 'first-acknowledgement-suffices',
       summary: 'with presumed abort, the coordinator forgets a commit after the first acknowledgement',
-      source: `${mohan}, §3.1: when all have acknowledged`,
+      source: `${R_STAR_PAPER}, §3.1: when all have acknowledged`,
       caughtBy: 'deciders-agree',
       difficulty: 'd1',
     },
@@ -64,7 +64,7 @@ export const presumptionMutants: readonly Mutant[] = [
       name: 'acknowledged-before-forced',
       summary:
         'a participant acknowledges a commit before its record is on disk: when it asks after a crash, the coordinator has forgotten the commit',
-      source: `${mohan}, §2.1: a subordinate forces the commit record before it acknowledges`,
+      source: `${R_STAR_PAPER}, §2.1: a subordinate forces the commit record before it acknowledges`,
       caughtBy: 'decisions-are-final',
       difficulty: 'd2',
     },
@@ -82,7 +82,7 @@ export const presumptionMutants: readonly Mutant[] = [
       name: 'collecting-not-forced',
       summary:
         'with presumed commit, the coordinator asks for votes before the names of the participants are on disk: after a crash it answers commit',
-      source: `${mohan}, §3.2: the collecting record is forced before the prepare messages`,
+      source: `${R_STAR_PAPER}, §3.2: the collecting record is forced before the prepare messages`,
       caughtBy: 'commit-only-if-all-voted-yes',
       difficulty: 'd2',
     },
@@ -100,7 +100,7 @@ export const presumptionMutants: readonly Mutant[] = [
       name: 'abort-forgotten-early',
       summary:
         'with presumed commit, the coordinator forgets an abort as soon as it has sent it: a participant that asks gets commit',
-      source: `${mohan}, §3.2: aborts are acknowledged`,
+      source: `${R_STAR_PAPER}, §3.2: aborts are acknowledged`,
       caughtBy: 'deciders-agree',
       difficulty: 'd1',
     },
@@ -118,7 +118,7 @@ export const presumptionMutants: readonly Mutant[] = [
       name: 'never-acknowledges',
       summary:
         'participants do not acknowledge: the coordinator repeats its decisions forever, and its memory grows',
-      source: `${mohan}, §2.1: the coordinator forgets a transaction after all acknowledgements`,
+      source: `${R_STAR_PAPER}, §2.1: the coordinator forgets a transaction after all acknowledgements`,
       caughtBy: 'all-is-forgotten',
       difficulty: 'd0',
     },
@@ -133,7 +133,7 @@ export const presumptionMutants: readonly Mutant[] = [
       scenario: 'two-phase-commit-presumed-abort',
       name: 'unknown-is-not-answered',
       summary: 'the coordinator does not answer questions about unknown transactions',
-      source: `${mohan}, §2.2: the answer for a transaction that is not in the log is abort`,
+      source: `${R_STAR_PAPER}, §2.2: the answer for a transaction that is not in the log is abort`,
       caughtBy: 'participants-decide',
       difficulty: 'd1',
     },
@@ -148,7 +148,7 @@ export const presumptionMutants: readonly Mutant[] = [
       scenario,
       name: 'heuristic-forgotten-untold',
       summary: 'a participant reports its own decision once and then forgets it: the report may be lost',
-      source: `${xa}, §5, xa_forget: the resource manager keeps its heuristic decision until xa_forget`,
+      source: `${XA_SPECIFICATION}, §5, xa_forget: the resource manager keeps its heuristic decision until xa_forget`,
       caughtBy: 'heuristics-are-kept',
       difficulty: 'd0',
     },
@@ -166,7 +166,7 @@ export const presumptionMutants: readonly Mutant[] = [
       scenario,
       name: 'heuristic-mixed-hidden',
       summary: "a participant whose own decision differs from the coordinator's reports that they are equal",
-      source: `${xa}, §5, xa_commit and xa_rollback: XA_HEURRB and XA_HEURCOM report the heuristic outcome, not the requested one`,
+      source: `${XA_SPECIFICATION}, §5, xa_commit and xa_rollback: XA_HEURRB and XA_HEURCOM report the heuristic outcome, not the requested one`,
       caughtBy: 'heuristics-are-reported',
       difficulty: 'd0',
     },
@@ -184,7 +184,7 @@ export const presumptionMutants: readonly Mutant[] = [
       name: 'heuristic-not-forced',
       summary:
         "a participant's own decision takes effect before it is on disk: after a crash it is in doubt again, but others have read its changes",
-      source: `${xa}, §2.3.4: heuristic decisions must survive a failure`,
+      source: `${XA_SPECIFICATION}, §2.3.4: heuristic decisions must survive a failure`,
       caughtBy: 'heuristics-are-kept',
       difficulty: 'd1',
     },
@@ -207,7 +207,7 @@ export const presumptionMutants: readonly Mutant[] = [
       name: 'heuristic-report-not-written',
       summary:
         'the coordinator keeps reports only in memory: after a crash, a report that the participant has forgotten is lost',
-      source: `${xa}, §5, xa_forget: only when the transaction manager no longer needs the information`,
+      source: `${XA_SPECIFICATION}, §5, xa_forget: only when the transaction manager no longer needs the information`,
       caughtBy: 'heuristics-are-reported',
       difficulty: 'd1',
     },
@@ -223,7 +223,7 @@ export const presumptionMutants: readonly Mutant[] = [
       name: 'heuristic-forget-said-once',
       summary:
         'the coordinator sends `forget` only once and ignores repeated reports: if the message is lost, the participant keeps its report forever',
-      source: `${xa}, §5, xa_forget: the resource manager may not discard a heuristically completed branch before it`,
+      source: `${XA_SPECIFICATION}, §5, xa_forget: the resource manager may not discard a heuristically completed branch before it`,
       caughtBy: 'nothing-stays-in-doubt',
       difficulty: 'd1',
     },
@@ -246,7 +246,7 @@ export const presumptionMutants: readonly Mutant[] = [
       name: 'xa-recovered-unlocked',
       summary:
         'a resource manager does not lock the records of prepared branches after a crash: others change them before the decision',
-      source: `${xa}, §2.3.3: from xa_prepare on the branch can be committed and rolled back, whatever happens`,
+      source: `${XA_SPECIFICATION}, §2.3.3: from xa_prepare on the branch can be committed and rolled back, whatever happens`,
       caughtBy: 'locks-are-held',
       difficulty: 'd1',
     },

@@ -5,14 +5,14 @@ export const Rm = { working: 0, prepared: 1, committed: 2, aborted: 3 } as const
 /** @internal */
 export type RmState = (typeof Rm)[keyof typeof Rm]
 
-const names = Object.keys(Rm)
+const RM_STATE_NAMES = Object.keys(Rm)
 
 /** Describes the states of all resource managers, such as `r1 prepared, r2 working`. */
 export function describeRms(rms: readonly RmState[]): string {
-  return rms.map((rm, i) => `${rmName(i)} ${names[rm]}`).join(', ')
+  return rms.map((rm, i) => `${formatRmName(i)} ${RM_STATE_NAMES[rm]}`).join(', ')
 }
 
-export function rmName(rm: number): string {
+export function formatRmName(rm: number): string {
   return `r${rm + 1}`
 }
 
@@ -40,13 +40,13 @@ export const agreement: Property<WithRms> = {
 /**
  * Some transactions commit and some abort. Otherwise, a specification that never decides would satisfy all properties.
  */
-export const commits: Property<WithRms> = {
+export const allCommit: Property<WithRms> = {
   name: 'all-commit',
   kind: 'sometimes',
   holds: ({ rms }) => rms.every((rm) => rm === Rm.committed),
 }
 
-export const aborts: Property<WithRms> = {
+export const allAbort: Property<WithRms> = {
   name: 'all-abort',
   kind: 'sometimes',
   holds: ({ rms }) => rms.every((rm) => rm === Rm.aborted),
@@ -77,7 +77,7 @@ export interface TCommitAction {
  */
 export class TCommit implements Model<TCommitState, TCommitAction> {
   readonly name = 'tcommit-spec'
-  readonly properties: readonly Property<TCommitState>[] = [agreement, commits, aborts]
+  readonly properties: readonly Property<TCommitState>[] = [agreement, allCommit, allAbort]
 
   /** @param n - the number of resource managers */
   constructor(readonly n: number) {}
@@ -131,7 +131,7 @@ export class TCommit implements Model<TCommitState, TCommitAction> {
   }
 
   describeAction({ type, rm }: TCommitAction): string {
-    return `${type}(${rmName(rm)})`
+    return `${type}(${formatRmName(rm)})`
   }
 
   describeState({ rms }: TCommitState): string[] {

@@ -1,5 +1,14 @@
 import type { Model, Property, Visit } from 'seedbed/explore'
-import { aborts, agreement, commits, describeRms, packRms, Rm, rmName, type RmState } from './tcommit.js'
+import {
+  allAbort,
+  agreement,
+  allCommit,
+  describeRms,
+  packRms,
+  Rm,
+  formatRmName,
+  type RmState,
+} from './tcommit.js'
 
 /** The states of the transaction manager. @internal */
 export const Tm = { init: 0, committed: 1, aborted: 2 } as const
@@ -58,7 +67,7 @@ const oneDecision: Property<TwoPhaseState> = {
  */
 export class TwoPhase<State extends TwoPhaseState = TwoPhaseState> implements Model<State, TwoPhaseAction> {
   readonly name: string = 'two-phase-spec'
-  readonly properties: readonly Property<State>[] = [agreement, unanimity, oneDecision, commits, aborts]
+  readonly properties: readonly Property<State>[] = [agreement, unanimity, oneDecision, allCommit, allAbort]
   protected readonly all: RmSet
 
   /** @param n - the number of resource managers */
@@ -128,7 +137,7 @@ export class TwoPhase<State extends TwoPhaseState = TwoPhaseState> implements Mo
     if (state.sentAbort) visit({ type: 'RMRcvAbortMsg', rm }, this.become(state, rm, Rm.aborted))
   }
 
-  /** Returns the state with another state of one resource manager. */
+  /** Returns a copy of the state in which resource manager `rm` is in state `next`. */
   protected become(state: State, rm: number, next: RmState): State {
     return { ...state, rms: state.rms.with(rm, next) }
   }
@@ -155,8 +164,8 @@ export class TwoPhase<State extends TwoPhaseState = TwoPhaseState> implements Mo
     return {
       ...state,
       rms: order.map((rm) => state.rms[rm]),
-      tmPrepared: permutedSet(state.tmPrepared, order),
-      sentPrepared: permutedSet(state.sentPrepared, order),
+      tmPrepared: permuteSet(state.tmPrepared, order),
+      sentPrepared: permuteSet(state.sentPrepared, order),
     }
   }
 
@@ -165,8 +174,8 @@ export class TwoPhase<State extends TwoPhaseState = TwoPhaseState> implements Mo
    * managers commute, and so do a step of one and a step of the transaction manager.
    */
   independent(one: TwoPhaseAction, other: TwoPhaseAction): boolean {
-    const byTm = isByTm(one)
-    if (byTm !== isByTm(other)) return true
+    const byTm = isTmAction(one)
+    if (byTm !== isTmAction(other)) return true
     if (!byTm) return one.rm !== other.rm
     return one.type === 'TMRcvPrepared' && other.type === 'TMRcvPrepared'
   }
@@ -176,12 +185,12 @@ export class TwoPhase<State extends TwoPhaseState = TwoPhaseState> implements Mo
   }
 
   describeAction({ type, rm }: TwoPhaseAction): string {
-    return rm === undefined ? type : `${type}(${rmName(rm)})`
+    return rm === undefined ? type : `${type}(${formatRmName(rm)})`
   }
 
   describeState({ rms, tm, tmPrepared, sentPrepared, sentCommit, sentAbort }: State): string[] {
     const set = (members: RmSet): string[] =>
-      rms.flatMap((_, rm) => ((members >> rm) & 1 ? [rmName(rm)] : []))
+      rms.flatMap((_, rm) => ((members >> rm) & 1 ? [formatRmName(rm)] : []))
     const messages = [
       ...set(sentPrepared).map((rm) => `Prepared(${rm})`),
       ...(sentCommit ? ['Commit'] : []),
@@ -195,12 +204,12 @@ export class TwoPhase<State extends TwoPhaseState = TwoPhaseState> implements Mo
   }
 }
 
-function isByTm({ type }: TwoPhaseAction): boolean {
+function isTmAction({ type }: TwoPhaseAction): boolean {
   return type.startsWith('TM')
 }
 
 /** Renames the elements of a set like `permuted`. */
-function permutedSet(set: RmSet, order: readonly number[]): RmSet {
+function permuteSet(set: RmSet, order: readonly number[]): RmSet {
   let permuted = 0
   for (let i = 0; i < order.length; i++) permuted |= ((set >> order[i]) & 1) << i
   return permuted
@@ -301,12 +310,14 @@ export class TwoPhaseCrashes extends TwoPhase<TwoPhaseCrashesState> {
   }
 
   protected override permuted(state: TwoPhaseCrashesState, order: readonly number[]): TwoPhaseCrashesState {
-    return { ...super.permuted(state, order), votesForced: permutedSet(state.votesForced, order) }
+    return { ...super.permuted(state, order), votesForced: permuteSet(state.votesForced, order) }
   }
 
   override describeState(state: TwoPhaseCrashesState): string[] {
     const { votesForced, decisionForced } = state
-    const votes = state.rms.flatMap((_, rm) => ((votesForced >> rm) & 1 ? [`vote of ${rmName(rm)}`] : []))
+    const votes = state.rms.flatMap((_, rm) =>
+      (votesForced >> rm) & 1 ? [`vote of ${formatRmName(rm)}`] : [],
+    )
     const forced = [...votes, ...(decisionForced ? ['decision of the TM'] : [])]
     return [...super.describeState(state), `in logs: ${forced.join(', ') || 'nothing'}`]
   }

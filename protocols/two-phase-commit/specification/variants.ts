@@ -36,7 +36,7 @@ class DecisionNotForced extends TwoPhaseCrashes {
 
 const violates = 'agreement'
 
-/** Known mistakes in two-phase commit. Each variant changes one condition or one write to the log. @internal */
+/** Known bugs in two-phase commit. Each variant changes one condition or one write to the log. @internal */
 export const twoPhaseVariants: readonly ModelVariant<'n'>[] = [
   {
     name: 'half-suffices',
@@ -75,7 +75,7 @@ export const twoPhaseVariants: readonly ModelVariant<'n'>[] = [
 
 const n = { byDefault: 3, least: 2, most: 9, meaning: 'resource managers' }
 
-/** @public */
+/** The specification of transaction commit, for `seedbed explore`. @public */
 export const tcommitSpec = explorable({
   name: 'tcommit-spec',
   summary: 'Transaction commit without a protocol: resource managers prepare, and commit or abort together.',
@@ -83,7 +83,7 @@ export const tcommitSpec = explorable({
   model: (sizes) => new TCommit(sizes.n),
 })
 
-/** @public */
+/** The specification of two-phase commit, for `seedbed explore`. @public */
 export const twoPhaseSpec = explorable({
   name: 'two-phase-spec',
   summary: 'Two-phase commit in atomic steps, over messages that are never lost and never removed.',
@@ -91,7 +91,7 @@ export const twoPhaseSpec = explorable({
   model: (sizes) => new TwoPhase(sizes.n),
 })
 
-/** @public */
+/** The specification of two-phase commit with crashes, and its faulty variants, for `seedbed explore`. @public */
 export const twoPhaseCrashes = explorable({
   name: 'two-phase-crashes',
   summary: 'Two-phase commit with crashes, forced log records and timeouts.',

@@ -7,11 +7,11 @@ import type { Json } from 'seedbed/protocols/state-machines'
  * @internal
  */
 export type XaCode =
-  /** Done. */
+  /** The call succeeded. */
   | 'XA_OK'
   /** The branch has only read. It has ended, and needs no decision. */
   | 'XA_RDONLY'
-  /** The branch was rolled back instead. */
+  /** The branch was rolled back, or can only be rolled back. */
   | 'XA_RBROLLBACK'
   /** The branch was committed, or rolled back, by a heuristic decision. It is kept until `forget`. */
   | 'XA_HEURCOM'
@@ -42,7 +42,7 @@ export interface Xid {
   readonly branch: string
 }
 
-/** Returns an Xid as one word. @internal */
+/** Returns an Xid as a string key. @internal */
 export function xidKey({ global, branch }: Xid): string {
   return `${global}/${branch}`
 }

@@ -21,8 +21,8 @@ export class HeuristicCoordinator extends TwoPhaseCoordinator {
   }
 
   override timeout(name: string): void {
-    if (!name.startsWith(OPERATOR)) return super.timeout(name)
-    const report = this.reports.get(name.slice(OPERATOR.length))
+    if (!name.startsWith(OPERATOR_TIMER_PREFIX)) return super.timeout(name)
+    const report = this.reports.get(name.slice(OPERATOR_TIMER_PREFIX.length))
     if (report !== undefined) this.operatorSees(report)
   }
 
@@ -33,12 +33,12 @@ export class HeuristicCoordinator extends TwoPhaseCoordinator {
 
   private handleHeuristic({ transaction, decided, code }: HeuristicMessage, participant: NodeId): void {
     const report = { transaction, participant, decided, code }
-    const key = keyOf(report)
+    const key = toReportKey(report)
     if (this.seen.has(key)) return this.allowForgetting(report)
     if (this.reports.has(key)) return
     this.reports.set(key, report)
     this.persist(report)
-    this.env.note('heuristic-reported', { ...report, mixed: isMixed(report) })
+    this.env.note('heuristic-reported', { ...report, mixed: isMixedOutcome(report) })
     this.showOperator(report)
   }
 
@@ -48,12 +48,15 @@ export class HeuristicCoordinator extends TwoPhaseCoordinator {
   }
 
   private showOperator(report: HeuristicReport): void {
-    this.env.setTimer(OPERATOR + keyOf(report), this.env.random('operator').between(...OPERATOR_TAKES))
+    this.env.setTimer(
+      OPERATOR_TIMER_PREFIX + toReportKey(report),
+      this.env.random('operator').between(...OPERATOR_DELAY_RANGE),
+    )
   }
 
   private operatorSees(report: HeuristicReport): void {
     const { transaction, participant } = report
-    this.seen.add(keyOf(report))
+    this.seen.add(toReportKey(report))
     // If a crash loses this record, the report is shown again.
     this.log.write({ type: 'seen', transaction, participant })
     this.env.note('heuristic-seen', { transaction, participant })
@@ -65,22 +68,24 @@ export class HeuristicCoordinator extends TwoPhaseCoordinator {
   }
 
   protected override redo(record: CoordinatorRecord): void {
-    if (record.type === 'heuristic') this.reports.set(keyOf(record), record)
-    else if (record.type === 'seen') this.seen.add(keyOf(record))
+    if (record.type === 'heuristic') this.reports.set(toReportKey(record), record)
+    else if (record.type === 'seen') this.seen.add(toReportKey(record))
     else super.redo(record)
   }
 }
 
 /** Returns whether the participant's decision differs from the coordinator's. */
-export function isMixed({ decided, code }: HeuristicReport): boolean {
+export function isMixedOutcome({ decided, code }: HeuristicReport): boolean {
   return code !== heuristicCode(decided)
 }
 
-const keyOf = ({ transaction, participant }: Pick<HeuristicReport, 'transaction' | 'participant'>): string =>
-  `${transaction}/${participant}`
+const toReportKey = ({
+  transaction,
+  participant,
+}: Pick<HeuristicReport, 'transaction' | 'participant'>): string => `${transaction}/${participant}`
 
-/** The prefix of its timer names. */
-const OPERATOR = 'operator/'
+/** The prefix of the timers that simulate the operator's delay. */
+const OPERATOR_TIMER_PREFIX = 'operator/'
 
 /** The range of the time until an operator has seen a report, ms. */
-const OPERATOR_TAKES = [50, 500] as const
+const OPERATOR_DELAY_RANGE = [50, 500] as const

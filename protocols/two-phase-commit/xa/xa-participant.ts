@@ -15,7 +15,7 @@ import { XaResourceManager } from './xa-resource-manager.js'
  */
 export class XaParticipant extends TwoPhaseParticipant {
   readonly rm: XaResourceManager
-  /** The number of unanswered questions, by branch. */
+  /** The number of unanswered inquiries, by branch. */
   private readonly inquiries = new Map<string, number>()
 
   constructor(env: Env<TwoPhaseMessage>, resource: Resource, how: ParticipantSettings) {
@@ -125,7 +125,7 @@ export class XaParticipant extends TwoPhaseParticipant {
     this.report(branch, outcome, this.rm[verb](xidOf(branch)))
   }
 
-  /** Reports the participant's own decision. The report is repeated until it is answered. */
+  /** Reports the participant's heuristic decision. The report is repeated until it is answered. */
   protected report({ transaction, coordinator }: Branch, decided: Outcome, code: XaCode): void {
     this.env.send(coordinator, { type: 'heuristic', transaction, decided, code })
   }

@@ -55,7 +55,7 @@ export class XaResourceManager {
     this.log.open((record) => this.redo(record))
   }
 
-  /** The number of times it has been opened. It differs for each start. */
+  /** The incarnation number: how often the resource manager has been opened. */
   get life(): number {
     return this.log.life
   }
@@ -83,7 +83,7 @@ export class XaResourceManager {
     return 'XA_OK'
   }
 
-  /** Executes work in an active branch. After refused work, the branch can only be rolled back. */
+  /** Executes work in an active branch. After rejected work, the branch can only be rolled back. */
   execute(xid: Xid, work: Json): Executed | XaCode {
     const branch = this.branches.get(xidKey(xid))
     if (branch === undefined) return 'XAER_NOTA'
@@ -130,7 +130,7 @@ export class XaResourceManager {
     })
   }
 
-  /** xa_rollback. */
+  /** xa_rollback: rolls back a branch, or returns its heuristic outcome. */
   rollback(xid: Xid): XaCode {
     return this.in(xid, ['idle', 'rollback-only', 'prepared', 'heuristically-completed'], (branch) => {
       if (branch.heuristic !== null) return heuristicCode(branch.heuristic)

@@ -9,19 +9,19 @@ import {
   snapshotSometimes,
   streamingSometimes,
 } from '../../index.js'
-import { onlyElects, raftStory } from './raft-story.js'
+import { blockOtherCandidates, createScriptedScenario } from './raft-story.js'
 
-const SERVERS = 5
-/** Each server leads in turn for `TURN` ms, and is cut off after `LEADS` ms. */
-const TURN = 800
-const LEADS = 400
+const SERVER_COUNT = 5
+/** Each server leads in turn for `TURN_DURATION` ms, and is cut off after `PARTITION_DELAY` ms. */
+const TURN_DURATION = 800
+const PARTITION_DELAY = 400
 
 /**
  * A leader with a lease and a slow clock is cut off with a client that only reads. The clocks of the others run fast,
  * as far as the bound on drift allows. They elect a new leader as early as possible, and a client writes there.
  * @public
  */
-export const raftClockDrift = raftStory({
+export const raftClockDrift = createScriptedScenario({
   name: 'raft-clock-drift',
   summary: "a lease under clock drift: the old leader's clock is slow, those of its successors are fast",
   options: leasing,
@@ -33,21 +33,25 @@ export const raftClockDrift = raftStory({
   workload: (plain) => ({
     ...plain,
     draw: (site) =>
-      site.client === 'c1' ? reads(site) : site.client === 'c2' ? transfers(site) : plain.draw(site),
+      site.client === 'c1'
+        ? generateReads(site)
+        : site.client === 'c2'
+          ? generateTransfers(site)
+          : plain.draw(site),
   }),
   faults: ({ random, servers }) => [
-    ...onlyElects('n1', servers, 0, 500),
+    ...blockOtherCandidates('n1', servers, 0, 500),
     ...servers.flatMap((leader, turn) => {
       const others = servers.filter((id) => id !== leader)
-      const cut = begin(turn) + LEADS + random.int(0, 50)
-      const heal = begin(turn + 1)
+      const cut = getTurnStart(turn) + PARTITION_DELAY + random.int(0, 50)
+      const heal = getTurnStart(turn + 1)
       const drifting = (node: string, rate: number) =>
-        at(begin(turn) + LEADS - 100)
+        at(getTurnStart(turn) + PARTITION_DELAY - 100)
           .fault('clock-drift', { node, rate })
           .until(heal)
       return [
-        drifting(leader, rounded(0.7 + 0.3 * random.next())),
-        ...others.map((id) => drifting(id, rounded(1 + 0.3 * random.next()))),
+        drifting(leader, roundRate(0.7 + 0.3 * random.next())),
+        ...others.map((id) => drifting(id, roundRate(1 + 0.3 * random.next()))),
         at(cut)
           .partition([leader, 'c1'], [...others, 'c2', 'c3', 'c4'])
           .until(heal),
@@ -57,11 +61,11 @@ export const raftClockDrift = raftStory({
   sometimes: [...leaseSometimes, sometimesFault('a clock that ran too fast or too slowly', 'clock-drift')],
 })
 
-const begin = (turn: number): number => 300 + turn * TURN
-const rounded = (rate: number): number => Math.round(rate * 100) / 100
+const getTurnStart = (turn: number): number => 300 + turn * TURN_DURATION
+const roundRate = (rate: number): number => Math.round(rate * 100) / 100
 
 /** Draws the operations of a client that reads all the time. */
-function reads({ random, duration }: WorkloadSite): ReturnType<Workload['draw']> {
+function generateReads({ random, duration }: WorkloadSite): ReturnType<Workload['draw']> {
   const drawn: { at: number; input: unknown }[] = []
   for (let ms = 300; ms < duration; ms += random.int(5, 20))
     drawn.push({ at: ms, input: { f: 'get', key: `k${random.int(0, 1)}` } })
@@ -69,19 +73,19 @@ function reads({ random, duration }: WorkloadSite): ReturnType<Workload['draw']>
 }
 
 /** Draws the commands of an operator that makes each server the leader in turn, with two commands for each. */
-function transfers({ random }: WorkloadSite): ReturnType<Workload['draw']> {
-  return Array.from({ length: 2 * SERVERS }, (_, n) => ({
-    at: begin(Math.floor(n / 2)) + (n % 2 === 0 ? 60 : 200) + random.int(0, 60),
+function generateTransfers({ random }: WorkloadSite): ReturnType<Workload['draw']> {
+  return Array.from({ length: 2 * SERVER_COUNT }, (_, n) => ({
+    at: getTurnStart(Math.floor(n / 2)) + (n % 2 === 0 ? 60 : 200) + random.int(0, 60),
     input: { f: 'transferLeadership', to: `n${Math.floor(n / 2) + 1}` } satisfies OperatorCommand,
   }))
 }
 
 /**
- * A leader with a lease is cut off with a client. Its clock is set back before, or stops meanwhile, or the servers that
+ * A leader with a lease is partitioned with a client. Its clock is set back, or it is paused, or the servers that
  * acknowledged its last heartbeats restart and are asked for their votes. Its lease must still end in time.
  * @public
  */
-export const raftClockJump = raftStory({
+export const raftClockJump = createScriptedScenario({
   name: 'raft-clock-jump',
   summary: 'a leader with a lease is cut off while its clock jumps back or stops, or voters restart',
   options: { ...leasing, clockDriftBound: 1.1 },
@@ -89,7 +93,7 @@ export const raftClockJump = raftStory({
   gets: 60,
   retry: [15, 30],
   faults: ({ random, servers }) => [
-    ...onlyElects('n1', servers, 0, 600),
+    ...blockOtherCandidates('n1', servers, 0, 600),
     ...servers.flatMap((leader, i) => {
       const ms = 700 + 600 * i + random.int(0, 100)
       const [one, two, three, four] = random.shuffle(servers.filter((id) => id !== leader)) as [
@@ -129,13 +133,13 @@ export const raftClockJump = raftStory({
 })
 
 /** A leader is cut off with some of its clients. It continues to lead while the others elect a new leader. @public */
-export const raftStaleReads = raftStory({
+export const raftStaleReads = createScriptedScenario({
   name: 'raft-stale-reads',
   summary: 'a leader is cut off with a client and must not answer reads from its old state',
   options: { ...reading, checkQuorum: true },
   operations: 120,
   faults: ({ random, servers }) => [
-    ...onlyElects('n1', servers, 0, 600),
+    ...blockOtherCandidates('n1', servers, 0, 600),
     ...servers.map((node, i) =>
       at(700 + 550 * i + random.int(0, 100))
         .partition([node, 'c1'], [...servers.filter((id) => id !== node), 'c2', 'c3'])
@@ -150,12 +154,12 @@ export const raftStaleReads = raftStory({
  * lost.
  * @public
  */
-export const raftSlowDisk = raftStory({
+export const raftSlowDisk = createScriptedScenario({
   name: 'raft-slow-disk',
   summary: 'a leader whose disk takes tens of ms for a flush, while followers write at once',
   options: { diskWriteDelay: 10, batchDelay: 2, pipeline: 4 },
   faults: ({ random, servers }) => [
-    ...onlyElects('n1', servers, 0, 900),
+    ...blockOtherCandidates('n1', servers, 0, 900),
     at(1_000)
       .fault('disk-slow', { node: 'n1', by: random.int(5, 120) })
       .until(3_500),
@@ -178,7 +182,7 @@ export const raftSlowDisk = raftStory({
  * The interval at which two servers are cut off with most of the clients, ms. After their return, the others have
  * committed other entries.
  */
-const EPISODE = 850
+const FAULT_INTERVAL = 850
 
 /**
  * Two servers, one of them the leader, append commands that no other server receives. The others continue, compact
@@ -186,16 +190,16 @@ const EPISODE = 850
  * installation.
  * @public
  */
-export const raftSnapshotCrash = raftStory({
+export const raftSnapshotCrash = createScriptedScenario({
   name: 'raft-snapshot-crash',
   summary: 'a server whose log differs crashes while it installs a snapshot',
   options: { ...compacting, snapshotThreshold: 3, snapshotChunk: 1_000 },
   clients: 12,
   operations: 40,
   faults: ({ random, servers, clients, duration }) => [
-    ...onlyElects('n1', servers, 0, 500),
-    ...Array.from({ length: Math.floor((duration - 400) / EPISODE) }, (_, n) => {
-      const cut = 400 + n * EPISODE + random.int(0, 100)
+    ...blockOtherCandidates('n1', servers, 0, 500),
+    ...Array.from({ length: Math.floor((duration - 400) / FAULT_INTERVAL) }, (_, n) => {
+      const cut = 400 + n * FAULT_INTERVAL + random.int(0, 100)
       const heal = cut + random.int(250, 450)
       const [one, ...others] = n === 0 ? servers : random.shuffle(servers)
       const two = others.splice(random.int(0, 3), 1)[0]

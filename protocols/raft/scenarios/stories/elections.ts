@@ -1,19 +1,19 @@
 import { at, type NodeView, type RunView, type Sometimes, sometimesFault } from 'seedbed'
 import { hasty, raftServerOn, raftSometimes, type RaftView, streamingSometimes } from '../../index.js'
-import { comeback, onlyElects, raftStory } from './raft-story.js'
+import { planReelection, blockOtherCandidates, createScriptedScenario } from './raft-story.js'
 import { readingSometimes } from 'seedbed/protocols/view'
 import { operated } from '../../../common/workloads.js'
 
 /**
- * A leader crashes while it commits an entry: after its own write, after the first message, or before the answer.
+ * A leader crashes while it commits an entry: after its own write, after the first message, or before the response.
  * @public
  */
-export const raftLeaderCrash = raftStory({
+export const raftLeaderCrash = createScriptedScenario({
   name: 'raft-leader-crash',
   summary: 'a leader crashes in the middle of committing: its successor commits each entry once',
   options: hasty,
   faults: ({ random, servers }) => [
-    ...onlyElects('n1', servers, 0, 800),
+    ...blockOtherCandidates('n1', servers, 0, 800),
     ...[1_000, 1_600, 2_200, 2_800].flatMap((ms) =>
       servers.map((node) =>
         at(ms + random.int(0, 300))
@@ -60,7 +60,7 @@ const splitVote: Sometimes = readingSometimes(
 )
 
 /** Election timeouts that hardly differ: servers become candidates at the same time, and split the votes. @public */
-export const raftSplitVote = raftStory({
+export const raftSplitVote = createScriptedScenario({
   name: 'raft-split-vote',
   summary: 'nearly equal election timeouts: votes split until random timeouts resolve it',
   options: { electionTimeout: [100, 106], heartbeat: 40, preVote: false },
@@ -75,7 +75,7 @@ export const raftSplitVote = raftStory({
 })
 
 /** §5.4.2: an entry of an earlier term was on a majority of the servers, and a later leader removed it. */
-const removedFromMajority: Sometimes = readingSometimes(
+const majorityEntryOverwritten: Sometimes = readingSometimes(
   'an entry of an old term on a majority, and removed',
   (run: RunView) => {
     const spread = new Map<number, number>()
@@ -103,7 +103,7 @@ const removedFromMajority: Sometimes = readingSometimes(
  * three of five servers.
  * @public
  */
-export const raftFigure8 = raftStory({
+export const raftFigure8 = createScriptedScenario({
   name: 'raft-figure-8',
   summary:
     'Figure 8: an entry of an old term reaches a majority, is not committed for it, and is overwritten',
@@ -121,29 +121,29 @@ export const raftFigure8 = raftStory({
       number,
     ]
     return [
-      ...onlyElects('n1', servers, 0, a),
+      ...blockOtherCandidates('n1', servers, 0, a),
       // (a) n1 leads, and reaches only n2. Meanwhile, the others elect n5.
       at(a).partition(['n1', 'n2', 'c1'], ['n3', 'n4', 'n5']).until(b),
       at(a).partition(['c2'], ['n1', 'n2', 'n3', 'n4', 'n5', 'c1']).until(b),
-      ...onlyElects('n5', ['n2', 'n3', 'n4', 'n5'], a, b),
+      ...blockOtherCandidates('n5', ['n2', 'n3', 'n4', 'n5'], a, b),
       // (b) n5 receives commands that it cannot replicate.
       at(b).partition(['n5', 'c2'], ['n1', 'n2', 'n3', 'n4', 'c1']).until(c),
       at(b).partition(['n1', 'n2', 'n3', 'n4'], ['c1']).until(e),
       at(b).partition(['n1', 'n2', 'n3'], ['n4']).until(d),
       // (c) n2 and n3 elect n1 again, which replicates its old entry to n3: now a majority has it.
       at(c).partition(['n5', 'c2'], ['n1', 'n2', 'n3', 'n4']).until(d),
-      ...onlyElects('n1', servers, b, d),
+      ...blockOtherCandidates('n1', servers, b, d),
       // (d) n1 crashes, and n5, whose last entry is of a later term, overwrites the entry.
       at(d).crash('n1').lasting(400),
       at(d).partition(['c2'], servers).until(e),
-      ...onlyElects('n5', servers, d, e),
+      ...blockOtherCandidates('n5', servers, d, e),
     ]
   },
-  sometimes: [removedFromMajority],
+  sometimes: [majorityEntryOverwritten],
 })
 
-/** Every server restarts, one after the other. Before each restart, an operator transfers leadership away. @public */
-export const raftRollingRestart = raftStory({
+/** Every server restarts in turn, while an operator transfers leadership to random servers. @public */
+export const raftRollingRestart = createScriptedScenario({
   name: 'raft-rolling-restart',
   summary: 'a rolling restart: each server transfers leadership, then restarts',
   seconds: 5,
@@ -167,28 +167,31 @@ export const raftRollingRestart = raftStory({
   ],
 })
 
-/** §5.3: the volatile state of leaders must be reset for each term. */
-export const ledTwice: Sometimes = readingSometimes('a server that led, did not, and led again', () => {
-  const elected: string[] = []
-  let latest = 0
-  return {
-    changed(node: NodeView) {
-      const server = raftServerOn(node)
-      if (server?.role !== 'leader' || server.currentTerm <= latest) return false
-      latest = server.currentTerm
-      const again = elected.includes(node.id) && elected.at(-1) !== node.id
-      elected.push(node.id)
-      return again
-    },
-  }
-})
+/** A server becomes leader again after another leader, so it must reset its volatile leader state (§5.3). */
+export const leaderReelected: Sometimes = readingSometimes(
+  'a server that led, did not, and led again',
+  () => {
+    const elected: string[] = []
+    let latest = 0
+    return {
+      changed(node: NodeView) {
+        const server = raftServerOn(node)
+        if (server?.role !== 'leader' || server.currentTerm <= latest) return false
+        latest = server.currentTerm
+        const again = elected.includes(node.id) && elected.at(-1) !== node.id
+        elected.push(node.id)
+        return again
+      },
+    }
+  },
+)
 
 /**
  * A leader and one follower append entries that no other server receives. The next leader, n3, removes them. Then the
  * first leader is elected again, with the help of another server: the matchIndex of its earlier term is wrong now.
  * @public
  */
-export const raftLeadsAgain = raftStory({
+export const raftLeadsAgain = createScriptedScenario({
   name: 'raft-leads-again',
   summary: 'a re-elected leader must not reuse nextIndex and matchIndex from its earlier term',
   options: hasty,
@@ -199,7 +202,7 @@ export const raftLeadsAgain = raftStory({
   // answered.
   patience: 10_000_000,
   faults: (site) => {
-    const { again, beside, successor, others, faults } = comeback(site)
+    const { again, beside, successor, others, faults } = planReelection(site)
     const [four, five] = others
     const [first, ...most] = site.clients
     return [
@@ -209,5 +212,5 @@ export const raftLeadsAgain = raftStory({
         .lasting(300),
     ]
   },
-  sometimes: [ledTwice],
+  sometimes: [leaderReelected],
 })

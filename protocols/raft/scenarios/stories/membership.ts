@@ -7,7 +7,7 @@ import {
   raftSometimes,
   type RaftView,
 } from '../../index.js'
-import { onlyElects, raftStory } from './raft-story.js'
+import { blockOtherCandidates, createScriptedScenario } from './raft-story.js'
 
 /** The commands that two operators repeat, each to the leader that it reaches. */
 const operatorCommands: Readonly<Record<string, readonly OperatorCommand[]>> = {
@@ -27,7 +27,7 @@ const operatorCommands: Readonly<Record<string, readonly OperatorCommand[]>> = {
  * leader must first commit an entry of its term.
  * @public
  */
-export const raftMembershipPartition = raftStory({
+export const raftMembershipPartition = createScriptedScenario({
   name: 'raft-membership-partition',
   summary: 'two leaders in a partition change the members: one adds a server, the other removes one',
   options: { ...hasty, membership: 'single', members: 4 },
@@ -51,16 +51,16 @@ export const raftMembershipPartition = raftStory({
     const second = first + random.int(60, 160)
     const third = second + random.int(40, 300)
     return [
-      ...onlyElects('n1', servers, 0, first),
+      ...blockOtherCandidates('n1', servers, 0, first),
       at(first).partition(['n1', 'n5', 'c1'], ['n2', 'n3', 'n4', 'c2', 'c3', 'c4']).until(second),
       at(second).partition(['n2', 'n3', 'c2', 'c3'], ['n1', 'n4', 'n5', 'c1', 'c4']).until(third),
-      ...onlyElects('n1', ['n1', 'n4', 'n5'], second, third),
+      ...blockOtherCandidates('n1', ['n1', 'n4', 'n5'], second, third),
     ]
   },
   sometimes: raftSometimes.filter(({ name }) => name.startsWith('a leader elected while')),
 })
 
-const UNDONE = 'a configuration that went with the entry that a later leader removed'
+const CONFIGURATION_REVERTED = 'a configuration that went with the entry that a later leader removed'
 
 /**
  * A leader that is cut off adds a server, and the next leader removes this entry. Then the next leader removes a
@@ -68,7 +68,7 @@ const UNDONE = 'a configuration that went with the entry that a later leader rem
  * be elected with three of its five votes.
  * @public
  */
-export const raftChangeUndone = raftStory({
+export const raftChangeUndone = createScriptedScenario({
   name: 'raft-change-undone',
   summary:
     'an uncommitted membership change is rolled back; the server it added must not count towards a quorum',
@@ -79,44 +79,45 @@ export const raftChangeUndone = raftStory({
   workload: (plain) => ({
     ...plain,
     draw(site) {
-      const wish = changesWanted[site.client]
-      return wish === undefined
+      const change = changesByOperator[site.client]
+      return change === undefined
         ? plain.draw(site)
-        : [{ at: wish.at + site.random.int(0, 20), input: wish.input }]
+        : [{ at: change.at + site.random.int(0, 20), input: change.input }]
     },
   }),
   faults: ({ random, servers }) => {
     const heal = 600 + random.int(0, 100)
-    const end = APART + random.int(200, 500)
+    const end = SECOND_PARTITION_AT + random.int(200, 500)
     return [
-      ...onlyElects('n1', servers, 0, ALONE),
-      at(ALONE).partition(['c1'], ['n2', 'n3', 'n4', 'c2', 'c3', 'c4']).until(end),
-      at(ALONE).partition(['n1', 'n5'], ['n2', 'n3', 'n4', 'c2', 'c3', 'c4']).until(heal),
-      ...onlyElects('n3', servers, ALONE, APART),
-      at(APART).partition(['n1', 'n2', 'n5', 'c1'], ['n3', 'n4', 'c2', 'c3', 'c4']).until(end),
+      ...blockOtherCandidates('n1', servers, 0, FIRST_PARTITION_AT),
+      at(FIRST_PARTITION_AT).partition(['c1'], ['n2', 'n3', 'n4', 'c2', 'c3', 'c4']).until(end),
+      at(FIRST_PARTITION_AT).partition(['n1', 'n5'], ['n2', 'n3', 'n4', 'c2', 'c3', 'c4']).until(heal),
+      ...blockOtherCandidates('n3', servers, FIRST_PARTITION_AT, SECOND_PARTITION_AT),
+      at(SECOND_PARTITION_AT).partition(['n1', 'n2', 'n5', 'c1'], ['n3', 'n4', 'c2', 'c3', 'c4']).until(end),
     ]
   },
-  sometimes: membershipSometimes.filter(({ name }) => name === UNDONE),
+  sometimes: membershipSometimes.filter(({ name }) => name === CONFIGURATION_REVERTED),
 })
 
-/** The times at which n1 is cut off, and n3 and n4, ms. */
-const ALONE = 300
-const APART = 850
+/** The start times of the two partitions, ms. The first separates n1 and n5 from the rest, the second n3 and n4. */
+const FIRST_PARTITION_AT = 300
+const SECOND_PARTITION_AT = 850
 
 /** The commands of two operators: one reaches only n1, the other n3. */
-const changesWanted: Readonly<Record<string, { readonly at: number; readonly input: OperatorCommand }>> = {
-  c1: { at: ALONE + 5, input: { f: 'changeMembership', add: ['n5'] } },
-  c2: { at: APART + 5, input: { f: 'changeMembership', remove: ['n2'] } },
-}
+const changesByOperator: Readonly<Record<string, { readonly at: number; readonly input: OperatorCommand }>> =
+  {
+    c1: { at: FIRST_PARTITION_AT + 5, input: { f: 'changeMembership', add: ['n5'] } },
+    c2: { at: SECOND_PARTITION_AT + 5, input: { f: 'changeMembership', remove: ['n2'] } },
+  }
 
 /** Adds n4 and n5, and removes n1 and n2 or no voter. The new servers already have the log, and so count at once. */
-const exchanges: readonly OperatorCommand[] = [
+const voterExchanges: readonly OperatorCommand[] = [
   { f: 'changeMembership', add: ['n4', 'n5'], remove: ['n1', 'n2'] },
   { f: 'changeMembership', add: ['n4', 'n5'] },
 ]
 
 /** A leader is elected by servers with one configuration, while others have a later one that is not committed. */
-const electedAmid: Sometimes = sometimes(
+const electedDuringChange: Sometimes = sometimes(
   'a leader elected while others went by another configuration',
   (run) => ({
     noted(node, kind) {
@@ -133,7 +134,7 @@ const electedAmid: Sometimes = sometimes(
  * voters and two of the new ones cannot reach each other, and both halves hold an election in the next term.
  * @public
  */
-export const raftExchange = raftStory({
+export const raftExchange = createScriptedScenario({
   name: 'raft-exchange',
   summary: 'Figure 10: two voters are replaced by two others, and both sides of a partition hold an election',
   options: { ...hasty, membership: 'joint', members: 3 },
@@ -147,32 +148,32 @@ export const raftExchange = raftStory({
       const listen = { f: 'changeMembership', learn: ['n4', 'n5'] } satisfies OperatorCommand
       return [
         ...[250, 300, 350].map((ms) => ({ at: ms, input: listen })),
-        { at: CHANGE + random.int(0, 10), input: random.pick(exchanges) },
+        { at: CHANGE_AT + random.int(0, 10), input: random.pick(voterExchanges) },
       ]
     },
   }),
   faults: ({ random, servers }) => {
-    const cut = CHANGE + random.int(-5, 10)
+    const cut = CHANGE_AT + random.int(-5, 10)
     const down = cut + random.int(15, 60)
     return [
-      ...onlyElects('n3', servers, 0, cut),
+      ...blockOtherCandidates('n3', servers, 0, cut),
       at(cut).partition(['n1', 'n2', 'c2'], ['n3', 'n4', 'n5', 'c1', 'c3']).lasting(random.int(300, 800)),
       // The change reaches the new voters, but their replies are lost.
       at(cut).oneWay(['n4', 'n5'], ['n3']).until(down),
       at(down).crash('n3').lasting(random.int(10, 60)),
     ]
   },
-  sometimes: [electedAmid],
+  sometimes: [electedDuringChange],
 })
 
 /** The approximate time of the change, ms. */
-const CHANGE = 500
+const CHANGE_AT = 500
 
 /**
  * Three of four servers leave, one after the other. Two of them first become learners, so they receive nothing more
  * after their removal.
  */
-const changes: readonly OperatorCommand[] = [
+const replacementCommands: readonly OperatorCommand[] = [
   { f: 'changeMembership', learn: ['n4'] },
   { f: 'changeMembership', remove: ['n4'] },
   { f: 'transferLeadership', to: 'n2' },
@@ -181,7 +182,7 @@ const changes: readonly OperatorCommand[] = [
   { f: 'changeMembership', add: ['n5'], remove: ['n2'] },
 ]
 
-const replaced: Sometimes = sometimes('three left, and another in their place', () => ({
+const serversReplaced: Sometimes = sometimes('three left, and another in their place', () => ({
   noted: (_node, kind, { outgoing, voters }: Configuration) =>
     kind === 'configuration' && outgoing === undefined && voters.join(' ') === 'n1 n5',
 }))
@@ -191,7 +192,7 @@ const replaced: Sometimes = sometimes('three left, and another in their place', 
  * They must not redirect clients in circles.
  * @public
  */
-export const raftReplacement = raftStory({
+export const raftReplacement = createScriptedScenario({
   name: 'raft-replacement',
   summary: 'three servers are replaced; clients that only know those find the new ones',
   options: { ...hasty, membership: 'joint', members: 4 },
@@ -201,13 +202,13 @@ export const raftReplacement = raftStory({
     ...plain,
     draw: (site) =>
       site.client === 'c1'
-        ? changes.map((input, i) => ({ at: 300 + 150 * i + site.random.int(0, 50), input }))
+        ? replacementCommands.map((input, i) => ({ at: 300 + 150 * i + site.random.int(0, 50), input }))
         : plain.draw(site),
   }),
   faults: ({ random, servers }) => [
-    ...onlyElects('n3', servers, 0, 600),
-    ...onlyElects('n2', servers, 600, 1_400),
+    ...blockOtherCandidates('n3', servers, 0, 600),
+    ...blockOtherCandidates('n2', servers, 600, 1_400),
     ...['n1', 'n5'].map((id) => at(random.int(1_500, 3_500)).crash(id).lasting(random.int(20, 200))),
   ],
-  sometimes: [replaced],
+  sometimes: [serversReplaced],
 })

@@ -18,8 +18,8 @@ import type { NemesisSite } from 'seedbed/faults'
 import { ownScenario } from '../../../common/own-scenario.js'
 import { honestDisks } from '../../../common/fault-models.js'
 
-/** A short scenario with five servers and a few clients. The times vary a little with the seed. */
-interface Story {
+/** A short scripted scenario with five servers and a few clients. Its times vary slightly with the seed. */
+interface ScriptedScenarioOptions {
   readonly name: string
   readonly summary: string
   readonly options?: Partial<RaftOptions>
@@ -40,8 +40,8 @@ interface Story {
   readonly sometimes: readonly Sometimes[]
 }
 
-/** Makes a scenario of a story, with all invariants, linearizability and recovery as checks. */
-export function raftStory(story: Story): Scenario {
+/** Creates a scripted scenario that checks the Raft invariants, linearizability and recovery. */
+export function createScriptedScenario(story: ScriptedScenarioOptions): Scenario {
   const {
     name,
     summary,
@@ -82,19 +82,24 @@ export function raftStory(story: Story): Scenario {
         recovers({ within: seconds(10) }),
       ],
       sometimes,
-      reliesOn: { messages, also: [`servers as of ${written(options)}`] },
+      reliesOn: { messages, also: [`servers as of ${formatRaftCall(options)}`] },
     }),
   })
 }
 
 /** Returns the options of the servers as code. */
-function written(options: Partial<RaftOptions>): string {
-  const told = Object.entries(options).map(([name, value]) => `${name}: ${JSON.stringify(value)}`)
-  return told.length === 0 ? 'raft()' : `raft({ ${told.join(', ')} })`
+function formatRaftCall(options: Partial<RaftOptions>): string {
+  const fields = Object.entries(options).map(([name, value]) => `${name}: ${JSON.stringify(value)}`)
+  return fields.length === 0 ? 'raft()' : `raft({ ${fields.join(', ')} })`
 }
 
 /** Returns faults that let only this server win an election: all requests for votes of the others are lost. */
-export function onlyElects(leader: string, servers: readonly string[], from: number, until: number): Fault[] {
+export function blockOtherCandidates(
+  leader: string,
+  servers: readonly string[],
+  from: number,
+  until: number,
+): Fault[] {
   return servers
     .filter((id) => id !== leader)
     .flatMap((id) =>
@@ -105,7 +110,7 @@ export function onlyElects(leader: string, servers: readonly string[], from: num
 }
 
 /** The times and servers of a leader that is deposed and elected again. Times in ms. */
-interface Comeback {
+interface ReelectionPlan {
   /** The end of the partition in which the leader is deposed. */
   readonly heal: number
   /** The time from which the leader can be elected again. */
@@ -120,22 +125,22 @@ interface Comeback {
 }
 
 /** Returns faults in which n1 leads, is deposed during a partition, and leads again after its successor has crashed. */
-export function comeback({ random, servers, clients }: NemesisSite): Comeback {
+export function planReelection({ random, servers, clients }: NemesisSite): ReelectionPlan {
   const cut = 400 + random.int(0, 100)
   const heal = cut + random.int(200, 300)
   const over = heal + random.int(100, 200)
   const again = over + random.int(250, 400)
   const [two, three, four, five] = random.shuffle(servers.slice(1)) as [string, string, string, string]
   const faults = [
-    ...onlyElects('n1', servers, 0, cut),
+    ...blockOtherCandidates('n1', servers, 0, cut),
     at(cut)
       .partition(['n1', two, ...clients.slice(1)], [three, four, five, clients[0]])
       .until(heal),
-    ...onlyElects(three, [three, four, five], cut, heal),
+    ...blockOtherCandidates(three, [three, four, five], cut, heal),
     // The successor must delete entries of n1, but replicate few of its own.
     at(heal).partition(servers, clients).until(again),
     at(over).crash(three).until(again),
-    ...onlyElects('n1', servers, over, again + 300),
+    ...blockOtherCandidates('n1', servers, over, again + 300),
   ]
   return { heal, again, beside: two, successor: three, others: [four, five], faults }
 }
