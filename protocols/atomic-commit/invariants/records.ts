@@ -11,9 +11,14 @@ import { nodeOf } from '../../common/nodes.js'
 /** The fields of `Records` that checks read. Another resource may have them, too. */
 export type RecordsView = Pick<Records, 'values' | 'locks' | 'changes'>
 
-/** Returns the records of a running participant; null for other nodes and other resources. */
+interface ResourceOwner {
+  readonly resource?: Partial<RecordsView>
+}
+
+/** Returns the records of a running participant, which may share its node with the coordinator; null for other nodes and other resources. */
 export function getRecords({ process }: { readonly process: unknown }): RecordsView | null {
-  const resource = (process as { readonly resource?: Partial<RecordsView> } | null)?.resource
+  const own = process as (ResourceOwner & { readonly participant?: ResourceOwner }) | null
+  const resource = own?.resource ?? own?.participant?.resource
   return resource?.values && resource.locks && resource.changes ? (resource as RecordsView) : null
 }
 
@@ -27,9 +32,7 @@ class OpeningBalances {
   /** Copies the records after a node's first start, when nothing can have been committed yet. */
   observe({ id, process }: NodeView<unknown>): void {
     if (process === null || this.byNode.has(id)) return
-    const { participant } = process as { readonly participant?: unknown }
-    const records = getRecords({ process }) ?? getRecords({ process: participant })
-    this.byNode.set(id, new Map(records?.values))
+    this.byNode.set(id, new Map(getRecords({ process })?.values))
   }
 
   of(node: string): ReadonlyMap<string, number> {
