@@ -277,7 +277,7 @@ async function isWarned(way, judge) {
 
 /** @param tag - that of the slow tests. The file of the test must name it */
 export function contractSuite(ways, tag) {
-  describe.each(Object.entries(ways))('an answer of the form %s', (name, ofForm) => {
+  describe.each(Object.entries(ways))('a user callback of the kind "%s"', (name, ofForm) => {
     const form = forms[name]
     const judgeOf = (source, writing = 'plain') => written(writing, source, form.violation)
 
@@ -289,15 +289,18 @@ export function contractSuite(ways, tag) {
       }
     }
 
-    it.each(Object.entries(ofForm))('%s', async (_, way) => {
-      expect(await outcomeOf(way, form.right), 'a right answer').toBe('pass')
-      expect(await outcomeOf(way, form.violation), 'a violation').not.toBe('pass')
-      expect(await outcomeOf(way, true), 'no function').not.toBe('pass')
-      await expectEqualVerdicts(way, ['behind a helper'])
-    })
+    it.each(Object.entries(ofForm))(
+      'in %s passes if it is satisfied, and not if it reports a violation or is not a function',
+      async (_, way) => {
+        expect(await outcomeOf(way, form.right), 'a right answer').toBe('pass')
+        expect(await outcomeOf(way, form.violation), 'a violation').not.toBe('pass')
+        expect(await outcomeOf(way, true), 'no function').not.toBe('pass')
+        await expectEqualVerdicts(way, ['behind a helper'])
+      },
+    )
 
     it.each(Object.entries(ofForm))(
-      '%s, with warnings and other writings',
+      'in %s never passes silently with a malformed return value, and keeps its verdict when minified or instrumented',
       { tags: [tag] },
       async (_, way) => {
         await expectEqualVerdicts(way, ['minified', 'instrumented'])

@@ -47,14 +47,17 @@ it.each([
   ],
   [atMostOnce('opend', (key) => key), 'no run has reached the state "a note of the kind opend"'],
   [linearizable({ name: 'own', init: () => 0, step: (n) => n + 1 }), 'its model accepts any output'],
-])('a suspicious check passes with a doubt: %#', async (check, doubt) => {
-  const { verdict, doubts = [], idleChecks = [] } = await run(withChecks(check), { seed: 1 })
-  const all = [...doubts, ...idleChecks]
-  expect([verdict, all]).toEqual(['pass', [expect.stringContaining(doubt)]])
-  expect(all[0]).toMatch(/See warnings\.test\.js:\d+ \[[a-z-]+\]$/)
-})
+])(
+  'a check that is probably mistaken passes with a warning that names its source line (case %#)',
+  async (check, doubt) => {
+    const { verdict, doubts = [], idleChecks = [] } = await run(withChecks(check), { seed: 1 })
+    const all = [...doubts, ...idleChecks]
+    expect([verdict, all]).toEqual(['pass', [expect.stringContaining(doubt)]])
+    expect(all[0]).toMatch(/See warnings\.test\.js:\d+ \[[a-z-]+\]$/)
+  },
+)
 
-it('a monitor without any function gets a warning', async () => {
+it('a monitor without any hook gets a warning', async () => {
   expect((await judgeCampaign(withChecks(own({})), { seeds: 1 })).warnings).toEqual([
     expect.stringContaining('has no function'),
   ])
@@ -82,7 +85,7 @@ it.each([
   invariant('own', () => ({ incarnation }) => { assert.ok(incarnation < 2) }), // prettier-ignore
   { name: 'own', monitor: () => new Counter() },
   { name: 'own', fairPhase: 10, monitor: () => ({}) },
-])('a right check passes without one: %#', async (check) => {
+])('a correct but unusually written check passes without a warning (case %#)', async (check) => {
   const { verdict, doubts, idleChecks } = await run(withChecks(check), { seed: 1 })
   expect([verdict, doubts, idleChecks]).toEqual(['pass', undefined, undefined])
 })
@@ -91,11 +94,11 @@ it.each([
   [own({ recieved: () => 'wrong' }), 'did you mean "received"?'],
   [{ name: 'own', monitor: async () => ({ end: () => 'wrong' }) }, 'returned a promise'],
   [monitor('own', { start: 'a', states: { a: { Hot: true } } }), 'did you mean "hot"?'],
-])('a part that nothing would call is refused: %#', async (check, message) => {
+])('a monitor with a misspelt key or an async factory is rejected (case %#)', async (check, message) => {
   await expect(run(withChecks(check), { seed: 1 })).rejects.toThrow(message)
 })
 
-it('a story warns of a stored list that is empty', async () => {
+it('sim.until warns if its condition returns an empty array, which counts as true', async () => {
   const { doubts } = await run(
     story(withChecks(), (sim) => sim.until(() => sim.node('shop').process.orders)),
     { seed: 1 },
@@ -105,7 +108,7 @@ it('a story warns of a stored list that is empty', async () => {
   ])
 })
 
-it('a campaign calls a check idle only if it is in all runs', async () => {
+it('a campaign warns that a check had nothing to check only if that holds in every run', async () => {
   const warningsOf = async (chance) => {
     const noting = (env) => ({ start: () => env.random('coin').chance(chance) && env.note('sold', 1) })
     const checks = [atMostOnce('sold', (key) => key)]
@@ -118,7 +121,7 @@ it('a campaign calls a check idle only if it is in all runs', async () => {
   expect(await warningsOf(0.5)).toEqual([])
 })
 
-it('a small campaign warns if no client got an answer', async () => {
+it('a campaign of few seeds warns if no client request succeeded', async () => {
   const refusing = () => ({ serve: () => Promise.reject(new Error('forbidden')) })
   const given = variant(withChecks(), {
     server: refusing,
@@ -129,7 +132,7 @@ it('a small campaign warns if no client got an answer', async () => {
   ])
 })
 
-it('a history whose answers are in another field is refused', () => {
+it('checkLinearizability rejects operations with a field "result" instead of "output"', () => {
   const read = { id: 0, process: 0, input: { f: 'read' }, result: 7, outcome: 'ok', invoked: 0, completed: 1 }
   expect(() => checkLinearizability([read], register())).toThrow('found the field "result"')
 })
@@ -142,7 +145,10 @@ it.each([
   ],
   [conversation(async () => 'n1 does not answer'), 'n1 does not answer'],
   [[], 'an array of one or more parts'],
-])('a property of a lab gives no points without a test of the solution: %#', async (test, problem) => {
-  const { message } = await judge({ name: 'own', points: 1, rule: '', test }, shop).catch((error) => error)
-  expect(message).toContain(problem)
-})
+])(
+  'the lab grader reports a property that does not properly test the solution (case %#)',
+  async (test, problem) => {
+    const { message } = await judge({ name: 'own', points: 1, rule: '', test }, shop).catch((error) => error)
+    expect(message).toContain(problem)
+  },
+)

@@ -20,7 +20,7 @@ describe('a monitor that is an instance of a class keeps its hooks', () => {
   it.each([
     [1, 'fail'],
     [2, 'pass'],
-  ])('in readingMonitor: with a limit of %i, the verdict is %s', async (limit, verdict) => {
+  ])('when wrapped in readingMonitor (message limit %i, verdict %s)', async (limit, verdict) => {
     class MessageLimit {
       #count = 0
       sent() {
@@ -31,7 +31,7 @@ describe('a monitor that is an instance of a class keeps its hooks', () => {
     expect((await runWith({ checks: [check] })).verdict).toBe(verdict)
   })
 
-  it('in readingSometimes', async () => {
+  it('when wrapped in readingSometimes', async () => {
     class Greeting {
       changed() {
         return false
@@ -44,7 +44,7 @@ describe('a monitor that is an instance of a class keeps its hooks', () => {
     expect(reached).toContain('greeted')
   })
 
-  it('in reportedLast', async () => {
+  it('when wrapped in reportedLast', async () => {
     const endTimes: number[] = []
     class NeverWaits {
       constructor(private readonly view: RunView) {}

@@ -9,7 +9,7 @@ const history: Operation[] = [
   { id: 3, process: 'c', input: { f: 'read' }, output: 1, invoked: 901, outcome: 'ok', completed: 902 },
 ]
 
-it('draws intervals in the order of their events, and marks what cannot be explained', () => {
+it('drawHistory draws operations as intervals in event order, and marks the one that cannot be linearized', () => {
   expect(drawHistory(history, { model: register(), blocked: history[3], width: 28 })).toBe(
     [
       'a ├───┤                       write 1',
@@ -20,11 +20,11 @@ it('draws intervals in the order of their events, and marks what cannot be expla
   )
 })
 
-it('draws a counterexample', () => {
+it('drawHistory draws one line for each operation of a counterexample', () => {
   const { counterexample } = checkLinearizability(history, register())
   expect(drawHistory(counterexample!.operations, counterexample).split('\n')).toHaveLength(3)
 })
 
-it('draws nothing for the empty history', () => {
+it('drawHistory returns an empty string for an empty history', () => {
   expect(drawHistory([])).toBe('')
 })

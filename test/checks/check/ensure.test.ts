@@ -56,14 +56,14 @@ describe('ensure', () => {
       ({ west }) => (assert(west.stock >= 0, 'oversold'), true),
       /AssertionError: oversold at ensure\.test\.ts/,
     ],
-  ])('fails at the event after which it is not: %#', async (condition, message) => {
+  ])('fails at the first event that violates its condition (case %#)', async (condition, message) => {
     const { violations } = await judged(ensure('in-stock', condition))
     expect(violations).toMatchObject([
       { check: 'in-stock', at: 30, message: expect.stringMatching(message) as string },
     ])
   })
 
-  it('skips the time in which a server that it names is down, and lists only those that run', async () => {
+  it('skips its condition while a server that the condition reads is down', async () => {
     const faults = [at(15).crash('west').until(80)]
     const named = await judged(
       ensure<Shops>('in-stock', ({ west }) => west.stock >= 0),
@@ -79,7 +79,7 @@ describe('ensure', () => {
     expect([named.verdict, listed.verdict]).toEqual(['pass', 'pass'])
   })
 
-  it('lists no process that is down', async () => {
+  it('omits crashed servers when its condition iterates over all servers', async () => {
     const stocked = ensure('stocked', (shops) => Object.values<Shop>(shops).every(({ stock }) => stock > -5))
     const { violations } = await judged(stocked, [at(15).crash('east')])
     expect(violations).toMatchObject([{ at: 70, node: 'west' }])
@@ -106,7 +106,7 @@ describe('ensure', () => {
       ({ eest }: { eest: Shop }) => eest.stock > 0,
       '"eest" is not a server; did you mean "east"?',
     ],
-  ])('refuses a condition that %s', async (_, condition, message) => {
+  ])('rejects a condition that %s', async (_, condition, message) => {
     await expect(judged(ensure('wrong', condition as () => boolean))).rejects.toThrow(message)
   })
 
@@ -117,7 +117,7 @@ describe('ensure', () => {
     expect(violations[0].message).toMatch(/^the check wrong threw: TypeError/)
   })
 
-  it('is undecided if its condition was never judged', async () => {
+  it('is undecided if its condition could never be evaluated', async () => {
     const servers = services({
       east: (env: Env & { exit(reason: string): never }) => ({ start: () => env.exit('closed') }),
     })
@@ -131,7 +131,7 @@ describe('ensure', () => {
   })
 })
 
-it('always refuses the nested functions of invariant, which would always count as true', async () => {
+it('always() rejects a predicate that returns a function instead of a boolean', async () => {
   await expect(judged(always('nested', (() => () => false) as never))).rejects.toThrow(
     'expected true or false',
   )

@@ -39,9 +39,9 @@ const checkers: [string, (history: any, options?: any) => unknown, f: string, ti
   ['fencing', checks.checkFencing, 'acquire', true],
 ]
 
-describe.each(checkers)('%s', (name, check, f, timed) => {
+describe.each(checkers)('input validation of the %s checker', (name, check, f, timed) => {
   const [valid] = sequence([{ f, key: 'x' }, []])
-  it('refuses operations of the wrong form', () => {
+  it('rejects operations with an invalid outcome or invalid times', () => {
     expect(() => check([{ ...valid, outcome: 'OK' }])).toThrow(
       '"OK" is not the outcome of an operation; did you mean "ok"?',
     )
@@ -56,7 +56,7 @@ describe.each(checkers)('%s', (name, check, f, timed) => {
     check([{ ...valid, invoked: new Date(0), completed: new Date(1) }])
   })
   if (name === 'linearizability') return
-  it('does not pass a misspelt operation, or a history without answers', () => {
+  it('does not return ok for a misspelt operation name', () => {
     // An empty history keeps every level of consistency.
     if (!['sequential', 'causal', 'sessions', 'convergence'].includes(name))
       expect(check([])).toMatchObject({ verdict: 'unknown' })
@@ -93,11 +93,11 @@ it.each<[(options: any) => unknown, unknown, string]>([
   [(options) => checks.checkConvergence([], kv(), options), { after: NaN }, 'after must be a finite number'],
   [(options) => readHistory('', options), { independent: 'yes' }, 'must be one of true, false, "auto"'],
   [(options) => readHistory('[]', options), {}, 'found no operation of any client'],
-])('refuses options (%#)', (create, options, message) => {
+])('checkers, models and readHistory reject invalid options (case %#)', (create, options, message) => {
   expect(() => create(options)).toThrow(message)
 })
 
-it('refuses a view or a key that is async, and a view of another form', () => {
+it('history checks reject an async view or key function, and a view that does not return { input, output }', () => {
   const history = sequence([{ f: 'generate' }, 1])
   const later = (value: unknown) => Promise.resolve(value) as never
   expect(() => atEnd(checks.uniqueIds({ view: later }), history)).toThrow('returned a promise')
@@ -107,7 +107,7 @@ it('refuses a view or a key that is async, and a view of another form', () => {
   )
 })
 
-it('a view or a key that ignores every operation leaves nothing to judge', () => {
+it('a history check does not count as exercised if its view or key function skips every operation', () => {
   const end = { history: sequence([{ f: 'generate' }, 1]) } as never
   for (const { reaches } of [
     checks.uniqueIds({ view: () => undefined }),
@@ -116,21 +116,21 @@ it('a view or a key that ignores every operation leaves nothing to judge', () =>
     expect(reaches![0].monitor(undefined as never).end!(end)).toBe(false)
 })
 
-it('in a run, a read without a value has found nothing', () => {
+it('setFull and counterBounds fail a run in which a read returns undefined after an add', () => {
   for (const check of [checks.setFull(), checks.counterBounds()])
     expect(atEnd(check, sequence([{ f: 'add', value: 1 }], [{ f: 'read' }]))).toMatchObject({
       verdict: 'fail',
     })
 })
 
-it('a run whose history allows no decision is undecided', () => {
+it('totalQueue is undecided if the outcome of the final drain is unknown', () => {
   const [enqueue, drain] = sequence([{ f: 'enqueue', value: 1 }], [{ f: 'drain' }])
   expect(atEnd(checks.totalQueue(), [enqueue, { ...drain, outcome: 'info' }])).toMatchObject({
     verdict: 'undecided',
   })
 })
 
-it('tokens and offsets may be digits, and amounts must be numbers', () => {
+it('checkers accept numeric strings as fencing tokens and log offsets, and reject a non-numeric token or increment', () => {
   const tokens = (...given: string[]) =>
     checks.checkFencing(sequence(...given.map((token): [object] => [{ f: 'write', token }]))).verdict
   expect([tokens('9', '10'), tokens('10', '9')]).toEqual(['ok', 'violation'])
@@ -145,7 +145,7 @@ it('tokens and offsets may be digits, and amounts must be numbers', () => {
   )
 })
 
-it('a key of a record that is a list is one key', () => {
+it('leadsToRecord compares an array key as a whole, not element by element', () => {
   const files: Record<string, unknown[]> = {
     from: [
       ['a', 1],

@@ -6,7 +6,7 @@ import { Adder, smallOptions } from '../../runs/run/small.js'
 
 const judged = { ...smallOptions, name: 'judged', faults: [], checks: [linearizable(kv())] }
 
-it('fails a run whose clients ask what the model does not know', async () => {
+it('the linearizable check fails a run with an operation that the model does not support', async () => {
   const { verdict, violations } = await run(scenario(judged), { seed: 1 })
   expect(verdict).toBe('fail')
   expect(violations[0]).toMatchObject({
@@ -17,14 +17,14 @@ it('fails a run whose clients ask what the model does not know', async () => {
   })
 })
 
-it('refuses a scenario without clients, in which it would check nothing', () => {
+it('the linearizable check is rejected in a scenario without clients', () => {
   const { clients: _clients, ...silent } = judged
   expect(() => scenario(silent)).toThrow(
     'scenario "judged": checks: linearizable checks the operations of clients, but the scenario has no clients',
   )
 })
 
-it('fails a campaign in which no operation completed, default checks or none', async () => {
+it('the linearizable check flags a campaign in which no operation completed, even with defaultChecks: false', async () => {
   class Mute extends Adder {
     override receive(): void {
       this.sum++

@@ -87,7 +87,7 @@ it.each([
   ],
   ['agreeOnMembers', 'heartbeats', only(heartbeats, agreeOnMembers(upAt))],
   ['agreeOnMembers', 'SWIM', only(swim, agreeOnMembers(upAt, { within: 120_000 }))],
-])('%s accepts %s', { tags: 'long' }, async (_, __, given) => {
+])('%s passes a correct system that uses %s', { tags: 'long' }, async (_, __, given) => {
   for (let seed = 0; seed < seeds; seed++)
     expect([
       seed,
@@ -97,7 +97,7 @@ it.each([
     ]).toEqual([seed, 'pass'])
 })
 
-it('a scenario with these checks must still recover', () => {
+it('oneLeader, reachesAll and agreeOnMembers do not replace the default recovers check', () => {
   const checks = [oneLeader(() => true), reachesAll(() => true), agreeOnMembers(() => [])]
   expect(
     variant(raftKv, { checks })
@@ -133,7 +133,7 @@ describe('oneLeader', () => {
     ).toBe('fail: two members lead at the same time: n1 since 0 ms, and n2 since 1000 ms')
   })
 
-  it('compares names, and asks again whether a lease has ended', async () => {
+  it('reports two holders only of the same resource name, and re-evaluates lease expiry', async () => {
     const endless = (holds: Parameters<typeof oneLeader<any>>[0]) =>
       outcomeOf(of(inTurn(1e6), oneLeader(holds)))
     expect(await endless(({ leads }, { id }) => leads && [id])).toBe('pass')
@@ -141,7 +141,7 @@ describe('oneLeader', () => {
     expect(await endless(({ until }, member) => member.now!() < until)).toBe('pass')
   })
 
-  it('does not count a member that is down, and a paused one only after its time to notice', async () => {
+  it('ignores a killed leader, and gives a paused leader time to step down', async () => {
     const among = oneLeader(({ leads }) => leads, { among: ['n1', 'n2'], within: 500 })
     expect(await outcomeOf(of(inTurn(1e6), among, { faults: at(500).kill('n1') }))).toBe('pass')
     expect(await outcomeOf(of(inTurn(900), check, { faults: at(500).pause('n1').until(1500) }))).toBe('pass')
@@ -150,7 +150,7 @@ describe('oneLeader', () => {
     )
   })
 
-  it('lets an earlier pause excuse no more than its length', async () => {
+  it('tolerates overlapping leaders after a pause for no longer than the pause lasted', async () => {
     const faults = at(100).pause('n1').until(150)
     const patient = oneLeader(({ leads }) => leads, { among: ['n1', 'n2'] })
     const beating = (length: number) => (env: Env) => ({
@@ -162,7 +162,7 @@ describe('oneLeader', () => {
     expect(await outcomeOf(of(beating(1500), patient, { faults, clients }))).toContain('two members lead')
   })
 
-  it('is undecided without a leader, and a campaign needs two', async () => {
+  it('is undecided if no member ever leads, and flags a campaign in which the leader never changes', async () => {
     expect(
       await outcomeOf(
         of(
@@ -181,7 +181,7 @@ describe('oneLeader', () => {
     expect(unreached(result)).toEqual(['a second leader that one-leader can judge'])
   })
 
-  it('refuses an unknown member and an invalid option', async () => {
+  it('rejects an unknown member and an invalid option', async () => {
     await expect(
       outcomeOf(
         of(
@@ -232,7 +232,7 @@ describe('reachesAll', () => {
       [at(0).partition(['n1', 'c1'], ['n2', 'n3']).until(2999), at(2900).crash('n1', { restartAfter: 10 })],
       true,
     ],
-  ])('asks whether a write may be lost with %s', async (_, faults, repeats) => {
+  ])('lets isDurable decide the verdict if a write is lost by %s', async (_, faults, repeats) => {
     const outcomeWith = (isDurable?: boolean) =>
       outcomeOf(of(spreading(repeats), check({ isDurable }), { clients, faults }))
     expect(await outcomeWith()).toMatch(/^undecided: .*Must writes survive restarts\?/)
@@ -240,7 +240,7 @@ describe('reachesAll', () => {
     expect(await outcomeWith(false)).toBe('pass')
   })
 
-  it('points to its function if no member has any write', async () => {
+  it('suggests that the predicate reads the wrong fields if no member has any write', async () => {
     const misspelt = reachesAll(({ seen }, { key }) => seen.includes(key), { within: 100 })
     expect(await outcomeOf(of(spreading(true), misspelt, { clients }))).toContain('read the right fields?')
   })
@@ -283,7 +283,7 @@ describe('agreeOnMembers', () => {
     faults: at(1000).kill('n3'),
   })
 
-  it('reports a member that is not named again, and one that is named although it is down', async () => {
+  it('reports a live member that is missing from a list, and a dead member that is still listed', async () => {
     const faults = at(1000).pause('n3').until(2000)
     for (const parts of [{ faults }, killing()])
       expect(await outcomeOf(of(watching(), check, parts))).toBe('pass')
@@ -295,7 +295,7 @@ describe('agreeOnMembers', () => {
     )
   })
 
-  it('is undecided with one member, and a campaign needs a list that changes', async () => {
+  it('is undecided with one member, and flags a campaign in which no membership list ever changes', async () => {
     expect(
       await outcomeOf(
         of(
@@ -314,7 +314,7 @@ describe('agreeOnMembers', () => {
     expect(unreached(result)).toEqual(['a list that lacks a member that agree-on-members can judge'])
   })
 
-  it('refuses an address in place of a name', async () => {
+  it('rejects an address in place of a name', async () => {
     await expect(
       outcomeOf(
         of(
@@ -327,11 +327,11 @@ describe('agreeOnMembers', () => {
 })
 
 it.each<[string, (id: string, now: number) => unknown, string, boolean]>([
-  ['beside other names', (id) => ({ n1: 0, n2: 0, n3: 1 })[id], 'undecided', false],
-  ['beside false', (id) => id !== 'n3' && 0, 'fail', false],
-  ['in a list', () => [0], 'fail', false],
-  ['with which all members begin', (id, now) => (id === 'n1' && now > 0 ? 1 : 0), 'pass', true],
-])('oneLeader judges a 0 %s', async (_, holds, verdict, hasWarning) => {
+  ['for two members and 1 for the third', (id) => ({ n1: 0, n2: 0, n3: 1 })[id], 'undecided', false],
+  ['for two members and false for the third', (id) => id !== 'n3' && 0, 'fail', false],
+  ['inside an array', () => [0], 'fail', false],
+  ['as the initial term of all members', (id, now) => (id === 'n1' && now > 0 ? 1 : 0), 'pass', true],
+])('oneLeader handles a callback that returns 0 %s', async (_, holds, verdict, hasWarning) => {
   const process = (env: Env) => ({ start: () => env.setTimer('tick', 10), timeout() {} })
   const check = oneLeader((__, member) => holds(member.id, member.now!()) as never, { within: 100 })
   const result = await run(

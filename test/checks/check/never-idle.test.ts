@@ -37,16 +37,19 @@ describe.each([
     { within },
   ),
   leadsToRecord('asked', 'served', { key: (turn) => turn, within }),
-])('$name on a system that is never idle', (check) => {
+])('the liveness check $name on a system that is never idle', (check) => {
   it.each([
     [Infinity, 'pass'],
     [0, 'fail'],
     [1, 'fail'],
     [3, 'fail'],
-  ])('after %d turns: %s, also beside another waiting check', async (turns, verdict) => {
-    expect([await verdictOf([check], turns), await verdictOf([busy, check], turns)]).toEqual([
-      verdict,
-      verdict,
-    ])
-  })
+  ])(
+    'if the worker starves after %d requests, the verdict is %s, also while another check prolongs the run',
+    async (turns, verdict) => {
+      expect([await verdictOf([check], turns), await verdictOf([busy, check], turns)]).toEqual([
+        verdict,
+        verdict,
+      ])
+    },
+  )
 })

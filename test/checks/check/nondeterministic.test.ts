@@ -33,7 +33,7 @@ function randomHistory(random: Random): Operation<Input, number>[] {
   })
 }
 
-it('a model that allows several next states is judged by all of them, wrapped or not', () => {
+it('checkLinearizability agrees with brute force for a model with several next states, with or without nondeterministic()', () => {
   const wrapped: Model = nondeterministic<number, Input, number>(vague)
   const bare = { ...vague, step: () => undefined } as Model
   let violations = 0
@@ -54,7 +54,7 @@ it('a model that allows several next states is judged by all of them, wrapped or
   expect(violations).toBeLessThan(1_200)
 })
 
-it('the counterexample of such a model is minimal', () => {
+it('the counterexample for a nondeterministic model is minimal', () => {
   const read = (id: number, output: number, invoked: number): Operation => ({
     id,
     process: id,

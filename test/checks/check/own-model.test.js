@@ -21,57 +21,60 @@ const verdictOf = (history, model) =>
 const registerWith = (refusal) => (state, input, output) =>
   input.f === 'write' ? input.value : output === undefined || output === state ? state : refusal
 
-describe('a model is refused', () => {
+describe('validation of a custom model', () => {
   it.each([
-    ['false for a wrong answer', { step: registerWith(false) }],
-    ['null for a wrong answer', { step: registerWith(null) }],
-    ['a sentence for a wrong answer', { step: registerWith('a stale read') }],
-    ['whether the answer is right', { step: (s, i, o) => i.f === 'write' || o === s }],
+    ['false for a wrong output', { step: registerWith(false) }],
+    ['null for a wrong output', { step: registerWith(null) }],
+    ['a message for a wrong output', { step: registerWith('a stale read') }],
+    ['a boolean instead of the next state', { step: (s, i, o) => i.f === 'write' || o === s }],
     ['a list with null', { steps: (...given) => [registerWith(null)(...given)] }],
-  ])('if its step returns %s', (_, model) => {
+  ])('rejects a step that returns %s', (_, model) => {
     const message = /^the model own accepts an impossible output: .* See own-model.test.js:\d+$/
     expect(() => verdictOf(stale, model)).toThrow(message)
   })
 
   it.each([
     [
-      'null, without a case for unknown answers',
+      'null for both wrong and unknown outputs',
       (s, i, o) => (i.f === 'write' ? i.value : o === s ? s : null),
     ],
     ['a pair of verdict and state', (s, i, o) => (i.f === 'write' ? [true, i.value] : [o === s, s])],
-    ['the state for any answer', (s, i) => (i.f === 'write' ? i.value : s)],
-  ])('but gets only a warning if it may be right, and returns %s', (_, step) => {
+    ['the state for any output', (s, i) => (i.f === 'write' ? i.value : s)],
+  ])('only warns about a step that returns %s', (_, step) => {
     const warn = vi.spyOn(console, 'warn').mockImplementation(() => {})
     verdictOf(stale, { step })
     expect(warn.mock.calls).toEqual([[expect.stringContaining('the model own accepts an impossible output')]])
     warn.mockRestore()
   })
 
-  it.each(['op', 'kind', 'x'])('but not for the name of its field %s', (field) => {
-    const step = (state, input, output) =>
-      input[field] === 'ping'
-        ? state
-        : input[field] === 'write'
-          ? input.value
-          : (output ?? state) === state
-            ? state
-            : undefined
-    const calls = [...[1, 2, 3, 4, 5, 6].map((server) => ['ping', server]), ['write', 0], ['read', 5]]
-    const history = calls.map(([name, output], id) => ({
-      id,
-      process: 0,
-      input: { [field]: name, value: 5 },
-      output,
-      outcome: 'ok',
-      invoked: 2 * id,
-      completed: 2 * id + 1,
-    }))
-    const warn = vi.spyOn(console, 'warn')
-    expect([verdictOf(history, { step }), warn.mock.calls]).toEqual(['ok', []])
-    warn.mockRestore()
-  })
+  it.each(['op', 'kind', 'x'])(
+    'accepts a correct model whose operation name is in the field "%s"',
+    (field) => {
+      const step = (state, input, output) =>
+        input[field] === 'ping'
+          ? state
+          : input[field] === 'write'
+            ? input.value
+            : (output ?? state) === state
+              ? state
+              : undefined
+      const calls = [...[1, 2, 3, 4, 5, 6].map((server) => ['ping', server]), ['write', 0], ['read', 5]]
+      const history = calls.map(([name, output], id) => ({
+        id,
+        process: 0,
+        input: { [field]: name, value: 5 },
+        output,
+        outcome: 'ok',
+        invoked: 2 * id,
+        completed: 2 * id + 1,
+      }))
+      const warn = vi.spyOn(console, 'warn')
+      expect([verdictOf(history, { step }), warn.mock.calls]).toEqual(['ok', []])
+      warn.mockRestore()
+    },
+  )
 
-  it('if only one of its operations returns false', () => {
+  it('rejects a step that returns false for the wrong output of only one kind of operation', () => {
     const step = (state, input, output) =>
       input.f === 'size'
         ? output === undefined || output === 1
@@ -87,14 +90,14 @@ describe('a model is refused', () => {
     ['a list', () => [], (list, value) => list.push(value)],
     ['a Set', () => new Set(), (set, value) => set.add(value)],
     ['a nested object', () => ({ inner: {} }), ({ inner }, value) => (inner.value = value)],
-  ])('if its step changes %s in place', (_, init, change) => {
+  ])('rejects a step that mutates %s in place', (_, init, change) => {
     const step = (state, { value }) => (change(state, value), state)
     expect(() => verdictOf(stale, { init, step })).toThrow(
       'has changed the state that it was given, at write 1',
     )
   })
 
-  it('if it keeps its data outside of the state', () => {
+  it('rejects a model that keeps data outside its state', () => {
     let value = 0
     const step = (state, input, output) => {
       if (input.f === 'write') value = input.value
@@ -112,11 +115,11 @@ describe('a model is refused', () => {
     ['pure', { pure: () => true }, 'which the model calls pure'],
     ['steps', { steps: () => 'ab' }, 'expected an array of the next states'],
     ['step', { step: undefined }, 'model.step is required'],
-  ])('for a wrong %s', (_, part, message) => {
+  ])('rejects an invalid %s function', (_, part, message) => {
     expect(() => verdictOf(stale, { step: registerWith(undefined), ...part })).toThrow(message)
   })
 
-  it('behind nondeterministic too', () => {
+  it('rejects a model wrapped in nondeterministic() that accepts impossible outputs', () => {
     const model = nondeterministic({
       name: 'own',
       init: () => 0,
@@ -125,13 +128,13 @@ describe('a model is refused', () => {
     expect(() => checkLinearizability(stale, model)).toThrow('accepts an impossible output')
   })
 
-  it('for sequential consistency too', () => {
+  it('rejects a model that accepts impossible outputs in checkSequentialConsistency', () => {
     const model = { name: 'own', init: () => 0, step: registerWith(null) }
     expect(() => checkSequentialConsistency(stale, model)).toThrow('accepts an impossible output')
   })
 })
 
-describe('a right model is accepted', () => {
+describe('a correct custom model is accepted', () => {
   const step = registerWith(undefined)
 
   it.each([[null], [false], ['two words']])('with the state %j', (value) => {
@@ -139,13 +142,13 @@ describe('a right model is accepted', () => {
     expect(verdictOf(sequence(write(1), write(value), read(1)), { step })).toBe('violation')
   })
 
-  it('if the history has only writes, or answers that tell nothing', () => {
+  it('if the history has only writes and operations with a constant output', () => {
     const withPing = (state, input, output) => (input.f === 'ping' ? state : step(state, input, output))
     const ping = [{ f: 'ping' }, 'pong']
     expect(verdictOf(sequence(write(1), ping, write(1), write(2), ping), { step: withPing })).toBe('ok')
   })
 
-  it('if an answer becomes part of its state', () => {
+  it('if it stores outputs in its state', () => {
     const ids = {
       init: () => [],
       step: (all, _, id) => (id === undefined ? all : all.includes(id) ? undefined : [...all, id]),
@@ -170,7 +173,7 @@ describe('a right model is accepted', () => {
   })
 })
 
-describe('two states are the same only if they are', () => {
+describe('equality of model states and values', () => {
   class Hidden {
     #items
     constructor(items) {
@@ -188,23 +191,31 @@ describe('two states are the same only if they are', () => {
     ['a Map', (list) => new Map(list.map((key) => [key, 1])), (map) => [...map.keys()], {}],
     ['an object', (list) => Object.fromEntries(list.map((key) => [key, 1])), Object.keys, {}],
     ['a private field', (list) => new Hidden(list), (hidden) => hidden.items(), {}],
-    ['a list with a careless identity', (list) => list, (list) => list, { identity: (list) => list.length }],
-  ])('in %s', (_, make, listOf, more) => {
-    const model = {
-      ...more,
-      init: () => make([]),
-      step: (state, { value }, output) =>
-        value
-          ? make([...listOf(state), value])
-          : output === undefined || sameValue(output, listOf(state))
-            ? state
-            : undefined,
-    }
-    const verdicts = [['a', 'b'], ['b', 'a'], ['a']].map((list) => verdictOf(history(list), model))
-    expect(verdicts).toEqual(['ok', 'ok', 'violation'])
-  })
+    [
+      'an array whose identity() is only its length',
+      (list) => list,
+      (list) => list,
+      { identity: (list) => list.length },
+    ],
+  ])(
+    'the checker distinguishes states that differ only in the order of elements in %s',
+    (_, make, listOf, more) => {
+      const model = {
+        ...more,
+        init: () => make([]),
+        step: (state, { value }, output) =>
+          value
+            ? make([...listOf(state), value])
+            : output === undefined || sameValue(output, listOf(state))
+              ? state
+              : undefined,
+      }
+      const verdicts = [['a', 'b'], ['b', 'a'], ['a']].map((list) => verdictOf(history(list), model))
+      expect(verdicts).toEqual(['ok', 'ok', 'violation'])
+    },
+  )
 
-  it('and so are two values', () => {
+  it('sameValue compares regular expressions, errors, URLs and ArrayBuffers by content', () => {
     const pairs = [
       [/a/, /b/],
       [new Error('a'), new Error('b')],

@@ -70,10 +70,10 @@ const noted =
 /** Asks another check's fair phase into a run. */
 const fair = (length: number): Check => ({ name: 'fair', fairPhase: length, monitor: () => ({}) })
 
-describe('always', () => {
+describe('the always() check', () => {
   const polite = always<Speaker>('polite', ({ nodes }) => nodes.every(({ process }) => process.word !== 'no'))
 
-  it('fails after the event at which it is no longer true', async () => {
+  it('fails at the first event after which its predicate is false', async () => {
     const { verdict, violations, virtualMs } = await judge(polite, { n2: [[30, 'yes'], [40, 'no']] }) // prettier-ignore
     expect([verdict, virtualMs]).toEqual(['fail', 40])
     expect(violations).toEqual([
@@ -81,11 +81,11 @@ describe('always', () => {
     ]) // prettier-ignore
   })
 
-  it('passes when it is true after every event', async () => {
+  it('passes if its predicate is true after every event', async () => {
     expect((await judge(polite, { n2: [[30, 'yes'], [40, 'maybe']] })).verdict).toBe('pass') // prettier-ignore
   })
 
-  it('looks at no process in the middle of its handler', async () => {
+  it('ignores intermediate states within a handler', async () => {
     const hasty = (env: Env) => ({
       word: '',
       start() {
@@ -103,7 +103,7 @@ describe('always', () => {
     expect((await run(found, { seed: 1 })).verdict).toBe('pass')
   })
 
-  it('is of the nodes whose process runs, and asked when one goes down', async () => {
+  it('sees only running nodes, and is re-evaluated when a node crashes', async () => {
     const seen: string[] = []
     const watched = always('watched', ({ nodes, now }) => {
       seen.push(`${now} ${nodes.map(({ id }) => id).join(' ')}`)
@@ -118,8 +118,8 @@ describe('always', () => {
   })
 })
 
-describe('never', () => {
-  it('fails when it is true once, of the nodes or of what was noted', async () => {
+describe('the never() check', () => {
+  it('fails as soon as its predicate on node states or notes is true', async () => {
     for (const predicate of [says('no'), noted('no')]) {
       const { violations } = await judge(never('no-no', predicate), { n3: [[30, 'no'], [31, 'yes']] }) // prettier-ignore
       expect(violations).toEqual([
@@ -128,22 +128,22 @@ describe('never', () => {
     }
   })
 
-  it('passes when it is true of no moment, though of two together', async () => {
+  it('passes if the two halves of its predicate are true only at different events', async () => {
     const both: Predicate = (moment) => noted('yes')(moment) && noted('no')(moment)
     expect((await judge(never('both', both), { n1: [[30, 'yes'], [31, 'no']] })).verdict).toBe('pass') // prettier-ignore
   })
 })
 
-describe('eventually', () => {
+describe('the eventually() check', () => {
   const done = (within?: number) => eventually('done', says('done'), within === undefined ? {} : { within })
 
-  it('passes when it was true once, with a fair phase or without', async () => {
+  it('passes if its predicate was true once, with or without a recovery phase', async () => {
     const script: Script = { n1: [[50, 'done'], [51, 'not any more']] } // prettier-ignore
     expect((await judge(done(), script)).verdict).toBe('pass')
     expect((await judge(done(500), script)).verdict).toBe('pass')
   })
 
-  it('is undecided without a fair phase', async () => {
+  it('is undecided if its predicate stays false in a run without a recovery phase', async () => {
     const { verdict, undecided } = await judge(done(), { n1: [[101, 'done']] })
     expect([verdict, undecided]).toEqual([
       'undecided',
@@ -151,7 +151,7 @@ describe('eventually', () => {
     ])
   })
 
-  it('fails when the fair phase has not brought it', async () => {
+  it('fails if its predicate is still false at the end of the recovery phase', async () => {
     const { verdict, violations } = await judge(done(500), { n1: [[50, 'nearly']] })
     expect(verdict).toBe('fail')
     expect(violations).toMatchObject([{ check: 'done', details: { since: 0, due: 600 } }])
@@ -160,7 +160,7 @@ describe('eventually', () => {
     )
   })
 
-  it('has until the very end of its time, and not longer', async () => {
+  it('passes exactly at its deadline, and fails 1 ms later', async () => {
     const everybody = ({ nodes }: Moment<Speaker>) => nodes.every(({ process }) => process.word === 'done')
     const all = eventually('all', everybody, { within: 500 })
     const speaking = (ms: number): Script => ({ n1: [[ms, 'done']], n2: [[ms, 'done']], n3: [[ms, 'done']] })
@@ -168,7 +168,7 @@ describe('eventually', () => {
     expect((await judge([all, fair(1000)], speaking(601))).verdict).toBe('fail')
   })
 
-  it('goes by the fair phase that others ask for, when it states no time', async () => {
+  it('uses the recovery phase of other checks as its deadline if within is omitted', async () => {
     expect((await judge([done(), fair(300)], {})).virtualMs).toBe(400)
     expect((await judge([done(), fair(300)], {})).verdict).toBe('fail')
   })
@@ -181,7 +181,7 @@ describe('eventually', () => {
     ])
   })
 
-  it('leaves out who is cut off in the fair phase', async () => {
+  it('ignores servers that stay isolated during the recovery phase', async () => {
     // A server whose disk was damaged is never of the core.
     const cut = [at(20).fault('corrupt-record', { node: 'n3' })]
     expect((await judge(done(500), { n3: [[200, 'done']] }, cut)).verdict).toBe('fail')
@@ -193,25 +193,25 @@ describe('eventually', () => {
   })
 })
 
-describe('leadsTo', () => {
+describe('the leadsTo() check', () => {
   const answers = (within?: number) =>
     leadsTo('answers', noted('ask'), noted('answer'), within === undefined ? {} : { within })
 
   it.each<[string, Script]>([
-    ['nothing was asked', { n1: [[50, 'answer']] }],
-    ['an answer came', { n1: [[50, 'ask']], n2: [[80, 'answer']] }],
-    ['one answer came to two', { n1: [[50, 'ask'], [60, 'ask']], n2: [[80, 'answer']] }],
-    ['each was answered', { n1: [[50, 'ask'], [60, 'answer'], [70, 'ask'], [80, 'answer']] }],
-  ])('passes when %s, with a fair phase or without', async (_what, script) => {
+    ['the trigger never occurs', { n1: [[50, 'answer']] }],
+    ['a response follows the trigger', { n1: [[50, 'ask']], n2: [[80, 'answer']] }],
+    ['one response follows two triggers', { n1: [[50, 'ask'], [60, 'ask']], n2: [[80, 'answer']] }],
+    ['each trigger gets a response', { n1: [[50, 'ask'], [60, 'answer'], [70, 'ask'], [80, 'answer']] }],
+  ])("passes when %s, with a recovery phase or without", async (_what, script) => {
     expect((await judge(answers(500), script)).verdict).toBe('pass')
     expect((await judge(answers(), script)).verdict).toBe('pass')
   }) // prettier-ignore
 
   it.each<[string, number, Script]>([
-    ['no answer came', 50, { n1: [[50, 'ask']] }],
-    ['the answer came before', 51, { n1: [[51, 'ask']], n2: [[50, 'answer']] }],
-    ['the second was not answered', 80, { n1: [[50, 'ask'], [80, 'ask']], n2: [[60, 'answer']] }],
-  ])('fails when %s, and is undecided without a fair phase', async (_what, since, script) => {
+    ['no response follows the trigger', 50, { n1: [[50, 'ask']] }],
+    ['the response precedes the trigger', 51, { n1: [[51, 'ask']], n2: [[50, 'answer']] }],
+    ['the second trigger gets no response', 80, { n1: [[50, 'ask'], [80, 'ask']], n2: [[60, 'answer']] }],
+  ])("fails when %s, and is undecided without a recovery phase", async (_what, since, script) => {
     const { violations } = await judge(answers(500), script)
     expect(violations).toMatchObject([{ check: 'answers', details: { since, due: 600 } }])
     expect(violations[0].message).toContain(
@@ -222,7 +222,7 @@ describe('leadsTo', () => {
     ])
   }) // prettier-ignore
 
-  it('has judged nothing until its condition has held', async () => {
+  it('counts as exercised only once its trigger condition has held', async () => {
     const reachedWith = async (when: boolean) => {
       const check = leadsTo(
         'answered',
@@ -241,31 +241,31 @@ describe('leadsTo', () => {
     expect(await reachedWith(true)).toEqual(['the condition of answered'])
   })
 
-  it('may take as long as it likes while faults strike', async () => {
+  it('applies no deadline while faults are still being injected', async () => {
     const { verdict } = await judge(answers(10), { n1: [[5, 'ask'], [99, 'answer']] }) // prettier-ignore
     expect(verdict).toBe('pass')
   })
 
-  describe('of what begins in the fair phase', () => {
+  describe('with a trigger during the recovery phase', () => {
     // The first is waited for until 300, so that the phase still goes on when the second is asked.
     const cut = [at(20).fault('corrupt-record', { node: 'n3' })]
     const asking = (answered: number): Script => ({
       n1: [[50, 'ask'], [300, 'answer'], [301, 'ask'], [answered, 'answer']],
     }) // prettier-ignore
 
-    it('counts its time from when it began', async () => {
+    it('measures the deadline from the trigger', async () => {
       expect((await judge(answers(210), asking(511))).violations).toEqual([])
       expect((await judge(answers(210), asking(512))).violations).toMatchObject([{ at: 512, node: 'n1' }])
     })
 
-    it('passes a last wait that is not overdue, after repeated progress', async () => {
+    it('passes if the last trigger is pending but not overdue, and earlier ones got responses', async () => {
       const late: Script = {
         n1: [[50, 'ask'], [198, 'answer'], [199, 'ask'], [298, 'answer'], [299, 'ask']],
       } // prettier-ignore
       expect((await judge(answers(100), late, cut)).verdict).toBe('pass')
     })
 
-    it('is undecided when there was one answer, and no time for the next', async () => {
+    it('is undecided if only one trigger got a response, and the run ends before the next deadline', async () => {
       const late: Script = { n1: [[50, 'ask'], [199, 'answer'], [299, 'ask']] } // prettier-ignore
       const busy = { name: 'busy', monitor: () => ({ waits: () => true }) }
       expect((await judge([answers(100), busy], late, cut)).undecided).toEqual([
@@ -273,7 +273,7 @@ describe('leadsTo', () => {
       ])
     })
 
-    it('owes nothing to who is cut off, and takes no answer from there', async () => {
+    it('ignores triggers and responses on isolated servers', async () => {
       const goesOn = eventually('end', noted('end'), { within: 500 })
       const asks: Script = { n1: [[50, 'ask'], [250, 'answer'], [400, 'end']], n3: [[300, 'ask']] } // prettier-ignore
       expect((await judge([answers(500), goesOn], asks, cut)).verdict).toBe('pass')
@@ -283,7 +283,7 @@ describe('leadsTo', () => {
   })
 })
 
-describe('monitor', () => {
+describe('the state machine check monitor()', () => {
   const lock = (within?: number) =>
     monitor(
       'lock',
@@ -300,13 +300,13 @@ describe('monitor', () => {
       within === undefined ? {} : { within },
     )
 
-  it('passes when it ends in a cold state', async () => {
+  it('passes if the run ends in a state that is not marked hot', async () => {
     const script: Script = { n1: [[10, 'lock'], [20, 'toString'], [30, 'unlock']], n2: [[40, 'lock'], [50, 'unlock']] } // prettier-ignore
     expect((await judge(lock(), script)).verdict).toBe('pass')
     expect((await judge(lock(500), script)).verdict).toBe('pass')
   })
 
-  it('fails at once at what is wrong in its state', async () => {
+  it('fails immediately on a transition that is marked wrong', async () => {
     expect((await judge(lock(), { n1: [[10, 'unlock']] })).violations).toEqual([
       { check: 'lock', message: 'a free lock was unlocked', at: 10, node: 'n1' },
     ])
@@ -315,7 +315,7 @@ describe('monitor', () => {
     ])
   })
 
-  it('fails when it ends in a hot state after the fair phase, and is undecided without one', async () => {
+  it('fails if a state marked hot outlasts the recovery phase, and is undecided without that phase', async () => {
     const script: Script = { n1: [[10, 'lock'], [20, 'unlock'], [30, 'lock']] } // prettier-ignore
     const { violations } = await judge(lock(500), script)
     expect(violations).toMatchObject([{ check: 'lock', details: { since: 30, due: 600 } }])
@@ -327,7 +327,7 @@ describe('monitor', () => {
     ])
   })
 
-  it('passes when the fair phase lets it cool down, and fails when it does so too late', async () => {
+  it('passes if a state marked hot is left by the deadline, and fails 1 ms later', async () => {
     expect((await judge(lock(500), { n1: [[10, 'lock'], [600, 'unlock']] })).verdict).toBe('pass') // prettier-ignore
     const { violations } = await judge([lock(500), fair(1000), eventually('never', () => false)], {
       n1: [[10, 'lock'], [601, 'unlock']],
@@ -335,7 +335,7 @@ describe('monitor', () => {
     expect(violations).toMatchObject([{ check: 'lock', at: 601 }])
   })
 
-  it('stays hot from one hot state to another', async () => {
+  it('does not reset its deadline on a transition between two states marked hot', async () => {
     const steps = monitor(
       'steps',
       {
@@ -349,7 +349,7 @@ describe('monitor', () => {
     expect(violations[0].message).toContain('still was in the state "hot"')
   })
 
-  it('may be hot from the start, and go by the state of the nodes', async () => {
+  it('supports an initial state marked hot, and transitions that depend on node state', async () => {
     const ready = monitor(
       'ready',
       {
@@ -373,7 +373,7 @@ describe('monitor', () => {
     ]) // prettier-ignore
   })
 
-  it('remembers within one run', async () => {
+  it('keeps the variables of its factory function within a run, and resets them between runs', async () => {
     const twice = monitor('twice', () => {
       const open = new Set<string>()
       return {
@@ -398,7 +398,7 @@ describe('monitor', () => {
     }
   })
 
-  it('with hot states ignores servers that are cut off, and without hot states does not', async () => {
+  it('ignores isolated servers only if it has liveness (hot) states', async () => {
     const cut = [at(20).fault('corrupt-record', { node: 'n3' })]
     const waiting = eventually('waiting', noted('end'), { within: 500 })
     const script: Script = { n1: [[400, 'end']], n3: [[200, 'lock']] }
@@ -412,7 +412,7 @@ describe('monitor', () => {
     ])
   })
 
-  it('is itself to blame for a state that it does not have', async () => {
+  it('reports a transition to an undefined state as an error of the check', async () => {
     const lost = monitor('lost', { start: 'here', states: { here: { on: { go: () => 'there' as 'here' } } } })
     expect((await judge(lost, { n1: [[10, 'go']] })).violations).toMatchObject([
       {
@@ -427,8 +427,8 @@ describe('monitor', () => {
   })
 })
 
-describe('properties', () => {
-  it('leave what happens in a run as it is', async () => {
+describe('always, never, eventually and leadsTo', () => {
+  it('do not change the digest of a run', async () => {
     const script: Script = { n1: [[10, 'ask'], [90, 'answer']] } // prettier-ignore
     const { digest } = await judge([], script)
     const checks = [

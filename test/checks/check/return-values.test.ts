@@ -34,7 +34,7 @@ it.each<[string, string, Model]>([
   ['add', 'contains', set()],
   ['add', 'read', counter()],
 ])(
-  'in a run, undefined after %s is the answer of a %s that has found nothing',
+  'the linearizable check treats an undefined response as empty, so after %s it is a violation for %s',
   async (write, read, model) => {
     const violated = async (...names: string[]) => {
       const forgetful = scenario({
@@ -58,10 +58,13 @@ it.each<[string, string, Model]>([
   },
 )
 
-it.each([[false], [[]]])('%j is neither a count nor a token', (answer) => {
-  expect(checkCounterBounds(sequence([{ f: 'read' }, answer])).verdict).toBe('violation')
-  expect(checkLinearizability(sequence([{ f: 'acquire' }, answer]), fencedLock()).verdict).toBe('violation')
-})
+it.each([[false], [[]]])(
+  'checkers do not coerce the output %j to a counter value or a fencing token',
+  (answer) => {
+    expect(checkCounterBounds(sequence([{ f: 'read' }, answer])).verdict).toBe('violation')
+    expect(checkLinearizability(sequence([{ f: 'acquire' }, answer]), fencedLock()).verdict).toBe('violation')
+  },
+)
 
 it('causal consistency compares values by their structure', () => {
   const history = sequence(
@@ -72,11 +75,11 @@ it('causal consistency compares values by their structure', () => {
   expect(checkCausalConsistency(history, register({ initial: {} })).verdict).toBe('ok')
 })
 
-it('dates are compared by their time', () => {
+it('sameValue compares dates by their timestamp', () => {
   expect([1, 2].map((ms) => sameValue({ at: new Date(1) }, { at: new Date(ms) }))).toEqual([true, false])
 })
 
-it('a written history keeps an answer that looks like another written value', () => {
+it('exporting and importing a history keeps the output of an add that differs from its input', () => {
   const lines = historyLines(sequence([{ f: 'add', value: 1 }, 8]), 'json')
   expect(readHistory(lines, { model: 'counter' })).toMatchObject([{ input: { value: 1 }, output: 8 }])
 })

@@ -67,7 +67,7 @@ const replicas = (check: Check, flaw = '') =>
   })
 const applied = ({ index, data }: any) => ({ index, data })
 
-describe('in a run', () => {
+describe('sameState in a run', () => {
   it.each([
     ['an apply that reads the clock', 'at index 1, data.last.get("x") is '],
     ['a snapshot that omits a field', 'at index 3, data.sum is 0 on n2, but was 6 on '],
@@ -134,7 +134,7 @@ describe('in a run', () => {
   })
 })
 
-it('rejects invalid arguments', () => {
+it('sameState rejects invalid arguments', () => {
   expect(() => sameState('data' as never)).toThrow('must be a function')
   expect(() => sameState(applied, { among: [] })).toThrow('among')
   expect(() => sameState(applied, { within: 1 } as never)).toThrow('within')
@@ -157,11 +157,11 @@ it.each<[string, unknown, unknown]>([
   ['Compare the types', /a/, '/a/'],
   ['pass', new Account(1n), { balance: 1n }],
   ['pass', Buffer.of(1), Uint8Array.of(1)],
-])('compares two values: %s', (text, first, second) => {
+])('sameState compares replica data structurally, with the result: %s', (text, first, second) => {
   expect(comparePair(first, second)).toContain(text)
 })
 
-it('agrees with a comparison of all pairs, whatever the order of insertion', () => {
+it('sameState agrees with a naive pairwise comparison, regardless of key insertion order', () => {
   const step = fc.record({
     member: fc.constantFrom('n1', 'n2', 'n3'),
     index: fc.nat(3),
@@ -190,14 +190,14 @@ it('agrees with a comparison of all pairs, whatever the order of insertion', () 
   expect(outcomes.size).toBe(3)
 })
 
-describe('the memory bound', () => {
+describe('the memory limit of sameState', () => {
   const after = (length: number, padding: string, index: number, value: number) =>
     observe([
       ...Array.from({ length }, (_, i): Observation => ['n1', i, [i, padding]]),
       ['n2', index, [value, padding]],
     ])
 
-  it('drops old copies, but keeps their verdicts', () => {
+  it('replaces old copies of the data with hashes, which still detect differences', () => {
     const padding = 'x'.repeat(500_000)
     expect(after(6, padding, 1, 1)).toBe('pass')
     expect(after(6, padding, 2, -1)).toContain('Only a hash')
@@ -205,7 +205,7 @@ describe('the memory bound', () => {
     expect(after(2, padding.repeat(5), 1, -1)).toContain('data[0] is -1')
   })
 
-  it('is undecided only if a member needs an evicted hash', () => {
+  it('makes the check undecided only if a comparison needs an evicted hash', () => {
     expect(after(100_002, '', 2, 2)).toBe('pass')
     expect(after(100_002, '', 1, 1)).toContain('could not compare n2 at index 1')
   })

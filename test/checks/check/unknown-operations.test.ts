@@ -24,25 +24,28 @@ const called = (input: unknown, outcome: Outcome = 'ok', output?: unknown): Oper
 const checks = { checkLinearizability, checkSequentialConsistency }
 const ofRegisters = { checkCausalConsistency, checkSessionGuarantees, checkConvergence }
 
-describe('an operation that a stock model does not know', () => {
-  it.each(modelNames)('%s: is an error that lists those it knows, whatever became of it', (name) => {
-    for (const outcome of ['ok', 'info', 'fail'] as const)
-      for (const check of Object.values(checks))
-        expect(() =>
-          check([called({ f: 'frobnicate', key: 'x', value: 1 }, outcome, 1)], modelByName(name)),
-        ).toThrow(
-          new RegExp(
-            `^the model ${name} knows [a-z, -]+; found "frobnicate" \\(operation 0 by c1: frobnicate`,
-          ),
-        )
-  })
-  it.each(Object.entries(ofRegisters))('is one for %s too', (_name, check) => {
+describe('an operation that a built-in model does not support', () => {
+  it.each(modelNames)(
+    'makes the model %s throw an error that lists the supported operations, for any outcome',
+    (name) => {
+      for (const outcome of ['ok', 'info', 'fail'] as const)
+        for (const check of Object.values(checks))
+          expect(() =>
+            check([called({ f: 'frobnicate', key: 'x', value: 1 }, outcome, 1)], modelByName(name)),
+          ).toThrow(
+            new RegExp(
+              `^the model ${name} knows [a-z, -]+; found "frobnicate" \\(operation 0 by c1: frobnicate`,
+            ),
+          )
+    },
+  )
+  it.each(Object.entries(ofRegisters))('makes %s throw', (_name, check) => {
     for (const name of ['register', 'cas-register', 'kv'])
       expect(() => check([called({ f: 'frobnicate', key: 'x', value: 1 })], modelByName(name))).toThrow(
         `the model ${name} knows `,
       )
   })
-  it('a store knows no reads and writes, and transactions no other steps than r and w', () => {
+  it('is rejected even if another model supports it, such as write for kv', () => {
     const history = [called({ f: 'write', key: 'x', value: 1 }), called({ f: 'read', key: 'x' }, 'ok', 2)]
     expect(() => checkLinearizability(history, kv())).toThrow('found "write"')
     const transaction = { f: 'txn', value: [['read', 'x', null]] }
@@ -52,7 +55,7 @@ describe('an operation that a stock model does not know', () => {
   })
 })
 
-describe('a model of your own', () => {
+describe('a custom model', () => {
   type Input = { f: string; value?: unknown }
   /** Says of everything but a read that it writes, and knows no more than `step` does. */
   const own = (unknown: () => undefined): Model<unknown, Input, unknown> => {
@@ -77,7 +80,7 @@ describe('a model of your own', () => {
     throw new Error('what is that?')
   })
 
-  it('judges every operation by its step, whatever its other parts say', () => {
+  it('has each operation checked by its step function, even if its optimisation hints disagree', () => {
     const history = [called({ f: 'increment', value: 1 })]
     expect(checkLinearizability(history, refuses).verdict).toBe('violation')
     const { register: _register, ...searched } = refuses
@@ -86,13 +89,13 @@ describe('a model of your own', () => {
     for (const check of Object.values(ofRegisters).slice(0, 2))
       expect(() => check(history, refuses)).toThrow('operation 0: expected a read or a write')
   })
-  it('that throws is an error which names the operation, also when nobody knows what became of it', () => {
+  it('that throws causes an error naming the operation, even if its outcome is unknown', () => {
     for (const outcome of ['ok', 'info'] as const)
       expect(() => checkLinearizability([called({ f: 'increment', value: 1 }, outcome)], throws)).toThrow(
         'the model own threw at increment 1: what is that?',
       )
   })
-  it('made from a stock one is judged by its own step', () => {
+  it('that overrides the step function of a built-in model is checked with the override', () => {
     const stale = { ...(modelByName('set') as Model<readonly string[]>), name: 'lossy' }
     const history = [
       called({ f: 'add', value: 3 }),

@@ -40,7 +40,7 @@ const history: Operation[] = [
 ]
 
 it.each(['json', 'edn'] as const)(
-  'what is written as %s is read back the same, but for times, which become positions',
+  'a history round-trips through %s, except that times become line positions',
   (format) => {
     const strip = ({ invoked: _invoked, completed: _completed, ...rest }: Operation) => rest
     const read = readHistory(historyLines(history, format))
@@ -51,7 +51,7 @@ it.each(['json', 'edn'] as const)(
   },
 )
 
-it('what nobody knows the outcome of is closed in the file, so that its process may continue', () => {
+it('historyLines writes a completion for an operation of unknown outcome, so that its process can continue', () => {
   const put = { f: 'put', key: 'x', value: 1 }
   const forgotten: Operation[] = [
     { id: 0, process: 'c1', input: put, invoked: 1, outcome: 'info' },
@@ -60,7 +60,7 @@ it('what nobody knows the outcome of is closed in the file, so that its process 
   expect(readHistory(historyLines(forgotten, 'json')).map(({ outcome }) => outcome)).toEqual(['info', 'ok'])
 })
 
-it('at one instant a process completes, continues and completes again, and what overlapped still does', () => {
+it('historyLines preserves process order and concurrency among events with the same timestamp', () => {
   const look = { f: 'get', key: 'x' }
   const instant: Operation[] = [
     { id: 0, process: 'c1', input: look, invoked: 1, outcome: 'ok', output: null, completed: 5 },
@@ -74,30 +74,33 @@ it('at one instant a process completes, continues and completes again, and what 
   expect(other.completed).toBeGreaterThan(third.invoked)
 })
 
-it.each(['json', 'edn'] as const)('%s has objects, sets, bigints and reasons', (format) => {
-  const odd: Operation[] = [
-    {
-      id: 0,
-      process: 1,
-      input: { f: 'write', value: { key: 'a b', 'c d': [2n ** 60n, null] } },
-      invoked: 1,
-      outcome: 'info',
-      output: 'timeout',
-      completed: 2,
-    },
-    {
-      id: 1,
-      process: 2,
-      input: { f: 'read' },
-      invoked: 3,
-      outcome: 'ok',
-      output: new Set([1, 2]),
-      completed: 4,
-    },
-  ]
-  const lines = [...historyLines(odd, format)]
-  expect(lines[1]).toMatch(/error"?:? ?"timeout"/)
-  const [write, read] = readHistory(lines)
-  expect(write.input).toEqual(odd[0].input)
-  expect([...(read.output as Iterable<number>)]).toEqual([1, 2])
-})
+it.each(['json', 'edn'] as const)(
+  'a history exported as %s keeps objects, sets, bigints and error reasons',
+  (format) => {
+    const odd: Operation[] = [
+      {
+        id: 0,
+        process: 1,
+        input: { f: 'write', value: { key: 'a b', 'c d': [2n ** 60n, null] } },
+        invoked: 1,
+        outcome: 'info',
+        output: 'timeout',
+        completed: 2,
+      },
+      {
+        id: 1,
+        process: 2,
+        input: { f: 'read' },
+        invoked: 3,
+        outcome: 'ok',
+        output: new Set([1, 2]),
+        completed: 4,
+      },
+    ]
+    const lines = [...historyLines(odd, format)]
+    expect(lines[1]).toMatch(/error"?:? ?"timeout"/)
+    const [write, read] = readHistory(lines)
+    expect(write.input).toEqual(odd[0].input)
+    expect([...(read.output as Iterable<number>)]).toEqual([1, 2])
+  },
+)

@@ -15,7 +15,7 @@ it.each<[string, (levels: number) => string]>([
   ['EDN', (n) => `{:process 0 :type :invoke :f :write :value ${'#{'.repeat(n - 1)}${'}'.repeat(n - 1)}}`],
   ['tags of EDN', (n) => `{:process 0 :type :invoke :f :write :value ${'#a '.repeat(n - 1)}1}`],
   ['a log', (n) => `0\t:invoke\t:write\t${'{:a '.repeat(n)}1${'}'.repeat(n)}`],
-])('%s may have 1,000 levels', (_format, nested) => {
+])('readHistory accepts 1,000 levels of nesting in %s, and rejects more', (_format, nested) => {
   expect(readHistory(nested(1000))).toHaveLength(1)
   for (const levels of [1001, 50_000])
     expect(() => readHistory(nested(levels))).toThrow(
@@ -50,7 +50,7 @@ describe('readHistory', () => {
       { id: 3, process: 6, input: { f: 'read' }, invoked: 7, outcome: 'fail', completed: 8 },
     ])
   })
-  it('reads EDN, as maps, as records and inside a vector, and passes over the nemesis', () => {
+  it('reads EDN maps, records and vectors, and skips nemesis events', () => {
     const lines = [
       '[{:process :nemesis, :type :info, :f :start, :value nil}',
       '{:process 0, :type :invoke, :f :append, :key "x", :value "a b", :time 12}',
@@ -78,12 +78,12 @@ describe('readHistory', () => {
       },
     ])
   })
-  it('reads JSON, one object a line', () => {
+  it('reads JSON with one object per line', () => {
     const text =
       '{"process":0,"type":"invoke","f":"cas","value":[1,2]}\n{"process":0,"type":"ok","f":"cas","value":[1,2]}\n'
     expect(readHistory(text)).toMatchObject([{ input: { f: 'cas', from: 1, to: 2 }, output: true }])
   })
-  it('takes keys out of pairs where they are independent', () => {
+  it('splits values into key and value with independent: true', () => {
     const lines = [
       '{:process 0, :type :invoke, :f :cas, :value [9 [1 2]]}',
       '{:process 0, :type :ok, :f :cas, :value [9 [1 2]]}',
@@ -108,11 +108,11 @@ describe('readHistory', () => {
     ['{"process":0', 'log:1: the operation that begins here has no closing }'],
     ['{"process":0, "f', 'log:1: expected a closing " before the end of the line'],
     ['hello', 'log:1: expected a history'],
-  ])('says what is wrong with %s', (line, message) => {
+  ])('throws a HistoryFormatError with the line number for %s', (line, message) => {
     expect(() => readHistory([line], { source: 'log' })).toThrow(HistoryFormatError)
     expect(() => readHistory([line], { source: 'log' })).toThrow(message)
   })
-  it('refuses a second invocation of a process that has one open, naming both lines', () => {
+  it('rejects an invocation by a process with a pending operation, naming both lines', () => {
     const line = '{"process":0,"type":"invoke","f":"read"}'
     expect(() => readHistory([line, line], { source: 'x' })).toThrow(
       'x:2: process 0 invokes read, but the operation it invoked on line 1 is open',
@@ -189,7 +189,7 @@ describe('readHistory', () => {
     expect(reader.operations()).toEqual(readHistory(text))
   })
 
-  it('counts lines, or events where some line has several', () => {
+  it('uses line numbers as times, or event numbers if a line has several events', () => {
     const times = (text: string) => readHistory(text).map(({ invoked, completed }) => [invoked, completed])
     expect(times(edn.join('\n'))).toEqual([
       [1, 2],
@@ -206,7 +206,7 @@ describe('readHistory', () => {
   it.each([
     ['EDN', '{:process 0, :type :invoke, :f :write, :value X}'],
     ['JSON', '{"process":0,"type":"invoke","f":"write","value":X}'],
-  ])('keeps whole numbers beyond 2^53 apart in %s', (_format, line) => {
+  ])('reads integers beyond 2^53 in %s as bigints', (_format, line) => {
     const value = (number: string) =>
       (readHistory(line.replace('X', number))[0].input as { value: unknown }).value
     expect(value('9007199254740993')).toBe(9007199254740993n)
@@ -223,7 +223,7 @@ describe('readHistory', () => {
     ['cas-register', ':read :compareAndSet', 'read cas'],
     ['unordered-queue', ':poll :offer', 'dequeue enqueue'],
     ['stack', ':pop :shove', 'pop shove'],
-  ])('translates the names of other tools for %s: %s', (model, found, own) => {
+  ])('translates operation names of other tools for the model %s: %s', (model, found, own) => {
     const lines = found.split(' ').map((f, i) => `{:process ${i}, :type :invoke, :f ${f}, :value [1 2]}`)
     const names = (history: readonly Operation[]) =>
       history.map(({ input }) => (input as { f: string }).f).join(' ')
@@ -245,7 +245,7 @@ describe('readHistory', () => {
     ])
   })
 
-  it('takes a refused compare-and-set for an answer only where the log gives reasons for failures', () => {
+  it('reads a failed compare-and-set as returning false only in old Jepsen logs whose other failures have reasons', () => {
     const refused = [old('1 :invoke :cas [1 2]'), old('1 :fail :cas [1 2]')]
     const failed = [old('2 :invoke :write 1'), old('2 :fail :write 1')]
     expect(readHistory(refused)).toMatchObject([{ outcome: 'ok', output: false }])
@@ -265,7 +265,7 @@ describe('readHistory', () => {
       '0 :invoke :read nil\n0 :ok :read 3\nread nil',
       'history:3: expected "process :type :f value", found "read nil"',
     ],
-  ])('refuses %s', (text, message) => {
+  ])('rejects the malformed history %s', (text, message) => {
     expect(() => readHistory(text)).toThrow(message)
   })
 })

@@ -40,11 +40,11 @@ it.each<[string, (event: (typeof joined)[number]) => string]>([
         logger_name: 'jepsen.util',
       }),
   ],
-])('joined logs are ordered by their times: %s', (_format, line) => {
+])('readHistory orders concatenated logs by their timestamps: %s', (_format, line) => {
   expect([verdictOf(joined.map(line)), verdictOf(joined.map(line), 'lines')]).toEqual(['violation', 'ok'])
 })
 
-it('refuses times that contradict the lines and cannot order the events', () => {
+it('readHistory rejects out-of-order lines if a timestamp is missing or goes backwards within a process', () => {
   const lines = joined.map(json)
   expect(() => readHistory(lines.with(3, json([0, 'ok', 'write', 1, 0])))).toThrow(
     /^history:4: .* the time of process 0 goes back after line 3/,
@@ -73,7 +73,7 @@ it.each([
   '2025-06-01T12:00+02',
   '2025/06/01 12:00:00 +0200',
   '20250601T120000+0200',
-])('reads the time %s', (time) => {
+])('readHistory parses the timestamp %s', (time) => {
   for (const line of [json, inLog]) {
     expect(verdictOf(staleRead(time).map(line))).toBe('violation')
     expect(verdictOf(staleRead(time, '2025-06-01T09:59:59Z').map(line))).toBe('ok')
@@ -83,7 +83,7 @@ it.each([
 it.each([
   ...[' PM', '+25:00', '+020', 'Z or so', ' +02:00 late'].map((rest) => `2025-06-01T12:00:00${rest}`),
   '2025-02-29T12:00:00Z',
-])('refuses the time %j, unless the lines decide', (time) => {
+])('readHistory rejects the timestamp %j, except with order: "lines"', (time) => {
   const lines = staleRead(time).map(json)
   expect(() => readHistory(lines)).toThrow(
     `history:3: time: found ${JSON.stringify(time)}; expected a number`,
@@ -92,19 +92,22 @@ it.each([
 })
 
 it.each(['Sun, 01 Jun 2025 10:00:00 GMT', '12:00:00', { seconds: 1 }])(
-  'lets the lines decide if a time is %j',
+  'readHistory falls back to line order for the unsupported timestamp %j',
   (time) => {
     expect(verdictOf(staleRead(time).map(json))).toBe('ok')
   },
 )
 
-it.each(['CEST', 'Europe/Berlin'])('compares a time in the zone %s only with others in that zone', (zone) => {
-  const written = `2025-06-01 12:00:00 ${zone}`
-  for (const line of [json, inLog]) {
-    expect(verdictOf(staleRead(written, `2025-06-01 12:00:05 ${zone}`).map(line))).toBe('violation')
-    expect(() => readHistory(staleRead(written).map(line))).toThrow(`the offset of ${zone} is unknown`)
-  }
-})
+it.each(['CEST', 'Europe/Berlin'])(
+  'readHistory compares a timestamp in the zone %s only with others in that zone',
+  (zone) => {
+    const written = `2025-06-01 12:00:00 ${zone}`
+    for (const line of [json, inLog]) {
+      expect(verdictOf(staleRead(written, `2025-06-01 12:00:05 ${zone}`).map(line))).toBe('violation')
+      expect(() => readHistory(staleRead(written).map(line))).toThrow(`the offset of ${zone} is unknown`)
+    }
+  },
+)
 
 /** Returns the events of three clients, by client. Each is written up to `delay` after its time, and operations run in between. */
 function record(random: Random, delay: number) {
@@ -144,7 +147,7 @@ function record(random: Random, delay: number) {
   return { events, isCorrect, byTime: bruteForce(operations, register()) }
 }
 
-it('finds every violation by time and invents none, if logs are joined or threads overtake each other', () => {
+it('ordering by timestamps misses no violation and adds none in concatenated or interleaved logs', () => {
   let violations = 0
   for (let seed = 1; seed <= 300; seed++) {
     const { events, isCorrect, byTime } = record(new Random(seed), seed % 3)

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { checkLinearizability, register } from 'seedbed/check'
 import { HistoryRecorder } from '../../../src/checks/history/index.js'
 
-it('records invocations and completions, and leaves the rest open', () => {
+it('HistoryRecorder records invocations and completions, and leaves uncompleted operations pending', () => {
   const recorder = new HistoryRecorder()
   const a = recorder.invoke('c1', { f: 'get', key: 'x' }, 10)
   const b = recorder.invoke('c2', { f: 'put', key: 'x', value: 1 }, 11)
@@ -21,7 +21,7 @@ it('records invocations and completions, and leaves the rest open', () => {
   ])
 })
 
-it('gives a snapshot that later events do not change', () => {
+it('HistoryRecorder returns a snapshot that later events do not change', () => {
   const recorder = new HistoryRecorder()
   const id = recorder.invoke('c1', {}, 0)
   const before = recorder.operations()
@@ -30,7 +30,7 @@ it('gives a snapshot that later events do not change', () => {
   expect(recorder.operations()[0].outcome).toBe('info')
 })
 
-it('refuses what cannot have happened', () => {
+it('HistoryRecorder rejects overlapping operations of one process, and unknown, early or repeated completions', () => {
   const recorder = new HistoryRecorder()
   const id = recorder.invoke('c1', {}, 3)
   expect(() => recorder.invoke('c1', {}, 4)).toThrow(
@@ -46,7 +46,7 @@ it('refuses what cannot have happened', () => {
   )
 })
 
-describe('a process that continues at the instant it was answered', () => {
+describe('HistoryRecorder, when a process reads at the instant its write completes', () => {
   const read = (value: unknown) => {
     const recorder = new HistoryRecorder()
     const write = recorder.invoke('c1', { f: 'write', value: 1 }, 0)
@@ -58,7 +58,7 @@ describe('a process that continues at the instant it was answered', () => {
     return checkLinearizability(recorder.operations(), register()).verdict
   }
 
-  it('sees its own write: a read that misses it is a violation', () => {
+  it('orders the read after the write, so missing the write is a violation', () => {
     expect(read(null)).toBe('violation')
     expect(read(1)).toBe('ok')
   })

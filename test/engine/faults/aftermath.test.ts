@@ -73,9 +73,13 @@ const judged = async (...of: Parameters<typeof outlived>) => {
 
 const links: [string, ...Fault[]][] = [
   ['latency', { at: 5, fault: 'latency', extra: constant(MINUTE) }],
-  ['a line of one byte a second', { at: 5, fault: 'bandwidth', bytesPerSecond: 0.1 }],
+  ['very low bandwidth', { at: 5, fault: 'bandwidth', bytesPerSecond: 0.1 }],
   ['a rule that delays', { at: 5, fault: 'rule', rule: { action: 'delay', ms: MINUTE } }],
-  ['latency behind a clog', { at: 5, fault: 'latency', extra: constant(MINUTE) }, { at: 5, fault: 'clog' }],
+  [
+    'latency on a clogged link',
+    { at: 5, fault: 'latency', extra: constant(MINUTE) },
+    { at: 5, fault: 'clog' },
+  ],
 ]
 
 const nodes: [string, ...Fault[]][] = [
@@ -88,22 +92,22 @@ const nodes: [string, ...Fault[]][] = [
 describe.each([
   ['ended long ago', { until: 50 }],
   ['lasted until all faults ended', {}],
-])('what %s holds up nothing any more:', (_when, end) => {
+])('a fault that %s does not delay recovery', (_when, end) => {
   const ending = (faults: readonly Fault[]): Fault[] => faults.map((fault) => ({ ...fault, ...end }))
 
-  it.each([...links, ...nodes])('%s', async (_what, ...faults) => {
+  it.each([...links, ...nodes])('%s, with a client that retries', async (_what, ...faults) => {
     for (const fifo of [true, false])
       expect(await judged(Persistent, fifo, ending(faults))).toEqual(['pass', true])
   })
 
-  it.each(links)('%s, where nobody asks twice', async (_what, ...faults) => {
+  it.each(links)('%s, with a client that never retries', async (_what, ...faults) => {
     for (const fifo of [true, false])
       expect(await judged(Patient, fifo, ending(faults))).toEqual(['pass', true])
   })
 })
 
-describe('a late message on a link that does not keep the order', () => {
-  it('stays away from clients that need it no more', async () => {
+describe('a message delayed by a fault on a non-FIFO link', () => {
+  it('is not delivered during recovery to a client that has already succeeded by retrying', async () => {
     class Once extends Persistent {
       override receive(): void {
         this.env.cancelTimer('again')
@@ -115,8 +119,8 @@ describe('a late message on a link that does not keep the order', () => {
   })
 })
 
-describe('what a plan delays beyond the faults', () => {
-  it('arrives when they have ended', async () => {
+describe('a message that a plan delays beyond the fault phase', () => {
+  it('arrives once the fault phase has ended', async () => {
     const plan = {
       faults: [],
       operations: [{ id: 1, client: 'c1', at: 10, input: null }],
@@ -129,7 +133,7 @@ describe('what a plan delays beyond the faults', () => {
   })
 })
 
-describe('on a link that keeps the order, a trouble that ends', () => {
+describe('the end of a latency fault on a FIFO link', () => {
   const arrivals = async (...faults: Fault[]) => {
     const { arrivals } = await flow({
       network: { latency: constant(5), fifo: true },
@@ -142,7 +146,7 @@ describe('on a link that keeps the order, a trouble that ends', () => {
     return { at, until, fault: 'latency', extra: constant(ms) }
   }
 
-  it('lets what it has delayed, and what waits behind that, arrive in their order after an ordinary latency', async () => {
+  it('delivers the delayed and queued messages in order, after the normal latency', async () => {
     const found = await arrivals(latency(100, 120, MINUTE))
     expect(found.map(([n]) => n)).toEqual(Array.from({ length: 50 }, (_, n) => n))
     // Messages 10 and 11 were sent at 101 and 111, under the fault; 12 at 121.
@@ -154,7 +158,7 @@ describe('on a link that keeps the order, a trouble that ends', () => {
     ])
   })
 
-  it('leaves alone what another trouble still delays', async () => {
+  it('keeps the delay of another fault that is still active', async () => {
     const found = await arrivals(latency(100, 120, MINUTE), latency(100, 200, 50))
     expect(found.slice(10, 14)).toEqual([
       [10, 175],

@@ -20,25 +20,31 @@ const ofMachines = [
 ]
 const others = [at(10).fault('new-disk', { node }), at(10).twins(node, ['n2'], ['n3'])]
 
-describe('a fault that is written by hand', () => {
+describe('a fault scheduled with at()', () => {
   it.each([...ofMachines, ...others])(
-    'strikes in a scenario without a fault model: $fault',
+    'is injected in a scenario without a fault model: $fault',
     async (fault) => {
       expect((await runWith({ faults: [fault] })).faults[fault.fault].injected).toBe(1)
     },
   )
 
-  it.each(ofMachines)('strikes a machine whatever the fault model names: $fault', async (fault) => {
-    const { faults, outsideModel } = await runWith({ faults: [fault], faultModel: onlyFaults('loss') })
-    expect(faults[fault.fault].injected).toBe(1)
-    expect(outsideModel).toEqual([fault.fault])
-  })
+  it.each(ofMachines)(
+    'of the machine-level kind $fault is injected even if the fault model excludes it',
+    async (fault) => {
+      const { faults, outsideModel } = await runWith({ faults: [fault], faultModel: onlyFaults('loss') })
+      expect(faults[fault.fault].injected).toBe(1)
+      expect(outsideModel).toEqual([fault.fault])
+    },
+  )
 
-  it.each(others)('is refused with the remedy if the fault model excludes it: $fault', async (fault) => {
-    await expect(runWith({ faults: [fault], faultModel: onlyFaults('loss') })).rejects.toThrow(
-      "name it in the scenario's faultModel",
-    )
-  })
+  it.each(others)(
+    'of the kind $fault is rejected with a hint if the fault model excludes it',
+    async (fault) => {
+      await expect(runWith({ faults: [fault], faultModel: onlyFaults('loss') })).rejects.toThrow(
+        "name it in the scenario's faultModel",
+      )
+    },
+  )
 
   it('may name a group as the client of a connection', () => {
     const nodes = { servers: ['db', 'web1', 'web2'], clients: [], groups: { web: ['web1', 'web2'] } }
@@ -57,7 +63,7 @@ describe('a fault that is written by hand', () => {
   })
 })
 
-describe('a plan', () => {
+describe('a fault plan', () => {
   const bounds = { nodes: [node], duration: 1e6 }
   const many = (length: number, fault: (i: number) => object): Fault[] =>
     Array.from({ length }, (_, i) => fault(i) as Fault)
@@ -70,7 +76,7 @@ describe('a plan', () => {
     )
   })
 
-  it('may have more faults one after the other, up to a limit', () => {
+  it('may have up to 500,000 faults if they do not overlap', () => {
     const command = (i: number) => ({ fault: 'operate', at: i, node, command: 'repair' })
     expect(validateFaults(many(10_001, command), bounds)).toHaveLength(10_001)
     expect(() => validateFaults(new Array(500_001), bounds)).toThrow('a plan may have at most 500,000')

@@ -26,8 +26,8 @@ const linksOf = (fault: Fault): string[] => linksAmong([...servers, ...clients],
 const crashed = (trace: Trace | null): string[] =>
   [...trace!].filter(({ kind }) => kind === 'crash').map(({ node }) => node!)
 
-describe('a nemesis with chosen nodes', () => {
-  it('strikes them by id, group or role, and cuts off no others', () => {
+describe('nemesis with the options nodes and spare', () => {
+  it('targets only the nodes selected by id, group or role, and their links', () => {
     const payment = drawn({ nodes: ['payment'] })
     expect(nodesOf(payment)).toEqual(['n3'])
     for (const fault of payment) for (const link of linksOf(fault)) expect(link.split('>')).toContain('n3')
@@ -40,7 +40,7 @@ describe('a nemesis with chosen nodes', () => {
     expect(nodesOf(drawn({ nodes: ['server', 'client'] }))).toEqual([...clients, ...servers])
   })
 
-  it('leaves a spared node and all of its links alone', () => {
+  it('injects no fault into a spared node or its links', () => {
     for (const options of [{ spare: ['n1'] }, { nodes: ['server', 'client'], spare: ['n1'] }]) {
       const faults = drawn(options)
       expect(nodesOf(faults)).not.toContain('n1')
@@ -50,7 +50,7 @@ describe('a nemesis with chosen nodes', () => {
     }
   })
 
-  it('never strikes all clients for good', () => {
+  it('never kills all clients permanently', () => {
     for (let seed = 0; seed < 100; seed++) {
       const random = new RandomStreams(seed).get('plan/faults')
       const site = { random, duration: 30_000, model: { survives: faultKinds }, servers, clients }
@@ -79,13 +79,13 @@ describe('a nemesis with chosen nodes', () => {
       'nemesis.spare must be an array of node names, such as ["n1", "client"], but got "n1"',
     ],
   ]
-  it.each(wrong)('refuses %j', (options, message) => {
+  it.each(wrong)('rejects the options %j', (options, message) => {
     expect(() => drawn(options)).toThrow(message)
   })
 })
 
-describe('faults of chosen nodes in whole runs', () => {
-  it('crash one service of a shop, while messages are lost everywhere', async () => {
+describe('faults that target selected nodes in a run', () => {
+  it('can crash only one service while another nemesis drops messages on all links', async () => {
     const faults = [nemesis({ only: ['crash'], nodes: ['payment'] }), nemesis({ only: ['loss'] })]
     const troubled = variant(shop, { name: 'troubled', faults })
     let crashes = 0
@@ -101,7 +101,7 @@ describe('faults of chosen nodes in whole runs', () => {
     expect(lossy).toContain('n1>n2')
   })
 
-  it('are written by hand with the same names', async () => {
+  it('accept group and role names in at()', async () => {
     const faults = [at(100).crash('storage').until(200), at(300).partition(['client'], ['server']).until(400)]
     const parts = { ...smallOptions, servers: { ...smallOptions.servers, groups: { storage: ['n2', 'n3'] } } }
     const { plan, verdict } = await run(scenario({ name: 'by-hand', ...parts, faults }), { seed: 1 })
@@ -126,7 +126,7 @@ describe('faults of chosen nodes in whole runs', () => {
     )
   })
 
-  it('leave a quorum for good, beside a crash for good by hand', async () => {
+  it('leave a quorum alive when random kills are combined with a scheduled kill', async () => {
     const faults = [at(100).kill('n1'), nemesis({ only: ['kill'] }), nemesis({ only: ['kill'] })]
     const five = { ...smallOptions, servers: { ...smallOptions.servers, count: 5 } }
     const killed = new Set<number>()
@@ -138,7 +138,7 @@ describe('faults of chosen nodes in whole runs', () => {
     expect([...killed]).toEqual([2])
   })
 
-  it('stay on these nodes when a failure is shrunk to fewer servers', async () => {
+  it('keep their targets when a failure is shrunk to fewer servers', async () => {
     const steady = {
       name: 'steady',
       monitor: () => ({
@@ -167,7 +167,7 @@ describe('faults of chosen nodes in whole runs', () => {
     expect(await smallest(['server'])).toEqual([2, expect.stringMatching(/^n[12]$/)])
   })
 
-  it('refuses groups that make no sense', () => {
+  it('cannot use a group that has an unknown server or the name of a node', () => {
     const grouped = (groups: object) => () =>
       scenario({ name: 'grouped', ...smallOptions, servers: { ...smallOptions.servers, groups } as never })
     expect(grouped({ payment: 'n7' })).toThrow(

@@ -83,13 +83,13 @@ const alone = (definition: FaultDefinition, parts: Partial<ScenarioOptions> = {}
 const isCustom = (fault: Fault) => fault.fault === 'custom'
 
 describe('a custom fault', () => {
-  it('acts in an event of its node, and counts as effective only if it says so', async () => {
+  it('runs on its target node, and counts as effective depending on what inject returns', async () => {
     const result = await traced({ faults: [evicting(100, 50), evicting(200)] })
     expect(logOf(result)).toEqual(['100 n1 evicted 10', '200 n1 evicted 0'])
     expect(result.faults).toEqual({ evict: { injected: 2, effective: 1 } })
   })
 
-  it('waits for a paused node, and misses one that is down', async () => {
+  it('is deferred while its node is paused, and skipped while the node is down', async () => {
     const faults = [
       at(50).pause('n1').until(150),
       evicting(100),
@@ -101,7 +101,7 @@ describe('a custom fault', () => {
     expect(result.faults.evict).toEqual({ injected: 2, effective: 1 })
   })
 
-  it('ends at its time, or when the fair phase begins, but not for a new process', async () => {
+  it('has end() called at its end time or when recovery begins, but not on a restarted process', async () => {
     const faults = [
       at(100).fault(freeze, { node: 'n1' }).until(200),
       at(300).fault(freeze, { node: 'n1' }).until(600),
@@ -123,13 +123,13 @@ describe('a custom fault', () => {
     ])
   })
 
-  it('does not strike in the fair phase after it has waited for its node', async () => {
+  it('is dropped if a pause defers it into the recovery phase', async () => {
     const servers = { count: 1, process: Cache }
     const checks = [{ name: 'waits', fairPhase: 100, monitor: () => ({}) }]
     expect(logOf(await traced({ servers, checks, faults: [at(50).pause('n1'), evicting(100)] }))).toEqual([])
   })
 
-  it('causes built-in faults that end with it, and whose effects are its own', async () => {
+  it('can cause built-in faults, which end with it and are counted under its kind', async () => {
     const result = await traced({
       faults: [at(100).fault(steal, { node: 'n2', share: 0.5 }).until(300), evicting(400)],
     })
@@ -143,7 +143,7 @@ describe('a custom fault', () => {
     expect(result.faults['cpu-steal'].effective).toBe(1)
   })
 
-  it('strikes each node of a group', async () => {
+  it('is injected into each node of a group', async () => {
     const servers = { count: 3, process: Cache, groups: { edge: ['n2', 'n3'] } }
     const edge = defineFault({ ...evict, nodes: ['edge'] })
     const faults = [at(100).fault(edge, { node: 'edge', keys: 1, order: 'newest' })]
@@ -153,7 +153,7 @@ describe('a custom fault', () => {
     ])
   })
 
-  it('keeps its digest when its text changes', async () => {
+  it('gives the same run digest if only its description changes', async () => {
     const reworded = defineFault({ ...evict, describe: 'lose {keys} keys' })
     const [first, second] = [
       await traced({ faults: [evicting(100)] }),
@@ -166,14 +166,14 @@ describe('a custom fault', () => {
   })
 })
 
-describe('a nemesis', () => {
+describe('a nemesis with custom faults', () => {
   const plans = async (parts: Partial<ScenarioOptions>, strategy = 'swarm') => {
     const all = []
     for (let seed = 0; seed < 12; seed++) all.push((await run(caches(parts), { seed, strategy })).plan.faults)
     return all
   }
 
-  it('draws custom faults without changing the others', async () => {
+  it('generates them without changing the built-in faults of a seed', async () => {
     const [without, mixed] = [
       await plans({ faults: nemesis(), customFaults: [] }),
       await plans({ faults: nemesis() }),
@@ -189,7 +189,7 @@ describe('a nemesis', () => {
     expect(evictions(await plans({ faults: nemesis() }, 'storm'))).toEqual(evictions(mixed))
   })
 
-  it('keeps to its options and to the nodes of the definition', async () => {
+  it('respects only, spare, most and the nodes of the fault definition', async () => {
     const customFaults = [defineFault({ ...freeze, nodes: ['n1', 'n2'] }), evict]
     const drawn = await plans({ customFaults, faults: nemesis({ only: [freeze], spare: ['n1'], most: 1 }) })
     expect(new Set(drawn.flat().map((fault) => isCustom(fault) && `${fault.kind} ${fault.node}`))).toEqual(
@@ -199,23 +199,23 @@ describe('a nemesis', () => {
     expect((await plans({ faults: nemesis({ only: ['crash'] }) })).flat().some(isCustom)).toBe(false)
   })
 
-  it('draws short decimal fractions', async () => {
+  it('generates fractional field values without floating-point noise', async () => {
     const drawn = (await plans({ faults: nemesis({ only: [steal] }) })).flat().filter(isCustom)
     expect(drawn.map(({ fields }) => fields!.share).join(' ')).toMatch(/^0\.\d( 0\.\d)+$/)
   })
 })
 
-describe('a campaign', () => {
+describe('a campaign with custom faults', () => {
   const idle = defineFault({ kind: 'idle', inject: () => false })
   const quick = { duration: 200, faults: nemesis({ only: ['pause', idle] }) }
 
-  it('does not pass if a kind never has an effect', async () => {
+  it('reports a fault kind that never had an effect', async () => {
     const result = await campaign(caches({ ...quick, customFaults: [idle] }), { seeds: 100 })
     expect(unreached(result)).toEqual(['a fault "idle" that had an effect'])
     expect(result.faults.idle.effective).toBe(0)
   })
 
-  it('of a variant requires the effects of its own kinds', () => {
+  it('requires effects only of the fault kinds that a scenario variant still uses', () => {
     const states = (replacement: Parameters<typeof variant>[1]) =>
       variant(caches(), replacement)
         .options({})
@@ -268,12 +268,12 @@ describe('a failure with a custom fault', () => {
       '"evict"',
       '"evict" is a custom fault: write at(ms).fault(definition, values)',
     ],
-  ])('is refused if %s becomes %s', async (from, to, message) => {
+  ])('is rejected on replay if %s in its file is changed to %s', async (from, to, message) => {
     await expect(replay(await stored((text) => text.replace(from, to)), failing)).rejects.toThrow(message)
   })
 })
 
-describe('a mistake in a definition', () => {
+describe('validation of custom faults', () => {
   const inject = () => true
 
   it.each([
@@ -291,11 +291,11 @@ describe('a mistake in a definition', () => {
     [{ kind: 'a', inject, fields: { keys: [] } }, 'must be a non-empty array'],
     [{ kind: 'a', inject, fields: { node: [1] } }, 'none of node, at, until, but got "node"'],
     [{ kind: 'a', inject, most: 0 }, 'defineFault.most must be an integer from 1 to 1000, but got 0'],
-  ])('%j is refused', (definition, message) => {
+  ])('rejects the definition %j', (definition, message) => {
     expect(() => defineFault(definition as FaultDefinition)).toThrow(message)
   })
 
-  it('is refused in the wrong place', async () => {
+  it('rejects a definition that is duplicated, unregistered, in the wrong option or aimed at an invalid node', async () => {
     expect(() => caches({ customFaults: [evict, evict] })).toThrow('two definitions have the kind "evict"')
     expect(() => caches({ customFaults: [defineFault({ ...evict, nodes: ['n4'] })] })).toThrow(
       '"n4" is not a node or group',
@@ -313,14 +313,14 @@ describe('a mistake in a definition', () => {
   it.each([
     ['throws', (cache: { clear(): void }) => cache.clear()],
     ['rejects', (cache: { clear(): void }) => Promise.resolve().then(() => cache.clear())],
-  ])('fails the run with its line if inject %s', async (_, wrong) => {
+  ])('fails the run and names the source line if inject %s', async (_, wrong) => {
     const { violations } = await alone({ kind: 'wrong', inject: wrong })
     expect(violations[0].message).toMatch(
       /^the fault "wrong" at n1 threw TypeError: .* at custom\.test\.ts:\d+/,
     )
   })
 
-  it('violates determinism if inject draws a real random number', async () => {
+  it('reports a determinism violation if inject calls Math.random', async () => {
     const { violations } = await alone({ kind: 'wrong', inject: () => Math.random() })
     expect(violations[0].check).toBe('determinism')
     expect(violations[0].message).toContain('custom fault')
@@ -334,7 +334,7 @@ describe('a mistake in a definition', () => {
     [() => [at(0).pause('n9')], '"n9" is not a node of this run'],
     [({ node }) => [at(0).kill(node)], 'a custom fault cannot cause "kill"'],
     [({ node }) => [at(0).crash(node)], 'mostDown cannot count'],
-  ])('in causes is refused: %#', async (causes, message) => {
+  ])('rejects an invalid causes function (case %#)', async (causes, message) => {
     const faultModel = { ...onlyFaults('crash'), ...(message.includes('mostDown') && { mostDown: 1 }) }
     await expect(alone({ kind: 'wrong', causes }, { faultModel })).rejects.toThrow(message)
   })

@@ -34,11 +34,11 @@ describe('describeFault', () => {
     ],
     [at(1).rule({ nth: 12, action: 'delay', ms: 40 }), 'at 1 ms delay the 12th message by 40 ms'],
   ]
-  it.each(cases)('%j', (fault, words) => {
+  it.each(cases)('describes %j as "%s"', (fault, words) => {
     expect(describeFault(fault)).toBe(words)
   })
 
-  it('has words for every fault that can be drawn', () => {
+  it('returns a one-line description for every kind of generated fault', () => {
     for (const kind of faultKinds) {
       const streams = new RandomStreams(1)
       const site = { duration: 10_000, model: onlyFaults(kind), servers: nodes, clients: ['c1'] }

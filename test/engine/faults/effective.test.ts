@@ -207,27 +207,33 @@ const ofMessages = faultKinds.filter((kind) =>
 )
 
 describe('a fault', () => {
-  it.each(felt)('%s is counted as effective when it touches something', async (kind) => {
+  it.each(felt)('of the kind %s is counted as effective if it affects a node or message', async (kind) => {
     const { felt, name = kind } = cases[kind]
     expect(await counted(busy, felt!, name)).toEqual({ injected: 1, effective: 1 })
   })
 
-  it.each(vacuous)('%s is injected, and not effective, when it has no effect', async (kind) => {
-    const { vacuous, name = kind } = cases[kind]
-    expect(await counted(busy, vacuous!, name)).toEqual({ injected: 1, effective: 0 })
-  })
+  it.each(vacuous)(
+    'of the kind %s is counted as injected but not effective if it affects nothing',
+    async (kind) => {
+      const { vacuous, name = kind } = cases[kind]
+      expect(await counted(busy, vacuous!, name)).toEqual({ injected: 1, effective: 0 })
+    },
+  )
 
-  it.each(ofMessages)('%s is not effective where nothing is sent or written', async (kind) => {
-    const { felt, name = kind } = cases[kind]
-    expect(await counted(idle, felt!, name)).toEqual({ injected: 1, effective: 0 })
-  })
+  it.each(ofMessages)(
+    'of the kind %s is not counted as effective if nodes neither send nor write',
+    async (kind) => {
+      const { felt, name = kind } = cases[kind]
+      expect(await counted(idle, felt!, name)).toEqual({ injected: 1, effective: 0 })
+    },
+  )
 
-  it('counts as often as it is injected', async () => {
+  it('is counted once for each injection', async () => {
     const faults = [at(100).loss(1).until(110), at(200).loss(1).until(210), at(300).loss(0).until(310)]
     expect(await counted(busy, faults, 'loss')).toEqual({ injected: 3, effective: 2 })
   })
 
-  it('is effective by what is under way when it begins, and not by what another has stopped already', async () => {
+  it('is counted as effective for messages in flight, but not for those that another fault dropped', async () => {
     const once: Behaviour = (env) => ({
       start: () => env.setTimer('t', 10),
       timeout: () => env.send(env.peers[0], { type: 'x' }),
@@ -258,12 +264,12 @@ describe('a fault', () => {
   })
 })
 
-describe('faults of nodes', () => {
+describe('node faults', () => {
   const says =
     (lab: () => Lab): Behaviour =>
     (env) => ({ start: () => lab().say(env.id, 'up') })
 
-  it('hold a node down until the last of them ends', async () => {
+  it('overlapping crashes keep a node down until the last one ends', async () => {
     const lab: Lab = new Lab({ n1: says(() => lab) })
     await lab
       .faults(at(10).crash('n1').until(50), at(20).crash('n1').until(90), at(30).crash('n1').until(40))
@@ -271,20 +277,20 @@ describe('faults of nodes', () => {
     expect(lab.said).toEqual(['0 n1: up', '90 n1: up'])
   })
 
-  it('kill for good', async () => {
+  it('kill keeps a node down even after an overlapping crash ends', async () => {
     const lab: Lab = new Lab({ n1: says(() => lab) })
     await lab.faults(at(10).crash('n1').until(50), at(20).kill('n1')).run(200)
     expect(lab.said).toEqual(['0 n1: up'])
     expect([...lab.injector.lost]).toEqual(['n1'])
   })
 
-  it('flap: down and up in turn, up at the end', async () => {
+  it('flap crashes and restarts a node repeatedly, and leaves it running', async () => {
     const lab: Lab = new Lab({ n1: says(() => lab) })
     await lab.faults({ at: 10, until: 105, fault: 'flap', node: 'n1', up: 20, down: 10 }).run(300)
     expect(lab.said).toEqual([0, 20, 50, 80, 105].map((at) => `${at} n1: up`))
   })
 
-  it('strobe a clock to and fro, and leave it right', async () => {
+  it('clock-strobe toggles a clock offset, and restores the clock at the end', async () => {
     const lab: Lab = new Lab({
       n1: (env) => ({
         start: () => env.setTimer('t', 10),
@@ -303,7 +309,7 @@ describe('faults of nodes', () => {
     ])
   })
 
-  it('let a process that a full disk has stopped start again when there is space', async () => {
+  it('a process stopped by disk-full restarts when that fault ends', async () => {
     const lab: Lab = new Lab({
       n1: (env) => ({
         start: () => (lab.say('n1', 'up'), env.setTimer('t', 20)),

@@ -97,8 +97,8 @@ async function runs(of: ReturnType<typeof voters>, seeds: number, strategies = g
 const faultsOf = (results: readonly RunResult[]): Fault[] => results.flatMap(({ plan }) => plan.faults)
 const median = (values: number[]) => values.sort((a, b) => a - b)[values.length >> 1]
 
-describe('faults that are drawn during a run', () => {
-  it('are ordinary faults in its plan, which gives the same run again', async () => {
+describe('faults generated during a run', () => {
+  it('are stored in the plan, which reproduces the run', async () => {
     const commands = operator({ every: [100, 300], gives: () => ({ node: 'server', command: 'look' }) })
     for (const of of [
       voters({ faults: [nemesis(), commands] }),
@@ -117,7 +117,7 @@ describe('faults that are drawn during a run', () => {
     expect(Math.max(...ends)).toBeLessThan(3_000)
   })
 
-  it('last about as long as the timers of the protocol', async () => {
+  it('have durations that scale with the timeouts of the protocol', async () => {
     const lengthAt = async (scale: number) => {
       const faults = faultsOf(await runs(voters({ duration: 20_000 }, 3, scale), 8, ['links']))
       return median(faults.flatMap(({ fault, at, until }) => (fault === 'partition' ? until! - at : [])))
@@ -127,7 +127,7 @@ describe('faults that are drawn during a run', () => {
     expect(ratio).toBeLessThan(16)
   })
 
-  it('strike one new leader after the other, at the moment of its election', async () => {
+  it('can hit successive leaders at the moment of their election', async () => {
     const struck = (await runs(voters(), 20, ['reactive'], true)).map(({ trace, plan }) => {
       const elections = [...trace!].filter(({ kind }) => kind === 'note')
       const strikes = (time: number, node: string) => (fault: Fault) =>
@@ -137,13 +137,13 @@ describe('faults that are drawn during a run', () => {
     expect(struck.filter((count) => count >= 2).length).toBeGreaterThan(5)
   })
 
-  it('cut clients off for more than half of the run', async () => {
+  it('can isolate a client for more than half of the run', async () => {
     const faults = faultsOf(await runs(scenario({ ...smallOptions, name: 'small' }), 10, ['outages']))
     const ofClients = faults.filter((fault) => 'groups' in fault && /^c\d$/.test(fault.groups[0].join()))
     expect(Math.max(...ofClients.map(({ at, until }) => until! - at))).toBeGreaterThan(1_500)
   })
 
-  it('keep to `only`, to the fault model and to `most`', async () => {
+  it('respect `only`, `most` and the fault model', async () => {
     const kindsWith = async (options: Partial<ScenarioOptions>) =>
       new Set(faultsOf(await runs(voters(options), 5)).map(({ fault }) => fault))
     expect(await kindsWith({ faults: nemesis({ only: ['crash', 'loss'] }) })).toEqual(
@@ -156,12 +156,12 @@ describe('faults that are drawn during a run', () => {
     expect(Math.max(...counts)).toBe(40)
   })
 
-  it('leave no run idle if the nemesis allows only kinds that no generator uses', async () => {
+  it('fall back to planned faults if the nemesis allows only kinds that no generator supports', async () => {
     for (const { plan } of await runs(voters({ faults: nemesis({ only: ['clock-jump'] }) }), 3))
       expect(plan.faults.length).toBeGreaterThan(0)
   })
 
-  it('keep to `nodes` and `spare`', async () => {
+  it('respect `nodes` and `spare`', async () => {
     const all = ['n1', 'n2', 'n3', 'n4', 'n5']
     const faults = faultsOf(
       await runs(voters({ faults: nemesis({ nodes: ['n2', 'n3'], spare: ['n1'] }) }), 12),
@@ -174,7 +174,7 @@ describe('faults that are drawn during a run', () => {
     expect(links).toHaveLength(10)
   })
 
-  it('keep to `mostDown`, together with written faults, and to `restartAfter`', async () => {
+  it('respect `restartAfter`, and `mostDown` together with scheduled faults', async () => {
     const faults = [nemesis({ mostDown: 2, restartAfter: 70 }), at(1_000).crash('n1').until(2_000)]
     const of = voters({ faults })
     const results = await runs(of, 8)
@@ -194,7 +194,7 @@ describe('faults that are drawn during a run', () => {
   })
 })
 
-describe('a server that is recovering', () => {
+describe('faultModel.isRecovering', () => {
   const fewAreDown = invariant<Voter>('few-are-down', ({ nodes }) => () => {
     const down = nodes.filter(
       ({ process, incarnation }) => process === null || (process.recovering && incarnation > 1),
@@ -204,7 +204,7 @@ describe('a server that is recovering', () => {
   const oneDown = { ...everyFaultBut('byzantine', 'lost-record', 'corrupt-record'), mostDown: 1 }
   const waits = { ...oneDown, isRecovering: (voter: Voter) => voter.recovering }
 
-  it('counts as down if the fault model says so, in every strategy', async () => {
+  it('makes a recovering server count towards mostDown, in every strategy', async () => {
     const verdicts = async (faultModel: typeof oneDown) =>
       (await runs(voters({ faultModel, checks: [fewAreDown] }, 3), 12, [...generators, 'swarm'])).map(
         ({ verdict }) => verdict,
@@ -213,7 +213,7 @@ describe('a server that is recovering', () => {
     expect(await verdicts(waits)).not.toContain('fail')
   })
 
-  it('keeps a planned crash from striking, which is counted as without effect', async () => {
+  it('suppresses a planned crash while another server recovers, and counts it as not effective', async () => {
     const faults = [
       at(500).crash('n1').until(510),
       at(600).crash('n2').until(610),
@@ -227,7 +227,7 @@ describe('a server that is recovering', () => {
     expect(result.faults.crash).toEqual({ injected: 3, effective: 2 })
   })
 
-  it('must be given as a function', () => {
+  it('must be a function', () => {
     expect(() => voters({ faultModel: { ...oneDown, isRecovering: 'status' as never } })).toThrow(
       'isRecovering must be a function',
     )

@@ -20,12 +20,12 @@ const wrong: [given: () => unknown, message: string][] = [
   [() => linearizable(kv(), { step: 5 } as never), 'did you mean "steps"?'],
 ]
 
-describe('what is misspelt is refused, with the nearest word', () => {
-  it.each(wrong)('%s', (given, message) => {
+describe('a misspelt or misused option is rejected with a hint', () => {
+  it.each(wrong)('in %s', (given, message) => {
     expect(given).toThrow(message)
   })
 
-  it('options of run, and functions of a monitor', async () => {
+  it('in the options of run() and the hooks of a monitor', async () => {
     await expect(run(scenario(idle), { seeds: 1 } as never)).rejects.toThrow('did you mean "seed"?')
     const check = { name: 'deaf', monitor: () => ({ chagned: () => undefined }) }
     await expect(run(scenario({ ...idle, checks: [check] } as never), { seed: 1 })).rejects.toThrow(

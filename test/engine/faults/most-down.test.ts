@@ -32,8 +32,8 @@ const limited = (mostDown?: number) =>
     faults: nemesis({ only: ['nodes', 'disks'], ...(mostDown !== undefined && { mostDown }) }),
   })
 
-describe('at most so many servers are down at once', () => {
-  it('in every run, whichever strategy plans it', { tags: 'long' }, async () => {
+describe('mostDown, the limit on servers that are down at once', () => {
+  it('holds with the random and guided strategies', { tags: 'long' }, async () => {
     const absent = async (mostDown: number | undefined) => {
       const found: number[] = []
       // A guided strategy moves and mixes the faults of other seeds from seed 10 on.
@@ -46,7 +46,7 @@ describe('at most so many servers are down at once', () => {
     expect(await absent(undefined)).toBeGreaterThan(2)
   })
 
-  it('beside the faults of other nemeses, and those written by hand', async () => {
+  it('also counts scheduled faults and those of other nemeses', async () => {
     const faults = [nemesis({ only: ['crash'], mostDown: 2 }), at(1000).crash('n1').until(2000), nemesis()]
     for (let seed = 0; seed < 40; seed++) {
       const { trace, plan } = await run(scenario({ name: 'mixed', ...five, faults }), { seed, trace: true })
@@ -55,7 +55,7 @@ describe('at most so many servers are down at once', () => {
     }
   })
 
-  it('in what a failure shrinks to', async () => {
+  it('holds in a shrunk failure', async () => {
     const twoCrashes: Check = {
       name: 'one-crash',
       monitor: () => {
@@ -85,7 +85,7 @@ describe('at most so many servers are down at once', () => {
     expect(await shrunkUnder()).toBe(2)
   })
 
-  it('in what fast-check draws and shrinks', () => {
+  it('holds in the plans that fast-check generates and shrinks', () => {
     const of = limited(1)
     const { faultModel } = of.options({})
     const plans = planFor(of)
@@ -94,7 +94,7 @@ describe('at most so many servers are down at once', () => {
         expect(outsideModel(value.plan.faults, faultModel!, ['n1', 'n2', 'n3', 'n4', 'n5'])).toEqual([])
   })
 
-  it('refuses a plan that goes beyond the fault model, and says with which fault', async () => {
+  it('rejects a plan that exceeds it, and names the offending fault', async () => {
     const faultModel: FaultModel = { survives: ['crash', 'pause'], mostDown: 1 }
     const of = (faults: readonly Fault[]) =>
       run(scenario({ name: 'by-hand', ...five, faultModel, faults }), { seed: 1 })
@@ -106,7 +106,7 @@ describe('at most so many servers are down at once', () => {
     )
   })
 
-  it.each([-1, 1.5, '2'])('refuses %j', (mostDown) => {
+  it.each([-1, 1.5, '2'])('rejects the value %j', (mostDown) => {
     const expected = `must be a non-negative integer, but got ${JSON.stringify(mostDown)}`
     expect(() => nemesis({ mostDown } as never)).toThrow(`nemesis.mostDown ${expected}`)
     const faultModel = { survives: [], mostDown } as never

@@ -34,13 +34,13 @@ const withClocks = (limits: object) =>
     ],
   })
 
-it('keeps all strategies and overlapping drifts to the bound, and uses most of it', async () => {
+it('mostDrift bounds the clock drift in a campaign, and generated drifts come close to the bound', async () => {
   const within = await campaign(withClocks({ mostDrift: 0.01 }), { seeds: 40 })
   expect([within.passed, within.faults['clock-drift'].effective > 100]).toEqual([40, true])
   expect((await campaign(withClocks({ mostDrift: 0.012 }), { seeds: 40 })).failed).toBeGreaterThan(10)
 })
 
-it('refuses a plan beyond the bound', async () => {
+it('a plan whose clock drift exceeds mostDrift is rejected unless outsideModel is set', async () => {
   const plan = { faults: [at(1).fault('clock-drift', { node: 'n1', rate: 1.02 }).until(9)], operations: [] }
   const of = withClocks({ mostDrift: 0.01 })
   await expect(run(of, { seed: 1, plan })).rejects.toThrow(
@@ -49,7 +49,7 @@ it('refuses a plan beyond the bound', async () => {
   expect((await run(of, { seed: 1, plan, outsideModel: true })).outsideModel).toEqual(['clock-drift'])
 })
 
-it('refuses an invalid or misspelt bound', () => {
+it('an invalid or misspelt mostDrift is rejected', () => {
   expect(() => withClocks({ mostDrift: 1.01 })).toThrow('such as 0.01 for 1 %')
   expect(() => withClocks({ maxDrift: 0.01 })).toThrow('did you mean "mostDrift"')
 })

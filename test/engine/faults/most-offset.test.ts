@@ -30,19 +30,19 @@ const jumps = (...sizes: number[]) => ({
   },
 })
 
-it('keeps all strategies and clock faults to the bound, and reaches it', async () => {
+it('mostOffset bounds the clock offset in a campaign, and generated faults reach the bound', async () => {
   expect((await campaign(withClocks({ mostOffset: 100 }), { seeds: 100 })).passed).toBe(100)
   expect((await campaign(withClocks({ mostOffset: 101 }), { seeds: 20 })).failed).toBeGreaterThan(5)
 })
 
-it('limits accumulated jumps, also in reports', async () => {
+it('mostOffset caps the sum of clock jumps, in the run and in its report', async () => {
   const { verdict, trace } = await run(withClocks({ mostOffset: 100 }), { ...jumps(80, 80), trace: true })
   expect(verdict).toBe('pass')
   const faults = [...trace!].filter(({ kind }) => kind === 'fault').map((event) => ({ ...event, node: 'n1' }))
   expect(localTimes(trace!, faults, String, {})[1]).toContain('102')
 })
 
-it('rejects a plan beyond the bound, unless it may leave the model', async () => {
+it('a plan whose clock jump exceeds mostOffset is rejected unless outsideModel is set', async () => {
   const bounded = withClocks({ mostOffset: 100 })
   await expect(run(bounded, jumps(-101))).rejects.toThrow('faults[0].by must be between -100 and 100')
   expect(await run(bounded, { ...jumps(-101), outsideModel: true })).toMatchObject({
@@ -51,7 +51,7 @@ it('rejects a plan beyond the bound, unless it may leave the model', async () =>
   })
 })
 
-it('rejects an invalid or misspelt bound', () => {
+it('an invalid or misspelt mostOffset is rejected', () => {
   for (const mostOffset of [0, NaN, '1'])
     expect(() => withClocks({ mostOffset })).toThrow('a positive number')
   expect(() => withClocks({ maxOffset: 1 })).toThrow('did you mean "mostOffset"')
@@ -63,17 +63,23 @@ const violationOf = async (check: Check, by: number) =>
 it.each([
   eventually('happens', () => false, { within: 120 }),
   settles('stays', () => false, { within: 120 }),
-])('names a large offset in the last line of $name', async (check) => {
-  const [large, small] = [await violationOf(check, -5000), await violationOf(check, -999)]
-  expect(large.message.split('\n')).toEqual([small.message, expect.stringContaining('n1 is 5000 ms behind')])
-})
+])(
+  'a violation of the liveness check $name mentions a large clock offset in its last line',
+  async (check) => {
+    const [large, small] = [await violationOf(check, -5000), await violationOf(check, -999)]
+    expect(large.message.split('\n')).toEqual([
+      small.message,
+      expect.stringContaining('n1 is 5000 ms behind'),
+    ])
+  },
+)
 
-it('names no offset in a safety violation', async () => {
+it('a safety violation does not mention clock offsets', async () => {
   const early = always('early', ({ nodes }) => nodes[0].now!() < 6000)
   expect((await violationOf(early, 5000)).message).not.toContain('offset')
 })
 
-it('tells violations apart although both name an offset', async () => {
+it('the shrinker ignores the clock offset hint when it compares violations', async () => {
   const failing = (message: string): Check => ({
     name: 'ends',
     fairPhase: 10,

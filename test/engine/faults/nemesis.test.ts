@@ -38,7 +38,7 @@ const plan = (
 const plans = Array.from({ length: 400 }, (_, seed) => plan(seed))
 
 describe('a nemesis', () => {
-  it('draws the same faults when its model names a new kind as well', () => {
+  it('generates the same other faults when an opt-in kind is added to the fault model', () => {
     const named = { survives: [...everyFaultBut('byzantine').survives, 'new-disk' as const] }
     const both = [named, everyFaultBut('byzantine')].map((model) =>
       Array.from({ length: 50 }, (_, seed) => {
@@ -58,19 +58,19 @@ describe('a nemesis', () => {
     expect(both[0].map((faults) => faults.filter((fault) => !isNew(fault)))).toEqual(both[1])
   })
 
-  it('strikes with new kinds only if they are named', () => {
+  it('uses opt-in fault kinds such as new-disk only if they are named explicitly', () => {
     for (const model of [everyFaultBut(), onlyFaults('disks')])
       expect(model.survives).not.toContain('new-disk')
     expect(onlyFaults('new-disk').survives).toEqual(['new-disk'])
     expect(plan(3, { only: ['new-disk'] }).every(({ fault }) => fault === 'new-disk')).toBe(true)
   })
 
-  it('draws the same plan from the same seed, and others from others', () => {
+  it('generates the same plan for the same seed, and different plans for different seeds', () => {
     expect(plan(7)).toEqual(plan(7))
     expect(new Set(plans.map((faults) => JSON.stringify(faults))).size).toBeGreaterThan(380)
   })
 
-  it('draws plans that are valid, in order of time, over before the run is', () => {
+  it('generates valid plans whose faults are sorted by time and end before the run does', () => {
     for (const faults of plans) {
       expect(() =>
         validateFaults(faults, { nodes: [...servers, ...clients], duration: 30_000 }),
@@ -88,7 +88,7 @@ describe('a nemesis', () => {
     }
   })
 
-  it('draws every kind there is, every shape of partition, and crashes between effects', () => {
+  it('generates every fault kind, every partition shape, and crashes in the middle of a handler', () => {
     const drawn = new Set(plans.flat().map(countedAs))
     const shapes = partitionShapes.filter((shape) => shape !== 'custom').map((shape) => `partition:${shape}`)
     const expected = [
@@ -99,7 +99,7 @@ describe('a nemesis', () => {
     expect([...drawn].sort()).toEqual(expected.sort())
   })
 
-  it('never costs a quorum for good', () => {
+  it('never permanently kills or corrupts enough servers to lose the majority', () => {
     const lasting = new Set(['kill', 'corrupt-record', 'lost-record'])
     for (const nodes of [servers, ['n1', 'n2', 'n3'], ['n1', 'n2', 'n3', 'n4'], ['n1']]) {
       for (let seed = 0; seed < 300; seed++) {
@@ -113,7 +113,7 @@ describe('a nemesis', () => {
     }
   })
 
-  it('strikes differently from seed to seed: families off, few faults or many, short or long', () => {
+  it('varies the families, number and duration of faults between seeds', () => {
     const families = plans.map((faults) =>
       [...new Set(faults.map(({ fault }) => familyOf(fault)))].sort().join(),
     )
@@ -134,7 +134,7 @@ describe('a nemesis', () => {
     expect(lengths[Math.floor(lengths.length * 0.9)]).toBeGreaterThan(2000)
   })
 
-  it('befalls servers; clients are only parted from them', () => {
+  it('injects node faults only into servers by default', () => {
     for (const fault of plans.flat()) if ('node' in fault) expect(servers).toContain(fault.node)
   })
 
@@ -144,7 +144,7 @@ describe('a nemesis', () => {
     ['disks alone, without crashes', onlyFaults('disks')],
     ['one kind', onlyFaults('clock-jump')],
     ['all but crashes', everyFaultBut('crash')],
-  ])('stays within %s', (_what, model) => {
+  ])('generates exactly the fault kinds of its fault model: %s', (_what, model) => {
     const drawn = new Set<string>()
     for (let seed = 0; seed < 300; seed++) {
       const faults = plan(seed, {}, model)
@@ -154,7 +154,7 @@ describe('a nemesis', () => {
     expect([...drawn].sort()).toEqual([...model.survives].sort())
   })
 
-  it('keeps to the kinds it is given, and to their number', () => {
+  it('respects the options `only` and `most`', () => {
     for (let seed = 0; seed < 100; seed++) {
       const faults = plan(seed, { only: ['partition', 'pause'], most: 4 })
       for (const { fault, ...rest } of faults)
@@ -166,7 +166,7 @@ describe('a nemesis', () => {
     expect(plan(1, { only: ['loss'] }, onlyFaults('disks'))).toEqual([])
   })
 
-  it('brings the crash that torn and partial writes show in', () => {
+  it('adds a crash to each torn write, so that it takes effect', () => {
     for (let seed = 0; seed < 50; seed++) {
       const faults = plan(seed, { only: ['torn-write'] })
       expect(faults.filter(({ fault }) => fault === 'crash').length).toBe(
@@ -189,7 +189,7 @@ describe('a nemesis', () => {
 })
 
 describe('a fault model', () => {
-  it('is all but some, or some alone, by kind or family', () => {
+  it('is built from kinds or families with everyFaultBut and onlyFaults', () => {
     expect(everyFaultBut('byzantine', 'kill').survives).toEqual(
       faultKinds.filter(
         (kind) => !['replay', 'equivocate', 'kill'].includes(kind) && getFaultSpec(kind).isNew !== true,
@@ -198,7 +198,7 @@ describe('a fault model', () => {
     expect(onlyFaults('clocks', 'loss').survives).toEqual(['loss', ...faultFamilies.clocks])
   })
 
-  it('refuses a plan that goes beyond it, by the first such fault', () => {
+  it('rejects a plan with excluded faults, and names the first of them', () => {
     const faults: Fault[] = [
       { at: 1, fault: 'loss', rate: 1 },
       { at: 1, fault: 'kill', node: 'n1' },

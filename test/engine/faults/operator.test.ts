@@ -39,8 +39,8 @@ const counters = (faults: readonly FaultSource[]) =>
     ],
   })
 
-describe('commands of an operator', () => {
-  it('reach the process, with what goes with them', async () => {
+describe('operator commands', () => {
+  it('are passed to the operate method of the process with their arguments', async () => {
     const { verdict, violations, faults } = await run(counters([at(100).operate('n2', 'take', { by: 10 })]), {
       seed: 1,
     })
@@ -49,14 +49,14 @@ describe('commands of an operator', () => {
     expect(faults).toEqual({ 'operate:take': { injected: 1, effective: 1 } })
   })
 
-  it('wait at a paused node, and are lost on one that is down', async () => {
+  it('are deferred while the node is paused, and dropped while it is down', async () => {
     const paused = [at(10).pause('n1').until(200), at(20).operate('n1', 'take', { by: 1 })]
     expect((await run(counters(paused), { seed: 1 })).violations[0]).toMatchObject({ at: 200 })
     const down = [at(10).crash('n1').until(200), at(20).operate('n1', 'take', { by: 1 })]
     expect((await run(counters(down), { seed: 1 })).verdict).toBe('pass')
   })
 
-  it('are drawn from the seed, and shrinking keeps the one that a failure needs', async () => {
+  it('are generated from the seed, and shrinking keeps the one that a failure needs', async () => {
     const taking = scenario({
       name: 'taking',
       servers: { count: 2, process: Counter },
@@ -85,7 +85,7 @@ describe('commands of an operator', () => {
     expect(shrunk!.failure.plan.faults).toMatchObject([{ fault: 'operate', command: 'take' }])
   })
 
-  it('are refused where the process takes none', async () => {
+  it('are rejected if the process has no operate method, or their interval is invalid', async () => {
     class Deaf {}
     const deaf = scenario({
       name: 'deaf',

@@ -51,9 +51,9 @@ async function observed(fault: Fault) {
   }
 }
 
-describe('the record of a kind', () => {
+describe('the specification of a fault kind', () => {
   it.each(faultKinds.filter((kind) => getFaultSpec(kind).harm))(
-    '%s states the harm to messages',
+    'correctly states whether %s loses or delays messages',
     async (kind) => {
       expect([...faultFamilies.links, ...faultFamilies.partitions]).toContain(kind)
       let harmed = 0
@@ -67,23 +67,26 @@ describe('the record of a kind', () => {
     },
   )
 
-  it.each(['blocks links', 'degrades links'] as const)('that %s does so', async (role) => {
-    for (const { kind, make } of findLinkFaultKinds(role)) {
-      const effect = make({ from: ['n1'], to: ['n2'] }, new RandomStreams(1).get(kind), () => constant(20))
-      const { passed, lost, late } = await observed({ ...effect, ...span })
-      expect(passed === 0, kind).toBe(role === 'blocks links')
-      expect(lost + late, kind).toBeGreaterThan(0)
-    }
-  })
+  it.each(['blocks links', 'degrades links'] as const)(
+    'with the role "%s" creates faults that have this effect',
+    async (role) => {
+      for (const { kind, make } of findLinkFaultKinds(role)) {
+        const effect = make({ from: ['n1'], to: ['n2'] }, new RandomStreams(1).get(kind), () => constant(20))
+        const { passed, lost, late } = await observed({ ...effect, ...span })
+        expect(passed === 0, kind).toBe(role === 'blocks links')
+        expect(lost + late, kind).toBeGreaterThan(0)
+      }
+    },
+  )
 
   const chosen = faultKinds.filter((kind) => getFaultSpec(kind).strike)
 
-  it.each(chosen)('%s states whether the process ends', async (kind) => {
+  it.each(chosen)('correctly states whether %s ends the process', async (kind) => {
     const { restarts } = await observed(samplesOf(kind, 1)[0])
     expect(restarts > 0).toBe(canEndProcess(kind))
   })
 
-  it.each(chosen)('%s is enough for the generators to draw it', async (kind) => {
+  it.each(chosen)('is sufficient for the run-time generators to produce %s', async (kind) => {
     const process = (env: Env) => ({
       start: () => env.setTimer('tick', 40),
       receive: () => undefined,
@@ -108,7 +111,7 @@ describe('the record of a kind', () => {
     expect([...drawn]).toEqual([kind])
   })
 
-  it.each(faultKinds)('%s leads only to valid simpler faults, and not to the same again', (kind) => {
+  it.each(faultKinds)('shrinks %s only to valid faults that differ from the original', (kind) => {
     for (const fault of samplesOf(kind, 8))
       for (const simpler of listSimplerFaults(fault)) {
         expect(simpler).not.toEqual(fault)
@@ -145,7 +148,7 @@ const ON_PURPOSE: Record<string, readonly FaultKind[]> = {
   'runs/search/shrink/describe-plan.ts': ['latency'],
 }
 
-it('generators, strategies and searches name only the kinds that they need on purpose', () => {
+it('the sources of generators, strategies and searches hard-code only allow-listed fault kinds', () => {
   const files = ASKING.flatMap((folder) =>
     readdirSync(`${root}/src/${folder}`, { recursive: true, encoding: 'utf8' })
       .filter((name) => name.endsWith('.ts'))

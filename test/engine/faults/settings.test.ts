@@ -52,7 +52,7 @@ async function notesOf(of: ReturnType<typeof batchers>, options: Parameters<type
   }
 }
 
-describe('a setting', () => {
+describe('a randomised setting()', () => {
   it('has each of its values in some seeds, and one value for all nodes and restarts of a run', async () => {
     const seen = new Set<unknown>()
     for (let seed = 0; seed < 20; seed++) {
@@ -64,7 +64,7 @@ describe('a setting', () => {
     expect(seen).toEqual(new Set([64, 1, 2]))
   })
 
-  it('is in the plan unless it has its usual value, and the plan gives the same run', async () => {
+  it('is stored in the plan unless it has its default value, and the plan reproduces the run', async () => {
     const of = batchers({ faults: nemesis() })
     for (let seed = 0; seed < 20; seed++) {
       const { plan, digest, notes } = await notesOf(of, { seed })
@@ -79,7 +79,7 @@ describe('a setting', () => {
     }
   })
 
-  it('has its usual value if a given plan does not have it, or has a value that the code no longer offers', async () => {
+  it('has its default value if the given plan omits it or has a value that is no longer allowed', async () => {
     for (const faults of [[], [{ fault: 'setting', at: 0, name: 'batch', value: 7 } as const]])
       for (let seed = 0; seed < 5; seed++) {
         const { notes } = await notesOf(batchers(), { seed, plan: { faults, operations: [] } })
@@ -99,18 +99,18 @@ describe('a setting', () => {
     expect(shrunk!.failure.plan.faults).toHaveLength(1)
   })
 
-  it('has its usual value in an environment that is not simulated', () => {
+  it('has its default value outside a simulation', () => {
     expect([setting({} as Env, 'batch', [64, 1]), rarely({} as Env, 'skip')]).toEqual([64, false])
   })
 
-  it.each([[[]], [[{}]], [[1, NaN]], [64]])('with the values %j is refused', (values) => {
+  it.each([[[]], [[{}]], [[1, NaN]], [64]])('with the values %j is rejected', (values) => {
     expect(() => setting({} as Env, 'batch', values as never)).toThrow(
       /setting "batch": .* is not a list of values/,
     )
   })
 })
 
-it('a rare path is taken in some seeds, in a part of the cases, and not after the faults have ended', async () => {
+it('rarely() is true for some calls in some seeds, and never after the fault phase', async () => {
   const waits = { name: 'waits', fairPhase: 1_000, monitor: () => ({ waits: () => true }) }
   const shares: number[] = []
   for (let seed = 0; seed < 12; seed++) {

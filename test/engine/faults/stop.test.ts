@@ -2,7 +2,7 @@ import { at, run, scenario } from 'seedbed'
 import { onlyFaults } from 'seedbed/faults'
 import { expect, it } from 'vitest'
 
-it('a process that is killed after the end of its fault "stop" starts again', async () => {
+it('a process restarts even if the grace period of its "stop" fault outlasts the fault', async () => {
   class Stubborn {
     sigterm() {}
   }

@@ -25,7 +25,7 @@ const labOf = (): Lab => {
   return lab
 }
 
-describe('a twin', () => {
+describe('a twin (a second instance of a node)', () => {
   it('has the name of its node, and starts and ends with the fault', async () => {
     const lab = await labOf().faults(at(100).twins('n1').until(200)).run(400)
     expect(lab.said.slice(-2)).toEqual(['111 n2: from n1 by n1', '111 n3: from n1 by n1'])
@@ -38,7 +38,7 @@ describe('a twin', () => {
     ])
   })
 
-  it('communicates only with its group, and its node only with the other one', async () => {
+  it('communicates only with one group of peers, and the original only with the other', async () => {
     const lab = await labOf()
       .faults(at(0).twins('n1', ['n2'], ['n3']))
       .run(400)
@@ -57,7 +57,7 @@ describe('a twin', () => {
     ])
   })
 
-  it('stays up from one fault to the next', async () => {
+  it('keeps running across two consecutive twins faults', async () => {
     const faults = [at(100).twins('n1', ['n2']).until(150), at(150).twins('n1', ['n3']).until(200)]
     const lab = await labOf()
       .faults(...faults)
@@ -65,7 +65,7 @@ describe('a twin', () => {
     expect(lab.events('start').filter(({ node }) => node === 'n1-twin')).toHaveLength(1)
   })
 
-  it('is cut off together with its node', async () => {
+  it('is isolated by a partition that isolates the original', async () => {
     const lab = await labOf()
       .faults(at(0).twins('n1'), at(0).partition(['n1'], ['n2', 'n3']))
       .run(400)
@@ -118,8 +118,8 @@ const votes = scenario({
   ],
 })
 
-describe('a plan with twins', () => {
-  it('is drawn from the seed, replays with the same digest, and shrinks', async () => {
+describe('a voting scenario that is vulnerable to duplicated nodes (twins)', () => {
+  it('fails with generated twins faults, and the failure replays and shrinks', async () => {
     const result = await run(votes, { seed: 3, trace: true })
     expect(result.violations.map(({ check }) => check)).toEqual(['one-vote'])
     const [{ node }] = result.plan.faults as readonly { node: string }[]
@@ -131,7 +131,7 @@ describe('a plan with twins', () => {
     expect(plan.faults).toEqual([{ at: 0, fault: 'twins', node: expect.any(String), groups: [[], []] }])
   })
 
-  it('leaves other runs as they are', async () => {
+  it('passes with the same seed without faults', async () => {
     const calm = variant(votes, { name: 'votes', faults: [] })
     expect((await run(calm, { seed: 3 })).verdict).toBe('pass')
   })

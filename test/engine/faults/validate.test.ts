@@ -5,8 +5,8 @@ import { at, faultKinds, validateFaults } from 'seedbed/faults'
 const bounds = { nodes: ['n1', 'n2', 'n3', 'c1'], duration: 10_000 }
 const read = (...faults: unknown[]) => validateFaults(faults, bounds)
 
-describe('a plan of faults', () => {
-  it('written by hand reads as plain data', () => {
+describe('validateFaults', () => {
+  it('converts faults built with at() to plain data', () => {
     const plan = [
       at(500).partition(['n1', 'n2'], ['n3']).until(2000),
       at(500).oneWay(['n1'], ['n2', 'n3']).lasting(100),
@@ -38,14 +38,14 @@ describe('a plan of faults', () => {
     expect(read(...(JSON.parse(JSON.stringify(plan)) as unknown[]))).toStrictEqual(plain)
   })
 
-  it('is refused unless it is a list', () => {
+  it('rejects a plan that is not an array', () => {
     for (const data of [{}, 'crash', null, undefined])
       expect(() => validateFaults(data, bounds)).toThrow(
         /^faults (is required, and )?must be an array of faults/,
       )
   })
 
-  it('names every kind when it knows none', () => {
+  it('lists all fault kinds in the error for an unknown kind', () => {
     expect(() => read({ at: 1, fault: 'flood' })).toThrow(`allowed: ${faultKinds.join(', ')}`)
   })
 
@@ -163,16 +163,16 @@ describe('a plan of faults', () => {
       { at: 1, fault: 'partition', shape: 'halves', groups: [['n1'], ['n2', 'x']] },
       'faults[0].groups[1][1]: "x" is not a node of this run',
     ],
-  ])('names the field, what was found and what is allowed: %j', (fault, message) => {
+  ])('throws an InputError that explains the invalid field of %j', (fault, message) => {
     expect(() => read(fault)).toThrow(InputError)
     expect(() => read(fault)).toThrow(message)
   })
 
-  it('names the fault among many', () => {
+  it('names the index of the invalid fault', () => {
     expect(() => read(at(1).crash('n1'), at(1).crash('n2'), at(1).crash('n5'))).toThrow('faults[2].node')
   })
 
-  it('requires what each kind needs', () => {
+  it('rejects a fault without the required fields of its kind', () => {
     for (const kind of faultKinds) {
       if (kind === 'clog') continue
       expect(() => read({ at: 1, fault: kind })).toThrow(/^faults\[0\]\.[a-zA-Z]+ is required, and must be /)

@@ -31,7 +31,7 @@ const changes: ((message: any) => unknown)[] = [
   (message) => Object.setPrototypeOf(message, Map.prototype),
 ]
 
-it.each(changes)('says that a message is frozen after %s', (change) => {
+it.each(changes)('appendErrorHint explains that messages are frozen for the error thrown by %s', (change) => {
   const message = { term: 1, log: [2, 1] }
   seal(message)
   const error = thrownBy(() => change(message))
@@ -39,7 +39,7 @@ it.each(changes)('says that a message is frozen after %s', (change) => {
   expect(appendErrorHint('threw', error, true)).toBe('threw')
 })
 
-it('names the emitter without a listener for errors', () => {
+it('appendErrorHint names the class of an EventEmitter that has no error listener', () => {
   class Client extends EventEmitter {}
   const error = thrownBy(() => new Client().emit('error', new Error('read ECONNRESET')))
   expect(appendErrorHint('threw', error, true)).toBe(
@@ -47,6 +47,9 @@ it('names the emitter without a listener for errors', () => {
   )
 })
 
-it.each([null, 'not extensible', new TypeError('x is not a function')])('adds nothing to %s', (error) => {
-  expect(appendErrorHint('threw', error, false)).toBe('threw')
-})
+it.each([null, 'not extensible', new TypeError('x is not a function')])(
+  'appendErrorHint adds no hint for the thrown value %s',
+  (error) => {
+    expect(appendErrorHint('threw', error, false)).toBe('threw')
+  },
+)

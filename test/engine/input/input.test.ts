@@ -8,7 +8,7 @@ import {
   unknownWord,
 } from '../../../src/engine/input/index.js'
 
-describe('the most similar word', () => {
+describe('findSimilarWord', () => {
   const words = ['crash', 'clock-drift', 'partition', 'pause', 'loss']
 
   it.each([
@@ -21,7 +21,7 @@ describe('the most similar word', () => {
     ['pa', undefined],
     ['elephant', undefined],
     ['', undefined],
-  ])('to "%s" is %s', (word, near) => {
+  ])('maps "%s" to %s', (word, near) => {
     expect(findSimilarWord(word, words)).toBe(near)
   })
 })
@@ -50,7 +50,7 @@ describe('an error about invalid input', () => {
   })
 })
 
-describe('a synonym', () => {
+describe('a synonym in "did you mean" suggestions', () => {
   it.each([
     ['delay', ['replay', 'latency'], 'latency'],
     ['kill', ['pause', 'crash'], 'crash'],
@@ -59,7 +59,7 @@ describe('a synonym', () => {
     ['numRuns', ['seed', 'seeds'], 'seeds'],
     ['--num-runs', ['--seed', '--seeds'], '--seeds'],
     ['delay', ['latency', 'delays'], 'delays'],
-  ])('"%s" among %j suggests "%s"', (word, allowed, suggestion) => {
+  ])('for "%s" among %j is "%s"', (word, allowed, suggestion) => {
     expect(unknownWord('x', word, allowed).message).toContain(`did you mean "${suggestion}"?`)
   })
 
@@ -67,22 +67,22 @@ describe('a synonym', () => {
     expect(unknownWord('x', 'kill', ['pause']).message).not.toContain('did you mean')
   })
 
-  it('does not count as a typo', () => {
+  it('is not returned by findSimilarWord, which only finds typos', () => {
     expect(findSimilarWord('nodes', ['servers'])).toBeUndefined()
   })
 })
 
-describe('an invalid value', () => {
+describe('the error for an invalid value', () => {
   it.each([
     ['a function', () => 1],
     ['a class', class Server {}],
     ['a promise', Promise.resolve()],
     ['{"a":1}', { a: 1 }],
-  ])('is described as %s', (text, value) => {
+  ])('describes the value as %s', (text, value) => {
     expect(invalidValue('x', 'a string', value).message).toBe(`x must be a string, but got ${text}.`)
   })
 
-  it('in place of options names the function', () => {
+  it('names the function whose options are missing', () => {
     expect(() => rejectUnknownFields('callers', undefined, {})).toThrow('callers: options is required')
   })
 })

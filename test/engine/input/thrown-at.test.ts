@@ -40,7 +40,7 @@ describe('the place where an error was thrown', () => {
   })
 
   it.each([null, undefined, 'a text', {}, errorWith('x')])(
-    'is unknown where no stack tells it: %s',
+    'is undefined for a thrown value without stack frames: %s',
     (thrown) => {
       expect(findThrowLocation(thrown)).toBeUndefined()
     },

@@ -9,7 +9,7 @@ const foreign = (code: string): unknown => runInNewContext(`(${code})`)
 const own = (code: string): unknown => runInThisContext(`(${code})`)
 
 it.each(['{ a: [{ b: 1 }] }', '{ bytes: Uint8Array.of(1, 2) }'])(
-  'sends %s of another realm like its own',
+  'the message %s is hashed and encoded identically if it comes from another realm',
   (code) => {
     const value = foreign(code)
     expect(seal(value)).toBe(seal(own(code)))
@@ -18,20 +18,20 @@ it.each(['{ a: [{ b: 1 }] }', '{ bytes: Uint8Array.of(1, 2) }'])(
 )
 
 it.each(['new Map()', 'new (class A {})()', 'Object.create(Object.create(null))'])(
-  'refuses to send %s',
+  'seal rejects the non-plain value %s from another realm',
   (code) => {
     expect(() => seal(foreign(code))).toThrow('only plain data')
   },
 )
 
 it.each(['new Map([[0, 1]])', 'new Set([1])', 'Uint8Array.of(1).buffer', '{ a: 1 }'])(
-  'compares the contents of %s',
+  'sameValue compares %s from another realm by content',
   (code) => {
     expect(sameValue(foreign(code), own(code))).toBe(true)
     expect(sameValue(foreign(code), foreign(code.replace('1', '2')))).toBe(false)
   },
 )
 
-it('reads the message of an error', () => {
+it('getErrorMessage returns the message of an error from another realm', () => {
   expect(getErrorMessage(foreign('new Error("full")'))).toBe('full')
 })

@@ -22,15 +22,15 @@ async function asked(server: Behaviour, request: unknown = { type: 'ask' }, time
   return lab.run(1000)
 }
 
-describe('a call', () => {
-  it('resolves to what the other side serves, there and back over the network', async () => {
+describe('env.call', () => {
+  it('resolves to the return value of the remote serve method after a network round trip', async () => {
     const lab = await asked((env) => ({
       serve: ({ type }: { type: string }, from) => `${type} of ${from} at ${env.id}`,
     }))
     expect(lab.said).toEqual(['2 n1: ask of n1 at n2'])
   })
 
-  it('costs no stack when no reply comes, and leaves those of everybody else as they are', async () => {
+  it('captures no stack trace for a timeout, and does not affect the stacks of other errors', async () => {
     const limit = Error.stackTraceLimit
     const lab = await asked(() => ({ serve: () => new Promise(() => undefined) }))
     expect((lab.uncaught[0] as Error).stack).not.toContain('\n')
@@ -52,7 +52,7 @@ describe('a call', () => {
     ['n7', 100, 'there is no node "n7"; there are n1, n2'],
     ['n2', NaN, 'call to n2 of n1: NaN is not a number of ms from 0 on'],
   ])(
-    'to %s within %d ms is a mistake that is told, though its error is caught',
+    'reports invalid arguments (node %s, timeout %d) even if the caller catches the error',
     async (to, timeout, message) => {
       const careless: Behaviour = (env) => ({
         async start() {
@@ -69,7 +69,7 @@ describe('a call', () => {
     },
   )
 
-  it('waits for an asynchronous answer', async () => {
+  it('waits for an async serve method', async () => {
     const lab = await asked((env) => ({
       async serve() {
         await env.sleep(50)
@@ -79,7 +79,7 @@ describe('a call', () => {
     expect(lab.said).toEqual(['52 n1: {"late":true}'])
   })
 
-  it('rejects with CallTimeoutError when no reply comes in time, and the late reply is nobody’s', async () => {
+  it('rejects with CallTimeoutError after the timeout, and discards the late reply', async () => {
     const lab = await asked(
       (env) => ({
         async serve() {
@@ -94,7 +94,7 @@ describe('a call', () => {
     expect(lab.uncaught[0]).toBeInstanceOf(CallTimeoutError)
   })
 
-  it('counts its timeout by the clock of the caller', async () => {
+  it('measures its timeout on the clock of the caller', async () => {
     const lab: Lab = new Lab({
       n1: (env) => ({
         start: () => env.setTimer('t', 1),
@@ -111,13 +111,13 @@ describe('a call', () => {
   it.each([
     ['an error', () => Promise.reject(new Error('no such key')), 'no such key'],
     [
-      'at once',
+      'synchronously',
       () => {
         throw new Error('no such key')
       },
       'no such key',
     ],
-    ['something else', () => Promise.reject('a text'), 'a text'], // eslint-disable-line @typescript-eslint/prefer-promise-reject-errors
+    ['a string', () => Promise.reject('a text'), 'a text'], // eslint-disable-line @typescript-eslint/prefer-promise-reject-errors
     [
       'a RangeError of its own',
       () => {
@@ -126,7 +126,7 @@ describe('a call', () => {
       'only 3 are left',
     ],
   ])(
-    'rejects with RemoteError when the other side throws %s, and that side lives on',
+    'rejects with RemoteError if the server throws %s, and the server keeps running',
     async (_what, serve, message) => {
       const lab = await asked(() => ({ serve }))
       expect(lab.said).toEqual([`2 n1: RemoteError: ${message}`])
@@ -141,9 +141,9 @@ describe('a call', () => {
     ['a failed assertion', async () => Promise.resolve(assert.equal(1, 2)), 'AssertionError'],
     ['a RangeError of the engine', () => 'x'.repeat(-1), 'RangeError: Invalid count value: -1'],
     ['a RangeError of an array', () => new Array<number>(-1), 'RangeError: Invalid array length'],
-    ['a TypeError, since its answer is not plain data,', () => new Map(), 'TypeError: only plain data can'],
+    ['a TypeError for a response that is not plain data', () => new Map(), 'TypeError: only plain data can'],
   ])(
-    'is not answered when the other side throws %s: that is an uncaught error',
+    'times out, and the server crashes with an uncaught error, if serve throws %s',
     async (_what, serve, error) => {
       const lab = await asked(() => ({ serve }))
       expect(String(lab.uncaught[0])).toContain(error)
@@ -152,11 +152,11 @@ describe('a call', () => {
     },
   )
 
-  it('to a node that serves nothing says so', async () => {
+  it('rejects with RemoteError if the target has no serve method', async () => {
     expect((await asked(() => ({}))).said).toEqual(['2 n1: RemoteError: n2 serves no requests'])
   })
 
-  it('that cannot be sent throws at once, and leaves nothing behind', async () => {
+  it('throws immediately for a request that is not plain data, and sets no timeout', async () => {
     const lab = await asked(() => ({}), { type: 'ask', callback: () => undefined })
     expect(lab.said).toEqual([
       '0 n1: TypeError: only plain data can leave a node (objects, arrays, strings, numbers, booleans, null, bytes); found a function at "body.callback"',
@@ -164,14 +164,14 @@ describe('a call', () => {
     expect(lab.events('wake')).toEqual([])
   })
 
-  it.each([NaN, -1, Infinity])('with a timeout of %d ms is refused', async (timeout) => {
+  it.each([NaN, -1, Infinity])('rejects a timeout of %d ms', async (timeout) => {
     const lab = await asked(() => ({ serve: () => 1 }), { type: 'ask' }, timeout)
     expect(lab.said).toEqual([
       `0 n1: RangeError: call to n2 of n1: ${timeout} is not a number of ms from 0 on`,
     ])
   })
 
-  it('that nobody waits for ends its node if it fails', async () => {
+  it('causes an uncaught error if it fails without being awaited', async () => {
     const lab: Lab = new Lab({
       n1: (env) => ({ start: () => void env.call('n2', { type: 'ask' }, { timeout: 10 }) }),
       n2: () => ({ serve: () => Promise.reject(new Error('no')) }),
@@ -180,7 +180,7 @@ describe('a call', () => {
     expect(lab.uncaught).toMatchObject([{ name: 'RemoteError', message: 'no' }])
   })
 
-  it('is answered by what a later one, served at once, wakes', async () => {
+  it('resolves when the synchronous handler of a later request settles its pending response', async () => {
     let wake = (): void => undefined
     const lab: Lab = new Lab({
       n1: caller(() => lab, { type: 'wait' }),
@@ -199,7 +199,7 @@ describe('a call', () => {
     expect([lab.said, lab.uncaught]).toEqual([['22 n1: woken'], []])
   })
 
-  it('meets its own reply among many', async () => {
+  it('matches out-of-order replies to their concurrent requests', async () => {
     const lab: Lab = new Lab(
       {
         n1: (env) => ({
@@ -222,8 +222,8 @@ describe('a call', () => {
   })
 })
 
-describe('a sleep', () => {
-  it('lasts its time by the clock of the node', async () => {
+describe('env.sleep', () => {
+  it('measures its duration on the clock of the node', async () => {
     const lab: Lab = new Lab({
       n1: (env) => ({
         async start() {
@@ -240,12 +240,12 @@ describe('a sleep', () => {
     expect(lab.said).toEqual(['10 n1: awake', '10 n1: awake again', '210 n1: late'])
   })
 
-  it.each([NaN, -1, Infinity])('of %d ms is refused', async (ms) => {
+  it.each([NaN, -1, Infinity])('rejects a duration of %d ms', async (ms) => {
     const lab = await new Lab({ n1: (env) => ({ start: () => env.sleep(ms) }) }).run(1)
     expect(String(lab.uncaught)).toBe(`RangeError: sleep of n1: ${ms} is not a number of ms from 0 on`)
   })
 
-  it('lets a service run in a loop', async () => {
+  it('can drive an endless loop, which a crash stops', async () => {
     const lab: Lab = new Lab({
       n1: (env) => ({
         async start() {

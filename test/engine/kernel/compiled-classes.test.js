@@ -21,11 +21,14 @@ function factory(env) {
   return { id: new.target ? 'constructed' : env.id }
 }
 
-it.each([WithMethod, WithParent, WithFields, factory])('%o creates a process, as in ES5', async (process) => {
-  const checks = [ensure('has-id', ({ n1 }) => n1.id === 'n1')]
-  const { violations } = await run(
-    scenario({ name: 'es5', servers: { count: 1, process }, duration: 1, checks }),
-    { seed: 0 },
-  )
-  expect(violations).toEqual([])
-})
+it.each([WithMethod, WithParent, WithFields, factory])(
+  'the ES5-style constructor or factory %o can create a process',
+  async (process) => {
+    const checks = [ensure('has-id', ({ n1 }) => n1.id === 'n1')]
+    const { violations } = await run(
+      scenario({ name: 'es5', servers: { count: 1, process }, duration: 1, checks }),
+      { seed: 0 },
+    )
+    expect(violations).toEqual([])
+  },
+)

@@ -22,7 +22,7 @@ const once = (act: (env: ClientEnv) => unknown): Behaviour => {
 }
 
 describe('a crash', () => {
-  it('loses what was not flushed, and keeps what was', async () => {
+  it('loses unflushed writes and keeps flushed ones', async () => {
     const lab: Lab = new Lab({
       n1: (env) => ({
         start() {
@@ -45,13 +45,13 @@ describe('a crash', () => {
     expect(lab.disks.get('n1')!.peek('meta')).toEqual(['not flushed'])
   })
 
-  it('does not call back a message that was sent before', async () => {
+  it('does not cancel messages that were already sent', async () => {
     const lab: Lab = new Lab({ n1: once((env) => env.send('n2', { type: 'sent' })), n2: hears(() => lab) })
     await lab.crash(10.5, 'n1').run(30)
     expect(lab.said).toEqual(['11 n2: sent'])
   })
 
-  it('throws the process away: the next is a new object, made by the factory', async () => {
+  it('discards the process object, and the restart creates a new one', async () => {
     const made: Process[] = []
     class Server implements Process {
       memory = 0
@@ -73,7 +73,7 @@ describe('a crash', () => {
     expect(node().incarnation).toBe(2)
   })
 
-  it('loses what arrives while the node is down', async () => {
+  it('drops messages that arrive while the node is down', async () => {
     const lab: Lab = new Lab({ n1: once((env) => env.send('n2', { type: 'sent' })), n2: hears(() => lab) })
     await lab.crash(5, 'n2', 20).run(30)
     expect(lab.said).toEqual([])
@@ -83,7 +83,7 @@ describe('a crash', () => {
   })
 })
 
-describe('nothing of a dead incarnation fires', () => {
+describe('after a crash and restart', () => {
   /** n1 does something at its first start, crashes at 10, and is back at 20; whatever it says after 10 is of the dead. */
   async function afterwards(
     act: (env: ClientEnv, lab: Lab) => unknown,
@@ -112,7 +112,7 @@ describe('nothing of a dead incarnation fires', () => {
     return lab.said
   }
 
-  it('no timer, not even of a name that the next incarnation uses', async () => {
+  it('old timers do not fire, even if the new process uses the same timer name', async () => {
     expect(
       await afterwards((env) => (env.setTimer('a', 5), env.setTimer('b', 50), env.setTimer('c', 10))),
     ).toEqual(['5 n1: a'])
@@ -127,7 +127,7 @@ describe('nothing of a dead incarnation fires', () => {
     expect(lab.said).toEqual(['120 n1: a'])
   })
 
-  it('no sleep', async () => {
+  it('a pending sleep never resolves', async () => {
     const said = await afterwards(async (env, lab) => {
       await env.sleep(5)
       lab.say('n1', 'slept')
@@ -137,7 +137,7 @@ describe('nothing of a dead incarnation fires', () => {
     expect(said).toEqual(['5 n1: slept'])
   })
 
-  it('no reply to a call, and no timeout of it; the reply is not shown to the next incarnation either', async () => {
+  it('a pending call never settles, and the new process does not receive its reply', async () => {
     const serves: Behaviour = (env) => ({
       async serve() {
         await env.sleep(30)
@@ -151,7 +151,7 @@ describe('nothing of a dead incarnation fires', () => {
     expect(await afterwards(call, { n3: () => ({ serve: () => new Promise(() => undefined) }) })).toEqual([])
   })
 
-  it('no departure that a slow disk has put off', async () => {
+  it('messages that were waiting for a slow flush are not sent', async () => {
     const act = (env: ClientEnv) => {
       env.send('n2', { type: 'before the flush' })
       env.disk.flush()
@@ -160,7 +160,7 @@ describe('nothing of a dead incarnation fires', () => {
     expect(await afterwards(act, {}, 40)).toEqual(['1 n2: before the flush'])
   })
 
-  it('no flush that was under way makes anything safe', async () => {
+  it('writes whose flush had not completed are lost', async () => {
     const lab: Lab = new Lab(
       { n1: once((env) => (env.disk.append('log', 1), env.disk.flush())) },
       { flush: 40 },
@@ -175,7 +175,7 @@ describe('nothing of a dead incarnation fires', () => {
     expect(later.disks.get('n1')!.peek('log')).toEqual([1])
   })
 
-  it('no event that has waited for a paused or busy node', async () => {
+  it('events that were queued while the node was paused or busy are dropped', async () => {
     const sends: Behaviour = (env) => ({ start: () => env.send('n1', { type: 'waits' }) })
     const lab: Lab = new Lab({ n1: hears(() => lab), n2: sends })
     lab.faults({ at: 0, fault: 'pause', node: 'n1', until: 15 }).crash(10, 'n1', 12)
@@ -184,7 +184,7 @@ describe('nothing of a dead incarnation fires', () => {
     expect(await afterwards((env) => (env.setTimer('while busy', 5), env.disk.flush()), {}, 15)).toEqual([])
   })
 
-  it('no effect through an environment that was kept', async () => {
+  it('the env of the old process cannot send messages', async () => {
     const envs: ClientEnv[] = []
     const lab: Lab = new Lab({
       n1: (env) => ({
@@ -222,7 +222,7 @@ describe('a crash between two effects of one handler', () => {
 
   const handlers: Record<string, (effects: (() => void)[]) => unknown> = {
     plainly: (effects) => effects.forEach((effect) => effect()),
-    'swallowing exceptions': (effects) => {
+    'with a catch-all': (effects) => {
       for (const effect of effects) {
         try {
           effect()
@@ -231,7 +231,7 @@ describe('a crash between two effects of one handler', () => {
         }
       }
     },
-    'swallowing and trying again': (effects) => {
+    'with a catch-all and retries': (effects) => {
       for (const effect of effects) {
         for (let attempt = 0; attempt < 3; attempt++) {
           try {
@@ -243,7 +243,7 @@ describe('a crash between two effects of one handler', () => {
         }
       }
     },
-    'with a last word': (effects) => {
+    'with further effects in a finally block': (effects) => {
       let at = 0
       try {
         while (at < effects.length) effects[at++]()
@@ -251,14 +251,14 @@ describe('a crash between two effects of one handler', () => {
         while (at < effects.length) effects[at++]()
       }
     },
-    'throwing an error of its own': (effects) => {
+    'with a catch that throws a new error': (effects) => {
       try {
         effects.forEach((effect) => effect())
       } catch (cause) {
         throw new Error('I could not finish', { cause })
       }
     },
-    'asynchronously, swallowing': async (effects) => {
+    'asynchronously with a catch-all': async (effects) => {
       for (const effect of effects) {
         await Promise.resolve()
         try {
@@ -268,7 +268,7 @@ describe('a crash between two effects of one handler', () => {
         }
       }
     },
-    'asynchronously, with an error of its own': async (effects) => {
+    'asynchronously with a catch that throws a new error': async (effects) => {
       await Promise.resolve()
       try {
         for (const effect of effects) effect()
@@ -281,31 +281,34 @@ describe('a crash between two effects of one handler', () => {
   const cases = Object.keys(handlers).flatMap((how) => names.map((_, k) => [how, k + 1] as const))
 
   describe.each([0, 20])('with flushes of %d ms', (flush) => {
-    it.each(cases)('%s: after effect %d exactly those so far are left', async (how, k) => {
-      const did: string[] = []
-      const lab: Lab = new Lab(
-        { n1: once((env) => handlers[how](six(env, did))), n2: hears(() => lab) },
-        { flush },
-      )
-      await lab.faults({ at: 5, fault: 'crash', node: 'n1', afterEffects: k, until: 100 }).run(200)
+    it.each(cases)(
+      'keeps exactly the effects so far, in a handler that runs %s, with a crash after effect %d',
+      async (how, k) => {
+        const did: string[] = []
+        const lab: Lab = new Lab(
+          { n1: once((env) => handlers[how](six(env, did))), n2: hears(() => lab) },
+          { flush },
+        )
+        await lab.faults({ at: 5, fault: 'crash', node: 'n1', afterEffects: k, until: 100 }).run(200)
 
-      const left = names.slice(0, k)
-      expect(lab.said.map((line) => line.split(': ')[1])).toEqual(
-        left.filter((name) => name.startsWith('send')),
-      )
-      const disk = lab.disks.get('n1')!
-      // A crash takes back what was not flushed.
-      expect(disk.peek('log')).toEqual(k >= 3 ? ['append'] : [])
-      expect(disk.peek('meta')).toEqual([])
-      // The k-th effect took place, and was the last thing its handler saw.
-      expect(did).toEqual(names.slice(0, k - 1))
-      expect(lab.uncaught).toEqual([])
-      expect(lab.injector.counts()).toEqual({ 'crash:between-effects': { injected: 1, effective: 1 } })
-      expect(lab.world.nodes[0]).toMatchObject({ up: true, incarnation: 2 })
-    })
+        const left = names.slice(0, k)
+        expect(lab.said.map((line) => line.split(': ')[1])).toEqual(
+          left.filter((name) => name.startsWith('send')),
+        )
+        const disk = lab.disks.get('n1')!
+        // A crash takes back what was not flushed.
+        expect(disk.peek('log')).toEqual(k >= 3 ? ['append'] : [])
+        expect(disk.peek('meta')).toEqual([])
+        // The k-th effect took place, and was the last thing its handler saw.
+        expect(did).toEqual(names.slice(0, k - 1))
+        expect(lab.uncaught).toEqual([])
+        expect(lab.injector.counts()).toEqual({ 'crash:between-effects': { injected: 1, effective: 1 } })
+        expect(lab.world.nodes[0]).toMatchObject({ up: true, incarnation: 2 })
+      },
+    )
   })
 
-  it('on a slow node leaves those so far, too', async () => {
+  it('keeps the earlier sends and flushed writes on a slow node', async () => {
     const lab: Lab = new Lab({ n1: once((env) => handlers.plainly(six(env, []))), n2: hears(() => lab) })
     lab.faults(
       { at: 0, fault: 'slow', node: 'n1', by: 30 },
@@ -316,7 +319,7 @@ describe('a crash between two effects of one handler', () => {
     expect(lab.disks.get('n1')!.peek('log')).toEqual(['append'])
   })
 
-  it('counts effects over several handlers, and strikes at any of them', async () => {
+  it('counts afterEffects across several handlers', async () => {
     const lab: Lab = new Lab({
       n1: (env) => ({
         start: () => env.setTimer('t', 1),
@@ -328,7 +331,7 @@ describe('a crash between two effects of one handler', () => {
     expect(lab.said).toHaveLength(3)
   })
 
-  it('while the process is made or started leaves no process', async () => {
+  it('leaves the node without a process if it happens in the constructor', async () => {
     class Eager implements Process {
       constructor(env: ClientEnv) {
         try {
@@ -349,7 +352,7 @@ describe('a crash between two effects of one handler', () => {
     expect(lab.world.nodes[0]).toMatchObject({ up: false, process: null })
   })
 
-  it('is taken back at its end, and not by the end of another', async () => {
+  it('is cancelled when its own fault ends, but not when another fault ends', async () => {
     const sends: Behaviour = (env) => ({
       start: () => env.setTimer('t', 50),
       timeout: () => env.send('n2', { type: 'x' }),
@@ -368,7 +371,7 @@ describe('a crash between two effects of one handler', () => {
     expect(two.world.nodes[0].up).toBe(false)
   })
 
-  it('is still due after another crash has come first', async () => {
+  it('stays pending if another crash happens first', async () => {
     const lab: Lab = new Lab({
       n1: (env) => ({ start: () => (env.send('n2', { type: 'a' }), env.send('n2', { type: 'b' })) }),
       n2: hears(() => lab),

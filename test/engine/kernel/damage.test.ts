@@ -4,7 +4,7 @@ import { damaged } from 'seedbed'
 
 const drawn = fc.nat(999).map((n) => n / 1000)
 
-describe('a damaged message', () => {
+describe('a corrupted message', () => {
   it('differs in one value, keeps its shape and its type, and leaves the original alone', () => {
     const message = {
       type: 'append',
@@ -36,7 +36,7 @@ describe('a damaged message', () => {
     expect(seen.size).toBe(6)
   })
 
-  it('is damaged where the draw says', () => {
+  it('is changed in the field that the random number selects', () => {
     const message = { type: 'a', n: 1, s: 'ab', b: false }
     expect([0, 0.4, 0.9].map((at) => damaged(message, at))).toEqual([
       { ...message, n: 2 },
@@ -45,7 +45,7 @@ describe('a damaged message', () => {
     ])
   })
 
-  it('stays itself when there is nothing to damage', () => {
+  it('equals the original if no field can be corrupted', () => {
     expect(damaged({ type: 'ping', none: null }, 0.5)).toEqual({ type: 'ping', none: null })
   })
 })

@@ -12,24 +12,24 @@ const plainData = fc.anything({
   values: [text, fc.double(), fc.bigInt(), fc.uint8Array(), fc.constantFrom(null, undefined, true)],
 })
 
-describe('the text of a snapshot', () => {
-  it('keeps all plain data', () => {
+describe('encodeSnapshot', () => {
+  it('round-trips all plain data through decodeSnapshot', () => {
     const keeps = (value: unknown) => void expect(decodeSnapshot(encodeSnapshot(value))).toEqual(value)
     fc.assert(fc.property(plainData, keeps), seeded)
     keeps(['~', 1])
   })
 
-  it('is ordinary JSON where that is enough', () => {
+  it('returns ordinary JSON for values that JSON can represent', () => {
     expect(encodeSnapshot({ a: ['~u', 1] })).toBe('{"a":["~u",1]}')
   })
 })
 
-describe('the size of a value', () => {
-  it('counts bytes', () => {
+describe('encodedSize', () => {
+  it('counts the UTF-8 bytes of the encoded value', () => {
     expect(['a', '€', '"', 1n].map(encodedSize)).toEqual([3, 5, 4, 5])
   })
 
-  it('is the least limit in which it fits', () => {
+  it('is the smallest limit that fitsIn accepts', () => {
     const isExact = (value: unknown) =>
       fitsIn(value, encodedSize(value)) && !fitsIn(value, encodedSize(value) - 1)
     fc.assert(fc.property(plainData, isExact), seeded)

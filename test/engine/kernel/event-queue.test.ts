@@ -15,7 +15,7 @@ const steps = fc.array(
 )
 
 describe('the event queue', () => {
-  it('gives events in the order of a sorted list: by time, ties by sequence number', () => {
+  it('pops events by time, and breaks ties by sequence number', () => {
     fc.assert(
       fc.property(steps, fc.integer({ min: 1, max: 8 }), (steps: Step[], capacity) => {
         const queue = new EventQueue(capacity)
@@ -42,7 +42,7 @@ describe('the event queue', () => {
     )
   })
 
-  it('orders by sequence numbers that do not grow with insertion: a timer keeps the place it took when it was set', () => {
+  it('breaks ties by sequence number, not by insertion order', () => {
     const queue = new EventQueue()
     queue.push(5, 10, 0)
     queue.push(5, 3, 1)
@@ -52,7 +52,7 @@ describe('the event queue', () => {
 })
 
 describe('the scheduler', () => {
-  it('moves the clock to each event and gives back all that was put in, slots used again', () => {
+  it('advances the clock to each popped event and returns its fields, also when slots are reused', () => {
     fc.assert(
       fc.property(steps, (steps: Step[]) => {
         const scheduler = new Scheduler()

@@ -25,8 +25,8 @@ async function noted(
 
 const silent = () => ({})
 
-describe('a process that hosts programs', () => {
-  it('has the last word in each event, when its promises have come to rest', async () => {
+describe('a process that hosts programs (HostEnv)', () => {
+  it('has its atRest hook called after each event, once its promises have settled', async () => {
     const said = await noted({
       a: (env) => {
         env.hosts({ atRest: () => env.note('says', 'at rest') })
@@ -41,7 +41,7 @@ describe('a process that hosts programs', () => {
     expect(said).toEqual(['0 a: "at rest"', '5 a: "awake"', '5 a: "at rest"'])
   })
 
-  it('may have methods of its own, which are no hooks', async () => {
+  it('can pass objects with extra members, which are not mistaken for hooks', async () => {
     const own = { restore: () => 'restored', labelOfTimer: () => 'labelled', startProblem: 'a problem' }
     const said = await noted({
       a: (env) => {
@@ -53,7 +53,7 @@ describe('a process that hosts programs', () => {
     expect(said).toEqual(['0 a: "hello"'])
   })
 
-  it('learns that it is over, by a crash, an exit and the end of the run, and can act no more', async () => {
+  it('has its atEnd hook called at a crash and at the end of the run, where its effects are ignored', async () => {
     const over: string[] = []
     await noted(
       {
@@ -75,7 +75,7 @@ describe('a process that hosts programs', () => {
     expect(over).toEqual(['a is over', 'a is over', 'b is over'])
   })
 
-  it('exits without a crash: a supervisor starts it again, and its machine answers meanwhile', async () => {
+  it('restarts after exit() with restartAfter, and whileDown answers messages in between', async () => {
     const said = await noted({
       a: (env) => ({
         start() {
@@ -100,7 +100,7 @@ describe('a process that hosts programs', () => {
     expect(said).toEqual(['0 a: 0', '17 b: {"refused":"15"}', '30 a: 1'])
   })
 
-  it('does not start again while a fault holds it down', async () => {
+  it('does not restart after exit() while a fault keeps its node down', async () => {
     const exits = (env: HostEnv) => ({
       start: () => (env.note('says', 'up'), env.setTimer('exit', 10)),
       timeout: () => env.exit('done', { restartAfter: 10 }),
@@ -110,7 +110,7 @@ describe('a process that hosts programs', () => {
     ).toEqual(['0 a: "up"', '50 a: "up"'])
   })
 
-  it('may call what handlers must not, and so may what it calls', async () => {
+  it('may call Math.random and Date.now without a determinism violation', async () => {
     const said = await noted({
       a: (env) => ({
         async start() {
@@ -123,7 +123,7 @@ describe('a process that hosts programs', () => {
     expect(said).toEqual(['2 a: [true,true,true]'])
   })
 
-  it('is notified of errors and rejections that nobody caught, and all else of the event continues', async () => {
+  it('has its uncaught hook called for exceptions and rejections, and the rest of the event still runs', async () => {
     const said = await noted({
       a: (env) => ({
         async start() {
@@ -144,7 +144,7 @@ describe('a process that hosts programs', () => {
     ])
   })
 
-  it('keeps what it has written when it exits, and loses it when its machine goes down after that', async () => {
+  it('keeps unflushed writes after exit(), but loses them in a later machine crash', async () => {
     const counts = (env: HostEnv) => ({
       start() {
         env.note('says', env.disk.read('log').length)
@@ -159,8 +159,8 @@ describe('a process that hosts programs', () => {
   })
 })
 
-describe('bytes', () => {
-  it('belong to whoever holds them: sender, receiver and disk', async () => {
+describe('byte arrays in messages and records', () => {
+  it('are copied, so sender, receivers and disk do not share mutations', async () => {
     const bytes = new Uint8Array([1, 2, 3])
     const said = await noted({
       a: (env) => ({

@@ -55,13 +55,13 @@ const verdict = async (process: Behaviour, limits: ScenarioOptions['limits'], du
   return { verdict, undecided, violations }
 }
 
-describe('limits', () => {
+describe('run limits', () => {
   it.each([
     ['in a handler', flood],
     ['in a handler that swallows errors', deafFlood],
     ['in an asynchronous handler', asyncFlood],
     ['by timers', hoard],
-  ])('on what waits, reached %s, end the run undecided', async (_where, process) => {
+  ])('limits.pending makes the run undecided when it is reached %s', async (_where, process) => {
     const { undecided, ...rest } = await verdict(process, { pending: 100 })
     expect(rest).toEqual({ verdict: 'undecided', violations: [] })
     expect(undecided).toEqual([
@@ -71,7 +71,7 @@ describe('limits', () => {
     ])
   })
 
-  it('on what waits counts what a paused node keeps', async () => {
+  it('limits.pending counts the messages queued for a paused node', async () => {
     const lab: Lab = new Lab(
       {
         n1: silent,
@@ -87,7 +87,7 @@ describe('limits', () => {
     expect(lab.world.now).toBeLessThan(60_000)
   })
 
-  it('on events end the run undecided', async () => {
+  it('limits.events makes the run undecided when it is reached', async () => {
     const { verdict: found, undecided } = await verdict(forever, { events: 500 })
     expect(found).toBe('undecided')
     expect(undecided[0]).toMatch(
@@ -106,14 +106,14 @@ describe('limits', () => {
       (env) => ({ start: () => env.send(env.id, { type: 'x' }), receive: (m) => env.send(env.id, m) }),
       'message "x" from n1 to n1',
     ],
-  ])('name who keeps time from passing: %s', async (_what, loop, who) => {
+  ])('the error names the cause if virtual time stands still: %s', async (_what, loop, who) => {
     const lab = new Lab({ n1: loop, n2: forever }, { limits: { events: 5000 } })
     await expect(lab.run(1000)).rejects.toThrow(
       `the limit of 5000 events handled was reached at 0 ms, where virtual time stands still: look for an endless loop that takes no time. Most frequent at the end: ${who} (1000)`,
     )
   })
 
-  it('name the messages that are too many', async () => {
+  it('the error names the most frequent messages', async () => {
     const { undecided } = await verdict(flood, { pending: 100 })
     expect(undecided[0]).toMatch(/Most frequent among them: message "x" from n\d to n\d \(\d+\), /)
     expect((await verdict(forever, { events: 500 })).undecided[0]).toMatch(
@@ -121,7 +121,7 @@ describe('limits', () => {
     )
   })
 
-  it('end a run whose messages multiply soon, and name them', async () => {
+  it('a growing message storm ends the run early by default, and its messages are named', async () => {
     // Each ms begins another message that is passed on for ever.
     const storm: Behaviour = (env) => ({
       ...forever(env),
@@ -136,26 +136,26 @@ describe('limits', () => {
     expect((await verdict(storm, { events: 5000 })).undecided[0]).toContain('the limit of 5000 events')
   })
 
-  it('let a run be busy from its beginning, and for long', async () => {
+  it('a long run with constantly high traffic passes by default', async () => {
     const { verdict: found } = await verdict(forever, undefined, 200_000)
     expect(found).toBe('pass')
   })
 
-  it('are refused where they are none', async () => {
+  it('a misspelt or negative limit is rejected', async () => {
     await expect(verdict(forever, { event: 5 } as object)).rejects.toThrow('did you mean "events"?')
     await expect(verdict(forever, { events: -1 })).rejects.toThrow(
       'scenario "limited": limits.events must be a positive number, but got -1',
     )
   })
 
-  it('on virtual time refuse a run that would go beyond', async () => {
+  it('limits.virtualMs makes a longer run undecided before it starts', async () => {
     const { verdict: found, undecided } = await verdict(forever, { virtualMs: 500 }, 501)
     expect(found).toBe('undecided')
     expect(undecided[0]).toContain('the limit of 500 ms of virtual time was reached at 0 ms')
     expect((await verdict(forever, { virtualMs: 500 }, 500)).verdict).toBe('pass')
   })
 
-  it('are distinguished by name', async () => {
+  it('a LimitError has the name and value of the limit', async () => {
     const lab = new Lab({ n1: forever, n2: forever }, { limits: { events: 10 } })
     const error: unknown = await lab.run(1000).catch((error: unknown) => error)
     expect(error).toBeInstanceOf(LimitError)

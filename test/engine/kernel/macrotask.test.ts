@@ -9,8 +9,8 @@ async function chain(hops: number, done: () => void): Promise<void> {
   done()
 }
 
-describe('turns of the host', () => {
-  it('come when all promises are at rest, however long their chains', async () => {
+describe('repeatInMacrotasks', () => {
+  it('drains all promise chains between two calls', async () => {
     let open = 0
     const left: number[] = []
     let turn = 0
@@ -23,14 +23,14 @@ describe('turns of the host', () => {
     expect(left).toEqual(new Array(200).fill(0))
   })
 
-  it('end with the first that has no more to do', async () => {
+  it('stops when the callback returns false', async () => {
     let turns = 0
     await repeatInMacrotasks(() => ++turns < 40, batch)
     await new Promise((resolve) => setTimeout(resolve, 5))
     expect(turns).toBe(40)
   })
 
-  it('end with the first that throws, and hand on what it throws', async () => {
+  it('stops and rejects when the callback throws', async () => {
     const thrown = new Error('enough')
     let turns = 0
     const work = (): boolean => {
@@ -42,7 +42,7 @@ describe('turns of the host', () => {
     expect(turns).toBe(5)
   })
 
-  it('are asked for in batches, from the beginning of which to the end the host does nothing else', async () => {
+  it('runs calls in doubling batches that no other macrotask interrupts', async () => {
     let inBatch = false
     let batches = 0
     const others: boolean[] = []
@@ -67,7 +67,7 @@ describe('turns of the host', () => {
     expect(others).not.toContain(true)
   })
 
-  it('are taken side by side by all who need them', async () => {
+  it('interleaves concurrent callers', async () => {
     const order: string[] = []
     const worker = (name: string) => (): boolean => {
       order.push(name)

@@ -28,7 +28,7 @@ describe('a process that lacks a handler', () => {
     ])
   })
 
-  it('is told that serve gets no plain messages', async () => {
+  it('for messages gets the hint that serve() receives only requests from env.call', async () => {
     const service = (env: ClientEnv) => ({ start: () => env.send(env.peers[0], 'hello'), serve() {} })
     expect((await messagesOf(withHandlers(service)))[0]).toContain('serve gets only the requests of env.call')
   })
@@ -39,7 +39,7 @@ describe('a process that lacks a handler', () => {
     expect(await messagesOf(withHandlers(oneSends))).toEqual([])
   })
 
-  it('may ignore messages if it is a service beside servers that receive them', async () => {
+  it('may ignore messages if it only has serve(), and other servers have receive()', async () => {
     const mixed = (env: ClientEnv) =>
       env.id === 'n1' ? { start: () => env.send('n2', 'hello'), receive() {} } : { serve() {} }
     expect(await messagesOf(withHandlers(mixed))).toEqual([])
@@ -57,7 +57,7 @@ describe('a process that lacks a handler', () => {
   it.each([
     ['nothing', () => {}, 'found undefined'],
     ['a promise', async () => ({}), 'found a promise'],
-  ])('is refused if its function returns %s', async (_what, factory, found) => {
+  ])('is rejected if its factory returns %s', async (_what, factory, found) => {
     expect((await messagesOf(withHandlers(factory)))[0]).toContain(`an object with its handlers; ${found}`)
   })
 })
@@ -80,11 +80,11 @@ describe('a client', () => {
 
   it.each([
     [
-      'returns the answer',
+      'only returns the response',
       (env: ClientEnv) => ({ invoke: (input: unknown) => env.call('n1', input, { timeout: 100 }) }),
     ],
     [
-      'forgets the answer',
+      'discards the response',
       (env: ClientEnv) => ({
         invoke: async (input: unknown) => void (await env.call('n1', input, { timeout: 100 })),
       }),
@@ -93,11 +93,11 @@ describe('a client', () => {
       'returns a value at once',
       (env: ClientEnv) => ({ invoke: (input: unknown) => (env.send('n1', input), 'done'), receive() {} }),
     ],
-  ])('is told how operations end if it %s', async (_what, process) => {
+  ])('gets a hint to call env.ok, env.fail or env.info if its invoke %s', async (_what, process) => {
     expect((await withClient(process))[0]).toContain(`invoke of c1 (mistakes.test.ts:LINE) ${ignored}`)
   })
 
-  it('gets no such advice while it waits for a message', async () => {
+  it('gets no hint about env.ok while it is waiting for a message', async () => {
     const [message] = await withClient((env: ClientEnv) => ({
       invoke: (input: unknown) => env.send('n1', input),
       receive() {},
@@ -114,7 +114,7 @@ describe('a client', () => {
     expect(await withClient(later)).toEqual([])
   })
 
-  it('may ignore replies, unless it has a method that may be meant for them', async () => {
+  it('may omit receive(), unless it has another method that could be a misnamed handler', async () => {
     const asks = (env: ClientEnv) => ({ invoke: () => (env.send(env.id, 'reply'), env.ok(null)) })
     expect(await withClient(asks)).toEqual([])
     expect((await withClient((env: ClientEnv) => ({ ...asks(env), onReply() {} })))[0]).toContain(
@@ -122,7 +122,7 @@ describe('a client', () => {
     )
   })
 
-  it('needs the method invoke', async () => {
+  it('fails the run if it has no invoke method', async () => {
     expect(await withClient(() => ({}))).toEqual([
       'no-uncaught-errors: c1 got an operation, but its process has no method invoke(input, id)',
     ])
@@ -142,20 +142,23 @@ it.each([
   ],
   ['no timeout', (env: any) => env.call('n2', 'a', {}), 'env.call needs options with a timeout'],
   ['a callback', (env: any) => env.setTimer(() => {}, 10), 'env.setTimer takes a name and ms'],
-])('reports a call with %s, even if the handler catches the error', async (_what, call, text) => {
-  const catches = (env: ClientEnv) => ({
-    async start() {
-      try {
-        await call(env)
-      } catch {
-        // It takes the error for a lost answer.
-      }
-    },
-  })
-  expect((await messagesOf(withHandlers(catches)))[0]).toMatch(
-    new RegExp(`${text}.* at mistakes.test.ts:LINE`),
-  )
-})
+])(
+  'an invalid env.call or env.setTimer with %s is reported, even if the handler catches the error',
+  async (_what, call, text) => {
+    const catches = (env: ClientEnv) => ({
+      async start() {
+        try {
+          await call(env)
+        } catch {
+          // It takes the error for a lost answer.
+        }
+      },
+    })
+    expect((await messagesOf(withHandlers(catches)))[0]).toMatch(
+      new RegExp(`${text}.* at mistakes.test.ts:LINE`),
+    )
+  },
+)
 
 describe('a deferred callback', () => {
   const greeter = (defer: (act: () => void) => unknown) => (env: ClientEnv) => ({
@@ -167,7 +170,7 @@ describe('a deferred callback', () => {
     ['process.nextTick', (act: () => void) => process.nextTick(act)],
     ['queueMicrotask', (act: () => void) => queueMicrotask(act)],
     ['a stream', (act: () => void) => Readable.from(['a']).on('data', act)],
-  ])('of %s belongs to its event', async (_what, defer) => {
+  ])('of %s runs deterministically within the event that scheduled it', async (_what, defer) => {
     const [deferred, again] = [await withHandlers(greeter(defer)), await withHandlers(greeter(defer))]
     expect(deferred.violations).toEqual([])
     expect([...deferred.trace!].filter(({ kind }) => kind === 'log')).toHaveLength(2)
@@ -186,26 +189,26 @@ describe('a deferred callback', () => {
     expect((await messagesOf(withHandlers(() => ({ start }))))[0]).toContain(`n1 threw ${error}`)
   })
 
-  it('makes run throw if there is no guard to find its node', async () => {
+  it('that uses env makes run() reject with guard: false', async () => {
     const unguarded = withHandlers(greeter(process.nextTick), { guard: false })
     await expect(unguarded).rejects.toThrow('acted outside of its handlers')
   })
 })
 
-it('survives a thrown value that has no text', async () => {
+it('a thrown value that cannot be converted to a string is reported as an uncaught error', async () => {
   const throws = () => ({ start: () => Promise.reject(Object.create(null) as Error) })
   expect(await messagesOf(withHandlers(throws))).toEqual([
     'no-uncaught-errors: a handler of n1 threw a value that has no text',
   ])
 })
 
-it('reports process.exit, and goes on', async () => {
+it('process.exit in a handler is reported as a violation, and does not end the host process', async () => {
   expect(await messagesOf(withHandlers(() => ({ start: () => process.exit(1) })))).toEqual([
     expect.stringContaining('process.exit(1) was called, which would end seedbed at mistakes.test.ts:LINE'),
   ])
 })
 
-it('keeps the errors of real callbacks from the host, although they come after the run', async () => {
+it('an error in a real I/O callback after the run does not become an uncaught exception of the host', async () => {
   const escaped: unknown[] = []
   const onEscape = (error: unknown) => escaped.push(error)
   process.on('uncaughtException', onEscape)

@@ -5,11 +5,11 @@ import { NodeClock, toMicros } from 'seedbed'
 const at = toMicros
 
 describe("a node's clock", () => {
-  it('shows the true time unless something is wrong with it', () => {
+  it('shows the simulation time if there is no clock fault', () => {
     expect(new NodeClock().read(at(12.345))).toBe(12.345)
   })
 
-  it('jumps forward and back by a shift, and timers do not notice', () => {
+  it('can be shifted forward and back without changing timer durations', () => {
     const clock = new NodeClock()
     clock.shift(500)
     expect(clock.read(at(10))).toBe(510)
@@ -18,7 +18,7 @@ describe("a node's clock", () => {
     expect(clock.duration(100)).toBe(at(100))
   })
 
-  it('runs at another rate from a moment on, without a jump, and keeps what it has gained', () => {
+  it('drifts without a jump, and keeps the accumulated offset when the drift ends', () => {
     const clock = new NodeClock()
     clock.drift(at(100), 1.5)
     expect(clock.read(at(100))).toBe(100)
@@ -30,7 +30,7 @@ describe("a node's clock", () => {
     expect(clock.duration(150)).toBe(at(150))
   })
 
-  it('multiplies overlapping rates, which end one by one', () => {
+  it('multiplies the rates of overlapping drifts, which end independently', () => {
     const clock = new NodeClock()
     clock.drift(0, 2)
     clock.drift(at(100), 0.5)
@@ -41,7 +41,7 @@ describe("a node's clock", () => {
     expect(clock.read(at(400))).toBe(450)
   })
 
-  it('stands still while frozen, timers apart, and then shows what it would have shown', () => {
+  it('stands still while frozen, without affecting timers, and catches up afterwards', () => {
     const clock = new NodeClock()
     clock.freeze(at(50))
     clock.shift(7)
@@ -51,7 +51,7 @@ describe("a node's clock", () => {
     expect(clock.read(at(80))).toBe(87)
   })
 
-  it('frozen twice continues when both have ended, from where the first began', () => {
+  it('stays at the time of the first freeze until all overlapping freezes have ended', () => {
     const clock = new NodeClock()
     clock.freeze(at(50))
     clock.freeze(at(70))
@@ -61,7 +61,7 @@ describe("a node's clock", () => {
     expect(clock.read(at(90))).toBe(90)
   })
 
-  it('is monotonic at its rate, whatever the wall clock does', () => {
+  it('has a monotonic reading that follows drift, but ignores shifts and freezes', () => {
     const clock = new NodeClock()
     clock.shift(-800)
     clock.freeze(at(50))
@@ -70,7 +70,7 @@ describe("a node's clock", () => {
     expect(clock.read(at(200))).toBe(-750)
   })
 
-  it('never runs backwards but by a shift', () => {
+  it('never runs backwards under drifts and freezes', () => {
     const change = fc.oneof(
       fc.record({ rate: fc.double({ min: 0.1, max: 5, noNaN: true }), after: fc.nat(1000) }),
       fc.record({ freeze: fc.boolean(), after: fc.nat(1000) }),

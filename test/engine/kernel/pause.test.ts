@@ -22,7 +22,7 @@ const sender =
   }
 
 describe('a paused node', () => {
-  it('handles what has waited at its end, in the order in which it came, timers among messages', async () => {
+  it('handles queued messages and timers in arrival order when it resumes', async () => {
     const lab: Lab = new Lab({
       n1: (env) => ({
         start: () => (env.setTimer('early', 15), env.setTimer('late', 25)),
@@ -39,7 +39,7 @@ describe('a paused node', () => {
     ])
   })
 
-  it('lets nothing that arrives at the moment of its end overtake what has waited', async () => {
+  it('handles queued messages before one that arrives exactly when it resumes', async () => {
     const lab: Lab = new Lab(
       { n1: listener(() => lab), n2: sender(10, 4) },
       { network: { latency: constant(10) } },
@@ -48,7 +48,7 @@ describe('a paused node', () => {
     expect(lab.said).toEqual(['30 n1: 0', '30 n1: 1', '30 n1: 2', '40 n1: 3'])
   })
 
-  it('that was busy when the pause began keeps the order too', async () => {
+  it('keeps the message order if it was busy when the pause began', async () => {
     const lab: Lab = new Lab(
       {
         n1: (env) => ({
@@ -78,7 +78,7 @@ describe('a paused node', () => {
     expect(lab.said).toEqual(['90 n1: 0'])
   })
 
-  it('does not run out a timer that what has waited puts off or stops', async () => {
+  it('does not fire a queued timer that an earlier queued message resets or cancels', async () => {
     const lab: Lab = new Lab({
       n1: (env) => ({
         start: () => (env.setTimer('put off', 20), env.setTimer('stopped', 20)),
@@ -92,7 +92,7 @@ describe('a paused node', () => {
     expect(lab.said).toEqual(['150 n1: put off'])
   })
 
-  it('keeps sleepers and calls waiting', async () => {
+  it('does not resolve sleeps or calls until it resumes', async () => {
     const lab: Lab = new Lab({
       n1: (env) => ({
         async start() {
@@ -111,7 +111,7 @@ describe('a paused node', () => {
     expect(lab.said).toEqual(['100 n1: slept', '200 n1: answer'])
   })
 
-  it('that crashes forgets what has waited and its pause: the next process runs', async () => {
+  it('loses its queued messages in a crash, and restarts unpaused', async () => {
     const lab: Lab = new Lab({ n1: listener(() => lab), n2: sender(10, 6) })
     lab.faults({ at: 5, fault: 'pause', node: 'n1', until: 1000 }).crash(25, 'n1', 28)
     await lab.run(300)
@@ -122,7 +122,7 @@ describe('a paused node', () => {
     ])
   })
 
-  it('counts the pause as effective when something had to wait, and else not', async () => {
+  it('counts the pause as effective only if an event was delayed', async () => {
     const busy: Lab = new Lab({ n1: listener(() => busy), n2: sender(10, 1) })
     await busy.faults({ at: 0, fault: 'pause', node: 'n1' }).run(50)
     expect(busy.injector.counts()).toEqual({ pause: { injected: 1, effective: 1 } })

@@ -6,8 +6,8 @@ async function hops(count: number): Promise<void> {
   for (let i = 0; i < count; i++) await Promise.resolve()
 }
 
-describe('promises of a handler', () => {
-  it('come to rest before the next event, however many there are', async () => {
+describe('async handlers and their env', () => {
+  it('all promise chains of a handler settle before the next event', async () => {
     const lab: Lab = new Lab({
       n1: (env) => ({
         async receive({ n }: { n: number }) {
@@ -34,7 +34,7 @@ describe('promises of a handler', () => {
     ])
   })
 
-  it('that nobody returned settle as well, when a handler has returned any', async () => {
+  it('floating promises of an async handler settle within its event', async () => {
     const lab: Lab = new Lab({
       n1: (env) => ({
         async start() {
@@ -47,7 +47,7 @@ describe('promises of a handler', () => {
     expect(lab.said).toEqual(['1 n2: heard'])
   })
 
-  it('may be resolved by a later handler that returns none, as when an entry of a log is applied', async () => {
+  it('a later synchronous handler can resolve a promise that an earlier one awaits', async () => {
     const lab: Lab = new Lab({
       n1: (env) => {
         const answers: ((text: string) => void)[] = []
@@ -78,7 +78,7 @@ describe('promises of a handler', () => {
     expect(lab.uncaught).toEqual([])
   })
 
-  it('may not act outside of their event: the error names the node', async () => {
+  it('using env from a floating promise of a synchronous handler throws an error that names the node', async () => {
     let refused: unknown
     const lab: Lab = new Lab({
       n1: (env) => ({
@@ -122,23 +122,26 @@ describe('promises of a handler', () => {
     ['disk.truncate', (env) => env.disk.truncate('f', 0)],
     ['disk.replace', (env) => env.disk.replace('f', [])],
     ['disk.flush', (env) => env.disk.flush()],
-  ])('%s is refused from outside, from another node, and to the dead', async (_name, act) => {
-    let kept: ClientEnv | undefined
-    const lab: Lab = new Lab({
-      n1: (env) => ({ start: () => void (kept ??= env) }),
-      n2: (env) => ({
-        start: () => env.setTimer('t', 5),
-        timeout: () => void expect(() => act(kept!)).toThrow('n1 acted outside of its handlers'),
-      }),
-    })
-    await lab.run(10)
-    expect(lab.uncaught).toEqual([])
-    expect(() => act(kept!)).toThrow('n1 acted outside of its handlers')
-    await lab.crash(15, 'n1', 20).run(30)
-    expect(() => act(kept!)).toThrow('this node has crashed')
-  })
+  ])(
+    'env.%s throws outside handlers, in a handler of another node, and after a crash',
+    async (_name, act) => {
+      let kept: ClientEnv | undefined
+      const lab: Lab = new Lab({
+        n1: (env) => ({ start: () => void (kept ??= env) }),
+        n2: (env) => ({
+          start: () => env.setTimer('t', 5),
+          timeout: () => void expect(() => act(kept!)).toThrow('n1 acted outside of its handlers'),
+        }),
+      })
+      await lab.run(10)
+      expect(lab.uncaught).toEqual([])
+      expect(() => act(kept!)).toThrow('n1 acted outside of its handlers')
+      await lab.crash(15, 'n1', 20).run(30)
+      expect(() => act(kept!)).toThrow('this node has crashed')
+    },
+  )
 
-  it('that reject are errors of their node, which stops', async () => {
+  it('a rejected handler promise stops its node with an uncaught error', async () => {
     const lab: Lab = new Lab({
       n1: () => ({
         async start() {
@@ -157,8 +160,8 @@ describe('promises of a handler', () => {
   })
 })
 
-describe('errors of a handler', () => {
-  it('stop its node and are reported; a failing disk stops it without being an error', async () => {
+describe('an error in a handler', () => {
+  it('stops its node, and is reported as uncaught unless it is a disk error', async () => {
     const lab: Lab = new Lab({
       n1: () => ({ start: () => { throw new TypeError('x is not a function') } }), // prettier-ignore
       n2: (env) => ({ start: () => env.setTimer('t', 5), timeout: () => env.disk.append('log', 1) }),
@@ -171,7 +174,7 @@ describe('errors of a handler', () => {
     ])
   })
 
-  it('send to nobody', async () => {
+  it('is a RangeError that lists the nodes if a message is sent to an unknown node', async () => {
     const lab = await new Lab({ n1: (env) => ({ start: () => env.send('n7', {}) }), n2: () => ({}) }).run(1)
     expect(String(lab.uncaught)).toBe('RangeError: there is no node "n7"; there are n1, n2')
   })

@@ -8,7 +8,7 @@ const draws = (seed: number, name: string, count = 20) => {
 }
 
 describe('random streams', () => {
-  it('draw the same numbers for the same seed and name, whatever else is drawn', () => {
+  it('return the same numbers for the same seed and name, regardless of other streams', () => {
     const streams = new RandomStreams(7)
     const others = ['b', 'c', 'a/a'].map((name) => streams.get(name))
     const mixed = Array.from({ length: 20 }, () => {
@@ -18,7 +18,7 @@ describe('random streams', () => {
     expect(mixed).toEqual(draws(7, 'a'))
   })
 
-  it('begin anew in each run, also if an earlier run of the seed still draws', () => {
+  it('start from the beginning in each run, even while another run with the same seed is active', () => {
     const earlier = new RandomStreams(8).get('a')
     const first = [earlier.next(), earlier.next()]
     const again = draws(8, 'a', 3)
@@ -27,7 +27,7 @@ describe('random streams', () => {
   })
 
   // A pin: these numbers stand for the meaning of every seed.
-  it('mean the same for ever', () => {
+  it('return the pinned numbers for a known seed and name', () => {
     expect(draws(7, 'link/n1>n2/latency', 3)).toMatchInlineSnapshot(`
       [
         0.7034798094537109,
@@ -37,7 +37,7 @@ describe('random streams', () => {
     `)
   })
 
-  it('of different names or seeds are unrelated', () => {
+  it('with different names or seeds are uncorrelated', () => {
     const streams = [draws(7, 'a', 2000), draws(7, 'b', 2000), draws(8, 'a', 2000), draws(70, 'a', 2000)]
     for (const [i, one] of streams.entries()) {
       for (const other of streams.slice(i + 1)) {
@@ -48,7 +48,7 @@ describe('random streams', () => {
     }
   })
 
-  it('are even from 0 to 1, 1 excluded', () => {
+  it('are uniformly distributed in [0, 1)', () => {
     const drawn = draws(1, 'even', 20_000)
     expect(Math.min(...drawn)).toBeGreaterThanOrEqual(0)
     expect(Math.max(...drawn)).toBeLessThan(1)
@@ -59,14 +59,14 @@ describe('random streams', () => {
     }
   })
 
-  it('give the n-th number, and do not run backwards', () => {
+  it('skip ahead with nth(), and throw if asked to go back', () => {
     const all = draws(3, 'x', 50)
     const stream = new RandomStreams(3).get('x')
     expect([0, 1, 7, 30].map((n) => stream.nth(n))).toEqual([0, 1, 7, 30].map((n) => all[n]))
     expect(() => stream.nth(30)).toThrow('stream "x" is at 31 and cannot go back to 30')
   })
 
-  it('obey an override of one decision, and of no other', () => {
+  it('apply an override only to the given stream and position', () => {
     const streams = new RandomStreams(3, [
       { stream: 'x', n: 2, value: 0.5 },
       { stream: 'x', n: 4, value: 0 },
@@ -78,7 +78,7 @@ describe('random streams', () => {
     expect(Array.from({ length: 6 }, () => streams.get('y').next())).toEqual(draws(3, 'y', 6))
   })
 
-  it('shuffle without loss and leave their input alone', () => {
+  it('return a permutation from shuffle() without mutating the input', () => {
     fc.assert(
       fc.property(fc.array(fc.integer()), fc.nat(), (items, seed) => {
         const before = [...items]
@@ -89,7 +89,7 @@ describe('random streams', () => {
     )
   })
 
-  it('shuffle evenly', () => {
+  it('shuffle uniformly', () => {
     const counts = new Map<string, number>()
     const stream = new RandomStreams(1).get('x')
     for (let i = 0; i < 6000; i++) {
@@ -101,7 +101,7 @@ describe('random streams', () => {
     for (const count of counts.values()) expect(Math.abs(count - 1000)).toBeLessThan(150)
   })
 
-  it('draw whole numbers with both ends, and pick from a list but an empty one', () => {
+  it('include both bounds in int(), cover all items in pick(), and reject picking from an empty array', () => {
     const stream = new RandomStreams(1).get('x')
     expect(new Set(Array.from({ length: 200 }, () => stream.int(3, 6)))).toEqual(new Set([3, 4, 5, 6]))
     expect(new Set(Array.from({ length: 200 }, () => stream.pick(['a', 'b'])))).toEqual(new Set(['a', 'b']))

@@ -42,8 +42,12 @@ describe('a retry loop of a crashed process', () => {
     ['a sleep after a message', 33, (env) => (env.send('n2', ping), env.sleep(1))],
     ['a sleep after a write', 33, (env) => (env.disk.append('log', 1), env.disk.flush(), env.sleep(1))],
     ['its own promise', 33, (env) => (env.send('n2', ping), env.setTimer('t', 1), new Promise(() => {}))],
-    ['a call with the time', 33, (env) => env.call('n2', [env.now(), env.random('id').next()], options)],
-  ])('stops at %s', async (_name, errors, attempt) => {
+    [
+      'a call whose request reads the clock',
+      33,
+      (env) => env.call('n2', [env.now(), env.random('id').next()], options),
+    ],
+  ])('terminates without further effects if it awaits %s', async (_name, errors, attempt) => {
     const loop = async (env: Env, retries: () => boolean): Promise<void> => {
       for (;;)
         try {
@@ -76,7 +80,7 @@ describe('a retry loop of a crashed process', () => {
     expect(errors).toBe(33)
   })
 
-  it('ends if it waits for many errors', async () => {
+  it('terminates if its exit condition needs 40 caught errors', async () => {
     const errors = await errorsOf((env, retries) => {
       for (let left = 40, rounds = 0; left > 0 && rounds < 1e6; rounds++)
         try {
@@ -89,7 +93,7 @@ describe('a retry loop of a crashed process', () => {
     expect(errors).toBe(40)
   })
 
-  it('leaves the operation of a client with the outcome info', async () => {
+  it('leaves the pending client operation with an unknown outcome (info)', async () => {
     let errors = 0
     const client = (env: ClientEnv): ClientProcess => ({
       async invoke() {

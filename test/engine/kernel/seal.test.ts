@@ -11,7 +11,7 @@ class Vote {
   granted = true
 }
 
-describe('seal', () => {
+describe('seal, which freezes and hashes messages', () => {
   it('freezes to any depth', () => {
     const message = { type: 'a', list: [{ deep: { deeper: [1] } }] }
     seal(message)
@@ -31,11 +31,11 @@ describe('seal', () => {
     [{ bytes: new Float64Array(2) }, 'an instance of Float64Array at "bytes"'],
     [{ s: Symbol('s') }, 'a symbol at "s"'],
     [new Proxy(new Vote(), {}), 'an instance of Vote as a whole'],
-  ])('refuses what is not plain data, with the way to it: %#', (value, what) => {
+  ])('rejects non-plain data, and names its path (case %#)', (value, what) => {
     expect(() => seal(value)).toThrow(new TypeError(`${refusal} ${what}`))
   })
 
-  it('refuses a cycle, through objects, arrays or both', () => {
+  it('rejects a cycle, through objects, arrays or both', () => {
     const self: Record<string, unknown> = { type: 'a' }
     self.me = self
     expect(() => seal(self)).toThrow(`${refusal} a cycle, or nesting deeper than 64 at "me.me.me"`)
@@ -44,7 +44,7 @@ describe('seal', () => {
     expect(() => seal({ list })).toThrow('a cycle, or nesting deeper than 64 at "list.0.list"')
   })
 
-  it('takes what is plain: null prototypes, holes, bigints, undefined fields, shared parts', () => {
+  it('accepts null prototypes, bigints, undefined fields and shared references', () => {
     const shared = { n: 1 }
     const message = {
       bare: Object.assign(Object.create(null), { a: 1 }),
@@ -94,11 +94,11 @@ describe('seal', () => {
       { type: 'put', from: 1 },
       { type: 'put', to: 1 },
     ],
-  ])('tells %j from %j', (one, other) => {
+  ])('gives %j and %j different hashes', (one, other) => {
     expect(seal(one)).not.toBe(seal(other))
   })
 
-  it('distinguishes most values', () => {
+  it('gives different random JSON values different hashes', () => {
     fc.assert(
       fc.property(fc.jsonValue(), fc.jsonValue(), (one, other) => {
         fc.pre(JSON.stringify(one) !== JSON.stringify(other))
@@ -110,8 +110,8 @@ describe('seal', () => {
   })
 })
 
-describe('a message once sent', () => {
-  it('cannot be changed by its sender nor by its receiver: it throws where they try', async () => {
+describe('data that a process passes to env', () => {
+  it('is frozen in a message, so a mutation throws in the sender and in the receiver', async () => {
     const message = { type: 'x', list: [1] }
     const lab: Lab = new Lab({
       n1: (env) => ({
@@ -136,7 +136,7 @@ describe('a message once sent', () => {
     expect(message).toEqual({ type: 'x', list: [1] })
   })
 
-  it('has its own bytes in the history and in notes too', async () => {
+  it('has its buffers copied into the history and into notes', async () => {
     const bytes = Buffer.from('hi')
     const client = (env: ClientEnv) => ({
       invoke(input: Buffer) {
@@ -155,7 +155,7 @@ describe('a message once sent', () => {
     expect((await run(reading, { seed: 1 })).violations).toEqual([])
   })
 
-  it('nor can a record once written, a note or an answer', async () => {
+  it('is frozen in disk records, notes and operation results', async () => {
     const record = { n: 1 }
     const fact = { n: 1 }
     const answer = { n: 1 }
@@ -173,11 +173,11 @@ describe('a message once sent', () => {
   })
 })
 
-describe('a long log that is sealed again and again', () => {
+describe('seal on a long array that is sealed repeatedly', () => {
   const entries = (length: number): object[] =>
     Array.from({ length }, (_, i) => ({ term: i, at: i / 3, command: { key: `k${i}`, to: [null, true] } }))
 
-  it('has the hash of a fresh copy, also within the items of another log', () => {
+  it('returns the same hash as for a fresh copy, also if nested in another array', () => {
     const log: object[] = []
     for (const entry of entries(20)) {
       log.push(entry)

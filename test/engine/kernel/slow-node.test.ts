@@ -3,7 +3,7 @@ import { constant } from 'seedbed'
 import { Lab } from '../../lab.js'
 
 describe('a busy node', () => {
-  it('lets the effects of a handler out later by the time that those before them took', async () => {
+  it('delays each effect of a handler by the duration of the flushes before it', async () => {
     const lab: Lab = new Lab(
       {
         n1: (env) => ({
@@ -33,7 +33,7 @@ describe('a busy node', () => {
     ])
   })
 
-  it('takes up what has come meanwhile one by one, each when the one before is done', async () => {
+  it('handles queued messages one at a time', async () => {
     const lab: Lab = new Lab(
       {
         n1: (env) => ({
@@ -50,7 +50,7 @@ describe('a busy node', () => {
     expect(lab.said).toEqual(['1 n1: 0', '11 n1: 1', '21 n1: 2'])
   })
 
-  it('lets nothing overtake what has waited, not even what arrives the moment it is free', async () => {
+  it('handles queued messages before one that arrives exactly when it becomes free', async () => {
     const lab: Lab = new Lab(
       {
         n1: (env) => ({
@@ -71,7 +71,7 @@ describe('a busy node', () => {
     expect(lab.said).toEqual(['5 n1: 0', '10 n1: 1', '15 n1: 2'])
   })
 
-  it('lets a timer that is set again wait behind the events that came before', async () => {
+  it('queues a reset timer behind the events that were already waiting', async () => {
     const lab: Lab = new Lab(
       {
         n1: (env) => ({
@@ -92,7 +92,7 @@ describe('a busy node', () => {
     expect(lab.said).toEqual(['1 n1: message', '11 n1: message', '21 n1: once', '21 n1: again'])
   })
 
-  it('keeps the order through promises', async () => {
+  it('keeps the message order with async handlers', async () => {
     const lab: Lab = new Lab(
       {
         n1: (env) => ({
@@ -111,7 +111,7 @@ describe('a busy node', () => {
     expect(lab.said).toEqual(['1 n1: 0', '11 n1: 1', '21 n1: 2'])
   })
 
-  it('is free at once when it starts again after a crash', async () => {
+  it('is no longer busy after a crash and restart', async () => {
     const lab: Lab = new Lab(
       {
         n1: (env) => ({
@@ -130,7 +130,7 @@ describe('a busy node', () => {
 })
 
 describe('a slow node', () => {
-  it('takes so long for each event: its effects come later, and it handles nothing meanwhile', async () => {
+  it('delays the effects of each event, and handles no other event meanwhile', async () => {
     const lab: Lab = new Lab({
       n1: (env) => ({
         receive: ({ n }: { n: number }) => (lab.say('n1', n), env.send('n2', { type: 'x', n })),
@@ -145,7 +145,7 @@ describe('a slow node', () => {
     expect(lab.said).toEqual(['2 n1: 0', '22 n1: 1', '23 n2: 0', '43 n2: 1'])
   })
 
-  it('is fast again when the fault ends; overlapping ones add up', async () => {
+  it('adds up the delays of overlapping faults, and is fast again when they end', async () => {
     const lab: Lab = new Lab({
       n1: (env) => ({ receive: () => env.send('n2', { type: 'x' }) }),
       n2: (env) => ({

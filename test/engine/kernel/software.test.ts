@@ -18,7 +18,7 @@ const using = (...available: string[]) =>
     checks: [],
   })
 
-it('records the version of an installed program, and replays with the same one', async () => {
+it('a failure records the version of an installed program, and its replay requires the same major version', async () => {
   const recorded = await recordFailure(using('SQL 15.2', 'SQL 14.1'), { seed: 1 })
   expect(recorded.plan.software).toEqual({ db: 'SQL 15.2' })
   const messageWith = async (...available: string[]) =>
@@ -31,7 +31,7 @@ it('records the version of an installed program, and replays with the same one',
   )
 })
 
-it('uses the last version for failures of releases that recorded none', async () => {
+it('a failure without a recorded program version replays with the last available one', async () => {
   const { plan, ...recorded } = await recordFailure(using('server', 'library'), { seed: 1 })
   const { software: _, ...old } = plan
   const failure = parseFailure(JSON.stringify({ ...recorded, plan: old }))

@@ -22,11 +22,11 @@ async function said(
 }
 
 describe('a timer', () => {
-  it('runs out once, after its time', async () => {
+  it('fires once after its delay', async () => {
     expect(await said((env) => env.setTimer('a', 30))).toEqual(['30 n1: a'])
   })
 
-  it('set anew runs by the new time alone, later or sooner', async () => {
+  it('that is reset fires only at the new time, whether earlier or later', async () => {
     const tick = (env: ClientEnv, name: string) => {
       if (name === 'tick') env.setTimer('a', 100)
     }
@@ -36,18 +36,18 @@ describe('a timer', () => {
     expect(await said(sooner, tick)).toEqual(['20 n1: tick', '120 n1: a'])
   })
 
-  it('shortened and lengthened by turns runs out once', async () => {
+  it('that is reset several times fires once, at the last time set', async () => {
     const times = [100, 50, 200, 10, 70]
     expect(await said((env) => times.forEach((ms) => env.setTimer('a', ms)))).toEqual(['70 n1: a'])
   })
 
-  it('stopped does not run out, and can be started again', async () => {
+  it('that is cancelled does not fire, and can be set again', async () => {
     expect(await said((env) => (env.setTimer('a', 30), env.cancelTimer('a')))).toEqual([])
     const again = (env: ClientEnv) => (env.setTimer('a', 30), env.cancelTimer('a'), env.setTimer('a', 40))
     expect(await said(again)).toEqual(['40 n1: a'])
   })
 
-  it('can be set anew by its own running out', async () => {
+  it('can be set again from its own handler', async () => {
     let left = 3
     const again = (env: ClientEnv) => {
       if (--left > 0) env.setTimer('a', 10)
@@ -55,7 +55,7 @@ describe('a timer', () => {
     expect(await said((env) => env.setTimer('a', 10), again)).toEqual(['10 n1: a', '20 n1: a', '30 n1: a'])
   })
 
-  it('shortened, run out, and set to where it was first, runs out there once', async () => {
+  it('that was shortened, fired and set to its original deadline fires only once at that deadline', async () => {
     let first = true
     const again = (env: ClientEnv) => {
       if (first) env.setTimer('a', 50)
@@ -67,7 +67,7 @@ describe('a timer', () => {
     ])
   })
 
-  it('of no time runs out at once, after the handler that set it', async () => {
+  it('of 0 ms fires at the same virtual time', async () => {
     let rounds = 0
     const chain = (env: ClientEnv) => {
       if (++rounds < 3) env.setTimer('a', 0)
@@ -75,7 +75,7 @@ describe('a timer', () => {
     expect(await said((env) => env.setTimer('a', 0), chain)).toEqual(['0 n1: a', '0 n1: a', '0 n1: a'])
   })
 
-  it('ties by the order of setting, also when one was put off to the same time', async () => {
+  it('fires in the order in which it was last set, among timers with the same deadline', async () => {
     const begin = (env: ClientEnv) => {
       env.setTimer('put off', 10)
       env.setTimer('b', 50)
@@ -85,14 +85,14 @@ describe('a timer', () => {
     expect(await said(begin)).toEqual(['50 n1: b', '50 n1: put off', '50 n1: c'])
   })
 
-  it.each([-1, NaN, Infinity])('of %d ms is refused by name', async (ms) => {
+  it.each([-1, NaN, Infinity])('of %d ms is rejected with an error that names it', async (ms) => {
     const lab = await new Lab({ n1: (env) => ({ start: () => env.setTimer('election', ms) }) }).run(1)
     expect(String(lab.uncaught)).toBe(
       `RangeError: timer "election" of n1: ${ms} is not a number of ms from 0 on`,
     )
   })
 
-  it('records in the trace what set it, also when it was put off', async () => {
+  it('has the event that last set it as its cause in the trace', async () => {
     const lab: Lab = new Lab({
       n1: (env) => ({
         start: () => env.setTimer('a', 10),
@@ -111,7 +111,7 @@ describe('a timer', () => {
     ])
   })
 
-  it('runs by the rate of the clock at the moment of its setting', async () => {
+  it('follows the clock rate at the time it was set, and ignores clock jumps and freezes', async () => {
     const lab: Lab = new Lab({
       n1: (env) => ({
         receive: () => env.setTimer('a', 100),

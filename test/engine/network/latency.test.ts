@@ -49,7 +49,7 @@ const models: [string, Latency, { mean?: number; quantiles: number[] }][] = [
 ]
 
 describe('latency models', () => {
-  it.each(models)('%s has the quantiles and the mean of its theory', (_name, latency, theory) => {
+  it.each(models)('%s has its theoretical quantiles and mean', (_name, latency, theory) => {
     const values = sampled(latency)
     levels.forEach((p, i) => {
       // A sample quantile at level p lies between those at p ± 4 deviations of the level itself.
@@ -96,7 +96,7 @@ describe('latency models', () => {
     )
   })
 
-  it('grow with the number drawn: the same luck under every model', () => {
+  it('are monotonic in the random number', () => {
     for (const [, latency] of models) {
       const sampler = samplerOf(latency)
       const values = Array.from({ length: 100 }, (_, i) => sampler(i / 100))
@@ -117,7 +117,7 @@ describe('latency models', () => {
     [() => pareto(1, Infinity), 'shape must be a finite positive number'],
     [() => empirical([]), 'empirical: samples must be a non-empty array'],
     [() => empirical([1, -2]), 'each sample must be a finite number of milliseconds, 0 or more, but got -2'],
-  ])('refuse the impossible: %s', (make, message) => {
+  ])('reject the invalid parameters in %s', (make, message) => {
     expect(make).toThrow(RangeError)
     expect(make).toThrow(message)
   })

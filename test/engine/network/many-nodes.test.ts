@@ -19,7 +19,7 @@ function fallsOfAll(seed: number, links: string[], depth: number, until: number)
   return falls
 }
 
-it('lets the same links fall under pct, whichever are used and in any order', () => {
+it('a PCT schedule lowers the priority of the same links, regardless of which links are used and in which order', () => {
   const whole = (min: number, max: number) => fc.integer({ min, max })
   const property = fc.property(
     fc.nat(),
@@ -48,7 +48,7 @@ it('lets the same links fall under pct, whichever are used and in any order', ()
 it.each([
   { kind: 'pct', window: 5, depth: 4 },
   { kind: 'pos', window: 5 },
-] as const)('opens few streams for 100 messages among 1,000 nodes under $kind', (schedule) => {
+] as const)('a $kind schedule creates few random streams for 100 messages among 1,000 nodes', (schedule) => {
   let opened = 0
   const streams = new RandomStreams(1, [], (_name, source) => (opened++, source))
   const network = new Network(streams, {}, { schedule, until: 1000 })

@@ -12,8 +12,8 @@ const latencies = (arrivals: readonly Arrival[], from = 'n1', to = 'n2') =>
       .map(({ n, sent, at }) => [n, Math.round((at - sent) * 1000)]),
   )
 
-describe('what chance decides of a message', () => {
-  it('depends on the seed, the link and its number alone', async () => {
+describe('the random latency or loss of a message', () => {
+  it('depends only on the seed, the link and the sequence number', async () => {
     const network = { latency: uniform(1, 100) }
     const two = await flow({ network, nodes: ['n1', 'n2'] })
     const five = await flow({ network, nodes: ['n1', 'n2', 'n3', 'n4', 'n5'] })
@@ -25,7 +25,7 @@ describe('what chance decides of a message', () => {
     expect(latencies(other.arrivals)).not.toEqual(latencies(two.arrivals))
   })
 
-  it('is the same for messages before, under and after a fault that leaves their latency alone', async () => {
+  it('is independent: a loss fault does not change the latencies of delivered messages', async () => {
     const network = { latency: uniform(1, 100) }
     const all = latencies((await flow({ network })).arrivals)
     const fault: Fault = { at: 100, until: 300, fault: 'loss', rate: 0.5 }
@@ -34,7 +34,7 @@ describe('what chance decides of a message', () => {
     for (const [n, latency] of left) expect(latency).toBe(all.get(n))
   })
 
-  it('is the same under one fault whichever others are on, and since when', async () => {
+  it('does not depend on other active faults, or on when the loss fault began', async () => {
     const lossy: Fault = { at: 0, fault: 'loss', rate: 0.4, from: ['n1'] }
     const alone = numbers((await flow({ faults: [lossy] })).arrivals)
     const late = numbers((await flow({ faults: [{ ...lossy, at: 200 }] })).arrivals)
@@ -51,7 +51,7 @@ describe('what chance decides of a message', () => {
   })
 })
 
-describe('links', () => {
+describe('network links', () => {
   it('may have latencies of their own', async () => {
     const { arrivals } = await flow({
       network: { latency: constant(5), links: { 'n2>n1': constant(7) } },
@@ -63,7 +63,7 @@ describe('links', () => {
     ])
   })
 
-  it('by default take 1 to 10 ms, and messages overtake', async () => {
+  it('have a latency of 1 to 10 ms by default, and may reorder messages', async () => {
     const { arrivals } = await flow({ network: {}, every: 1, count: 300 })
     const all = [...latencies(arrivals).values()]
     expect(Math.min(...all)).toBeGreaterThanOrEqual(1000)
@@ -71,7 +71,7 @@ describe('links', () => {
     expect(numbers(arrivals)).not.toEqual(range(0, 300))
   })
 
-  it('on which order is kept deliver in the order of sending, each message no earlier than its latency', async () => {
+  it('deliver in sending order with fifo: true, and never faster than the sampled latency', async () => {
     const network = { latency: uniform(1, 50) }
     const free = latencies((await flow({ network, every: 1, count: 300 })).arrivals)
     const { arrivals } = await flow({ network: { ...network, fifo: true }, every: 1, count: 300 })
@@ -81,10 +81,10 @@ describe('links', () => {
 
   it.each<[string, Fault]>([
     ['a clog and its release', { at: 50, until: 150, fault: 'clog' }],
-    ['doubling', { at: 50, until: 150, fault: 'duplicate', rate: 0.5 }],
+    ['duplication', { at: 50, until: 150, fault: 'duplicate', rate: 0.5 }],
     ['limited bandwidth', { at: 50, until: 150, fault: 'bandwidth', bytesPerSecond: 2000 }],
     ['more latency', { at: 50, until: 150, fault: 'latency', extra: exponential(30) }],
-  ])('keep their order through %s', async (_what, fault) => {
+  ])('keep FIFO order under %s', async (_what, fault) => {
     const { arrivals } = await flow({
       network: { latency: uniform(1, 50), fifo: true },
       every: 1,
@@ -96,7 +96,7 @@ describe('links', () => {
     expect(fresh).toEqual(range(0, 300))
   })
 
-  it('do not keep it under reordering, which is meant to break it', async () => {
+  it('lose FIFO order under a reorder fault', async () => {
     const fault: Fault = { at: 0, fault: 'reorder', rate: 0.3, by: 50 }
     const { arrivals } = await flow({
       network: { latency: constant(5), fifo: true },
@@ -109,7 +109,7 @@ describe('links', () => {
   })
 })
 
-describe('a cut', () => {
+describe('a network partition', () => {
   const network = { latency: constant(30) }
   const cut = (at: number, until: number, rest: object = {}): Fault => ({
     at,
@@ -120,7 +120,7 @@ describe('a cut', () => {
     ...rest,
   })
 
-  it('loses what is sent into it, even if it heals before that would have arrived', async () => {
+  it('drops messages sent during it, even if it heals before they would arrive', async () => {
     // Message 10 is sent at 101 and would arrive at 136.
     const { arrivals, lab } = await flow({ network: { latency: constant(35) }, faults: [cut(100.5, 101.5)] })
     expect(numbers(arrivals)).toEqual(range(0, 50).filter((n) => n !== 10))
@@ -130,7 +130,7 @@ describe('a cut', () => {
     ])
   })
 
-  it('loses what is under way when it begins, if it still stands when that arrives', async () => {
+  it('drops messages in flight if it is active when they would arrive', async () => {
     // Under way at 100: message 7 (sent 71, due 101), 8 (81, 111), 9 (91, 121).
     const { arrivals, lab } = await flow({ network, faults: [cut(100, 115)] })
     expect(numbers(arrivals)).toEqual(range(0, 50).filter((n) => ![7, 8, 10, 11].includes(n)))
@@ -138,7 +138,7 @@ describe('a cut', () => {
     expect(new Set(reasons)).toEqual(new Set(['cut off', 'cut off while under way']))
   })
 
-  it('one way stops what the first group says, and nothing else', async () => {
+  it('that is one-way drops only the messages from the first group', async () => {
     const { arrivals } = await flow({
       network,
       faults: [cut(0, 100_000, { oneWay: true, shape: 'one-way' })],
@@ -147,7 +147,7 @@ describe('a cut', () => {
     expect(numbers(arrivals, 'n2', 'n1')).toEqual(range(0, 50))
   })
 
-  it('stands while any of overlapping partitions does', async () => {
+  it('lasts until all overlapping partitions have ended', async () => {
     const { arrivals } = await flow({
       network: { latency: constant(1) },
       faults: [cut(50, 150), cut(100, 250)],
@@ -155,7 +155,7 @@ describe('a cut', () => {
     expect(numbers(arrivals)).toEqual(range(0, 50).filter((n) => n < 5 || n >= 25))
   })
 
-  it('that flaps cuts and heals in turn', async () => {
+  it('that flaps alternates between dropping and delivering', async () => {
     const { arrivals } = await flow({
       network: { latency: constant(1) },
       faults: [cut(100, 300, { flap: 50, shape: 'flapping' })],
@@ -165,7 +165,7 @@ describe('a cut', () => {
     )
   })
 
-  it.each(['duplicate', 'replay'] as const)('stops the copies of %s, too', async (kind) => {
+  it.each(['duplicate', 'replay'] as const)('also drops the copies made by a %s fault', async (kind) => {
     const doubles: Fault =
       kind === 'duplicate' ? { at: 0, fault: kind, rate: 1 } : { at: 0, fault: kind, node: 'n1', rate: 1 }
     const { arrivals } = await flow({
@@ -177,10 +177,10 @@ describe('a cut', () => {
   })
 })
 
-describe('a clog', () => {
+describe('a clogged link', () => {
   const network = { latency: constant(5) }
 
-  it('keeps messages, and delivers them after its release, each after its own latency', async () => {
+  it('holds messages, and delivers each with its own latency after the release', async () => {
     const fault: Fault = { at: 100, until: 200, fault: 'clog', from: ['n1'] }
     const { arrivals } = await flow({ network: { latency: uniform(1, 9) }, faults: [fault] })
     const free = latencies((await flow({ network: { latency: uniform(1, 9) } })).arrivals)
@@ -191,7 +191,7 @@ describe('a clog', () => {
     }
   })
 
-  it('leaves alone what was under way, and is undone by the last of several', async () => {
+  it('is released only when the last overlapping clog ends', async () => {
     const faults: Fault[] = [
       { at: 100, until: 200, fault: 'clog' },
       { at: 150, until: 300, fault: 'clog' },
@@ -202,7 +202,7 @@ describe('a clog', () => {
     expect(new Set(held.map(({ at }) => at))).toEqual(new Set([305]))
   })
 
-  it('holds the copies of a doubled message, too', async () => {
+  it('also holds the copies of duplicated messages', async () => {
     const faults: Fault[] = [
       { at: 0, fault: 'duplicate', rate: 1 },
       { at: 100, until: 200, fault: 'clog' },
@@ -213,7 +213,7 @@ describe('a clog', () => {
     for (const { at } of held) expect(at).toBe(205)
   })
 
-  it('releases into a cut what the cut then stops', async () => {
+  it('loses its held messages if it is released during a partition', async () => {
     const faults: Fault[] = [
       { at: 100, until: 200, fault: 'clog' },
       { at: 199, until: 300, fault: 'partition', shape: 'custom', groups: [['n1'], ['n2']] },
@@ -223,8 +223,8 @@ describe('a clog', () => {
   })
 })
 
-describe('troubles of links', () => {
-  it('lose the given share, each on the links it names', async () => {
+describe('link faults', () => {
+  it('loss drops the given fraction of messages, only on the selected links', async () => {
     const { arrivals } = await flow({
       count: 4000,
       every: 1,
@@ -242,7 +242,7 @@ describe('troubles of links', () => {
       expect(numbers(arrivals, from, to)).toHaveLength(4000)
   })
 
-  it('double the given share, each copy in its own time', async () => {
+  it('duplicate copies the given fraction of messages, each copy with its own latency', async () => {
     const network = { latency: uniform(1, 100) }
     const { arrivals } = await flow({
       network,
@@ -261,7 +261,7 @@ describe('troubles of links', () => {
       expect(ats.map((at) => Math.round((at - 1 - 10 * n) * 1000))).toContain(alone.get(n))
   })
 
-  it('hold back the given share by up to so many ms', async () => {
+  it('reorder delays the given fraction of messages by up to the given time', async () => {
     const { arrivals } = await flow({
       network: { latency: constant(5) },
       count: 2000,
@@ -274,7 +274,7 @@ describe('troubles of links', () => {
     expect(Math.abs(late.reduce((sum, x) => sum + x, 0) / late.length - 45_000)).toBeLessThan(5000)
   })
 
-  it('add latency of any model to the own one', async () => {
+  it('latency adds to the normal latency while it is active', async () => {
     const { arrivals } = await flow({
       network: { latency: constant(5) },
       faults: [{ at: 100, until: 200, fault: 'latency', extra: constant(20) }],
@@ -282,7 +282,7 @@ describe('troubles of links', () => {
     for (const [n, latency] of latencies(arrivals)) expect(latency).toBe(n >= 10 && n < 20 ? 25_000 : 5000)
   })
 
-  it('limit the bandwidth: messages queue for the line, and what was queued shows on those after it', async () => {
+  it('bandwidth queues messages according to their size', async () => {
     // About a thousand bytes each, 100 ms on a line of 10,000 bytes a second, one every 50 ms.
     const fault: Fault = { at: 0, fault: 'bandwidth', bytesPerSecond: 10_000 }
     const { arrivals } = await flow({
@@ -299,39 +299,42 @@ describe('troubles of links', () => {
     for (const latency of latencies(light.arrivals).values()) expect(latency).toBeLessThan(15_000)
   })
 
-  it.each([true, false])('damage messages; with checksums: %s', async (checksums) => {
-    const lab: Lab = new Lab(
-      {
-        n1: (env) => ({
-          start: () => env.setTimer('t', 1),
-          timeout: () =>
-            Array.from({ length: 400 }, (_, n) => env.send('n2', { type: 'x', n, ok: true })) as never,
-        }),
-        n2: () => ({
-          receive: (message: { n: number; ok: boolean }) => void lab.said.push(JSON.stringify(message)),
-        }),
-      },
-      { network: { latency: constant(1), checksums } },
-    )
-    await lab.faults({ at: 0, fault: 'corrupt', rate: 0.5 }).run(10)
-    const intact = lab.said.filter((text) => text.includes('"ok":true'))
-    if (checksums) {
-      expect(intact).toHaveLength(lab.said.length)
-      expect(Math.abs(lab.said.length - 200)).toBeLessThan(50)
-      expect(lab.events('drop')[0].payload).toBe('damaged, and discarded by its checksum')
-    } else {
-      expect(lab.said).toHaveLength(400)
-      // Half are damaged, in one of two fields.
-      expect(Math.abs(intact.length - 300)).toBeLessThan(50)
-    }
-    expect(lab.injector.counts().corrupt).toEqual({ injected: 1, effective: 1 })
-  })
+  it.each([true, false])(
+    'corrupt alters messages, which are dropped only if checksums are on (checksums: %s)',
+    async (checksums) => {
+      const lab: Lab = new Lab(
+        {
+          n1: (env) => ({
+            start: () => env.setTimer('t', 1),
+            timeout: () =>
+              Array.from({ length: 400 }, (_, n) => env.send('n2', { type: 'x', n, ok: true })) as never,
+          }),
+          n2: () => ({
+            receive: (message: { n: number; ok: boolean }) => void lab.said.push(JSON.stringify(message)),
+          }),
+        },
+        { network: { latency: constant(1), checksums } },
+      )
+      await lab.faults({ at: 0, fault: 'corrupt', rate: 0.5 }).run(10)
+      const intact = lab.said.filter((text) => text.includes('"ok":true'))
+      if (checksums) {
+        expect(intact).toHaveLength(lab.said.length)
+        expect(Math.abs(lab.said.length - 200)).toBeLessThan(50)
+        expect(lab.events('drop')[0].payload).toBe('damaged, and discarded by its checksum')
+      } else {
+        expect(lab.said).toHaveLength(400)
+        // Half are damaged, in one of two fields.
+        expect(Math.abs(intact.length - 300)).toBeLessThan(50)
+      }
+      expect(lab.injector.counts().corrupt).toEqual({ injected: 1, effective: 1 })
+    },
+  )
 })
 
 describe('byzantine senders', () => {
   const network = { latency: constant(1) }
 
-  it('say old things lab', async () => {
+  it('resend old messages under a replay fault', async () => {
     const { arrivals } = await flow({
       network,
       count: 500,
@@ -343,7 +346,7 @@ describe('byzantine senders', () => {
     expect(Math.abs(from.length - 650)).toBeLessThan(60)
   })
 
-  it('say other things to others, with a good checksum', async () => {
+  it('send different contents to different peers under an equivocate fault, undetected by checksums', async () => {
     const { lab } = await flow({
       network,
       nodes: ['n1', 'n2', 'n3'],
@@ -362,8 +365,8 @@ describe('byzantine senders', () => {
   })
 })
 
-describe('the ends of a link', () => {
-  it('a message to a node that is down when it arrives is lost; it is delivered if the node is up again by then', async () => {
+describe('message delivery', () => {
+  it('drops a message only if its receiver is down at the time of arrival', async () => {
     const { arrivals, lab } = await flow({
       network: { latency: constant(30) },
       nodes: ['n1', 'n2'],
@@ -380,7 +383,7 @@ describe('the ends of a link', () => {
     ).toEqual(Array(4).fill('the receiver is down'))
   })
 
-  it('a message to oneself arrives at once, and nothing befalls it', async () => {
+  it('is immediate and unaffected by faults if a node sends to itself', async () => {
     const lab: Lab = new Lab(
       {
         n1: (env) => ({

@@ -16,7 +16,7 @@ async function under(...rules: (PacketRule & { begin?: number; end?: number })[]
 }
 
 describe('packet rules', () => {
-  it('apply where everything given matches', async () => {
+  it('apply only to messages that match all given fields', async () => {
     const arrivals = await under({ from: 'n1', to: 'n2', type: 'odd', action: 'drop' })
     expect(numbers(arrivals)).toEqual(all.filter((n) => n % 2 === 0))
     expect(numbers(arrivals, 'n1', 'n3')).toEqual(all)
@@ -29,14 +29,14 @@ describe('packet rules', () => {
     expect(numbers(await under({ ...third, begin: 35 }))).toEqual(all.filter((n) => n !== 8))
   })
 
-  it('count over all links they are about', async () => {
+  it('count nth across all matching links', async () => {
     const arrivals = await under({ from: 'n1', nth: 4, action: 'drop' })
     // n1 sends to n2 and n3 in turn: the fourth is the second to n3.
     expect(numbers(arrivals, 'n1', 'n2')).toEqual(all)
     expect(numbers(arrivals, 'n1', 'n3')).toEqual(all.filter((n) => n !== 1))
   })
 
-  it('delay by so many ms', async () => {
+  it('delay a message by the given time', async () => {
     const arrivals = await under({ from: 'n1', to: 'n2', nth: 2, action: 'delay', ms: 100 })
     expect(arrivals.find(({ from, to, n }) => from === 'n1' && to === 'n2' && n === 1)!.at).toBe(116)
     expect(numbers(arrivals)).toEqual(
@@ -52,7 +52,7 @@ describe('packet rules', () => {
     expect(arrivals.filter(({ from, to, at }) => from === 'n1' && to === 'n2' && at === 205)).toHaveLength(6)
   })
 
-  it('are asked in their order, and the first that matches decides', async () => {
+  it('are evaluated in order, and the first match wins', async () => {
     const passes = await under(
       { from: 'n1', to: 'n2', type: 'even', action: 'deliver' },
       { from: 'n1', to: 'n2', action: 'drop' },

@@ -34,8 +34,8 @@ const check = (
     }),
   )
 
-describe('cuts', () => {
-  it('run between nodes that no group holds together; nodes in no group talk with everyone', () => {
+describe('cutsOf, which lists the links that a partition blocks', () => {
+  it('returns both directions between nodes that share no group', () => {
     expect(
       cutsOf([
         ['a', 'b'],
@@ -52,7 +52,7 @@ describe('cuts', () => {
     expect(cutsOf([['a', 'b']])).toEqual([])
   })
 
-  it('one way run from the first group', () => {
+  it('returns only the links from the first group for a one-way partition', () => {
     expect(cutsOf([['a'], ['b', 'c']], true)).toEqual([
       ['a', 'b'],
       ['a', 'c'],
@@ -61,11 +61,13 @@ describe('cuts', () => {
 })
 
 describe('partition shapes', () => {
-  it('halves: two sides that differ by one at most', () => {
-    check('halves', (_count, [one, other]) => expect(one.length - other.length).toBeLessThanOrEqual(1))
+  it('halves: the sizes of the two sides differ by at most one', () => {
+    check('halves', (_count, [one, other]) =>
+      expect(Math.abs(one.length - other.length)).toBeLessThanOrEqual(1),
+    )
   })
 
-  it('majority-minority: one side has a majority, whoever is on the other', () => {
+  it('majority-minority: one side has a majority, and the other is not empty', () => {
     check('majority-minority', (count, [minority, majority]) => {
       expect(minority.length).toBeGreaterThan(0)
       expect(majority.length).toBeGreaterThanOrEqual(Math.ceil(count / 2))
@@ -73,7 +75,7 @@ describe('partition shapes', () => {
     })
   })
 
-  it('isolate-one: one sees nobody', () => {
+  it('isolate-one: exactly one node is cut off from all others', () => {
     check('isolate-one', (count, _groups, see) => {
       expect([...see.values()].map(({ length }) => length).sort()).toEqual([
         1,
@@ -142,7 +144,7 @@ describe('partition shapes', () => {
     expect(otherOrder).toBeGreaterThan(20)
   })
 
-  it('leave no group empty, whatever the size, and put clients on a side or leave them in touch', () => {
+  it('no shape has an empty group, and clients join either side or stay connected to both', () => {
     const places = new Set<number>()
     fc.assert(
       fc.property(fc.constantFrom(...partitionShapes), sizes, seeds, (shape, count, seed) => {

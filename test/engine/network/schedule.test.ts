@@ -25,13 +25,13 @@ const arrivals = (of: Network, count = 200, from = 0, to = 1) =>
 
 const inOrder = (times: readonly number[]) => times.every((time, i) => i === 0 || time >= times[i - 1])
 
-describe.each(schedules)('a $kind schedule', (schedule) => {
-  it('keeps to the order of FIFO links', () => {
+describe.each(schedules)('the message schedule $kind', (schedule) => {
+  it('preserves the order on FIFO links', () => {
     expect(inOrder(arrivals(network({ schedule }, { latency: uniform(1, 10), fifo: true })))).toBe(true)
     expect(inOrder(arrivals(network({ schedule })))).toBe(false)
   })
 
-  it('continues when a fault of its link has ended', () => {
+  it('gives the same delays during and after a link fault without effect', () => {
     const plain = arrivals(network({ schedule }))
     const troubled = network({ schedule })
     const lossless = { trouble: { kind: 'loss', rate: 0 }, touched: 0 } as const
@@ -42,7 +42,7 @@ describe.each(schedules)('a $kind schedule', (schedule) => {
     expect([...before, ...after]).toEqual(plain)
   })
 
-  it('holds back no message longer than its window, none of a node to itself, and none once it has ended', () => {
+  it('delays by at most its window, and never delays messages to self or after its end', () => {
     const bare = arrivals(network({}))
     const waits = arrivals(network({ schedule, until: 120 })).map((time, i) => time - bare[i])
     expect(Math.min(...waits)).toBeGreaterThanOrEqual(0)
@@ -52,7 +52,7 @@ describe.each(schedules)('a $kind schedule', (schedule) => {
     expect(network({ schedule }).route(1, 1, {}, 77, 0)).toBe(77)
   })
 
-  it('decides of each link apart', () => {
+  it('delays the messages of each link independently of other links', () => {
     const both = network({ schedule })
     const interleaved: number[] = []
     for (let i = 0; i < 50; i++) {
@@ -64,8 +64,8 @@ describe.each(schedules)('a $kind schedule', (schedule) => {
   })
 })
 
-describe('single delays', () => {
-  it('come before the schedule, and count from the first message of the link', () => {
+describe('explicit delays of single messages', () => {
+  it('override the schedule, and address messages by their index on the link', () => {
     const calm = { calm: true, schedule: schedules[1] }
     const latency = constant(5)
     const delays = [
@@ -78,7 +78,7 @@ describe('single delays', () => {
     for (const n of [1, 2, 4, 5]) expect(decided[n]).toBe(bare[n])
   })
 
-  it('are reported, with the latencies, for every message sent', () => {
+  it('are returned by decisions(), with the latency of every message sent', () => {
     const of = network({ delays: [{ link: 'n1>n3', n: 1, ms: 2 }] })
     arrivals(of, 3, 0, 2)
     arrivals(of, 2, 1, 0)

@@ -36,7 +36,7 @@ function applied(files: Files, step: Step): Files {
 }
 
 describe('a disk after any writes, flushes and crashes', () => {
-  it('holds what a list of states would: the latest, and after a crash the one last flushed', () => {
+  it('matches a reference model that rolls back unflushed writes at a crash', () => {
     fc.assert(
       fc.property(fc.array(step, { maxLength: 60 }), fc.boolean(), (steps, partial) => {
         const disk = new SimulatedDisk(new RandomStreams(1).get('disk'))

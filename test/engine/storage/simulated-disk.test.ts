@@ -15,7 +15,7 @@ function disk(flush = 0, seed = 1) {
 }
 
 describe('a disk', () => {
-  it('keeps files of records apart, in order; a file that is not there is empty', () => {
+  it('stores an ordered list of records per file, and reads a missing file as empty', () => {
     const d = disk()
     expect(d.read('log')).toEqual([])
     expect(d.recover('log')).toEqual([])
@@ -31,7 +31,7 @@ describe('a disk', () => {
     expect(d.read('log')).toEqual([7, 8, 9])
   })
 
-  it('gives copies: what a reader does to them does not reach the disk', () => {
+  it('copies the arrays that are written and read', () => {
     const d = disk()
     const records = [1, 2]
     d.replace('log', records)
@@ -40,7 +40,7 @@ describe('a disk', () => {
     expect(d.read('log')).toEqual([1, 2])
   })
 
-  it('loses in a crash every kind of write that was not flushed, back to what was', () => {
+  it('rolls back unflushed appends, truncations and replacements in a crash', () => {
     const d = disk()
     d.replace('log', [1, 2, 3])
     d.flush(0)
@@ -55,7 +55,7 @@ describe('a disk', () => {
     expect(d.lostWrites).toBe(6)
   })
 
-  it('loses nothing twice', () => {
+  it('does not repeat an earlier rollback in later crashes', () => {
     const d = disk()
     d.append('log', 1)
     d.crash(0)
@@ -68,7 +68,7 @@ describe('a disk', () => {
 })
 
 describe('a flush', () => {
-  it('takes its time, and a crash before its end finds nothing of it done', () => {
+  it('takes time, and persists nothing if a crash comes before it completes', () => {
     const d = disk(20)
     d.append('log', 1)
     expect(d.flush(ms(100))).toBe(ms(120))
@@ -80,7 +80,7 @@ describe('a flush', () => {
     expect(d.read('log')).toEqual([1])
   })
 
-  it('makes safe what was written before it, not what was written since', () => {
+  it('persists only the writes made before it began', () => {
     const d = disk(20)
     d.append('log', 1)
     d.flush(0)
@@ -89,7 +89,7 @@ describe('a flush', () => {
     expect(d.read('log')).toEqual([1])
   })
 
-  it('that comes later does not put off what an earlier one makes safe', () => {
+  it('is not delayed by a later overlapping flush', () => {
     const d = disk(20)
     d.append('log', 1)
     d.flush(0)
@@ -99,7 +99,7 @@ describe('a flush', () => {
     expect(d.read('log')).toEqual([1])
   })
 
-  it('of a slow disk takes longer by so much, and a crash may come within', () => {
+  it('takes longer on a slow disk, where a crash can still lose its writes', () => {
     const d = disk(5)
     const slow = d.impose({ kind: 'slow', by: 50 })
     d.append('log', 1)
@@ -109,7 +109,7 @@ describe('a flush', () => {
     expect(d.read('log')).toEqual([])
   })
 
-  it('that lies returns at once, and what it claimed is lost with the rest; an honest one makes it safe after all', () => {
+  it('under a lying-flush fault returns immediately and persists nothing until a later real flush', () => {
     const d = disk(20)
     const lying = d.impose({ kind: 'lying-flush' })
     d.append('log', 1)
@@ -130,7 +130,7 @@ describe('a flush', () => {
 })
 
 describe('a crash', () => {
-  it('under partial writes keeps the first few of what was not flushed, never what came after something lost', () => {
+  it('under a partial-write fault keeps a prefix of the unflushed writes', () => {
     const kept = new Set<string>()
     for (let seed = 0; seed < 60; seed++) {
       const d = disk(0, seed)
@@ -145,7 +145,7 @@ describe('a crash', () => {
     expect(kept).toEqual(new Set(['', '1', '1,2', '1,2,3']))
   })
 
-  it('under torn writes cuts the first unflushed record off in mid-write', () => {
+  it('under a torn-write fault leaves the first unflushed record torn, which recover() discards', () => {
     const d = disk()
     const torn = d.impose({ kind: 'torn-write' })
     d.append('log', 'safe')
@@ -163,7 +163,7 @@ describe('a crash', () => {
     expect(d.read('log')).toEqual(['safe', 'next'])
   })
 
-  it('tears the record that was written, even if it was truncated away again', () => {
+  it('under a torn-write fault tears an appended record even if an unflushed truncation removed it', () => {
     const d = disk()
     d.impose({ kind: 'torn-write' })
     d.append('log', 'torn')
@@ -172,7 +172,7 @@ describe('a crash', () => {
     expect(d.readUnchecked('log')).toEqual(['torn'])
   })
 
-  it('tears nothing that replaces a file whole, nor what was flushed', () => {
+  it('under a torn-write fault tears neither a whole-file replacement nor flushed records', () => {
     const d = disk()
     d.impose({ kind: 'torn-write' })
     d.replace('log', ['old'])
@@ -186,7 +186,7 @@ describe('a crash', () => {
 })
 
 describe('a full disk', () => {
-  it('refuses to append and to replace, and lets truncate, flush and read', () => {
+  it('rejects append and replace, but allows truncate, flush and read', () => {
     const d = disk()
     d.append('log', 1)
     const full = d.impose({ kind: 'full' })
@@ -204,7 +204,7 @@ describe('a full disk', () => {
   })
 })
 
-describe('damage at rest', () => {
+describe('corruption and loss of stored records', () => {
   const three = (seed: number) => {
     const d = disk(0, seed)
     for (const n of [1, 2, 3]) d.append('log', { n })
@@ -212,7 +212,7 @@ describe('damage at rest', () => {
     return d
   }
 
-  it('to a record is found by its checksum, by read and recover alike, and not by a careless reader', () => {
+  it('read and recover throw for a corrupt record, and readUnchecked returns the altered data', () => {
     const found = new Set<number>()
     for (let seed = 0; seed < 20; seed++) {
       const d = three(seed)
@@ -242,7 +242,7 @@ describe('damage at rest', () => {
     expect(found).toEqual(new Set([0, 1, 2]))
   })
 
-  it('is gone with the record: truncated, replaced, or undone by a crash', () => {
+  it('corruption disappears when the record is truncated, replaced or rolled back', () => {
     for (let seed = 0; seed < 10; seed++) {
       const truncated = three(seed)
       truncated.corrupt(() => undefined)
@@ -262,7 +262,7 @@ describe('damage at rest', () => {
     }
   })
 
-  it('comes back with the record when a crash undoes its removal', () => {
+  it('corruption returns when a crash rolls back the removal of the record', () => {
     for (const remove of ['truncate', 'replace'] as const) {
       const d = three(1)
       d.corrupt(() => undefined)
@@ -273,7 +273,7 @@ describe('damage at rest', () => {
     }
   })
 
-  it('loses a record without a trace', () => {
+  it('lose() removes one record without causing a read error', () => {
     const left = new Set<string>()
     for (let seed = 0; seed < 20; seed++) {
       const d = three(seed)
@@ -288,7 +288,7 @@ describe('damage at rest', () => {
     expect(left).toEqual(new Set(['2,3', '1,3', '1,2']))
   })
 
-  it('by a lost record does not save what a crash takes back, nor move the damage of another', () => {
+  it('lose() neither affects the rollback of unflushed writes nor moves corruption to another record', () => {
     for (let seed = 0; seed < 30; seed++) {
       const d = three(seed)
       d.append('log', { n: 4 })
@@ -310,7 +310,7 @@ describe('damage at rest', () => {
     }
   })
 
-  it('finds nothing on an empty disk', () => {
+  it('corrupt() and lose() return false on an empty disk', () => {
     const d = disk()
     expect([d.corrupt(() => undefined), d.lose()]).toEqual([false, false])
   })

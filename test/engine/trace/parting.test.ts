@@ -4,7 +4,7 @@ import { partingOfRuns } from 'seedbed/trace'
 import { isSameData } from '../../../src/engine/trace/same-data.js'
 import { small } from '../../runs/run/small.js'
 
-describe('where two runs part', async () => {
+describe('partingOfRuns, which finds where two runs diverge', async () => {
   const traced = (plan?: Plan) =>
     run(small, { seed: 2, trace: true, outsideModel: true, ...(plan && { plan }) })
   const before = await traced()
@@ -22,11 +22,11 @@ describe('where two runs part', async () => {
   }
   const countTo = (id: number) => events.slice(0, id).filter(({ kind }) => kind !== 'fault').length
 
-  it('is nowhere if they are equal', async () => {
+  it('finds no divergence in identical runs', async () => {
     expect(partingOfRuns(before, await traced(plan))).toEqual({ equal: countTo(events.length) })
   })
 
-  it('is the first event that a change of the plan has changed', async () => {
+  it('returns the first event that differs after a change of the plan', async () => {
     const after = await traced({ ...plan, losses })
     const parting = partingOfRuns(before, after)
     expect(parting).toEqual({
@@ -37,7 +37,7 @@ describe('where two runs part', async () => {
     expect(parting.other).toMatchObject({ kind: 'drop', n: sent.n })
   })
 
-  it('does not depend on faults without effect', async () => {
+  it('ignores faults that had no effect', async () => {
     const faults = [harmless, ...plan.faults]
     expect(partingOfRuns(before, await traced({ ...plan, faults }))).toEqual({
       equal: countTo(events.length),
@@ -46,7 +46,7 @@ describe('where two runs part', async () => {
     expect([equal, other?.kind]).toEqual([countTo(sent.id + 1), 'drop'])
   })
 
-  it('needs whole traces', async () => {
+  it('throws for a missing or partial trace', async () => {
     const options = { seed: 2, plan, outsideModel: true }
     const message = 'a run must be traced as a whole'
     expect(() => partingOfRuns(before, { trace: null })).toThrow(message)
@@ -55,7 +55,7 @@ describe('where two runs part', async () => {
   })
 })
 
-it('data is compared by value', () => {
+it('isSameData compares nested data by value, and distinguishes undefined from missing fields', () => {
   const data = () => ({ a: [1, NaN, { b: null }], c: 'd', e: undefined })
   expect(isSameData(data(), data())).toBe(true)
   const others = [

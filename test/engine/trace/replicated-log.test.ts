@@ -3,7 +3,7 @@ import { findReplicatedLog } from '../../../src/engine/trace/replicated-log.js'
 
 const entries = (...terms: number[]) => terms.map((term) => ({ term, command: 'x' }))
 
-it('finds the log of a server, whatever its form', () => {
+it('findReplicatedLog recognises common layouts of a Raft-style log in a server state', () => {
   const terms = [
     [1, 2],
     [3, 1],
@@ -26,7 +26,7 @@ it('finds the log of a server, whatever its form', () => {
   expect(findReplicatedLog({ log: [] })).toEqual({ first: 1, terms: [] })
 })
 
-it('takes nothing else for a log', () => {
+it('findReplicatedLog returns undefined for a state without log entries that have terms', () => {
   expect(findReplicatedLog({ log: ['started', 'stopped'] })).toBeUndefined()
   expect(findReplicatedLog({ log: 'text', entries: 3 })).toBeUndefined()
   expect(findReplicatedLog({ term: 1 })).toBeUndefined()

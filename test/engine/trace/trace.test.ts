@@ -13,7 +13,7 @@ const recorded = fc.tuple(
   word,
 )
 
-describe('the digest', () => {
+describe('the digest of a run', () => {
   const of = (events: readonly (readonly [number, number, number, number, number])[]) => {
     const digest = new Digest()
     for (const event of events) digest.add(...event)
@@ -29,7 +29,7 @@ describe('the digest', () => {
     )
   })
 
-  it('differs when one event does, in any of what is recorded, or when two change places', () => {
+  it('changes if an event is altered, moved or removed', () => {
     fc.assert(
       fc.property(
         fc.array(recorded, { minLength: 2, maxLength: 20 }),
@@ -57,14 +57,14 @@ describe('the digest', () => {
     expect(seen.size).toBe(100_000)
   })
 
-  it('of many is one, by their order', () => {
+  it('can be combined with others by digestOf, which depends on their order', () => {
     expect(digestOf([])).toMatch(/^[0-9a-f]{16}$/)
     const digests = [of([[1, 2, 3, 4, 5]]), of([[1, 2, 3, 4, 6]])]
     expect(digestOf(digests)).not.toBe(digestOf([...digests].reverse()))
     expect(digestOf(digests)).toBe(digestOf([...digests]))
   })
 
-  it('reports which of two messages came first, even if nobody reacts', async () => {
+  it('changes with the timing of deliveries, even if the receiver ignores the messages', async () => {
     const digest = async (first: number) => {
       const lab = new Lab(
         {
@@ -90,7 +90,7 @@ describe('the digest', () => {
 })
 
 describe('a trace', () => {
-  it('gives back what was recorded, over many chunks', () => {
+  it('returns the recorded events across many storage chunks', () => {
     const ids = Array.from({ length: 2001 }, (_, i) => `n${i}`)
     const trace = new Trace(() => ids)
     const rows = Array.from({ length: 40_000 }, (_, i) => ({
@@ -147,7 +147,7 @@ describe('a trace', () => {
     expect(lab.recorder.trace!.get(write.cause!)).toMatchObject({ kind: 'deliver', node: 'n2' })
   })
 
-  it('keeps its trail of two digits an event, which is the digest as it goes', () => {
+  it('stores the last two digits of the running digest for each event', () => {
     const kept = new Recorder(() => ['n1'], true)
     const bare = new Recorder(() => ['n1'], false)
     for (let i = 0; i < 5000; i++) {

@@ -4,8 +4,8 @@ import { explorables } from 'seedbed/scenarios'
 import { paxosSpec } from 'seedbed/protocols/paxos/specification'
 import { tcommitSpec, twoPhaseCrashes, twoPhaseSpec } from 'seedbed/protocols/two-phase-commit/specification'
 
-describe('models by name', () => {
-  it('have names of their own, and parameters whose defaults lie within their bounds', () => {
+describe('the built-in explorable models', () => {
+  it('have unique names, and parameter defaults within their bounds', () => {
     expect(new Set(explorables.map(({ name }) => name)).size).toBe(explorables.length)
     for (const { parameters } of explorables)
       for (const { byDefault, least, most } of Object.values(parameters)) {
@@ -14,7 +14,7 @@ describe('models by name', () => {
       }
   })
 
-  it('have variants that name a property of the model they are of', () => {
+  it('have buggy variants that each name an existing property as violated', () => {
     for (const one of explorables)
       for (const { name, violates } of one.variants) {
         const { model } = buildModel(one, {}, name)
@@ -22,14 +22,14 @@ describe('models by name', () => {
       }
   })
 
-  it('are built with parameters as numbers or text, and a variant with its own defaults', () => {
+  it('accept parameters as numbers or strings, and use the defaults of the chosen variant', () => {
     expect(buildModel(twoPhaseSpec).parameters).toEqual({ n: 3 })
     expect(buildModel(twoPhaseSpec, { n: '7' }).parameters).toEqual({ n: 7 })
     expect(buildModel(paxosSpec, {}, 'quorum-of-half').parameters.acceptors).toBe(4)
     expect(buildModel(paxosSpec, { acceptors: 2 }, 'quorum-of-half').parameters.acceptors).toBe(2)
   })
 
-  it('refuse what they cannot be built with', () => {
+  it('reject invalid parameters, variants and names', () => {
     expect(() => buildModel(twoPhaseSpec, { m: 3 })).toThrow(/"m" is not a parameter of "two-phase-spec"/)
     for (const n of [1, 10, 2.5, '', 'three', '-2', null])
       expect(() => buildModel(twoPhaseSpec, { n })).toThrow(/n must be an integer from 2 to 9/)

@@ -18,7 +18,7 @@ const counting: Model<number, 'up'> = {
 }
 
 describe('explore', () => {
-  it.each(orders)('counts what a plain search counts, %s first', (order) => {
+  it.each(orders)('counts the same states as a naive search, %s-first', (order) => {
     for (const seed of seeds) {
       for (const keys of ['number', 'text'] as const) {
         const model = randomGraph(seed, keys)
@@ -37,7 +37,7 @@ describe('explore', () => {
     }
   })
 
-  it('finds a violation where there is one, breadth first on a path as short as any', () => {
+  it('finds each reachable violation, with a shortest path if breadth-first', () => {
     let violated = 0
     for (const seed of seeds) {
       const model = randomGraph(seed, 'number')
@@ -57,7 +57,7 @@ describe('explore', () => {
     expect(violated).toBeGreaterThan(50)
   })
 
-  it('fails when a state that is to be reached never is, and only when every state was seen', () => {
+  it('fails for an unreached "sometimes" property only after a complete search', () => {
     const verdicts = new Set<string>()
     for (const seed of seeds) {
       const model = randomGraph(seed, 'text')
@@ -78,7 +78,7 @@ describe('explore', () => {
     expect(verdicts).toEqual(new Set(['pass', 'fail']))
   })
 
-  it.each(orders)('sees what lies within a bound on depth, %s first', (order) => {
+  it.each(orders)('visits exactly the states within the depth limit, %s-first', (order) => {
     for (const seed of seeds) {
       const model = randomGraph(seed, 'number')
       const { distances } = naive(model)
@@ -99,7 +99,7 @@ describe('explore', () => {
         expect(explore(randomRules(seed), options)).toEqual(explore(randomRules(seed), options))
   })
 
-  it('ends with a violation, continues after it, or waits for that of one property', () => {
+  it('stops at the first violation, at a given property or never, depending on stopAt', () => {
     const two: Model<number, 'up'> = {
       ...counting,
       properties: [...counting.properties, { name: 'below-five', kind: 'always', holds: (n) => n < 5 }],
@@ -115,7 +115,7 @@ describe('explore', () => {
     expect(lengths({ stopAt: 'never', states: 20 })).toEqual(both)
   })
 
-  it('says that a bound of the model ended it', () => {
+  it('is undecided if the within() bound of the model cut the search short', () => {
     const bounded: Model<number, 'up'> = { ...counting, properties: [], within: (n) => n < 3 }
     expect(explore(bounded)).toMatchObject({
       states: 4,
@@ -127,7 +127,7 @@ describe('explore', () => {
     })
   })
 
-  it('keeps what was found when it is interrupted', () => {
+  it('returns an undecided partial result when it is aborted', () => {
     const signal = { aborted: false }
     const endless: Model<number, 'up'> = { ...counting, properties: [] }
     const portions = exploring(endless, { signal })
@@ -139,7 +139,7 @@ describe('explore', () => {
     expect(value).toMatchObject({ endedBy: 'interrupted', complete: false, verdict: 'undecided' })
   })
 
-  it('holds apart keys that differ in their highest bits alone', () => {
+  it('distinguishes state keys that differ only in their high bits', () => {
     const high: Model<number, 'up'> = {
       ...counting,
       properties: [],
@@ -152,7 +152,7 @@ describe('explore', () => {
     expect(explore(high)).toMatchObject({ states: 3001, complete: true })
   })
 
-  it('refuses options that make no sense for a model', () => {
+  it('rejects options that are invalid or that the model does not support', () => {
     const refused = (options: ExploreOptions) => () => explore(counting, options)
     expect(refused({ symmetry: true })).toThrow(/symmetry: the model "counting" declares no symmetry/)
     expect(refused({ reduction: true })).toThrow(
@@ -165,7 +165,7 @@ describe('explore', () => {
     )
   })
 
-  it('refuses keys that would confuse states', () => {
+  it('rejects state keys that are not safe integers, or that mix numbers and strings', () => {
     for (const key of [0.5, NaN, 2 ** 60])
       expect(() => explore({ ...counting, key: (n) => (n === 2 ? key : n) })).toThrow(
         /the key of a state must be a safe integer/,
@@ -179,8 +179,8 @@ describe('explore', () => {
   })
 })
 
-describe('reduction', () => {
-  it('loses no state, and generates fewer', { tags: 'long' }, () => {
+describe('partial-order reduction', () => {
+  it('reaches all states with fewer transitions', { tags: 'long' }, () => {
     let saved = 0
     for (let seed = 0; seed < 1500; seed++) {
       const model = randomRules(seed)
@@ -197,7 +197,7 @@ describe('reduction', () => {
     expect(saved).toBeGreaterThan(1000)
   })
 
-  it('refuses a model whose actions lead to several states', () => {
+  it('rejects a model whose actions lead to several states', () => {
     const model: Model<number, 'up'> = {
       ...counting,
       properties: [],

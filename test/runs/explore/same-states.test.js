@@ -7,55 +7,58 @@ const kinds = [
   ['a Set', () => new Set(), (all, name) => all.add(name), (all) => [...all]],
 ]
 
-describe.each(kinds)('the order in %s', (_, make, add, listOf) => {
-  class Queue {
-    waiting = make()
-    served = ''
-    constructor(env) {
-      this.env = env
+describe.each(kinds)(
+  'exploring a process whose state has an insertion order in %s',
+  (_, make, add, listOf) => {
+    class Queue {
+      waiting = make()
+      served = ''
+      constructor(env) {
+        this.env = env
+      }
+      start() {
+        if (this.env.id === 'n1') for (const name of ['a', 'b']) this.env.send('n2', name)
+      }
+      receive(name) {
+        add(this.waiting, name)
+        if (listOf(this.waiting).length === 2) this.env.setTimer('serve', 10)
+      }
+      timeout() {
+        this.served = listOf(this.waiting)[0]
+      }
     }
-    start() {
-      if (this.env.id === 'n1') for (const name of ['a', 'b']) this.env.send('n2', name)
-    }
-    receive(name) {
-      add(this.waiting, name)
-      if (listOf(this.waiting).length === 2) this.env.setTimer('serve', 10)
-    }
-    timeout() {
-      this.served = listOf(this.waiting)[0]
-    }
-  }
-  const explored = (holds, timers) =>
-    explore(
-      worldModel({
-        name: 'queue',
-        servers: { count: 2, process: Queue },
-        budgets: { timers },
-        properties: [{ name: 'in-order', holds: ({ nodes }) => holds(nodes[1].process) }],
-      }),
-    )
+    const explored = (holds, timers) =>
+      explore(
+        worldModel({
+          name: 'queue',
+          servers: { count: 2, process: Queue },
+          budgets: { timers },
+          properties: [{ name: 'in-order', holds: ({ nodes }) => holds(nodes[1].process) }],
+        }),
+      )
 
-  it('is explored if a property reads it', () => {
-    expect(explored(({ waiting }) => listOf(waiting).join() !== 'b,a', {}).verdict).toBe('fail')
-  })
-
-  it('is explored if a later handler reads it', () => {
-    expect(explored(({ served }) => served !== 'b', { serve: 1 }).violations[0].path).toHaveLength(3)
-  })
-
-  it('costs no states if nothing reads it', () => {
-    expect(explored(({ waiting }) => listOf(waiting).length < 3, {})).toMatchObject({
-      verdict: 'pass',
-      states: 4,
+    it('distinguishes the orders if a property depends on them', () => {
+      expect(explored(({ waiting }) => listOf(waiting).join() !== 'b,a', {}).verdict).toBe('fail')
     })
-  })
 
-  it('is not explored without the timer, so a misspelt budget is refused', () => {
-    expect(() => explored(() => true, { serv: 1 })).toThrow('did you mean "serve"?')
-  })
-})
+    it('distinguishes the orders if a later handler depends on them', () => {
+      expect(explored(({ served }) => served !== 'b', { serve: 1 }).violations[0].path).toHaveLength(3)
+    })
 
-describe('a model', () => {
+    it('merges the orders into one state if nothing depends on them', () => {
+      expect(explored(({ waiting }) => listOf(waiting).length < 3, {})).toMatchObject({
+        verdict: 'pass',
+        states: 4,
+      })
+    })
+
+    it('rejects a budget with a misspelt timer name', () => {
+      expect(() => explored(() => true, { serv: 1 })).toThrow('did you mean "serve"?')
+    })
+  },
+)
+
+describe('exploring a custom model', () => {
   const growing = (more) => ({
     name: 'growing',
     properties: [{ name: 'small', kind: 'always', holds: ({ seen }) => seen.size < 3 }],
@@ -67,11 +70,11 @@ describe('a model', () => {
     ...more,
   })
 
-  it('fails although its key leaves out what matters', () => {
+  it('finds a violation even if key() omits the relevant part of the state', () => {
     expect(explore(growing({ key: JSON.stringify })).violations[0].path).toHaveLength(3)
   })
 
-  it('passes if its key leaves out what does not matter', () => {
+  it('passes if key() omits only irrelevant parts of the state', () => {
     expect(explore(growing({ key: () => 0, properties: [] }))).toMatchObject({ verdict: 'pass', states: 1 })
   })
 
@@ -84,11 +87,11 @@ describe('a model', () => {
       { properties: [{ name: 'later', kind: 'eventually', holds: () => true }] },
       '"eventually" is not a kind',
     ],
-  ])('is refused if it would pass without its states: %#', (part, message) => {
+  ])('rejects a malformed model that would pass vacuously (case %#)', (part, message) => {
     expect(() => explore(growing(part))).toThrow(message)
   })
 
-  it('has properties that must always hold, unless they have another kind', () => {
+  it('treats a property without a kind as an invariant', () => {
     const model = growing({ properties: [{ name: 'small', holds: ({ seen }) => seen.size < 3 }] })
     expect([explore(model).verdict, walk(model, { seed: 1 }).counterexample.property]).toEqual([
       'fail',
@@ -101,12 +104,12 @@ it.each([
   [{ budget: { crashes: 1 } }, 'did you mean "budgets"?'],
   [{ budgets: { crash: 1 } }, 'did you mean "crashes"?'],
   [{ network: 'sets' }, 'did you mean "set"?'],
-])('a misspelt option of a world is refused: %j', (part, message) => {
+])('worldModel rejects the misspelt option %j', (part, message) => {
   const options = { name: 'idle', servers: { count: 1, process: class {} }, properties: [], ...part }
   expect(() => worldModel(options)).toThrow(message)
 })
 
-it('a property that takes a node for its process is refused', () => {
+it('explore rejects a property that reads a process field from the node instead of node.process', () => {
   const properties = [{ name: 'none', holds: ({ nodes }) => !nodes[0].leads }]
   const world = worldModel({
     name: 'idle',

@@ -25,13 +25,13 @@ class Letters extends SleepSets<null, string> {
 }
 
 describe('sleep sets', () => {
-  it('pass on what was taken before and does not meet', () => {
+  it('pass earlier independent actions on to the successor state', () => {
     const sleep = new Letters()
     sleep.enter(0)
     expect([...'abce'].map((letter) => sleep.taken(letter))).toEqual(['', 'a', 'a', 'bc'])
   })
 
-  it('leave out what sleeps in a state, and pass it on', () => {
+  it('skip a sleeping action, and keep it asleep in the successor state', () => {
     const sleep = new Letters()
     sleep.begin(1, sleep.set('a'))
     sleep.enter(1)
@@ -39,7 +39,7 @@ describe('sleep sets', () => {
     expect(sleep.taken('d')).toBe('a')
   })
 
-  it('go on once more from a state that is come upon again with less asleep, by what has woken', () => {
+  it('expand a revisited state again, with only the actions that are no longer asleep', () => {
     const sleep = new Letters()
     sleep.begin(1, sleep.set('aeo'))
     sleep.enter(1)
@@ -52,7 +52,7 @@ describe('sleep sets', () => {
     expect([...'aebo'].filter((letter) => sleep.taken(letter) !== undefined)).toEqual(['e', 'o'])
   })
 
-  it('only grow smaller in a state that was not gone on from yet', () => {
+  it('shrink without re-queuing a revisited state that has not been expanded yet', () => {
     const sleep = new Letters()
     sleep.begin(1, sleep.set('ae'))
     expect(sleep.revisit(1, sleep.set('e'))).toBe(false)

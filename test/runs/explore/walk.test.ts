@@ -8,9 +8,9 @@ import { follow } from './naive.js'
 const variants = (explorable: Explorable, given: Record<string, number>) =>
   explorable.variants.map(({ name, violates }) => [name, violates, explorable, given] as const)
 
-describe('random walks, and shrinking', () => {
+describe('random walks through a model', () => {
   it.each([...variants(paxosSpec, {}), ...variants(twoPhaseCrashes, { n: 2 })])(
-    'find what is wrong with %s, in at most half as many steps again as are needed',
+    'find the bug %s, and its path shrinks to at most 1.5 times the shortest',
     (name, property, explorable, given) => {
       const { model } = buildModel(explorable, given, name)
       const least = explore(model, { stopAt: { property } }).violations.find(
@@ -29,21 +29,21 @@ describe('random walks, and shrinking', () => {
     },
   )
 
-  it('are decided by the seed', () => {
+  it('are deterministic for a seed', () => {
     const { model } = buildModel(paxosSpec, {}, 'quorum-of-half')
     expect(walk(model, { seed: 5 })).toEqual(walk(model, { seed: 5 }))
     const lengths = [5, 6, 7, 8].map((seed) => walk(model, { seed }).walks)
     expect(new Set(lengths).size).toBeGreaterThan(1)
   })
 
-  it('find nothing where nothing is wrong, in as many walks and steps as they are given', () => {
+  it('find no counterexample in a correct model, and respect the limits on walks and steps', () => {
     const { model } = buildModel(twoPhaseSpec)
     const { walks, steps, counterexample } = walk(model, { seed: 1, walks: 50, steps: 4 })
     expect({ walks, counterexample }).toEqual({ walks: 50, counterexample: undefined })
     expect(steps).toBeLessThanOrEqual(200)
   })
 
-  it('refuse a property that the model does not have', () => {
+  it('reject a property that the model does not have', () => {
     const { model } = buildModel(twoPhaseSpec)
     expect(() => walk(model, { seed: 1, property: 'agrement' })).toThrow(/did you mean "agreement"\?/)
     expect(() => walk(model, { seed: 1, walks: 0 })).toThrow(/walks must be a positive integer, but got 0/)

@@ -49,16 +49,16 @@ async function started(of: ReturnType<typeof ticking>, parameters = {}): Promise
     .map(({ payload }) => (payload as { data: unknown }).data)
 }
 
-describe('a variant of processes that can be changed', () => {
+describe('with() of an adaptable process factory, in a scenario variant', () => {
   const plain = ticking((every) => ticker({ every, name: 'own' }))
 
-  it('keeps the options that the scenario makes of its parameters', async () => {
+  it('replaces the class, and keeps the options derived from scenario parameters', async () => {
     const late = variant(plain, { server: ticker.with(Late) })
     expect(await started(late)).toEqual(Array(2).fill({ every: 50, name: 'own', by: 'Late' }))
     expect(await started(late, { every: 7 })).toEqual(Array(2).fill({ every: 7, name: 'own', by: 'Late' }))
   })
 
-  it('changes the options that are named', async () => {
+  it('overrides only the given options', async () => {
     const late = variant(plain, { server: ticker.with(Late, { every: 1 }) })
     expect((await started(late, { every: 7 }))[0]).toEqual({ every: 1, name: 'own', by: 'Late' })
   })
@@ -69,7 +69,7 @@ describe('a variant of processes that can be changed', () => {
     expect(await started(both)).toEqual(Array(2).fill({ every: 50, by: 'Late' }))
   })
 
-  it('has the usual options where the scenario makes its processes in another way', async () => {
+  it('uses the default options if the scenario has a plain process class', async () => {
     const late = variant(
       ticking(() => class {}),
       { server: ticker.with(Late) },
@@ -77,7 +77,7 @@ describe('a variant of processes that can be changed', () => {
     expect((await started(late))[0]).toEqual({ every: 10, by: 'Late' })
   })
 
-  it('refuses the processes of another function, and classes that would change nothing', () => {
+  it('rejects processes of another adaptable factory, and invalid class arguments', () => {
     expect(() => adapted(pair({ every: 1 }), ticker.with(Late))).toThrow(
       'ticker.with() changes processes made by ticker(), not those made by pair()',
     )

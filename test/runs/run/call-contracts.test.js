@@ -30,7 +30,7 @@ describe('Pending', () => {
     { maxLength: 20 },
   )
 
-  it('ends each wait with the first answer or error after it', async () => {
+  it('settles each wait with the next answer or abandon call for its id', async () => {
     const property = fc.asyncProperty(steps, async (drawn) => {
       const all = [...drawn, ['abandon']]
       const pending = new Pending()
@@ -55,7 +55,7 @@ describe('Pending', () => {
     await fc.assert(property, { seed: 114, numRuns: 100 })
   })
 
-  it('does not take a wrong id for all requests', () => {
+  it('rejects malformed options of abandon instead of abandoning all requests', () => {
     for (const options of ['a', { id: undefined }, null])
       expect(() => new Pending().abandon('no', options)).toThrow('expected { id }')
   })
@@ -68,7 +68,7 @@ describe('callQuorum', () => {
     maxLength: 7,
   })
 
-  it('ends at the first answer that decides, with the answers or the refusals so far', async () => {
+  it('settles as soon as the quorum is reached or impossible, with the responses or refusals so far', async () => {
     const property = fc.asyncProperty(events, fc.option(fc.nat(7), { freq: 2 }), async (drawn, given) => {
       const nodes = drawn.map((_, i) => `n${i + 1}`)
       const need =
@@ -115,7 +115,7 @@ describe('callQuorum', () => {
     await fc.assert(property, { seed: 114, numRuns: 200 })
   })
 
-  it('refuses a test that is async or no function, and nodes that repeat', async () => {
+  it('rejects an async or non-function counts, duplicate nodes and an invalid need', async () => {
     const env = { call: async () => 'no' }
     const asked = (options, nodes = ['n1']) => callQuorum(env, nodes, 'vote', { timeout: 9, ...options })
     await expect(asked({ counts: async () => Promise.reject(new Error('x')) })).rejects.toThrow(
@@ -127,7 +127,7 @@ describe('callQuorum', () => {
   })
 })
 
-describe('callers', () => {
+describe('clients created by callers()', () => {
   const replies = fc.array(
     fc.constantFrom('ok', 'error', 'silence', 'refused', 'refused', 'to n1', 'to n2', 'to n9', 'copied'),
     {
@@ -136,7 +136,7 @@ describe('callers', () => {
     },
   )
 
-  it('end as fail only if no call can have had an effect, and keep their limit of retries', async () => {
+  it('report the outcome fail only if no attempt can have taken effect, and respect the retry limit', async () => {
     const sizes = fc.record({
       count: fc.integer({ min: 1, max: 4 }),
       retries: fc.nat(2),
@@ -223,7 +223,7 @@ describe('callers', () => {
             earlier.findLast(({ input, outcome }) => input.f === 'get' && outcome === 'ok')?.output ?? null,
         }
 
-  it('prepare a request from earlier answers, and the history has what they sent', async () => {
+  it('build a request from earlier responses with prepare, and record the prepared request in the history', async () => {
     const { verdict, history } = await run(storeWith(withLastRead), { seed: 1 })
     expect(verdict).toBe('pass')
     expect(
@@ -232,7 +232,7 @@ describe('callers', () => {
     expect((await run(storeWith(withLastRead, false), { seed: 1 })).violations[0].check).toBe('linearizable')
   })
 
-  it('report a wrong prepare', async () => {
+  it('report a prepare option that is invalid or returns invalid data', async () => {
     const messageOf = async (prepare) => (await run(storeWith(prepare), { seed: 1 })).violations[0].message
     expect(await messageOf(() => undefined)).toContain('prepare has returned undefined')
     expect(await messageOf(() => new Map())).toContain('an instance of Map')

@@ -21,8 +21,8 @@ const shopFor = (
     checks: [],
   })
 
-describe('callers', () => {
-  it('ask one after the other, and report how each request ended', async () => {
+describe('clients created by callers()', () => {
+  it('send requests sequentially, and record the outcome of each', async () => {
     const { history, verdict } = await run(shopFor({ count: 1, requests: 3 }), { seed: 1 })
     expect(verdict).toBe('pass')
     expect(history).toMatchObject([
@@ -33,13 +33,13 @@ describe('callers', () => {
     ])
   })
 
-  it('leave open what became of a request that nobody answered in time', async () => {
+  it('record an unknown outcome (info) for a request that times out', async () => {
     const silent = shopFor({ count: 1, requests: 1, timeout: 50 }, [at(0).pause('shop').lasting(999)])
     const { history } = await run(silent, { seed: 1 })
     expect(history[0]).toMatchObject({ outcome: 'info', output: 'no reply from shop within 50 ms' })
   })
 
-  it('ask for something new each time, also when they ask until they are answered', async () => {
+  it('generate a new request for each attempt in the recovery phase', async () => {
     const busy = () => {
       let asked = 0
       return { serve: () => (++asked < 5 ? Promise.reject(new Error('busy')) : 'done') }
@@ -60,7 +60,7 @@ describe('callers', () => {
     [{ requests: -1 }, 'callers.requests must be a non-negative integer, but got -1'],
     [{ timeout: 0 }, 'callers.timeout must be a positive number of milliseconds, but got 0'],
     [{ request: 'o-1' }, 'callers.request must be a function that returns a request, but got "o-1"'],
-  ])('refuse %j', (options, sentence) => {
+  ])('reject the options %j', (options, sentence) => {
     expect(() => shopFor(options)).toThrow(sentence)
   })
 })

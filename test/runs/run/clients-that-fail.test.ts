@@ -25,7 +25,7 @@ const once: Partial<ScenarioOptions> = {
   },
 }
 
-describe('a client that fails', () => {
+describe('a client under faults', () => {
   it('leaves an operation of unknown outcome when it crashes, and continues as another process', async () => {
     const { history, verdict } = await run(small({ ...once, faults: [at(110).crash('c1').until(300)] }), {
       seed: 1,
@@ -45,12 +45,12 @@ describe('a client that fails', () => {
     expect(history[1].invoked).toBeGreaterThanOrEqual(300)
   })
 
-  it('takes the answer late when it was paused', async () => {
+  it('receives its response only after a pause has ended', async () => {
     const { history } = await run(small({ ...once, faults: [at(110).pause('c1').until(300)] }), { seed: 1 })
     expect(history[0]).toMatchObject({ process: 'c1', input: 'first', completed: 300, outcome: 'ok' })
   })
 
-  it('need get nothing done once it is down for good; the others must', async () => {
+  it('is exempt from the recovers check once it is killed, unlike the other clients', async () => {
     const faults = [at(110).kill('c1')]
     expect((await run(small({ ...once, faults }), { seed: 1 })).verdict).toBe('pass')
     class Deaf extends Adder {
@@ -65,7 +65,7 @@ describe('a client that fails', () => {
   })
 
   it.each([raftKv, multiPaxosKv, paxosRegisters])(
-    'is no false alarm in $name',
+    'causes no violation in the correct scenario $name',
     { tags: 'long' },
     async (of) => {
       const faults = nemesis({ only: ['crash', 'pause', 'kill', 'partition'], nodes: ['client'] })

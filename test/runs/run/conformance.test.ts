@@ -70,17 +70,17 @@ async function violated(of: Scenario): Promise<string[]> {
 
 const skipped = (of: Scenario): string[] => (of.options({}).skippedRules ?? []).map(({ name }) => name)
 
-describe('a conformance rule', () => {
+describe('a conformance rule (a check specific to the built-in implementation)', () => {
   it.each<[string, Scenario]>([
     ['a subclass', variant(ours, { server: twice })],
     ['a class of the user', variant(ours, { server: CountsTwice })],
-    ['our class with other options', variant(ours, { server: counter({ step: 2 }) })],
+    ['the built-in class with other options', variant(ours, { server: counter({ step: 2 }) })],
     ['a variant of a variant', variant(variant(ours, { server: twice }), { faults: [] })],
     ['a variant with the list of checks', variant(ours, { server: twice, checks: counterInvariants })],
     ['a scenario with the list of checks', scenario({ ...mine, checks: [...counterInvariants] })],
-    ['a copy of our scenario with other servers', scenario({ ...ours.options({}), ...mine })],
+    ['a copy of the built-in scenario with other servers', scenario({ ...ours.options({}), ...mine })],
     ['a scenario that turns it off', scenario({ ...mine, checks: [stepsOfOne], conformance: false })],
-  ])('does not judge %s, and is named as skipped', async (_what, of) => {
+  ])('is skipped, and listed as skipped, for %s', async (_what, of) => {
     expect(await violated(of)).toEqual([])
     expect(skipped(of)).toEqual(['steps-of-one'])
   })
@@ -93,32 +93,32 @@ describe('a conformance rule', () => {
     ['in the checks of a variant', variant(ours, { server: twice, checks: [stepsOfOne] })],
     ['in the checks of a scenario', scenario({ ...mine, checks: [stepsOfOne] })],
     ['for a list of checks', scenario({ ...mine, checks: counterInvariants, conformance: true })],
-  ])('judges another server if the user asks %s', async (_how, of) => {
+  ])('applies to a custom server if it is enabled %s', async (_how, of) => {
     expect(await violated(of)).toEqual(['steps-of-one'])
     expect(skipped(of)).toEqual([])
   })
 
   it.each<Replacement>([{}, { faults: [] }, { checks: counterInvariants }])(
-    'judges our own class in the variant %#',
+    'still applies in a variant that keeps the built-in server (case %#)',
     (replacement) => {
       const { checks } = variant(ours, replacement).options({})
       expect(checks.map(({ name }) => name)).toEqual(['never-negative', 'steps-of-one'])
     },
   )
 
-  it('judges a mutant of our class', async () => {
+  it('applies to a mutant of the built-in server', async () => {
     const mutant = { name: 'twice', caughtBy: 'steps-of-one', server: twice } as never
     const { violations } = await run(ours, { seed: 1, mutant })
     expect(violations).toMatchObject([{ check: 'steps-of-one', kind: 'conformance' }])
   })
 
-  it('judges the mutant of another server if the mutant names it', async () => {
+  it('applies to a mutant of a custom server that names it in caughtBy', async () => {
     const mutant = { name: 'twice', caughtBy: 'steps-of-one', server: CountsTwice } as never
     const { violations } = await run(variant(ours, { server: Counter }), { seed: 1, mutant })
     expect(violations).toMatchObject([{ check: 'steps-of-one' }])
   })
 
-  it('is named in the result of a campaign that it has not judged', async () => {
+  it('is listed in skippedRules of a campaign that skipped it', async () => {
     const { skippedRules } = await campaign(variant(ours, { server: twice }), { seeds: 2 })
     expect(skippedRules).toEqual(['steps-of-one'])
   })
@@ -127,7 +127,7 @@ describe('a conformance rule', () => {
     expect(skipped(scenario({ ...mine, checks: [...counterInvariants, stepsOfOne] }))).toEqual([])
   })
 
-  it('leaves the length of the fair phase as it is', () => {
+  it('still determines the length of the recovery phase when it is skipped', () => {
     const checks = [recovers({ within: 100 }), { ...stepsOfOne, fairPhase: 500 }]
     const clients = { count: 1, process: Counter, workload: kvWorkload() }
     const of = scenario({ ...mine, clients, checks, conformance: false })
@@ -135,7 +135,7 @@ describe('a conformance rule', () => {
   })
 })
 
-it('a check without a mark is a guarantee, and judges every server', async () => {
+it('a check that is not marked as a conformance rule also applies to custom servers', async () => {
   expect(await violated(variant(ours, { server: CountsDown }))).toEqual(['never-negative'])
 })
 
@@ -147,7 +147,7 @@ it.each([
   expect(() => variant(ours, { conformance: given as never }).options({})).toThrow(message)
 })
 
-it('other servers must reach only the states that are marked as guarantees', async () => {
+it('a custom server must reach only the sometimes() states that are marked as guarantees', async () => {
   const never = (name: string) => sometimes(name, () => ({ sent: () => true }))
   const states = [never('of our mechanism'), guarantee(never('of every server'))]
   const of = ownScenario({ ...mine, checks: [], sometimes: states })

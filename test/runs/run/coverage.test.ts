@@ -6,8 +6,8 @@ import { small } from './small.js'
 const coverage = async (seed: number, plan?: Plan) =>
   (await run(small, { seed, coverage: true, ...(plan ? { plan } : { strategy: 'swarm' }) })).coverage!
 
-describe('coverage', () => {
-  it('is kept when asked for, and changes nothing', async () => {
+describe('the coverage of a run', () => {
+  it('is collected only on request, is deterministic, and does not change the digest', async () => {
     for (const scenario of [small, raftElections]) {
       const plain = await run(scenario, { seed: 2 })
       const covered = await run(scenario, { seed: 2, coverage: true })
@@ -19,7 +19,7 @@ describe('coverage', () => {
     }
   })
 
-  it('is larger where more happens', async () => {
+  it('grows with faults and operations', async () => {
     const { plan } = await run(small, { seed: 2, strategy: 'swarm' })
     const whole = new Set(await coverage(2, plan))
     const quiet = await coverage(2, { faults: [], operations: [] })
@@ -30,21 +30,21 @@ describe('coverage', () => {
     expect(crashed.some((feature) => !quiet.includes(feature))).toBe(true)
   })
 
-  it('is alike in runs that are alike: most of it is shared between seeds', async () => {
+  it('overlaps by more than 30 % between two seeds', async () => {
     const [one, two] = [await coverage(3), new Set(await coverage(5))]
     const shared = one.filter((feature) => two.has(feature)).length
     expect(shared / one.length).toBeGreaterThan(0.3)
   })
 })
 
-describe('the chance of another seed', () => {
-  it('makes a run of that seed, but for what the plan says', async () => {
+describe('plan.chanceOf', () => {
+  it('makes a run use the random numbers of the given seed', async () => {
     const { plan, digest } = await run(small, { seed: 5, strategy: 'swarm' })
     expect((await run(small, { seed: 8, plan: { ...plan, chanceOf: 5 } })).digest).toBe(digest)
     expect((await run(small, { seed: 8, plan })).digest).not.toBe(digest)
   })
 
-  it('must be a seed', async () => {
+  it('must be a non-negative integer', async () => {
     const plan: Plan = { faults: [], operations: [], chanceOf: -1 }
     await expect(run(small, { seed: 1, plan })).rejects.toThrow(
       'chanceOf must be a non-negative integer, but got -1',

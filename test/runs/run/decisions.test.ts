@@ -19,8 +19,8 @@ const drawn = async (scenario: Scenario, seed: number) =>
 const waits = ({ decisions }: RunResult) =>
   new Map(decisions!.delays.map(({ link, n, ms }) => [`${link} ${n}`, ms]))
 
-describe.each([small, raftKv])('in $name', (scenario) => {
-  it.each(schedules)('the delays of a $kind schedule, written down, give the same run', async (schedule) => {
+describe.each([small, raftKv])('network decisions in the scenario $name', (scenario) => {
+  it.each(schedules)('the recorded delays of a $kind schedule reproduce the run', async (schedule) => {
     for (const seed of [1, 7]) {
       const plan = await drawn(scenario, seed)
       const scheduled = await decided(scenario, seed, { ...plan, schedule })
@@ -36,7 +36,7 @@ describe.each([small, raftKv])('in $name', (scenario) => {
   })
 
   it.each(schedules)(
-    'a $kind schedule decides of a message by its link, number and time',
+    'a $kind schedule keeps nearly all message delays when a fault and an operation are removed',
     async (schedule) => {
       const plan = await drawn(scenario, 3)
       const whole = await decided(scenario, 3, { ...plan, schedule })
@@ -57,7 +57,7 @@ describe.each([small, raftKv])('in $name', (scenario) => {
     },
   )
 
-  it('all latencies, written down over calm, give the same run', async () => {
+  it('the recorded latencies reproduce the run as overrides of a plan with calm: true', async () => {
     for (const seed of [2, 9]) {
       const plan = await drawn(scenario, seed)
       const { digest, decisions } = await decided(scenario, seed, plan)
@@ -70,7 +70,7 @@ describe.each([small, raftKv])('in $name', (scenario) => {
     }
   })
 
-  it('a delay is of that message alone', async () => {
+  it('an explicit delay affects only the message that it addresses', async () => {
     const plan: Plan = { ...(await drawn(scenario, 4)), faults: [] }
     const link = scenario === raftKv ? 'n1>n2' : 'c1>n1'
     const { decisions } = await decided(scenario, 4, { ...plan, delays: [{ link, n: 1, ms: 12.5 }] })
@@ -84,8 +84,8 @@ describe.each([small, raftKv])('in $name', (scenario) => {
   })
 })
 
-describe('a schedule', () => {
-  it('ends with the faults: no message of the fair phase waits', async () => {
+describe('a message schedule', () => {
+  it('delays no message in the recovery phase', async () => {
     const plan = await drawn(small, 5)
     const schedule: Schedule = { kind: 'pos', window: 50 }
     const { trace, decisions } = await run(small, {
@@ -108,7 +108,7 @@ describe('a schedule', () => {
     expect(Math.max(...decisions!.delays.map(({ ms }) => ms))).toBeLessThan(50)
   })
 
-  it('of priorities that fall makes a link slow from then on', async () => {
+  it('of the kind pct delays a link by the whole window once its priority has been lowered', async () => {
     const plan: Plan = { ...(await drawn(small, 6)), faults: [] }
     const { decisions } = await decided(small, 6, {
       ...plan,
@@ -129,10 +129,10 @@ describe('a schedule', () => {
   })
 })
 
-describe('decisions that make no sense are refused:', () => {
+describe('run rejects a plan', () => {
   it.each<[string, object, string]>([
     [
-      'a delay of no link',
+      'a delay on a malformed link',
       { delays: [{ link: 'n1', n: 0, ms: 1 }] },
       'delays[0].link must be a link from one node to another, such as "n1>n2", but got "n1"',
     ],
@@ -142,22 +142,22 @@ describe('decisions that make no sense are refused:', () => {
       'delays[0].link must be a link from one node to another, such as "n1>n2", but got "n1>n1"',
     ],
     [
-      'a delay of nobody',
+      'a delay on a link to an unknown node',
       { delays: [{ link: 'n1>n9', n: 0, ms: 1 }] },
       'delays[0].link: "n9" is not a node of this run',
     ],
     [
-      'a delay back in time',
+      'a negative delay',
       { delays: [{ link: 'n1>n2', n: 0, ms: -1 }] },
       'delays.0.ms must be a non-negative number of milliseconds, but got -1',
     ],
     [
-      'a delay of half a message',
+      'a delay with a fractional message index',
       { delays: [{ link: 'n1>n2', n: 0.5, ms: 1 }] },
       'delays.0.n must be a non-negative integer, but got 0.5',
     ],
     [
-      'a schedule of no kind',
+      'a schedule of an unknown kind',
       { schedule: { kind: 'fair' } },
       'schedule.kind must be a schedule of kind "pct" or "pos", but got "fair"',
     ],
@@ -167,22 +167,22 @@ describe('decisions that make no sense are refused:', () => {
       'schedule.window is required, and must be',
     ],
     [
-      'an endless window',
+      'an infinite schedule window',
       { schedule: { kind: 'pos', window: Infinity } },
       'schedule.window must be a positive number of milliseconds, but got Infinity',
     ],
     [
-      'no depth',
+      'a schedule depth of 0',
       { schedule: { kind: 'pct', window: 1, depth: 0 } },
       'schedule.depth must be an integer from 1 to 100, but got 0',
     ],
-    ['half a calm', { calm: 'yes' }, 'calm must be true or false, but got "yes"'],
+    ['a non-boolean value for calm', { calm: 'yes' }, 'calm must be true or false, but got "yes"'],
     [
-      'an override beyond chance',
+      'an override outside [0, 1)',
       { overrides: [{ stream: 's', n: 0, value: 2 }] },
       'overrides.0.value must be a number in [0, 1), but got 2',
     ],
-  ])('%s', async (_what, decisions, message) => {
+  ])('with %s', async (_what, decisions, message) => {
     const plan = { faults: [], operations: [], ...decisions } as unknown as Plan
     await expect(run(small, { seed: 1, plan })).rejects.toThrow(message)
   })

@@ -15,8 +15,8 @@ const bare = { ...smallOptions, checks: [], sometimes: [], name: 'bare' }
 const mute = { ...bare, servers: { count: 3, process: Mute } }
 const calm: Plan = { faults: [], operations: [] }
 
-describe('what every scenario is judged by', () => {
-  it('is that it recovers', async () => {
+describe('the default checks of a scenario', () => {
+  it('fail a system that does not recover', async () => {
     const { verdict, violations } = await run(scenario(mute), { seed: 1, plan: calm })
     expect([verdict, violations[0]?.check]).toEqual(['fail', 'recovers'])
     expect(violations[0].message).toMatch(
@@ -25,7 +25,7 @@ describe('what every scenario is judged by', () => {
     expect((await run(scenario(bare), { seed: 1, plan: calm })).verdict).toBe('pass')
   })
 
-  it('is that some client is answered and some fault touches something', async () => {
+  it('track whether any client got a response and any fault had an effect', async () => {
     const vacuous = scenario({ ...mute, duration: 50, faults: [at(49).pause('n1')], checks: [never] })
     const { reached } = await run(vacuous, { seed: 1, plan: calm })
     expect(reached).toEqual([])
@@ -35,18 +35,18 @@ describe('what every scenario is judged by', () => {
     ])
   })
 
-  it('fails a campaign that is large enough and tested nothing', async () => {
+  it('flag a campaign of 100 seeds in which no client got a response', async () => {
     const vacuous = scenario({ ...mute, duration: 50, faults: [], checks: [never] })
     expect(unreached(await campaign(vacuous, { seeds: 100 }))).toEqual(['a client that was answered'])
   })
 
-  it('is nothing where a scenario opts out', async () => {
+  it('are disabled by defaultChecks: false', async () => {
     const out = scenario({ ...mute, defaultChecks: false })
     const { verdict, reached } = await run(out, { seed: 1, plan: calm })
     expect([verdict, reached]).toEqual(['pass', []])
   })
 
-  it('leaves liveness to a check of the scenario that waits for recovery', () => {
+  it('omit recovers if the scenario has its own liveness check', () => {
     const own = scenario({ ...bare, checks: smallOptions.checks })
     expect(own.options({}).checks.filter(({ fairPhase }) => fairPhase !== undefined)).toHaveLength(1)
   })
@@ -55,7 +55,7 @@ describe('what every scenario is judged by', () => {
 /** Waits for a recovery that it does not ask anything of. */
 const never = { ...invariant('idle', () => () => undefined), fairPhase: 1 }
 
-describe('the fair phase', () => {
+describe('the recovery phase', () => {
   const lengthWith = async (...checks: Check[]): Promise<number> =>
     (await run(scenario({ ...bare, duration: 100, checks }), { seed: 1, plan: calm })).virtualMs - 100
   const own = (fairPhase: number, monitor: Monitor = {}): Check => ({

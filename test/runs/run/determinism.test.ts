@@ -7,8 +7,8 @@ const digest = async (scenario: Scenario, seed: number) => (await run(scenario, 
 const seeds = [0, 1, 2, 3, 4]
 
 /** What `test/scenarios/promises.test.ts` sees of every scenario, and more of a small one. */
-describe.each([small])('the same seed of $name', (scenario) => {
-  it('gives the same digest twice, and different seeds different ones', async () => {
+describe.each([small])('a seed of the scenario $name', (scenario) => {
+  it('gives the same digest twice, which differs from those of other seeds', async () => {
     const first = []
     for (const seed of seeds) first.push(await digest(scenario, seed))
     const again = []
@@ -17,20 +17,20 @@ describe.each([small])('the same seed of $name', (scenario) => {
     expect(new Set(first).size).toBe(seeds.length)
   })
 
-  it('gives the same digest after ten other seeds, and in any order', async () => {
+  it('gives the same digest after ten other seeds have run', async () => {
     const first = await digest(scenario, 7)
     for (let seed = 100; seed < 110; seed++) await digest(scenario, seed)
     expect(await digest(scenario, 7)).toBe(first)
   })
 
-  it('gives the same digest while others run beside it', async () => {
+  it('gives the same digest while other runs execute concurrently', async () => {
     const alone = []
     for (const seed of seeds) alone.push(await digest(scenario, seed))
     const beside = await Promise.all([...seeds, ...seeds].map((seed) => digest(scenario, seed)))
     expect(beside).toEqual([...alone, ...alone])
   })
 
-  it('gives the same digest whether or not everything is kept, and the same trace', async () => {
+  it('gives the same digest with and without tracing, and the same trace twice', async () => {
     const plain = await run(scenario, { seed: 3 })
     const traced = await run(scenario, { seed: 3, trace: true })
     const again = await run(scenario, { seed: 3, trace: true })
@@ -40,7 +40,7 @@ describe.each([small])('the same seed of $name', (scenario) => {
     expect(traced.history).toEqual(plain.history)
   })
 
-  it('gives the same digest when its plan is written down and read again', async () => {
+  it('gives the same digest after a JSON round trip of its plan', async () => {
     for (const seed of seeds) {
       const { digest, plan } = await run(scenario, { seed })
       const read = JSON.parse(JSON.stringify(plan)) as typeof plan
@@ -48,7 +48,7 @@ describe.each([small])('the same seed of $name', (scenario) => {
     }
   })
 
-  it('gives the same campaign whatever the number of runs at a time', async () => {
+  it('gives the same campaign result at any concurrency', async () => {
     const one = await campaign(scenario, { seeds: 8, from: 5 })
     const many = await campaign(scenario, { seeds: 8, from: 5, concurrency: 5 })
     expect(JSON.stringify(many)).toBe(JSON.stringify(one))

@@ -31,8 +31,8 @@ async function underLoad(tested) {
   return run(tested, { seed: 1, plan: { ...plan, load: 'steady' } })
 }
 
-describe('the load after the faults', () => {
-  it('only warns if it uses up a stock', async () => {
+describe('extra client load in the recovery phase', () => {
+  it('causes only a warning if it exhausts a resource, so that requests would also fail without faults', async () => {
     const shop = (env) => {
       const stock = new Durable(env, 'stock', 15)
       return {
@@ -53,7 +53,7 @@ describe('the load after the faults', () => {
     ['throws', ({ n }) => ({ item: { name: fixtures[n].name } })],
     ['returns undefined', ({ n }) => fixtures[n] && { item: fixtures[n] }],
     ['returns an undefined field', ({ n }) => ({ item: fixtures[n] })],
-  ])('only warns if the workload %s beyond its fixtures', async (_, request) => {
+  ])('causes only a warning if the request generator %s after its fixtures run out', async (_, request) => {
     const shop = () => ({ serve: ({ item }) => item.name })
     expect(await underLoad(shopWith(shop, [], request))).toMatchObject({
       verdict: 'pass',
@@ -61,14 +61,14 @@ describe('the load after the faults', () => {
     })
   })
 
-  it('accepts an optional field', async () => {
+  it('continues if an optional request field is sometimes undefined', async () => {
     const { history } = await underLoad(
       shopWith(counter, [], ({ n }) => ({ note: n % 2 ? undefined : 'gift' })),
     )
     expect(history.length).toBeGreaterThan(20)
   })
 
-  it('is named in a violation that needs it, and can be switched off', async () => {
+  it('is mentioned in a violation that occurs only with it, and is disabled by load: false', async () => {
     const bounded = ensure('bounded', ({ shop }) => shop.count <= 10)
     const { violations } = await underLoad(shopWith(counter, [bounded]))
     expect(violations[0].message).toMatch(/only with the requests that seedbed adds.*load: false/)
@@ -93,12 +93,15 @@ describe('the load after the faults', () => {
     // Both are below three quarters, but only the second is significant.
     [11, 32, 64, undefined],
     [10, 32, 64, ALL_REQUESTS],
-  ])('compares %i successes with the usual %i of %i', (ok, usual, all, kind) => {
-    expect(findFailingRequestKind(successes(ok, all), successes(usual, all))).toBe(kind)
-  })
+  ])(
+    'flags only a large and significant drop in successes (%i against a baseline of %i, out of %i)',
+    (ok, usual, all, kind) => {
+      expect(findFailingRequestKind(successes(ok, all), successes(usual, all))).toBe(kind)
+    },
+  )
 })
 
-describe('the second attempt at a liveness check', () => {
+describe('retrying a failed liveness check with extra requests', () => {
   const ships = (size, options) =>
     leadsTo(
       'ships',
@@ -107,13 +110,16 @@ describe('the second attempt at a liveness check', () => {
       { within: 2000, ...options },
     )
 
-  it.each([3, 4, 7])('does not excuse a batch of %i without a flush timer', async (size) => {
-    const { violations } = await run(shopWith(counter, [ships(size)]), { seed: 1 })
-    expect(violations[0].message).toContain('More requests help only until they stop')
-    expect((await run(shopWith(counter, [ships(size, { load: true })]), { seed: 1 })).verdict).toBe('pass')
-  })
+  it.each([3, 4, 7])(
+    'still fails a batch of %i that has no flush timer, unless the check sets load: true',
+    async (size) => {
+      const { violations } = await run(shopWith(counter, [ships(size)]), { seed: 1 })
+      expect(violations[0].message).toContain('More requests help only until they stop')
+      expect((await run(shopWith(counter, [ships(size, { load: true })]), { seed: 1 })).verdict).toBe('pass')
+    },
+  )
 
-  it('excuses only the check that allows it', async () => {
+  it('does not let load: true on one check excuse another check', async () => {
     const warm = leadsTo(
       'warm',
       (now) => countOf(now) < 12,
@@ -125,7 +131,7 @@ describe('the second attempt at a liveness check', () => {
   })
 })
 
-describe('altered data', () => {
+describe('probing checks with altered process data', () => {
   function distance(from, to) {
     let steps = 0
     for (let slot = from; slot !== to; slot = (slot + 1) % 12) steps++
@@ -134,14 +140,14 @@ describe('altered data', () => {
   it.each([
     ['a helper', ({ shop }) => distance(shop.from, shop.to) < 6],
     ['a method', ({ shop }) => shop.between(shop.from, shop.to) < 6],
-  ])('do not reach a loop in %s', async (_, condition) => {
+  ])('does not pass altered values into a loop in %s, which would never end', async (_, condition) => {
     const ring = () => ({ from: 8, to: 0, between: distance, serve: () => 1 })
     expect((await judgeCampaign(shopWith(ring, [ensure('near', condition)]), { seeds: 2 })).verdict).toBe(
       'pass',
     )
   })
 
-  it('let no write reach a Map or a Set', () => {
+  it('does not let a check mutate the original Map or Set', () => {
     const create = () => ({ map: new Map([['a', 1]]), set: new Set([1]) })
     const data = create()
     const { map, set } = new ReadInterceptor(
@@ -162,7 +168,7 @@ describe('altered data', () => {
     ['fail', ({ ids, count }) => `${ids[0]}: ${count}`],
     ['pass', ({ owner }) => owner],
     ['pass', ({ first, last }) => `${first} ${last}`],
-  ])('give the verdict %s for the string of %s', async (verdict, describeShop) => {
+  ])('gives the verdict %s if an always() predicate returns the string %s', async (verdict, describeShop) => {
     const shop = () => ({
       ...counter(),
       ids: ['n1', 'n2'],
@@ -175,7 +181,7 @@ describe('altered data', () => {
   })
 })
 
-it('a repeated run does not turn a failure into a pass', async () => {
+it('a campaign keeps a failure even if repeating its run passes', async () => {
   let runs = 0
   const shop = () => ({ isBroken: runs++ === 0, serve: () => 1 })
   const tested = shopWith(shop, [ensure('whole', (servers) => !servers.shop.isBroken)], undefined, {
@@ -196,14 +202,14 @@ describe('a check that had nothing to check', () => {
       checks: [oneLeader(({ leads }) => leads, { within: 10 })],
     })
 
-  it('leaves its run undecided, but not a campaign with other runs', async () => {
+  it('makes its run undecided, but not a campaign in which other runs exercise it', async () => {
     const verdicts = []
     await campaign(election(0.5), { seeds: 10, onRun: ({ verdict }) => verdicts.push(verdict) })
     expect(verdicts).toContain('undecided')
     expect((await judgeCampaign(election(0.5), { seeds: 10, bail: true })).verdict).toBe('pass')
   })
 
-  it('leaves a campaign undecided if that is so in all runs', async () => {
+  it('in any run makes the campaign undecided', async () => {
     expect(await judgeCampaign(election(0), { seeds: 10 })).toMatchObject({
       verdict: 'undecided',
       result: { passed: 0, undecided: 10 },

@@ -42,7 +42,7 @@ const disturbed = (of: ReturnType<typeof single>, script: (sim: Sim) => unknown 
 
 const crashes = nemesis({ only: ['crash'] })
 
-describe('steps', () => {
+describe('the points at which furtherFaults injects faults into a story', () => {
   /** Writes batches from a timer, and cannot resume after one of them. */
   const trimming = (fatal: number, all: number) => (env: Env) => {
     const batches = new Durable(env, 'batches', 0)
@@ -56,11 +56,11 @@ describe('steps', () => {
     }
   }
 
-  it.each([1, 3, 4])('a restart follows write %i of a repeated timer', async (fatal) => {
+  it.each([1, 3, 4])('include a restart after write %i of a repeating timer', async (fatal) => {
     expect((await disturbed(single(trimming(fatal, 5), crashes))).verdict).toBe('fail')
   })
 
-  it('those beyond the limit count as skipped', async () => {
+  it('are counted as skipped beyond the limit on repetitions', async () => {
     const skipped = async (all: number) => {
       return (await disturbed(single(trimming(-1, all), nemesis({ only: ['duplicate'] })))).tried!
         .skippedSteps
@@ -69,7 +69,7 @@ describe('steps', () => {
     expect([await skipped(5), await skipped(111)]).toEqual([0, 12])
   })
 
-  it('a second restart shows a recovery that consumes its file', async () => {
+  it('include a second restart, which exposes recovery code that destroys its own data', async () => {
     const consuming = (env: Env) => {
       const paid = new Durable(env, 'paid', false)
       const copy = new Durable(env, 'copy', false)
@@ -84,11 +84,11 @@ describe('steps', () => {
   })
 })
 
-describe('sizes', () => {
+describe('the fault sizes that furtherFaults tries', () => {
   it.each([
     ['just past a timer', 700, 800],
     ['past a limit without a timer', 30_000, Infinity],
-  ])('a clock jumps %s', async (_, least, most) => {
+  ])('include a clock jump %s', async (_, least, most) => {
     const leasing = (env: Env) => ({
       isBroken: false,
       serve: () => (env.setTimer('lease', 700), env.setTimer('look', 20)),
@@ -100,32 +100,35 @@ describe('sizes', () => {
     expect((await disturbed(single(leasing, nemesis({ only: ['clock-jump'] })))).verdict).toBe('fail')
   })
 
-  it('a clock that nobody reads jumps only twice', async () => {
+  it('include only two clock jumps if the process never reads its clock', async () => {
     const { tried } = await disturbed(single(() => ({ serve() {} }), nemesis({ only: ['clock-jump'] })))
     expect(tried!.listed).toBe(2)
   })
 
-  it.each([true, false])('a copy arrives in the next role (is wrong: %s)', async (isWrong) => {
-    const moody = (env: Env) => ({
-      mood: 'calm',
-      isBroken: false,
-      payments: 0,
-      serve(this: any, request: string) {
-        if (request !== 'pay') return
-        if (this.payments++ === 0) env.setTimer('turn', 60)
-        else this.isBroken = isWrong && this.mood === 'cross'
-      },
-      timeout(this: any) {
-        this.mood = this.mood === 'calm' ? 'cross' : 'tired'
-        if (this.mood === 'cross') env.setTimer('turn', 15)
-      },
-    })
-    const { verdict } = await disturbed(single(moody, nemesis({ only: ['duplicate', 'latency'] })))
-    expect(verdict).toBe(isWrong ? 'fail' : 'pass')
-  })
+  it.each([true, false])(
+    'include a duplicate that arrives after the receiver has changed state (buggy receiver: %s)',
+    async (isWrong) => {
+      const moody = (env: Env) => ({
+        mood: 'calm',
+        isBroken: false,
+        payments: 0,
+        serve(this: any, request: string) {
+          if (request !== 'pay') return
+          if (this.payments++ === 0) env.setTimer('turn', 60)
+          else this.isBroken = isWrong && this.mood === 'cross'
+        },
+        timeout(this: any) {
+          this.mood = this.mood === 'calm' ? 'cross' : 'tired'
+          if (this.mood === 'cross') env.setTimer('turn', 15)
+        },
+      })
+      const { verdict } = await disturbed(single(moody, nemesis({ only: ['duplicate', 'latency'] })))
+      expect(verdict).toBe(isWrong ? 'fail' : 'pass')
+    },
+  )
 })
 
-it('a copy arrives after a timer that is longer than all time-outs', async () => {
+it('furtherFaults delays a duplicate past a server timer that is longer than all call timeouts', async () => {
   const forgetful = (env: Env) => ({
     isBroken: false,
     forgotten: 0,
@@ -142,7 +145,7 @@ it('a copy arrives after a timer that is longer than all time-outs', async () =>
   expect(plan.furtherFaults).toMatchObject([{ fault: 'duplicate' }, { extra: { ms: 925 } }])
 })
 
-describe('settings', () => {
+describe('setting() and rarely() in stories and nearby searches', () => {
   const batching = (wrong: readonly number[]) => (env: Env) => ({
     isBroken: false,
     serve(this: { isBroken: boolean }) {
@@ -153,11 +156,11 @@ describe('settings', () => {
   })
   const fixed = at(0).fault('setting', { name: 'batch', value: 1 })
 
-  it.each([64, 2, 7])('a story meets the value %i', async (wrong) => {
+  it.each([64, 2, 7])('furtherFaults finds a bug that needs the setting value %i', async (wrong) => {
     expect((await disturbed(single(batching([wrong]), crashes))).verdict).toBe('fail')
   })
 
-  it('a fix of a stored failure meets each value at once', async () => {
+  it('searchNearby tries the other values of a setting within its first 20 runs', async () => {
     const plan = { faults: [], operations: [{ id: 1, client: 'c1', at: 0, input: 'pay' }], duration: 50 }
     const failed = await run(single(batching([64]), crashes), { seed: 0, plan, trace: true })
     const nearby = await searchNearby(failureOf(failed, 'single'), single(batching([7]), crashes))
@@ -165,19 +168,19 @@ describe('settings', () => {
     expect(nearby.runs).toBeLessThan(20)
   })
 
-  it('a listed value stays beside a nemesis, and is no fault for its limit', async () => {
+  it('a value pinned in faults stays fixed, and does not count towards the fault limit of a nemesis', async () => {
     const of = single(batching([64, 2, 3, 4, 5, 6, 7]), [nemesis({ only: ['crash'], most: 1 }), fixed])
     expect((await disturbed(of)).verdict).toBe('pass')
   })
 
-  it('a listed rare path is taken during the story', async () => {
+  it('a rarely() branch pinned to probability 1 is taken during a story', async () => {
     const always = at(0).fault('setting', { name: 'detour', probability: 1 })
     const of = single((env) => ({ serve: () => rarely(env, 'detour') }), [nemesis(), always])
     const asked = story(of, async (sim: Sim) => (await sim.ask('c1', 'pay')) === true)
     expect((await run(asked, { seed: 0 })).verdict).toBe('pass')
   })
 
-  it("an operator's commands stay further faults beside a listed value", async () => {
+  it('furtherFaults still tries operator commands if a setting is pinned', async () => {
     const obeying = () => ({
       isBroken: false,
       serve() {},
@@ -189,7 +192,7 @@ describe('settings', () => {
     expect((await disturbed(single(obeying, [crashes, commands, fixed]))).verdict).toBe('fail')
   })
 
-  it('a story names the other hand-written faults that it leaves out', () => {
+  it('a story warns that it ignores scheduled faults other than settings, unless handOver is set', () => {
     const of = single(batching([]), [nemesis(), fixed, at(10).pause('store')])
     const warnings = (handOver: boolean) => listOptionWarnings(story(of, pay, { handOver }).options({}))
     expect(warnings(false)).toEqual([expect.stringContaining('hand-written "pause". Begin')])
@@ -197,26 +200,29 @@ describe('settings', () => {
   })
 })
 
-describe('the line of a pass', () => {
+describe('the summary of a passing furtherFaults search', () => {
   it.each([
     [false, 0],
     [true, 1],
-  ])('counts failed assertions, but no prevented waits (adds twice: %s)', async (addsTwice, count) => {
-    const counter = () => {
-      let sum = 0
-      return { serve: (request: string) => (request === 'pay' && (addsTwice || sum === 0) ? ++sum : sum) }
-    }
-    const { tried } = await disturbed(
-      single(counter, nemesis({ only: ['duplicate', 'loss'] })),
-      async (sim) => {
-        await pay(sim)
-        assert.equal(await sim.ask('c1', 'ping'), 1)
-      },
-    )
-    expect(tried!.failedAssertions).toBe(count)
-  })
+  ])(
+    'counts failed assertions, but not waits that a fault prevented (non-idempotent server: %s)',
+    async (addsTwice, count) => {
+      const counter = () => {
+        let sum = 0
+        return { serve: (request: string) => (request === 'pay' && (addsTwice || sum === 0) ? ++sum : sum) }
+      }
+      const { tried } = await disturbed(
+        single(counter, nemesis({ only: ['duplicate', 'loss'] })),
+        async (sim) => {
+          await pay(sim)
+          assert.equal(await sim.ask('c1', 'ping'), 1)
+        },
+      )
+      expect(tried!.failedAssertions).toBe(count)
+    },
+  )
 
-  it('says what was skipped', () => {
+  it('states the numbers of tried and skipped faults', () => {
     const all = { steps: 40, listed: 990, singles: 990, pairs: 0 }
     expect(describeTriedFaults(all)).toBe('tried 990 further faults at 40 steps')
     expect(

@@ -49,8 +49,8 @@ const paying = (remembers: 'memory' | 'disk', more: Partial<ScenarioOptions> = {
 
 const pay = async (sim: Sim) => expect(await sim.ask('c1', { order: 'first' })).toBe('paid')
 
-describe('a story with one further fault', () => {
-  it('finds the crash between a write and its answer, and the failure replays from its file', async () => {
+describe('a story with furtherFaults: 1', () => {
+  it('finds the crash between a write and its response, and the failure replays from its file', async () => {
     expect((await run(story(paying('memory'), pay), { seed: 0 })).verdict).toBe('pass')
     const disturbed = story(paying('memory'), pay, { furtherFaults: 1 })
     const result = await run(disturbed, { seed: 0, trace: true })
@@ -60,7 +60,7 @@ describe('a story with one further fault', () => {
     expect(await replay(failure, disturbed)).toMatchObject({ reproduced: true, sameDigest: true })
   })
 
-  it('passes for correct code although faults prevent its waits and break its assertions, and says what it has tried', async () => {
+  it('passes for correct code even if added faults break its waits and assertions, and reports what it tried', async () => {
     const ends = new Set<string>()
     const strict = async (sim: Sim) => {
       await sim.ask('c1', { order: 'first' }, { within: 200 }).catch((error) => {
@@ -75,7 +75,7 @@ describe('a story with one further fault', () => {
     expect(tried).toMatchObject({ singles: tried!.listed, pairs: 0 })
   })
 
-  it('still fails by its own assertion', async () => {
+  it('fails if its assertion fails without any added fault', async () => {
     const wrong = story(paying('disk'), () => expect(1).toBe(2), { furtherFaults: 1 })
     expect((await run(wrong, { seed: 0 })).violations).toMatchObject([{ check: 'story' }])
   })
@@ -85,7 +85,7 @@ describe('a story with one further fault', () => {
     expect((await run(calm, { seed: 0 })).undecided).toEqual([expect.stringContaining('allows none')])
   })
 
-  it('refuses an invalid option, and further faults without a story', async () => {
+  it('rejects an invalid option, and further faults without a story', async () => {
     expect(() => story(paying('disk'), pay, { furtherFaults: true as never })).toThrow(
       'must be 0, 1 or 2, but got true',
     )
@@ -99,7 +99,7 @@ describe('a story with one further fault', () => {
   })
 })
 
-describe('further faults keep to the claims of the scenario', () => {
+describe('furtherFaults respects the fault options of the scenario', () => {
   /** Each server sends numbered messages to the others. */
   const counter = (env: Env) => ({
     sent: 0,
@@ -179,7 +179,7 @@ describe('further faults keep to the claims of the scenario', () => {
   })
 })
 
-it('two further faults find a flaw that needs a restart and a lost answer', async () => {
+it('furtherFaults: 2 finds a bug that needs both a restart and a lost response', async () => {
   // Its write and its answer are separate steps, and a restart before the answer makes it read its disk.
   const careful = (env: Env) => {
     const paid: string[] = []

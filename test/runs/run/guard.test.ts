@@ -22,8 +22,8 @@ const dice = scenario({
   checks: [],
 })
 
-describe('a run whose handlers do what the seed does not decide', () => {
-  it('fails at once, by the check that says so, the same each time', async () => {
+describe('a run whose handler calls Math.random', () => {
+  it('fails the determinism check at that call, reproducibly', async () => {
     const [one, two] = [await run(dice, { seed: 1 }), await run(dice, { seed: 1 })]
     expect(one.violations).toEqual([
       {
@@ -38,12 +38,12 @@ describe('a run whose handlers do what the seed does not decide', () => {
     expect([two.violations, two.digest]).toEqual([one.violations, one.digest])
   })
 
-  it('passes where that is allowed', async () => {
+  it('passes with guard: false', async () => {
     expect((await run(dice, { seed: 1, guard: false })).verdict).toBe('pass')
   })
 })
 
-it('the guard changes nothing about a run that needs none', async () => {
+it('the determinism guard does not change the digest of a deterministic run', async () => {
   for (const seed of [7, 8, 9]) {
     const options = { seed, parameters: { seconds: 5 } }
     const [on, off] = [await run(raftKv, options), await run(raftKv, { ...options, guard: false })]

@@ -24,8 +24,8 @@ const ticking = (tick: (env: Env) => unknown) =>
 
 const brief = ({ verdict, digest, violations }: RunResult) => ({ verdict, digest, violations })
 
-describe('a run is watched lightly, and closely once something is suspected:', () => {
-  it('what is found is reported with its node and event, the same each time', async () => {
+describe('escalation from the light to the full determinism guard', () => {
+  it('reports the offending call with its node and event, reproducibly', async () => {
     const subject = ticking(async (env) => {
       await env.sleep(1)
       env.note('drawn', Math.random() < 2)
@@ -37,7 +37,7 @@ describe('a run is watched lightly, and closely once something is suspected:', (
     expect(brief(await run(subject, { seed: 1 }))).toEqual(brief(one))
   })
 
-  it('who is innocent passes, as it would unwatched', async () => {
+  it('gives a harmless process.nextTick the same result as an unguarded run', async () => {
     let calls = 0
     const subject = ticking((env) => {
       process.nextTick(() => calls++)
@@ -48,7 +48,7 @@ describe('a run is watched lightly, and closely once something is suspected:', (
     expect([unwatched.verdict, calls > 60]).toEqual(['pass', true])
   })
 
-  it('real work that is done once, and remembered by a module, is reported', async () => {
+  it('reports real I/O that happens only once and is then cached', async () => {
     let ready: Promise<Buffer> | undefined
     const subject = ticking(async (env) => {
       ready ??= readFile(import.meta.filename)
@@ -59,7 +59,7 @@ describe('a run is watched lightly, and closely once something is suspected:', (
     expect([verdict, violations[0].check]).toEqual(['fail', 'determinism'])
   })
 
-  it('so is what is gone by the time of a close look', async () => {
+  it('reports real async work that does not recur in the fully guarded rerun', async () => {
     let began = false
     const subject = ticking((env) => {
       if (!began) void turnOfNode().catch(() => {})

@@ -7,10 +7,13 @@ it.each<[string, () => unknown]>([
   ['crypto.randomUUID()', () => randomUUID()],
   ['crypto.randomInt()', () => randomInt(5)],
   ['process.hrtime()', () => hrtime()],
-])('%s is caught in a handler though it was imported by name, and works outside', async (call, use) => {
-  const servers = { count: 1, process: () => ({ start: () => void use() }) }
-  const careless = scenario({ name: 'careless', servers, duration: 10, checks: [] })
-  const { violations } = await run(careless, { seed: 1 })
-  expect(violations[0].message).toContain(`n1 called ${call} (imported.test.ts:`)
-  await use()
-})
+])(
+  'the determinism guard catches %s in a handler through a named import, and allows it outside handlers',
+  async (call, use) => {
+    const servers = { count: 1, process: () => ({ start: () => void use() }) }
+    const careless = scenario({ name: 'careless', servers, duration: 10, checks: [] })
+    const { violations } = await run(careless, { seed: 1 })
+    expect(violations[0].message).toContain(`n1 called ${call} (imported.test.ts:`)
+    await use()
+  },
+)

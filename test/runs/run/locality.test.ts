@@ -68,8 +68,8 @@ const upTo = (events: Iterable<TraceEvent>, ms: number) =>
 describe.each([
   { scenario: raftKv, seeds: [1, 2] },
   { scenario: small, seeds: [1, 2, 3, 4] },
-])('in $scenario.name', ({ scenario, seeds }) => {
-  it('removing one fault leaves the n-th message on every link its latency', async () => {
+])('editing a plan of the scenario $scenario.name', ({ scenario, seeds }) => {
+  it('removing one fault keeps the latency of the n-th message on every link', async () => {
     let removed = 0
     for (const seed of seeds) {
       const drawn = (await run(scenario, { seed, strategy: 'swarm' })).plan
@@ -102,7 +102,7 @@ describe.each([
     }
   })
 
-  it('removing one operation leaves every latency, and every decision of the other clients, as it was', async () => {
+  it('removing one operation keeps all latencies and the requests of other clients', async () => {
     for (const seed of seeds) {
       const drawn = (await run(scenario, { seed, strategy: 'swarm' })).plan
       const whole = await traced(scenario, seed, { ...drawn, faults: [] })
@@ -133,7 +133,7 @@ describe.each([
     }
   })
 
-  it('overriding one decision changes that decision alone', async () => {
+  it('overriding one latency changes no other latency', async () => {
     const seed = seeds[0]
     const drawn = (await run(scenario, { seed, strategy: 'swarm' })).plan
     const plan: Plan = { ...drawn, faults: [] }
@@ -158,7 +158,7 @@ describe.each([
     expect(again.digest).toBe(changed.digest)
   })
 
-  it('an override of a decision that is never taken changes nothing', async () => {
+  it('overriding a random number that is never used does not change the digest', async () => {
     const whole = await run(scenario, { seed: 1 })
     const overrides = [
       { stream: 'link/n1>n2/latency', n: 1_000_000, value: 0 },
@@ -168,8 +168,8 @@ describe.each([
   })
 })
 
-describe('streams', () => {
-  it('of a plan are apart: other faults leave the operations as they are, and the other way round', async () => {
+describe('the generated operations of a client', () => {
+  it('do not depend on the faults or on the number of other clients', async () => {
     const { plan } = await run(small, { seed: 4 })
     const calm = define({ name: 'calm', ...smallOptions, faults: [] })
     const idle = define({ name: 'idle', ...smallOptions, clients: { ...smallOptions.clients!, count: 1 } })

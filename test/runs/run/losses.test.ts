@@ -31,7 +31,7 @@ const counting = scenario({
   checks: [],
 })
 
-it('a plan loses single messages, even those that are sent at the start', async () => {
+it('plan.losses drops individual messages, including those sent at start-up', async () => {
   const plan = { faults: [], operations: [], losses: [0, 2].map((n) => ({ link: 'n1>n2', n })) }
   const { trace } = await run(counting, { seed: 1, plan, trace: true })
   const notes = [...trace!].flatMap(({ kind, payload }) =>
@@ -42,7 +42,7 @@ it('a plan loses single messages, even those that are sent at the start', async 
   expect(describePlan(plan)).toContain('the 1st message from n1 to n2 is lost')
 })
 
-it('refuses lost messages where the protocol does not claim to survive them, and unknown links', async () => {
+it('plan.losses is rejected if the fault model excludes loss, or a link is unknown', async () => {
   const reliable = scenario({ ...counting.options({}), name: 'reliable', faultModel: onlyFaults('crash') })
   const losing = (link: string) => ({
     plan: { faults: [], operations: [], losses: [{ link, n: 0 }] },
@@ -67,11 +67,11 @@ const lossOf = ({ kind, node, peer, n }: TraceEvent) => ({
   n: n!,
 })
 
-describe('an event of a message has the number by which a plan loses the message,', () => {
+describe('a message event in a trace has the index that plan.losses uses', () => {
   const traced = async (of: Scenario, options: Parameters<typeof run>[1]) =>
     run(of, { ...options, trace: true, outsideModel: true })
 
-  it.each([raftKv, sagaOrders, small])('in $name', { tags: 'long' }, async (of) => {
+  it.each([raftKv, sagaOrders, small])('in the scenario $name', { tags: 'long' }, async (of) => {
     for (const seed of [1, 2]) {
       const { plan, trace } = await traced(of, { seed })
       const messages = [...trace!].filter(({ n, at }) => n !== undefined && at < 1_000)
@@ -100,7 +100,7 @@ describe('an event of a message has the number by which a plan loses the message
     ])
   })
 
-  it('also in an excerpt that lacks the sending', async () => {
+  it('even in a trace excerpt that lacks the send event', async () => {
     class Chatter {
       constructor(private readonly env: Env) {}
       start() {

@@ -45,7 +45,7 @@ function collecting() {
   return { seen, check }
 }
 
-describe('a check that looks at messages', () => {
+describe('a check with sent and received hooks', () => {
   it('sees each one when it is sent and when it arrives, and requests with their replies', async () => {
     const { seen, check } = collecting()
     await run(watching(check), { seed: 1 })
@@ -66,14 +66,14 @@ describe('a check that looks at messages', () => {
     ])
   })
 
-  it('sees what is lost only as it is sent', async () => {
+  it('sees a lost message only in its sent hook', async () => {
     const { seen, check } = collecting()
     const faults = [at(0).partition(['buyer'], ['shop']).lasting(100)]
     await run(watching(check, { faults }), { seed: 1 })
     expect(seen.map(([when]) => when)).toEqual(['sent', 'sent'])
   })
 
-  it('changes nothing about the run, and blames the sender or the receiver', async () => {
+  it('does not change the digest, and attributes violations to the sender or the receiver', async () => {
     const none = await run(watching({ name: 'none', monitor: () => ({ end: () => PASS }) }), { seed: 1 })
     expect((await run(watching(collecting().check), { seed: 1 })).digest).toBe(none.digest)
     const refuses = (hook: 'sent' | 'received'): Check => ({
@@ -88,7 +88,7 @@ describe('a check that looks at messages', () => {
     ])
   })
 
-  it('may be a state to be reached', async () => {
+  it('can be a sometimes() state', async () => {
     const states = [
       sometimes('answered', () => ({ received: ({ kind }) => kind === 'reply' })),
       sometimes('refused', () => ({ sent: ({ error }) => error !== undefined })),

@@ -50,7 +50,7 @@ describe('an invariant', () => {
       if (process !== null && process.ticks >= most) return `${id} has ticked ${process.ticks} times`
     })
 
-  it('is asked after every event, and ends the run where it is violated', async () => {
+  it('is evaluated after every event, and ends the run where it is violated', async () => {
     const result = await run(ticking([below(3)]), { seed: 1 })
     expect(result).toMatchObject({ verdict: 'fail', virtualMs: 30 })
     expect(result.violations).toEqual([
@@ -58,7 +58,7 @@ describe('an invariant', () => {
     ])
   })
 
-  it('judges what takes time when it is done, and never if a crash comes first', async () => {
+  it('sees the result of a slow handler only once its flush completes, and never if a crash comes first', async () => {
     class Writer extends Ticker {
       override timeout(): void {
         this.env.disk.append('ticks', this.ticks)
@@ -93,7 +93,7 @@ describe('an invariant', () => {
     })
   })
 
-  it('watches each run anew', async () => {
+  it('has fresh state in each run', async () => {
     const watched: number[] = []
     const counting = invariant('counting', () => {
       let events = 0
@@ -117,7 +117,7 @@ describe('an invariant', () => {
 })
 
 describe('a check', () => {
-  it('may go by what processes note, and names the node', async () => {
+  it('can fail on a note that a process emits, and the violation names the node', async () => {
     const noted: Check = {
       name: 'no-second-tick',
       monitor: () => ({
@@ -140,13 +140,16 @@ describe('a check', () => {
       ],
       'fail',
     ],
-  ] as const)('may judge the end of the run: %j is %s', async (ends, verdict) => {
-    const checks = ends.map((result, i): Check => ({
-      name: `end-${i}`,
-      monitor: () => ({ end: () => result }),
-    }))
-    expect((await run(ticking(checks), { seed: 1 })).verdict).toBe(verdict)
-  })
+  ] as const)(
+    'with an end hook contributes to the verdict: the results %j give %s',
+    async (ends, verdict) => {
+      const checks = ends.map((result, i): Check => ({
+        name: `end-${i}`,
+        monitor: () => ({ end: () => result }),
+      }))
+      expect((await run(ticking(checks), { seed: 1 })).verdict).toBe(verdict)
+    },
+  )
 
   it('sees what is on the disks', async () => {
     class Writer implements Process {
@@ -183,7 +186,7 @@ describe('a check that throws', () => {
   const broken = (parts: ReturnType<Check['monitor']>): Check => ({ name: 'broken', monitor: () => parts })
   const message = expect.stringMatching(/^the check broken threw: TypeError: boom at monitors\.test\.ts:\d+$/)
 
-  it('before the run begins is bad input, and named', async () => {
+  it('in its monitor factory makes run() reject with the name of the check', async () => {
     const check = { name: 'broken', monitor: boom }
     await expect(run(ticking([check]), { seed: 1 })).rejects.toThrow(
       'checks: broken threw before the run began: TypeError: boom',
@@ -197,7 +200,7 @@ describe('a check that throws', () => {
     ['noted', { noted: boom }, 10],
     ['changed', { changed: boom }, 0],
     ['changed, at a crash', { changed: ({ up }: NodeView) => (up ? undefined : boom()) }, 15],
-  ])('in %s is named itself, and no process is blamed', async (_where, parts, time) => {
+  ])('in the hook %s is reported under its own name, and stops no process', async (_where, parts, time) => {
     const crash = at(15).fault('crash', { node: 'n1' })
     const { verdict, violations, trace } = await run(ticking([broken(parts)], [], [crash]), {
       seed: 1,
@@ -211,19 +214,19 @@ describe('a check that throws', () => {
   it.each([
     ['end', { end: boom }, 150],
     ['waits', { waits: boom }, 100],
-  ])('in %s is a violation of the run', async (_where, parts, time) => {
+  ])('in the hook %s causes a violation without a node', async (_where, parts, time) => {
     const { violations } = await run(ticking([{ ...broken(parts), fairPhase: 50 }]), { seed: 1 })
     expect(violations).toMatchObject([{ check: 'broken', message, at: time }])
     expect(violations[0].node).toBeUndefined()
   })
 
-  it('is asked no more', async () => {
+  it('is not called again', async () => {
     const both = broken({ noted: boom, changed: ({ process }) => ((process as Ticker).ticks > 0 ? 'late' : undefined) }) // prettier-ignore
     expect((await run(ticking([both]), { seed: 1 })).violations).toMatchObject([{ message }])
   })
 
   it.each([{ noted: boom }, { changed: boom }, { end: boom }])(
-    'may be a state to be reached: %o',
+    'is also reported if it is a sometimes() state with the hooks %o',
     async (parts) => {
       const { violations } = await run(ticking([], [sometimes('broken', () => parts)]), { seed: 1 })
       expect(violations).toMatchObject([{ check: 'broken', message }])
@@ -231,12 +234,12 @@ describe('a check that throws', () => {
   )
 })
 
-describe('what a check returns', () => {
+describe('the return value of a check', () => {
   const found = (finding: unknown): Check => ({ name: 'mine', monitor: () => ({ changed: () => finding as string }) }) // prettier-ignore
   const said = (answer: unknown) => () => answer as boolean
   const answers = (end: unknown): Check => ({ name: 'mine', monitor: () => ({ end: () => end as { verdict: 'pass' } }) }) // prettier-ignore
 
-  it('is no violation if a condition is falsy', async () => {
+  it('is not a violation if it is false, null, undefined or an empty string', async () => {
     const idle = invariant<Ticker>(
       'idle',
       () =>
@@ -250,7 +253,7 @@ describe('what a check returns', () => {
     expect(await run(ticking(checks), { seed: 1 })).toMatchObject({ verdict: 'pass', virtualMs: 100 })
   })
 
-  it('is a violation if it is a sentence, after events and at the end', async () => {
+  it('is a violation if it is a non-empty string, after an event or at the end', async () => {
     for (const check of [found('wrong'), answers('wrong')])
       expect((await run(ticking([check]), { seed: 1 })).violations).toMatchObject([{ check: 'mine', message: 'wrong' }]) // prettier-ignore
   })
@@ -259,22 +262,26 @@ describe('what a check returns', () => {
     ['an object', found({ message: 'no' }), '{"message":"no"}'],
     ['a number', found(0), '0'],
     ['a promise', found(Promise.resolve()), 'a promise'],
-    ['another verdict', answers({ verdict: 'failed' }), '{"verdict":"failed"}'],
-    ['a promise of never', never('mine', said(Promise.resolve(false))), 'a promise'],
-    ['a promise of leadsTo', leadsTo('mine', said(Promise.resolve()), said(true)), 'a promise'],
-  ])('is an error that names the check and the value: %s', async (_what, check, value) => {
+    ['an unknown verdict', answers({ verdict: 'failed' }), '{"verdict":"failed"}'],
+    ['a promise from a never() predicate', never('mine', said(Promise.resolve(false))), 'a promise'],
+    [
+      'a promise from a leadsTo() predicate',
+      leadsTo('mine', said(Promise.resolve()), said(true)),
+      'a promise',
+    ],
+  ])('causes an error that names the check if it is %s', async (_what, check, value) => {
     const message = `the check mine returned ${value}`
     await expect(run(ticking([check]), { seed: 1 })).rejects.toThrow(message)
   })
 
-  it('is an error for a state to be reached as well', async () => {
+  it('causes an error if it is a promise from a sometimes() state', async () => {
     const state = sometimes('mine', () => ({ noted: said(Promise.resolve()) }))
     await expect(run(ticking([], [state]), { seed: 1 })).rejects.toThrow(
       'the check mine returned a promise, but checks must be synchronous; expected true or false (at 10 ms, on n1)',
     )
   })
 
-  it('is a condition for predicates: a name counts as true, nothing and 0 as false', async () => {
+  it('is coerced to a boolean for predicates: a node name or an array is true, and 0 is false', async () => {
     const checks = [
       always('named', said('n1')),
       eventually('listed', said(['n1'])),
@@ -284,11 +291,11 @@ describe('what a check returns', () => {
   })
 })
 
-describe('an error nobody caught', () => {
+describe('an uncaught error', () => {
   it.each([
     ['a plain handler', () => { throw new TypeError('boom') }], // prettier-ignore
-    ['an asynchronous one', async () => Promise.reject(new TypeError('boom'))],
-  ])('in %s is a violation of its own', async (_what, start) => {
+    ['an async handler', async () => Promise.reject(new TypeError('boom'))],
+  ])('in %s violates no-uncaught-errors', async (_what, start) => {
     const broken = scenario({
       name: 'broken',
       servers: { count: 1, process: () => ({ start }) },
@@ -306,7 +313,7 @@ describe('an error nobody caught', () => {
     ])
   })
 
-  it('is not one of a disk, after which the process stops', async () => {
+  it('from a full disk stops the process without a violation', async () => {
     const full = scenario({
       name: 'full',
       servers: {
@@ -328,7 +335,7 @@ describe('an error nobody caught', () => {
   })
 })
 
-describe('a state to be reached sometimes', () => {
+describe('a sometimes() state', () => {
   const states = [
     sometimes('three ticks', () => ({ changed: ({ process }) => (process as Ticker | null)?.ticks === 3 })),
     sometimes('a note', () => ({ noted: (_node, kind) => kind === 'ticked' })),
@@ -339,7 +346,7 @@ describe('a state to be reached sometimes', () => {
     sometimesFault('a pause', 'pause'),
   ]
 
-  it('is reported when it is', async () => {
+  it('is listed in result.reached only if the run reached it', async () => {
     const { reached } = await run(ticking([], states, [at(50).crash('n1'), at(60).pause('n1')]), { seed: 1 })
     expect([...reached].sort()).toEqual([
       'a crash',

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { run, scenario, sometimes, type Check, type Env, type Process, type Sometimes } from 'seedbed'
 
-describe('the receivers of notes', () => {
+describe('the noted hooks of checks', () => {
   /** Notes each tick, and whether its number is odd or even. */
   class Noter implements Process {
     private ticks = 0
@@ -40,7 +40,7 @@ describe('the receivers of notes', () => {
     }),
   })
 
-  it('get the kinds that they name, or all, in the order of the checks', async () => {
+  it('receive the kinds of notes that they subscribe to, or all by default, in the order of the checks', async () => {
     const heard: string[] = []
     const odd = hearing('odd', heard, ['odd'])
     const both = hearing('both', heard, ['even', 'odd'])
@@ -55,7 +55,7 @@ describe('the receivers of notes', () => {
     expect(heard).toEqual([...tick, ...first, ...tick, ...second, ...tick, ...first, ...tick, ...second])
   })
 
-  it('get no more notes when their state is reached, or when they have thrown', async () => {
+  it('are no longer called once their sometimes() state is reached, or after they throw', async () => {
     const heard: string[] = []
     const state = sometimes('heard', () => ({
       kinds: ['odd'],

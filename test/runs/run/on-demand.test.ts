@@ -24,8 +24,8 @@ const asking = (workload: Workload, count?: number) =>
 /** Returns the same workload as plain lists. */
 const listed = (workload: Workload): Workload => ({ ...workload, draw: (site) => workload.draw(site) })
 
-describe('operations on demand', () => {
-  it('starts a run of ten million operations without their inputs', async () => {
+describe('an onDemand workload', () => {
+  it('generates only the inputs that are used, out of ten million operations', async () => {
     let generated = 0
     const draw = onDemand(() => ({ times: new Uint8Array(10_000_000), input: () => ++generated }))
     const { history } = await run(asking({ draw, probe: () => 0 }, 1), { seed: 4 })
@@ -35,7 +35,7 @@ describe('operations on demand', () => {
   })
 
   // Seed 4 has a schedule, and seed 9 moves the operations of another seed.
-  it.each([0, 4, 9])('gives seed %i the same run and the same plan as a list', async (seed) => {
+  it.each([0, 4, 9])('gives seed %i the same run and plan as an eagerly generated workload', async (seed) => {
     const workload = kvWorkload({ operations: 3_400 })
     const [pending, list] = [
       await run(asking(workload), { seed }),
@@ -46,14 +46,14 @@ describe('operations on demand', () => {
     expect(JSON.stringify(pending.plan)).toBe(JSON.stringify(list.plan))
   })
 
-  it('draws the same times when there are more operations than ms', () => {
+  it('generates the expected sorted times if there are more operations than milliseconds', () => {
     const { operations } = drawPlan(partsWith(kvWorkload({ operations: 2_000 }), 1), 1)
     const random = new RandomStreams(1).get('plan/operations/c1')
     const times = Array.from({ length: 2_000 }, () => Math.round(1_000 * random.next()))
     expect(operations.map(({ at }) => at)).toEqual(times.sort((a, b) => a - b))
   })
 
-  it('refuses times that are not ascending', async () => {
+  it('rejects times that are not ascending', async () => {
     const draw = onDemand(() => ({ times: [5, 3], input: () => 0 }))
     await expect(run(asking({ draw, probe: () => 0 }), { seed: 0 })).rejects.toThrow(
       'times[1] of c1 must be a number of milliseconds, at least 5, but got 3',

@@ -79,7 +79,7 @@ class Model {
 }
 
 describe('Sessions', () => {
-  it('execute each id once in any order, and repeat its answer, also after a snapshot', () => {
+  it('executes each request id once in any arrival order and repeats its result, also after restoring a snapshot', () => {
     const property = fc.property(requests, (arrivals) => {
       const model = new Model()
       const state = { count: 0 }
@@ -98,14 +98,14 @@ describe('Sessions', () => {
     fc.assert(property, { seed: 114, numRuns: 12 })
   })
 
-  it('need constant space for a client whose numbers grow evenly', () => {
+  it('needs constant space for a client with evenly spaced serial numbers', () => {
     const sessions = new Sessions()
     for (let n = 1; n <= 1000; n++)
       for (const client of ['c1', 'web']) sessions.once(formatOperationId(client, n * 10_000), () => n)
     expect(JSON.stringify(sessions.snapshot()).length).toBeLessThan(250)
   })
 
-  it('copy bytes, lists and cycles in an answer, and keep other objects', () => {
+  it('copies bytes, arrays and cycles in a stored result, and keeps other objects by reference', () => {
     const sessions = new Sessions()
     const answer = { bytes: new Uint8Array([1]), rows: [[1]], map: new Map(), bare: Object.create(null) }
     sessions.once('a', () => Object.assign(answer, { self: answer }))
@@ -124,7 +124,7 @@ describe('Sessions', () => {
 describe('Durable', () => {
   const add = (state, id) => state.once(id, () => (state.set({ count: state.value.count + 1 }), state.value))
 
-  it('executes each id once in any order, with crashes between any two steps of the disk', () => {
+  it('executes each request id once in any arrival order, with crashes between any two disk operations', () => {
     const property = fc.property(requests, (arrivals) => {
       const model = new Model()
       const machine = diskWith()
@@ -147,35 +147,38 @@ describe('Durable', () => {
     fc.assert(property, { seed: 114, numRuns: 12 })
   })
 
-  it.each([1, 2, 3, 4])('loses no request if it crashes at step %i of each move of its answers', (step) => {
-    const machine = diskWith()
-    const open = (kept) => new Durable(machine.restart(kept), 'state', { count: 0 })
-    const ids = Array.from({ length: 700 }, (_, n) =>
-      formatOperationId(n % 2 ? 'c1' : `c${n % 140}`, 3 * n + (n % 7 ? 0 : 1)),
-    )
-    let state = open()
-    for (const id of ids) {
-      const movesNext = Object.keys(machine.safe.state?.[1] ?? {}).length > 64
-      machine.crashesIn = movesNext ? step : Infinity
-      try {
-        add(state, id)
-      } catch {
-        add((state = open('last')), id)
+  it.each([1, 2, 3, 4])(
+    'executes each request once despite a crash at disk operation %i of archiving its stored results',
+    (step) => {
+      const machine = diskWith()
+      const open = (kept) => new Durable(machine.restart(kept), 'state', { count: 0 })
+      const ids = Array.from({ length: 700 }, (_, n) =>
+        formatOperationId(n % 2 ? 'c1' : `c${n % 140}`, 3 * n + (n % 7 ? 0 : 1)),
+      )
+      let state = open()
+      for (const id of ids) {
+        const movesNext = Object.keys(machine.safe.state?.[1] ?? {}).length > 64
+        machine.crashesIn = movesNext ? step : Infinity
+        try {
+          add(state, id)
+        } catch {
+          add((state = open('last')), id)
+        }
       }
-    }
-    state = open()
-    for (const id of ids) add(state, id)
-    expect(state.value.count).toBe(700)
-    for (let serial = 0; serial < 100; serial++) add(state, formatOperationId('c1', serial))
-    expect(state.value.count).toBe(700 + 100 - 17)
-  })
+      state = open()
+      for (const id of ids) add(state, id)
+      expect(state.value.count).toBe(700)
+      for (let serial = 0; serial < 100; serial++) add(state, formatOperationId('c1', serial))
+      expect(state.value.count).toBe(700 + 100 - 17)
+    },
+  )
 
   it.each([
     ['new clients', (n) => formatOperationId(`c${n}`, 1)],
     ['ids of the user', (n) => `order-${n}`],
     ['100 clients in turn', (n) => formatOperationId(`c${n % 100}`, n)],
     ['uneven numbers of one client', (n) => formatOperationId('c1', 1e9 + n * n)],
-  ])('writes no more for a request after a thousand with %s', (name, idOf) => {
+  ])('keeps the bytes written per request bounded after a thousand requests with %s', (name, idOf) => {
     const machine = diskWith()
     const state = new Durable(machine.restart(), 'state', { count: 0 })
     const costs = [0, 1, 2].map((round) => {
@@ -188,7 +191,7 @@ describe('Durable', () => {
   })
 
   it.each([2, 100])(
-    'reads the %i answers of version 1.1, where all earlier numbers count as executed',
+    'reads %i results stored by version 1.1, and treats all earlier serial numbers as executed',
     (count) => {
       const answers = {
         'id order-1': { serial: 0, result: 'sold' },
@@ -211,7 +214,7 @@ describe('Durable', () => {
     },
   )
 
-  it('refuses to go on after another one has written its file', () => {
+  it('throws on a write after another Durable has written the same file', () => {
     const env = diskWith().restart()
     const [first, second, other] = ['state', 'state', 'other'].map(
       (file) => new Durable(env, file, { count: 0 }),

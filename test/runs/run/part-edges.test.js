@@ -38,11 +38,11 @@ it.each([
   [() => new Pending().wait(7), 'Pending.wait'],
   [() => new Pending().answer(7), 'Pending.answer'],
   [() => new Sessions().once('a', 7), 'expected a function'],
-])('wrong input %# is refused', (use, text) => {
+])('callers, callQuorum, Durable, Pending and Sessions reject invalid arguments (case %#)', (use, text) => {
   expect(use).toThrow(text)
 })
 
-it('an id must be a text', () => {
+it('describeInvalidId reports a request id that is not a string', () => {
   expect([7, 'a', undefined].map((id) => describeInvalidId({ id })?.includes('the id 7'))).toEqual([
     true,
     undefined,
@@ -50,7 +50,7 @@ it('an id must be a text', () => {
   ])
 })
 
-it('callQuorum asks counts no more after its error', async () => {
+it('callQuorum does not call counts again after it has thrown', async () => {
   let asked = 0
   const counts = () => {
     throw new Error(`question ${++asked}`)
@@ -61,7 +61,7 @@ it('callQuorum asks counts no more after its error', async () => {
   expect(asked).toBe(1)
 })
 
-it('a request that nobody awaits can be abandoned', async () => {
+it('Pending.abandon causes no unhandled rejection for a request that is not awaited', async () => {
   const pending = new Pending()
   void pending.wait('a')
   pending.abandon()
@@ -70,7 +70,7 @@ it('a request that nobody awaits can be abandoned', async () => {
 })
 
 describe('Sessions', () => {
-  it('expire by the latest time, and restore replaces all', () => {
+  it('expires sessions by the latest time seen, and restore() replaces all state', () => {
     const sessions = new Sessions()
     const left = () =>
       sessions
@@ -95,7 +95,7 @@ describe('Sessions', () => {
     expect([left(), sessions.time]).toEqual(['b,c', 11])
   })
 
-  it('take 0 for a number like any other, and null for an answer', () => {
+  it('accepts 0 as a serial number and null as a result', () => {
     const sessions = new Sessions()
     sessions.record('c2', { serial: 3, result: 0 })
     expect([0, 1, 0].map((n) => sessions.once(`request ${n} of c1`, () => null))).toEqual([
@@ -107,7 +107,7 @@ describe('Sessions', () => {
   })
 })
 
-it('two parts of a session that overlap have each number once', () => {
+it('mergeSessions lists each executed serial number once if the sessions overlap', () => {
   const sessionOf = (numbers) =>
     numbers.reduce(
       (earlier, serial) => mergeSessions(earlier, { serial, executed: [serial, serial, 1] }),
@@ -137,7 +137,7 @@ describe('Durable', () => {
     return state
   }
 
-  it('forgets the answers of a once that fails after an inner one', () => {
+  it('discards the results of nested once() calls if the outer call throws', () => {
     const state = filled(envWithDisk(), 0, 63)
     const failing = () => {
       state.once('first', () => 1)
@@ -148,7 +148,7 @@ describe('Durable', () => {
     expect(state.once('first', () => 'new')).toBe('new')
   })
 
-  it('adds to its second file, and does not use one that an earlier value has left', () => {
+  it('appends to its archive of results, and ignores an archive left by a deleted state file', () => {
     const env = envWithDisk()
     filled(env, 0, 400)
     expect(env.files['state.answers']).toHaveLength(7)
@@ -157,7 +157,7 @@ describe('Durable', () => {
     expect(new Durable(env, 'state', 0).once('order-1', () => 'new')).toBe('new')
   })
 
-  it('finds the moved numbers of a single client again', () => {
+  it('still detects a duplicate request after the serial numbers of its client were archived', () => {
     const env = envWithDisk()
     const state = new Durable(env, 'state', 0)
     for (let n = 1; env.files['state.answers'] === undefined; n++)
@@ -165,7 +165,7 @@ describe('Durable', () => {
     expect(new Durable(env, 'state', 0).once('request 4 of c1', () => 'again')).toBeUndefined()
   })
 
-  it('adds to its second file again after it has written it anew', () => {
+  it('resumes appending to its archive of results after compacting it', () => {
     const env = envWithDisk()
     const state = new Durable(env, 'state', 0)
     const lengths = []
@@ -176,7 +176,7 @@ describe('Durable', () => {
     expect(lengths.slice(1)).toEqual([2, 3, 4, 5, 2, 3, 2, 3, 2])
   })
 
-  it('moves no answers if another one has written its file', () => {
+  it('does not overwrite the archive of results after another Durable has written the same file', () => {
     const env = envWithDisk()
     const outdated = filled(env, 0, 64)
     filled(env, 64, 200)
@@ -185,13 +185,13 @@ describe('Durable', () => {
   })
 })
 
-describe('callers', () => {
+describe('clients created by callers()', () => {
   const clientOf = (options, call, id = 'c1') => {
     const env = { id, nodes: () => ['c1', 'c2'], call, ok() {}, info() {} }
     return callers(['n1', 'n2'], { request, ...options }).process(env)
   }
 
-  it('are three, wait a second, make no pause, and may be a process', async () => {
+  it('default to a count of three, a 1 s timeout and no pause, and accept a custom process', async () => {
     const calls = []
     const refuse = async (to, _, { timeout }) => {
       calls.push([to, timeout])
@@ -203,13 +203,13 @@ describe('callers', () => {
     expect(callers(process, { request, timeout: 0.5 })).toMatchObject({ count: 3, process })
   })
 
-  it('pass on an error that is not of the call', async () => {
+  it('rethrow an error that is neither a timeout nor a remote error', async () => {
     await expect(clientOf({}, () => Promise.reject(new RangeError('mine'))).invoke(0, 1)).rejects.toThrow(
       'mine',
     )
   })
 
-  it('give prepare the last 100 operations', async () => {
+  it('pass the last 100 operations to prepare', async () => {
     const client = clientOf(
       { prepare: (input, earlier) => input && earlier.map(({ output }) => output) },
       async (_, input) => input,
@@ -219,7 +219,7 @@ describe('callers', () => {
     await client.invoke(prepareInput(client, undefined), 104)
   })
 
-  it('turn to a named server, and do not ask it twice in a row', () => {
+  it('follow a redirect, and then move on to a different server', () => {
     const choice = new ServerChoice(['n1', 'n2', 'n3'], 0)
     const after = (act) => (act(), choice.current)
     const goOn = () => choice.goOn()

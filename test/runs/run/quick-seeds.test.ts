@@ -20,13 +20,13 @@ describe('a seed that a campaign runs without stack traces', () => {
     throw new Error('sold out')
   })
 
-  it('has the digest of its replay, and leaves the limit of the host as it was', async () => {
+  it('has the digest of a normal run, and restores Error.stackTraceLimit', async () => {
     const { stackTraceLimit } = Error
     expect((await seedRunner(refusing)(101)).digest).toBe((await run(refusing, { seed: 101 })).digest)
     expect(Error.stackTraceLimit).toBe(stackTraceLimit)
   })
 
-  it('counts no errors, while the first hundred seeds and each seventh do', async () => {
+  it('does not count thrown errors, unlike the first hundred seeds and every seventh', async () => {
     const runSeed = seedRunner(refusing)
     const counts = []
     for (const seed of [99, 101, 105]) counts.push((await runSeed(seed)).thrown?.[0].times)
@@ -38,7 +38,7 @@ describe('a seed that a campaign runs without stack traces', () => {
     expect(violations[0].place).toMatch(/^quick-seeds\.test\.ts:\d+$/)
   })
 
-  it('still finds a change to a sent message, and a call of Math.random', async () => {
+  it('still detects a mutated disk record and a call of Math.random', async () => {
     const changing = serving((env) => {
       const record = { n: 1 }
       env.disk.append('log', record)
@@ -56,7 +56,7 @@ describe('a seed that a campaign runs without stack traces', () => {
   })
 })
 
-describe('a shorter validation', () => {
+describe('the fast path of fault validation', () => {
   const idle = scenario({
     name: 'idle',
     servers: { count: 5, process: class {} },
@@ -66,7 +66,7 @@ describe('a shorter validation', () => {
   })
   const bounds = getPlanBounds(idle.options({}))
 
-  it('gives drawn faults the same fields in the same order', async () => {
+  it('returns the same JSON for generated faults as the full validation', async () => {
     const planOf = seedPlanner(idle)
     for (let seed = 0; seed < 150; seed++) {
       const { faults } = await planOf(seed)
@@ -76,14 +76,14 @@ describe('a shorter validation', () => {
     }
   })
 
-  it('compares a known fault with the bounds of each plan', () => {
+  it('checks a cached fault against the duration and nodes of each plan', () => {
     const [validate, faults] = [createCachedValidator(), [{ fault: 'crash', node: 'n5', at: 100 }] as const]
     expect(validate(faults, bounds)).toEqual(faults)
     expect(() => validate(faults, { ...bounds, duration: 50 })).toThrow('faults[0].at')
     expect(() => validate(faults, { ...bounds, nodes: ['n1'] })).toThrow('faults[0].node')
   })
 
-  it('does not apply to the nemesis of a user', async () => {
+  it('is not used for a custom nemesis', async () => {
     const faults = () => [{ fault: 'loss' as const, at: 5, rate: 7 }]
     const lossy = scenario({
       name: 'lossy',

@@ -60,11 +60,11 @@ describe('callQuorum', () => {
     expect(completed).toBeLessThan(50)
   })
 
-  it('waits for the time-out while a majority is still possible', async () => {
+  it('waits for the timeout while a majority is still possible', async () => {
     expect(await called(['n1', 'n2'], ['n3'])).toMatchObject({ output: 'CallTimeoutError', completed: 110 })
   })
 
-  it('leaves out answers that do not count', async () => {
+  it('ignores responses for which counts returns false', async () => {
     const outputWith = async (counts: (answer: string, from: string) => boolean) =>
       (await called([], [], { counts })).output
     expect(await outputWith((_, from) => from > 'n2')).toEqual(['n3', 'n4', 'n5'])
@@ -72,7 +72,7 @@ describe('callQuorum', () => {
     expect(await outputWith((answer: any) => answer.no.field)).toBe('TypeError')
   })
 
-  it('takes another number of answers', async () => {
+  it('waits for the number of responses given in need', async () => {
     expect((await called([], [], { need: 5 })).output).toHaveLength(5)
     expect((await called([], [], { need: 0 })).output).toEqual([])
     expect((await called([], [], { need: 6 })).violations[0].message).toContain(
@@ -105,7 +105,7 @@ describe('callers with several servers', () => {
     expect(await answersOf({}, ['n3'])).toEqual(['n1 n1', 'n2 n2', 'info n1'])
   })
 
-  it('repeat a request only as often as they may', async () => {
+  it('retry a request at most `retries` times', async () => {
     expect(await answersOf({ retries: 1 }, ['n1', 'n2'])).toEqual(['info n3', 'n3 n3', 'n3 n3'])
   })
 
@@ -117,7 +117,7 @@ describe('callers with several servers', () => {
   })
 })
 
-it('workloadOf numbers the requests of a client, and those after the faults too', () => {
+it('workloadOf numbers the requests of a client consecutively, including recovery probes', () => {
   const workload = workloadOf(({ client, n }) => `${client}-${n}`, { requests: 2 })
   const site: any = { client: 'c2', random: { next: () => 0.5 }, duration: 100 }
   expect(workload.draw(site)).toEqual([1, 2].map((n) => ({ at: 50, input: `c2-${n}` })))

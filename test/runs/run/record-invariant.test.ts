@@ -81,9 +81,9 @@ const scribes = (checks: readonly Check[], states: readonly Sometimes[] = []) =>
     faultModel: everyFaultBut('byzantine'),
   })
 
-describe('an invariant of what is on record', () => {
+describe('recordInvariant', () => {
   it(
-    'sees all that one sees which is asked after every event, whatever happens to the disks',
+    'sees the same disk states as an invariant evaluated after every event, with fewer than half the calls',
     { tags: 'long' },
     async () => {
       let total = { events: 0, asked: 0 }
@@ -103,7 +103,7 @@ describe('an invariant of what is on record', () => {
     },
   )
 
-  it('ends the run where it is violated, and comes in its turn among the others', async () => {
+  it('ends the run where it is violated, and is evaluated in the order of the checks', async () => {
     const thirdRecord = (name: string, property = recordInvariant): Check =>
       property(
         name,
@@ -119,7 +119,7 @@ describe('an invariant of what is on record', () => {
     expect(violations[0].message).toMatch(/^n\d has written a third record$/)
   })
 
-  it('is asked no more once it has thrown', async () => {
+  it('is not called again after it throws', async () => {
     let asked = 0
     const broken = recordInvariant('broken', () => () => {
       asked++
@@ -134,8 +134,8 @@ describe('an invariant of what is on record', () => {
   })
 })
 
-describe('a state to be reached', () => {
-  it('may be looked for on disks alone', async () => {
+describe('a sometimes() state', () => {
+  it('can be detected by a wrote hook that reads the disk', async () => {
     const second = sometimes('a second record', () => ({
       wrote: ({ readDisk }) => readDisk('ticks').length > 1,
     }))

@@ -20,7 +20,7 @@ import { flow } from '../../engine/network/flows.js'
 const delayBy = (ms: number): Fault => ({ at: 5, until: 50, fault: 'latency', extra: constant(ms) })
 const common = { name: 'effects', network: { latency: constant(5) }, duration: 1000 }
 
-describe('time limits', () => {
+describe('liveness deadlines', () => {
   const greeter = (env: Env) => ({
     isGreeted: false,
     start: () => env.setTimer('greet', 10),
@@ -51,11 +51,11 @@ describe('time limits', () => {
     ['a delay of an hour', 1000, [delayBy(3_600_000)]],
     ['a delay beyond limits.virtualMs', 1000, [delayBy(27_000)], { limits: { virtualMs: 5000 } }],
     ['a delay beyond limits.events', 1000, [delayBy(27_000)], { limits: { events: 50 } }],
-  ])('after %s begin at %d ms', async (_, from, faults, parts) => {
+  ])('with %s start counting at %d ms', async (_, from, faults, parts) => {
     expect(await play(faults, idle, parts)).toMatchObject({ verdict: 'pass', virtualMs: from + within })
   })
 
-  it('let a condition wait for a late message, and no longer', async () => {
+  it('are extended until a delayed message arrives, and no further', async () => {
     const greeted = (id: string) =>
       play(
         [delayBy(27_000)],
@@ -67,7 +67,7 @@ describe('time limits', () => {
     expect(violations[0].message).toContain('The last effect of a fault ended at 27015 ms')
   })
 
-  it('do not let a late message add requests that fill a batch', async () => {
+  it('that a delayed message extends do not add client requests, which could hide an unflushed batch', async () => {
     const batcher = (env: Env) => ({
       ...greeter(env),
       requests: 0,
@@ -86,20 +86,23 @@ describe('time limits', () => {
   it.each([
     [100, 0],
     [5, 1],
-  ])('of %d ms give eventually %d warnings if a restarted server needs 15 ms', async (limit, warnings) => {
-    const isGreeted = ({ nodes }: Moment) => nodes.some(({ process }) => process.isGreeted)
-    const faults = ['n1', 'n2'].map((node): Fault => ({ at: 500, fault: 'crash', node }))
-    const { verdict, doubts = [] } = await play(faults, eventually('greets', isGreeted, { within: limit }))
-    expect([verdict, doubts.length]).toEqual(['pass', warnings])
-  })
+  ])(
+    'of %d ms make eventually() emit %d warnings if a restarted server needs 15 ms',
+    async (limit, warnings) => {
+      const isGreeted = ({ nodes }: Moment) => nodes.some(({ process }) => process.isGreeted)
+      const faults = ['n1', 'n2'].map((node): Fault => ({ at: 500, fault: 'crash', node }))
+      const { verdict, doubts = [] } = await play(faults, eventually('greets', isGreeted, { within: limit }))
+      expect([verdict, doubts.length]).toEqual(['pass', warnings])
+    },
+  )
 
-  it('do not prolong a run in which nothing waits', async () => {
+  it('are not extended by a delayed message if all conditions already hold', async () => {
     const check = settles('quiet', ({ n1 }) => !n1.isGreeted, { within })
     expect(await play([delayBy(27_000)], check)).toMatchObject({ verdict: 'pass', virtualMs: 1100 })
   })
 })
 
-describe('a client that backs off', () => {
+describe('client backoff in the recovery phase', () => {
   const play = (accepts: (now: number, requests: number) => boolean, ...checks: Check[]) => {
     const server = (env: Env) => {
       let requests = 0
@@ -119,7 +122,7 @@ describe('a client that backs off', () => {
     expect(history.length).toBeLessThan(400)
   })
 
-  it('closes a breaker that needs 300 requests', async () => {
+  it('still sends enough requests to close a circuit breaker that needs 300', async () => {
     expect((await play((_, requests) => requests > 300)).verdict).toBe('pass')
   })
 

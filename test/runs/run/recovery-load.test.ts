@@ -51,7 +51,7 @@ async function underLoad(of: ReturnType<typeof store>, load: 'steady' | 'togethe
   return run(of, { seed: 1, plan: { ...plan, load }, trace: true })
 }
 
-describe('recovers', () => {
+describe('the recovers check under load', () => {
   const deadWrites = store(({ f }, hasRestarted) =>
     hasRestarted && f === 'put' ? refuse('still loading') : 1,
   )
@@ -72,13 +72,13 @@ describe('recovers', () => {
     expect((await underLoad(flaky)).violations[0].message).toMatch(/\d+ of \d+ requests succeed/)
   })
 
-  it('finds that in a campaign, and its failure shrinks and replays', async () => {
+  it('finds permanently failing writes in a campaign, and the failure shrinks and replays', async () => {
     const [{ failure }] = (await judgeCampaign(deadWrites, { from: 20, seeds: 10 })).findings
     expect(failure!.plan).toMatchObject({ operations: [], load: expect.any(String) })
     expect((await replay(failure!, deadWrites)).result.violations[0].check).toBe('recovers')
   })
 
-  it('leaves the plans of the earlier default as they were', async () => {
+  it('is not applied by the older strategy portfolio-4', async () => {
     expect((await judgeCampaign(deadWrites, { from: 20, seeds: 10, strategy: 'portfolio-4' })).verdict).toBe(
       'pass',
     )
@@ -89,7 +89,7 @@ describe('recovers', () => {
     ['sheds most of its load', () => (_, __, env) => (env.random('luck').chance(0.7) ? refuse() : 1)],
     ['limits its rate', () => (_, __, env) => (env.now() % 200 < 50 ? 1 : refuse())],
     [
-      'sells out',
+      'refuses writes once its stock is sold out',
       () =>
         ({ f }, __, env) => {
           if (f === 'get') return 1
@@ -103,7 +103,7 @@ describe('recovers', () => {
       expect(await underLoad(store(make()), load)).toMatchObject({ verdict: 'pass', violations: [] })
   })
 
-  it('gets new requests, at the rate of the workload', async () => {
+  it('sends unique requests at the rate of the workload', async () => {
     const clients = callers('store', {
       workload: kvWorkload({ operations: 10, mix: { get: 0, cas: 0, delete: 0 } }),
     })
@@ -114,7 +114,7 @@ describe('recovers', () => {
     expect((further.at(-1)!.invoked - 1000) / further.length).toBeLessThan(50)
   })
 
-  it('does not repeat the last request of another workload', async () => {
+  it('sends the custom probe of a workload only once per client', async () => {
     const clients = callers('store', { workload: { ...kvWorkload(), probe: () => ({ f: 'drain' }) } })
     const { history } = await underLoad(store(() => 1, { clients }))
     expect(history.filter(({ invoked }) => invoked > 1000).map(({ input }) => input.f)).toEqual([
@@ -124,7 +124,7 @@ describe('recovers', () => {
     ])
   })
 
-  it('is named if another check replaces it', async () => {
+  it('can be replaced by another liveness check, which the campaign result names', async () => {
     const checks = [eventually('served', ({ now }) => now > 10, { within: 100 })]
     const { result } = await judgeCampaign(
       store(() => 1, { checks }),
@@ -134,7 +134,7 @@ describe('recovers', () => {
   })
 })
 
-describe('a check that waits', () => {
+describe('a liveness check that needs client traffic', () => {
   /** A breaker that closes after some good calls. */
   const breaker = (check: Check, calls: number) => {
     class Front {
@@ -170,19 +170,22 @@ describe('a check that waits', () => {
       settles('closes', ({ front }) => front.state === 'closed', { within: 2000, ...more }),
   }
 
-  it.each(Object.entries(kinds))('gets further requests: %s', async (_, make) => {
-    const resultOf = (calls: number, more = {}) => run(breaker(make(more), calls), { seed: 1 })
-    expect(await resultOf(5)).toMatchObject({
-      verdict: 'pass',
-      doubts: [expect.stringContaining('only if clients keep sending requests')],
-    })
-    expect(await resultOf(5, { load: true })).not.toHaveProperty('doubts')
-    expect((await resultOf(5, { load: false })).verdict).toBe('fail')
-    expect((await resultOf(Infinity)).violations[0].message).toContain('It also fails if the clients go on')
-  })
+  it.each(Object.entries(kinds))(
+    'passes with extra requests and a warning, unless its load option decides: %s',
+    async (_, make) => {
+      const resultOf = (calls: number, more = {}) => run(breaker(make(more), calls), { seed: 1 })
+      expect(await resultOf(5)).toMatchObject({
+        verdict: 'pass',
+        doubts: [expect.stringContaining('only if clients keep sending requests')],
+      })
+      expect(await resultOf(5, { load: true })).not.toHaveProperty('doubts')
+      expect((await resultOf(5, { load: false })).verdict).toBe('fail')
+      expect((await resultOf(Infinity)).violations[0].message).toContain('It also fails if the clients go on')
+    },
+  )
 })
 
-describe('settles', () => {
+describe('the settles() check', () => {
   /** n1 leads during the times for which the function is true. */
   const leading = (check: Check, leads: (now: number) => boolean, more = {}) =>
     scenario({
@@ -211,7 +214,7 @@ describe('settles', () => {
   it.each<[string, (now: number) => boolean, string | undefined]>([
     ['always', () => true, undefined],
     ['just in time', (now) => now >= 1450, undefined],
-    ['with a break before its time is over', (now) => now < 1100 || now > 1300, undefined],
+    ['except for a gap before the deadline', (now) => now < 1100 || now > 1300, undefined],
     [
       'only before the faults end',
       (now) => now < 900,
@@ -223,27 +226,35 @@ describe('settles', () => {
       (now) => now > 1200 && now < 1600,
       'it had not stayed true, 600 ms after the faults had ended at 1000 ms',
     ],
-  ])('judges a condition that is true %s', async (_, leads, message) => {
-    expect((await run(leading(led, leads), { seed: 1 })).violations[0]?.message).toBe(message)
+  ])(
+    'requires its condition to hold from the deadline on (the condition is true %s)',
+    async (_, leads, message) => {
+      expect((await run(leading(led, leads), { seed: 1 })).violations[0]?.message).toBe(message)
+    },
+  )
+
+  it('ignores a server that stays isolated during the recovery phase', async () => {
+    const process = ({ disk }: Env) => ({ start: () => (disk.append('log', 1), disk.flush()) })
+    const verdictWith = async (check: Check) => {
+      const damaged = scenario({
+        name: 'three',
+        servers: { count: 3, process },
+        // A server with a damaged disk keeps running, but is never part of the healed quorum.
+        faults: [at(20).fault('corrupt-record', { node: 'n3' })],
+        duration: 100,
+        checks: [check],
+      })
+      return (await run(damaged, { seed: 1 })).verdict
+    }
+    const sees = (ids: string) => settles('sees', (all) => Object.keys(all).join() === ids, { within: 100 })
+    expect([await verdictWith(sees('n1,n2')), await verdictWith(sees('n1,n2,n3'))]).toEqual(['pass', 'fail'])
   })
 
-  it('ignores the servers that stay cut off', async () => {
-    const isAlone = settles('at-most-all', (all) => Object.keys(all).length >= 2, { within: 100 })
-    const of = scenario({
-      name: 'three',
-      servers: { count: 3, process: class {} },
-      faults: nemesis({ only: ['crash'] }),
-      duration: 100,
-      checks: [isAlone],
-    })
-    expect((await judgeCampaign(of, { seeds: 10 })).verdict).toBe('pass')
-  })
-
-  it('needs a time limit', () => {
+  it('requires the option within', () => {
     expect(() => settles('a-leader', hasLeader, {} as never)).toThrow('a-leader.within is required')
   })
 
-  it('is what eventually recommends if it was met only before the faults ended', async () => {
+  it('is recommended in a warning if an eventually() condition held only before the faults ended', async () => {
     const once = eventually('a-leader', ({ nodes }) => nodes.some(({ process }) => process.leads), {
       within: 500,
     })

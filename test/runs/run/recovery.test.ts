@@ -53,15 +53,15 @@ const withServer = (process: typeof Adder, rest: Partial<ScenarioOptions> = {}) 
 
 const partition = at(500).partition(['n1'], ['n2', 'n3']).until(1500)
 
-describe('recovery', () => {
-  it('is seen in a system that recovers, from every fault it claims to survive', async () => {
+describe('the recovery phase with the recovers check', () => {
+  it('passes a correct system under random faults of its fault model', async () => {
     for (let seed = 0; seed < 30; seed++) {
       const { verdict, violations } = await run(withServer(Adder), { seed })
       expect([seed, verdict, violations]).toEqual([seed, 'pass', []])
     }
   })
 
-  it('is missed in one that a partition has stopped for good', async () => {
+  it('fails a system that never responds again after a partition', async () => {
     const { verdict, violations } = await run(withServer(Offended, { faults: [partition] }), { seed: 1 })
     expect(verdict).toBe('fail')
     expect(violations).toMatchObject([{ check: 'recovers', details: { from: 3000, until: 4000 } }])
@@ -70,7 +70,7 @@ describe('recovery', () => {
     )
   })
 
-  it('says which servers had stopped and why, who led, and what clients were waiting for', async () => {
+  it('reports stopped servers, the leader and the pending client requests in its violation', async () => {
     class Stuck extends Asker {
       override invoke(): void {
         if (this.env.id === 'c1') return this.env.fail('no server is known')
@@ -124,7 +124,7 @@ describe('recovery', () => {
     })
   })
 
-  it('lets time pass between the requests of a client that fails at once', async () => {
+  it('pauses between the requests of a client that fails immediately', async () => {
     class Breaker extends Asker {
       override invoke(): void {
         if (this.env.uptime() < 3500) this.env.fail('the breaker is open')
@@ -139,11 +139,11 @@ describe('recovery', () => {
     expect(history.filter(({ invoked }) => invoked >= 3000)).toHaveLength(6)
   })
 
-  it('is not asked of the same system without that partition', async () => {
+  it('passes a system that is vulnerable to partitions if none is injected', async () => {
     expect((await run(withServer(Offended, { faults: [] }), { seed: 1 })).verdict).toBe('pass')
   })
 
-  it('ends every fault that lasts: of links, nodes, clocks and disks', async () => {
+  it('ends all open-ended link, node, clock and disk faults', async () => {
     const lasting = [
       at(100).partition(['n1'], ['n2'], ['n3']),
       at(200).loss(1),
@@ -170,13 +170,13 @@ describe('recovery', () => {
     ])
   })
 
-  it('takes two of four servers for no quorum', async () => {
+  it('does not count two of four servers as a quorum', async () => {
     const faults = [at(100).kill('n1'), at(100).kill('n2')]
     const four = withServer(Adder, { servers: { count: 4, process: Adder }, faults })
     expect((await run(four, { seed: 1 })).undecided).toEqual([expect.stringContaining('no quorum')])
   })
 
-  it('goes by the quorum that a scenario states', async () => {
+  it('uses servers.quorum if the scenario sets it', async () => {
     const faults = [at(100).kill('n1'), at(100).kill('n2')]
     const one = withServer(Adder, { servers: { count: 3, process: Adder, quorum: 1 }, faults })
     // n3 alone is the core; clients find it among those cut off.
@@ -188,14 +188,14 @@ describe('recovery', () => {
     expect((await run(all, { seed: 1 })).verdict).toBe('undecided')
   })
 
-  it('is undecided when nobody asks for anything', async () => {
+  it('is undecided in a scenario without clients', async () => {
     const { clients: _clients, ...rest } = smallOptions
     const alone = scenario({ name: 'alone', ...rest, checks: [recovers({ within: 1000 })] })
     const { verdict, undecided } = await run(alone, { seed: 1 })
     expect([verdict, undecided]).toEqual(['undecided', ['recovery: there is no client to send a request']])
   })
 
-  it('is asked for right after the faults, whatever clients had still planned', async () => {
+  it('sends probes right after the fault phase, and drops operations planned for later', async () => {
     const late = {
       draw: () => [
         { at: 100, input: 1 },
@@ -213,7 +213,7 @@ describe('recovery', () => {
     expect(found.virtualMs).toBeLessThan(3500)
   })
 
-  it('has a core that is whole, and the rest stays as it is, cut off', async () => {
+  it('heals a random quorum of servers, and leaves the others down or isolated', async () => {
     const sizes = new Set<number>()
     let core: readonly string[] = []
     for (let seed = 0; seed < 20; seed++) {
@@ -253,7 +253,7 @@ describe('recovery', () => {
     expect([...sizes].sort()).toEqual([3, 4, 5])
   })
 
-  it('does not count on a server whose disk is damaged', async () => {
+  it('does not count a server with a corrupted disk towards the quorum', async () => {
     const faultModel = everyFaultBut('byzantine')
     const faults = [
       at(1000).fault('corrupt-record', { node: 'n1' }),
@@ -266,7 +266,7 @@ describe('recovery', () => {
     expect((await run(withServer(Adder, { faults: early, faultModel }), { seed: 1 })).verdict).toBe('pass')
   })
 
-  it('continues for a check that waits, for twice its length at most', async () => {
+  it('is extended to at most twice its length while a check is waiting', async () => {
     const seen: unknown[] = []
     const waiting = (until: number): Check => ({
       name: 'waiting',
@@ -291,7 +291,7 @@ describe('recovery', () => {
     ])
   })
 
-  it('is not looked for after a violation', async () => {
+  it('is skipped after an earlier violation', async () => {
     const broken = { name: 'broken', monitor: () => ({ changed: () => 'always' }) }
     const { violations, virtualMs } = await run(
       withServer(Adder, { checks: [broken, recovers({ within: 1000 })] }),
@@ -301,7 +301,7 @@ describe('recovery', () => {
     expect(virtualMs).toBe(0)
   })
 
-  it('knows its faults outside the model', async () => {
+  it('runs with faults outside the fault model only if outsideModel is set', async () => {
     const careful = withServer(Adder, { faultModel: onlyFaults('nodes'), faults: [partition] })
     await expect(run(careful, { seed: 1 })).rejects.toThrow(
       'faults[0].fault: "partition" is outside the fault model of this scenario, which claims to survive crash, kill, pause, slow, flap',
@@ -310,7 +310,7 @@ describe('recovery', () => {
     expect([outsideModel, verdict]).toEqual([['partition'], 'pass'])
   })
 
-  it('does not end before its clients were answered', async () => {
+  it('does not end before every client has received a response', async () => {
     const { trace, history } = await run(
       withServer(Adder, { clients: { count: 2, process: Asker, workload: asks }, faults: [] }),
       { seed: 2, trace: true },

@@ -10,8 +10,8 @@ afterAll(() => printed.mockRestore())
 
 const calm = { late: false }
 
-describe('the console', () => {
-  it('is written to by one run, and not by those of a campaign', async () => {
+describe('console output of processes', () => {
+  it('is printed in a single run, and suppressed in a campaign', async () => {
     const { silenced } = await run(shop, { seed: 0, parameters: calm })
     expect(printed.mock.calls.filter(([text]) => text === 'charging c1-1')).toHaveLength(1)
     expect(silenced).toBeUndefined()
@@ -20,14 +20,14 @@ describe('the console', () => {
     expect(printed).not.toHaveBeenCalled()
   })
 
-  it('is left alone by a quiet run for those who write meanwhile', async () => {
+  it('is suppressed by quiet: true, without suppressing concurrent output of the test', async () => {
     const quiet = run(shop, { seed: 0, parameters: calm, quiet: true })
     console.log('a test goes on')
     await quiet
     expect(printed.mock.calls).toEqual([['a test goes on']])
   })
 
-  it('is not written to while a failure is shrunk, and is when it is replayed', async () => {
+  it('is suppressed during shrinking, and printed in a replay', async () => {
     const { failures } = await campaign(shop, { seeds: 30 })
     const twice = failures.find(({ violations }) => violations[0].check === 'charged-once')!
     const found = await run(shop, { seed: twice.seed, trace: true, quiet: true })
@@ -38,7 +38,7 @@ describe('the console', () => {
   })
 })
 
-describe('what a run returns besides its verdict', () => {
+describe('the result of a run', () => {
   it('counts the errors that service methods threw, by the line that threw', async () => {
     const { thrown } = await run(shop, { seed: 0, parameters: calm })
     const place = expect.stringMatching(/^shop\.ts:\d+$/)
@@ -56,7 +56,7 @@ describe('what a run returns besides its verdict', () => {
     ])
   })
 
-  it('names the line of a call whose failure nobody caught, and the run stays the same', async () => {
+  it('names the source line of an uncaught call timeout when traced, with the same digest', async () => {
     const parameters = { once: false }
     const { failures } = await campaign(shop, { seeds: 100, parameters, bail: true })
     const [{ seed, digest, violations }] = failures

@@ -15,7 +15,7 @@ const systemOf = (start: (env: Env) => void, parts = {}) =>
     ...parts,
   })
 
-it('a record keeps the lowest seed of each kind of failure, and no run of another campaign', async () => {
+it('RunRecord keeps the lowest seed for each kind of failure, and no exempt runs', async () => {
   const failing = systemOf(() => {}, { checks: [ensure('never', () => false)] })
   const [one, other] = [new RunRecord(), new RunRecord()]
   for (const seed of [5, 3, 4]) await run(withRecord(failing, one), { seed })
@@ -23,7 +23,7 @@ it('a record keeps the lowest seed of each kind of failure, and no run of anothe
   expect([one.take().map(({ seed }) => seed), other.take()]).toEqual([[3], []])
 })
 
-it('an exemption does not cover another failure of the same plan', () => {
+it('PlanRuns still reports a failed run if another failure of the same plan is exempt', () => {
   const outcomeOf = (verdict: string, ...checks: string[]): any => ({
     ...{ verdict, digest: 'same', undecided: [] },
     violations: checks.map((check) => ({ check, message: '' })),
@@ -35,7 +35,7 @@ it('an exemption does not cover another failure of the same plan', () => {
 })
 
 it.each([0, 200])(
-  'an error that occurs once prevents a pass, in whichever run from seed %i on',
+  'a campaign from seed %i fails on an error that occurs only once, in whichever run',
   async (from) => {
     for (let failing = 1; failing < 20; failing += 3) {
       let starts = 0
@@ -52,7 +52,7 @@ it('code that reads stack traces passes, although some seeds first run without t
   expect((await campaign(reads, { from: 200, seeds: 10 })).failures).toEqual([])
 })
 
-it('a crash that needs the added requests fails each campaign, also if its run without faults is cached', async () => {
+it('an error that needs the extra recovery load fails every campaign, even with a cached fault-free baseline', async () => {
   function api(env: Env) {
     let free = 40
     return {
@@ -73,7 +73,7 @@ it('a crash that needs the added requests fails each campaign, also if its run w
 it.each([
   ['gets a warning', {}, 1],
   ['is exempt if the fault model has no partitions', { faultModel: onlyFaults('duplicate') }, 0],
-])('an error during the partition of the trial run %s', async (_, parts, count) => {
+])('an error caused by the partition in the internal profiling run %s', async (_, parts, count) => {
   const process = (env: Env) => ({
     async start() {
       await env.sleep(800)

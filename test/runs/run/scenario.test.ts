@@ -39,21 +39,21 @@ describe('a scenario', () => {
     [{ duration: 0 }, 'scenario "idle": duration must be a positive number of milliseconds, but got 0'],
     [{ duration: Infinity }, 'scenario "idle": duration'],
     [{ checks: undefined }, 'scenario "idle": checks is required'],
-  ])('without what it needs is refused: %j', (change, message) => {
+  ])('with the invalid option %j is rejected', (change, message) => {
     const define = () => scenario({ name: 'idle', ...idle, ...change })
     expect(define).toThrow(InputError)
     expect(define).toThrow(message)
   })
 
-  it('is refused when its parameters make it so', async () => {
+  it('is rejected at run time if its parameters produce invalid options', async () => {
     await expect(run(parametric, { seed: 1, parameters: { servers: 0 } })).rejects.toThrow(
       'scenario "parametric": servers.count must be an integer from 1 to 1000, but got 0',
     )
   })
 })
 
-describe('parameters', () => {
-  it('are those of the scenario, turned into their types', () => {
+describe('configure, which resolves scenario parameters', () => {
+  it('fills in defaults, and converts strings to the type of each default', () => {
     expect(configure(parametric, { servers: '5', fast: 'true' })).toEqual({
       servers: 5,
       fast: true,
@@ -73,11 +73,11 @@ describe('parameters', () => {
     [{ servers: NaN }, 'servers must be a number, but got NaN'],
     [{ fast: 'yes' }, 'fast must be a boolean, but got "yes". Its default is false.'],
     [{ label: 7 }, 'label must be a string, but got 7. Its default is "x".'],
-  ])('refused: %j', (given, message) => {
+  ])('rejects %j', (given, message) => {
     expect(() => configure(parametric, given)).toThrow(message)
   })
 
-  it('of a scenario that has none say so', () => {
+  it('rejects any parameter for a scenario that has none', () => {
     expect(() => configure(small, { servers: 3 })).toThrow(
       'servers: the scenario "small" has no parameters to set',
     )
@@ -85,7 +85,7 @@ describe('parameters', () => {
 })
 
 describe('a run', () => {
-  it.each([-1, 1.5, NaN, 2 ** 53, '7'])('with the seed %s is refused', async (seed) => {
+  it.each([-1, 1.5, NaN, 2 ** 53, '7'])('with the seed %s is rejected', async (seed) => {
     await expect(run(small, { seed: seed as number })).rejects.toThrow(
       /^seed (is required, and )?must be an integer from 0 to 9007199254740991(, but got .*)?\.$/,
     )
@@ -109,13 +109,13 @@ describe('a run', () => {
       'faults[0].node: "n9" is not a node of this run; did you mean "n1"? (allowed: n1, n2, n3, c1, c2)',
     ],
     [{ operations: undefined }, 'operations is required, and must be an array of operations'],
-  ])('with a plan that does not fit is refused: %j', async (plan, message) => {
+  ])('with the invalid plan %j is rejected', async (plan, message) => {
     await expect(run(small, { seed: 1, plan: { faults: [], operations: [], ...plan } })).rejects.toThrow(
       message,
     )
   })
 
-  it('of a workload that makes no sense is refused', async () => {
+  it('is rejected if its workload generates a negative time', async () => {
     const late = scenario({
       ...smallOptions,
       name: 'late',
@@ -126,7 +126,7 @@ describe('a run', () => {
     )
   })
 
-  it('keeps what its clients did, each with one operation at a time', async () => {
+  it('records a history in which the operations of one client never overlap', async () => {
     for (let seed = 0; seed < 10; seed++) {
       const { history, plan } = await run(small, { seed })
       expect(history.length).toBeGreaterThan(0)
@@ -159,7 +159,7 @@ describe('a run', () => {
     ])
   })
 
-  it('continues with a client that crashes, whose operation then is of unknown outcome', async () => {
+  it('records an unknown outcome when a client crashes, and continues with its next operation after the restart', async () => {
     const plan: Plan = {
       faults: [
         { at: 0, fault: 'loss', rate: 1, until: 300 },
@@ -178,7 +178,7 @@ describe('a run', () => {
     expect(history[1].invoked).toBeGreaterThanOrEqual(250)
   })
 
-  it('without the plan a seed would draw runs the plan it is given', async () => {
+  it('uses the given plan instead of generating one', async () => {
     const { faults, plan } = await run(small, {
       seed: 1,
       plan: { faults: [{ at: 5, fault: 'pause', node: 'n1', until: 6 }], operations: [] },
@@ -187,7 +187,7 @@ describe('a run', () => {
     expect(plan.operations).toEqual([])
   })
 
-  it('reports a server that ends an operation, and a client that ends one too many', async () => {
+  it('reports env.ok() on a server, and on a client without a pending operation', async () => {
     const server = scenario({
       ...idle,
       name: 'server',

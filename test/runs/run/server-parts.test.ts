@@ -64,8 +64,8 @@ const refuse = (leader?: string): never => {
   throw new Refusal('not the leader', { leader })
 }
 
-describe('callers', () => {
-  it('give each retry and each copy the same id', async () => {
+describe('clients created by callers()', () => {
+  it('use the same request id for retries and network duplicates', async () => {
     const fails = (): never => {
       throw new Error('busy')
     }
@@ -83,13 +83,13 @@ describe('callers', () => {
     expect(ids).toEqual(['request 1 of c1'])
   })
 
-  it('follow a refusal to the leader without a retry, also to a server outside their list', async () => {
+  it('follow the leader hint of a Refusal without using a retry, even to a server outside their list', async () => {
     const third: Serve = ({ id }) => (id === 'n3' ? 'done' : refuse('n3'))
     expect(await asked(third)).toMatchObject({ servers: 'n1 n3', outcome: 'ok' })
     expect(await asked(third, {}, undefined, ['n1'])).toMatchObject({ servers: 'n1 n3', outcome: 'ok' })
   })
 
-  it('ask each server once if hints lead in a circle, and then know that nothing has happened', async () => {
+  it('try each server once if leader hints form a cycle, and then report a definite failure', async () => {
     const circle: Serve = ({ id }) => refuse(id === 'n1' ? 'n2' : 'n1')
     expect(await asked(circle)).toMatchObject({
       servers: 'n1 n2 n3',
@@ -103,7 +103,7 @@ describe('callers', () => {
     expect(await asked(outdated, { retries: 2 }, (sim) => sim.crash('n1'))).toMatchObject({ outcome: 'ok' })
   })
 
-  it('leave the outcome open if an earlier attempt, or a copy, may have had an effect', async () => {
+  it('report an unknown outcome if an earlier attempt or a duplicate may have taken effect', async () => {
     const all: Serve = () => refuse()
     expect((await asked(all, { retries: 1 }, (sim) => sim.hold({ from: 'n1' }))).outcome).toBe('info')
     expect((await asked(all, {}, (sim) => sim.inject('duplicate', { rate: 1, to: ['n2'] }))).outcome).toBe(
@@ -111,7 +111,7 @@ describe('callers', () => {
     )
   })
 
-  it('do not take the refusal of a further server for one of their own server', async () => {
+  it('report an unknown outcome if a Refusal comes from a nested call of their server', async () => {
     const relay: Serve = (env) => (env.id === 'n1' ? env.call('n2', 0, { timeout: 50 }) : refuse('n3'))
     expect(await asked(relay)).toMatchObject({ servers: 'n1 n2', outcome: 'info' })
   })
@@ -121,7 +121,7 @@ describe('callers', () => {
     [() => new Refusal('no', { leader: 2 as never }), 'expected a reason and the name of a server'],
     [() => new Refusal('no', { laeder: 'n2' } as never), 'did you mean "leader"'],
     [() => new Refusal('no', { leader: 'n9' }), 'n9'],
-  ])('report a wrong refusal as a bug: %s', async (make, text) => {
+  ])('cause a violation if the server throws an invalid Refusal: %s', async (make, text) => {
     const wrong = cluster(() => Promise.reject(make()))
     expect((await run(wrong, { seed: 1 })).violations[0].message).toContain(text)
   })
@@ -151,14 +151,14 @@ const counterWith = (add: (count: Durable<number>, id: string, env: Env) => unkn
 const failures = async (process: ProcessFactory): Promise<number> =>
   (await campaign(counting(process), { seeds: 60, bail: true })).failed
 
-describe('a durable counter', () => {
-  it('counts each request once under all faults', async () => {
+describe('a counter service built on Durable', () => {
+  it('is linearizable under random faults if it uses once()', async () => {
     expect(await failures(counterWith((count, id) => count.once(id, () => count.set(count.value + 1))))).toBe(
       0,
     )
   })
 
-  it('fails without once, and with answers that are kept apart from its value', async () => {
+  it('fails without once(), or if request ids are stored in a separate file from the value', async () => {
     expect(await failures(counterWith((count) => count.set(count.value + 1)))).toBe(1)
     const apart = counterWith((count, id, env) =>
       new Durable(env, 'ids', 0).once(id, () => count.set(count.value + 1)),
@@ -166,12 +166,12 @@ describe('a durable counter', () => {
     expect(await failures(apart)).toBe(1)
   })
 
-  it('fails if it refuses after its effect', async () => {
+  it('fails if it throws a Refusal after changing its value', async () => {
     expect(await failures(counterWith((count) => (count.set(count.value + 1), refuse())))).toBe(1)
   })
 })
 
-describe('the steps of a failure', () => {
+describe('the explanation of a failure', () => {
   const store = (takesId: boolean) => () => {
     let value: unknown = null
     const serve = ({ from, to }: any): boolean => value === from && Boolean((value = to))
@@ -200,12 +200,12 @@ describe('the steps of a failure', () => {
     return buildExplanation(result).hint?.join(' ')
   }
 
-  it('point to the request id if a server that takes none has carried out a request again', async () => {
+  it('suggests request ids if a server that ignores them executed a retry twice', async () => {
     expect(await hintOf(false)).toMatch(/^store got a request of c1 at .* again at .* gets a request id/)
     expect(await hintOf(true)).toBeUndefined()
   })
 
-  it('do so for a request that the network has copied', async () => {
+  it('suggests request ids if a server executed a network duplicate twice', async () => {
     const careless = counting(() => {
       const own = { count: 0, serve: ({ f }: { f: string }) => (f === 'read' ? own.count : void own.count++) }
       return own
@@ -232,7 +232,7 @@ function fakeDisk() {
 }
 
 describe('Durable', () => {
-  it('writes the changes of once together with the answer, and undoes them after an error', () => {
+  it('writes the changes and the result of once() atomically, and rolls them back after an error', () => {
     const { disk, env } = fakeDisk()
     const state = new Durable(env, 'state', { a: 0, b: 0 })
     const change = (): string => (state.update({ a: 1 }), state.update({ b: state.value.a + 1 }), 'done')
@@ -246,13 +246,13 @@ describe('Durable', () => {
     expect([again.value, again.once('x', () => 'twice'), disk.flushes]).toEqual([{ a: 1, b: 2 }, 'done', 1])
   })
 
-  it('keeps a value of undefined or null instead of the initial one', () => {
+  it('restores a stored undefined instead of the initial value', () => {
     const { env } = fakeDisk()
     new Durable<unknown>(env, 'state', 1).set(undefined)
     expect(new Durable(env, 'state', 1).value).toBeUndefined()
   })
 
-  it('refuses changes that would not reach the disk', () => {
+  it('rejects changes that would not reach the disk', () => {
     const { env } = fakeDisk()
     const state = new Durable(env, 'state', { log: [1] })
     expect(() => state.value.log.push(2)).toThrow(TypeError)
@@ -264,7 +264,7 @@ describe('Durable', () => {
 })
 
 describe('Sessions', () => {
-  it('keep one answer for each client, skip copies of older requests, and keep all other ids', () => {
+  it('keeps the latest result per client, skips older duplicates, and keeps the results of all other ids', () => {
     const [sessions, restored] = [new Sessions(), new Sessions()]
     for (const id of [
       'request 1 of c1',
@@ -283,7 +283,7 @@ describe('Sessions', () => {
     expect((sessions.snapshot() as { latest: [] }).latest).toHaveLength(5)
   })
 
-  it('refuse a missing id and an async function', () => {
+  it('rejects a missing id and an async function', () => {
     expect(() => new Sessions().once(undefined as never, () => 1)).toThrow('the third parameter of serve')
     expect(() => new Sessions().once('a', () => Promise.resolve())).toThrow('has returned a promise')
   })
@@ -314,7 +314,7 @@ describe('Pending', () => {
     return [history[0].outcome, history[0].output, ...violations]
   }
 
-  it('answers in the event of a timer, or gives up', async () => {
+  it('can answer or abandon a request from a later timer handler', async () => {
     expect(await outcomeOf(waiting((pending, id) => pending.answer(id, 7)))).toEqual(['ok', 7])
     expect(await outcomeOf(waiting((pending) => pending.abandon('deposed')))).toEqual(['info', 'deposed'])
   })

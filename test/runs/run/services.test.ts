@@ -27,12 +27,12 @@ const answer = async (of: typeof orders) => {
   return [note.node, (note.payload as { data: unknown }).data]
 }
 
-describe('services', () => {
-  it('have nodes of their own names, and call each other by them', async () => {
+describe('servers defined with services()', () => {
+  it('run on nodes named after them, and call each other by these names', async () => {
     expect(await answer(orders)).toEqual(['shop', 'o-1 is paid'])
   })
 
-  it('are exchanged one by one in a variant', async () => {
+  it('can be replaced individually with services.with(), which rejects unknown names', async () => {
     const declined = variant(orders, { server: services.with({ payment: Refuses }) })
     expect(await answer(declined)).toEqual(['shop', 'declined'])
     await expect(
@@ -46,7 +46,7 @@ describe('services', () => {
     ).rejects.toThrow('services.with() changes servers made by services()')
   })
 
-  it('keep the options of the one they replace, where an adaptable function has made it', async () => {
+  it('keep the options of their adaptable factory when their class is replaced', async () => {
     class Till {
       constructor(
         readonly env: Env,
@@ -73,20 +73,20 @@ describe('services', () => {
     expect(await answer(polite)).toEqual(['shop', 'paid in NOK, thank you'])
   })
 
-  it('are refused when one is no process', () => {
+  it('are rejected if an entry is not a class or factory', () => {
     expect(() => services({ shop: Shop, payment: undefined as never })).toThrow(
       'services.payment is required, and must be a class',
     )
   })
 })
 
-describe('the names of servers', () => {
+describe('servers.names', () => {
   it.each<[unknown, string]>([
     [['a'], 'names must be an array of 2 names, one for each server, but got ["a"]'],
     [['a', 'a>b'], 'names[1] must be a letter followed by'],
     [['a', 'c1'], 'names[1]: "c1" is the name of a client'],
     [['a', 'a'], 'names[1]: "a" is listed twice'],
-  ])('%j are refused', (names, sentence) => {
+  ])('rejects %j', (names, sentence) => {
     const servers = { count: 2, process: Payment, names } as Servers
     expect(() => scenario({ name: 'named', servers, ...parts })).toThrow(
       `scenario "named": servers.${sentence}`,

@@ -5,8 +5,8 @@ import { small } from './small.js'
 
 const idle: Plan = { faults: [], operations: [] }
 
-describe('a plan that lasts less than its scenario', () => {
-  it('ends its first phase sooner, and recovers from there', async () => {
+describe('a plan with a shorter duration than its scenario', () => {
+  it('ends the fault phase and starts recovery earlier', async () => {
     const { virtualMs } = await run(small, { seed: 1, plan: idle })
     expect(virtualMs).toBeGreaterThan(3_000)
     const short = await run(small, { seed: 1, plan: { ...idle, duration: 500 } })
@@ -26,7 +26,7 @@ describe('a plan that lasts less than its scenario', () => {
   })
 
   it.each([0, -1, 3_001, NaN, '5' as unknown as number])(
-    'is refused when it lasts %s ms',
+    'is rejected when it lasts %s ms',
     async (duration) => {
       const refused = run(small, { seed: 1, plan: { ...idle, duration } })
       await expect(refused).rejects.toThrow(InputError)
@@ -36,7 +36,7 @@ describe('a plan that lasts less than its scenario', () => {
     },
   )
 
-  it('has no faults after its end', async () => {
+  it('is rejected if a fault begins after its end', async () => {
     const crash = { fault: 'crash', node: 'n1', at: 800 } as const
     await expect(run(small, { seed: 1, plan: { ...idle, faults: [crash], duration: 500 } })).rejects.toThrow(
       'faults[0].at: 800 ms is after the end of the run, at 500 ms',
@@ -68,7 +68,7 @@ describe('the option shrinks of a scenario', () => {
     expect(shrunk!.failure.parameters).toEqual({ servers: 2 })
   })
 
-  it('is refused for an unknown parameter or a value above the default', () => {
+  it('is rejected for an unknown parameter or a value above the default', () => {
     expect(() => sized({ servers: 4 })).toThrow(
       `scenario "sized": shrinks.servers must be an integer from 1 to the parameter's default, 3, but got 4`,
     )

@@ -19,8 +19,8 @@ const afterFaults = (start: (env: Env) => Promise<void>): Scenario =>
     checks: [recovers({ within: 500 })],
   })
 
-describe('nodes that start again when the faults end', () => {
-  it('each have an event of their own, however long their promises take to rest', async () => {
+describe('nodes that restart when the recovery phase begins', () => {
+  it('each finish their async start handler in a separate event', async () => {
     const of = afterFaults(async (env) => {
       for (let i = 0; i < 5; i++) await Promise.resolve()
       env.note('up', env.id)
@@ -31,7 +31,7 @@ describe('nodes that start again when the faults end', () => {
     expect(notes.map(({ node }) => node)).toEqual(['n1', 'n2', 'n3'])
   })
 
-  it('are watched: the clock of the machine is none of theirs', async () => {
+  it('are covered by the determinism guard', async () => {
     const of = afterFaults(async (env) => {
       if (env.now() > 50) env.note('now', Date.now())
     })

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { at, type Check, ensure, type Env, run, scenario } from 'seedbed'
 
-it('a rejected promise that nobody awaits is an uncaught error, and no difference between two runs', async () => {
+it('an unhandled rejection in a handler is reported as an uncaught error, not as nondeterminism', async () => {
   const process = (env: Env) => ({
     start() {
       void Promise.resolve().then(() => {
@@ -30,7 +30,7 @@ const withStart = (start: (env: Env) => unknown, checks: Check[] = []) =>
     duration: 100,
   })
 
-describe.each([true, false])('with guard: %s', (guard) => {
+describe.each([true, false])('an unhandled rejection in a run with guard: %s', (guard) => {
   it.each<[string, (env: Env) => unknown]>([
     ['a call', (env) => void env.call('n1', 1, { timeout: 50 })],
     ['code after a sleep, in the last event', (env) => void env.sleep(100).then(failing)],
@@ -42,7 +42,7 @@ describe.each([true, false])('with guard: %s', (guard) => {
         await reply.catch(() => undefined)
       },
     ],
-  ])('the error of %s ends its node', async (_, start) => {
+  ])('from %s is an uncaught error of its node', async (_, start) => {
     const { violations } = await run(withStart(start), { seed: 1, guard })
     expect(violations).toMatchObject([
       { check: 'no-uncaught-errors', node: 'n1', message: expect.stringContaining('broken') },
@@ -50,7 +50,7 @@ describe.each([true, false])('with guard: %s', (guard) => {
   })
 })
 
-it('a later crash does not hide such an error', async () => {
+it('a later crash does not hide an unhandled rejection', async () => {
   const crashing = withStart(() => void failing())
   const { violations } = await run(crashing, {
     seed: 1,
@@ -59,7 +59,7 @@ it('a later crash does not hide such an error', async () => {
   expect(violations).toMatchObject([{ check: 'no-uncaught-errors' }])
 })
 
-it('a full disk in such a promise ends the node, and is no bug', async () => {
+it('an unhandled rejection caused by a full disk is not a violation', async () => {
   const writing = withStart((env) => {
     void env.sleep(10).then(() => env.disk.append('log', 1))
   })
@@ -67,7 +67,7 @@ it('a full disk in such a promise ends the node, and is no bug', async () => {
   expect((await run(writing, { seed: 1, plan, outsideModel: true })).violations).toEqual([])
 })
 
-it('such an error of a check rejects its run', async () => {
+it('an unhandled rejection in a check makes run() reject', async () => {
   const checks = [ensure('careless', () => (void failing(), true))]
   await expect(
     run(

@@ -15,7 +15,7 @@ const idle = scenario({
 })
 
 describe('variant', () => {
-  it('has checks and parameters of its own', async () => {
+  it('overrides checks and parameters without changing the original scenario', async () => {
     const larger = variant(idle, { name: 'larger', parameters: { servers: 4 }, checks: [seen('seen')] })
     expect(larger.parameters).toEqual({ servers: 4 })
     const { violations, scenario: name } = await run(larger, { seed: 1 })
@@ -25,7 +25,7 @@ describe('variant', () => {
     expect((await run(idle, { seed: 1 })).verdict).toBe('pass')
   })
 
-  it('has a workload and states of its own', async () => {
+  it('overrides the workload and the sometimes() states, and rejects a workload without clients', async () => {
     const process = class {
       constructor(readonly env: ClientEnv) {}
       invoke(input: string) {
@@ -54,7 +54,7 @@ describe('variant', () => {
     )
   })
 
-  it('refuses what it does not know', () => {
+  it('rejects unknown options and parameters', () => {
     expect(() => variant(idle, { fault: [] } as never)).toThrow('did you mean "faults"?')
     // @ts-expect-error -- JavaScript gets this error when it runs
     expect(() => variant(idle, { parameters: { server: 3 } })).toThrow('did you mean "servers"?')

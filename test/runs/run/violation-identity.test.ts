@@ -6,14 +6,14 @@ import { createViolationMatcher } from '../../../src/runs/search/shrink/same-vio
 
 const fill = (phrase: string): string => `n1 ${phrase.replace(/\{(\d)\}/g, '"$$& $1"')} 7`
 
-describe('the identity of a violation', () => {
-  it('is the released wording, for both wordings of each phrase', () => {
+describe('the text that identifies a violation across releases', () => {
+  it('is the previously released wording, for both the old and the new wording of a message', () => {
     for (const [current, released] of REWORDED_PHRASES)
       for (const phrase of [current, released])
         expect(getIdentityText({ message: fill(phrase) })).toBe(fill(released))
   })
 
-  it('lists only phrases that a check still uses, so that a second rewording is noticed', () => {
+  it('is mapped only from phrases that still occur in the sources', () => {
     const sources = ['src/checks', 'src/runs/run', 'protocols'].flatMap((folder) =>
       readdirSync(folder, { recursive: true, encoding: 'utf8' })
         .filter((file) => file.endsWith('.ts') && !/\.test\.|reworded-phrases/.test(file))

@@ -13,8 +13,8 @@ const judgedBy = (end: NonNullable<ReturnType<Check['monitor']>['end']>) =>
     { seed: 1 },
   )
 
-describe('what a check says of a whole run', () => {
-  it('is looked for when somebody reads it', async () => {
+describe('message and details getters in the end result of a check', () => {
+  it('are evaluated lazily, and survive serialisation', async () => {
     let asked = 0
     const { verdict, violations } = await judgedBy(() => ({
       verdict: 'fail',
@@ -34,7 +34,7 @@ describe('what a check says of a whole run', () => {
     expect(asked).toBe(4)
   })
 
-  it('is a violation also where the check fails to say more', async () => {
+  it('still give a violation if the message getter throws', async () => {
     const { verdict, violations } = await judgedBy(() => ({
       verdict: 'fail',
       get message(): string {

@@ -10,8 +10,11 @@ it.each([
   [{ duration: '5s' }, 'x.duration', `${DURATION}, but got "5s". Use seconds(5).`],
   [{ duration: '2 min' }, 'x.duration', `${DURATION}, but got "2 min". Use minutes(2).`],
   [{ duration: '50ms' }, 'x.duration', `${DURATION}, but got "50ms". Use 50.`],
-])('an error names the scenario, the field and the remedy: %#', (change, field, problem) => {
-  const error = expect.objectContaining({ name: 'InputError', field, message: `scenario "x": ${problem}` })
-  expect(() => scenario({ name: 'x', ...parts, ...change })).toThrow(error)
-  expect(() => scenario({ name: 'x', build: () => ({ ...parts, ...change }) }).options({})).toThrow(error)
-})
+])(
+  'the error for an invalid scenario option names the scenario, the field and the fix (case %#)',
+  (change, field, problem) => {
+    const error = expect.objectContaining({ name: 'InputError', field, message: `scenario "x": ${problem}` })
+    expect(() => scenario({ name: 'x', ...parts, ...change })).toThrow(error)
+    expect(() => scenario({ name: 'x', build: () => ({ ...parts, ...change }) }).options({})).toThrow(error)
+  },
+)

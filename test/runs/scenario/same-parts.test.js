@@ -38,7 +38,7 @@ function outline(given) {
 
 describe.each([true, false])('with defaultChecks: %s', (defaultChecks) => {
   it.each(Object.entries(choices))(
-    'a variant with other %s equals the scenario with them',
+    'a variant that overrides %s equals a scenario defined with that value',
     (field, values) => {
       const withValue = (value) =>
         scenario({ ...parts, defaultChecks, checks: [], faults: [], [field]: value })
@@ -52,12 +52,15 @@ describe.each([true, false])('with defaultChecks: %s', (defaultChecks) => {
   )
 })
 
-it.each([false, true])('story and variant may come in either order, with handOver: %s', (handOver) => {
-  const base = scenario({ ...parts, checks: [] })
-  const told = (given) => story(given, async () => {}, { handOver })
-  const checks = [once('sales')]
-  expect(outline(variant(told(base), { checks }))).toEqual(outline(told(variant(base, { checks }))))
-})
+it.each([false, true])(
+  'story() and variant() can be applied in either order, with handOver: %s',
+  (handOver) => {
+    const base = scenario({ ...parts, checks: [] })
+    const told = (given) => story(given, async () => {}, { handOver })
+    const checks = [once('sales')]
+    expect(outline(variant(told(base), { checks }))).toEqual(outline(told(variant(base, { checks }))))
+  },
+)
 
 const check = always('true', () => true)
 
@@ -76,10 +79,13 @@ it.each([
   ],
   [{ faults: 'crash' }, 'must be nemesis(…), a fault, or an array of them'],
   [{ faults: null }, 'must be nemesis(…), a fault, or an array of them'],
-])('scenario and variant refuse the same part: %#', (part, message) => {
-  expect(() => scenario({ ...parts, checks: [], ...part })).toThrow(message)
-  expect(() => variant(scenario({ ...parts, checks: [] }), part).options({})).toThrow(message)
-})
+])(
+  'scenario() and variant() reject invalid checks, states and faults with the same message (case %#)',
+  (part, message) => {
+    expect(() => scenario({ ...parts, checks: [], ...part })).toThrow(message)
+    expect(() => variant(scenario({ ...parts, checks: [] }), part).options({})).toThrow(message)
+  },
+)
 
 it.each([
   [() => variant(parts, {}), 'the first argument must be the return value of scenario('],
@@ -94,6 +100,6 @@ it.each([
   ],
   [() => scenario({ ...parts, checks: [], defaultChecks: 'false' }), 'must be true or false'],
   [() => scenario({ ...parts, checks: [], disk: { flsuh: 1 } }), 'did you mean "flush"?'],
-])('an invalid part is refused: %#', (make, message) => {
+])('scenario(), variant() and story() reject invalid arguments (case %#)', (make, message) => {
   expect(make).toThrow(message)
 })

@@ -86,7 +86,7 @@ function demand(isTrue: boolean) {
   if (!isTrue) throw new Error('wrong')
 }
 
-describe('a check that cannot fail gets a warning with what it has read', { tags: ['long'] }, () => {
+describe('a campaign warns about a check that cannot fail', { tags: ['long'] }, () => {
   it.each<[string, Check, string]>([
     [
       'return in forEach',
@@ -94,22 +94,22 @@ describe('a check that cannot fail gets a warning with what it has read', { tags
       'sales.value[].seat: ',
     ],
     [
-      'a Set of objects',
+      'deduplicating objects by identity',
       ensure('c', ({ office }) => new Set(office.sales.value).size === office.sales.value.length),
       'sales.value: up to 4 items',
     ],
     [
-      '|| for &&',
+      '|| instead of &&',
       ensure('c', ({ office }) => office.served >= 0 || office.served <= 99),
       'served: 0, 1, 2 …',
     ],
     [
-      'a field of the wrapper',
+      'reading a Durable instead of its value',
       ensure('c', ({ office }) => !(office.sales.length > 4)),
       'sales.length: undefined',
     ],
     [
-      'a misspelt text',
+      'a misspelt string',
       ensure('c', ({ office }) => office.state !== 'Corrupt' || office.served < 0),
       'state: "open"',
     ],
@@ -139,31 +139,35 @@ describe('a check that cannot fail gets a warning with what it has read', { tags
       'With altered data, it returned true',
     ],
     [
-      'a memory for each event',
+      'a maximum that is reset at each event',
       invariant<any>('c', () => ({ process }) => {
         const most = process?.served
         return process?.served < most && 'fewer'
       }),
       'served: ',
     ],
-    ['no return in never', never('c', ({ nodes }) => void office(nodes)?.served as never), 'served: '],
+    [
+      'a missing return in never()',
+      never('c', ({ nodes }) => void office(nodes)?.served as never),
+      'served: ',
+    ],
     [
       'a predicate that is always true',
       eventually('c', ({ nodes }) => nodes.length >= 0, within),
       'no number or string',
     ],
     [
-      'settles with || for &&',
+      '|| instead of && in settles()',
       settles('c', ({ office }) => office.served >= 0 || office.served < 0, within),
       'served: ',
     ],
     [
-      'a typed check',
+      'a self-comparison in a typed() check',
       typed().never('c', ({ nodes }) => nodes.some(({ process }: any) => process.served !== process.served)),
       'served: ',
     ],
     [
-      'a wrong outcome',
+      'a misspelt outcome',
       {
         name: 'c',
         monitor: () => ({
@@ -174,7 +178,7 @@ describe('a check that cannot fail gets a warning with what it has read', { tags
       'outcome: "ok"',
     ],
     [
-      'a function of a ready check',
+      'a contradictory condition in eachAnswer',
       ready.eachAnswer('c', ({ output }) => (output === 'booked' && output === 'taken' ? 'both' : undefined)),
       'output: ',
     ],
@@ -183,7 +187,7 @@ describe('a check that cannot fail gets a warning with what it has read', { tags
       monitor('c', { start: 'a', states: { a: { on: { sold: ({ data }) => void (data.seat > 4) } } } }),
       'seat: ',
     ],
-  ])('%s', async (_, check, read) => {
+  ])('because of %s', async (_, check, read) => {
     const warnings = await warningsAbout(check)
     expect(warnings).toEqual([expect.stringContaining('the check c may be unable to fail')])
     expect(warnings[0]).toContain(read)
@@ -194,10 +198,10 @@ describe('a check that cannot fail gets a warning with what it has read', { tags
   })
 })
 
-describe('a check that can fail gets none', { tags: ['long'] }, () => {
+describe('a campaign gives no "unable to fail" warning', { tags: ['long'] }, () => {
   it.each<[string, Check]>([
     ['a Set of numbers', ensure('c', ({ office }) => new Set(seats(office)).size === seats(office).length)],
-    ['a far limit', ensure('c', ({ office }) => office.sales.value.length <= MOST)],
+    ['a limit far above the actual values', ensure('c', ({ office }) => office.sales.value.length <= MOST)],
     ['a flag that only a bug sets', ensure('c', ({ office }) => !office.isBroken)],
     ['a list that only a bug fills', ensure('c', ({ office }) => office.errors.length === 0)],
     ['a state that only a bug reaches', ensure('c', ({ office }) => office.state !== 'corrupt')],
@@ -215,7 +219,7 @@ describe('a check that can fail gets none', { tags: ['long'] }, () => {
       ensure('c', ({ office }) => [...office.buyers.values()].every((one) => !office.refused.has(one))),
     ],
     ['the keys of an object', ensure('c', ({ office }) => Object.keys(office.bySeat).length <= 4)],
-    ['a type', ensure('c', ({ office }) => typeof office.served === 'number')],
+    ['typeof', ensure('c', ({ office }) => typeof office.served === 'number')],
     ['an assertion', ensure('c', ({ office }) => (expect(seats(office).length).toBeLessThan(5), true))],
     [
       'a deep comparison',
@@ -231,7 +235,7 @@ describe('a check that can fail gets none', { tags: ['long'] }, () => {
       ),
     ],
     [
-      'a memory',
+      'the memory option',
       ensure('c', ({ office }, seen) => office.served >= seen.most && ((seen.most = office.served), true), {
         memory: () => ({ most: 0 }),
       }),
@@ -292,12 +296,12 @@ describe('a check that can fail gets none', { tags: ['long'] }, () => {
       ),
     ],
     ['leadsToRecord', ready.leadsToRecord('receipts', 'tickets', { key: ({ seat }) => seat, ...within })],
-  ])('%s', async (_, check) => {
+  ])('for a working check that uses %s', async (_, check) => {
     expect(await warningsAbout(check)).toEqual([])
   })
 })
 
-it('warns if nothing that a check reads has changed', async () => {
+it('a campaign warns if the data that a check reads never changes', async () => {
   const clients = callers('office', { request: () => ({ seat: 1 }) })
   const servers = services({ office: () => ({ stock: 4, serve: () => 'unknown request' }) })
   expect(
@@ -312,8 +316,8 @@ it('warns if nothing that a check reads has changed', async () => {
   ])
 })
 
-describe("altered data do not reach the test's own", () => {
-  it('a list', async () => {
+describe('probing a check with altered data', () => {
+  it('leaves no entries in an array that the check captures', async () => {
     const problems: number[] = []
     await warningsAbout(
       invariant<any>(
@@ -326,7 +330,7 @@ describe("altered data do not reach the test's own", () => {
     expect(problems).toEqual([])
   })
 
-  it('a variable', async () => {
+  it('leaves a variable that the check captures unchanged', async () => {
     let problems = 0
     await warningsAbout(
       invariant<any>(
@@ -339,7 +343,7 @@ describe("altered data do not reach the test's own", () => {
     expect(problems).toBe(0)
   })
 
-  it('an assertion that is soft, or in an async function', async () => {
+  it('does not fail the surrounding test through a soft or async assertion', async () => {
     const soft = ensure('c', ({ office }) => (expect.soft(office.served).toBeLessThan(99), true))
     expect(await warningsAbout(soft)).toEqual([])
     // eslint-disable-next-line typescript/no-misused-promises -- this is the mistake
@@ -348,7 +352,7 @@ describe("altered data do not reach the test's own", () => {
   })
 })
 
-it('a check that gets its data through a variable is left alone', async () => {
+it('a check that reads only a captured variable gets no "unable to fail" warning', async () => {
   const charged: number[] = []
   const servers = services({
     office: () => ({ start: () => void (charged.length = 0), serve: () => charged.push(1) }),
@@ -361,7 +365,7 @@ it('a check that gets its data through a variable is left alone', async () => {
   ).toEqual([])
 })
 
-it('the checks of a ready-made protocol cost no further run, and a bound function of the user is examined', async () => {
+it('examineChecks skips the checks of built-in protocols, but examines a bound user function', async () => {
   let runs = 0
   const parts = raftElections.options(raftElections.parameters)
   const servers = { ...parts.servers, process: () => ({ run: ++runs }) }

@@ -17,7 +17,7 @@ import { adding, forgetful } from './broken.js'
 const of = (options: Partial<CampaignOptions> = {}) => campaign(adding, { seeds: 20, from: 3, ...options })
 
 describe('a campaign', () => {
-  it('adds up its runs', async () => {
+  it('sums the statistics of its runs', async () => {
     const total = await of({ mutant: forgetful })
     const runs: RunSummary[] = []
     for (let seed = 3; seed < 23; seed++) runs.push(summarize(await run(adding, { seed, mutant: forgetful })))
@@ -49,7 +49,7 @@ describe('a campaign', () => {
     }
   })
 
-  it('ends at the first seed that does not pass, however many run at a time', async () => {
+  it('stops at the lowest failing seed with bail, at any concurrency', async () => {
     const { failures } = await of({ mutant: forgetful })
     const alone = await of({ mutant: forgetful, bail: true })
     expect(alone.failures).toEqual(failures.slice(0, 1))
@@ -90,7 +90,7 @@ describe('a campaign', () => {
     expect(JSON.stringify(apart)).toBe(JSON.stringify(alone))
   })
 
-  it('digests depend on every seed and on their order', async () => {
+  it('has a combined digest that depends on every seed and on their order', async () => {
     const [a, b, c] = [await of(), await of({ from: 4 }), await of({ seeds: 19 })]
     expect(new Set([a, b, c].map(({ digests }) => digests)).size).toBe(3)
     expect(digestOf(['00000000000000ff', '0000000000000001'])).not.toBe(
@@ -104,7 +104,7 @@ describe('a campaign', () => {
     expect(total).toMatchObject({ runs: 5, interrupted: true })
   })
 
-  it('says which states it has not reached, once it is large enough to have done so', async () => {
+  it('reports unreached sometimes() states as a problem only from 100 seeds on', async () => {
     const states = [sometimes('never', () => ({})), sometimes('always', () => ({ changed: () => true }))]
     const hopeful = scenario({
       ...smallOptions,
@@ -121,8 +121,8 @@ describe('a campaign', () => {
   })
 })
 
-describe('a hunt', () => {
-  it('runs a mutant until the check that must catch it does', async () => {
+describe('hunt', () => {
+  it('runs seeds of a mutant until the expected check catches it', async () => {
     const { caught, runs } = await hunt(adding, forgetful, { runs: 200 })
     expect(caught).toMatchObject({
       seed: runs - 1,
@@ -133,7 +133,7 @@ describe('a hunt', () => {
     expect((await hunt(adding, forgetful, { runs: 200, from: runs - 1 })).runs).toBe(1)
   })
 
-  it('gives up after so many runs, and counts what else was found', async () => {
+  it('stops at its run limit, and counts the violations of other checks', async () => {
     const { caught, runs, others } = await hunt(
       adding,
       { ...forgetful, caughtBy: 'another-check' },
@@ -143,7 +143,7 @@ describe('a hunt', () => {
     expect(others['never-less']).toBeGreaterThan(0)
   })
 
-  it('finds nothing in what is right', async () => {
+  it('finds no violation in correct code', async () => {
     const { server: _server, ...right } = forgetful
     expect(await hunt(adding, right, { runs: 30 })).toMatchObject({ runs: 30, others: {} })
   })

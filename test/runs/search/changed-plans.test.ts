@@ -97,8 +97,8 @@ function small(design: Design, origin: number, kept: number[][], isRenamed: bool
   return { faults: [], operations, duration: 200 }
 }
 
-describe('each client keeps its order, and a fixed setting stays', () => {
-  it('when clients probe', () =>
+describe('derived plans preserve per-client request order and pinned settings', () => {
+  it('with the probing strategy', () =>
     fc.assert(
       fc.asyncProperty(designs, seeds, async (design, seed) => {
         const { history, plan } = await run(numbered(design), { seed, strategy: 'probing' })
@@ -108,7 +108,7 @@ describe('each client keeps its order, and a fixed setting stays', () => {
       { seed: 1, numRuns: 10 },
     ))
 
-  it('when a stored plan goes on, whichever seed has drawn its requests', () =>
+  it('when a stored plan is extended, whichever seed generated its requests', () =>
     fc.assert(
       fc.asyncProperty(
         designs,
@@ -135,7 +135,7 @@ describe('each client keeps its order, and a fixed setting stays', () => {
       { seed: 1, numRuns: 40 },
     ))
 
-  it('in similar plans, also if the stored plan has another value', () =>
+  it('in a nearby search, even if the stored plan has another setting value', () =>
     fc.assert(
       fc.asyncProperty(designs, seeds, selections, async (design, seed, kept) => {
         const of = numbered(design)

@@ -9,13 +9,13 @@ import { consumerGroupsSlowMessage } from '../../../protocols/partitioned-log/sc
 import { workQueueStalled } from '../../../protocols/work-queue/scenarios.js'
 import { replicatedKv } from '../../../protocols/replicated-log/scenarios.js'
 
-describe('a store replicated in two ways, side by side', () => {
+describe('compare() of Raft and asynchronous replication', () => {
   let found: Comparison
   beforeAll(async () => {
     found = await compare(replicatedKv, { by: 'store', values: ['raft', 'asynchronous'], seeds: 6 })
   })
 
-  it('raft answers nobody who reaches only a minority, and is one store', () => {
+  it('shows that Raft is linearizable, and unavailable to clients that reach only a minority', () => {
     const [{ answered, levels, stale, cost }] = found.sides
     expect(answered.minority!.wanted).toBeGreaterThan(100)
     expect(answered.minority!.answered).toBe(0)
@@ -26,7 +26,7 @@ describe('a store replicated in two ways, side by side', () => {
     expect(cost!.wait).toBe(20)
   })
 
-  it('asynchronous backups answer some of them, and reads are out of date', () => {
+  it('shows that asynchronous replication serves clients of a minority, but with stale reads', () => {
     const [, { answered, levels, stale, cost }] = found.sides
     expect(answered.minority!.answered).toBeGreaterThan(0)
     expect(levels.linearizable!.kept).toBeLessThan(6)
@@ -34,39 +34,39 @@ describe('a store replicated in two ways, side by side', () => {
     expect(cost!.wait).toBe(10)
   })
 
-  it('says in words what each gives up', () => {
+  it('describes the trade-off of each in words', () => {
     const [raft, asynchronous] = givenUp(found)
     expect(raft).toBe('gives up answers: none come where clients reach only a minority of the servers')
     expect(asynchronous).toMatch(/consistency: \d+ % of all reads are stale, by up to/)
     expect(measuresOf(found).find(({ name }) => name === 'consistency')!.cells[0]).toBe('linearizable')
   })
 
-  it('is drawn as a page', () => {
+  it('can be rendered as an HTML report with two charts', () => {
     const page = comparisonReport(found)
     expect(page.match(/<svg/g)).toHaveLength(2)
     expect(page).toContain('read what was out of date')
   })
 
-  it('is the same again, whatever ran before', async () => {
+  it('returns the same result when repeated', async () => {
     const again = await compare(replicatedKv, { by: 'store', values: ['raft', 'asynchronous'], seeds: 6 })
     expect(again).toEqual(found)
   })
 })
 
-describe('sides that break a promise', () => {
+describe('compare() when one configuration violates a check', () => {
   let found: Comparison
   beforeAll(async () => {
     found = await compare(workQueueStalled, { by: 'idempotent', seeds: 3, parameters: { tolerated: false } })
   })
 
-  it('says which, and in how many runs', () => {
+  it('names the check and the number of failing runs', () => {
     expect(found.sides.map(({ violated }) => violated)).toEqual([{ 'effects-recorded-once': 3 }, {}])
     const [twice, once] = givenUp(found)
     expect(twice).toContain('effects-recorded-once: violated in 3 of 3 runs')
     expect(once).not.toContain('violated')
   })
 
-  it('what clients wanted after the end of a run is not missed', () => {
+  it('does not count requests planned after the violation as unanswered', () => {
     const [{ answered, shown }] = found.sides
     expect(answered.all!.wanted).toBeGreaterThan(0)
     expect(answered.all!.wanted).toBeLessThan(found.sides[1].answered.all!.wanted / 2)
@@ -74,7 +74,7 @@ describe('sides that break a promise', () => {
   })
 })
 
-it('a run that ends at a violation though nothing fails has no cost', async () => {
+it('compare() reports no cost for a configuration that violates a check even without faults', async () => {
   const { sides } = await compare(consumerGroupsSlowMessage, {
     by: 'heartbeats',
     seeds: 1,
@@ -84,7 +84,7 @@ it('a run that ends at a violation though nothing fails has no cost', async () =
   expect(sides[1].cost!.messages).toBeGreaterThan(0)
 })
 
-describe('whom a client reaches', () => {
+describe('ServerReachability around a partition', () => {
   const servers = ['n1', 'n2', 'n3']
   const cut = at(100).partition(['n1', 'c1'], ['n2', 'n3', 'c2']).until(200)
   const reaches = new ServerReachability([cut], servers, 1_000)
@@ -97,12 +97,12 @@ describe('whom a client reaches', () => {
     ['c3', 120, 180, 'majority'],
     ['c1', 50, 120, undefined],
     ['c1', 200, 300, 'all'],
-  ])('%s from %i to %i ms: %s', (client, from, to, reach) => {
+  ])('classifies the servers that %s reaches from %i to %i ms as %s', (client, from, to, reach) => {
     expect(reaches.during(client, from, to)).toBe(reach)
   })
 })
 
-it('a history with other operations than those of a store is not judged', () => {
+it('checkConsistencyLevels returns no verdicts for operations that are not key-value operations', () => {
   const history = [
     { id: 0, process: 'c1', input: { f: 'lock' }, invoked: 0, outcome: 'ok' as const, completed: 1 },
   ]

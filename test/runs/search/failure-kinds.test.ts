@@ -24,7 +24,7 @@ describe('groupFailures', () => {
     ).toEqual([[0, 1]])
   })
 
-  it('separates checks, and statements of one check', () => {
+  it('separates different checks, and different messages of one check', () => {
     expect(
       seedsOf(
         { check: 'locks', message: 'n1 is prepared in transaction 7, which has not locked k1' },
@@ -44,7 +44,7 @@ describe('groupFailures', () => {
     expect(seedsOf(error('a.ts:1'), error('a.ts:9'), error('a.ts:1'))).toEqual([[0, 2], [1]])
   })
 
-  it('makes few kinds of messages that contain names', () => {
+  it('limits the number of groups for messages that differ only in a name', () => {
     const names = ['ann', 'bob', 'eve', 'joe', 'kim', 'liz', 'max']
     expect(seedsOf(...names.map((name) => ({ check: 'paid', message: `${name} paid twice` })))).toHaveLength(
       4,

@@ -22,7 +22,7 @@ beforeAll(async () => {
 })
 
 describe('a failure file', () => {
-  it('holds the plan and what came of it, and reads back as it was written', () => {
+  it('contains the plan and its violation, and round-trips through JSON', () => {
     expect(parseFailure(text)).toEqual(failure)
     expect(Object.keys(failure)).toEqual([
       'seedbed',
@@ -45,21 +45,21 @@ describe('a failure file', () => {
     })
   })
 
-  it('reads back the trail of a long run, which has whole events', () => {
+  it('accepts per-event digests for five million events, but not an odd number of digits', () => {
     const trail = 'ab'.repeat(5_000_000)
     expect(parseFailure(JSON.stringify({ ...failure, trail })).trail).toBe(trail)
     const half = JSON.stringify({ ...failure, trail: 'abc' })
     expect(() => parseFailure(half)).toThrow('hexadecimal digits, two per event')
   })
 
-  it('is made of a run that was traced and did not pass', async () => {
+  it('can be created only from a traced run that did not pass', async () => {
     const passed = await run(adding, { seed: 1, trace: true })
     expect(() => failureOf(passed, 'adding')).toThrow('the run of seed 1 was not traced, or passed')
     const untraced = await run(adding, { seed: failure.seed, mutant: forgetful })
     expect(() => failureOf(untraced, 'adding')).toThrow('was not traced, or passed')
   })
 
-  it('survives operations without input', async () => {
+  it('replays if the inputs of its operations are undefined', async () => {
     const plan = {
       ...failure.plan,
       operations: failure.plan.operations.map((operation) => ({ ...operation, input: undefined })),
@@ -82,7 +82,7 @@ describe('a failure file', () => {
     ['no version', (d) => void delete d.version, 'version is required, and must be 1'],
     ['no seed', (d) => void delete d.seed, 'seed is required, and must be'],
     ['a seed below 0', (d) => void (d.seed = -1), 'seed must be a non-negative integer, but got -1'],
-    ['half a seed', (d) => void (d.seed = 0.5), 'seed must be an integer, but got 0.5'],
+    ['a fractional seed', (d) => void (d.seed = 0.5), 'seed must be an integer, but got 0.5'],
     ['a short digest', (d) => void (d.digest = 'abc'), 'digest must be 16 hexadecimal digits, but got "abc"'],
     [
       'an unknown field',
@@ -96,12 +96,12 @@ describe('a failure file', () => {
       'plan.faults must be an array of faults, but got {}',
     ],
     [
-      'an operation in the past',
+      'an operation at a negative time',
       (d) => void (d.plan.operations[0].at = -5),
       'plan.operations.0.at must be a non-negative number of milliseconds, but got -5',
     ],
     [
-      'half an operation number',
+      'a fractional operation id',
       (d) => void (d.plan.operations[0].id = 1.5),
       'plan.operations.0.id must be an integer, but got 1.5',
     ],
@@ -111,17 +111,17 @@ describe('a failure file', () => {
       'plan.overrides.0.value must be a number in [0, 1), but got 1',
     ],
     [
-      'an override of half a draw',
+      'an override with a fractional index',
       (d) => void (d.plan.overrides = [{ stream: 'x', n: 0.5, value: 0 }]),
       'plan.overrides.0.n must be a non-negative integer, but got 0.5',
     ],
     [
-      'a delay of half a message',
+      'a delay with a fractional message index',
       (d) => void (d.plan.delays = [{ link: 'n1>n2', n: 0.5, ms: 1 }]),
       'plan.delays.0.n must be a non-negative integer, but got 0.5',
     ],
     [
-      'a schedule of another kind',
+      'a schedule of an unknown kind',
       (d) => void (d.plan.schedule = { kind: 'fair', window: 10 }),
       'plan.schedule.kind must be a schedule of kind "pct" or "pos", but got "fair"',
     ],
@@ -131,26 +131,26 @@ describe('a failure file', () => {
       'plan.schedule.window is required, and must be',
     ],
     [
-      'half a calm',
+      'a non-boolean value for calm',
       (d) => void (d.plan.calm = 'a little'),
       'plan.calm must be true or false, but got "a little"',
     ],
     [
-      'a torn trail',
+      'truncated per-event digests',
       (d) => void (d.trail = 'abc'),
       'trail must be hexadecimal digits, two per event, but got "abc"',
     ],
     [
-      'parameters of no kind',
+      'a parameter of an unsupported type',
       (d) => void (d.parameters = { x: [] }),
       'parameters.x must be a number, a string or a boolean, but got []',
     ],
-  ])('with %s is refused', (_what, change, message) => {
+  ])('with %s is rejected', (_what, change, message) => {
     expect(edited(change)).toThrow(InputError)
     expect(edited(change)).toThrow(message)
   })
 
-  it('cut short, or of something else, is refused', () => {
+  it('is rejected if it is truncated or other JSON, but may have a byte order mark', () => {
     expect(() => parseFailure(text.slice(0, 200))).toThrow(
       /^line \d+: it is not whole JSON: the file ends here/,
     )
@@ -190,13 +190,13 @@ describe('a failure file', () => {
       (d) => void (d.parameters = { servers: 3 }),
       'servers: the scenario "adding" has no parameters to set',
     ],
-  ])('that does not fit its scenario is refused: %s', (_what, change, message) => {
+  ])('that does not fit its scenario is rejected: %s', (_what, change, message) => {
     expect(() => validateFailure(edited(change)(), adding)).toThrow(message)
   })
 })
 
 describe('a replay', () => {
-  it('reproduces the violation, to the last bit', async () => {
+  it('reproduces the violation with the same digest', async () => {
     const { result, ...rest } = await replay(parseFailure(text), adding, forgetful)
     expect(rest).toEqual({ reproduced: true, sameDigest: true })
     expect(result.violations[0]).toMatchObject(failure.violation)
@@ -228,7 +228,7 @@ describe('a replay', () => {
     expect([sameDigest, result.verdict]).toEqual([false, 'pass'])
   })
 
-  it('that ends earlier than the first says where, with no event', async () => {
+  it('that ends before the recorded run did reports the index of divergence without an event', async () => {
     const { divergence, result } = await replay(
       { ...failure, trail: `${failure.trail}00` },
       adding,
@@ -238,7 +238,7 @@ describe('a replay', () => {
   })
 })
 
-describe('the parting of two trails', () => {
+describe('partingOf, which compares per-event digests', () => {
   it.each([
     ['', '', undefined],
     ['0a0b', '0a0b', undefined],
@@ -248,7 +248,7 @@ describe('the parting of two trails', () => {
     ['0a', '0a0b', 1],
     ['0a0b', '0a', 1],
     ['', '00', 0],
-  ])('of "%s" and "%s" is %s', (one, other, parting) => {
+  ])('gives the first differing index of "%s" and "%s" as %s', (one, other, parting) => {
     expect(partingOf(one, other)).toBe(parting)
   })
 })

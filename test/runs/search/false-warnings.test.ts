@@ -37,7 +37,7 @@ async function judge(tested: Parameters<typeof judgeCampaign>[0], seeds = 2) {
   return [verdict, ...warnings.map((text) => /\[([\w-]+)\]$/.exec(text)![1])]
 }
 
-it('an agreement check can fail although all nodes share the agreed object', async () => {
+it('an agreement check gets no "cannot fail" warning merely because all nodes share one object', async () => {
   const listIds = (all: object) => Object.values(all).flatMap(({ first }) => first?.id ?? [])
   expect(await judge(replicas([ensure('c', (all) => new Set(listIds(all)).size <= 1)]))).toEqual(['pass'])
   const withItself = ensure('c', ({ n2 }) => n2.first?.id === listIds([n2])[0])
@@ -63,7 +63,7 @@ it('rejected requests get warnings in a workload, but not in the script of a sto
   expect(await judge(drawn, 20)).toEqual(['pass', 'few-successes', 'operation-never-succeeds'])
 })
 
-it('the advice about added requests does not decide whether two errors are the same', () => {
+it('violation matching ignores the hint about extra recovery requests', () => {
   const errorOf = (message: string) => ({ check: 'no-uncaught-errors', message })
   const matches = createViolationMatcher(
     errorOf(

@@ -28,7 +28,7 @@ const greeting = (count: number, faults: any) =>
     checks: [ensure('answered', ({ n1 }) => !n1.isAlone)],
   })
 
-it('a new server joins a side of a stored partition, unless the written faults leave it out', async () => {
+it('searchNearby adds a new server to one side of a stored partition, unless the scenario fixes the partition', async () => {
   const stored = failureOf(await run(greeting(2, cutOff), { seed: 0, trace: true }), 'greeting')
   const { failed } = await searchNearby(stored, greeting(3, nemesis({ only: ['partition'] })))
   expect(failed?.plan.faults).toMatchObject([{ groups: [['n1'], ['n2', 'n3']] }])
@@ -60,7 +60,7 @@ const paying = (field: string, isFixed = false): Scenario =>
     checks: [recordedOnce('charges', (order: string) => order)],
   })
 
-it('requests with a renamed field are drawn again, and a repair passes with them', async () => {
+it('searchNearby regenerates requests after a field was renamed, and finds the bug only if it is not fixed', async () => {
   const [{ seed }] = (await campaign(paying('order'), { seeds: 100, bail: true })).failures
   const stored = await recordFailure(paying('order'), { seed })
   expect((await searchNearby(stored, paying('id'))).failed?.plan.operations[0].input).toHaveProperty('id')

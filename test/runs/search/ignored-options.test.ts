@@ -47,14 +47,14 @@ it.each<[string, Partial<ScenarioOptions>]>([
     { faults: nemesis({ nodes: ['n1', 'n2'], spare: ['db'] }), ...servers(3, { groups: { db: 'n1' } }) },
   ],
   ['servers.quorum: 4 exceeds the number of servers, so it counts as 3', servers(3, { quorum: 4 })],
-])('a campaign warns: %s', async (sentence, parts) => {
+])('a campaign warns about an ineffective option: %s', async (sentence, parts) => {
   const warnings = (await warningsFor(parts)).filter((text) => !text.includes('no run has reached'))
   expect(warnings).toEqual([expect.stringContaining(sentence)])
 })
 
 it.each<[string, Partial<ScenarioOptions>]>([
   [
-    'a family of which the model has a part',
+    'a fault family that the fault model includes in part',
     { faults: nemesis({ only: ['links'] }), faultModel: onlyFaults('loss') },
   ],
   [
@@ -63,11 +63,11 @@ it.each<[string, Partial<ScenarioOptions>]>([
   ],
   ['the restart after a torn write', { faults: nemesis({ only: ['torn-write'], restartAfter: 0 }) }],
   ['a nemesis that is switched off', { faults: nemesis({ only: ['exit'], most: 0 }) }],
-])('a campaign does not warn of %s', async (_what, parts) => {
+])('a campaign gives no ineffective-option warning for %s', async (_what, parts) => {
   expect((await warningsFor(parts)).filter((text) => !text.includes('no run has reached'))).toEqual([])
 })
 
-it('a small campaign warns of a custom fault without effect, and not of a state with such a name', async () => {
+it('a small campaign warns about a custom fault without effect, but not about a similarly named user state', async () => {
   const name = 'a fault "mine" that had an effect'
   const warnings = await warningsFor({ customFaults: [evict], sometimes: [{ name, monitor: () => ({}) }] })
   expect(warnings).toEqual([
@@ -75,7 +75,7 @@ it('a small campaign warns of a custom fault without effect, and not of a state 
   ])
 })
 
-it('a nemesis refuses to draw infinitely many faults', async () => {
+it('nemesis rejects most: Infinity', async () => {
   await expect(warningsFor({ faults: nemesis({ most: Infinity }) })).rejects.toThrow(
     'nemesis.most must be a finite number of faults, but got Infinity',
   )

@@ -31,8 +31,8 @@ function expectCrowdIn({ operations }: Plan): void {
     expect(new Set(operations.map((one) => one[field])).size).toBe(operations.length)
 }
 
-describe('a similar plan keeps a crowd, with unique ids and inputs', () => {
-  it('after a history', () => {
+describe('a nearby search keeps the extra clients of a plan, with unique operation ids and inputs', () => {
+  it('when it prepends earlier activity', () => {
     const site = {
       random,
       samples,
@@ -43,7 +43,7 @@ describe('a similar plan keeps a crowd, with unique ids and inputs', () => {
     expectCrowdIn(prependActivity(stored('get'), site)[0])
   })
 
-  it('if the workload has other requests now', () => {
+  it('when the workload has changed since the plan was stored', () => {
     const follow = createPlanAdapter(stored('fetch'), parts, samples)
     const plans = Array.from({ length: 20 }, () => follow(random))
     plans.forEach(expectCrowdIn)

@@ -62,8 +62,8 @@ const shortCut: Plan = {
 describe.each([
   ['one more message', lostMessage, { greets: true }],
   ['a later timer', shortCut, { sendsAt: 250 }],
-])('after a change of the code (%s)', (_, plan, change) => {
-  it('the stored plan passes, and a similar one shows the same bug', async () => {
+])('searchNearby after a code change (%s)', (_, plan, change) => {
+  it('finds the bug with a similar plan although the stored plan now passes', async () => {
     const failure = await stored(copying({}), plan)
     expect((await replay(failure, copying(change))).result.verdict).toBe('pass')
     const { failed, runs } = await searchNearby(failure, copying(change))
@@ -71,7 +71,7 @@ describe.each([
     expect((await searchNearby(failure, copying(change))).runs).toBe(runs)
   })
 
-  it('all similar plans pass if the bug is fixed', async () => {
+  it('finds no failing plan if the bug is fixed', async () => {
     const failure = await stored(copying({}), plan)
     expect(await searchNearby(failure, copying({ ...change, resends: true }))).toMatchObject({
       answer: 'survived',
@@ -79,13 +79,13 @@ describe.each([
   })
 })
 
-it('the times of a plan scale with the timers', async () => {
+it('searchNearby scales the fault times of a plan when a timer has become longer', async () => {
   const { failed, runs } = await searchNearby(await stored(copying({}), shortCut), copying({ sendsAt: 900 }))
   expect(failed?.plan.faults).toMatchObject([{ at: 810, until: 1080 }])
   expect(runs).toBeLessThan(8)
 })
 
-it('no fault of a similar plan lasts longer than the scenario allows', async () => {
+it('searchNearby tries no fault that lasts longer than the scenario allows', async () => {
   const patience = (ms: number) =>
     scenario({
       name: 'patience',
@@ -106,7 +106,7 @@ it('no fault of a similar plan lasts longer than the scenario allows', async () 
   expect(await searchNearby(failure, patience(101))).toMatchObject({ answer: 'survived' })
 })
 
-it('a replay finds the recorded violation behind that of a newer check', async () => {
+it('replay reproduces the recorded violation even if a newly added check fails first', async () => {
   const downAt = (name: string, node: string) =>
     invariant(
       name,

@@ -3,13 +3,13 @@ import { digestOf } from 'seedbed/trace'
 import { campaign, parseShard, seedsOfShard } from 'seedbed/search'
 import { adding } from './broken.js'
 
-describe('a shard', () => {
+describe('sharding', () => {
   it.each([
     [1, 7, 100],
     [3, 5, 33],
     [0, 5, 3],
     [10, 1, 12],
-  ])('from seed %i, in %i parts of %i seeds: each seed is in one', (from, count, seeds) => {
+  ])('from seed %i into %i shards assigns each of %i seeds to exactly one, evenly', (from, count, seeds) => {
     const all: number[] = []
     const sizes: number[] = []
     for (let index = 1; index <= count; index++) {
@@ -21,7 +21,7 @@ describe('a shard', () => {
     expect(Math.max(...sizes) - Math.min(...sizes)).toBeLessThanOrEqual(1)
   })
 
-  it('runs its seeds as the whole campaign does', async () => {
+  it('gives each seed the same digest as an unsharded campaign', async () => {
     const digests: string[] = []
     const whole = await campaign(adding, { seeds: 25, onRun: ({ digest }) => digests.push(digest) })
     const apart: string[] = []
@@ -34,7 +34,7 @@ describe('a shard', () => {
   })
 
   it.each(['', '2', '0/5', '6/5', '2/0', '-1/5', '1.5/5', '2/5/7', 'two/five', '2 / 5'])(
-    'is not "%s"',
+    'rejects the shard specification "%s"',
     (text) =>
       expect(() => parseShard(text, '--shard')).toThrow(/^--shard must be INDEX\/COUNT, such as 2\/5/),
   )

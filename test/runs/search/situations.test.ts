@@ -41,14 +41,14 @@ async function linesOf(of: ReturnType<typeof ticking>, seeds: number) {
   return { ...result.situations, text: lines.join('\n') }
 }
 
-it('a campaign says when its seeds reach nothing new', async () => {
+it('a campaign reports when its later seeds reached no new behaviour', async () => {
   const { reached, late, text } = await linesOf(ticking(2), 60)
   // The start, and a tick with each word.
   expect([reached, late]).toEqual([3, 0])
   expect(text).toContain('3 kinds of steps, none new since seed 3')
 })
 
-it('a campaign says when its last seeds still reach something new, and how to go on', async () => {
+it('a campaign suggests more seeds if its last seeds still reached new behaviour', async () => {
   const { late, lastNewSeed, text } = await linesOf(ticking(5_000), 60)
   expect([late! > 20, lastNewSeed]).toEqual([true, 56])
   expect(text).toMatch(
@@ -56,7 +56,7 @@ it('a campaign says when its last seeds still reach something new, and how to go
   )
 })
 
-it('a campaign says when it is too small, and when its nemesis allows no generator', async () => {
+it('a campaign reports too few seeds, and a nemesis whose options prevent run-time fault generation', async () => {
   const { text } = await linesOf(ticking(2, nemesis({ most: 3 })), 10)
   expect(text).toMatch(/too few seeds[^]*or a plain nemesis\(\)/)
 })

@@ -16,8 +16,8 @@ const ours = scenario({
   }),
 })
 
-describe('a state that is recognised by notes', () => {
-  it('is reported, but not required of other servers', async () => {
+describe('a sometimes() state that depends on the notes of the original server', () => {
+  it('is reported but not required in a variant with a different server', async () => {
     const result = await campaign(variant(ours, { server: silent }), { seeds: 100 })
     expect(neverReached(result)).toEqual(['noted', 'sent'])
     expect(unreached(result)).toEqual(['sent'])

@@ -38,20 +38,23 @@ it.each<Check>([
   ),
   always('c', ({ nodes }) => nodes.every(({ process }) => !process.leads)),
   { name: 'c', monitor: () => ({ changed: ({ process }) => process?.leads && 'it leads' }) },
-])('a check that reads only an unknown field gets a warning (%#)', async (check) => {
+])('a check that reads only an unknown field gets a warning (case %#)', async (check) => {
   expect(await judged(check)).toMatchObject({ verdict: 'pass', warnings: [expect.stringMatching(UNKNOWN)] })
 })
 
-it('a check that also reads other fields gets a warning', async () => {
+it('a check that reads an unknown field along with known ones gets a warning', async () => {
   const { verdict, warnings } = await judged(ensure('c', ({ n1 }) => n1.secret() === 1 && !n1.leads))
   expect([verdict, warnings]).toEqual(['pass', [expect.stringMatching(UNKNOWN)]])
 })
 
-it.each(['broken', 'rare'])('the field %s, which processes get only sometimes, is known', async (field) => {
-  expect(await judged(ensure('c', ({ n1 }) => !n1[field]))).toMatchObject({ verdict: 'pass', warnings: [] })
-})
+it.each(['broken', 'rare'])(
+  'a check gets no unknown-field warning for "%s", which processes set only sometimes',
+  async (field) => {
+    expect(await judged(ensure('c', ({ n1 }) => !n1[field]))).toMatchObject({ verdict: 'pass', warnings: [] })
+  },
+)
 
-it('checks for servers do not get clients, or say that they have', async () => {
+it('typed() checks see only servers, and an untyped check that throws on a client says that it is a client', async () => {
   const watch =
     () =>
     ({ process }: { process: Member | null }) =>
@@ -119,7 +122,7 @@ it.each<[Check, string]>([
   [{ name: 'c', monitor: () => ({ sent: (message: any) => message.type && 'x' }) }, '"type" of a message'],
   [{ name: 'c', monitor: () => ({ noted: (_, __, data) => data.stokk && 'x' }) }, '"note.data.stokk"'],
   [{ name: 'c', monitor: () => ({ end: ({ history }: any) => history[0].type }) }, '"type" of an operation'],
-])('a check that misreads its data gets a warning with its line (%#)', async (check, problem) => {
+])('a check that misreads its data gets a warning with its line (case %#)', async (check, problem) => {
   const warnings = await warningsAbout(check)
   expect(warnings).toEqual([expect.stringContaining(problem)])
   expect(warnings[0]).toMatch(/unknown-fields\.test\.ts:\d+/)
@@ -130,7 +133,7 @@ it.each<Check>([
   ensure('c', ({ n1 }) => [...n1.byId].length === 1 && JSON.stringify(n1.stats) !== ''),
   always('c', ({ nodes }) => nodes.every((node) => node.readDisk('sales').length < 2 && !node.twinOf)),
   { name: 'c', monitor: () => ({ sent: ({ error, call }) => error !== undefined && `call ${call} failed` }) },
-])('a check that reads its data as it is gets none (%#)', async (check) => {
+])('a check that reads its data correctly gets no warning (case %#)', async (check) => {
   expect(await warningsAbout(check)).toEqual([])
 })
 

@@ -18,7 +18,7 @@ const violationsOf = async (script: Script, guard = true) =>
   (await run(story(echo, script), { seed: 1, guard })).violations
 const rejecting = async () => assert.fail('lost')
 
-describe.each(['light', 'close'])('under a %s watch', (watch) => {
+describe.each(['light', 'close'])('a story under the determinism guard (mode: %s)', (watch) => {
   // A storage that tracks promises rules out the light watch, as node:test does.
   const storage = new AsyncLocalStorage()
   beforeAll(() => void (watch === 'close' && storage.run(1, () => undefined)))
@@ -28,7 +28,7 @@ describe.each(['light', 'close'])('under a %s watch', (watch) => {
     ['called Math.random()', (sim) => (sim.loseAll(() => Math.random() < 0), sim.ask('c1', 1))],
     ['called setTimeout()', () => new Promise((resolve) => setTimeout(resolve, 1)).catch(() => undefined)],
     ['started work on real files', (sim) => (stat('.', () => undefined), sim.advance(1))],
-  ])('a story has %s', async (what, script) => {
+  ])('violates determinism if it has %s', async (what, script) => {
     const [{ check, message }, ...others] = await violationsOf(script)
     expect([check, message.replace(/:\d+/, ''), others]).toEqual([
       'determinism',
@@ -37,7 +37,7 @@ describe.each(['light', 'close'])('under a %s watch', (watch) => {
     ])
   })
 
-  it('a story may assert, print and format stacks, while other code uses clocks', async () => {
+  it('may assert, print and format stacks while other code reads real clocks', async () => {
     const log = vi.spyOn(console, 'log').mockImplementation(() => void Date.now())
     const { prepareStackTrace: before } = Error
     Error.prepareStackTrace = function prepareStackTrace(error) {
@@ -67,7 +67,7 @@ describe.each(['light', 'close'])('under a %s watch', (watch) => {
     ['a condition', (sim) => sim.until(() => (void rejecting(), false))],
     ['a filter', (sim) => (sim.hold(() => (void rejecting(), false)), sim.ask('c1', 1))],
     ['a helper that the story waits for', () => new Promise((resolve) => void rejecting().then(resolve))],
-  ])('an error that nobody awaits in %s violates story', async (_, script) => {
+  ])('fails on an unhandled rejection in %s', async (_, script) => {
     expect(await violationsOf(script)).toMatchObject([
       { check: 'story', message: expect.stringMatching(/lost at guard\.test\.ts:\d+$/) },
     ])
@@ -84,7 +84,7 @@ it('a story that asserts and prints runs once for a seed', async () => {
   log.mockRestore()
 })
 
-it('without the guard, a story may call Math.random, and still owns its errors', async () => {
+it('with guard: false, a story may call Math.random, but still fails on an unhandled rejection', async () => {
   expect(await violationsOf(() => Math.random(), false)).toEqual([])
   expect(await violationsOf(() => void rejecting(), false)).toMatchObject([{ check: 'story' }])
 })

@@ -53,7 +53,7 @@ describe('sim.assume', () => {
     expect(result.passed).toBeLessThan(20)
   })
 
-  it('leaves a campaign undecided that discards nearly all', async () => {
+  it('makes a campaign undecided if it discards nearly all seeds', async () => {
     const { verdict, reasons } = await judged(oneIn(40), 60)
     expect([verdict, reasons[0].message]).toEqual([
       'undecided',
@@ -67,13 +67,13 @@ describe('sim.assume', () => {
     expect([failed, numSkips > 0]).toEqual([false, true])
   })
 
-  it('never lets a single run pass, even if the story catches its error', async () => {
+  it('makes a single run undecided if it is false, even if the story catches its error', async () => {
     const result = await played((sim) => void expect(() => sim.assume(0)).toThrow())
     expect(result).toMatchObject({ verdict: 'undecided', discarded: true })
     expect(result.undecided[0]).toMatch(/premise of sim.assume\(\) at .*premises-and-names.test.ts/)
   })
 
-  it('does not hide an earlier violation, or a rule that never applies', async () => {
+  it('hides neither an earlier violation nor a message filter that never matches', async () => {
     const halted = await played(async (sim) => {
       sim.operate('n1', 'halt')
       await sim.advance(1)
@@ -85,7 +85,7 @@ describe('sim.assume', () => {
   })
 
   it.each([[() => false], [Promise.resolve(false)], [[]]])(
-    'refuses %s, which always counts as true',
+    'rejects %s, which always counts as true',
     async (premise) => {
       await expect(played((sim) => void sim.assume(premise))).rejects.toThrow('is always truthy')
     },
@@ -93,7 +93,7 @@ describe('sim.assume', () => {
 })
 
 describe('a story', () => {
-  it('chooses the server of a request', async () => {
+  it('can direct a request to a given server', async () => {
     const { violations } = await played(async (sim) => {
       expect(await sim.ask('c1', 1, { server: 'n3' })).toBe('n3')
       const answer = sim.request('c1', 1, { server: sim.servers[1] })
@@ -105,7 +105,7 @@ describe('a story', () => {
     await expect(run(ofLog, { seed: 1 })).rejects.toThrow('c1 chooses its servers itself')
   })
 
-  it("gives an operator's command", async () => {
+  it('can send an operator command to a node', async () => {
     const { violations } = await played(async (sim) => {
       sim.operate('n2', 'drain', { to: 'n1' })
       await sim.advance(0)
@@ -116,7 +116,7 @@ describe('a story', () => {
   })
 })
 
-describe('a name that no process uses', () => {
+describe('a timer name or message type in a story that no process uses', () => {
   it.each<[Script, string]>([
     [(sim) => sim.expire('n1', 'elcetion'), 'set a timer "elcetion". Did you mean "election"?'],
     [(sim) => sim.expire('n1', 'Election'), 'Did you mean "election"?'],
@@ -124,13 +124,13 @@ describe('a name that no process uses', () => {
     [(sim) => void sim.messages({ type: 'akc' }), 'of the type "akc". Did you mean "ack"?'],
     [(sim) => void sim.hold({ type: 'acks' }), 'Did you mean "ack"?'],
     [(sim) => sim.lose({ type: 'acks' }, { within: 5 }), 'Did you mean "ack"?'],
-  ])('gets a hint if it is similar to one: %s', async (use, text) => {
+  ])('gets a "did you mean" hint in %s', async (use, text) => {
     const script: Script = async (sim) => void (await sim.ask('c1', 1), await use(sim))
     const { violations, idleChecks = [] } = await played(script)
     expect([violations[0]?.message, ...idleChecks].join()).toContain(text)
   })
 
-  it('changes no verdict of a run', async () => {
+  it('does not change the verdict of a single run', async () => {
     const { verdict } = await played(async (sim) => {
       await sim.ask('c1', 1)
       expect([sim.messages({ type: 'nack' }), await sim.expire('n1', 'retry-2')]).toEqual([[], false])
@@ -138,7 +138,7 @@ describe('a name that no process uses', () => {
     expect(verdict).toBe('pass')
   })
 
-  it('leaves a campaign undecided if it is a timer, and is a warning if it is only listed', async () => {
+  it('makes a campaign undecided in sim.expire, and causes only a warning in sim.messages', async () => {
     const timer = await judged(async (sim) => void (await sim.expire('n1', 'heartbeat')), 3)
     expect(timer.reasons[0].message).toContain('no process has set a timer "heartbeat" in any run')
     const listed = await judged((sim) => void sim.messages({ type: 'heartbeat' }), 3)

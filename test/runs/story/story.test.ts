@@ -68,7 +68,7 @@ function passes(name: string, script: Script, of = counters) {
   })
 }
 
-describe('time', () => {
+describe('virtual time in a story', () => {
   passes('begins when the nodes have started, and passes only in waits', async (sim) => {
     expect([sim.now, sim.servers.map(({ up }) => up)]).toEqual([0, [true, true, true]])
     await sim.advance(200)
@@ -79,7 +79,7 @@ describe('time', () => {
     ])
   })
 
-  passes('stops between two events of one instant', async (sim) => {
+  passes('can stop between two events with the same timestamp', async (sim) => {
     await sim.until(() => sim.node('n1').process!.ticks)
     expect(sim.servers.map(({ process }) => process!.ticks)).toEqual([1, 0, 0])
     sim.crash('n2')
@@ -87,7 +87,7 @@ describe('time', () => {
     expect([sim.now, sim.servers.map(({ process }) => process?.ticks)]).toEqual([100, [1, undefined, 1]])
   })
 
-  passes('goes on by single events, and lets a timer expire early', async (sim) => {
+  passes('advances by single events with sim.step, and not at all with sim.expire', async (sim) => {
     expect([await sim.expire('n2', 'tick'), await sim.expire('n2', 'alarm'), sim.now]).toEqual([
       true,
       false,
@@ -98,14 +98,14 @@ describe('time', () => {
     expect(await sim.step(3, { within: 50 })).toBe(false)
   })
 
-  passes('serves several waits at once', async (sim) => {
+  passes('resolves concurrent waits each at its own time', async (sim) => {
     const when = (wait: Promise<unknown>) => wait.then(() => sim.now)
     expect(
       await Promise.all([sim.advance(30), sim.ask('c1', 1), sim.ask('c1', 1), sim.nextTimer('n1')].map(when)),
     ).toEqual([30, 10, 20, 100])
   })
 
-  passes('counts the time limit of a call as a timer, unless the call was answered', async (sim) => {
+  passes('advances to the timeout of an unanswered call with sim.nextTimer', async (sim) => {
     await sim.ask('c1', 1)
     sim.crash('n1')
     const request = sim.request('c1', 1)
@@ -114,8 +114,8 @@ describe('time', () => {
   })
 })
 
-describe('messages', () => {
-  passes('are held, listed, delivered in any order, lost and released', async (sim) => {
+describe('messages in a story', () => {
+  passes('can be held, listed, delivered in any order, dropped and released', async (sim) => {
     const held = sim.hold({ to: 'n2' })
     for (let n = 0; n < 4; n++) await sim.ask('c1', 1)
     const all = sim.messages({ to: 'n2', type: 'count' })
@@ -137,7 +137,7 @@ describe('messages', () => {
     expect(heard(sim)).toEqual([7])
   })
 
-  passes('stay while another rule holds them, and loseAll loses them', async (sim) => {
+  passes('stay held until all matching holds end, and can be dropped by loseAll meanwhile', async (sim) => {
     const first = sim.hold({ type: 'count' })
     sim.hold({ to: ['n2', 'n3'] })
     await sim.ask('c1', 1)
@@ -149,31 +149,37 @@ describe('messages', () => {
     expect([heard(sim), heard(sim, 'n3')]).toEqual([[], [1]])
   })
 
-  passes('are lost if they are sent or under way while loseAll holds, however soon it ends', async (sim) => {
-    sim.request('c1', 1)
-    await sim.until(() => sim.messages({ to: 'n2' }).length)
-    sim.loseAll({ to: 'n2' }).end()
-    const losing = sim.loseAll({ to: 'n3' })
-    await sim.until(() => sim.history[0].completed)
-    sim.request('c1', 1)
-    await sim.until(() => sim.node('n1').process!.count === 2)
-    losing.end()
-    await sim.advance(50)
-    expect([heard(sim), heard(sim, 'n3')]).toEqual([[2], []])
-  })
+  passes(
+    'are dropped if they are sent or in flight while loseAll is active, however briefly',
+    async (sim) => {
+      sim.request('c1', 1)
+      await sim.until(() => sim.messages({ to: 'n2' }).length)
+      sim.loseAll({ to: 'n2' }).end()
+      const losing = sim.loseAll({ to: 'n3' })
+      await sim.until(() => sim.history[0].completed)
+      sim.request('c1', 1)
+      await sim.until(() => sim.node('n1').process!.count === 2)
+      losing.end()
+      await sim.advance(50)
+      expect([heard(sim), heard(sim, 'n3')]).toEqual([[2], []])
+    },
+  )
 
-  passes('are lost in a clogged link, and cannot be listed or delivered once they are lost', async (sim) => {
-    sim.inject('clog', { from: ['n1'], to: ['n2'] })
-    sim.loseAll({ type: 'count' })
-    sim.request('c1', 1)
-    await sim.until(() => sim.node('n1').process!.count)
-    expect(sim.messages({ type: 'count' })).toEqual([])
-    sim.heal()
-    await sim.advance(50)
-    expect([heard(sim), heard(sim, 'n3')]).toEqual([[], []])
-  })
+  passes(
+    'are dropped by loseAll even on a clogged link, and are then neither listed nor delivered',
+    async (sim) => {
+      sim.inject('clog', { from: ['n1'], to: ['n2'] })
+      sim.loseAll({ type: 'count' })
+      sim.request('c1', 1)
+      await sim.until(() => sim.node('n1').process!.count)
+      expect(sim.messages({ type: 'count' })).toEqual([])
+      sim.heal()
+      await sim.advance(50)
+      expect([heard(sim), heard(sim, 'n3')]).toEqual([[], []])
+    },
+  )
 
-  passes('are shown to a filter of loseAll once', async (sim) => {
+  passes('are each passed to a loseAll filter only once', async (sim) => {
     let seen = 0
     sim.loseAll(({ to }) => to === 'n2' && ++seen % 2 === 0)
     for (let n = 0; n < 4; n++) await Promise.all([sim.ask('c1', 1), sim.until(() => sim.messages().length)])
@@ -186,7 +192,7 @@ describe('messages', () => {
       'messages',
       (sim) => (sim.request('c1', 1), sim.step(1).then(() => sim.messages(({ body }) => body.tpye))),
     ],
-  ])('get a warning if the filter of %s never answers', async (_, script) => {
+  ])('cause a warning if the filter of sim.%s only ever returns undefined', async (_, script) => {
     const { warnings } = await judgeCampaign(story(counters, script), { seeds: 2 })
     expect(warnings).toEqual([expect.stringContaining('has only returned undefined')])
   })
@@ -194,7 +200,7 @@ describe('messages', () => {
   it.each([
     ['count', 'pass'],
     ['heartbeat', 'undecided'],
-  ])('of the type %s give a campaign the verdict %s', async (type, verdict) => {
+  ])('must match a loseAll filter for a campaign to pass: the type %s gives %s', async (type, verdict) => {
     const losing = story(counters, async (sim) => {
       sim.loseAll({ type })
       await sim.ask('c1', 1)
@@ -203,8 +209,8 @@ describe('messages', () => {
   })
 })
 
-describe('faults', () => {
-  passes('heal ends those of the network, and restart those of a node', async (sim) => {
+describe('faults in a story', () => {
+  passes('are ended by sim.heal for the network, and by sim.restart for a node', async (sim) => {
     sim.isolate('n2')
     sim.crash('n3')
     await sim.ask('c1', 1)
@@ -219,7 +225,7 @@ describe('faults', () => {
 
   const stall = defineFault({ kind: 'stall', causes: ({ node }) => [at(0).pause(node), at(500).crash(node)] })
   passes(
-    'a custom one ends with all that it causes',
+    'that a custom fault causes end together with it',
     async (sim) => {
       const fault = sim.inject(stall, { node: sim.node('n2') })
       await sim.ask('c1', 1)
@@ -237,7 +243,7 @@ describe('faults', () => {
     'bad-certificate': { problem: 'expired' },
     'cut-answers': { by: 'reset' },
   }
-  it.each(faultKinds)('%s can begin and end', async (kind) => {
+  it.each(faultKinds)('of the kind %s can be injected and ended', async (kind) => {
     const all = scenario({
       ...parts,
       faults: nemesis({ only: [kind] }),
@@ -257,7 +263,7 @@ describe('faults', () => {
     expect([verdict, Object.keys(faults).map((name) => name.split(':')[0])]).toEqual(['pass', [kind]])
   })
 
-  it('strike outside the fault model too, and the result says so', async () => {
+  it('may be outside the fault model, which the result reports', async () => {
     const { outsideModel } = await play(
       (sim) => sim.crash('n2'),
       scenario({ ...parts, faultModel: onlyFaults('loss') }),
@@ -266,13 +272,13 @@ describe('faults', () => {
   })
 })
 
-describe('a race', () => {
+describe('Promise.race and other combinators in a story', () => {
   const late = async (sim: Sim<typeof counters>) => {
     await Promise.all([sim.advance(300), sim.advance(400)])
     return 'late'
   }
 
-  passes('may leave waits, requests and helper functions open', async (sim) => {
+  passes('may leave the losing waits, requests and async helpers pending', async (sim) => {
     sim.hold({ from: 'c2' })
     expect(await Promise.race([sim.ask('c1', 1), sim.ask('c2', 1), late(sim)])).toBe(1)
     expect(await Promise.any([sim.ask('c1', -1), sim.advance(20).then(() => 'first'), late(sim)])).toBe(
@@ -281,13 +287,13 @@ describe('a race', () => {
     await expect(Promise.all([sim.ask('c1', -1), late(sim)])).rejects.toThrow('only upwards')
   })
 
-  passes('ignores the later error of a loser', async (sim) => {
+  passes('ignore a later rejection of a losing promise', async (sim) => {
     await Promise.race([sim.advance(1), sim.until(() => false, { within: 5 })])
     const both = await Promise.allSettled([sim.ask('c1', -1), sim.advance(50)])
     expect(both.map(({ status }) => status)).toEqual(['rejected', 'fulfilled'])
   })
 
-  it('leaves the functions of Promise as they were', async () => {
+  it('are restored on Promise after the run', async () => {
     const before = Object.getOwnPropertyDescriptors(Promise)
     await play((sim) => Promise.race([sim.advance(1)]))
     expect(Object.getOwnPropertyDescriptors(Promise)).toEqual(before)
@@ -299,11 +305,11 @@ describe('a story may return', () => {
   passes('results in a list', (sim) => Promise.all([sim.expire('n1', 'alarm'), sim.until(() => 'a text')]))
   passes('the error of a wait', (sim) => sim.ask('c1', -1).catch((error: unknown) => error))
   passes('the result of expect', (sim) => expect(sim.now).to.equal(0))
-  passes('a name', (sim) => sim.servers[0].id)
+  passes('a node name', (sim) => sim.servers[0].id)
 })
 
-describe('a failure', () => {
-  it('of expect has its line, steps and replay', async () => {
+describe('a failure of a story', () => {
+  it('from expect() has its source line and steps, and replays', async () => {
     const wrong = story(
       counters,
       async (sim) => {
@@ -321,7 +327,7 @@ describe('a failure', () => {
     expect(decisiveLines(result).join('\n')).toMatch(new RegExp(`sim.isolate\\(\\) ${HERE}[^]*count 0`))
   })
 
-  it('of a condition has its line and the state of the nodes', async () => {
+  it('from a sim.until timeout has its source line and the state of the nodes', async () => {
     const { violations } = await play(async (sim) => {
       sim.crash('n3')
       sim.hold({ to: 'n2' })
@@ -350,7 +356,7 @@ describe('a failure', () => {
     ],
     ['only read', (sim) => sim.node('n1').process!.start()],
     ['TypeError', (sim) => (sim.hold(({ body }) => body.a.b), sim.ask('c1', 1))],
-  ])('says: %s', async (text, script) => {
+  ])('has a message that contains: %s', async (text, script) => {
     expect((await play(script)).violations[0].message).toContain(text)
   })
 })
@@ -406,14 +412,14 @@ it.each<[string, (sim: any) => unknown]>([
     (sim) => (void sim.advance(500).then(String), Promise.race([sim.advance(1), sim.advance(99)])),
   ],
   ['has no twin', (sim) => sim.inject('twins', { node: 'n1', groups: [[], []] })],
-])('refuses a story: %s', async (text, script) => {
+])('a story that misuses the sim API is rejected with an InputError matching: %s', async (text, script) => {
   await expect(play(script)).rejects.toMatchObject({
     name: 'InputError',
     message: expect.stringMatching(text),
   })
 })
 
-describe('a story that hands over', () => {
+describe('a story with handOver, which continues with random faults and requests', () => {
   const small = variant(raftKv, { parameters: { servers: 3, operations: 8 } })
   const deep = story(
     small,
@@ -423,17 +429,21 @@ describe('a story that hands over', () => {
     { handOver: 1500 },
   )
 
-  it('is not disturbed by the plan, which replays with every strategy', { tags: 'long' }, async () => {
-    for (let seed = 15; seed < 35; seed++) {
-      const { plan, digest, history, verdict } = await run(deep, { seed })
-      const alone = await run(deep, { seed, plan: { faults: [], operations: [] } })
-      expect([verdict, history[0]]).toEqual(['pass', alone.history[0]])
-      expect(Math.min(...[...plan.faults, ...plan.operations].map((one) => one.at))).toBeGreaterThan(
-        history[0].completed!,
-      )
-      expect((await run(deep, { seed, plan: JSON.parse(JSON.stringify(plan)) })).digest).toBe(digest)
-    }
-  })
+  it(
+    'finishes its script before the generated plan begins, and replays with every strategy',
+    { tags: 'long' },
+    async () => {
+      for (let seed = 15; seed < 35; seed++) {
+        const { plan, digest, history, verdict } = await run(deep, { seed })
+        const alone = await run(deep, { seed, plan: { faults: [], operations: [] } })
+        expect([verdict, history[0]]).toEqual(['pass', alone.history[0]])
+        expect(Math.min(...[...plan.faults, ...plan.operations].map((one) => one.at))).toBeGreaterThan(
+          history[0].completed!,
+        )
+        expect((await run(deep, { seed, plan: JSON.parse(JSON.stringify(plan)) })).digest).toBe(digest)
+      }
+    },
+  )
 
   it('has failures that shrink and replay', async () => {
     const mutant = mutants.find(({ name }) => name === 'applies-retries-again')!
@@ -446,7 +456,7 @@ describe('a story that hands over', () => {
     expect((await replay(failure, deep, mutant)).sameDigest).toBe(true)
   })
 
-  it('moves its plan when it becomes longer, and refuses a fault before its end', async () => {
+  it('shifts a stored plan if the script takes longer, and rejects a fault planned during the script', async () => {
     const lasting = (ms: number) => story(counters, (sim) => sim.advance(ms), { handOver: true })
     const plan = { faults: [at(120).crash('n2').until(130)], operations: [], storyEnd: 101 }
     const result = await run(lasting(300), { seed: 1, plan, trace: true })
@@ -458,7 +468,7 @@ describe('a story that hands over', () => {
   })
 })
 
-it('orders a request after the answer that another client got at the same time', async () => {
+it('the history of a story orders a request after a response that another client received at the same instant', async () => {
   const asking = story(counters, async (sim) => {
     await sim.ask('c1', 1)
     await sim.ask('c2', 1)

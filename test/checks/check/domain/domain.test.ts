@@ -335,28 +335,31 @@ const cases: [
   ],
 ]
 
-describe('domain checks', () => {
-  it.each(cases)('%s: finds %3$s, and not where it nearly is', (_name, check, kind, shows, nearMiss) => {
-    const found = check(history(...shows))
-    expect([...new Set(kinds(found))]).toEqual([kind])
-    expect(found.verdict).toBe('violation')
-    expect(kinds(check(history(...nearMiss)))).toEqual([])
-  })
-  it.each(cases)('%s: answers unknown, not ok, when nothing was observed', (_name, check) => {
+describe('domain-specific history checkers', () => {
+  it.each(cases.map(([name, check, kind, ...histories]) => [name, kind, check, ...histories] as const))(
+    'the %s checker reports "%s", and accepts a similar valid history',
+    (_name, kind, check, shows, nearMiss) => {
+      const found = check(history(...shows))
+      expect([...new Set(kinds(found))]).toEqual([kind])
+      expect(found.verdict).toBe('violation')
+      expect(kinds(check(history(...nearMiss)))).toEqual([])
+    },
+  )
+  it.each(cases)('the %s checker returns unknown for an empty history', (_name, check) => {
     expect(check([]).verdict).toBe('unknown')
   })
-  it('lists separately the elements that no read could have shown', () => {
+  it('checkSetFull lists elements added after the last read as neverRead', () => {
     expect(checkSetFull(history([read, []], [add(1)]))).toMatchObject({ verdict: 'ok', neverRead: [1] })
   })
-  it('take a read written with a value of null for a read', () => {
+  it('checkCounterBounds treats a read whose input has value: null as a read', () => {
     const reads = (found: number) =>
       checkCounterBounds(history([add(1)], [{ f: 'read', value: null }, found]))
     expect([reads(1).verdict, reads(5).verdict]).toEqual(['ok', 'violation'])
   })
-  it('finds a loss after a stale read', () => {
+  it('checkSetFull reports an element as lost if it appears late and then disappears', () => {
     expect(kinds(checkSetFull(history([add(1)], [read, []], [read, [1]], [read, []])))).toEqual(['lost'])
   })
-  it('lists stale elements, though they are no violation unless asked for', () => {
+  it('checkSetFull lists stale elements, but by default does not treat them as a violation', () => {
     expect(checkSetFull(history([add(1)], [read, []], [read, [1]]))).toMatchObject({
       verdict: 'ok',
       stale: [1],

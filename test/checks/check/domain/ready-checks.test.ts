@@ -187,9 +187,9 @@ const cases: [check: Check, wrong: Line[], right: Line[], message: string][] = [
   ],
 ]
 
-describe('a ready check', () => {
+describe('built-in history checks in a run', () => {
   it.each(cases)(
-    '$name catches a mistake, and is silent on what is right',
+    '$name fails an invalid history and passes a valid one',
     async (check, wrong, right, message) => {
       const caught = await judged(check, wrong)
       expect(caught).toMatchObject({ verdict: 'fail', looked: true })
@@ -198,7 +198,7 @@ describe('a ready check', () => {
     },
   )
 
-  it('says that it has looked at nothing, and which operations it knows', async () => {
+  it('a check skips or rejects unknown operation names, unless a view translates them', async () => {
     expect(await judged(bank(), [[{ f: 'balance' }, { a: 1 }]])).toMatchObject({
       verdict: 'pass',
       looked: false,
@@ -215,7 +215,7 @@ describe('a ready check', () => {
     expect(caught.message).toContain('is not linearizable')
   })
 
-  it('takes no HTTP error for a confirmation', async () => {
+  it('an HTTP error response does not count as an acknowledged operation', async () => {
     const refusals = [409, 503, 503].map((status): Line => [
       { f: 'add', value: 1, seat: 1 },
       { status, body: 'no' },
@@ -243,11 +243,11 @@ describe('a ready check', () => {
     counterBounds(),
     longFork(),
     atMostOnceAnswered('one-seat', ({ input }) => input.seat),
-  ])('$name has looked at nothing if no answer has a value', async (check) => {
+  ])('$name does not count as exercised if no response has a value', async (check) => {
     expect(await judged(check, [[read]])).toMatchObject({ verdict: 'pass', looked: false })
   })
 
-  it('cannot judge a scenario without clients', () => {
+  it('a history check is rejected in a scenario without clients', () => {
     const parts = {
       name: 'idle',
       servers: { count: 1, process: class {} },
@@ -260,7 +260,7 @@ describe('a ready check', () => {
   })
 })
 
-describe('at most once', () => {
+describe('atMostOnce', () => {
   const charging = (orders: string[]) =>
     scenario({
       name: 'charging',
@@ -272,7 +272,7 @@ describe('at most once', () => {
       checks: [atMostOnce('charged', ({ order }) => order)],
     })
 
-  it('reports the second note with the same key, run after run anew', async () => {
+  it('reports the second note with the same key, and keeps no keys between runs', async () => {
     for (const seed of [1, 2]) {
       expect(await run(charging(['a', 'b']), { seed })).toMatchObject({ verdict: 'pass' })
       const { violations } = await run(charging(['a', 'b', 'a']), { seed })
@@ -280,13 +280,13 @@ describe('at most once', () => {
     }
   })
 
-  it('says when nothing of that kind was ever noted', async () => {
+  it('counts as exercised only if a process emitted a note of the given kind', async () => {
     expect((await run(charging([]), { seed: 1 })).reached).toEqual([])
     expect((await run(charging(['a']), { seed: 1 })).reached).toEqual(['a note of the kind charged'])
   })
 })
 
-describe('recorded once', () => {
+describe('recordedOnce', () => {
   /** Each writes its orders 10 ms apart; it knows of what it finds on its disk, but for one that is careless. */
   const till = (orders: Record<string, string[]>, { careless = false, flushes = true } = {}) =>
     class {
@@ -313,7 +313,7 @@ describe('recorded once', () => {
     })
   }
 
-  it('stays silent while every key is on one disk, over crashes that lose and that keep', async () => {
+  it('passes if each key is on one disk, whether or not crashes lose records', async () => {
     const crash = [
       at(25).crash('n1').lasting(20),
       at(52).fault('torn-write', { node: 'n2' }),
@@ -326,7 +326,7 @@ describe('recorded once', () => {
       })
   })
 
-  it('reports the second record on one disk, and when both were written', async () => {
+  it('reports the second record on one disk with the same key, and both write times', async () => {
     const { violations } = await judged(till({ n1: ['a'], n2: [] }, { careless: true }))
     expect(violations).toMatchObject([
       {
@@ -351,7 +351,7 @@ describe('recorded once', () => {
     ])
   })
 
-  it('reports a record that a node which is down has kept', async () => {
+  it('counts the flushed records of a killed node as duplicates, but not its unflushed ones', async () => {
     const orders = { n1: ['a'], n2: ['b', 'c', 'a'] }
     const message = '"a" was recorded twice in "charges": by n1 at 10 ms, and by n2 at 30 ms'
     expect((await judged(till(orders))).violations).toMatchObject([{ message }])
@@ -363,7 +363,7 @@ describe('recorded once', () => {
   })
 })
 
-describe('leads to a record', () => {
+describe('leadsToRecord', () => {
   /** Charges at once, and confirms later, if it does. */
   const shop = (confirms: boolean) =>
     class {
@@ -391,7 +391,7 @@ describe('leads to a record', () => {
     ['a', true],
     [null, false],
     [undefined, false],
-  ])('with the key %s, has something to check: %s', async (key, isReached) => {
+  ])('counts as exercised only by a record with a key (key %s: %s)', async (key, isReached) => {
     const checks = [leadsToRecord('charged', 'refunded', { key: () => key, within: 500 })]
     const { reached } = await run(
       scenario({ name: 'shop', servers: { count: 1, process: shop(true) }, duration: 100, checks }),
@@ -400,7 +400,7 @@ describe('leads to a record', () => {
     expect(reached.includes('a record in charged')).toBe(isReached)
   })
 
-  it('waits for what is still to come, and reports what never came', async () => {
+  it('waits for a late follow-up record, and reports one that is never written', async () => {
     expect(await judged(shop(true))).toMatchObject({ verdict: 'pass' })
     const { violations } = await judged(shop(false))
     expect(violations).toMatchObject([
@@ -412,7 +412,7 @@ describe('leads to a record', () => {
     ])
   })
 
-  it('passes a server that always has something under way', async () => {
+  it('passes a busy server that always has one follow-up record pending', async () => {
     class Busy {
       private orders = 0
 
@@ -430,7 +430,7 @@ describe('leads to a record', () => {
     expect(await judged(Busy)).toMatchObject({ verdict: 'pass' })
   })
 
-  it('is undecided where the server that owes it was killed', async () => {
+  it('is undecided if the server that must write the follow-up record was killed', async () => {
     expect(await judged(shop(true), [at(50).kill('n1')])).toMatchObject({ verdict: 'undecided' })
   })
 })

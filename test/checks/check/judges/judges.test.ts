@@ -9,20 +9,24 @@ import { compareCheckers, rows } from './compare.js'
 const names = [...new Set(rows.map(({ name }) => name))]
 
 // The long version is bench/check-differential.ts.
-it.each(names)('%s agrees with its independent judge', { timeout: 600_000 }, (name) => {
-  const own = rows.filter((row) => row.name === name)
-  const [{ disagreement, violations, unknown, compared }] = compareCheckers(
-    Math.ceil(Math.max(40, 600 / own.length)),
-    1,
-    own,
-  )
-  expect(disagreement).toBeUndefined()
-  // Neither verdict may be rare, or agreement would mean little.
-  expect(violations / compared).toBeGreaterThan(0.05)
-  expect((violations + unknown) / compared).toBeLessThan(0.85)
-})
+it.each(names)(
+  'the %s checker agrees with an independent oracle on random histories',
+  { timeout: 600_000 },
+  (name) => {
+    const own = rows.filter((row) => row.name === name)
+    const [{ disagreement, violations, unknown, compared }] = compareCheckers(
+      Math.ceil(Math.max(40, 600 / own.length)),
+      1,
+      own,
+    )
+    expect(disagreement).toBeUndefined()
+    // Neither verdict may be rare, or agreement would mean little.
+    expect(violations / compared).toBeGreaterThan(0.05)
+    expect((violations + unknown) / compared).toBeLessThan(0.85)
+  },
+)
 
-it('every model and every checker has a judge', () => {
+it('every built-in model and history checker has an independent oracle', () => {
   expect(names).toEqual(expect.arrayContaining([...models.modelNames, ...domainChecks]))
   const covered = rows.flatMap(({ covers }) => covers)
   const others = Object.keys({ ...domain, ...models, ...weaker }).filter((name) => !covered.includes(name))

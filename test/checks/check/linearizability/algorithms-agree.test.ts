@@ -19,7 +19,7 @@ function plain({
 
 // Histories too long for brute force: here the algorithms check each other.
 it.each(workloads)(
-  '$name: every algorithm gives the verdict of the plain search',
+  '$name: the optimised linearizability algorithms agree with the unoptimised search',
   { timeout: 600_000 },
   (workload) => {
     let [oks, decided] = [0, 0]

@@ -68,7 +68,7 @@ const broken: Record<string, Checker> = {
     ),
 }
 
-describe('the suite catches a checker that', () => {
+describe('the differential tests catch a deliberately broken checker that', () => {
   it.each(Object.entries(broken))('%s', (_name, checker) => {
     const isCaught = (row: Row) => compareCheckers(60, 1, [row])[0].disagreement !== undefined
     expect(modelRows(checker).some(isCaught)).toBe(true)

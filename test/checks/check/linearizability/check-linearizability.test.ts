@@ -31,12 +31,12 @@ describe('checkLinearizability', () => {
   it('accepts a read of the value written before', () => {
     expect(verdict([write(1, 0, 1), read(1, 2, 3)])).toBe('ok')
   })
-  it('refuses a stale read', () => {
+  it('reports a stale read as a violation', () => {
     const result = checkLinearizability([write(1, 0, 1), write(2, 2, 3), read(1, 4, 5)], register())
     expect(result.verdict).toBe('violation')
     expect(result.counterexample?.blocked.output).toBe(1)
   })
-  it('takes an invocation at the instant of a completion as concurrent', () => {
+  it('treats operations as concurrent if one is invoked at the instant the other completes', () => {
     expect(verdict([write(1, 0, 5), read(null, 5, 6)])).toBe('ok')
     expect(verdict([write(1, 0, 5), read(null, 6, 7)])).toBe('violation')
   })
@@ -45,7 +45,7 @@ describe('checkLinearizability', () => {
     expect(verdict([open({ f: 'write', value: 1 }, 0), read(1, 5, 6), read(null, 7, 8)])).toBe('violation')
     expect(verdict([read(1, 5, 6), open({ f: 'write', value: 1 }, 7)])).toBe('violation')
   })
-  it('refutes a history with many lost writes that nobody read', () => {
+  it('finds a violation within 10,000 steps despite many unread writes of unknown outcome', () => {
     const lost = Array.from({ length: 12 }, (_, i) => open({ f: 'write', value: `lost ${i}` }, 0))
     const rounds = Array.from({ length: 6 }, (_, i) => [
       write(`a${i}`, 10 * i + 1, 10 * i + 9),
@@ -57,13 +57,13 @@ describe('checkLinearizability', () => {
     })
     expect(result.verdict).toBe('violation')
   })
-  it('distinguishes a text from an object, whatever the text', () => {
+  it('distinguishes an object from a string that equals its internal key', () => {
     const text = `\u0000${structureKey({ a: 1 })}`
     const history = (answer: unknown) => [write({ a: 1 }, 0, 1), write(text, 2, 3), read(answer, 4, 5)]
     expect(verdict(history(text))).toBe('ok')
     expect(verdict(history({ a: 1 }))).toBe('violation')
   })
-  it('leaves failed operations out', () => {
+  it('treats failed operations as having no effect', () => {
     const failed: Operation = {
       id: 99,
       process: 'x',
@@ -75,14 +75,14 @@ describe('checkLinearizability', () => {
     expect(verdict([failed, read(null, 5, 6)])).toBe('ok')
     expect(verdict([failed, read(1, 5, 6)])).toBe('violation')
   })
-  it('judges a compare-and-set by its answer', () => {
+  it('checks the boolean result of a compare-and-set', () => {
     const cas = (from: unknown, to: unknown, answer: boolean, a: number, b: number) =>
       ok({ f: 'cas', from, to }, answer, a, b)
     expect(verdict([cas(null, 1, true, 0, 1), cas(null, 2, false, 2, 3), read(1, 4, 5)])).toBe('ok')
     expect(verdict([cas(null, 1, true, 0, 1), cas(null, 2, true, 2, 3)])).toBe('violation')
     expect(verdict([cas(null, 1, false, 0, 1)])).toBe('violation')
   })
-  it('names the partition in violation', () => {
+  it('names the key whose operations are not linearizable', () => {
     const history = [
       ok({ f: 'put', key: 'a', value: 1 }, null, 0, 1),
       ok({ f: 'get', key: 'b' }, null, 2, 3),
@@ -90,14 +90,14 @@ describe('checkLinearizability', () => {
     ]
     expect(checkLinearizability(history, kv())).toMatchObject({ verdict: 'violation', partition: 'a' })
   })
-  it('answers unknown, not ok, when the budget runs out', () => {
+  it('returns unknown when the step budget runs out', () => {
     const history = Array.from({ length: 12 }, (_, i) => write(i, 0, 100))
     // A value that is written twice makes the checker search for an order.
     history.push(write(3, 0, 100), read(3, 200, 201))
     expect(checkLinearizability(history, register(), { steps: 5 }).verdict).toBe('unknown')
     expect(checkLinearizability(history, register()).verdict).toBe('ok')
   })
-  it('refuses an operation that completes before it is invoked, by name', () => {
+  it('throws an error that names an operation which completes before it is invoked', () => {
     expect(() => verdict([{ ...write(1, 5, 4), id: 7 }])).toThrow(
       'operation 7 completed at 4, before it was invoked at 5',
     )

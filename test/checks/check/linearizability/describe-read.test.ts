@@ -77,7 +77,7 @@ describe('the description of a history that is not linearizable', () => {
     )
   })
 
-  it("does not interpret the operations of a user's model with the same names", () => {
+  it('uses generic wording for a custom model, even if its operations are named get and put', () => {
     const model = kv()
     const own: typeof model = { ...model, step: (...call) => model.step(...call) }
     expect(describeViolation(missed, own)).toBe(

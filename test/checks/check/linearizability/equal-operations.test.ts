@@ -16,7 +16,7 @@ function contended(answer: (i: number) => boolean): Operation[] {
 }
 
 // Which of two equal operations comes first makes no difference, or these would be decided by no number of steps.
-it('many equal operations at once are decided in few steps', () => {
+it('checkLinearizability decides hundreds of identical concurrent operations within a small step budget', () => {
   const fine = checkLinearizability(
     contended(() => true),
     set() as Model,

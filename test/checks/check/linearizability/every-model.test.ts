@@ -7,7 +7,7 @@ import { randomHistory, workloads } from '../random-history.js'
 import { Random } from '../random.js'
 
 /** What every model and checker has to get right, whatever the type. */
-describe.each(workloads)('$name', (workload) => {
+describe.each(workloads)('checkLinearizability with the model $name', (workload) => {
   const { model } = workload
   const check = (history: Operation[]) => {
     const result = checkLinearizability(history, model)
@@ -19,29 +19,29 @@ describe.each(workloads)('$name', (workload) => {
       operation.input.key ? { ...operation, input: { ...operation.input, key: 'x' } } : operation,
     )
 
-  it('the empty history is fine', () => {
+  it('accepts an empty history', () => {
     expect(check([])).toBe('ok')
   })
-  it('one operation', () => {
+  it('agrees with brute force on a single operation', () => {
     for (let seed = 1; seed <= 40; seed++) {
       const history = some(seed).slice(0, 1)
       expect(check(history)).toBe(bruteForce(history, model))
     }
   })
-  it('operations none of which completed are fine', () => {
+  it('accepts a history in which no operation completed', () => {
     for (let seed = 1; seed <= 20; seed++)
       expect(
         check(some(seed).map(({ id, process, input, invoked }) => ({ id, process, input, invoked }))),
       ).toBe('ok')
   })
-  it('equal operations', () => {
+  it('agrees with brute force on duplicated operations', () => {
     for (let seed = 1; seed <= 40; seed++) {
       const history = some(seed).slice(0, 3)
       const twice = [...history, ...history.map((operation) => ({ ...operation, id: operation.id + 100 }))]
       expect(check(twice)).toBe(bruteForce(twice, model))
     }
   })
-  it('everything at one instant', () => {
+  it('agrees with brute force if all operations have the same timestamp', () => {
     for (let seed = 1; seed <= 40; seed++) {
       const history = some(seed).map((operation) => ({
         ...operation,
@@ -51,7 +51,7 @@ describe.each(workloads)('$name', (workload) => {
       expect(check(history)).toBe(bruteForce(history, model))
     }
   })
-  it('one operation after the other', () => {
+  it('agrees with brute force on sequential operations', () => {
     for (let seed = 1; seed <= 40; seed++) {
       const history = some(seed).map((operation, i) => ({
         ...operation,
@@ -61,7 +61,7 @@ describe.each(workloads)('$name', (workload) => {
       expect(check(history)).toBe(bruteForce(history, model))
     }
   })
-  it('the order in which operations are given does not matter', () => {
+  it('agrees with brute force if the operations are listed in reverse order', () => {
     for (let seed = 1; seed <= 40; seed++) {
       const history = some(seed)
       expect(check([...history].reverse())).toBe(bruteForce(history, model))

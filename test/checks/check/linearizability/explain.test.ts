@@ -19,8 +19,8 @@ const stale = [
   ok(3, { f: 'read' }, 2, 4, 6),
 ]
 
-describe('explain', () => {
-  it('keeps the write that a stale read is of, and says why each operation matters', () => {
+describe('explain() for a linearizability violation', () => {
+  it('keeps the write whose value a stale read returned, and says why each operation is needed', () => {
     const { operations, essential, minimal, prefix, blocked, summary } = explain(stale, register())
     expect(operations.map(({ id }) => id)).toEqual([0, 1, 2])
     expect(minimal).toBe(true)
@@ -35,10 +35,10 @@ describe('explain', () => {
       'were the outcome of p2: read → 1 unknown, this order is legal: p0: write 1, then p1: write 2',
     ])
   })
-  it('can leave operations out altogether', () => {
+  it('reduces the counterexample to the read alone with drop: "operation"', () => {
     expect(explain(stale, register(), { drop: 'operation' }).operations.map(({ id }) => id)).toEqual([2])
   })
-  it('refuses to explain what is no violation', () => {
+  it('throws for a linearizable history', () => {
     expect(() => explain(stale.slice(0, 2), register())).toThrow(
       'expected operations in violation; they are ok',
     )

@@ -15,37 +15,40 @@ const steps = 500_000
 describe.each([
   ['set', 3_000, recordedSet, 'added'],
   ['append-log', 2_000, recordedLog, 'appended'],
-] as const)('%s of %d elements, read as a whole', (name, elements, recorded, how) => {
-  const model = modelByName(name)
+] as const)(
+  'checkLinearizability on a history of %s with %d elements and full reads',
+  (name, elements, recorded, how) => {
+    const model = modelByName(name)
 
-  it('is judged without a search', () => {
-    const history = recorded({ seed: 1, elements })
-    const result = checkLinearizability(history, model, { steps })
-    expect(result).toMatchObject({ verdict: 'ok', steps: 0, algorithm: 'growth' })
-    expect(verifyResult(history, model, result)).toBeUndefined()
-  })
-  it('that lost one is explained by naming it', () => {
-    const history = recorded({ seed: 2, elements, lost: 700 })
-    const result = checkLinearizability(history, model, { steps })
-    const { summary, essential, minimal } = result.counterexample!
-    expect(summary).toBe(`700 was ${how} and is missing from every later read`)
-    expect(essential.map(({ operation }) => operation.input.value as unknown)).toEqual([700, undefined])
-    expect(minimal).toBe(true)
-    expect(verifyResult(history, model, result)).toBeUndefined()
-    // Without the addition that was lost, the rest is no contradiction, and is not taken for one.
-    const rest = result.counterexample!.operations.filter(({ input }) => input.value !== 700)
-    expect(verifyViolation(rest, history, model)).toBe('the operations have a linearization')
-  })
-})
+    it('accepts a valid history without any search steps', () => {
+      const history = recorded({ seed: 1, elements })
+      const result = checkLinearizability(history, model, { steps })
+      expect(result).toMatchObject({ verdict: 'ok', steps: 0, algorithm: 'growth' })
+      expect(verifyResult(history, model, result)).toBeUndefined()
+    })
+    it('names a lost element in a minimal counterexample', () => {
+      const history = recorded({ seed: 2, elements, lost: 700 })
+      const result = checkLinearizability(history, model, { steps })
+      const { summary, essential, minimal } = result.counterexample!
+      expect(summary).toBe(`700 was ${how} and is missing from every later read`)
+      expect(essential.map(({ operation }) => operation.input.value as unknown)).toEqual([700, undefined])
+      expect(minimal).toBe(true)
+      expect(verifyResult(history, model, result)).toBeUndefined()
+      // Without the addition that was lost, the rest is no contradiction, and is not taken for one.
+      const rest = result.counterexample!.operations.filter(({ input }) => input.value !== 700)
+      expect(verifyViolation(rest, history, model)).toBe('the operations have a linearization')
+    })
+  },
+)
 
-describe('a queue of 200 elements with a dequeue that was never answered', () => {
-  it('is judged without a search', () => {
+describe('checkLinearizability on a queue of 200 elements with an unanswered dequeue', () => {
+  it('accepts a valid history with the collection algorithm instead of a search', () => {
     const history = recordedQueue({ seed: 1, elements: 200 })
     const result = checkLinearizability(history, modelByName('queue'), { steps })
     expect(result).toMatchObject({ verdict: 'ok', algorithm: 'collection' })
     expect(verifyResult(history, modelByName('queue'), result)).toBeUndefined()
   })
-  it('that lost one is explained by naming it', () => {
+  it('names a lost element in the counterexample', () => {
     const history = recordedQueue({ seed: 1, elements: 200, lost: 17 })
     const { counterexample } = checkLinearizability(history, modelByName('queue'), { steps })
     expect(counterexample!.summary).toMatch(
@@ -86,10 +89,13 @@ it.each([
     [[{ f: 'push', value: 1 }], [{ f: 'pop' }, null]],
     'a removal returned nothing, although 1 was present',
   ],
-] as const)('%s: a direct reason is told as such: %#', (name, calls, reason) => {
-  const { counterexample } = checkLinearizability(
-    inTurn(...(calls as unknown as [object, unknown?][])),
-    modelByName(name),
-  )
-  expect(counterexample?.summary).toBe(reason)
-})
+] as const)(
+  'the summary of a violation of the %s model names the offending element (case %#)',
+  (name, calls, reason) => {
+    const { counterexample } = checkLinearizability(
+      inTurn(...(calls as unknown as [object, unknown?][])),
+      modelByName(name),
+    )
+    expect(counterexample?.summary).toBe(reason)
+  },
+)

@@ -41,7 +41,7 @@ it.each([
   [500, 0],
   [300, 300],
 ])(
-  'names the wrong read after %i pairs of additions and before %i, although the explanation is not minimal',
+  'a non-minimal counterexample still names the wrong read, with %i pairs of additions before it and %i after',
   (before, after) => {
     const { blocked, minimal, summary, prefix, operations } = checkLinearizability(
       history(before, after),

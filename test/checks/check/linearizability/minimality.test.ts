@@ -9,7 +9,7 @@ import { recordedHistories } from '../recorded-histories.js'
 import { literalObjections, objections, type Judge } from './minimality.js'
 
 describe('the counterexample of a random violation', () => {
-  it.each(workloads)('$name: nothing can be left out', { timeout: 600_000 }, (workload) => {
+  it.each(workloads)('is minimal for the model $name', { timeout: 600_000 }, (workload) => {
     const { model } = workload
     const judge: Judge = (operations) => bruteForce(operations, model)
     let violations = 0
@@ -35,19 +35,24 @@ describe('the counterexample of a random violation', () => {
 const recorded = recordedHistories().filter(({ expected }) => expected === 'violation')
 
 describe.skipIf(recorded.length === 0)('the counterexample of a recorded violation', () => {
-  it.each(recorded)('$name: is a history in violation, and nothing can be left out', ({ read, model }) => {
-    const judge: Judge = (operations) => checkLinearizability(operations, model).verdict
-    for (const { conflict } of checkLinearizability(read(), model, { every: true }).partitions) {
-      if (!conflict) continue
-      const counterexample = explain(conflict, model)
-      expect(objections(counterexample, model, judge)).toEqual([])
-      expect(literalObjections(explain(conflict, model, { drop: 'operation' }).operations, judge)).toEqual([])
-      // As a file that somebody writes down and hands to the command.
-      for (const format of ['json', 'edn'] as const)
-        for (const operations of [counterexample.operations, counterexample.core]) {
-          const written = [...historyLines(operations, format)].join('\n')
-          expect(judge(readHistory(written))).toBe('violation')
-        }
-    }
-  })
+  it.each(recorded)(
+    '$name: is minimal, and remains a violation after export and import',
+    ({ read, model }) => {
+      const judge: Judge = (operations) => checkLinearizability(operations, model).verdict
+      for (const { conflict } of checkLinearizability(read(), model, { every: true }).partitions) {
+        if (!conflict) continue
+        const counterexample = explain(conflict, model)
+        expect(objections(counterexample, model, judge)).toEqual([])
+        expect(literalObjections(explain(conflict, model, { drop: 'operation' }).operations, judge)).toEqual(
+          [],
+        )
+        // As a file that somebody writes down and hands to the command.
+        for (const format of ['json', 'edn'] as const)
+          for (const operations of [counterexample.operations, counterexample.core]) {
+            const written = [...historyLines(operations, format)].join('\n')
+            expect(judge(readHistory(written))).toBe('violation')
+          }
+      }
+    },
+  )
 })

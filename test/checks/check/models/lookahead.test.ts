@@ -29,11 +29,11 @@ function* transitions(workload: (typeof workloads)[number]) {
 }
 
 // The search and the verifier both rest on these; a model that breaks them makes both wrong.
-describe.each(withLookahead)('lookahead of $name', (workload) => {
+describe.each(withLookahead)('the search pruning hints (lookahead) of the model $name', (workload) => {
   const { model } = workload
   const lookahead = model.lookahead!
 
-  it('a jump leads to its state whatever came before', () => {
+  it('jump() predicts the state after an operation, regardless of the previous state', () => {
     for (const { state, input, output, after } of transitions(workload)) {
       const jump: unknown = lookahead.jump(input, output)
       if (jump === undefined || after === undefined) continue
@@ -43,13 +43,13 @@ describe.each(withLookahead)('lookahead of $name', (workload) => {
       else expect(after).toEqual(jump)
     }
   })
-  it('an answer out of reach is impossible; an unknown one then has no effect', () => {
+  it('if reaches() is false, the model rejects the output, or keeps its state for an unknown output', () => {
     for (const { state, input, output, after } of transitions(workload)) {
       if (!lookahead.observes(input, output) || lookahead.reaches(state, input, output)) continue
       expect(after).toEqual(output === undefined ? state : undefined)
     }
   })
-  it('an answer out of reach stays so, but for jumps', () => {
+  it('an unreachable output stays unreachable until an operation overwrites the state', () => {
     for (const { state, input, output, after, calls } of transitions(workload)) {
       if (after === undefined || lookahead.jump(input, output) !== undefined) continue
       for (const goal of calls) {
@@ -59,7 +59,7 @@ describe.each(withLookahead)('lookahead of $name', (workload) => {
       }
     }
   })
-  it('what does not observe is always possible', () => {
+  it('an operation for which observes() is false is legal in every state', () => {
     for (const { input, output, after } of transitions(workload)) {
       if (!lookahead.observes(input, output)) expect(after).toBeDefined()
     }
@@ -67,7 +67,7 @@ describe.each(withLookahead)('lookahead of $name', (workload) => {
 })
 
 describe.each(workloads)('pure operations of $name', (workload) => {
-  it('leave every state that allows them as it was', () => {
+  it('do not change the state', () => {
     for (const { state, input, output, after } of transitions(workload)) {
       // The checkers do not use `pure` for a collection that holds null.
       if (workload.model.collection && state.includes(null)) continue

@@ -18,18 +18,21 @@ import { rwRegisterCases } from './rw-register-cases.js'
 describe.each([
   { model: 'list-append', f: 'append', check: checkListAppend, cases: listAppendCases },
   { model: 'rw-register', f: 'w', check: checkRwRegister, cases: rwRegisterCases },
-] as const)('certificates of $model', ({ model, f, check, cases }) => {
+] as const)('verifyTransactions on results of the $model checker', ({ model, f, check, cases }) => {
   const verify = (history: Operation[], result: TransactionResult) =>
     verifyTransactions(history, model, result)
 
-  it.each(Object.entries(cases))('verify for %s, and where it nearly is', (_kind, { shows, nearMiss }) => {
-    expect(verify(shows, check(shows))).toBeUndefined()
-    const fine = check(nearMiss)
-    expect(fine.certificate()?.level).toBe('strict-serializable')
-    expect(verify(nearMiss, fine)).toBeUndefined()
-  })
+  it.each(Object.entries(cases))(
+    'accepts the results for a history with %s and for a similar valid history',
+    (_kind, { shows, nearMiss }) => {
+      expect(verify(shows, check(shows))).toBeUndefined()
+      const fine = check(nearMiss)
+      expect(fine.certificate()?.level).toBe('strict-serializable')
+      expect(verify(nearMiss, fine)).toBeUndefined()
+    },
+  )
 
-  it('are orders for serializable histories', () => {
+  it('accepts the serial order returned for a serializable history', () => {
     for (let seed = 1; seed <= 7; seed++) {
       const history = serializable(new Random(seed), 500, f)
       const result = check(history)
@@ -38,7 +41,7 @@ describe.each([
     }
   })
 
-  it('verify for random histories, whatever is wrong with them', () => {
+  it('accepts the results for random valid and invalid histories', () => {
     let violations = 0
     for (let seed = 1; seed <= 600; seed++) {
       const history = randomTransactions(new Random(seed), f)
@@ -51,14 +54,14 @@ describe.each([
     expect(violations).toBeGreaterThan(150)
   })
 
-  it('are refused when the history is another', () => {
+  it('rejects a result that belongs to a different history', () => {
     for (const [kind, { shows, nearMiss }] of Object.entries(cases)) {
       expect({ kind, wrong: verify(nearMiss, check(shows)) }).not.toEqual({ kind, wrong: undefined })
       expect({ kind, wrong: verify(shows, check(nearMiss)) }).not.toEqual({ kind, wrong: undefined })
     }
   })
 
-  it('are refused when an anomaly is called something else, or is about other values', () => {
+  it('rejects an anomaly whose kind, cycle, key or values were altered', () => {
     for (const { shows } of Object.values(cases)) {
       const result = check(shows)
       result.anomalies.forEach((anomaly, i) => {
@@ -93,7 +96,7 @@ describe.each([
     }
   })
 
-  it('are refused when the verdict is another, or the order has been changed', () => {
+  it('rejects a result whose verdict or serial order was altered', () => {
     const history = serializable(new Random(3), 60, f)
     const result = check(history)
     const { order, level, shows } = result.certificate()!
@@ -110,7 +113,7 @@ describe.each([
     expect(verify(history, { ...result, broken: ['serializable'] })).toMatch(/other levels/)
   })
 
-  it('of strict serializability keep to real time and to the order of each process', () => {
+  it('rejects a strict-serializable order that violates real-time or process order', () => {
     const apart = transactions([[['r', 'x', null]], { at: [0, 1] }], [[['r', 'x', null]], { at: [2, 3] }])
     const same = transactions([[['r', 'x', null]], { process: 'a' }], [[['r', 'x', null]], { process: 'a' }])
     for (const [history, wrong] of [

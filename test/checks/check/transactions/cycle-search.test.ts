@@ -21,15 +21,15 @@ function find(...edges: string[]) {
   return { length: found?.length, complete }
 }
 
-it('finds a cycle with anti-dependencies that are not next to each other', () => {
+it('CycleSearch finds a cycle with non-adjacent anti-dependencies', () => {
   expect(find('A?B', 'B>C', 'C?D', 'D>A')).toEqual({ length: 4, complete: true })
 })
 
-it('says that there is none', () => {
+it('CycleSearch reports a complete search if no cycle has two non-adjacent anti-dependencies', () => {
   expect(find('A?B', 'B>A')).toEqual({ length: undefined, complete: true })
   expect(find('A?B', 'B?C', 'C>A')).toEqual({ length: undefined, complete: true })
 })
 
-it('does not say that there is none when walks that meet a vertex twice stood in its way', () => {
+it('CycleSearch reports an incomplete search if it found only walks that repeat a vertex', () => {
   expect(find('A?B', 'B>C', 'C?D', 'D>B', 'B>A')).toEqual({ length: undefined, complete: false })
 })

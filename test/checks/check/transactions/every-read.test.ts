@@ -10,7 +10,7 @@ import { concurrent, transactions } from './histories.js'
 describe.each([
   ['list-append', 'append', checkListAppend],
   ['rw-register', 'w', checkRwRegister],
-] as const)('%s judges the second read of a key at read-committed', (model, f, check) => {
+] as const)('the %s checker at read-committed, when a transaction reads a key twice', (model, f, check) => {
   const write = (key: string, value: number): Step => [f, key, value]
   const readTwice = (key: string, value: number): Step[] => [
     ['r', key, null],
@@ -22,13 +22,13 @@ describe.each([
     ['G1b', transactions([[write('x', 1), write('x', 2)]], [readTwice('x', 1)])],
     ['G1c', transactions([[write('x', 1), ...readTwice('y', 2)]], [[write('y', 2), ...readTwice('x', 1)]])],
     ['garbage-read', transactions([readTwice('x', 1)])],
-  ])('finds %s', (kind, history) => {
+  ])('finds the anomaly %s in the second read', (kind, history) => {
     const result = check(history, { level: 'read-committed' })
     expect([result.verdict, result.anomalies[0].kind]).toEqual(['violation', kind])
     expect(verifyTransactions(history, model, result)).toBeUndefined()
   })
 
-  it('accepts a value that was committed meanwhile', () => {
+  it('accepts a value that was committed between the two reads', () => {
     const history = transactions([[write('x', 1)]], [readTwice('x', 1)])
     expect(check(history, { level: 'read-committed' })).toMatchObject({
       verdict: 'ok',
@@ -91,7 +91,7 @@ describe('a cycle of writes', () => {
   })
 })
 
-it('read-committed forbids to read own appends in another order', () => {
+it('read-committed forbids a transaction to read its own appends in a different order', () => {
   const history = concurrent([['append', 'x', 1], ['append', 'x', 2], ['r', 'x', [2, 1]]]) // prettier-ignore
   const result = checkListAppend(history, { level: 'read-committed' })
   expect([result.verdict, result.anomalies[0].kind]).toEqual(['violation', 'incompatible-order'])

@@ -4,7 +4,7 @@ import type { Operation } from '../../../../src/checks/history/index.js'
 import { checkers } from './compare.js'
 import { concurrent, transactions } from './histories.js'
 
-describe.each(checkers)('$model', ({ f, check }) => {
+describe.each(checkers)('input validation of the $model checker', ({ f, check }) => {
   const inRun = f === 'w' ? rwRegister : listAppend
   const endOfRun = (history: Operation[]) => inRun().monitor(undefined as never).end!({ history } as never)
 
@@ -17,18 +17,18 @@ describe.each(checkers)('$model', ({ f, check }) => {
     ],
     [{ level: null }, /null is not a level of isolation/],
     ['serializable', /options must be an object, but got "serializable"/],
-  ])('refuses the options %j', (options, message) => {
+  ])('rejects the options %j', (options, message) => {
     expect(() => check([], options as never)).toThrow(message)
     expect(() => inRun(options as never)).toThrow(message)
   })
 
-  it('refuses a write without a value', () => {
+  it('rejects a write without a value', () => {
     expect(() => check(concurrent([[f, 'x', undefined]]))).toThrow(
       `has a step "${f}" without a value for "x"`,
     )
   })
 
-  it('refuses a committed read without an answer', () => {
+  it('rejects a committed read without an output', () => {
     const [read, write] = concurrent([['r', 'x', null]], [[f, 'x', 1]]).map((operation) => ({
       ...operation,
       output: undefined,
@@ -37,7 +37,7 @@ describe.each(checkers)('$model', ({ f, check }) => {
     expect(check([write]).verdict).toBe('ok')
   })
 
-  it('does not pass a history without steps', () => {
+  it('returns unknown if all transactions are empty', () => {
     const history = concurrent([], [])
     expect(check(history, { level: 'read-uncommitted' })).toMatchObject({
       verdict: 'unknown',
@@ -45,7 +45,7 @@ describe.each(checkers)('$model', ({ f, check }) => {
     })
   })
 
-  it('takes a read of undefined in a run for a read of nothing', () => {
+  it('treats a read of undefined in a run as a read of an empty key', () => {
     const lost: Step = ['r', 'x', undefined]
     const history = transactions([[[f, 'x', 1]], { at: [0, 1] }], [[lost], { at: [2, 3] }])
     expect(endOfRun(history)).toMatchObject({ verdict: 'fail' })

@@ -16,7 +16,7 @@ const kinds = (history: Operation[]) =>
 
 describe('checkListAppend', () => {
   it.each(Object.entries(listAppendCases))(
-    'finds %s, and not where it nearly is',
+    'finds the anomaly %s, and accepts a similar valid history',
     (kind, { shows, nearMiss, also = [] }) => {
       expect({ shows: kinds(shows), nearMiss: kinds(nearMiss) }).toEqual({
         shows: [kind, ...also].sort(),
@@ -38,7 +38,7 @@ describe('checkListAppend', () => {
     ])
     expect(checkListAppend(listAppendCases.G0.shows).strongest).toEqual([])
   })
-  it('judges by the level that is asked for', () => {
+  it('bases its verdict on the requested isolation level', () => {
     expect(checkListAppend(listAppendCases['G2-item'].shows, { level: 'snapshot-isolation' }).verdict).toBe(
       'ok',
     )
@@ -49,8 +49,8 @@ describe('checkListAppend', () => {
   it.each<[level: ConsistencyLevel, what: string, ...steps: Step[][]]>([
     ['read-committed', 'reads what it appends later', [['r', 'x', [1]], ['append', 'x', 1]]],
     ['repeatable-read', 'reads a key twice and finds two versions', [['append', 'x', 1]], [['append', 'x', 2]], [['r', 'x', [1]], ['r', 'x', [1, 2]]]],
-    ['read-atomic', 'sees half of another', [['append', 'x', 1], ['append', 'y', 1]], [['r', 'x', [1]], ['r', 'y', null]]],
-    ['snapshot-isolation', 'writes what another writes that it does not see', [['r', 'x', []], ['append', 'y', 1]], [['r', 'y', []], ['append', 'y', 2], ['append', 'x', 1]]],
+    ['read-atomic', 'sees only some writes of another', [['append', 'x', 1], ['append', 'y', 1]], [['r', 'x', [1]], ['r', 'y', null]]],
+    ['snapshot-isolation', 'writes the same key as a concurrent one', [['r', 'x', []], ['append', 'y', 1]], [['r', 'y', []], ['append', 'y', 2], ['append', 'x', 1]]],
   ])('finds a violation of %s where a transaction %s', (level, _what, ...steps) => {
     const history = transactions(...steps.map((one): [Step[]] => [one]))
     const result = checkListAppend(history, { level })
@@ -74,12 +74,12 @@ describe('checkListAppend', () => {
     for (let seed = 1; seed <= 20; seed++)
       expect(checkListAppend(serializable(new Random(seed), 500, 'append')).anomalies).toEqual([])
   })
-  it('refuses a value appended twice', () => {
+  it('rejects a value appended twice', () => {
     expect(() => checkListAppend(transactions([[['append', 'x', 1]]], [[['append', 'x', 1]]]))).toThrow(
       '1 is appended to x twice, by operations 0 and 1',
     )
   })
-  it('refuses an operation that is no transaction', () => {
+  it('rejects an operation that is not a transaction', () => {
     expect(() => checkListAppend([{ id: 4, process: 0, input: { f: 'read' } as never, invoked: 0 }])).toThrow(
       'operation 4: expected a transaction',
     )

@@ -47,7 +47,7 @@ describe.each([
   ['list-append', 'append', checkListAppend],
   ['rw-register', 'w', checkRwRegister],
 ] as const)('one stale read among 5,000 transactions, %s', (model, f, check) => {
-  it('is shown by the read and a write that it missed, which had returned before', () => {
+  it('is reported as a cycle between the read and an earlier completed write that it missed', () => {
     const { history, stale } = withStaleRead(1, f)
     const result = check(history)
     const [{ cycle = [], transactions }] = result.anomalies

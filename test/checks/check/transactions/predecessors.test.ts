@@ -9,9 +9,9 @@ import { findPredecessors } from '../../../../src/checks/check/transactions/pred
 import { Random } from '../random.js'
 
 it.each([
-  ['as counts in chains of few processes', 3],
-  ['as bits, where there are too many chains', 200],
-])('predecessors are kept %s', (_how, processes) => {
+  ['as one counter per process, for few processes', 3],
+  ['as bit sets, for many processes', 200],
+])('findPredecessors computes the transitive closure when it is stored %s', (_how, processes) => {
   const random = new Random(processes)
   const transactions = 200
   const graph = new DependencyGraph(transactions)

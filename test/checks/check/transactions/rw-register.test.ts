@@ -10,7 +10,7 @@ const kinds = (history: Operation[]) =>
 
 describe('checkRwRegister', () => {
   it.each(Object.entries(rwRegisterCases))(
-    'finds %s, and not where it nearly is',
+    'finds the anomaly %s, and accepts a similar valid history',
     (kind, { shows, nearMiss, also = [] }) => {
       expect({ shows: kinds(shows), nearMiss: kinds(nearMiss) }).toEqual({
         shows: [kind, ...also].sort(),
@@ -22,7 +22,7 @@ describe('checkRwRegister', () => {
     for (let seed = 1; seed <= 20; seed++)
       expect(checkRwRegister(serializable(new Random(seed), 500, 'w')).anomalies).toEqual([])
   })
-  it('refuses a value written twice', () => {
+  it('rejects a value written twice', () => {
     expect(() => checkRwRegister(transactions([[['w', 'x', 1]]], [[['w', 'x', 1]]]))).toThrow(
       '1 is written to x twice, by operations 0 and 1',
     )
@@ -32,7 +32,7 @@ describe('checkRwRegister', () => {
   })
 })
 
-describe('a register that was read as it had been before the last write', () => {
+describe('checkRwRegister on a stale read', () => {
   const history = transactions(
     [[['w', 'x', 1]], { process: 'a', at: [1, 2] }],
     [[['w', 'x', 2]], { process: 'a', at: [3, 4] }],
@@ -47,11 +47,11 @@ describe('a register that was read as it had been before the last write', () => 
     ['serializable', 'ok'],
     ['snapshot-isolation', 'ok'],
     ['read-committed', 'ok'],
-  ] as const)('%s: %s', (level, verdict) => {
+  ] as const)('by the writing process: at %s, the verdict is %s', (level, verdict) => {
     expect(checkRwRegister(history, { level }).verdict).toBe(verdict)
   })
 
-  it('is allowed to another process unless real time counts', () => {
+  it('by another process: reports a violation only at levels that respect real time', () => {
     const [first, second, read] = history
     const others = [first, { ...second, process: 'b' }, { ...read, process: 'c' }]
     expect(checkRwRegister(others).verdict).toBe('violation')
@@ -61,20 +61,20 @@ describe('a register that was read as it had been before the last write', () => 
   })
 })
 
-it('an unknown step is refused', () => {
+it('checkRwRegister rejects a transaction step other than r and w', () => {
   const [swap] = transactions([[['swap' as 'w', 'x', 1]]])
   expect(() => checkRwRegister([swap])).toThrow(
     'operation 0 has a step "swap" (["swap","x",1]); allowed are "r", which reads a key, and "w", which writes one',
   )
 })
 
-it('values that are lists or objects are compared by structure', () => {
+it('checkRwRegister compares arrays and objects structurally', () => {
   const history = transactions([[['w', 'x', { a: [1] }]]], [[['r', 'x', { a: [1] }]]])
   expect(checkRwRegister(history).anomalies).toEqual([])
   expect(checkRwRegister(transactions([[['r', 'x', { a: [2] }]]], ...[])).verdict).toBe('violation')
 })
 
-it('operations whose process is not recorded are in no order of a process', () => {
+it('checkRwRegister assumes no session order between operations without a process id', () => {
   const history = transactions(
     [[['w', 'x', 1]], { process: 'unnamed', at: [1, 2] }],
     [[['r', 'x', null]], { process: 'unnamed', at: [3, 4] }],
@@ -83,7 +83,7 @@ it('operations whose process is not recorded are in no order of a process', () =
   expect(checkRwRegister(history).anomalies.map(({ kind }) => kind)).toEqual(['G-single-realtime'])
 })
 
-it('what breaks weaker levels is found beside what the order of a process breaks', () => {
+it('checkRwRegister finds a serializability violation in a history that also violates session order', () => {
   const history = transactions(
     [
       [

@@ -68,7 +68,7 @@ describe.each(checkers)('$model, where no read shows the order of some writes', 
   })
 })
 
-it('describes each order with its cycle', () => {
+it('checkListAppend describes the cycle for each possible order of unobserved writes', () => {
   const history = concurrent(
     [['r', 'x', []], ['append', 'y', 2]],
     [['append', 'x', 1]],
@@ -81,7 +81,7 @@ it('describes each order with its cycle', () => {
   )
 })
 
-it('the verdict is unknown if there are too many orders to try', { tags: 'long' }, () => {
+it('checkListAppend returns unknown if there are too many write orders to try', { tags: 'long' }, () => {
   // T58 misses a write of T0. In one process, that violates the stronger levels without a search.
   const history = ring(30, 'append').map((operation) =>
     [0, 58].includes(operation.id) ? { ...operation, process: 'one' } : operation,
@@ -96,7 +96,7 @@ it('the verdict is unknown if there are too many orders to try', { tags: 'long' 
   )
 })
 
-it('read-atomic forbids to miss a write of a transaction whose append is in the middle of a list', () => {
+it('read-atomic forbids missing a write of a transaction whose other append is visible in the middle of a list', () => {
   const history = concurrent(
     [['append', 'x', 1], ['append', 'y', 1]],
     [['append', 'x', 2]],
@@ -107,7 +107,7 @@ it('read-atomic forbids to miss a write of a transaction whose append is in the 
   expect(verifyTransactions(history, 'list-append', result)).toBeUndefined()
 })
 
-it('read-atomic forbids to read two registers from two transactions that both wrote both', () => {
+it('read-atomic forbids reading two registers from different transactions that each wrote both', () => {
   const history = concurrent(
     [['w', 'x', 1], ['w', 'y', 1]],
     [['w', 'x', 2], ['w', 'y', 2]],

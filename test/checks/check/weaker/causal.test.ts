@@ -37,24 +37,24 @@ describe('checkCausalConsistency', () => {
     expect(check(fork, true)).toEqual(['CyclicCF'])
     expect(check(history('a: x=1', 'b: x=2', 'c: x?1', 'c: x?2', 'd: x?1', 'd: x?2'), true)).toEqual([])
   })
-  it('refuses an answer seen without its question', () => {
+  it('reports a reader that sees a write but misses one that causally precedes it', () => {
     expect(check(history('a: x=1', 'b: x?1', 'b: y=1', 'c: y?1', 'c: x?'))).toEqual(['WriteCOInitRead'])
     expect(check(history('a: x=1', 'b: x?1', 'b: y=1', 'c: y?1', 'c: x?1'))).toEqual([])
   })
-  it('refuses a version overwritten in the past of its reader', () => {
+  it('reports a read of a version that the reader has already seen overwritten', () => {
     expect(check(history('a: x=1', 'a: x=2', 'b: x?2', 'b: x?1'))).toEqual(['WriteCORead'])
     expect(check(history('a: x=1', 'a: x=2', 'b: x?1', 'b: x?2'))).toEqual([])
   })
-  it('refuses values nobody wrote, and causes that depend on their effects', () => {
+  it('reports reads of unwritten values, and causal cycles', () => {
     expect(check(history('a: x?1'))).toEqual(['ThinAirRead'])
     expect(check(history('a: x?1', 'a: y=1', 'b: y?1', 'b: x=1'))).toEqual(['CyclicCO'])
   })
-  it('leaves out what failed, and keeps what of unknown outcome was read', () => {
+  it('ignores failed writes, and includes writes of unknown outcome that were read', () => {
     const [first, ...rest] = history('a: x=1', 'b: x?1', 'b: y=1', 'c: y?1', 'c: x?')
     expect(check([{ ...first, outcome: 'info' }, ...rest])).toEqual(['WriteCOInitRead'])
     expect(check([{ ...first, outcome: 'fail' }, ...rest])).toEqual(['ThinAirRead'])
   })
-  it('refuses histories it cannot judge', () => {
+  it('throws for duplicate written values, and for operations other than reads and writes', () => {
     expect(() => check(history('a: x=1', 'b: x=1'))).toThrow('operations 0 and 1 write the same value')
     expect(() =>
       check([
@@ -86,19 +86,19 @@ describe('checkSessionGuarantees', () => {
       ['a: x=1', 'b: x?1', 'b: y=1', 'c: y?1', 'c: x?'],
       ['a: x=1', 'b: y=1', 'b: x?1', 'c: y?1', 'c: x?'],
     ],
-  ])('%s', (guarantee, broken, kept) => {
+  ])('reports a violation of %s, and accepts a similar valid history', (guarantee, broken, kept) => {
     expect(check(...broken)).toEqual([guarantee])
     expect(check(...kept)).toEqual([])
   })
-  it('knows that a version read before writing is older', () => {
+  it('treats a version that a session read before its own write as older than that write', () => {
     expect(check('a: x=1', 'b: x?1', 'b: x=2', 'b: x?1')).toEqual(['read-your-writes'])
     expect(check('a: x=1', 'b: x=2', 'b: x?1')).toEqual([])
   })
-  it('refuses a return to a version that the session has left, and a value that nobody wrote', () => {
+  it('reports a session that reads an earlier version again, and a read of an unwritten value', () => {
     expect(check('a: x=1', 'b: x=2', 'c: x?1', 'c: x?2', 'c: x?1')).toEqual(['monotonic-reads'])
     expect(check('a: x=1', 'a: x?0')).toEqual(['ThinAirRead'])
   })
-  it('judges only what is asked for', () => {
+  it('checks only the guarantees listed in the option "only"', () => {
     expect(
       checkSessionGuarantees(history('a: x=1', 'a: x?'), kv(), { only: ['monotonic-reads'] }).verdict,
     ).toBe('ok')
@@ -106,13 +106,13 @@ describe('checkSessionGuarantees', () => {
 })
 
 describe('checkConvergence', () => {
-  it('asks that reads after the last write agree', () => {
+  it('requires reads after the last write to agree', () => {
     expect(checkConvergence(history('a: x=1', 'b: x=2', 'a: x?1', 'b: x?2'), kv()).verdict).toBe('violation')
     expect(checkConvergence(history('a: x=1', 'b: x=2', 'a: x?2', 'b: x?2', 'a: y?'), kv()).verdict).toBe(
       'ok',
     )
   })
-  it('does not judge reads before the time that is given', () => {
+  it('ignores reads before the time in the option "after"', () => {
     const late = history('a: x=1', 'b: x=2', 'a: x?1', 'b: x?2', 'a: x?2')
     expect(checkConvergence(late, kv(), { after: 2 }).verdict).toBe('ok')
     expect(checkConvergence(late, kv(), { after: 1 }).verdict).toBe('violation')

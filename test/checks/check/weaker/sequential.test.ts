@@ -28,12 +28,12 @@ describe('checkSequentialConsistency', () => {
     outcome: 'ok',
   })
 
-  it('accepts a stale read that linearizability refuses', () => {
+  it('accepts a stale read that linearizability rejects', () => {
     const history = [write(0, 'a', 1, 0), read(1, 'b', null, 1), read(2, 'b', 1, 2)]
     expect(checkLinearizability(history, register()).verdict).toBe('violation')
     expect(checkSequentialConsistency(history, register()).verdict).toBe('ok')
   })
-  it('refuses two readers who saw two writes in opposite orders', () => {
+  it('reports two readers that saw two writes in opposite orders', () => {
     const history = [
       write(0, 'a', 1, 0),
       write(1, 'b', 2, 0),
@@ -44,7 +44,7 @@ describe('checkSequentialConsistency', () => {
     ]
     expect(checkSequentialConsistency(history, register()).verdict).toBe('violation')
   })
-  it('answers unknown when the budget runs out', () => {
+  it('returns unknown when the step budget runs out', () => {
     const history = [
       write(0, 'a', 1, 0),
       write(1, 'b', 2, 0),

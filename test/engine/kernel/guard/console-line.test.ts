@@ -17,10 +17,10 @@ it.each([
       },
     },
   ],
-])('a browser prints value %# as Node does', (value) => {
+])('the browser version of inspect formats a value as Node does (case %#)', (value) => {
   expect(inspect(value)).toBe(ofNode(value, { breakLength: Infinity }))
 })
 
-it('a browser prints the beginning of an object that contains itself', () => {
+it('the browser version of inspect truncates a circular object', () => {
   expect(inspect(cyclic)).toBe('{ self: { self: { self: [Object] } } }')
 })

@@ -24,22 +24,22 @@ const waiting = (process: ProcessFactory) =>
 const waits =
   /^n1 waits for a promise that nothing in the simulation has started \(while handling .+ at \d+ ms\)/
 
-describe('a handler that waits', () => {
-  it('for an open promise of the host is reported, with its node and event', async () => {
+describe('a handler that awaits a promise', () => {
+  it('is reported with its node and event if the promise is pending outside the simulation', async () => {
     const outside = new Promise(() => {})
     expect(await told(() => ({ start: async () => void (await outside) }))).toEqual([
       expect.stringMatching(waits),
     ])
   })
 
-  it('is reported each time, whatever ran before', async () => {
+  it('from outside the simulation is reported in every run, not only the first', async () => {
     const outside = new Promise(() => {})
     const behaviour: Behaviour = () => ({ start: async () => void (await outside) })
     expect(await told(behaviour)).toEqual(await told(behaviour))
     expect(await told(behaviour)).toHaveLength(1)
   })
 
-  it('after another await, through then and in Promise.all, too', async () => {
+  it('from outside the simulation is also reported after another await, and through then, Promise.all and Promise.race', async () => {
     const outside = new Promise<void>(() => {})
     const ways: ((env: Env) => Promise<unknown>)[] = [
       async (env) => {
@@ -56,7 +56,7 @@ describe('a handler that waits', () => {
       ])
   })
 
-  it('for what a handler of an earlier run has started is reported', async () => {
+  it('left over from an earlier run is reported', async () => {
     let leaked: Promise<void> | undefined
     const start = (env: Env) => async () => {
       leaked ??= env.sleep(10_000)
@@ -68,7 +68,7 @@ describe('a handler that waits', () => {
     expect(violations[0].message).toMatch(/waits for a promise that another run has started/)
   })
 
-  it('for a settled one, or for one that another of its handlers settles, is left alone', async () => {
+  it('is not reported if the promise is already settled, or another handler of the node settles it', async () => {
     const constant = Promise.resolve()
     expect(await told(() => ({ start: async () => void (await constant) }))).toEqual([])
     let on: () => void
@@ -83,7 +83,7 @@ describe('a handler that waits', () => {
     expect(await told(own as Behaviour)).toEqual([])
   })
 
-  it('fails its run by the check of determinism', async () => {
+  it('from outside the simulation fails the determinism check', async () => {
     const outside = new Promise<void>(() => {})
     const { verdict, violations } = await run(
       waiting(() => ({ start: () => outside, receive: () => {} })),

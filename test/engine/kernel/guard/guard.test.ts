@@ -63,8 +63,8 @@ const calls: [string, string, () => unknown][] = [
 ]
 const offered = calls.filter(([call]) => call !== 'new WebSocket()' || 'WebSocket' in globalThis)
 
-describe('what the seed does not decide, called from a handler,', () => {
-  it.each(offered)('throws at the line that did it: %s', async (call, instead, act) => {
+describe('the determinism guard', () => {
+  it.each(offered)('throws at the calling line if a handler calls %s', async (call, instead, act) => {
     let thrown: unknown
     await lab(
       starting(() => {
@@ -85,7 +85,7 @@ describe('what the seed does not decide, called from a handler,', () => {
     ])
   })
 
-  it.each(offered)('is refused after an await, too: %s', async (call, _instead, act) => {
+  it.each(offered)('reports a handler that calls %s after an await', async (call, _instead, act) => {
     await lab(
       starting(async () => {
         await hops(3)
@@ -95,7 +95,7 @@ describe('what the seed does not decide, called from a handler,', () => {
     expect(told).toEqual([expect.stringContaining(`n1 called ${call} (guard.test.ts:`)])
   })
 
-  it('is named with the event: a message, a timer, an operation, what was slept for', async () => {
+  it('names the event being handled: a message, a timer or the end of a sleep', async () => {
     const nodes: Record<string, Behaviour> = {
       n1: (env) => ({
         start: () => env.setTimer('t', 5),
@@ -124,7 +124,7 @@ describe('what the seed does not decide, called from a handler,', () => {
     expect(told[1]).toContain('while handling what it had waited for at 20 ms')
   })
 
-  it('is as it always was everywhere else', async () => {
+  it('allows nondeterministic calls in listeners outside handlers', async () => {
     const seen: unknown[] = []
     await lab(
       {
@@ -142,7 +142,7 @@ describe('what the seed does not decide, called from a handler,', () => {
     expect(seen.length).toBeGreaterThan(3)
   })
 
-  it('leaves alone what is given its value, and what only looks like it', async () => {
+  it('allows deterministic calls, such as new Date(0) and Math.max', async () => {
     const test = lab(
       starting(() => {
         const date = new Date(0)
@@ -159,7 +159,7 @@ describe('what the seed does not decide, called from a handler,', () => {
     expect([told, test.uncaught]).toEqual([[], []])
   })
 
-  it('can be allowed', async () => {
+  it('is disabled by watch: "none"', async () => {
     const { World, RandomStreams } = await import('seedbed')
     const { Network } = await import('seedbed/network')
     const { SimulatedDisk } = await import('seedbed/storage')
@@ -183,8 +183,8 @@ describe('what the seed does not decide, called from a handler,', () => {
   })
 })
 
-describe('the host', () => {
-  it('has everything back as it was, also when a handler throws', async () => {
+describe('the host process under the determinism guard', () => {
+  it('has all patched globals restored after a run, even if a handler throws', async () => {
     const look = () =>
       [
         [Math, 'random'],
@@ -206,7 +206,7 @@ describe('the host', () => {
     look().forEach((descriptor, i) => expect(descriptor?.value).toBe(before[i]?.value))
   })
 
-  it('continues meanwhile: its timers, its clock, its promises', async () => {
+  it('can use its own timers, clock and promises while simulations run', async () => {
     const seen: unknown[] = []
     const timer = setInterval(() => seen.push(Date.now(), Math.random(), new Date()), 0)
     const beside = (async () => {
@@ -234,7 +234,7 @@ describe('the host', () => {
     expect(seen.length).toBeGreaterThan(200)
   })
 
-  it('may replace its clock while a world runs', async () => {
+  it('can use a fake Date, which handlers still must not call', async () => {
     vi.useFakeTimers({ now: 5, toFake: ['Date'] })
     try {
       await lab(starting(() => hops(2))).run(5)
@@ -248,7 +248,7 @@ describe('the host', () => {
   })
 })
 
-describe('a promise that is neither returned nor awaited', () => {
+describe('a floating promise in a handler', () => {
   const floating = (act: (env: ClientEnv) => Promise<unknown>): Record<string, Behaviour> => ({
     n1: (env) => ({ receive: () => void act(env) }),
     n2: (env) => ({ start: () => env.send('n1', { type: 'x' }) }),
@@ -256,7 +256,7 @@ describe('a promise that is neither returned nor awaited', () => {
   const inReceive =
     'a promise that it started while handling a message from n2 at 1 ms was neither returned from the handler nor awaited'
 
-  it('and acts later is reported, with its node and event', async () => {
+  it('is reported with its node and event if it uses env later', async () => {
     process.on('unhandledRejection', onEscape)
     const test = lab(floating((env) => hops(50).then(() => env.send('n2', { type: 'y' }))))
     await test.run(10)
@@ -269,7 +269,7 @@ describe('a promise that is neither returned nor awaited', () => {
     expect(escaped).toEqual([])
   })
 
-  it('and meets the crash of its node is reported', async () => {
+  it('is reported if its node crashes while it runs', async () => {
     process.on('unhandledRejection', onEscape)
     const test = lab(
       floating(async (env) => {
@@ -288,7 +288,7 @@ describe('a promise that is neither returned nor awaited', () => {
     expect(escaped).toEqual([])
   })
 
-  it('is nobody’s error when its handler waits and its node dies', async () => {
+  it('is not reported if the node crashes before the handler gets to await it', async () => {
     process.on('unhandledRejection', onEscape)
     const test = lab({
       n1: (env) => ({
@@ -308,7 +308,7 @@ describe('a promise that is neither returned nor awaited', () => {
     expect([told, escaped, test.uncaught]).toEqual([[], [], []])
   })
 
-  it('and fails stops its node, as a handler that throws does', async () => {
+  it('causes an uncaught error of its node if it rejects', async () => {
     process.on('unhandledRejection', onEscape)
     let who: string | undefined
     const test = lab(
@@ -340,22 +340,25 @@ describe('a promise that is neither returned nor awaited', () => {
       "real randomness with randomFill() (LINE): use env.random('…')",
       async () => randomFill(new Uint8Array(4), () => {}),
     ],
-  ])('and waits for %s, is told, and leaves nothing to the host', async (_what, told1, wait) => {
-    process.on('unhandledRejection', onEscape)
-    const test = lab(
-      floating((env) =>
-        wait(env)
-          .then(() => sleepForReal(1))
-          .then(() => env.send('n2', {})),
-      ),
-    )
-    await test.run(10)
-    await test.world.guard.rest()
-    await sleepForReal(30)
-    process.off('unhandledRejection', onEscape)
-    expect(told[0].replace(/guard\.test\.ts:\d+/, 'LINE')).toBe(
-      `n1 started ${told1} (while handling a message from n2 at 1 ms)`,
-    )
-    expect(escaped).toEqual([])
-  })
+  ])(
+    'is reported if it waits for %s, without an unhandled rejection in the host',
+    async (_what, told1, wait) => {
+      process.on('unhandledRejection', onEscape)
+      const test = lab(
+        floating((env) =>
+          wait(env)
+            .then(() => sleepForReal(1))
+            .then(() => env.send('n2', {})),
+        ),
+      )
+      await test.run(10)
+      await test.world.guard.rest()
+      await sleepForReal(30)
+      process.off('unhandledRejection', onEscape)
+      expect(told[0].replace(/guard\.test\.ts:\d+/, 'LINE')).toBe(
+        `n1 started ${told1} (while handling a message from n2 at 1 ms)`,
+      )
+      expect(escaped).toEqual([])
+    },
+  )
 })

@@ -32,24 +32,24 @@ const outside = new Promise<void>(() => {})
 
 /** Each is asked of n1 when a message comes from n2. Whether it is also told where its promise is left to nobody. */
 const acts: [what: string, act: (env: ClientEnv) => unknown][] = [
-  ['draws by chance', () => Math.random()],
-  ['asks a clock after a wait', async (env) => (await env.sleep(3), Date.now())],
-  ['asks a clock after many hops', async () => (await hops(70), performance.now())],
-  ['asks a clock in a microtask', () => queueMicrotask(() => void attempt(() => new Date()))],
-  ['sets a timer', () => setTimeout(() => {}, 1)],
-  ['sets a timer by its module', () => void timerOfNode(() => {}, 1)],
-  ['sleeps for real', () => sleepForReal(1)],
-  ['sleeps for real, and leaves that to nobody', () => void sleepForReal(1)],
+  ['calls Math.random', () => Math.random()],
+  ['reads a real clock after a sleep', async (env) => (await env.sleep(3), Date.now())],
+  ['reads a real clock after many awaits', async () => (await hops(70), performance.now())],
+  ['reads a real clock in a microtask', () => queueMicrotask(() => void attempt(() => new Date()))],
+  ['calls the global setTimeout', () => setTimeout(() => {}, 1)],
+  ['calls setTimeout of node:timers', () => void timerOfNode(() => {}, 1)],
+  ['awaits a real timer', () => sleepForReal(1)],
+  ['starts a real timer without awaiting it', () => void sleepForReal(1)],
   ['reads a file', () => readFile(FILE)],
   ['reads a file, by callback', () => readFileThen(FILE, () => {})],
-  ['looks at a file after a wait', async (env) => (await env.sleep(1), stat(FILE))],
-  ['draws real bytes', () => randomBytes(4, () => {})],
+  ['calls stat after a sleep', async (env) => (await env.sleep(1), stat(FILE))],
+  ['calls randomBytes', () => randomBytes(4, () => {})],
   ['waits for a promise of the host', () => outside],
-  ['waits for it after another', async (env) => (await env.sleep(1), outside)],
-  ['waits for it and others', (env) => Promise.all([env.sleep(1), outside])],
-  ['waits for it or another', (env) => Promise.race([env.sleep(1), outside])],
-  ['waits for it by then', () => outside.then(() => {})],
-  ['acts outside of its handlers', (env) => void hops(50).then(() => env.send('n2', { type: 'y' }))],
+  ['waits for a promise of the host after a sleep', async (env) => (await env.sleep(1), outside)],
+  ['passes a promise of the host to Promise.all', (env) => Promise.all([env.sleep(1), outside])],
+  ['passes a promise of the host to Promise.race', (env) => Promise.race([env.sleep(1), outside])],
+  ['calls then on a promise of the host', () => outside.then(() => {})],
+  ['uses env from a floating promise', (env) => void hops(50).then(() => env.send('n2', { type: 'y' }))],
 ]
 
 /** These are innocent: neither watch has anything to say. */
@@ -57,13 +57,16 @@ const harmless: [what: string, act: (env: ClientEnv) => unknown][] = [
   ['does nothing', () => undefined],
   ['sleeps', (env) => env.sleep(2)],
   ['sleeps often', (env) => often(env, 60)],
-  ['waits for many', (env) => Promise.all(Array.from({ length: 50 }, (_, n) => env.sleep(n % 7)))],
-  ['waits for a constant', () => constant],
-  ['hops', () => hops(80)],
-  ['says what day it was', () => new Date(0).toISOString()],
-  ['fails', () => Promise.reject(new Error('broken'))],
+  [
+    'awaits many sleeps at once',
+    (env) => Promise.all(Array.from({ length: 50 }, (_, n) => env.sleep(n % 7))),
+  ],
+  ['awaits an already resolved promise', () => constant],
+  ['awaits a long chain of microtasks', () => hops(80)],
+  ['formats a fixed date', () => new Date(0).toISOString()],
+  ['rejects', () => Promise.reject(new Error('broken'))],
   ['throws', () => { throw new Error('broken') }], // prettier-ignore
-  ['writes', (env) => { env.disk.append('f', 1); return env.disk.flush() }], // prettier-ignore
+  ['writes to the simulated disk', (env) => { env.disk.append('f', 1); return env.disk.flush() }], // prettier-ignore
 ]
 
 const constant = Promise.resolve(1)
@@ -89,20 +92,20 @@ const asked = (act: (env: ClientEnv) => unknown) => (): Record<string, Behaviour
   n2: (env) => ({ start: () => env.send('n1', { type: 'x' }) }),
 })
 
-it.each(acts)(
-  'whatever is told under a close watch, a light one suspects: a handler %s',
+it.each(acts)('both the full and the light determinism guard flag a handler that %s', async (_what, act) => {
+  const { told, suspected } = await watchedTwice(asked(act))
+  expect(told.length).toBeGreaterThan(0)
+  expect(suspected).toBe(true)
+})
+
+it.each(harmless)(
+  'neither the full nor the light determinism guard flags a handler that %s',
   async (_what, act) => {
-    const { told, suspected } = await watchedTwice(asked(act))
-    expect(told.length).toBeGreaterThan(0)
-    expect(suspected).toBe(true)
+    expect(await watchedTwice(asked(act))).toEqual({ told: [], suspected: false })
   },
 )
 
-it.each(harmless)('what is harmless is not suspected: a handler %s', async (_what, act) => {
-  expect(await watchedTwice(asked(act))).toEqual({ told: [], suspected: false })
-})
-
-it('a handler may talk: whatever the console needs for it is its own affair', async () => {
+it('the determinism guards ignore timers that the console uses internally when a handler logs', async () => {
   const talk = vi.spyOn(console, 'debug').mockImplementation(() => {
     setTimeout(() => {}, 0)
     process.nextTick(() => {})
@@ -112,7 +115,7 @@ it('a handler may talk: whatever the console needs for it is its own affair', as
   talk.mockRestore()
 })
 
-it('what another run has started is suspected', async () => {
+it('the light determinism guard flags a promise left over from another run', async () => {
   let leaked: Promise<void> | undefined
   const leaking: Record<string, Behaviour> = {
     n1: (env) => ({ start: () => (leaked ??= env.sleep(10_000)) }),
@@ -125,7 +128,7 @@ it('what another run has started is suspected', async () => {
   expect(suspected).toEqual([false, true])
 })
 
-it('a promise that fails, and that was left to nobody, is suspected, and kept from the host', async () => {
+it('the light determinism guard flags a rejected floating promise, without an unhandled rejection in the host', async () => {
   const escaped: unknown[] = []
   const onEscape = (error: unknown): void => void escaped.push(error)
   process.on('unhandledRejection', onEscape)
@@ -136,7 +139,7 @@ it('a promise that fails, and that was left to nobody, is suspected, and kept fr
   expect([suspected, escaped]).toEqual([true, []])
 })
 
-it('nobody is suspected for what the host and other worlds do meanwhile', async () => {
+it('the light determinism guard ignores concurrent activity of the host and of other simulations', async () => {
   const seen: unknown[] = []
   const timer = setInterval(() => seen.push(Date.now(), Math.random(), readFile(FILE)), 0)
   let over = false
@@ -162,7 +165,7 @@ it('nobody is suspected for what the host and other worlds do meanwhile', async 
   expect(seen.length).toBeGreaterThan(20)
 })
 
-it('where the host numbers its promises, a light watch is of no use, and says so', async () => {
+it('canUseLightGuard is false while an AsyncLocalStorage is active, before Node 24', async () => {
   expect(canUseLightGuard()).toBe(true)
   const numbered = Number(process.versions.node.split('.')[0]) < 24
   const storage = new AsyncLocalStorage()

@@ -6,26 +6,26 @@ import { ALLOWED_RESOURCES, classifyAsyncResource } from '../../../../src/engine
 
 const types = Object.keys(asyncWrapProviders)
 
-describe('what Node starts for a program', () => {
+describe('classifyAsyncResource', () => {
   it.each(types.filter((type) => !(type in ALLOWED_RESOURCES)))(
-    '%s is told, and somebody has looked at it',
+    'classifies the async resource type %s as real work',
     (type) => {
       expect(classifyAsyncResource(type)?.what).toMatch(/real|files/)
     },
   )
 
-  it('few are innocent', () => {
+  it('allows exactly the built-in types in ALLOWED_RESOURCES', () => {
     expect(types.filter((type) => classifyAsyncResource(type) === undefined)).toEqual(
       types.filter((type) => type in ALLOWED_RESOURCES),
     )
   })
 
   it.each(['TickObject', 'Microtask', 'WORKER_TASK', 'Timeouts'])(
-    '%s is a name that a package may give',
+    'allows %s, which is not a native resource type',
     (type) => expect(classifyAsyncResource(type)).toBeUndefined(),
   )
 
-  it('leaves alone a signature that is made at once', () => {
+  it('allows synchronous signing and verification', () => {
     const { privateKey } = generateKeyPairSync('ed25519')
     const types: string[] = []
     const found = createHook({
@@ -36,9 +36,10 @@ describe('what Node starts for a program', () => {
     expect(types).toEqual([])
   })
 
-  it('knows a timer', () => expect(classifyAsyncResource('Timeout')?.what).toBe('a real timer'))
+  it('classifies Timeout as a real timer', () =>
+    expect(classifyAsyncResource('Timeout')?.what).toBe('a real timer'))
 
-  it('lets be what is done at once', () => {
+  it('allows ZLIB only within a synchronous call', () => {
     let work: unknown = 'not asked'
     const options = {
       get level() {

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import { run, scenario, type Env } from 'seedbed'
 import type * as Context from '../../../../src/engine/kernel/guard/context.js'
 
-it('who only watches is left alone also when the code that says so is another copy of this package', async () => {
+it('outsideHandlers exempts code from the determinism guard, even if imported from a second copy of the module', async () => {
   const copy = '../../../../src/engine/kernel/guard/context.js?copy'
   const { outsideHandlers } = (await import(copy)) as typeof Context
   const start = (env: Env) => ({

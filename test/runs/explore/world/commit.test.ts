@@ -31,7 +31,7 @@ function exploredAnew(model: ReturnType<typeof buildModel>['model']) {
 const complete = { endedBy: 'exhausted', violations: [], unreached: [] }
 
 /** One transaction, of two participants; of one where there are acceptors as well. */
-describe('the processes of atomic commitment, in every order of events', () => {
+describe('exhaustive exploration of the atomic commit protocols', () => {
   it.each([
     ['two-phase-commit', {}, 27, 15],
     ['two-phase-commit', { crashes: 1, patience: 1, inquiries: 1 }, 42_935, 21],
@@ -40,16 +40,22 @@ describe('the processes of atomic commitment, in every order of events', () => {
     ['paxos-commit', {}, 18, 13],
     ['paxos-commit', { ballots: 1 }, 7_026, 24],
     ['paxos-commit', { crashes: 1 }, 4_519, 18],
-  ])('%s with %o', (name, parameters, states, depth) => {
-    expect(explored(name, parameters)).toEqual({ states, depth, ...complete })
-  })
+  ])(
+    'finds no violation and the expected number of states in %s with %o',
+    (name, parameters, states, depth) => {
+      expect(explored(name, parameters)).toEqual({ states, depth, ...complete })
+    },
+  )
 
-  it.each(twoPhaseWorlds.map(({ name }) => name))('%s, where not all vote yes', (name) => {
-    expect(explored(name, { unwilling: 1, crashes: 1, patience: 1 })).toMatchObject(complete)
-    expect(explored(name, { readers: 1, crashes: 1, duplication: 1 })).toMatchObject(complete)
-  })
+  it.each(twoPhaseWorlds.map(({ name }) => name))(
+    'finds no violation in %s with a participant that votes no or is read-only',
+    (name) => {
+      expect(explored(name, { unwilling: 1, crashes: 1, patience: 1 })).toMatchObject(complete)
+      expect(explored(name, { readers: 1, crashes: 1, duplication: 1 })).toMatchObject(complete)
+    },
+  )
 
-  it('three-phase commit breaks where messages are lost: two are enough', () => {
+  it('finds that three-phase commit survives one lost message, but not two', () => {
     const lost = (losses: number) => explored('three-phase-commit', { patience: 1, inquiries: 1, losses })
     expect(lost(1)).toMatchObject(complete)
     expect(lost(2).violations).toEqual([['deciders-agree', 21]])
@@ -102,13 +108,13 @@ const variants = worlds.flatMap((world) =>
   })),
 )
 
-describe('mistakes in the processes of atomic commitment, explored', () => {
-  it('are those that are counted here', () => {
+describe('exploration of buggy variants of the atomic commit protocols', () => {
+  it('has an expected counterexample length for every variant', () => {
     expect(variants.map(({ name }) => name).sort()).toEqual(Object.keys(steps).sort())
   })
 
   it.each(variants.filter(({ name }) => name !== large))(
-    '$name is found on the shortest path',
+    'finds $name with a shortest counterexample',
     { timeout: 240_000 },
     ({ name, world, violates }) => {
       const { model } = buildModel(world, {}, name)
@@ -119,7 +125,7 @@ describe('mistakes in the processes of atomic commitment, explored', () => {
   )
 
   it.each(worlds.map((world) => [world.name, world] as const))(
-    'and the correct %s is silent within the same budgets',
+    'finds no violation in the correct %s within the fault budgets of its variants',
     { timeout: 240_000 },
     (name, world) => {
       const within = variants.filter((one) => one.world === world && one.name !== large)

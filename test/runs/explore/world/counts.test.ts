@@ -18,8 +18,8 @@ const toDepth = { ...complete, endedBy: 'depth' }
  * Stateright's published examples: an unordered network that neither loses nor doubles, one put and then one get a client, the
  * history of the clients part of the state. Its own report gives the states generated as well.
  */
-describe('published counts', () => {
-  it('a single-copy register, one server and two clients: 93', () => {
+describe('exploration reproduces the published results of Stateright', () => {
+  it('a single-copy register with one server and two clients has 93 states', () => {
     expect(explored('single-copy-register', { clients: 2 })).toEqual({
       states: 93,
       generated: 121,
@@ -28,11 +28,11 @@ describe('published counts', () => {
     })
   })
 
-  it('a register of Attiya, Bar-Noy and Dolev, two servers and two clients: 544', () => {
+  it('an ABD register with two servers and two clients has 544 states', () => {
     expect(explored('abd-register', {})).toEqual({ states: 544, generated: 875, depth: 25, ...complete })
   })
 
-  it('single-decree Paxos as a register, three servers and one client: 265', () => {
+  it('a Paxos register with three servers and one client has 265 states', () => {
     expect(explored('paxos-register', { clients: 1 })).toEqual({
       states: 265,
       generated: 482,
@@ -41,7 +41,7 @@ describe('published counts', () => {
     })
   })
 
-  it('single-decree Paxos as a register, three servers and two clients: 16,668', () => {
+  it('a Paxos register with three servers and two clients has 16,668 states', () => {
     expect(explored('paxos-register', { clients: 2 })).toEqual({
       states: 16_668,
       generated: 32_971,
@@ -50,18 +50,18 @@ describe('published counts', () => {
     })
   })
 
-  it('two servers that do not know of each other are not linearizable, in four steps', () => {
+  it('a register on two unsynchronised servers violates linearizability in four steps', () => {
     const { violations } = explored('single-copy-register', { servers: 2 })
     expect(violations.map(({ property, path }) => [property, path.length])).toEqual([['linearizable', 4]])
   })
 })
 
-describe('the Paxos process, every order of events', () => {
-  it('three acceptors and two proposers', () => {
+describe('exhaustive exploration of Paxos finds no violation', () => {
+  it('with three acceptors and two proposers', () => {
     expect(explored('synod', {})).toEqual({ states: 10_388, generated: 20_511, depth: 19, ...complete })
   })
 
-  it('one proposer, with messages that may arrive twice', () => {
+  it('with one proposer and duplicated messages', () => {
     expect(explored('synod', { proposers: 1, duplication: 2 })).toMatchObject(complete)
   })
 
@@ -81,7 +81,7 @@ describe('the Paxos process, every order of events', () => {
     })
   })
 
-  it('the server of the simulations, one that writes and one that reads', () => {
+  it('in the full server with one writer and one reader', () => {
     // Two servers are a quorum: here a read has followed a write after sixteen steps.
     const two = { servers: 2, writers: 1, readers: 1 }
     expect(explored('paxos', two)).toMatchObject({ states: 151, depth: 16, ...complete })
@@ -89,12 +89,12 @@ describe('the Paxos process, every order of events', () => {
   })
 })
 
-describe('the Raft process, every order of events', () => {
-  it('one election, one command', () => {
+describe('exhaustive exploration of Raft finds no violation', () => {
+  it('with one election and one command', () => {
     expect(explored('raft', { elections: 1 })).toMatchObject({ states: 2_715, depth: 17, ...complete })
   })
 
-  it('two elections', () => {
+  it('with two elections', () => {
     expect(explored('raft', { elections: 2, commands: 0 })).toMatchObject({
       states: 37_876,
       depth: 18,
@@ -102,7 +102,7 @@ describe('the Raft process, every order of events', () => {
     })
   })
 
-  it('one election, one command, and a crash between any two effects', () => {
+  it('with one election, one command, and a crash between any two effects', () => {
     expect(explored('raft', { elections: 1, crashes: 1 })).toMatchObject({
       states: 33_031,
       depth: 19,

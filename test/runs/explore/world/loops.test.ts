@@ -35,7 +35,7 @@ const retrying =
 
 const crashes = { budgets: { crashes: 1, betweenEffects: true } }
 
-describe('a retry loop', () => {
+describe('a catch-all retry loop in an explored handler', () => {
   it('ends after a crash, and has no further effect', () => {
     const save: Handler = ({ disk }) => {
       disk.replace('log', [1])
@@ -45,12 +45,12 @@ describe('a retry loop', () => {
     expect(retried).toMatchObject({ states: plain.states, verdict: plain.verdict })
   })
 
-  it('does not hide that a function is unavailable', () => {
+  it('does not swallow the error for an unsupported clock read', () => {
     expect(() => exploring(retrying((env) => void env.now()))).toThrow('it reads its clock')
   })
 })
 
-describe('an endless loop is an error', () => {
+describe('explore throws for an endless loop in a handler', () => {
   const writes: Handler = (env) => {
     for (;;) env.disk.append('log', 1)
   }
@@ -67,8 +67,13 @@ describe('an endless loop is an error', () => {
 
   it.each<[string, Handler, Partial<WorldModelOptions>, RegExp]>([
     ['writes', writes, crashes, /at \S*loops.test.ts:\d+.*: it has sent or written more than 10000 times/],
-    ['draws', draws, { random: [0.9, 0.1] }, /drawn more than 1000 random numbers/],
-    ['draws, in the other order', draws, { random: [0.1, 0.9] }, /drawn more than 1000 random numbers/],
+    ['draws random numbers', draws, { random: [0.9, 0.1] }, /drawn more than 1000 random numbers/],
+    [
+      'draws random numbers, of which the first value ends the loop',
+      draws,
+      { random: [0.1, 0.9] },
+      /drawn more than 1000 random numbers/,
+    ],
     [
       'reads its clock',
       reads,

@@ -50,14 +50,14 @@ describe.each([
   ['Paxos', paxosWorld, ofPaxos],
   ['Raft', raftWorld, ofRaft],
   ['register', abdRegisterWorld, ofRegister],
-] as const)('mistakes in the %s process, explored', (_name, world, steps) => {
-  it('are those that are counted here', () => {
+] as const)('exploration of buggy %s variants', (_name, world, steps) => {
+  it('has an expected counterexample length for every variant', () => {
     expect(world.variants.map(({ name }) => name).sort()).toEqual(Object.keys(steps).sort())
   })
 
   const small = world.variants.filter(({ name }) => !large.includes(name))
   it.each(small.map((variant) => [variant.name, variant] as const))(
-    '%s is found on the shortest path',
+    'finds %s with a valid shortest counterexample',
     { timeout: 600_000 },
     (name, { violates }) => {
       const { model } = buildModel(world, {}, name)

@@ -21,7 +21,7 @@ class Greeter {
   }
 }
 
-describe('a process that is not in the plain style is refused, by node and field', () => {
+describe('explore throws a PlainStyleError for a process', () => {
   it.each<[string, ProcessFactory, RegExp]>([
     [
       'a private field',
@@ -78,7 +78,7 @@ describe('a process that is not in the plain style is refused, by node and field
       /it makes a call; send a message instead/,
     ],
     [
-      'a draw',
+      'a random number',
       class extends Greeter {
         receive() {
           this.env.random('jitter').next()
@@ -125,12 +125,12 @@ describe('a process that is not in the plain style is refused, by node and field
       },
       /its field "view.size" is computed, or hidden/,
     ],
-  ])('%s', (_what, process, message) => {
+  ])('that uses %s', (_what, process, message) => {
     expect(() => exploring(process)).toThrow(PlainStyleError)
     expect(() => exploring(process)).toThrow(message)
   })
 
-  it('what a handler does beside its state', () => {
+  it('whose handler depends on a variable outside its state', () => {
     let heard = 0
     class Counting extends Greeter {
       count = 0
@@ -143,7 +143,7 @@ describe('a process that is not in the plain style is refused, by node and field
     )
   })
 
-  it('a Map that all processes share', () => {
+  it('that shares a Map with other processes', () => {
     const shared = new Map<string, number>()
     class Sharing extends Greeter {
       readonly known = shared
@@ -152,8 +152,8 @@ describe('a process that is not in the plain style is refused, by node and field
   })
 })
 
-describe('nothing is shared between states', () => {
-  it('writing to a message is an error of the process', () => {
+describe('isolation of explored states', () => {
+  it('mutating a received message is an uncaught error', () => {
     class Scribbler extends Greeter {
       receive(message: { list: number[] }) {
         message.list.push(2)
@@ -165,7 +165,7 @@ describe('nothing is shared between states', () => {
     ])
   })
 
-  it('so is writing to what every process was given alike', () => {
+  it('mutating an options object that all processes share is an uncaught error', () => {
     const options = { retries: 3 }
     class Spender extends Greeter {
       readonly options = options
@@ -177,7 +177,7 @@ describe('nothing is shared between states', () => {
     expect(options.retries).toBe(3)
   })
 
-  it('properties cannot change what they look at', () => {
+  it('a property cannot mutate the process state', () => {
     class Holder extends Greeter {
       list: string[] = []
       seen = new Set<string>()
@@ -200,7 +200,7 @@ describe('nothing is shared between states', () => {
     expect(holds(({ list, seen }) => void [...list, ...seen])).not.toThrow()
   })
 
-  it('two paths to one object stay paths to one object', () => {
+  it('two references to one object remain aliases in a copied state', () => {
     class Twice extends Greeter {
       one: string[] = []
       other = this.one

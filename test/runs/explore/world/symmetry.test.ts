@@ -56,8 +56,8 @@ const gossip = (more: Partial<WorldModelOptions> = {}) =>
     ...more,
   })
 
-describe('interchangeable servers', () => {
-  it('make one state of those that differ in names alone', () => {
+describe('symmetry reduction over interchangeable servers', () => {
+  it('merges states that differ only in server names', () => {
     const model = gossip()
     const plain = explore(model)
     const symmetric = explore(model, { symmetry: true })
@@ -78,7 +78,7 @@ describe('interchangeable servers', () => {
     expect(symmetric.states).toBeLessThan(plain.states / 4)
   })
 
-  it('change no verdict', () => {
+  it('finds a counterexample of the same length as the full search', () => {
     const twoHeard = {
       name: 'nobody hears two',
       holds: ({ nodes }: { nodes: readonly { process: unknown }[] }) =>
@@ -89,7 +89,7 @@ describe('interchangeable servers', () => {
     expect(lengths).toEqual([4, 4])
   })
 
-  it('of the synod: acceptors that propose nothing', () => {
+  it('saves over 40 % of the states of Paxos with one proposer', () => {
     const { model } = buildModel(synod, { servers: 3, proposers: 1, duplication: 2 })
     const plain = explore(model)
     const symmetric = explore(model, { symmetry: true })
@@ -97,7 +97,7 @@ describe('interchangeable servers', () => {
     expect(symmetric.states).toBeLessThan(plain.states * 0.6)
   })
 
-  it('are servers of the world, each in one group, and sends have no order', () => {
+  it('rejects unknown servers, overlapping groups, and crashes between effects', () => {
     expect(() => gossip({ interchangeable: [['n1', 'c1']] })).toThrow(
       /^interchangeable: "c1" is not a server of this world/,
     )

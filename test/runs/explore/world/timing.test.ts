@@ -40,27 +40,27 @@ const suspicions = (
     { stopAt: 'never', ...options },
   )
 
-describe('the timing of a world', () => {
-  it('lets a timer fire before a message arrives, unless it is synchronous', () => {
+describe('worldModel with timing: "synchronous"', () => {
+  it('does not let a timer fire before a pending message arrives, unlike asynchronous timing', () => {
     // The same three, each with a timer that fired before the answer came, and the last with one that fired after it.
     expect(suspicions('asynchronous')).toMatchObject({ verdict: 'fail', states: 7 })
     // Asked, answering, answered, and the timer after that.
     expect(suspicions('synchronous')).toMatchObject({ verdict: 'pass', states: 4 })
   })
 
-  it('has suspicions come true in a synchronous world where a message is lost or a node is down', () => {
+  it('lets a request time out if a message is lost or a node is down', () => {
     for (const budgets of [{ loss: 1 }, { crashes: 1 }])
       expect(suspicions('synchronous', budgets).violations.map(({ path }) => path.length)).toEqual([2])
   })
 
-  it('takes away, when a timer fires, what was for a node that is down', () => {
+  it('discards messages to a crashed node when a timer fires', () => {
     const { violations } = suspicions('synchronous', { crashes: 1 })
     const { path } = violations[0]
     expect(path.map(({ action }) => action.kind)).toEqual(['crash', 'timeout'])
     expect(path[1].state.flight).toEqual([])
   })
 
-  it('has the same states depth-first, and with fewer orders', () => {
+  it('has the same number of states depth-first and with partial-order reduction', () => {
     for (const budgets of [{}, { crashes: 2, betweenEffects: true, duplication: 1, loss: 1 }]) {
       const { states } = suspicions('synchronous', budgets)
       expect(suspicions('synchronous', budgets, { order: 'depth' }).states).toBe(states)

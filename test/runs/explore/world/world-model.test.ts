@@ -54,7 +54,7 @@ const tickers = (
   process: WorldModelOptions['servers']['process'] = Ticker,
 ) => explore(worldModel({ name: 'tickers', servers: { count: 2, process }, budgets, properties: [] }))
 
-describe('a world as a model', () => {
+describe('worldModel', () => {
   it.each([
     { asks: 1, crashes: 0, betweenEffects: false, duplication: 0, loss: 0 },
     { asks: 3, crashes: 0, betweenEffects: false, duplication: 0, loss: 0 },
@@ -63,12 +63,12 @@ describe('a world as a model', () => {
     { asks: 2, crashes: 1, betweenEffects: true, duplication: 2, loss: 0 },
     { asks: 3, crashes: 0, betweenEffects: false, duplication: 1, loss: 2 },
     { asks: 3, crashes: 2, betweenEffects: true, duplication: 1, loss: 1 },
-  ])('has the states of an enumeration written apart: %o', ({ asks, ...budgets }) => {
+  ])('has the same number of states as an independent enumeration for %o', ({ asks, ...budgets }) => {
     const { states, depth, endedBy } = explore(adders(budgets, asks))
     expect({ states, depth, endedBy }).toEqual({ ...enumerateAdder(asks, budgets), endedBy: 'exhausted' })
   })
 
-  it('has the same states depth-first, and with fewer orders', () => {
+  it('has the same number of states depth-first and with partial-order reduction', () => {
     const budgets = { crashes: 2, betweenEffects: true, duplication: 1, loss: 1 }
     const { states, generated } = explore(adders(budgets))
     expect(explore(adders(budgets), { order: 'depth' })).toMatchObject({ states, generated })
@@ -93,7 +93,7 @@ describe('a world as a model', () => {
     expect(first.seen.length).toBeGreaterThan(1)
   })
 
-  it('lets a timer fire as often as its budget says, at each node or in all', () => {
+  it('limits how often a timer fires, per node or in total', () => {
     expect(tickers({}).states).toBe(1)
     expect(tickers({ timers: { tick: 2 } }).states).toBe(9)
     expect(tickers({ timers: { tick: { total: 2 } } }).states).toBe(6)
@@ -101,7 +101,7 @@ describe('a world as a model', () => {
     expect(tickers({ timers: { tick: 1, never: 1 } }).states).toBe(25)
   })
 
-  it('has one budget for timers whose names begin alike, and another for one of them', () => {
+  it('matches timer budgets by wildcard, and prefers the most specific pattern', () => {
     expect(tickers({ timers: { 't*': { total: 2 } } }).states).toBe(6)
     // "tick" again and again, "never" once: ticks "", t, tt, n, nt, tn at one node.
     expect(tickers({ timers: { '*': { each: 2 } } }).states).toBe(6 ** 2)
@@ -109,7 +109,7 @@ describe('a world as a model', () => {
     expect(tickers({ timers: { '*': 0, 'ti*': 2, 't*': 1 } }).states).toBe(9)
   })
 
-  it('tries each number that a draw may come to', () => {
+  it('explores each listed value for every random number', () => {
     class Dice extends Ticker {
       override timeout(): void {
         const dice = this.env.random('dice')
@@ -129,7 +129,7 @@ describe('a world as a model', () => {
     expect([thrown([0]), thrown([0, 0.5])]).toEqual([2, 5])
   })
 
-  it('on a network that is a set, a message may arrive again and again', () => {
+  it('can deliver a message repeatedly with network: "set"', () => {
     const found = (network: 'set' | 'multiset') =>
       explore(
         worldModel({
@@ -146,7 +146,7 @@ describe('a world as a model', () => {
     expect(found('set')).toMatchObject({ states: 5, endedBy: 'within' })
   })
 
-  it('finds what a handler throws, and goes no further with that node', () => {
+  it('reports an exception in a handler as a violation of no-uncaught-errors', () => {
     class Fragile extends Ticker {
       override timeout(): void {
         throw new Error('broken')
@@ -180,7 +180,7 @@ describe('a world as a model', () => {
     expect([...seen]).toEqual([expect.stringMatching(/^broken at world-model\.test\.ts:\d+$/)])
   })
 
-  it('remembers for properties the notes that ghosts receive', () => {
+  it('passes notes to the ghost state, which properties can read', () => {
     class Noting extends Ticker {
       override timeout(): void {
         this.env.note('ticked', { at: this.env.id })
@@ -202,7 +202,7 @@ describe('a world as a model', () => {
     expect([violations.length, states]).toEqual([1, 5])
   })
 
-  it('shows processes of which two parts know each other', () => {
+  it('describes a process state with circular references', () => {
     class Pair extends Ticker {
       readonly other: { readonly of: Pair } = { of: this }
     }
@@ -217,7 +217,7 @@ describe('a world as a model', () => {
     ])
   })
 
-  it('refuses budgets that make no sense, by field', () => {
+  it('rejects invalid options, and names the field', () => {
     const field = (options: Partial<WorldModelOptions>): string => {
       try {
         worldModel({ name: 'x', servers: { count: 1, process: Ticker }, properties: [], ...options })

@@ -10,12 +10,12 @@ const operations = Array.from({ length: 20 }, (_, id) => ({
 const named = (message: string, details?: unknown): number[] =>
   rankMentionedOperations(operations, { message, details }).map(({ id }) => id)
 
-it('names the operation that a violation speaks of, before those that share a key with it', () => {
+it('rankMentionedOperations ranks the operation that a violation names before those with the same key', () => {
   expect(named('order-7 was charged twice: k2 is wrong')).toEqual([7, 2, 12, 17])
   expect(named('two orders were lost', [{ input: operations[3].input.order }, 'order-12'])).toEqual([3, 12])
 })
 
-it('names none where the violation shares no word with operations, or one that all of them have', () => {
+it('rankMentionedOperations returns nothing if the message shares no distinctive word with any operation', () => {
   expect(named('n1 and n2 both lead term 4')).toEqual([])
   expect(named('a put was lost')).toEqual([])
 })

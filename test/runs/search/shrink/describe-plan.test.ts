@@ -6,7 +6,7 @@ const get = (id: number, at: number) => ({ id, client: 'c1', at, input: { f: 'ge
 const crash = (at: number) => ({ fault: 'crash', node: 'n1', at }) as const
 
 describe('describePlan', () => {
-  it('describes all of a small plan, in the order of time', () => {
+  it('lists the faults in time order, the operations and the decisions of a small plan', () => {
     const plan: Plan = {
       faults: [crash(20), crash(10)],
       operations: [get(1, 15)],
@@ -56,7 +56,7 @@ describe('describePlan', () => {
     expect(describePlan(plan, { until: 70 })).toEqual(['at 10 ms crash n1'])
   })
 
-  it('tells the streams of a node before and after its restarts apart', () => {
+  it('distinguishes the random streams of a node before and after restarts', () => {
     const overrides = [1, 2, 3].map((life) => ({ stream: `node/n1/${life}/a/b`, n: 2, value: 0.5 }))
     expect(describePlan({ faults: [], operations: [], overrides }).slice(1)).toEqual([
       'the 3rd random value "a/b" of n1 is 0.5',
@@ -65,7 +65,7 @@ describe('describePlan', () => {
     ])
   })
 
-  it('counts messages from 1 on', () => {
+  it('numbers messages with English ordinals, starting at 1st', () => {
     const numbers = [0, 1, 2, 3, 10, 11, 12, 20, 110, 120]
     const plan = { faults: [], operations: [], delays: numbers.map((n) => ({ link: 'n1>n2', n, ms: 1 })) }
     expect(
@@ -77,7 +77,7 @@ describe('describePlan', () => {
     )
   })
 
-  it('counts what is too long to list, and leaves out what begins later', () => {
+  it('summarises lists longer than `most`, and omits entries after `until`', () => {
     const plan: Plan = {
       faults: [crash(1), crash(2), crash(3), crash(99)],
       operations: [get(1, 1), get(2, 2), get(3, 3), get(4, 99)],
@@ -102,13 +102,16 @@ it.each([
   [{ fault: 'disk-full', until: 200 }, '; from 50 to 200 ms, their disks are full'],
   [{ fault: 'disk-full', write: 2 }, '; from 50 ms on, the 2nd write of each fails'],
   [{ fault: 'disk-full', until: 100 }, '', 'at 50 ms fill the disk of n1 and n2 until 100 ms'],
-] as const)('a joint crash after %j is described as a power loss', (impairment, suffix, ...earlier) => {
-  const faults = ['n1', 'n2'].flatMap((node) => [
-    { ...impairment, at: 50, node },
-    { fault: 'crash' as const, at: 200, until: 210, node },
-  ])
-  expect(describePlan({ faults, operations: [] })).toEqual([
-    ...earlier,
-    `at 200 ms n1 and n2 lose power until 210 ms${suffix}`,
-  ])
-})
+] as const)(
+  'describePlan describes simultaneous crashes after %j as a power loss',
+  (impairment, suffix, ...earlier) => {
+    const faults = ['n1', 'n2'].flatMap((node) => [
+      { ...impairment, at: 50, node },
+      { fault: 'crash' as const, at: 200, until: 210, node },
+    ])
+    expect(describePlan({ faults, operations: [] })).toEqual([
+      ...earlier,
+      `at 200 ms n1 and n2 lose power until 210 ms${suffix}`,
+    ])
+  },
+)

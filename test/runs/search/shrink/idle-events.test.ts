@@ -72,13 +72,13 @@ describe('shrinking removes', { tags: 'long' }, () => {
     ['a client whose operations wait for each other', visits(0)],
     ['a server', dice(1, 48)],
     ['a server that several clients reach at one time', dice(8, 8)],
-  ])('operations that only use up random values of %s', async (_, of) => {
+  ])('operations that only advance the random stream of %s', async (_, of) => {
     const { operations, overrides = [] } = await shrunkPlan(of)
     expect(operations).toHaveLength(3)
     expect(overrides.length).toBeLessThanOrEqual(3)
   })
 
-  it('operations that only give a lost message its number', async () => {
+  it('operations that only shift the index of a lost message', async () => {
     class Counter {
       last = 0
       hasGap = false
@@ -116,7 +116,7 @@ describe('shrinking removes', { tags: 'long' }, () => {
     expect(plan.losses).toEqual([{ link: 'c1>n1', n: 1 }])
   })
 
-  it('a crash that only gives a node other random values', async () => {
+  it('a crash that only switches a node to a new random stream', async () => {
     class Rare {
       drawn = 0
       constructor(readonly env: Env) {}

@@ -7,7 +7,7 @@ const has = (bits: number, i: number) => ((bits >> i) & 1) === 1
 const bitsOf = (kept: readonly number[]) => kept.reduce((bits, i) => bits | (1 << i), 0)
 
 describe('minimise', () => {
-  it('finds a smallest list that holds, where more never hurts', async () => {
+  it('finds a minimal sublist for a monotonic predicate', async () => {
     const cores = fc.array(fc.integer({ min: 0, max: 1023 }), { minLength: 1, maxLength: 3 })
     await fc.assert(
       fc.asyncProperty(cores, async (needed) => {
@@ -22,7 +22,7 @@ describe('minimise', () => {
     )
   })
 
-  it('leaves nothing that can be taken out singly, whatever holds', async () => {
+  it('returns a list from which no single item can be removed, for any predicate', async () => {
     const some = fc.uint8Array({ minLength: 128, maxLength: 128 })
     await fc.assert(
       fc.asyncProperty(some, async (chance) => {
@@ -39,7 +39,7 @@ describe('minimise', () => {
     )
   })
 
-  it('needs few questions for a few items of many', async () => {
+  it('finds 2 needed items among 1,000 in fewer than 80 predicate calls', async () => {
     let asked = 0
     const kept = await minimise(list(1000), async (items) => {
       asked++
@@ -49,7 +49,7 @@ describe('minimise', () => {
     expect(asked).toBeLessThan(80)
   })
 
-  it('gives up when too much is left that cannot be taken out', async () => {
+  it('stops early when its callback rejects a finer split', async () => {
     let asked = 0
     const kept = await minimise(
       list(1000),

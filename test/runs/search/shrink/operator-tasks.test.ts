@@ -18,8 +18,8 @@ function left(written: readonly FaultSource[], kept: readonly number[], seen: nu
 const timed = 9_000
 const atEnd = undefined
 
-describe('commands that belong together', () => {
-  it('name the same node', () => {
+describe('the shrinker keeps or removes operator commands as a group', () => {
+  it('if they name the same node', () => {
     const failovers = [
       at(100).operate('db-2', 'promote'),
       at(110).operate('db-1', 'follow', 'db-2'),
@@ -32,7 +32,7 @@ describe('commands that belong together', () => {
     expect(left(failovers, [0, 1, 3, 4], timed)).toEqual([3, 4])
   })
 
-  it('undo each other, each at its own server', () => {
+  it('if they undo each other for the same server', () => {
     const drains = ['a', 'b'].flatMap((server, i) => [
       at(100 + i).operate('balancer', 'drain', { server }),
       at(200 + i).operate('balancer', 'undrain', { server }),
@@ -43,17 +43,17 @@ describe('commands that belong together', () => {
     expect(left(faults, [1, 2, 3], timed)).toEqual([1, 3])
   })
 
-  it('switch something on and off', () => {
+  it('if they switch a flag on and off', () => {
     const faults = [true, false, true].map((on, i) => at(100 * i + 50).operate('api', 'readOnly', on))
     expect(left(faults, [0, 2], timed)).toEqual([2])
   })
 
-  it('are given at the same time', () => {
+  it('if they are given at the same time', () => {
     const faults = ['n1', 'n2'].map((node) => at(100).operate(node, 'upgrade'))
     expect(left(faults, [0], timed)).toEqual([])
   })
 
-  it('are not those that an operator repeats, or that concern other nodes', () => {
+  it('except repetitions of one command, and commands for unrelated nodes', () => {
     const faults = [
       at(100).operate('n1', 'repair'),
       at(200).operate('n1', 'repair'),
@@ -63,22 +63,22 @@ describe('commands that belong together', () => {
     for (const i of faults.keys()) expect(left(faults, [i], timed)).toEqual([i])
   })
 
-  it('do not include what was given after the violation', () => {
+  it('except commands given after the violation', () => {
     const faults = [at(100).operate('n1', 'drain'), at(9_500).operate('n1', 'undrain')]
     expect(left(faults, [0], timed)).toEqual([0])
     expect(left(faults, [0], atEnd)).toEqual([])
   })
 })
 
-describe('where the end of the run is judged, what stays is', () => {
-  it('the last command to a node, as long as an earlier one does', () => {
+describe('for a violation at the end of a run, the shrinker', () => {
+  it('keeps an earlier command to a node only together with the last one', () => {
     const faults = [0, 5, 0, 5].map((weight, i) => at(100 * i + 50).operate('balancer', 'weigh', weight))
     expect(left(faults, [0, 1, 2], atEnd)).toEqual([])
     expect(left(faults, [0, 3], atEnd)).toEqual([0, 3])
     expect(left(faults, [0], timed)).toEqual([0])
   })
 
-  it('the command after a killed node, and what sets the system up', () => {
+  it('keeps set-up commands, and keeps a kill only with the command that follows it', () => {
     const faults = [
       at(0).operate('n1', 'lead'),
       at(100).kill('n1'),
@@ -126,7 +126,7 @@ const writer = (fixed: boolean) =>
     }
   }
 
-it('a failover shrinks to all of its commands, and the fixed client passes the small plan', async () => {
+it('shrinking keeps all commands of a failover, so that a fixed client passes the shrunk plan', async () => {
   const store = scenario({
     name: 'store',
     parameters: { fixed: false },

@@ -22,8 +22,8 @@ const oneBuyer: Check = {
 
 it.each([
   ['planned operations remain if they cause the violation', 3],
-  ['requests of the fair phase become planned operations if only they cause it', 0],
-])('%s', async (_, requests) => {
+  ['recovery probes become planned operations if only they cause the violation', 0],
+])('in a shrunk plan, %s', async (_, requests) => {
   const shop = scenario({
     name: 'shop',
     servers: services({ shop: Shop }),

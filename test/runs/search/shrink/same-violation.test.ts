@@ -9,8 +9,8 @@ import { pickComparedFields } from '../../../../src/runs/run/error-origin.js'
 const same = (check: string, one: string, other: string): boolean =>
   createViolationMatcher({ check, message: one, at: 1 })({ check, message: other, at: 2 })
 
-describe('two violations are the same', () => {
-  it('when one check reports them in the same words, wherever and with whatever values', () => {
+describe('createViolationMatcher', () => {
+  it('matches messages of one check that differ only in nodes, values or trailing details', () => {
     expect(same('election-safety', 'n1 and n2 lead term 3', 'n2 and n3 lead term 4')).toBe(true)
     expect(createViolationMatcher({ check: 'a', message: '' })({ check: 'b', message: '' })).toBe(false)
     expect(same('orders', '"c1-3" was charged twice', '"c1-4" and "c2-9" were charged twice')).toBe(true)
@@ -19,19 +19,19 @@ describe('two violations are the same', () => {
     )
   })
 
-  it('when one is in the singular, and the other in the plural with more words', () => {
+  it('matches the singular and plural forms of a message', () => {
     expect(same('orders', 'order 3 was charged twice', 'orders 3 and 4 were charged twice by shop')).toBe(
       true,
     )
     expect(same('orders', 'order 3 has no invoice', 'orders 3 and 4 have no invoice in shop')).toBe(true)
   })
 
-  it('but not when one check reports several bugs in different words', () => {
+  it('distinguishes differently worded messages of one check', () => {
     expect(same('orders', 'c1-3 was charged twice', 'c1-3 was never shipped')).toBe(false)
     expect(same('stock', 'the stock of 5 is negative', 'the stock of 5 was never counted')).toBe(false)
   })
 
-  it('when one word of many differs, such as a state', () => {
+  it('tolerates one differing word only in a long message', () => {
     const message = (state: string) => `n4 made branch 2 cancelled when it already was ${state}`
     expect(same('at-most-once', message('suspended'), message('confirmed'))).toBe(true)
     expect(
@@ -39,20 +39,20 @@ describe('two violations are the same', () => {
     ).toBe(false)
   })
 
-  it('whatever values of operations their messages name', () => {
+  it('ignores words that are input values of operations', () => {
     const operations = ['alice', 'bob'].map((user, id) => ({ id, client: 'c1', at: 0, input: { user } }))
     const isSame = createViolationMatcher({ check: 'users', message: 'alice was charged twice' }, operations)
     expect(isSame({ check: 'users', message: 'bob was charged twice' })).toBe(true)
     expect(isSame({ check: 'users', message: 'alice was locked out' })).toBe(false)
   })
 
-  it('but not when the check itself threw', () => {
+  it('distinguishes an exception in a check from its violation, and from other exception types', () => {
     expect(same('low', 'it is no longer true', 'the check low threw: TypeError: x')).toBe(false)
     expect(same('low', 'the check low threw: TypeError: x 1', 'the check low threw: TypeError: y')).toBe(true)
     expect(same('low', 'the check low threw: TypeError: x', 'the check low threw: RangeError: x')).toBe(false)
   })
 
-  it('without a look at a message that the check has yet to find', () => {
+  it('does not evaluate a lazy message getter', () => {
     const violation = {
       check: 'linearizable',
       get message(): string {
@@ -62,7 +62,7 @@ describe('two violations are the same', () => {
     expect(createViolationMatcher(violation)(violation)).toBe(true)
   })
 
-  it('when handlers threw the same error at the same line', () => {
+  it('matches uncaught errors only if their text and source line agree', () => {
     const check = 'no-uncaught-errors'
     const threw = (error: string) => `a handler of n1 threw ${error}`
     expect(same(check, threw('Error: no entry 5 of "a"'), threw('Error: no entry 17 of "b"'))).toBe(true)
@@ -76,7 +76,7 @@ describe('two violations are the same', () => {
   })
 })
 
-it('a run still fails as its file says when another version reports it in other words, errors excepted', () => {
+it('a stored violation matches a reworded message of the same check, except for uncaught errors', () => {
   const found = { check: 'orders', message: 'c1-3 was charged twice' }
   expect(createStoredViolationMatcher({ check: 'orders', message: 'double charge' })(found)).toBe(true)
   const threw = (error: string) => ({
@@ -86,7 +86,7 @@ it('a run still fails as its file says when another version reports it in other 
   expect(createStoredViolationMatcher(threw('Error: a full disk'))(threw('Error: no entry'))).toBe(false)
 })
 
-it('the error of a check is recognised by its field, and in a failure file by its words', () => {
+it('an exception in a check is recognised by its origin field, or by its message in a failure file', () => {
   const check = 'no double charge'
   const thrown = createCheckErrorViolation(check, new TypeError('x'), undefined)
   const { origin: _, ...stored } = thrown
@@ -97,7 +97,7 @@ it('the error of a check is recognised by its field, and in a failure file by it
   }
 })
 
-it('errors of connections are the same only for the same peer, also in a failure file', () => {
+it('connection errors match only if they have the same peer, also in a failure file', () => {
   const error = { check: 'no-uncaught-errors', message: 'app threw Error: read ECONNRESET' }
   const to = (peer: string) => pickComparedFields({ ...error, origin: { peer } })
   for (const known of [to('db'), { ...error, stack: 'on a connection to db, opened by pg' }])

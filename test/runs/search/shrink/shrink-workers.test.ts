@@ -42,13 +42,13 @@ async function firstFailure(
   }
 }
 
-describe('shrinking with other threads', () => {
+describe('shrinking with worker threads', () => {
   const mutant = forgetful
   const shrunk = async (options: ShrinkOptions): Promise<unknown> =>
     shrink(await firstFailure(adding, () => ({ mutant })), adding, { mutant, ...options })
 
   it.each([{}, { runs: 25 }])(
-    'has the same result and progress for any number of them: %o',
+    'gives the same result and progress for any number of workers, with the options %o',
     async (limit) => {
       const course = async (others?: FakeThreads): Promise<unknown[]> => {
         const steps: unknown[] = []
@@ -64,15 +64,19 @@ describe('shrinking with other threads', () => {
     },
   )
 
-  it('has the same walk', { tags: ['long'], timeout: 600_000 }, async () => {
-    const failure = await firstFailure(elections, (seed) => ({ plan: densePlan(seed) }), DURATION / 2)
-    const alone = await shrink(failure, elections)
-    const others = new FakeThreads(2, elections)
-    expect(await shrink(failure, elections, { others })).toEqual(alone)
-    expect(others.tasks).not.toEqual([])
-  })
+  it(
+    'gives the same result as one thread for a plan with many faults',
+    { tags: ['long'], timeout: 600_000 },
+    async () => {
+      const failure = await firstFailure(elections, (seed) => ({ plan: densePlan(seed) }), DURATION / 2)
+      const alone = await shrink(failure, elections)
+      const others = new FakeThreads(2, elections)
+      expect(await shrink(failure, elections, { others })).toEqual(alone)
+      expect(others.tasks).not.toEqual([])
+    },
+  )
 
-  it('goes on alone if a thread fails', async () => {
+  it('continues on the main thread if a worker fails', async () => {
     const others = { hasIdle: () => true, run: () => Promise.reject(new Error('the thread has ended')) }
     expect(await shrunk({ others })).toEqual(await shrunk({}))
   })

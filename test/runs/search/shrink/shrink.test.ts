@@ -49,7 +49,7 @@ function singleRemovals(plan: Plan): Plan[] {
   )
 }
 
-describe.each(cases)('the shrunk failure of %s', (_, of, mutant, seed) => {
+describe.each(cases)('the shrunk failure of the mutant %s', (_, of, mutant, seed) => {
   let failing: Failing
   let shrunk: Shrunk
 
@@ -67,7 +67,7 @@ describe.each(cases)('the shrunk failure of %s', (_, of, mutant, seed) => {
     expect(shrunk.before.faults).toBe(failing.plan.faults.length)
   })
 
-  it('is minimal: nothing can be taken out singly', async () => {
+  it('is minimal: removing any one entry of its plan removes the violation', async () => {
     expect(shrunk.minimal).toBe(true)
     const { plan, seed, parameters } = shrunk.failure
     for (const less of singleRemovals(plan)) {
@@ -87,7 +87,7 @@ describe.each(cases)('the shrunk failure of %s', (_, of, mutant, seed) => {
     expect(again).toMatchObject({ minimal: true, exhausted: false, after: shrunk.after })
   })
 
-  it('replays from its file, and passes without the mistake', async () => {
+  it('replays from its file, and passes without the mutation', async () => {
     const read = parseFailure(JSON.stringify(shrunk.failure))
     expect(await replay(read, of, mutant)).toMatchObject({ reproduced: true, sameDigest: true })
     expect((await replay(read, of)).result.verdict).toBe('pass')
@@ -102,7 +102,7 @@ describe('shrink', () => {
     expect(await shrink(otherwise, adding, { mutant: forgetful })).toBeNull()
   })
 
-  it('refuses what does not fit the scenario', async () => {
+  it('rejects a plan that names an unknown node', async () => {
     const failing = await found(adding, forgetful)
     const plan: Plan = { ...failing.plan, faults: [{ fault: 'crash', node: 'n9', at: 1 }] }
     await expect(shrink({ ...failing, plan }, adding)).rejects.toThrow('"n9" is not a node of this run')
@@ -119,7 +119,7 @@ describe('shrink', () => {
     expect(result.violations[0].check).toBe('never-less')
   })
 
-  it('hardly looks at candidates once its runs are used up', { tags: 'long' }, async () => {
+  it('builds few further candidates once its run budget is exhausted', { tags: 'long' }, async () => {
     const [of, mutant] = known('votes-for-any-log')
     const failing = await found(of, mutant, 0)
     const spelled = vi.spyOn(JSON, 'stringify')
@@ -171,7 +171,7 @@ describe('shrink', () => {
 })
 
 it(
-  'a plan that shows a mistake passes without it, also where the mutated protocol would fail in a smaller one',
+  'the shrunk plan of a mutant passes with the correct protocol, even if a smaller plan would fail for the mutant',
   { tags: 'long' },
   async () => {
     const [of, mutant] = known('phi-never-starts')
@@ -194,12 +194,12 @@ class Fussy implements Process<string> {
   }
 }
 
-describe('the same violation', () => {
+describe('shrinking a plan that can cause two different uncaught errors', () => {
   const fussy = scenario({ name: 'fussy', servers: { count: 3, process: Fussy }, duration: 900, checks: [] })
   const late = { fault: 'crash', node: 'n2', at: 400, until: 450 } as const
   const early = { fault: 'crash', node: 'n1', at: 100, until: 150 } as const
 
-  it('is of the same kind: another error, which the same check reports, will not do', async () => {
+  it('keeps the original error', async () => {
     // What is tried first is to leave out the last.
     const plan: Plan = { faults: [late, early], operations: [] }
     const { violations } = await run(fussy, { seed: 1, plan })
@@ -232,7 +232,7 @@ class Talker implements Process<string> {
 
 const inOrder = always<Talker>('in-order', ({ nodes }) => nodes[2]?.process.heard[0] !== 'second')
 
-describe('decisions on single messages', () => {
+describe('shrinking message timing', () => {
   const talk = (name: string, latency: Parameters<typeof constant>[0] | null) =>
     scenario({
       name,
@@ -242,7 +242,7 @@ describe('decisions on single messages', () => {
       checks: [inOrder],
     })
 
-  it('a schedule shrinks to the one delay that matters, in a round number', async () => {
+  it('reduces a schedule to the one delay that matters, as a round number', async () => {
     const talking = talk('talking', 5)
     const plan: Plan = { faults: [], operations: [], schedule: { kind: 'pos', window: 40 } }
     let seed = 0
@@ -255,7 +255,7 @@ describe('decisions on single messages', () => {
     expect(shrunk.failure.plan.delays![0].ms % 5).toBe(0)
   })
 
-  it('latencies drawn shrink to those that matter', async () => {
+  it('reduces random latencies to the one override that matters', async () => {
     const drawn = talk('drawn', null)
     let seed = 0
     while ((await run(drawn, { seed })).verdict === 'pass') seed++

@@ -7,8 +7,8 @@ const crash = (node: string, at: number, until?: number) =>
   ({ fault: 'crash', node, at, ...(until !== undefined && { until }) }) as const
 const get = (id: number, at: number) => ({ id, client: 'c1', at, input: 'get' })
 
-describe('a stretch of a plan', () => {
-  it('holds what lasts into it and what begins in it, and begins soon', () => {
+describe('slicing a plan to a time window', () => {
+  it('keeps the faults and operations that overlap the window, and moves them earlier', () => {
     const plan: Plan = {
       faults: [
         crash('n1', 100, 200),
@@ -28,12 +28,12 @@ describe('a stretch of a plan', () => {
     })
   })
 
-  it('keeps all times and gets a shorter duration if it begins at 0 ms', () => {
+  it('only shortens the duration if the window begins at 0 ms', () => {
     const plan: Plan = { faults: [crash('n1', 100)], operations: [get(1, 50)] }
     expect(slicePlan(plan, 0, 300)).toEqual({ ...plan, duration: 300 })
   })
 
-  it('is looked for in plans with many events', () => {
+  it('is tried only for plans with at least 30 events', () => {
     const events = (length: number): Plan => ({
       faults: Array.from({ length }, (_, i) => crash('n1', i)),
       operations: [],
@@ -65,7 +65,7 @@ class Ticker implements Process<number> {
   }
 }
 
-describe('a violation that hangs on chance', () => {
+describe('a violation that depends on random reordering', () => {
   const inOrder = always<Ticker>('in-order', ({ nodes }) => (nodes[1]?.process?.late ?? 0) < 4)
   const ticking = scenario({
     name: 'ticking',
@@ -81,7 +81,7 @@ describe('a violation that hangs on chance', () => {
   )
   const plan: Plan = { faults: [...noise, ...mixed].sort((a, b) => a.at - b.at), operations: [] }
 
-  it('shrinks to the one fault that it takes', async () => {
+  it('shrinks from 260 faults to one', async () => {
     const { violations } = await run(ticking, { seed: 1, plan })
     const shrunk = (await shrink({ seed: 1, parameters: {}, plan, violation: violations[0] }, ticking))!
     expect(violations[0].at).toBeGreaterThan(1_000)

@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { hashToKey } from '../../../../src/runs/search/shrink/candidate-key.js'
 
-it('the key of a text is its own, and always the same', () => {
+it('hashToKey gives two strings the same key exactly if they are equal', () => {
   fc.assert(
     fc.property(fc.string(), fc.string(), (one, other) => {
       expect(hashToKey(one) === hashToKey(other)).toBe(one === other)
@@ -11,7 +11,7 @@ it('the key of a text is its own, and always the same', () => {
   )
 })
 
-it('no two of many similar texts share one', () => {
+it('hashToKey has no collisions among 20,000 similar strings', () => {
   const keys = new Set<string>()
   for (let i = 0; i < 20_000; i++)
     keys.add(hashToKey(JSON.stringify({ faults: [{ at: i }], chanceOf: i % 7 })))

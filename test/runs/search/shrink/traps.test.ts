@@ -22,16 +22,16 @@ const gambling = scenario({
   checks: [],
 })
 
-describe('the traps of the determinism guard while shrinking', () => {
+describe('the patched globals of the determinism guard during shrinking', () => {
   const { random } = Math
 
-  it('work in each run, and are removed at the end', async () => {
+  it('detect Math.random in each run, and are restored at the end', async () => {
     const { failure, after } = (await shrink(await recordFailure(gambling, { seed: 1 }), gambling))!
     expect([failure.violation.check, after.faults]).toEqual(['determinism', 1])
     expect(Math.random).toBe(random)
   })
 
-  it('are removed if a callback throws', async () => {
+  it('are restored if onRun throws', async () => {
     const onRun = ({ runs }: { readonly runs: number }): void => {
       if (runs === 3) throw new Error('enough')
     }

@@ -22,7 +22,7 @@ async function shrunk(of: Scenario): Promise<Shrunk> {
   }
 }
 
-describe('a minimal plan', () => {
+describe('the minimal flag of a shrink result', () => {
   class Gate {
     isOpen = true
     operate(command: string) {
@@ -42,20 +42,20 @@ describe('a minimal plan', () => {
       checks: [],
     })
 
-  it('is not claimed if a command stays only with its task', async () => {
+  it('is false if an operator command is kept only because it belongs with another', async () => {
     const { failure, minimal, keptOnPurpose } = await shrunk(gate('close', 'count'))
     expect(failure.plan.faults).toMatchObject([{ command: 'close' }, { command: 'count' }])
     expect({ minimal, keptOnPurpose }).toEqual({ minimal: false, keptOnPurpose: 1 })
   })
 
-  it('is claimed if each part is needed', async () => {
+  it('is true if every entry of the plan is needed', async () => {
     const small = await shrunk(gate('close'))
     expect(small.minimal).toBe(true)
     expect(small).not.toHaveProperty('keptOnPurpose')
   })
 })
 
-describe('a check with two causes', () => {
+describe('shrinking a failure of a check that two bugs can violate', () => {
   class Till {
     problem = ''
     constructor(private readonly env: Env) {}
@@ -86,18 +86,18 @@ describe('a check with two causes', () => {
     ['ensure', ensure('fine', ({ till }) => till.problem === '')],
     ['always', always('fine', ({ nodes }) => !nodes[0].process?.problem)],
     ['never', never('fine', ({ nodes }) => Boolean(nodes[0].process?.problem))],
-  ])('may change its bug if %s gives no reason, and the result says so', async (_name, check) => {
+  ])('sets mayBeAnotherBug if %s returns only a boolean', async (_name, check) => {
     expect((await shrunk(till(check))).mayBeAnotherBug).toBe(true)
   })
 
-  it('keeps its bug if it returns a sentence', async () => {
+  it('keeps the original bug if the check returns a message', async () => {
     const small = await shrunk(till(ensure('fine', ({ till }) => till.problem || true)))
     expect(small.failure.violation.message).toBe('forgot its sales')
     expect(small).not.toHaveProperty('mayBeAnotherBug')
   })
 })
 
-describe('candidates whose messages are not frozen', () => {
+describe('shrinking, which skips freezing data in candidate runs', () => {
   /** It fails at the third request. If a record could be changed after its write, it would fail at the first one. */
   class Counter {
     count = 0
@@ -110,7 +110,7 @@ describe('candidates whose messages are not frozen', () => {
     }
   }
 
-  it('do not decide the result', async () => {
+  it('returns a plan that also fails with frozen data', async () => {
     const counter = scenario({
       name: 'counter',
       servers: services({ counter: Counter }),
@@ -127,7 +127,7 @@ describe('candidates whose messages are not frozen', () => {
   })
 })
 
-it('removes in its first attempts all operations and faults that have not contributed', async () => {
+it('shrink removes all causally unrelated operations and faults within its first runs', async () => {
   class Shop {
     isBroken = false
     serve({ isBad }: { isBad: boolean }) {
@@ -155,7 +155,7 @@ it('removes in its first attempts all operations and faults that have not contri
   expect(sizes.indexOf(1)).toBeLessThan(6)
 })
 
-it('knows a candidate again whose fields have another order, or no effect', () => {
+it('getCandidateKey ignores field order and fields without effect', () => {
   const key = (plan: object, seed = 7) =>
     getCandidateKey({ seed, parameters: {}, plan: { faults: [], operations: [], ...plan } })
   expect(key({ calm: true, duration: 5, delays: [], chanceOf: 7 })).toBe(key({ duration: 5, calm: true }))

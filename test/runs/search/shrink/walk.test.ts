@@ -19,7 +19,7 @@ async function lateFailure(): Promise<RunResult> {
   }
 }
 
-describe('shrinking a dense plan', () => {
+describe('shrinking a plan with more than 50 faults', () => {
   let failed: RunResult
   let shrunk: Shrunk
   beforeAll(async () => {
@@ -27,7 +27,7 @@ describe('shrinking a dense plan', () => {
     shrunk = (await shrink(failureOf(failed, 'elections'), elections))!
   }, 120_000)
 
-  it('leaves a few faults, and hides none behind a rate or in single decisions', () => {
+  it('leaves at most five faults and decisions, and no probabilistic fault', () => {
     const { before, after, failure } = shrunk
     expect(before.faults).toBeGreaterThan(50)
     expect(after.faults + after.decisions).toBeLessThanOrEqual(5)
@@ -46,13 +46,13 @@ describe('shrinking a dense plan', () => {
     expect(await shrink(failureOf(failed, 'elections'), elections)).toEqual(shrunk)
   })
 
-  it.each([100, 1_000])('keeps to a limit of %i runs', async (runs) => {
+  it.each([100, 1_000])('respects a limit of %i runs', async (runs) => {
     const limited = (await shrink(failureOf(failed, 'elections'), elections, { runs }))!
     expect(limited.runs).toBeLessThanOrEqual(runs)
     expect(limited.after.faults).toBeLessThan(limited.before.faults)
   })
 
-  it('gives a failing plan with few faults if it is stopped during the walk', async () => {
+  it('gives a failing plan with few faults if it is aborted during its random search', async () => {
     const signal = { aborted: false }
     const onRun = ({ size }: ShrinkProgress): void => void (signal.aborted ||= size.decisions > 0)
     const stopped = (await shrink(failureOf(failed, 'elections'), elections, { signal, onRun }))!
@@ -63,22 +63,25 @@ describe('shrinking a dense plan', () => {
   })
 })
 
-describe('definite faults', () => {
-  it.each([1, 2, 3])('strike the same messages as the rates of seed %i', async (seed) => {
-    const arrivals = ({ trace }: RunResult): string[] =>
-      [...trace!]
-        .filter(({ kind }) => kind === 'deliver')
-        .map(({ at, node, peer, n }) => `${at} ${peer}>${node} ${n}`)
-    const plan = densePlan(seed)
-    const original = await run(elections, { seed, plan, trace: true })
-    const faults = makeFaultsDeterministic(plan.faults, original.trace!, new RandomStreams(seed), DURATION)
-    expect(faults.filter(isProbabilistic)).toEqual([])
-    const definite = await run(elections, { seed, plan: { ...plan, faults }, trace: true })
-    expect(arrivals(definite)).toEqual(arrivals(original))
-  })
+describe('makeFaultsDeterministic', () => {
+  it.each([1, 2, 3])(
+    'replaces probabilistic faults without changing any delivery, for seed %i',
+    async (seed) => {
+      const arrivals = ({ trace }: RunResult): string[] =>
+        [...trace!]
+          .filter(({ kind }) => kind === 'deliver')
+          .map(({ at, node, peer, n }) => `${at} ${peer}>${node} ${n}`)
+      const plan = densePlan(seed)
+      const original = await run(elections, { seed, plan, trace: true })
+      const faults = makeFaultsDeterministic(plan.faults, original.trace!, new RandomStreams(seed), DURATION)
+      expect(faults.filter(isProbabilistic)).toEqual([])
+      const definite = await run(elections, { seed, plan: { ...plan, faults }, trace: true })
+      expect(arrivals(definite)).toEqual(arrivals(original))
+    },
+  )
 })
 
-describe('a tape', () => {
+describe('RandomTape, which replays recorded random numbers', () => {
   const STREAM = 'node/n1/0/election'
   /** Draws from one stream at these times. */
   function play(
@@ -98,7 +101,7 @@ describe('a tape', () => {
   const { values: recorded, player } = play(new RandomTape(), [0, 100, 200, 200])
   const tape = player.recorded
 
-  it('gives the numbers of the nearest time, also to a later incarnation', () => {
+  it('returns the numbers recorded at the nearest time, also after a node restart', () => {
     expect(play(tape, [3, 195, 195], 'node/n1/4/election').values).toEqual([
       recorded[0],
       ...recorded.slice(2),
@@ -111,7 +114,7 @@ describe('a tape', () => {
     expect(second).toBeCloseTo(first, 4)
   })
 
-  it('uses no number again after the faults have ended', () => {
+  it('does not reuse numbers after the fault phase', () => {
     const [first, second] = play(tape, [1_100, 1_200]).values
     expect(Math.abs(second - first)).toBeGreaterThan(0.01)
   })
@@ -128,8 +131,8 @@ describe('a tape', () => {
   })
 })
 
-describe('the search for a near seed', () => {
-  it('replaces overrides that only one seed in a thousand matches', async () => {
+describe('replaceOverridesWithSeed', () => {
+  it('finds a one-in-a-thousand seed that replaces all overrides, in fewer than 150 runs', async () => {
     const streams = ['a', 'b', 'c', 'd', 'e'].map((name) => `node/n1/0/${name}`)
     let runs = 0
     const fails = ({ chanceOf = 0, overrides }: Plan): Promise<boolean> => {
@@ -145,7 +148,7 @@ describe('the search for a near seed', () => {
   })
 })
 
-describe('the bounds of a walk', () => {
+describe('FaultBounds, which keeps shrink candidates within the original faults', () => {
   const pause = (node: string, at: number, until: number): Fault => ({ fault: 'pause', node, at, until })
   const clog = (from: string, until: number): Fault => ({
     fault: 'clog',
@@ -172,11 +175,11 @@ describe('the bounds of a walk', () => {
     ['a longer delay', false, [clog('n1', 400)]],
     ['a longer pause', false, [pause('n2', 0, 150)]],
     ['more servers down at once', false, [pause('n1', 0, 100), pause('n2', 50, 100)]],
-  ])('%s: %s', (_, isAllowed, faults) => {
+  ])('allows %s: %s', (_, isAllowed, faults) => {
     expect(new FaultBounds(original, parts, DURATION).allows(faults, DURATION)).toBe(isAllowed)
   })
 
-  it('allow no kind outside the fault model', () => {
+  it('allows no fault kind outside the fault model', () => {
     const narrow = { ...parts, faultModel: onlyFaults('pause', 'links') }
     expect(new FaultBounds(original, narrow, DURATION).allows([cut], DURATION)).toBe(false)
   })

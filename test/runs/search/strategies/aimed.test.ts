@@ -43,8 +43,8 @@ async function shareOfUsed(strategy: string, options = {}): Promise<number> {
   return all.filter(Boolean).length / all.length
 }
 
-describe('a protocol whose clients coordinate', () => {
-  it('has its links and its round trip observed', async () => {
+describe('fault planning for a protocol in which only clients contact servers', () => {
+  it('measures the used links and the round-trip time in a trial run', async () => {
     const network = { latency: { model: 'constant', ms: 7 } }
     expect(await getTrialProfile(instantiateScenario(stores({ network }), {}))).toMatchObject({
       pairs: [
@@ -57,13 +57,13 @@ describe('a protocol whose clients coordinate', () => {
     })
   })
 
-  it('gets partitions that cut the links of its clients, unless these are spared', async () => {
+  it('aims partitions at client links, unless clients are spared', async () => {
     expect(await shareOfUsed('portfolio-2')).toBeLessThan(0.8)
     expect(await shareOfUsed('portfolio')).toBeGreaterThan(0.95)
     expect(await shareOfUsed('portfolio', { spare: ['client'] })).toBe(0)
   })
 
-  it('gives most seeds of `reactive` to `rounds`, whatever has run before', async () => {
+  it('uses the strategy `rounds` instead of `reactive`, regardless of earlier runs', async () => {
     const { strategies } = await campaign(stores(), { seeds: 20, from: 20 })
     expect([strategies.rounds.runs, strategies.reactive]).toEqual([7, undefined])
     const runSeed = seedRunner(stores())
@@ -71,7 +71,7 @@ describe('a protocol whose clients coordinate', () => {
       expect((await runSeed(seed)).digest).toBe((await run(stores(), { seed })).digest)
   })
 
-  it('has messages of its broadcasts held back, one of three or more', async () => {
+  it('holds back one, two or all three messages of a broadcast with `rounds`', async () => {
     const sizes = new Set<number>()
     for (let seed = 0; seed < 6; seed++) {
       const { plan } = await run(stores({ faults: nemesis({ only: ['clog'] }) }), {
@@ -84,7 +84,7 @@ describe('a protocol whose clients coordinate', () => {
     expect([...sizes].sort()).toEqual([1, 2, 3])
   })
 
-  it('gets operations that overlap from `rounds`, and none of them earlier', async () => {
+  it('postpones some operations with `rounds`, and moves none earlier', async () => {
     let moved = 0
     for (let seed = 0; seed < 16; seed++) {
       const [own, usual] = await Promise.all(
@@ -99,7 +99,7 @@ describe('a protocol whose clients coordinate', () => {
   })
 })
 
-it('a trial run shows how long servers wait for each other, although they count ticks', async () => {
+it('a trial run measures the failure detection timeout of servers that count ticks', async () => {
   const process = (env: any) => {
     let silent = 0
     return {
@@ -117,7 +117,7 @@ it('a trial run shows how long servers wait for each other, although they count 
   expect(patience).toBeLessThanOrEqual(310)
 })
 
-it('a fault with a type strikes only the messages of that type', async () => {
+it('a fault with a type affects only the messages of that type', async () => {
   const outcomes = async (type: string) => {
     const { history } = await run(stores({ faults: at(0).fault('loss', { rate: 1, type }) }), { seed: 1 })
     return history[0].outcome
@@ -125,20 +125,16 @@ it('a fault with a type strikes only the messages of that type', async () => {
   expect([await outcomes('call write'), await outcomes('call other')]).toEqual(['info', 'ok'])
 })
 
-it(
-  '`guided` repeats no run, although the faults of a nemesis often cannot be changed',
-  { tags: 'long' },
-  async () => {
-    const digestsOf = async (strategy: string) => {
-      const runSeed = seedRunner(stores({ faults: nemesis({ only: ['loss'] }), duration: 200 }), { strategy })
-      const digests = new Set<string>()
-      for (let block = 20; block < 1620; block += 20)
-        for (const seed of [0, 1, 2, 9]) digests.add((await runSeed(block + seed)).digest)
-      return digests.size
-    }
-    expect(await digestsOf('portfolio-3')).toBe(320)
-  },
-)
+it('the strategy `guided` repeats no run, even if few faults can be mutated', { tags: 'long' }, async () => {
+  const digestsOf = async (strategy: string) => {
+    const runSeed = seedRunner(stores({ faults: nemesis({ only: ['loss'] }), duration: 200 }), { strategy })
+    const digests = new Set<string>()
+    for (let block = 20; block < 1620; block += 20)
+      for (const seed of [0, 1, 2, 9]) digests.add((await runSeed(block + seed)).digest)
+    return digests.size
+  }
+  expect(await digestsOf('portfolio-3')).toBe(320)
+})
 
 describe('the default campaign', () => {
   const sizeFor = (events: number): number => {
@@ -148,11 +144,11 @@ describe('the default campaign', () => {
     return runs
   }
 
-  it('has the seeds that its work allows, and at least 100', () => {
+  it('runs more seeds if runs are cheap, and at least 100', () => {
     expect([1500, 9500, 1e6].map(sizeFor)).toEqual([3000, 600, 100])
   })
 
-  it('ends after a run that did not pass', () => {
+  it('adds no seeds after a run that did not pass', () => {
     expect(countAdditionalSeeds({ runs: 100, passed: 99, events: 100 })).toBe(0)
   })
 })

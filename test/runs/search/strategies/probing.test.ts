@@ -55,7 +55,7 @@ describe('the strategy `probing`', () => {
       stores({ workload: kvWorkload() }, { network: { latency: constant(1) } }),
     ],
     ['a leader', promise],
-  ])('gives a plan with the same run: %s', async (_, of) => {
+  ])('returns a plan that reproduces its run, for a scenario with %s', async (_, of) => {
     for (const seed of SEEDS) {
       const { plan, digest } = await run(of, { seed, strategy })
       expect((await run(of, { seed, plan: JSON.parse(JSON.stringify(plan)) })).digest).toBe(digest)
@@ -102,15 +102,18 @@ describe('the strategy `probing`', () => {
     expect(history.slice(1, 4).filter(({ output }) => output !== null)).toHaveLength(1)
   })
 
-  it.each(['probing', 'rounds'])('%s leaves a workload with keepsTimes as it is', async (name) => {
-    const of = stores({ keepsTimes: true })
-    for (const seed of SEEDS.slice(0, 4))
-      expect((await run(of, { seed, strategy: strategyNamed(name) })).plan.operations).toEqual(
-        drawPlan(of.options({}), seed).operations,
-      )
-  })
+  it.each(['probing', 'rounds'])(
+    '(like `rounds`) does not change a workload with keepsTimes: %s',
+    async (name) => {
+      const of = stores({ keepsTimes: true })
+      for (const seed of SEEDS.slice(0, 4))
+        expect((await run(of, { seed, strategy: strategyNamed(name) })).plan.operations).toEqual(
+          drawPlan(of.options({}), seed).operations,
+        )
+    },
+  )
 
-  it('refuses an invalid keepsTimes, and an operation for an unknown server', async () => {
+  it('rejects an invalid keepsTimes, and an operation for an unknown server', async () => {
     expect(() => stores({ keepsTimes: 'yes' })).toThrow('callers.keepsTimes')
     const operations = [{ id: 1, client: 'c1', at: 0, input: {}, server: 'n4' }]
     await expect(run(stores({}), { seed: 0, plan: { faults: [], operations } })).rejects.toThrow(
@@ -125,7 +128,7 @@ describe('the strategy `probing`', () => {
   })
 })
 
-it('a read is the smallest request whose answers differ, whatever its name', () => {
+it('profileWorkload identifies the read as the smallest request with varying responses, regardless of its name', () => {
   const ok = (input: object, output: unknown) => ({ input, output, outcome: 'ok' }) as never
   const history = [1, 2].flatMap((n) => [
     ok({ op: 'get', to: n }, n),

@@ -28,7 +28,7 @@ const of = (strategy: string, seed: number, of: Scenario = small) => run(of, { s
 const essence = ({ digest, plan, verdict }: RunResult) => JSON.stringify({ digest, plan, verdict })
 
 describe.each(strategies)('the strategy $name', ({ name }) => {
-  it('makes of a seed one run, whatever ran before', async () => {
+  it('gives a seed the same run, regardless of which seeds ran before', async () => {
     const alone: string[] = []
     for (const seed of [19, 9, 14, 4]) alone.push((await of(name, seed)).digest)
     const runSeed = seedRunner(small, { strategy: name })
@@ -40,7 +40,7 @@ describe.each(strategies)('the strategy $name', ({ name }) => {
     for (const seed of [19, 18, 9, 3]) expect((await back(seed)).digest).toBe(inOrder[seed])
   })
 
-  it('makes plans that run again as they are, and pass where the protocol is right', async () => {
+  it('produces plans that reproduce their runs, and that correct protocols pass', async () => {
     for (const [of, seeds] of [
       [small, 4],
       [raftElections, name.startsWith('portfolio') ? 0 : 1],
@@ -57,8 +57,8 @@ describe.each(strategies)('the strategy $name', ({ name }) => {
 })
 
 // One that learns, one that draws during the run, and one that combines all.
-describe.each(['guided', 'reactive', 'portfolio'])('a campaign of %s', (name) => {
-  it('finds what is broken, however many run at a time, and from wherever the campaign continues', async () => {
+describe.each(['guided', 'reactive', 'portfolio'])('a campaign with the strategy %s', (name) => {
+  it('finds a bug, with the same result at any concurrency and after being resumed', async () => {
     const whole = await campaign(adding, { seeds: 30, from: 5, mutant: forgetful, strategy: name })
     expect(whole.failed).toBeGreaterThan(0)
     const sum = (of: 'runs' | 'failures') =>
@@ -101,8 +101,8 @@ describe.each(['guided', 'reactive', 'portfolio'])('a campaign of %s', (name) =>
   })
 })
 
-describe('the portfolio', () => {
-  it('plans its first twenty seeds as their members do alone, and as portfolio-2 does', async () => {
+describe('the portfolio strategy', () => {
+  it('plans its first twenty seeds as its member strategies and portfolio-2 do', async () => {
     const members = new Map<string, number[]>()
     for (let seed = 0; seed < 20; seed++) {
       const member = memberOf(portfolio, seed).name
@@ -116,7 +116,7 @@ describe('the portfolio', () => {
     expect(members.get('swarm')).toEqual([0, 1, 2, 3, 7])
   })
 
-  it('leaves the second ten of twenty seeds to generators, if the scenario has a nemesis that allows them', async () => {
+  it('assigns the last ten of every twenty seeds to run-time fault generators, if the nemesis allows them', async () => {
     const few = scenario({ ...smallOptions, name: 'few', faults: nemesis({ most: 24 }) })
     const members = new Set<string | undefined>()
     for (let seed = 150; seed < 160; seed++) {
@@ -127,7 +127,7 @@ describe('the portfolio', () => {
     expect(members).toEqual(new Set(['links', 'outages', 'probing', 'reactive', 'storm']))
   })
 
-  it('learns from three of its first ten seeds, and notes of no others what they reach', () => {
+  it('collects coverage only from seeds 0 to 2, and uses it only for seed 9', () => {
     for (let seed = 0; seed < 60; seed++) {
       expect(portfolio.learnsFrom!(seed)).toEqual(seed === 9 ? [0, 1, 2] : [])
       expect(portfolio.teaches!(seed)).toBe(seed <= 2)
@@ -142,7 +142,7 @@ describe('the portfolio', () => {
     }
   })
 
-  it('is what a run is planned by, unless a strategy or a plan is given', async () => {
+  it('is the default strategy of run()', async () => {
     for (const seed of [4, 9]) {
       const byDefault = await run(small, { seed })
       expect(essence(await of('portfolio', seed))).toBe(essence(byDefault))
@@ -152,10 +152,10 @@ describe('the portfolio', () => {
   })
 })
 
-describe('a schedule', () => {
+describe('a message schedule', () => {
   const withOptions = (options: object) => scenario({ ...smallOptions, name: 'other', ...options })
 
-  it('is drawn on top of what another strategy draws', async () => {
+  it('is added to the plan of the underlying strategy', async () => {
     const base = await of('swarm', 3)
     const both = scheduled(scheduled(swarm, 'pct'), 'pos')
     for (const strategy of ['pct', 'pos', both] as const) {
@@ -165,12 +165,12 @@ describe('a schedule', () => {
     }
   })
 
-  it('is drawn on top of the portfolio too', async () => {
+  it('can be added to the portfolio strategy', async () => {
     const { plan } = await run(small, { seed: 11, strategy: scheduled(portfolio, 'pos') })
     expect(plan.schedule?.kind).toBe('pos')
   })
 
-  it('has a window of the order of what messages take', async () => {
+  it('has a window of one to eight times the network latency', async () => {
     const slow = withOptions({ network: { latency: constant(40) } })
     for (let seed = 0; seed < 20; seed++) {
       const { schedule } = (await of('pos', seed, slow)).plan
@@ -179,7 +179,7 @@ describe('a schedule', () => {
     }
   })
 
-  it('is not for scenarios whose faults are written down, that survive no latency, or that say no', async () => {
+  it('is not added without a nemesis, without latency in the fault model, or with schedules: false', async () => {
     for (const options of [
       { faults: [] },
       { faults: undefined },
@@ -197,8 +197,8 @@ describe('a schedule', () => {
   })
 })
 
-describe('a strategy', () => {
-  it('that learns leaves alone the faults of a nemesis that does not say that they may be mixed', async () => {
+describe('strategies', () => {
+  it('`guided` does not mutate the faults of a custom nemesis', async () => {
     const faults = nemesis()
     const fixed = scenario({ ...smallOptions, name: 'fixed', faults: (site) => faults(site) })
     const drawn: string[] = []
@@ -210,7 +210,7 @@ describe('a strategy', () => {
     }
   })
 
-  it('that learns never takes a quorum away for good', async () => {
+  it('`guided` never kills a majority of the servers', async () => {
     const deadly = scenario({
       ...smallOptions,
       name: 'deadly',
@@ -223,12 +223,12 @@ describe('a strategy', () => {
     }
   })
 
-  it('of an unknown name is refused, with the nearest', async () => {
+  it('an unknown name is rejected with a suggestion', async () => {
     expect(() => strategyNamed('swarn')).toThrow('did you mean "swarm"?')
     await expect(of('guide', 1)).rejects.toThrow(InputError)
   })
 
-  it('draws from every family when asked to do so at random', async () => {
+  it('`random` uses more fault kinds per run than `swarm`', async () => {
     const kinds = async (strategy: string) => {
       let sum = 0
       for (let seed = 0; seed < 60; seed++)

@@ -27,8 +27,8 @@ const small: [name: string, object: object, change: () => void][] = (() => {
   ]
 })()
 
-describe('what an object holds', () => {
-  it.each(small)('is compared and put back: %s', (_name, object, change) => {
+describe('takeSnapshot', () => {
+  it.each(small)('detects and reverts a change to %s', (_name, object, change) => {
     const before = structuredClone(object)
     const contents = takeSnapshot(object)
     expect(contents.isSame()).toBe(true)
@@ -39,7 +39,7 @@ describe('what an object holds', () => {
     expect(contents.isSame()).toBe(true)
   })
 
-  it('is read in part where it is large', () => {
+  it('captures only the first 10,000 entries of a large Map, unlike takeFullSnapshot', () => {
     const map = new Map(numbers(20_000).map((key) => [key, key]))
     const contents = takeSnapshot(map)
     expect(contents.isWhole).toBe(false)
@@ -54,7 +54,7 @@ describe('what an object holds', () => {
     expect(map.size).toBe(19_999)
   })
 
-  it('takes an allowance that all objects share', () => {
+  it('shares one SnapshotBudget across objects', () => {
     const allowance = new SnapshotBudget(15_000, 1_000)
     const read = numbers(3).map(() => takeSnapshot(new Set(numbers(9_000)), allowance).entries.length)
     expect(read).toEqual([9_000, 6_000, 0])
@@ -62,14 +62,14 @@ describe('what an object holds', () => {
     expect(allowance.words).toBe(0)
   })
 
-  it('shows each changed byte of a megabyte', () => {
+  it('detects one changed byte in a megabyte', () => {
     const table = new Uint8Array(1e6)
     const contents = takeSnapshot(table)
     table[654_321] = 1
     expect(contents.isSame()).toBe(false)
   })
 
-  it('is nothing once it was handed to another thread', () => {
+  it('treats a transferred buffer as changed, and does not throw on restore', () => {
     const table = new Uint8Array(100)
     const contents = takeSnapshot(table)
     structuredClone(null, { transfer: [table.buffer] })
@@ -78,7 +78,7 @@ describe('what an object holds', () => {
   })
 })
 
-it('putting back the fields of an object keeps its getters', () => {
+it('restoring an object snapshot keeps the getters of the object', () => {
   const object: Record<string, number> = {
     old: 1,
     get computed() {

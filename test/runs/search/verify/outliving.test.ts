@@ -43,19 +43,22 @@ const misled: [name: string, scenario: Scenario][] = [
   ],
 ]
 
-describe('state that outlives runs', () => {
-  it.each(misled)('is no failure of theirs, and is named: %s', async (name, blamed) => {
-    const { failed, undecided, failures } = await campaign(blamed, { seeds: 12 })
-    expect(failed).toBe(0)
-    expect(undecided).toBeGreaterThan(0)
-    expect(failures[0].undecided[0]).toMatch(
-      new RegExp(
-        `^two-leaders failed after other runs, .*: ${name} \\(.*outliving\\.test\\.ts\\) outlives a run`,
-      ),
-    )
-  })
+describe('a variable that leaks state between runs', () => {
+  it.each(misled)(
+    'makes the affected runs undecided instead of failed, and is named: %s',
+    async (name, blamed) => {
+      const { failed, undecided, failures } = await campaign(blamed, { seeds: 12 })
+      expect(failed).toBe(0)
+      expect(undecided).toBeGreaterThan(0)
+      expect(failures[0].undecided[0]).toMatch(
+        new RegExp(
+          `^two-leaders failed after other runs, .*: ${name} \\(.*outliving\\.test\\.ts\\) outlives a run`,
+        ),
+      )
+    },
+  )
 
-  it('leaves a real failure one, and what was collected where it is', async () => {
+  it('does not mask a real failure, and keeps its collected values', async () => {
     const all: string[] = []
     const twice = voting(elected((node) => all.push(node) > 0 && node === 'n2'))
     const { failed, undecided } = await campaign(twice, { seeds: 5 })
@@ -63,7 +66,7 @@ describe('state that outlives runs', () => {
     expect(all.filter((node) => node === 'n2')).toHaveLength(5)
   })
 
-  it('is looked at by properties of fast-check as well', async () => {
+  it('is also detected in fast-check properties', async () => {
     const before = new Set<string>()
     const blamed = voting(elected((node) => before.size === before.add(node).size))
     const property = fc.asyncProperty(planFor(blamed), holds)
@@ -72,7 +75,7 @@ describe('state that outlives runs', () => {
     expect(String(errorInstance)).toContain('undecided: two-leaders failed after other runs')
   })
 
-  it('is found by a run alone, which sees nothing of those before it', async () => {
+  it('is reported by runAlone, whose run is unaffected by earlier runs', async () => {
     const own = new Map<string, number>()
     const counting = voting(
       elected((node) => {

@@ -41,7 +41,7 @@ function caching(): Scenario {
 const messageOf = ({ failures }: { failures: readonly RunSummary[] }): string | undefined =>
   failures.at(0)?.violations[0].message
 
-describe('a pass that does not repeat', () => {
+describe('a passing run that is not reproducible', () => {
   it.each<[string, Scenario, RegExp]>([
     ['a saved Math.random', sending(() => random()), /differed: .*Math\.random\(\) \(repeat\.test\.ts:\d+\)/],
     [
@@ -53,7 +53,7 @@ describe('a pass that does not repeat', () => {
     ['a bound performance.now', sending(() => clock.now() > 0), /performance\.now\(\) \(repeat\.test\.ts:/],
     ['a cache that only the first run fills', caching(), /cache \(.*repeat\.test\.ts\) outlives a run/],
     [
-      'a workload that draws by itself',
+      'a workload that calls Math.random',
       scenario({
         name: 'asking',
         servers: services({ echo: () => ({ serve: () => 1 }) }),
@@ -63,14 +63,14 @@ describe('a pass that does not repeat', () => {
       }),
       /Math\.random\(\) was called outside of handlers \(repeat\.test\.ts:/,
     ],
-  ])('fails, and names %s', async (_, subject, cause) => {
+  ])('fails the campaign, which names the cause: %s', async (_, subject, cause) => {
     const result = await campaign(subject, { seeds: 30 })
     expect(result).toMatchObject({ runs: 30, passed: 29, failed: 1 })
     expect(result.failures[0].violations[0].check).toBe('determinism')
     expect(messageOf(result)).toMatch(cause)
   })
 
-  it('fails in each entry that gives a verdict', async () => {
+  it('is reported by judgeCampaign, assertPasses, holds and verifyRun', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'seedbed-repeat-'))
     const file = join(folder, 'none.test.ts')
     const { verdict, findings } = await judgeCampaign(counting(), { seeds: 1 })
@@ -92,22 +92,22 @@ describe('a pass that does not repeat', () => {
     rmSync(folder, { recursive: true })
   })
 
-  it('fails if all its runs are known', async () => {
+  it('fails a resumed campaign even if all its results are already known', async () => {
     const known: RunSummary[] = []
     await campaign(caching(), { seeds: 2, onRun: (run) => known.push(run) })
     expect(messageOf(await campaign(caching(), { seeds: 2, known }))).toContain('outlives a run')
   })
 })
 
-describe('a pass that repeats', () => {
-  it('may use a cache without effect, and a clock in a check', async () => {
+describe('the reproducibility test of a passing campaign', () => {
+  it('accepts a cache that does not affect the run, and a real clock in a check', async () => {
     const squares = new Map<number, number>()
     const timed: Check = { name: 'timed', monitor: () => ({ changed: () => void now() }) }
     const subject = sending(() => squares.get(3) ?? squares.set(3, 9).get(3), [timed])
     expect(await campaign(subject, { seeds: 3 })).toMatchObject({ passed: 3, failures: [] })
   })
 
-  it('leaves what checks have collected once for each seed', async () => {
+  it('adds no entries to an array in which a check collects values', async () => {
     const ends: number[] = []
     const collecting: Check = { name: 'collecting', monitor: () => ({ changed: () => void ends.push(1) }) }
     const one = sending(() => 1, [collecting])
@@ -116,7 +116,7 @@ describe('a pass that repeats', () => {
     expect(ends).toHaveLength(duringSeeds)
   })
 
-  it('costs the same few runs with and without shards', async () => {
+  it('costs only one or two extra runs for up to 100 seeds, with or without shards', async () => {
     let starts = 0
     const subject = sending(() => void starts++)
     const startsOf = async (options: object): Promise<number> => {

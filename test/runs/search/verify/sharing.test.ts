@@ -26,11 +26,11 @@ const both = (work: (n: number, id: string) => unknown) => (env: Env) => ({
     env.id === 'b' ? work(n, 'b') : [work(n, 'a'), await env.call('b', n, { timeout: 50 })],
 })
 
-describe('servers that share variables', () => {
+describe('findSharing', () => {
   it.each([
     ['a Map', 'store', () => { const store = new Map<number, string>(); return both((n, id) => (store.has(n) || store.set(n, id), store.get(n))) }], // prettier-ignore
     ['a number', 'total', () => { let total = 0; return both(() => ++total) }], // prettier-ignore
-  ])('are named with them: %s', async (_what, name, module) => {
+  ])('names the servers and the module variable if they share %s', async (_what, name, module) => {
     expect(await judged(module)).toMatchObject({
       seed: 1,
       nodes: ['b', 'a'],
@@ -39,7 +39,7 @@ describe('servers that share variables', () => {
     })
   })
 
-  it('may share caches, constants, and what only checks read', async () => {
+  it('allows shared caches, constants and write-only counters', async () => {
     const harmless = () => {
       const counts = { served: 0 }
       const squares = new Map<number, number>()
@@ -53,7 +53,7 @@ describe('servers that share variables', () => {
     expect(await judged(harmless)).toBeUndefined()
   })
 
-  it('are not blamed for a module that is different each time it is loaded', async () => {
+  it('does not report a module that behaves differently each time it is loaded', async () => {
     let loaded = 0
     const changing = () => {
       const number = ++loaded

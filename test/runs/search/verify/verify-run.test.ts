@@ -57,7 +57,7 @@ const reasons = async (process: ProcessFactory) => {
   return reasons
 }
 
-describe('hidden non-determinism is found and named:', () => {
+describe('verifyRun reports nondeterminism caused by', () => {
   it('Math.random in a handler', async () => {
     class Random extends Counter {
       protected override next(n: number) {
@@ -73,7 +73,7 @@ describe('hidden non-determinism is found and named:', () => {
     expect(once).toMatchObject({ verdict: 'fail', violations: [{ check: 'determinism', message: reason }] })
   })
 
-  it('Date.now', async () => {
+  it('Date.now in a handler', async () => {
     class Late extends Counter {
       protected override next(n: number) {
         return n + (Date.now() % 3)
@@ -84,7 +84,7 @@ describe('hidden non-determinism is found and named:', () => {
     )
   })
 
-  it('state that nodes share', async () => {
+  it('a mutable Map that nodes share', async () => {
     const cache = new Map<string, number>()
     class Sharing extends Counter {
       protected override cache = cache
@@ -99,7 +99,7 @@ describe('hidden non-determinism is found and named:', () => {
     ])
   })
 
-  it('state of a class', async () => {
+  it('a static field that changes', async () => {
     class Static extends Counter {
       static made = 0
 
@@ -113,7 +113,7 @@ describe('hidden non-determinism is found and named:', () => {
     )
   })
 
-  it('iteration over what leaked from an earlier run', async () => {
+  it('a Set that keeps values from an earlier run', async () => {
     const known = new Set<number>()
     class Leaking extends Counter {
       protected override next(n: number) {
@@ -130,7 +130,7 @@ describe('hidden non-determinism is found and named:', () => {
     expect(reason).toMatch(/known \(.*verify-run\.test\.ts\) outlives a run/)
   })
 
-  it('another number of draws, by stream', async () => {
+  it('an extra random number in the second run, and names its stream', async () => {
     let runs = 0
     class Drawing extends Counter {
       override start() {
@@ -184,7 +184,7 @@ describe('hidden non-determinism is found and named:', () => {
     )
   })
 
-  it('a plan that the seed does not decide, and a check that judges by more than the run', async () => {
+  it('a nemesis or a check that depends on an outside variable', async () => {
     let drawn = 0
     const faults = () => [{ at: 10 + drawn++, fault: 'pause' as const, node: 'n1' }]
     expect((await verifyRun(counting(Counter, { faults }), { seed: 1 })).reasons).toEqual([
@@ -206,14 +206,14 @@ describe('hidden non-determinism is found and named:', () => {
   })
 })
 
-describe('what is right passes:', () => {
+describe('verifyRun accepts', () => {
   it.each<[string, Scenario, number, Record<string, number>]>([
     ['counting', counting(Counter), 20, {}],
     ['raft-kv', raftKv, 4, { seconds: 6 }],
     ['raft-elections', raftElections, 3, { seconds: 4 }],
     ['raft-rejoin', raftRejoin, 3, { seconds: 6 }],
     ['examples/register', register, 5, {}],
-  ])('%s', async (_name, of, seeds, parameters) => {
+  ])('the deterministic scenario %s', async (_name, of, seeds, parameters) => {
     for (let seed = 0; seed < seeds; seed++) {
       const { reasons, result } = await verifyRun(of, { seed, parameters })
       expect(reasons).toEqual([])
@@ -226,7 +226,7 @@ describe('what is right passes:', () => {
     expect((await verifyRun(counting(few), { seed: 1 })).reasons).toEqual([])
   })
 
-  it('what is shared and never changes, and what each node has for itself', async () => {
+  it('shared constant data, and mutable data that belongs to one node', async () => {
     const settings = { step: 2, names: ['a', 'b'] }
     class Configured extends Counter {
       readonly settings = settings
