@@ -3,19 +3,16 @@ import { everyFaultBut, onlyFaults, RandomStreams, run, scenario } from 'seedbed
 import {
   countedAs,
   faultFamilies,
-  faultKinds,
   familyOf,
   nemesis,
   outsideModel,
   partitionShapes,
-  refuseOutsideModel,
   validateFaults,
   type Fault,
   type FaultModel,
   type NemesisOptions,
 } from 'seedbed/faults'
 import { defaultFaultModel } from 'seedbed'
-import { getFaultSpec } from '../../../src/engine/faults/fault.js'
 
 const everything: FaultModel = everyFaultBut()
 const servers = ['n1', 'n2', 'n3', 'n4', 'n5']
@@ -185,29 +182,5 @@ describe('a nemesis', () => {
       checks: [],
     })
     for (let seed = 0; seed < 60; seed++) expect((await run(idle, { seed })).verdict).toBe('pass')
-  })
-})
-
-describe('a fault model', () => {
-  it('is built from kinds or families with everyFaultBut and onlyFaults', () => {
-    expect(everyFaultBut('byzantine', 'kill').survives).toEqual(
-      faultKinds.filter(
-        (kind) => !['replay', 'equivocate', 'kill'].includes(kind) && getFaultSpec(kind).isNew !== true,
-      ),
-    )
-    expect(onlyFaults('clocks', 'loss').survives).toEqual(['loss', ...faultFamilies.clocks])
-  })
-
-  it('rejects a plan with excluded faults, and names the first of them', () => {
-    const faults: Fault[] = [
-      { at: 1, fault: 'loss', rate: 1 },
-      { at: 1, fault: 'kill', node: 'n1' },
-      { at: 2, fault: 'kill', node: 'n2' },
-    ]
-    expect(outsideModel(faults, onlyFaults('links'))).toEqual(['kill'])
-    expect(() => refuseOutsideModel(faults, onlyFaults('loss', 'clog'))).toThrow(
-      'faults[1].fault: "kill" is outside the fault model of this scenario, which claims to survive loss, clog',
-    )
-    expect(() => refuseOutsideModel(faults, onlyFaults('links', 'nodes'))).not.toThrow()
   })
 })

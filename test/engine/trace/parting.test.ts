@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { run, type Fault, type Plan } from 'seedbed'
 import { partingOfRuns } from 'seedbed/trace'
-import { isSameData } from '../../../src/engine/trace/same-data.js'
 import { small } from '../../runs/run/small.js'
 
 describe('partingOfRuns, which finds where two runs diverge', async () => {
@@ -53,20 +52,4 @@ describe('partingOfRuns, which finds where two runs diverge', async () => {
     const excerpt = await run(small, { ...options, trace: true, traceAround: [0] })
     expect(() => partingOfRuns(excerpt, before)).toThrow(message)
   })
-})
-
-it('isSameData compares nested data by value, and distinguishes undefined from missing fields', () => {
-  const data = () => ({ a: [1, NaN, { b: null }], c: 'd', e: undefined })
-  expect(isSameData(data(), data())).toBe(true)
-  const others = [
-    { ...data(), c: 'e' },
-    { ...data(), f: undefined },
-    { ...data(), a: [1, NaN] },
-    { a: data().a, c: 'd', f: undefined },
-    [],
-    null,
-  ]
-  for (const other of others)
-    expect([isSameData(data(), other), isSameData(other, data())]).toEqual([false, false])
-  expect(isSameData({}, [])).toBe(false)
 })

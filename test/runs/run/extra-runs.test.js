@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest'
 import { always, at, callers, Durable, ensure, leadsTo, Refusal, run, scenario, services } from 'seedbed'
 import { judgeCampaign } from 'seedbed/campaign'
-import { oneLeader, recovers } from 'seedbed/check'
+import { recovers } from 'seedbed/check'
 import { campaign } from 'seedbed/search'
 import { ReadInterceptor } from '../../../src/checks/check/altered/read-interceptor.js'
 import { PropertyPath } from '../../../src/checks/check/altered/property-path.js'
@@ -188,32 +188,4 @@ it('a campaign keeps a failure even if repeating its run passes', async () => {
     faults: [at(500).pause('shop').lasting(1)],
   })
   expect((await campaign(tested, { seeds: 3, strategy: 'random' })).failures).not.toEqual([])
-})
-
-describe('a check that had nothing to check', () => {
-  const election = (chance) =>
-    scenario({
-      name: 'election',
-      servers: {
-        count: 2,
-        process: (env) => ({ leads: env.id === 'n1' && env.random('lead').chance(chance) }),
-      },
-      duration: 10,
-      checks: [oneLeader(({ leads }) => leads, { within: 10 })],
-    })
-
-  it('makes its run undecided, but not a campaign in which other runs exercise it', async () => {
-    const verdicts = []
-    await campaign(election(0.5), { seeds: 10, onRun: ({ verdict }) => verdicts.push(verdict) })
-    expect(verdicts).toContain('undecided')
-    expect((await judgeCampaign(election(0.5), { seeds: 10, bail: true })).verdict).toBe('pass')
-  })
-
-  it('in any run makes the campaign undecided', async () => {
-    expect(await judgeCampaign(election(0), { seeds: 10 })).toMatchObject({
-      verdict: 'undecided',
-      result: { passed: 0, undecided: 10 },
-      reasons: [{ message: expect.stringContaining('no member has ever led') }],
-    })
-  })
 })

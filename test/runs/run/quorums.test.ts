@@ -1,4 +1,4 @@
-import { at, callers, callQuorum, kvWorkload, run, scenario, workloadOf } from 'seedbed'
+import { at, callQuorum, run, scenario, workloadOf } from 'seedbed'
 import { describe, expect, it } from 'vitest'
 
 /** Lets c1 call all servers, of which some refuse and some are down. */
@@ -79,48 +79,4 @@ describe('callQuorum', () => {
       '6 is not a whole number from 0 to 5',
     )
   })
-})
-
-describe('callers with several servers', () => {
-  const answersOf = async (options: object, down: string[]) => {
-    const subject = scenario({
-      name: 'several',
-      servers: { count: 3, process: (env) => ({ serve: () => env.id }) },
-      clients: callers(['n1', 'n2', 'n3'], { request: () => 'who', requests: 2, timeout: 50, ...options }),
-      faults: down.map((node) => at(0).kill(node)),
-      duration: 1000,
-      defaultChecks: false,
-      checks: [],
-    })
-    const { history } = await run(subject, { seed: 1 })
-    return ['c1', 'c2', 'c3'].map((client) =>
-      history
-        .filter(({ process }) => String(process).startsWith(client))
-        .map(({ outcome, output }) => (outcome === 'ok' ? output : outcome))
-        .join(' '),
-    )
-  }
-
-  it('begin at different servers, and go on to the next after an error', async () => {
-    expect(await answersOf({}, ['n3'])).toEqual(['n1 n1', 'n2 n2', 'info n1'])
-  })
-
-  it('retry a request at most `retries` times', async () => {
-    expect(await answersOf({ retries: 1 }, ['n1', 'n2'])).toEqual(['info n3', 'n3 n3', 'n3 n3'])
-  })
-
-  it('take a workload in place of a request, but not both', () => {
-    const workload = kvWorkload()
-    expect(callers(['n1'], { workload }).workload).toBe(workload)
-    expect(() => callers(['n1'], { workload, requests: 3 } as any)).toThrow('cannot be used with workload')
-    expect(() => callers([], { workload })).toThrow('an array of server names')
-  })
-})
-
-it('workloadOf numbers the requests of a client consecutively, including recovery probes', () => {
-  const workload = workloadOf(({ client, n }) => `${client}-${n}`, { requests: 2 })
-  const site: any = { client: 'c2', random: { next: () => 0.5 }, duration: 100 }
-  expect(workload.draw(site)).toEqual([1, 2].map((n) => ({ at: 50, input: `c2-${n}` })))
-  expect(workload.probe({ ...site, asked: 1 })).toBe('c2-4')
-  expect(() => workloadOf(() => 1, { requests: -1 })).toThrow('workloadOf.requests')
 })

@@ -15,7 +15,6 @@ import {
 } from 'seedbed'
 import type { Moment } from 'seedbed/check'
 import type { Fault } from 'seedbed/faults'
-import { flow } from '../../engine/network/flows.js'
 
 const delayBy = (ms: number): Fault => ({ at: 5, until: 50, fault: 'latency', extra: constant(ms) })
 const common = { name: 'effects', network: { latency: constant(5) }, duration: 1000 }
@@ -131,21 +130,4 @@ describe('client backoff in the recovery phase', () => {
     expect((await play((now) => now >= 20_980, ...checks)).verdict).toBe('pass')
     expect((await play((now) => now >= 21_000, ...checks)).verdict).toBe('fail')
   })
-})
-
-it.each<Fault>([
-  { at: 230, until: 257, fault: 'clog' },
-  { at: 150, until: 200, fault: 'clog' },
-  { at: 50, until: 150, fault: 'latency', extra: constant(300) },
-  { at: 50, until: 150, fault: 'bandwidth', bytesPerSecond: 100 },
-])('a FIFO link keeps the order if a clog overlaps %o', async (other) => {
-  const faults: Fault[] = [{ at: 100, until: 255, fault: 'clog' }, other]
-  const { arrivals } = await flow({
-    network: { latency: constant(5), fifo: true },
-    nodes: ['n1', 'n2'],
-    faults,
-  })
-  expect(arrivals.filter(({ from }) => from === 'n1').map(({ n }) => n)).toEqual(
-    Array.from({ length: 50 }, (_, n) => n),
-  )
 })

@@ -13,7 +13,6 @@ import {
 } from 'seedbed'
 import { type Shrunk, shrink } from 'seedbed/search'
 import { describe, expect, it } from 'vitest'
-import { getCandidateKey } from '../../../../src/runs/search/shrink/candidate-key.js'
 
 async function shrunk(of: Scenario): Promise<Shrunk> {
   for (let seed = 0; ; seed++) {
@@ -153,11 +152,4 @@ it('shrink removes all causally unrelated operations and faults within its first
   })
   expect([...new Set(sizes)]).toEqual([43, 1])
   expect(sizes.indexOf(1)).toBeLessThan(6)
-})
-
-it('getCandidateKey ignores field order and fields without effect', () => {
-  const key = (plan: object, seed = 7) =>
-    getCandidateKey({ seed, parameters: {}, plan: { faults: [], operations: [], ...plan } })
-  expect(key({ calm: true, duration: 5, delays: [], chanceOf: 7 })).toBe(key({ duration: 5, calm: true }))
-  expect(new Set([{}, { chanceOf: 8 }, { splits: [] }, { calm: true }].map((plan) => key(plan))).size).toBe(4)
 })

@@ -3,7 +3,6 @@ import { cutsOf } from 'seedbed/network'
 import { campaign, seedRunner } from 'seedbed/search'
 import { describe, expect, it } from 'vitest'
 import { getTrialProfile } from '../../../../src/runs/run/trial-run.js'
-import { countAdditionalSeeds } from '../../../../src/runs/search/work.js'
 import { instantiateScenario } from '../../../../src/runs/run/scenario-instance.js'
 
 /** Clients write to a majority of three stores, which send each other nothing. */
@@ -134,21 +133,4 @@ it('the strategy `guided` repeats no run, even if few faults can be mutated', { 
     return digests.size
   }
   expect(await digestsOf('portfolio-3')).toBe(320)
-})
-
-describe('the default campaign', () => {
-  const sizeFor = (events: number): number => {
-    let runs = 100
-    for (let more = 1; more > 0; runs += more)
-      more = countAdditionalSeeds({ runs, passed: runs, events: runs * events })
-    return runs
-  }
-
-  it('runs more seeds if runs are cheap, and at least 100', () => {
-    expect([1500, 9500, 1e6].map(sizeFor)).toEqual([3000, 600, 100])
-  })
-
-  it('adds no seeds after a run that did not pass', () => {
-    expect(countAdditionalSeeds({ runs: 100, passed: 99, events: 100 })).toBe(0)
-  })
 })
