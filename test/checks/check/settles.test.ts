@@ -57,6 +57,7 @@ describe('the settles() check', () => {
         servers: { count: 3, process },
         // A server with a damaged disk keeps running, but is never part of the healed quorum.
         faults: [at(20).fault('corrupt-record', { node: 'n3' })],
+        faultModel: { survives: ['corrupt-record'] },
         duration: 100,
         checks: [check],
       })
