@@ -1,4 +1,4 @@
-/** The options that the commands with a campaign share. */
+/** The options shared by all commands that run a campaign. */
 import { type Command, Option } from 'commander'
 import {
   CAMPAIGN_OPTIONS,
@@ -27,7 +27,7 @@ export function withSettings(command: Command): Command {
   return command
 }
 
-/** Returns whether a flag, such as `--shrink-for`, is that of a setting. */
+/** Returns whether a flag, such as `--shrink-for`, is one of the campaign settings. */
 export const isSetting = (long: string): boolean =>
   Object.values(SETTINGS).some((one) => longOf(one) === long)
 

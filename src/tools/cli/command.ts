@@ -11,7 +11,7 @@ import { shareHeartbeat } from '../campaign/threads/heartbeat.js'
 import { supervision } from './supervised/supervision.js'
 import { filterOutput, writeAtOnce } from './supervised/output-streams.js'
 
-// Otherwise Node prints its own warning about an unsettled top-level `await` in place of the main thread's message.
+// A supervised thread avoids top-level `await`. If it never settled, Node's warning would replace the supervisor's message.
 if (supervision === undefined) process.exitCode = await run()
 else void run().then((exit) => supervision!.report({ exit, open: leftOpen() }))
 
@@ -32,7 +32,7 @@ async function run(): Promise<Exit> {
   return afterOutput(await main(process.argv.slice(2)))
 }
 
-/** Reports an uncaught error, such as a rejected promise of the scenario file. */
+/** Formats an uncaught error, such as a rejected promise in the scenario file. */
 function thrownText(error: unknown): string {
   return safeText(
     appendLocation(

@@ -10,14 +10,14 @@ import type { Exit } from './exit-code.js'
 export type ExampleOf = (finding: CauseFinding) => SavedFailure | undefined
 
 export interface Extension {
-  /** Returns its commands, by their group in the help. */
+  /** Returns the extension's subcommands, grouped by their section in the help. */
   commands(done: (exit: Exit) => void): Readonly<Record<'services' | 'courses', readonly Command[]>>
   /** Rewrites arguments that the parser would not understand. */
   rewrite(args: readonly string[]): readonly string[]
   /** Returns the command that runs a program for Maelstrom, with further options. */
   commandFor(program: string, parameters: Parameters, more: string): string
 
-  /** These describe the parts of a result that only programs have. */
+  /** This method and the following ones format results that only hosted programs produce. */
   answerLines(traffic: Traffic | undefined): string[]
   outageLines(outages: readonly SavedOutage[]): string[]
   findingLines(findings: CauseFindings, exampleOf: ExampleOf, full: SavedFailure | undefined): string[]

@@ -1,12 +1,12 @@
 import { InputError, invalidValue } from '../../engine/input/index.js'
 import { parseInteger as checked } from '../../runs/run/option-rules.js'
 
-/** Parses an option that is a whole number within these bounds. */
+/** Returns a parser for an integer option within these bounds. */
 export function wholeNumber(option: string, least: number, most: number): (text: string) => number {
   return (text) => checked(option, text, least, most)
 }
 
-/** Refuses each of `others` that was given, if `option` was given. */
+/** Throws an `InputError` if `option` is given together with any of `others`. */
 export function exclude(option: unknown, name: string, others: Readonly<Record<string, unknown>>): void {
   if (option === undefined || option === false) return
   for (const [other, value] of Object.entries(others))
@@ -21,7 +21,7 @@ export function exportFormat(path: string): (typeof EXPORTS)[keyof typeof EXPORT
   return Object.entries(EXPORTS).find(([ending]) => path.toLowerCase().endsWith(ending))?.[1]
 }
 
-/** Collects the files of an option that may be given several times, and whose format depends on their names. */
+/** Returns a parser for a repeatable file option whose extension selects the export format. */
 export function exportFile(option: string): (path: string, before?: readonly string[]) => readonly string[] {
   return (path, before = []) => {
     if (exportFormat(path) !== undefined) return [...before, path]
@@ -36,7 +36,7 @@ export function exportFile(option: string): (path: string, before?: readonly str
 
 type Pairs = Readonly<Record<string, string>>
 
-/** Collects the values of an option of the form key=value, which may be given several times. */
+/** Returns a parser for a repeatable `key=value` option. */
 export function pair(option: string): (text: string, before?: Pairs) => Pairs {
   return (text, before = {}) => {
     const at = text.indexOf('=')
@@ -58,7 +58,7 @@ export function headerIn(text: string): [name: string, value: string] {
 const units = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000 } as const
 const LONGEST = 30 * 24 * units.h
 
-/** Parses a duration of real time, such as `30s`, `5m` or `1.5h`. Returns ms. */
+/** Returns a parser that converts a duration such as `30s`, `5m` or `1.5h` to ms. */
 export function budget(option: string): (text: string) => number {
   return (text) => {
     const [, amount, unit] = /^(\d+(?:\.\d+)?)(ms|s|m|h)$/.exec(text) ?? []

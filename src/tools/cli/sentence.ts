@@ -5,7 +5,7 @@ import { oneLine, safeText } from '../report/text/safe-text.js'
 
 /** Returns an error as one sentence on one line. `SEEDBED_STACK=1` adds the stack trace. */
 export function sentence(error: unknown): string {
-  // The output of a program or a compiler keeps its lines.
+  // Keep the line breaks in the output of a program or compiler.
   const [first, ...output] = described(error).split(BLOCK)
   const text = oneLine(first) + output.join('')
   return safeText(process.env.SEEDBED_STACK && error instanceof Error ? `${text}\n${error.stack}` : text)

@@ -5,7 +5,7 @@ import { messageName } from './messages.js'
 /** An event of a trace, with its time. */
 export interface Instant {
   readonly event: number
-  /** ms. */
+  /** The virtual time, in ms. */
   readonly at: number
 }
 
@@ -16,11 +16,11 @@ export interface Call {
   /** The method of a service or of HTTP, or the type of the request. */
   readonly name: string
   readonly sent: Instant
-  /** The longest time that the caller waits, ms, if its request contains a limit. */
+  /** The longest time that the caller waits, in ms, if its request contains a limit. */
   readonly patience?: number
   /** The arrivals of its request: none if it was lost, and several if a fault has duplicated it. */
   readonly requests: ServedRequest[]
-  /** The arrival of the answer, even if it was too late. */
+  /** The arrival of the response, even if it was too late. */
   answered?: Instant
 }
 
@@ -28,15 +28,15 @@ export interface Call {
 export interface ServedRequest {
   readonly node: string
   readonly arrival: Instant
-  /** The start of the work on it; absent while it waits, and if it was rejected. */
+  /** The event in which processing started; absent if the request is still queued or was rejected. */
   begun?: Instant
-  /** The time at which its answer was sent, or the node went down. */
+  /** The time at which its response was sent, or the node went down. */
   end?: Instant
   /** `ok`, the reason of a failure, or `NODE_DOWN`. */
   outcome?: string
 }
 
-/** The outcome of a request whose node went down before the answer. */
+/** The outcome of a request whose node went down before the response. */
 export const NODE_DOWN = 'node down'
 
 /** A part of the data that is sent over a connection in one direction. */
@@ -56,7 +56,7 @@ interface Connection {
   /** The data since the last change of direction. A line may be split over two segments. */
   pendingData: string
   call?: Call
-  /** The numbers of the segments that completed the first line of the request and of the answer. */
+  /** The numbers of the segments that completed the first line of the request and of the response. */
   request?: number
   answer?: number
 }
@@ -78,7 +78,7 @@ class HttpCalls {
     if (n <= connection.last[direction]) return undefined
     connection.last[direction] = n
     const asks = connection.call === undefined || connection.answer !== undefined
-    // This segment contains the rest of a request or of an answer.
+    // This segment contains the rest of a request or of a response.
     if (asks !== up) return undefined
     connection.pendingData += payload.data
     const name = formatStartLine(connection.pendingData)
@@ -143,7 +143,7 @@ class CallReader {
   /** The calls by caller and number. Each caller numbers its own calls. */
   private readonly byNumber = new Map<string, Call>()
   private readonly http = new HttpCalls()
-  /** Requests without an answer, by the node that handles them. */
+  /** Requests without a response, by the node that handles them. */
   private readonly open = new Map<string, Set<ServedRequest>>()
 
   constructor(private readonly trace: Trace) {}

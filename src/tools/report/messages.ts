@@ -59,7 +59,7 @@ export function isDatagram(message: unknown): message is { readonly data: string
 /** The sends of each trace that has a `replay` fault, by link. */
 const replayable = new WeakMap<Trace, Map<string, TraceEvent[]>>()
 
-/** Returns the sending of a message that arrived or was lost; undefined if an excerpt does not contain it. */
+/** Returns the send event for a deliver or drop event; undefined if it is missing from a partial trace. */
 export function sendingOf(
   { kind, cause, payload, node, peer }: TraceEvent,
   trace: Trace,
@@ -67,7 +67,7 @@ export function sendingOf(
   const sent = cause === undefined ? undefined : trace.get(cause)
   if (sent?.kind !== 'send') return undefined
   if (kind !== 'deliver' || isSameData(sent.payload, payload)) return sent
-  // The cause of a replayed message is the later message that it accompanies.
+  // A `replay` fault delivers an old message together with a later one, which is recorded as its cause. Find the original send by its payload.
   if (!replayable.has(trace)) {
     const byKind = grouped(trace, (event) => event.kind)
     const replays = byKind
@@ -84,7 +84,7 @@ export function sendingOf(
 
 export const sentIn = (event: TraceEvent, trace: Trace): unknown => sendingOf(event, trace)?.payload
 
-/** Returns whether a fault has changed the message of an arrival. */
+/** Returns whether a fault has corrupted the message of a deliver event. */
 export const isCorrupted = (event: TraceEvent, trace: Trace): boolean =>
   !isSameData(sentIn(event, trace) ?? event.payload, event.payload)
 

@@ -2,12 +2,12 @@ import type { Violation } from '../../checks/check/index.js'
 import type { Operation } from '../../checks/history/index.js'
 import type { Plan } from '../../runs/run/index.js'
 
-/** Returns the client of a process. After an operation with unknown outcome, a client continues as c1.1, c1.2 … */
+/** Returns the client node of a process id in a history. After an operation with unknown outcome, client c1 continues as c1.1, c1.2 and so on. */
 export function nodeOf(process: string | number): string {
   return String(process).split('.')[0]
 }
 
-/** Returns the operations that a violation names in its details. Of a list of problems, the first one counts. */
+/** Returns the operations that a violation cites in its details. If the details are an array, only the first element is used. */
 export function namedOperations(
   history: readonly Operation[],
   violation: Violation | undefined,

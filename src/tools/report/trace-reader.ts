@@ -1,4 +1,4 @@
-/** The part of `HostingPlugIn` that reports use. A trace of programs carries it. */
+/** The part of `HostingPlugIn` that reports use. It is attached to the traces of runs with hosted programs. */
 import type { Trace, TraceEvent } from '../../engine/trace/index.js'
 import type { RunResult } from '../../runs/run/index.js'
 
@@ -13,19 +13,19 @@ export interface Wire {
   textOf(event: TraceEvent): string | undefined
   /** Describes the data of an event in which a program receives only the first part of a write. */
   splitIn(event: TraceEvent): string | undefined
-  /** Returns the cause of an event. For an answer, it is the arrival of its request. */
+  /** Returns the cause of an event. For a response, it is the arrival of its request. */
   causeOf(event: TraceEvent): number | undefined
-  /** Returns the event in which the data of an arrival or a loss was first sent. */
+  /** Returns the id of the event that first sent the data of a deliver or drop event. */
   firstSendingOf(event: TraceEvent): number | undefined
-  /** Returns the messages whose last part is first sent in an event. */
+  /** Describes the messages that a send event completes, ignoring retransmissions. */
   sentTextOf(event: TraceEvent): string | undefined
-  /** Returns the events that have sent the last parts of the messages of an arrival or a loss. */
+  /** For each message in a deliver or drop event, returns the id of the event that sent its last segment. */
   sendingsOf(event: TraceEvent): readonly (number | undefined)[]
   /** Returns whether an event sends a segment again. */
   isRetransmission(eventId: number | undefined): boolean
 }
 
-/** Two database transactions that disturbed each other. */
+/** A race between two database transactions. */
 export interface ShownRace {
   /** The name of the anomaly, and what happened. */
   readonly text: string
@@ -37,7 +37,7 @@ export interface ShownRace {
 export interface RaceStep {
   readonly at: number
   readonly sql: string
-  /** Its result and how long it waited for a lock, or an empty text. */
+  /** Its result and how long it waited for a lock, or an empty string. */
   readonly outcome: string
   /** Which of the two requests it belongs to. */
   readonly side: number

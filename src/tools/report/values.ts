@@ -11,7 +11,7 @@ export function brief(value: unknown, most = 60): string {
 
 const oneLine = (text: string): string => text.replace(/\s*[\r\n]\s*/g, ' ').trimEnd()
 
-/** Formats a value on one line as a person would write it. Names and simple words have no quotes. */
+/** Formats a value on one line, like JSON but without quotes around keys and simple strings. */
 export function plain(value: unknown, most = Infinity): string {
   return cut(written(value, most), most)
 }
@@ -40,7 +40,7 @@ const simple = /^(?![\s:])[^\p{Cc}"'{}[\](),]+$/u
 /** Formats a value, and stops soon after `most` characters, because a message may contain a whole database. */
 function written(value: unknown, most: number): string {
   if (typeof value === 'string') return simple.test(value) ? value : JSON.stringify(value)
-  // Times are whole microseconds, but their sums in ms are not exact.
+  // Remove floating-point noise: times are whole microseconds, but their sums in ms are inexact.
   if (typeof value === 'number' && !Number.isInteger(value))
     return String(Number(value.toPrecision(Math.abs(value) < 1e9 ? 12 : 17)))
   if (typeof value !== 'object' || value === null) return String(value)
@@ -62,7 +62,7 @@ function written(value: unknown, most: number): string {
   return Array.isArray(value) ? `[${parts.join(', ')}]` : `{${parts.join(', ')}}`
 }
 
-/** Replaces incomplete characters, which truncation may leave, by U+FFFD, so that the text can be encoded as UTF-8. */
+/** Replaces lone surrogates, which truncation may leave, by U+FFFD, so that the string can be encoded as UTF-8. */
 export function wellFormed(text: string): string {
   return text.replace(/\p{Surrogate}/gu, '\uFFFD')
 }
@@ -85,7 +85,7 @@ export function verbOf(input: unknown, nameless = 'operation'): string {
   return field === undefined ? nameless : (input as Readonly<Record<string, string>>)[field]
 }
 
-/** Returns the items nearest to a time, in their order. */
+/** Returns up to `most` items with the smallest distance, in their original order. */
 export function nearest<Thing>(
   things: readonly Thing[],
   most: number,
@@ -110,3 +110,6 @@ export function grouped<T, K>(items: Iterable<T>, keyOf: (item: T) => K): Map<K,
 
 /** Rounds a time to whole microseconds. */
 export const rounded = (ms: number): number => Number(ms.toFixed(3))
+
+/** Returns whether a string is a short identifier that could be the type of a message or record. */
+export const isTypeName = (text: string): boolean => /^[a-z][\w./:-]{0,31}$/i.test(text)

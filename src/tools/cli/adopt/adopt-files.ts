@@ -83,13 +83,13 @@ async function adoptionOf(stored: StoredFailure, { into, test: wanted }: AdoptAr
       ...(await askedLine(stored, testFile, wanted ?? (into === undefined ? test?.name : undefined))),
     }
   } catch (error) {
-    // The files of 1.1.0 and earlier have no marks, and their runner may not start here.
+    // Failure files of 1.1.0 and earlier lack the test metadata, and their runner may not start on this machine.
     if (isOwn && into === undefined) return { testFile, ...lineOf(failure, test) }
     throw error
   }
 }
 
-/** Returns the line that the fitting test of a file would store. */
+/** Starts the test runner, and returns the regression entry that the matching test would store for this failure. */
 async function askedLine(
   stored: StoredFailure,
   testFile: string,

@@ -10,7 +10,7 @@ export interface Branch {
   readonly runs: number
 }
 
-/** Lists the branches in which runs differ. Of branches that the same runs execute, it lists the first one. */
+/** Lists the branches that some runs executed and others did not. Branches executed by the same set of runs are listed once. */
 export function branchesOf(batches: readonly BranchCoverage[]): Branch[] {
   const runs = batches.flatMap((batch) => batch.runs)
   const functions: BranchCoverage['places'] = {}

@@ -9,7 +9,7 @@ import { Script } from './scripts.js'
 /** A run to repeat. */
 export interface Repeated {
   readonly seed: number
-  /** The time of its violation, ms. The code that runs later is no cause of it. */
+  /** The time of the run's violation, in ms. Code that runs later cannot have caused it. */
   readonly until?: number | undefined
 }
 
@@ -17,12 +17,12 @@ export interface CoverageTask extends Subject {
   readonly runs: readonly Repeated[]
 }
 
-/** The functions that a run has called, each with the parts that it has skipped, as offsets of their start and end. */
+/** Maps each function that a run called to the start and end offsets of its unexecuted ranges. */
 export type Calls = Record<string, readonly (readonly [number, number])[]>
 
 export interface BranchCoverage {
   readonly runs: readonly Calls[]
-  /** For each function, the places of its start and of the parts that a run has skipped, by their offset. */
+  /** For each function, maps the offsets of its start and of its unexecuted ranges to source locations. */
   readonly places: Record<string, Record<number, string>>
 }
 
@@ -45,7 +45,10 @@ export async function recordCoverage({ runs, ...subject }: CoverageTask): Promis
   return { runs: all.slice(1), places: await recorder.places() }
 }
 
-/** Returns a scenario whose checks only end the run. The code that reports a violation runs in every failure, and would be the first suspect. */
+/**
+ * Replaces the checks by stubs that only stop the run at `until`. Otherwise the code that reports a violation would be the top
+ * suspect, because it runs in every failure.
+ */
 function unchecked(scenario: Scenario, until = Infinity): Scenario {
   const idle = ({ name, fairPhase }: Check): Check => ({
     name,
@@ -87,7 +90,7 @@ class CoverageRecorder {
     return new CoverageRecorder(session)
   }
 
-  /** Returns the calls since the last time. */
+  /** Returns the coverage collected since the previous call. */
   async take(): Promise<Calls> {
     const { result } = await this.session.post('Profiler.takePreciseCoverage')
     return Object.fromEntries(result.flatMap((coverage) => Object.entries(this.callsIn(coverage))))

@@ -11,7 +11,7 @@ import { conditionFlags } from '../../system/conditions.js'
 
 /** Failures that probably have the same cause. */
 export interface Cause {
-  /** The code that their runs have in common. Absent if none stands out: then they are of one kind. */
+  /** The code that the failing runs have in common. If none stands out, it is absent and the failures are grouped by kind. */
   readonly suspect?: {
     readonly place: string
     /** The share of the passing runs that execute it too. Absent if no run has passed. */
@@ -21,7 +21,7 @@ export interface Cause {
   readonly failures: readonly RunSummary[]
 }
 
-/** Runs of one subject, failed and passed. */
+/** The failed and passed runs of one scenario configuration. */
 export interface Sample {
   readonly subject: Subject
   readonly runs: readonly RunSummary[]
@@ -35,7 +35,7 @@ export interface Examination {
 
 /** The number of runs of one process. It is fixed, because the code that a run executes can depend on the caches of the runs before it. */
 const BATCH = 100
-/** Code that a larger share of the passing runs executes tells nothing about a failure. */
+/** A branch is not a suspect if more than this share of the passing runs executes it too. */
 const HARMLESS = 0.75
 const SIGNAL_EVERY_MS = 100
 

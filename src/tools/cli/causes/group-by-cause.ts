@@ -14,27 +14,27 @@ export interface Group {
   readonly runs: Runs
 }
 
-/** The failures per run that each branch causes, for one kind. */
+/** For one kind of failure, the expected failures per run that each branch causes. */
 type Rates = ReadonlyMap<Branch, number>
 
 interface CauseModel {
   readonly suspects: readonly Branch[]
-  /** One for each kind. */
+  /** The fitted rates for each kind of failure. */
   readonly rates: readonly Rates[]
-  /** The log-likelihood of the failures, less the price of the suspects and rates. */
+  /** The log-likelihood of the failures, minus the penalties for suspects and rates. */
   readonly score: number
 }
 
-/** The log-likelihood that each rate must add: a bug has few symptoms. */
+/** The log-likelihood penalty for each rate. It favours models in which a bug has few symptoms. */
 const PRICE_OF_RATE = 2
 /** A rate that explains fewer failures than this is dropped. */
 const FEWEST_FAILURES = 0.3
 /** The number of promising branches that are fitted exactly in each step. */
 const TRIED = 4
-/** If this share of the runs of a suspect fails, it needs no other cause. */
+/** A suspect is a sufficient cause if at least this share of the runs that execute it fails. */
 const SUFFICIENT = 0.9
 const FITTING_ROUNDS = 25
-/** The shares of a kind for which a new branch is tried as the cause. */
+/** The fractions of a kind's failures that a candidate branch is assumed to cause when its gain is estimated. */
 const SHARES = [0.1, 0.3, 0.6, 0.9, 0.99]
 
 /**
@@ -44,9 +44,9 @@ const SHARES = [0.1, 0.3, 0.6, 0.9, 0.99]
  * @param runs - the number of runs, including those that passed
  */
 export function groupByCause(kinds: readonly Runs[], branches: readonly Branch[], runs: number): Group[] {
-  /** Stands for bugs in code that all runs execute. */
+  /** A pseudo-branch that represents bugs in code that every run executes. */
   const common: Branch = { place: '', ran: new Uint8Array(runs).fill(1), runs }
-  // Among many branches, one fits by chance.
+  // The more branches there are, the more likely one correlates with the failures by chance.
   const penaltyPerSuspect = Math.log(branches.length + 1)
   const modelOf = (suspects: readonly Branch[]): CauseModel => {
     const rates = kinds.map((kind) => fitted(kind, common, suspects))
@@ -133,7 +133,7 @@ function groupsOf(kinds: readonly Runs[], { suspects, rates }: CauseModel, commo
   return [...groups.values()]
 }
 
-/** Finds suspects that run only together with a suspect that nearly always fails. They select its symptom, and are no causes of their own. */
+/** Maps each suspect that only runs together with a sufficient cause to that cause. Such a suspect affects the symptom, but is not a separate bug. */
 function rootsOf(suspects: readonly Branch[], failed: Runs): ReadonlyMap<Branch, Branch | undefined> {
   const sufficient = suspects
     .filter(({ ran, runs }) => sum(failed, (run) => ran[run]) >= SUFFICIENT * runs)

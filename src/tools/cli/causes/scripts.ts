@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url'
 import { STEP } from '../../system/loops.js'
 import { builtFile } from '../../system/own-package.js'
 
-/** The sources of this package that are under test, as its source maps name them. */
+/** Matches the source-map paths of the built-in protocols and scenarios, which count as code under test. */
 const PROTOCOL = /^(?:\.\.\/)+((?:protocols|scenarios)\/.+)/
 
 /** A file of the code under test. */

@@ -4,14 +4,14 @@ import { isTransactionStepArray } from '../../../checks/check/response-steps.js'
 import { isCollection } from '../../../checks/check/values.js'
 import { InputError, formatValue } from '../../../engine/input/index.js'
 
-/** The description of a valid answer, and its test. `asked` is the value of the request. */
+/** A description of the expected response, and a predicate that validates it. `asked` is the value of the request. */
 type Form = readonly [expected: string, fits: (output: unknown, asked: unknown) => boolean]
 
 const isNumber = (value: unknown): boolean => typeof value === 'number' || typeof value === 'bigint'
 const isEntry = (value: unknown): boolean => Array.isArray(value) && value.length > 1 && isNumber(value[0])
 
 const LIST: Form = ['a list of elements', isCollection]
-/** A completion needs no steps if its invocation leaves no read open. */
+/** A transaction may omit its result if its invocation already contains the values of all reads. */
 const STEPS: Form = [
   'its steps, with the values that were read',
   (output, asked) =>
@@ -20,7 +20,7 @@ const STEPS: Form = [
     asked.every(([f, , value]) => f !== 'r' || (value ?? null) !== null),
 ]
 
-/** The answers that a model would skip or misread if they had another form, by model and operation. */
+/** The required response format, by model and operation. The model would skip or misread any other format. */
 const forms: Readonly<Record<string, Readonly<Record<string, Form | undefined>> | undefined>> = {
   bank: { read: ['the balance of each account', isObjectOrArray] },
   'counter-bounds': { read: ['a number', isNumber] },
@@ -80,7 +80,7 @@ export function assertValues(model: string, history: readonly Operation[], sourc
     )
 }
 
-/** @throws InputError that names the line of an answer which is missing, or has the wrong type for its request */
+/** @throws InputError that names the line of a response which is missing, or has the wrong type for its request */
 export function assertAnswers(model: string, history: readonly Operation[], source: string): void {
   for (const { input, output, outcome, completed } of history as readonly Operation<
     { f: string; value?: unknown },

@@ -20,7 +20,7 @@ import { assertHistoryFiles, readHistoryFile, sourceOf } from './read-history-fi
 const ORDERS: readonly string[] = ['lines', 'time']
 
 /**
- * Returns the judge for a model.
+ * Returns the function that checks a history against the selected model.
  *
  * @throws InputError when the model does not exist or does not support an option
  */
@@ -100,10 +100,7 @@ function sum(judged: readonly (Judged | Refused)[]): string {
   return parts.join(' · ')
 }
 
-/**
- * Judges the histories one after the other and prints the verdicts. If a file cannot be read, it is reported as an error and
- * the others are still judged.
- */
+/** Checks the histories in turn and prints the verdicts. An unreadable file is reported as an error, and the others are still checked. */
 export async function checkFiles(files: readonly string[], options: CheckArguments): Promise<Exit> {
   const judge = chooseJudge(options)
   assertHistoryFiles(files)
@@ -135,7 +132,7 @@ export async function checkFiles(files: readonly string[], options: CheckArgumen
   return any('unknown') ? Exit.undecided : Exit.passed
 }
 
-/** @throws InputError when the file cannot be read, or the model cannot judge it */
+/** @throws InputError when the file cannot be read, or the model cannot check it */
 export async function judgeFile(
   judge: HistoryJudge,
   file: string,

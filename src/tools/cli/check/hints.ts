@@ -1,4 +1,4 @@
-/** Sentences about the likely reason of a violation. */
+/** Hints about the likely cause of a violation in an imported history. */
 import { sameValue } from 'seedbed/check'
 import type { Operation } from 'seedbed/history'
 import { isTransactionStepArray } from '../../../checks/check/response-steps.js'
@@ -7,7 +7,7 @@ import { hasResponseValue } from '../../../checks/history/import/operation-names
 import { formatValue } from '../../../engine/input/index.js'
 
 interface Write {
-  /** Undefined if it depends on the previous value. */
+  /** The written value; undefined if it depends on the previous value. */
   readonly value: unknown
   readonly invoked: number
   readonly completed: number
@@ -23,7 +23,7 @@ interface Read extends Write {
  */
 export function aboutInitialValue(history: readonly Operation[]): string | undefined {
   const reads: Read[] = []
-  /** By key, in order of invocation. */
+  /** The writes to each key, in order of invocation. */
   const writes = new Map<unknown, Write[]>()
   for (const operation of history) {
     for (const { key, reads: isRead, value } of accessesOf(operation)) {
@@ -44,7 +44,7 @@ export function aboutInitialValue(history: readonly Operation[]): string | undef
   const [value] = first.map((read) => read.value)
   if (value === undefined || typeof value === 'object' || first.some((read) => read.value !== value))
     return undefined
-  // Workloads often write the usual initial values too.
+  // Workloads often write 0, "" or false too, so such a write does not rule out an initial value.
   const isUsual = value === 0 || value === '' || value === false
   if (!isUsual && history.flatMap(effectsOf).some((effect) => effect.value === value)) return undefined
   return `${formatValue(value)} is read before anything writes it. That is a bug, unless the test began with this value: then add --initial ${typed(value)}`
@@ -53,13 +53,13 @@ export function aboutInitialValue(history: readonly Operation[]): string | undef
 const hasFailed = ({ input, outcome, output }: Operation<{ f: string }>): boolean =>
   outcome === 'fail' || (input.f === 'cas' && output === false)
 
-/** The largest number of failed operations that a hint names. */
+/** The maximum number of failed operations that a hint names. */
 const MAX_NAMED = 3
 
 /**
- * Names the failed writes whose values appear in an answer. A counterexample omits them, because they must have no effect.
+ * Names the failed writes whose values appear in a response. A counterexample omits them, because they must have no effect.
  *
- * @param blocked - the operation whose answer no order explains
+ * @param blocked - the operation whose response no order explains
  */
 export function aboutFailedWrites(
   history: readonly Operation[],
@@ -106,7 +106,7 @@ function effectsOf(operation: Operation): Effect[] {
     .filter((effect) => effect.value !== undefined)
 }
 
-/** Returns the values that an operation has found. */
+/** Returns the values that an operation has read. */
 function observationsOf(operation: Operation<any, unknown>): { key: unknown; value: unknown }[] {
   const { f, key, value, from } = operation.input as Readonly<Record<string, unknown>>
   if (f === 'txn') return accessesOf(operation).filter(({ reads }) => reads)

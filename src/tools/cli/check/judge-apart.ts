@@ -1,4 +1,4 @@
-/** Judges a large history in a process of its own. V8 aborts a process whose heap is full, and may do so for the heap of a thread too. */
+/** Checks a large history in a child process. V8 aborts the process when its heap is full, and may do so for a worker thread's heap too. */
 import { fork } from 'node:child_process'
 import { once } from 'node:events'
 import { closeSync, openSync } from 'node:fs'
@@ -9,7 +9,7 @@ import { builtFile } from '../../system/own-package.js'
 import type { CheckArguments, Judged, Refused } from './judged.js'
 import { sourceOf, STDIN } from './read-history-file.js'
 
-/** A history takes up to about 30 times the size of its file. A file below this share of the heap is not worth the start of a process. */
+/** Files smaller than this fraction of the heap are checked in this process. A history needs up to about 30 times its file size. */
 const SMALL_SHARE = 1 / 500
 
 const heapBytes = (): number => getHeapStatistics().heap_size_limit
@@ -25,7 +25,7 @@ export async function judgeApart(file: string, options: CheckArguments): Promise
   const source = sourceOf(file)
   const input = file === STDIN ? 0 : opened(file)
   const child = fork(builtFile('cli/check-process.js'), [JSON.stringify([source, options])], {
-    // The process prints nothing. It takes the choice of colours from stdout.
+    // The child prints nothing. It inherits stdout only to detect colour support.
     stdio: [input, 'inherit', 'pipe', 'ipc'],
     serialization: 'advanced',
   })
@@ -48,7 +48,7 @@ function opened(file: string): number {
   }
 }
 
-/** Returns the reason for which the process has ended without an answer. Only V8's report tells that the heap was full. */
+/** Explains why the child process exited without a result. Running out of memory shows only in V8's output on stderr. */
 function describeEnd(stderr: string, end: string): string {
   if (!/out of memory/i.test(stderr))
     return `the checker process ended with ${end}: ${stderr.trim().slice(0, 300) || 'the machine may lack memory'}`

@@ -54,7 +54,7 @@ function assertKnown(model: string, history: History, source: string): void {
 
 type Recorded = Operation<{ f: string; key?: unknown; token?: unknown }>
 
-/** For the checks that allow any operation: what they need, and the operations that they skip although these look relevant. */
+/** For checks that accept any operation name: a description of what they check, and a filter for the relevant-looking operations that they skip. */
 const skips: Readonly<
   Record<string, readonly [needs: string, (answered: readonly Recorded[]) => Recorded[]] | undefined>
 > = {
@@ -82,7 +82,7 @@ function withSkipped(judged: Judged, model: string, history: readonly Recorded[]
   return noted(judged, source, `Not checked: ${input.f} in line ${invoked}${more}. ${model} checks ${needs}.`)
 }
 
-/** The checks of one object. A history with keys has one object for each key. */
+/** The checks that model a single object. If a history has keys, each key is checked separately. */
 const ofOneObject: readonly string[] = ['bank', 'counter-bounds', 'no-stale-read', 'set-full', 'total-queue']
 
 function judgeKeys(
@@ -113,7 +113,7 @@ export const domainChecks: readonly string[] = Object.keys(judges)
 const MAX_LISTED = 10
 
 /**
- * Returns the judge of a domain check, or undefined for a model.
+ * Returns the checker for a domain check such as `bank`; undefined if the name is that of a model.
  *
  * @throws InputError when the check does not support an option
  */

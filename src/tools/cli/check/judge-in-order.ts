@@ -6,7 +6,7 @@ import type { HistoryFile } from './read-history-file.js'
 const RENUMBERED = 'Numbers of lines below and after the file name count the events in the order of time.'
 
 /**
- * Judges a file by its lines, by its times, or by both, and says so if they disagree.
+ * Checks a history in line order, in timestamp order, or both, and adds a note if the two orders disagree.
  *
  * @param order - the option `--order`
  * @throws InputError if the times are needed and cannot order the events
@@ -22,7 +22,7 @@ export function judgeInOrder(
       return judge(ordered(asked))
     } catch (error) {
       if (error instanceof HistoryFormatError) throw new InputError(source, error.message, '')
-      // An invalid operation is invalid in every order. Only this one gives the error its true line.
+      // An invalid operation throws in every order. Check again in line order, so that the error has the right line number.
       judge(history)
       throw error
     }

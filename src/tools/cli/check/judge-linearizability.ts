@@ -13,14 +13,14 @@ import { count, wrapped } from '../output/table.js'
 import { since, type HistoryJudge, type Judged } from './judged.js'
 import { assertInputs } from './stock-model.js'
 
-/** The options for judging linearizability. */
+/** The options of the linearizability checker. */
 export interface HistoryCheckSettings {
   readonly every: boolean
   readonly verify: boolean
   readonly steps?: number
 }
 
-/** Judges histories by linearizability. */
+/** Returns a function that checks whether a history is linearizable. */
 export function linearizabilityJudge(
   model: Model,
   { every, verify, steps }: HistoryCheckSettings,
@@ -131,7 +131,7 @@ function linesByVerdict(partitions: LinearizabilityResult['partitions']): string
   })
 }
 
-/** The maximum number of operations to draw. If there are more, only the last ones with contradictory answers are drawn. */
+/** The maximum number of operations to draw. If there are more, only the last ones with contradictory responses are drawn. */
 const MAX_DRAWN = 24
 
 /** Returns a picture of the operations that cause the violation, each with its lines in the file. */

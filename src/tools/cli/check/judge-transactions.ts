@@ -25,7 +25,7 @@ const checkers = {
 /** The models whose operations are transactions. */
 export const transactionModels: readonly string[] = Object.keys(checkers)
 
-/** Returns a judge for histories of transactions, which must satisfy this level. */
+/** Returns a function that checks a history of transactions against a consistency level. */
 export function transactionJudge(name: string, level: ConsistencyLevel, verify: boolean): HistoryJudge {
   const model = name as TransactionModel
   const { check, writes } = checkers[model]
@@ -182,7 +182,7 @@ function involved({ transactions, shownBy, cycle = [] }: Anomaly): Transaction[]
   return [...new Set([...transactions, ...(shownBy ? [shownBy] : []), ...others])]
 }
 
-/** Adds the line to errors about a history that cannot be judged. */
+/** Runs `work`, and converts a `TransactionError` to an `InputError` with the file and line. */
 function placed<T>(source: string, work: () => T): T {
   try {
     return work()

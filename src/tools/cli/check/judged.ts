@@ -5,7 +5,7 @@ import { wrapped } from '../output/table.js'
 export interface Judged {
   readonly operations: number
   readonly verdict: 'ok' | 'violation' | 'unknown'
-  /** The time for the verdict, ms, without reading the file and explaining the result. */
+  /** The duration of the check in ms, excluding reading the file and explaining the result. */
   readonly ms: number
   readonly algorithm: string
   readonly counterexample: object | null
@@ -13,20 +13,20 @@ export interface Judged {
   readonly verified?: boolean | null
   /** Additional fields of the JSON output. */
   readonly more: object
-  /** The sentences of `noted`, for the JSON output. */
+  /** The notes added by `noted`, for the JSON output. */
   readonly notes?: readonly string[]
-  /** The details for people: a heading and the lines below it. */
+  /** The human-readable details: a heading and the lines below it. */
   readonly story?: { readonly heading: string; readonly lines: readonly string[] }
 }
 
-/** A history that could not be read or judged. */
+/** A history that could not be read or checked. */
 export interface Refused {
   readonly verdict: 'error'
   /** The message: file, line, what was found and what is allowed. */
   readonly error: string
 }
 
-/** Returns a result with an additional sentence. */
+/** Returns a copy of the result with an additional note. */
 export function noted(judged: Judged, source: string, note: string): Judged {
   const { heading, lines } = judged.story ?? { heading: source, lines: [] }
   return {
@@ -36,10 +36,10 @@ export function noted(judged: Judged, source: string, note: string): Judged {
   }
 }
 
-/** Judges a history. `source` is its file name. */
+/** Checks a history. `source` is its file name. */
 export type HistoryJudge = (source: string, history: readonly Operation[]) => Judged
 
-/** Returns the time since `begun`, ms, rounded to microseconds. */
+/** Returns the time since `begun`, in ms, rounded to microseconds. */
 export function since(begun: number): number {
   return Math.round((performance.now() - begun) * 1000) / 1000
 }

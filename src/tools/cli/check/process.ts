@@ -1,10 +1,10 @@
-/** The process of `judgeApart`. It reads the history from stdin. */
+/** The entry point of the child process that `judgeApart` starts. It reads the history from stdin. */
 import { isInputError } from '../../files/bad-input.js'
 import { chooseJudge, judgeFile } from './check-files.js'
 import type { CheckArguments, Refused } from './judged.js'
 import { STDIN } from './read-history-file.js'
 
-// The command may be killed before this process has answered.
+// Exit if the parent is killed before the result is sent.
 process.on('disconnect', () => process.exit())
 
 const [source, options] = JSON.parse(process.argv[2]) as [string, CheckArguments]

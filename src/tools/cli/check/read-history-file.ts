@@ -4,7 +4,7 @@ import { HistoryFormatError, HistoryReader, type HistoryReaderOptions, type Oper
 import { InputError } from '../../../engine/input/index.js'
 import { statOf } from '../../files/write-whole.js'
 
-/** The name of stdin among the files. */
+/** The file argument that means stdin. */
 export const STDIN = '-'
 
 /** Returns the name of a file for messages. */
@@ -40,7 +40,7 @@ export interface HistoryFile {
   readonly countsEvents: boolean
   /** Whether the file has completions without invocations. */
   readonly completionsOnly: boolean
-  /** Whether reads have completed, and none has a field for its answer. */
+  /** Whether the history has completed reads, none of which has a `value` field. */
   readonly lacksAnswers: boolean
 }
 

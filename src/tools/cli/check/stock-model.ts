@@ -54,8 +54,7 @@ function parsed(text: string): unknown {
 }
 
 /**
- * Applies each operation and answer to the model before the history is judged, so that errors name the line of an invalid
- * operation.
+ * Validates each operation and response against the model before the check, so that an error can name the line.
  *
  * @throws InputError
  */

@@ -163,7 +163,7 @@ export interface CompareArguments {
   readonly by?: By
   readonly seeds: number
   readonly from: number
-  /** ms. */
+  /** The response timeout, in ms. */
   readonly within: number
   readonly strategy: string
   readonly set?: Readonly<Record<string, string>>

@@ -19,7 +19,7 @@ import { openPage } from './open-page.js'
 
 const WIDTH = 100
 const CORRECT_RUNS = 25
-/** With so many steps, the output fits one screen. */
+/** The maximum number of listed steps, so that the output fits on one screen. */
 const STEPS = 8
 
 /** The options of `seedbed demo`. */

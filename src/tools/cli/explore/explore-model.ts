@@ -149,7 +149,7 @@ function steps({ path }: Counterexample): string {
   return path.length === 1 ? '1 step' : `${path.length} steps`
 }
 
-/** The interval at which the exploration checks for Ctrl-C, ms of real time. */
+/** The interval at which the exploration checks for Ctrl-C, in ms of real time. */
 const LISTEN_EVERY_MS = 50
 
 /** Explores a model and prints the result. */

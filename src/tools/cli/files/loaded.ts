@@ -10,14 +10,14 @@ import type { StoredFailure } from '../../files/stored-failures.js'
 import { loadMutant } from '../../load/mutant.js'
 import { loadScenario } from '../../load/scenario.js'
 
-/** The code of a failure, as this command or the runner of its test has loaded it. */
+/** The scenario and mutant of a stored failure, loaded by this command or by the test runner. */
 export interface Loaded extends ScenarioAndMutant {
   readonly accepted: () => Promise<AcceptedFailures | undefined>
-  /** Runs a plan as if it were the first. Returns undefined if that is not possible. */
+  /** Runs a plan in isolation from earlier runs. Returns undefined if that is not possible. */
   readonly runFirst: (task: IsolatedRunTask) => Promise<IsolatedRun | undefined>
   /** Returns the address of the studio for a report. */
   readonly studio?: (report: string) => Promise<{ readonly studio?: string }>
-  /** Present inside a test. Only then may the stored failures of the test change. */
+  /** Returns the test metadata to store with a failure. Present only inside a test, and required to update its stored failures. */
   readonly marksOf?: (failure: Failure) => StoredTestMetadata
   /** The working directory of the command, if this process has another one. */
   readonly cwd?: string

@@ -41,7 +41,7 @@ function keepReason(option: string, path: string, error: unknown): void {
   reasons.set(option, [...(reasons.get(option) ?? []), `${path} cannot be written: ${reason}`])
 }
 
-/** Prints on stderr which files could not be written. Then the exit code of a passed run is that for invalid input. Other exit codes stay. */
+/** Prints the recorded write errors on stderr. If there are any, `Exit.passed` becomes `Exit.badInput`; other exit codes are unchanged. */
 export function reportUnwritten(exit: Exit): Exit {
   for (const [option, [first, ...others]] of reasons) {
     const more = others.length === 0 ? '' : `; ${others.length} more cannot be written either`

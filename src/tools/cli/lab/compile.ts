@@ -23,7 +23,7 @@ export function sourceOf(path: string): string {
 export function compile(path: string, name: string): string {
   const options = { filename: path, ts: true, retainLines: true }
   const code = compiler.transform({ ...options, source: sourceOf(path) })
-  // The compiler returns an error as a module.
+  // On a syntax error, jiti does not throw, but emits a module that exports the error.
   const error = /^exports\.__JITI_ERROR__ = (.*)$/.exec(code)?.[1]
   if (error === undefined) return code
   const { line, message } = JSON.parse(error) as { line: number; message: string }

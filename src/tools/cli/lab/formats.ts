@@ -7,7 +7,7 @@ import { failureLines } from './show.js'
 export interface Grade {
   readonly student: string
   readonly points: number
-  /** The points of all properties. */
+  /** The maximum score. */
   readonly of: number
   readonly results: readonly Result[]
   /** The reason why the submission could not be loaded. */
@@ -15,7 +15,7 @@ export interface Grade {
   /** The graded file, and the other files that could be the solution. */
   readonly file?: string
   readonly passedOver?: readonly string[]
-  /** The points that the last line of the file states. */
+  /** The score achieved in the browser, according to a comment on the file's last line. */
   readonly inBrowser?: { readonly points: number; readonly of: number }
 }
 
@@ -77,7 +77,7 @@ export function canvasTable(title: string, most: number, grades: readonly Grade[
   return `${rows.map((row) => row.map(cell).join(',')).join('\n')}\n`
 }
 
-/** Returns the name, the number, the id in the register, and the login. @param people - the names from Blackboard */
+/** Returns the student's name, Canvas ID, SIS user ID and login. @param people - the names from Blackboard */
 function canvasNames(student: string, people: readonly string[]): string[] {
   const { platform, person = student, id = '' } = platformName(student) ?? {}
   if (platform === 'canvas') return [person, id, '', '']
@@ -85,7 +85,7 @@ function canvasNames(student: string, people: readonly string[]): string[] {
   return [login ?? person, '', '', login ?? student]
 }
 
-/** Quotes what would end a cell, and makes text of what a spreadsheet would run as a formula. */
+/** Escapes a CSV cell. A value that a spreadsheet would evaluate as a formula gets a leading apostrophe. */
 function cell(value: string | number): string {
   const text = typeof value === 'string' && /^[=+\-@]/.test(value) ? `'${value}` : String(value)
   return /[",\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text

@@ -18,10 +18,10 @@ import { scoreOf, scoreText } from './show.js'
 import { CHOICE, isFolder, isSource } from './solution-file.js'
 import { singleSubmission, submissionsIn, type Submission } from './submissions.js'
 
-/** The line that the page of a lab adds to a download. */
+/** Matches the score comment that the lab's web page appends to a downloaded solution. */
 const IN_BROWSER = /^\/\/ seedbed: (\d+) of (\d+) points in the browser\s*$/gm
 
-/** The share of all points from which a difference to the browser is pointed out. Other seeds cause small ones. */
+/** The smallest reported difference from the browser's score, as a fraction of all points. Different seeds cause smaller ones. */
 const LARGE_DIFFERENCE = 0.1
 
 /**
@@ -37,7 +37,7 @@ export async function grade(file: string, given: string, options: LabArguments):
   const { found, others } = isSingle
     ? { found: [singleSubmission(given, lab)], others: [] }
     : submissionsIn(given, out, lab)
-  // An invalid value is an error of the command, not of a submission.
+  // Validate SEEDBED_PATIENCE now, so that an invalid value is not blamed on a submission.
   overdueAfter()
   const grades: Grade[] = []
   const progress = new Progress()
@@ -78,7 +78,7 @@ interface Job {
 
 async function gradeOne(job: Job, submission: Submission): Promise<Grade> {
   const { student, file, passedOver } = submission
-  // They may be those of an earlier version of the submission.
+  // Remove stale results from an earlier version of the submission.
   for (const name of ['report.html', 'results.json', 'result.json'])
     rmSync(join(job.folder, name), { force: true })
   const { results, ...details } = await resultsOf(job, submission)

@@ -5,15 +5,15 @@ import { builtFile } from '../../system/own-package.js'
 import { overdueAfter } from '../threads/watch.js'
 import { conditionFlags } from '../../system/conditions.js'
 
-/** The task of one process. */
+/** The input of one grader process. */
 export interface JudgeTask {
   /** The `lab.ts` of the lab. */
   readonly lab: string
   /** The file of the solution. */
   readonly file: string
-  /** The files that it may import by their uploaded names, if its folder has those of other students. */
+  /** The student's own files by uploaded name, if the folder also holds other students' files. Only these may be imported. */
   readonly siblings?: Readonly<Record<string, string>> | undefined
-  /** The names of the properties to judge. */
+  /** The names of the properties to grade. */
   readonly properties: readonly string[]
   /** Whether to print the console output of the solution. */
   readonly output?: boolean
@@ -44,7 +44,7 @@ export interface Result {
   readonly report?: string
 }
 
-/** A message from the process. */
+/** A message from the grader process to the command. */
 export type Message =
   | { readonly loading: true }
   | { readonly begun: string }
@@ -63,7 +63,7 @@ export class Unloadable extends InputError {
   }
 }
 
-/** Returns the result of a property that the solution could not finish by its own fault. */
+/** Returns a zero-point result for a property that failed through the solution's fault. */
 export const lost = ({ name, points, rule }: Property, message: string): Result => ({
   name,
   points: 0,
@@ -79,11 +79,12 @@ export const unjudged = (property: Property, reason: string): Result => ({
   isUnjudged: true,
 })
 
-/** The reason why a process has not judged all properties. */
+/** The reason why a grader process stopped before its last property. */
 type End = Extract<Message, { stopped: string } | { unjudged: string }>
 
 /**
- * Judges properties in a process of its own. If that process ends, the property in progress is lost or unjudged, and a new process judges the next ones.
+ * Grades properties in a child process. If it dies, the current property fails or stays ungraded, and a new process grades the
+ * rest.
  *
  * @param onResult - called with each result
  * @throws Unloadable when the solution cannot be loaded
@@ -93,7 +94,7 @@ export async function judgeAll(
   properties: readonly Property[],
   onResult: (result: Result) => void = () => undefined,
 ): Promise<Result[]> {
-  // An invalid value is an error of the command, not of the solution.
+  // Validate SEEDBED_PATIENCE now, so that an invalid value is not blamed on the solution.
   overdueAfter()
   const results: Result[] = []
   const keep = (result: Result): void => {
@@ -114,10 +115,10 @@ export async function judgeAll(
 /** The messages with which V8 ends a process at its own limits. A machine without free memory causes other messages. */
 const TOO_LARGE = /heap limit|invalid (size|array length|table size)/i
 
-/** Returns undefined if all properties are judged. */
+/** Runs one grader process. Returns why it stopped early; undefined if it graded all properties. */
 async function judgeInProcess(task: JudgeTask, keep: (result: Result) => void): Promise<End | undefined> {
   const child = fork(builtFile('cli/lab-worker.js'), {
-    // Code from `eval` would count no steps, and would see the real `process`.
+    // Code run by `eval` would bypass the step limit, and could access the real `process`.
     execArgv: ['--disallow-code-generation-from-strings', ...conditionFlags()],
     stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
   })

@@ -15,7 +15,7 @@ interface Given {
   readonly folder: string | undefined
 }
 
-/** The options of each job of the command. */
+/** The options that each mode of `seedbed lab` accepts. */
 const JOBS = {
   'the list of labs': ['json'],
   'lab init': [],
@@ -36,7 +36,7 @@ export async function runLab({ lab, solution, folder }: Given, options: LabArgum
     return init(solution, folder)
   }
   const file = labFile(lab)
-  // An unset variable of a script would make the private seeds public.
+  // An unset shell variable gives an empty secret, which would make the private seeds predictable.
   if (options.seedsFrom === '') throw new InputError('--seeds-from', 'the secret is empty; give any text')
   if (options.selfTest === true) {
     begin('--self-test', solution)

@@ -37,7 +37,7 @@ export async function loadLab(file: string): Promise<Lab> {
 
 const GUIDE = 'GUIDE.md'
 
-/** The files of this package with the guide of all labs, and with the outline of its course. */
+/** The paths of the built-in lab guide and course outline. */
 export const [OWN_GUIDE, OWN_COURSE] = [join(own, GUIDE), join(own, 'course.md')]
 
 /** Returns the files for students, by name: all in the folder of the lab except for the rubric and subfolders. Labs of this package share a guide. */

@@ -17,13 +17,13 @@ export interface PlatformName {
 }
 
 const PATTERNS = {
-  // Jane Roe_123_assignsubmission_file_, and the same before the name of a file
+  // Example: "Jane Roe_123_assignsubmission_file_", optionally followed by a file name.
   moodle: /^(?<person>.+?)(?:_+(?<id>\d+))?_+assignsubmission_[a-z]+_?(?<file>.*)$/,
-  // Lab 2_jroe_attempt_2026-03-01-23-59-00_shop.ts
+  // Example: "Lab 2_jroe_attempt_2026-03-01-23-59-00_shop.ts".
   blackboard: /^(?<person>.+)_\p{L}+_(?<date>\d{4}(?:-\d\d){5})_?(?<file>.*)$/u,
-  // 123-456 - Jane Roe - Mar 1, 2026 1159 PM, and the same before " - shop.ts"
+  // Example: "123-456 - Jane Roe - Mar 1, 2026 1159 PM", optionally followed by " - shop.ts".
   brightspace: /^(?<id>\d+-\d+) - (?<person>.+?) ?- (?<date>[^-]*\b\d{4}\b[^-]*)(?:- (?<file>.*))?$/,
-  // roejane_LATE_123_456_shop-2.ts
+  // Example: "roejane_LATE_123_456_shop-2.ts".
   canvas: /^(?<person>[^_]+)_(?:late_)?(?<id>\d+)_(?<upload>\d+)_(?<file>.*)$/i,
 }
 
@@ -41,7 +41,7 @@ function attemptOf(date: string): number {
   return [month, day, hours, minute, 0].reduce((number, part) => number * 100 + part, year)
 }
 
-/** Returns undefined for a name that no platform has given. */
+/** Parses the name of a downloaded submission. Returns undefined if it matches no platform's pattern. */
 export function platformName(name: string): PlatformName | undefined {
   for (const platform of Object.keys(PATTERNS) as PlatformName['platform'][]) {
     const groups: Partial<Record<string, string>> | undefined = PATTERNS[platform].exec(name)?.groups
@@ -60,7 +60,7 @@ export function platformName(name: string): PlatformName | undefined {
   return undefined
 }
 
-/** Returns the logins in names of Blackboard. Both a login and the title before it may contain `_`, so the title is what all names share. */
+/** Extracts the login from Blackboard's `TITLE_LOGIN`. Both parts may contain `_`, so the title is taken to be the common prefix of all names. */
 export function blackboardLogin(person: string, all: readonly string[]): string {
   let end = person.lastIndexOf('_')
   while (end > 0 && !all.every((other) => other.startsWith(person.slice(0, end + 1))))

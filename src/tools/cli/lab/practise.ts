@@ -20,10 +20,10 @@ interface Given {
   readonly solution: string | undefined
 }
 
-/** The time between two looks for changed files, ms. */
+/** The polling interval for changed files. */
 const PAUSE = 200
 
-/** Judges a student's solution once, or after each change. */
+/** Grades a student's solution once, or after each change with `--watch`. */
 export async function practise({ name, file, solution }: Given, options: LabArguments): Promise<Exit> {
   const { only, report, seedsFrom: secret, json } = options
   const lab = await loadLab(file)
@@ -64,7 +64,7 @@ function printResult(result: Result, stages: Lab['stages']): void {
   print(resultLine(result))
 }
 
-/** Prints the details of the first lost property, because later ones often have the same cause. */
+/** Prints the score, and details of only the first failed property, because later ones often have the same cause. */
 function printSummary(results: readonly Result[], command: string, { only, report }: LabArguments): void {
   const first = results.find(({ verdict, isUnjudged }) => verdict !== 'pass' && !isUnjudged)
   print(`\n  ${colour.bold(scoreText(results))}`)
@@ -79,7 +79,7 @@ function printSummary(results: readonly Result[], command: string, { only, repor
     print(`\n  To judge one property, with your output: ${command} --only ${quoted(first.name)}`)
 }
 
-/** Judges again after each change, until the user ends the command. It compares times, because shared folders of containers send no events. */
+/** Grades again after each change, until the user ends the command. It polls modification times, because container mounts emit no file events. */
 async function watch(folder: string, once: () => Promise<Exit>): Promise<never> {
   const versions = (): string =>
     filesIn(folder, 2)

@@ -8,7 +8,7 @@ import type { LabArguments } from './arguments.js'
 import { loadLab } from './labs.js'
 import { seedsOf } from './seeds.js'
 
-/** Prints the private seeds, so that students can repeat their grades. */
+/** Prints the private seeds, so that students can reproduce their grades. */
 export async function reveal(
   name: string,
   file: string,

@@ -10,7 +10,7 @@ import { seedsOf } from './seeds.js'
 
 const DEFAULT_SECRETS = 3
 
-/** Checks with several secrets that the solution of the staff gets all points, and that each mistake loses exactly the intended properties. */
+/** Checks with several secrets that the reference solution gets all points, and that each wrong solution fails exactly the intended properties. */
 export async function selfTest(file: string, options: LabArguments): Promise<Exit> {
   alignBuiltIns()
   const lab = await loadLab(file)

@@ -5,7 +5,7 @@ import type { Lab } from 'seedbed/lab'
 import { statOf } from '../../files/write-whole.js'
 import { sourceOf } from './compile.js'
 
-/** Browsers and mail programs may add `.txt`, and then the number of a copy. */
+/** Matches a source file extension. Browsers and mail clients may append a copy number and `.txt`. */
 const ENDING = /\.[cm]?[jt]s(?:(?: ?\(\d+\)|-\d+)?\.txt)?$/i
 
 /** The number of levels of folders in which a solution may be. */
@@ -20,7 +20,7 @@ export const stemOf = (name: string): string => name.replace(ENDING, '')
 
 export const isFolder = (path: string): boolean => statOf(path)?.isDirectory() === true
 
-/** Lists a folder without what editors, archives and npm leave there. */
+/** Lists a folder, skipping dotfiles, `node_modules` and `__MACOSX`. */
 export const namesIn = (folder: string): string[] =>
   readdirSync(folder)
     .filter((name) => !name.startsWith('.') && name !== 'node_modules' && name !== '__MACOSX')
@@ -68,7 +68,7 @@ export function candidatesOf(files: readonly Upload[], lab: Lab): Upload[] {
     const hasClass = statOf(path)?.isFile() === true && exported.test(sourceOf(path))
     const isNamed = copy !== undefined
     const isInPlace = depth === 0 ? 2 : basename(dirname(path)) === lab.name
-    // The file of the lab may export its class in a way that the pattern does not know.
+    // A file with the expected name is a candidate even if the pattern finds no export in it.
     const rank = [
       attempt,
       isNamed,

@@ -16,7 +16,7 @@ import { copyOf } from './solution-file.js'
 
 const ENDINGS = ['', '.ts', '.mts', '.js', '.mjs', '.cjs', '/index.ts', '/index.js']
 
-/** Returns the file that the path of an import means. */
+/** Resolves an import path to a file by trying the usual extensions. */
 export function importedFile(path: string): string | undefined {
   return [...ENDINGS.map((ending) => path + ending), path.replace(/\.js$/, '.ts')].find((one) =>
     statOf(one)?.isFile(),
@@ -60,7 +60,7 @@ export class Solution {
     try {
       this.load()
     } catch (error) {
-      // An error of the operating system is no mistake of the student.
+      // An operating system error is not the student's fault.
       if (error instanceof InputError || 'syscall' in Object(error)) throw error
       const what = `${this.nameOf(this.path)} cannot be loaded: ${errorText(error)}`
       throw new InputError('', appendLocation(what, findThrowLocation(error)))
@@ -95,7 +95,7 @@ export class Solution {
     throw new InputError('', `${this.nameOf(path)} exports ${names}; ${needs}`)
   }
 
-  /** Runs a module, unless this server has it already. */
+  /** Returns a module's exports. Each module is evaluated once per server. */
   private instance(path: string, machine: ServerModules): Record<string, unknown> {
     const { modules, globals } = machine
     const known = modules.get(path)
@@ -128,7 +128,7 @@ export class Solution {
     const allowed = this.lab.imports ?? IMPORTS
     if (!allowed.includes(name))
       refuse(`; the lab allows ${[...allowed, 'files of the solution'].join(', ')}`)
-    // The simulation uses the ES modules of this package. Classes of its other build would be different ones.
+    // Use the ES modules that the simulation has loaded. `require` would load the CommonJS build, whose classes are distinct.
     return /^seedbed($|\/)/.test(name) ? this.lab.entries[name] : this.installed(name)
   }
 

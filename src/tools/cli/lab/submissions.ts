@@ -24,7 +24,7 @@ export interface Submission {
   readonly siblings?: Readonly<Record<string, string>> | undefined
 }
 
-/** A file of a student, with the name of the file or folder of the class that contains it. */
+/** A student's file, with the name of the top-level entry of the submissions folder that contains it. */
 type Owned = Upload & { readonly entry: string; readonly isLoose: boolean }
 
 /**
@@ -43,7 +43,7 @@ export function solutionFile(given: string | undefined, lab: Lab): string {
   return found.path
 }
 
-/** Returns the submission of a platform that grades one at a time. Such a platform keeps a name like `raft (1).ts`. */
+/** Finds the submission on a platform that grades one student at a time. The file may have a name such as `raft (1).ts`. */
 export function singleSubmission(path: string, lab: Lab): Submission {
   const isRenamed = statOf(path) === undefined && basename(path) === lab.file && isFolder(dirname(path))
   const copies = isRenamed
@@ -93,7 +93,7 @@ function submissionOf(entries: readonly string[], lab: Lab): Submission {
 /**
  * Returns the submissions in a folder, and the names of other files.
  *
- * @param out - the folder for grades, which is no submission
+ * @param out - the folder for grades, which is not a submission
  * @throws InputError when the folder has no submissions, or two of one student that no platform has named
  */
 export function submissionsIn(

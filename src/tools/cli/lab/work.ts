@@ -17,7 +17,7 @@ const MAX_LINES = 14
 
 type Send = (message: Message) => void
 
-/** Judges the properties of a task in this thread, and sends each result. */
+/** Grades the properties of a task in this thread, and sends each result. */
 export async function work(task: JudgeTask, send: Send): Promise<void> {
   try {
     await judgeEach(task, send)
@@ -42,11 +42,11 @@ async function judgeEach(task: JudgeTask, send: Send): Promise<void> {
   for (const property of propertiesOf(lab).filter(({ name }) => task.properties.includes(name))) {
     send({ begun: property.name })
     solution.steps.beginProperty()
-    // The runs of shrinking must not use up the steps of the property.
+    // Reset the step budget during shrinking, so that those runs do not exhaust it.
     const onShrinking = report === undefined ? undefined : (): void => solution.steps.beginProperty()
     const judgement = await judge(property, solution.server, { ...options, shrink: isFirst, onShrinking })
     const isReported = report !== undefined && (await writeReport(report, judgement))
-    // The command ends this process after the last result.
+    // Flush stderr first, because the command kills this process after the last result.
     if (options.output) await new Promise((written) => process.stderr.write('', written))
     send({
       judged: {
@@ -94,7 +94,7 @@ function asResult(judgement: Judgement, solution: Solution): Result {
   }
 }
 
-/** Describes the end of a conversation. Messages that repeat before the server receives anything new, such as heartbeats, are counted. */
+/** Formats the last messages between the grader and the server. Repeats without new input, such as heartbeats, are collapsed into a count. */
 function conversationLines(lines: readonly Line[], tested = 'n1'): string[] {
   if (lines.length === 0) return [`${tested} hears nothing and says nothing`]
   const shown: { at: number; text: string; times: number }[] = []

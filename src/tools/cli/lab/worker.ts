@@ -1,6 +1,6 @@
 /**
- * The process that judges one solution. A thread does the work, and the main thread ends the process if the solution needs too much memory or CPU time.
- * A slow machine needs more CPU time, so that limit decides no grade.
+ * The process that grades one solution. A worker thread runs it, while the main thread enforces the memory and CPU limits. CPU
+ * time depends on the machine, so exceeding it leaves a property ungraded.
  */
 import { isMainThread, parentPort, Worker, workerData } from 'node:worker_threads'
 import { overdueAfter } from '../threads/watch.js'
@@ -9,7 +9,7 @@ import type { JudgeTask, Message } from './judging.js'
 /** The limit of the heap. The whole process may use twice as much, for example in typed arrays. */
 const MEMORY_MB = 512
 
-/** The time between two measurements, ms. */
+/** The interval at which memory and CPU usage are measured. */
 const PAUSE = 50
 
 const TOO_BIG = `the solution needs more than ${MEMORY_MB} MB of memory`

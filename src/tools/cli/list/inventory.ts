@@ -14,7 +14,7 @@ export interface ListedScenario {
   /** The allowed values of parameters that accept only certain values. */
   readonly choices: NonNullable<Scenario['choices']>
   readonly checks: readonly string[]
-  /** The checks that judge only our own classes, unless a variant asks for them. */
+  /** The checks that apply only to the built-in implementations, unless a variant enables them. */
   readonly conformanceRules: readonly string[]
   readonly sometimes: readonly string[]
   /** Properties that your own servers must share with those of the scenario. */

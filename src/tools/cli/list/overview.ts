@@ -3,7 +3,7 @@ import { listScenariosByFamily } from '../../load/scenario-names.js'
 import { colour, print } from '../output/print.js'
 import { wrapped } from '../output/table.js'
 
-/** The contents of the package in short. */
+/** A summary of the built-in scenarios and models. */
 export interface Overview {
   /** The names of the scenarios of each protocol or system, and the number of its mutants. */
   readonly families: readonly (readonly [name: string, scenarios: readonly string[], mutants: number])[]

@@ -13,7 +13,7 @@ import { Interrupt } from '../supervised/supervision.js'
 import { plantingLines } from './planting-text.js'
 
 export interface PlantArguments {
-  /** True if no file is named. */
+  /** The files to mutate; true if `--plant` has no value. */
   readonly plant: true | readonly string[]
   readonly runs?: number | undefined
   readonly workers?: number
@@ -22,7 +22,7 @@ export interface PlantArguments {
   readonly json?: boolean
 }
 
-/** Plants mistakes in the code that a scenario runs, and prints those that its checks miss. */
+/** Mutates the code that a scenario runs, and prints the mutations that its checks miss. */
 export async function plantFiles(file: string | undefined, options: PlantArguments): Promise<Exit> {
   const reference = file === undefined ? undefined : parseRunnable(file)
   if (reference?.file === undefined)
@@ -42,7 +42,7 @@ export async function plantFiles(file: string | undefined, options: PlantArgumen
   const progress = new Progress()
   const onProgress = (tried: number, all: number): void => {
     const text = `${tried} of ${formatCount(all, 'mistake')} tried`
-    // A log gets ten lines.
+    // Without a terminal, print about ten progress lines in total.
     if (process.stderr.isTTY) progress.show(() => text)
     else if (tried % Math.ceil(all / 10) === 0) printNote(text)
   }

@@ -9,7 +9,7 @@ import { table, wrapped } from '../output/table.js'
 
 const COLUMNS = 100
 
-/** Returns the lines of the report. The survivors come last, directly above the sums. */
+/** Formats the mutation report. The surviving mutations come last, directly above the totals. */
 export function plantingLines(planting: Planting, name: string, seeds: number): string[] {
   const { caught, survivors, unchanged, unreached, skipped } = planting
   const sections = [
@@ -30,7 +30,7 @@ export function plantingLines(planting: Planting, name: string, seeds: number): 
   ]
 }
 
-/** Returns a table of all checks, and of the other reasons for which mistakes were caught. */
+/** Formats a table of how many mutations each check, or other kind of failure, has caught. */
 function catchesTable({ checks, caught }: Planting): string[] {
   const catches = new Map(checks.map(({ name }) => [name, 0]))
   for (const { caughtBy } of caught) catches.set(caughtBy!, (catches.get(caughtBy!) ?? 0) + 1)
@@ -41,7 +41,7 @@ function catchesTable({ checks, caught }: Planting): string[] {
 }
 
 function adviceOn({ checks, survivors, skipped }: Planting): string[] {
-  // Most scenarios get `recovers` by default, so its user has nothing to correct.
+  // Do not warn about `recovers`: most scenarios get it by default, so the user has nothing to fix.
   const idle = checks.filter(({ name, caught }) => caught === 0 && name !== 'recovers')
   if (idle.length === 0 || skipped > 0)
     return survivors.length > 0
@@ -54,7 +54,7 @@ function adviceOn({ checks, survivors, skipped }: Planting): string[] {
   ]
 }
 
-/** Returns a table that begins with the mistakes that most likely break a guarantee. Changes of constants are only counted. */
+/** Formats a table of mutations, those most likely to break a guarantee first. Changed constants are only counted. */
 function mistakesTable(head: readonly string[], mistakes: readonly PlantedMistake[]): string[] {
   if (mistakes.length === 0) return []
   const listed = mistakes
@@ -77,7 +77,7 @@ const LABELS: Partial<Record<MutationKind, string>> = {
   quorum: 'quorum one too small',
 }
 
-/** Puts long code into two lines. Both then begin near their first difference. */
+/** Formats a mutation as `before → after`. Long code takes two lines, which both start near the first difference. */
 function changeText({ kind, before, after }: PlantedMistake, width: number): string {
   const label = LABELS[kind]
   if (label !== undefined) return truncateCode(`${label}: ${after.replace(/ \/\*[^*]*\*\/$/, '')}`, width)

@@ -40,7 +40,7 @@ export function thrownTable(thrown: readonly ThrownError[], isSample = false): s
   )
 }
 
-/** Returns the outcomes of the clients' operations, and the reason why the table of answers has other numbers. */
+/** Formats the operation counts by outcome. Adds a note if they differ from the counts in the table of HTTP responses. */
 export function operationsLines(
   { ok, fail, info, open }: { ok: number; fail: number; info: number; open: number },
   traffic: RunResult['traffic'],

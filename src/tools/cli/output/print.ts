@@ -8,12 +8,12 @@ const wanted = pc.isColorSupported && (process.stdout.isTTY || 'FORCE_COLOR' in 
 /** Colours on a terminal that has them; plain text elsewhere, and always with `NO_COLOR`. */
 export const colour = pc.createColors(wanted)
 
-/** Prints text for people on stdout. */
+/** Prints human-readable text on stdout. */
 export function print(text = ''): void {
   printRaw(printable(text))
 }
 
-/** Prints a sentence about the work of a command on stderr, in place of a progress line. */
+/** Clears the progress line, and prints a status message on stderr. */
 export function printNote(text: string): void {
   new Progress().clear()
   process.stderr.write(`seedbed: ${safeText(text)}\n`)

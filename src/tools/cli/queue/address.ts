@@ -30,7 +30,7 @@ function isRedis({ protocol, host, pathname, hash, password, searchParams }: URL
   return /^rediss?:$/.test(protocol) && host !== '' && /^\/?\d*$/.test(pathname) && !isCut && isEncoded
 }
 
-/** Returns a text that is meant as an address, with only its scheme, host, port and path. */
+/** Redacts a possibly malformed URL, keeping only its scheme, host, port and path. */
 function withoutSecrets(text: string): string {
   const [, scheme = '', rest] = /^(\s*[a-z][\w+.-]*:\/+)?(.*)$/is.exec(text)!
   // A query may contain `@` too, so nothing after `password=` is kept.

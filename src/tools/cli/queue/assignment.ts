@@ -13,7 +13,7 @@ import type { QueueStore } from './queue-store.js'
 /** A job fails when this many workers have died with it, because it is then the likely cause. */
 const MAX_DEATHS = 5
 
-/** The work of a worker on one campaign. It has threads of its own, so that no code of another campaign is loaded in them. */
+/** Processes the jobs of one campaign. It has its own threads, so that they never hold another campaign's code. */
 export class Assignment {
   /** The number of seeds that it has run. */
   runs = 0
@@ -39,7 +39,7 @@ export class Assignment {
       stalledInterval: Math.ceil(overdueAfter() / 3),
       maxStalledCount: MAX_DEATHS - 1,
     })
-    // After a lost connection or lock, the job runs again.
+    // Errors can be ignored: after a lost connection or lock, BullMQ runs the job again.
     this.worker.on('error', () => undefined)
     this.worker.on('failed', (job, error) => printNote(`the job ${job?.id} has failed: ${sentence(error)}`))
   }

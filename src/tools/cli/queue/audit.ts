@@ -7,7 +7,7 @@ import { type Order, type Sample, sampleOf, subjectOf } from './order.js'
  * seeds may load other code or read other data.
  */
 export class Audit {
-  /** The keys of files that are known to be the same here. */
+  /** The keys of files that are known to match the local ones. */
   private readonly same: Set<string>
   /** The keys of files that are known to differ. */
   private readonly different = new Set<string>()
@@ -21,7 +21,7 @@ export class Audit {
     return runs.some(({ files = [] }) => files.some((file) => this.different.has(keyOf(file))))
   }
 
-  /** Returns a run of this machine that shows a difference to these runs, and its description. Returns undefined if there is none. */
+  /** Compares the workers' runs with this machine. On a mismatch, returns the local run and a description; otherwise undefined. */
   async examine(
     runs: readonly AnnotatedRunSummary[],
   ): Promise<{ sample: Sample; reason: string } | undefined> {

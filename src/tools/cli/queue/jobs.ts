@@ -11,7 +11,7 @@ export interface Batch {
   readonly seeds: number
 }
 
-/** Returns the number of seeds in a job. Seeds learn from others in their ten, so it is a multiple of ten. */
+/** Returns the number of seeds in a job. It is a multiple of ten, because seeds use feedback from others in their block of ten. */
 export function batchSize({ seeds }: Order): number {
   return Math.min(200, 10 * Math.ceil(seeds / 10_000))
 }

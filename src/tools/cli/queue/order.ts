@@ -17,7 +17,7 @@ import { startThreads } from '../threads/pool.js'
 /** A run that each worker must repeat with the same files and the same result. */
 export interface Sample {
   readonly seed: number
-  /** It reveals differences that the files do not show, such as environment variables. */
+  /** The digest of the run. It reveals differences outside the files, such as environment variables. */
   readonly digest: string
   readonly files: readonly FileState[]
   /** The installed programs that nodes use, such as PostgreSQL. */
@@ -50,7 +50,7 @@ export async function orderOf(subject: Subject, from: number, seeds: number): Pr
   const first = await sampleOf(subject, from)
   const scenario = writeReference(reference, process.cwd())
   const campaign = { scenario, ...settings, from, seeds, seedbed: buildName() }
-  // The name of a missing module may contain the folder of this machine.
+  // Missing modules are excluded from the id, because their names may contain a machine-specific path.
   const files = first.files.filter(({ kind }) => kind !== 'not found').map(keyOf)
   const id = hashOf(JSON.stringify([campaign, first.digest, files.sort()])).slice(0, 12)
   return { id, ...campaign, node: process.versions.node, samples: [first] }
@@ -62,7 +62,7 @@ export async function sampleOf(subject: Subject, seed: number): Promise<Sample> 
   return { seed, digest, files, software: [...new Set(Object.values(software))].sort().join(', ') }
 }
 
-/** Returns the subject of a campaign with the paths of this machine. */
+/** Returns the scenario configuration of a queued campaign, with paths resolved on this machine. */
 export function subjectOf({ scenario, parameters, strategy, mutant }: Order): Subject {
   const reference = parseReference(scenario, process.cwd())
   return { reference, parameters, strategy, ...(mutant !== undefined && { mutant }) }
@@ -87,7 +87,7 @@ export function otherCode(order: Order): string | undefined {
   )
 }
 
-/** Runs the samples of a campaign. Returns why a result is not the expected one; undefined if all are. */
+/** Repeats the reference runs of a campaign, and describes the first mismatch. Returns undefined if all match. */
 export async function otherResult(order: Order): Promise<string | undefined> {
   for (const { seed, digest, files, software } of order.samples) {
     const own = await sampleOf(subjectOf(order), seed)

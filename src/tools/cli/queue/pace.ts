@@ -1,6 +1,6 @@
 import { count } from '../output/table.js'
 
-/** The rate is that of the last minute, so that it follows workers that come and go. */
+/** The rate is measured over the last minute, so that it adapts when workers join or leave. */
 const WINDOW_MS = 60_000
 
 /** Estimates the rate of a campaign and the time that it still needs. */

@@ -6,22 +6,22 @@ import { printNote } from '../output/print.js'
 import { batchSize, type Work } from './jobs.js'
 import type { Order } from './order.js'
 
-/** A worker, as it describes itself. */
+/** The status that a worker publishes in Redis. */
 export interface Presence {
   readonly name: string
   readonly threads: number
-  /** By id of a campaign: why the worker refuses it. */
+  /** The reason why the worker rejects a campaign, by campaign id. */
   readonly refuses: Readonly<Record<string, string>>
 }
 
 const PREFIX = 'seedbed'
 const CAMPAIGNS = `${PREFIX}:campaigns`
 const WORKERS = `${PREFIX}:workers`
-/** A worker that has been silent for this time is no longer listed, ms. */
+/** A worker that has been silent for this time is no longer listed, in ms. */
 const SILENCE = 10_000
 const LONGEST_RETRY = 2_000
 
-/** The Redis server at which commands and workers meet. It has a list of campaigns, a BullMQ queue for each, and a list of workers. */
+/** The shared state in Redis: the list of campaigns, a BullMQ queue for each, and the list of workers. */
 export class QueueStore {
   private readonly queues = new Map<string, BullMQ.Queue<Work, string>>()
 
@@ -83,7 +83,7 @@ export class QueueStore {
     return queue
   }
 
-  /** Lists a campaign. Returns false if it was listed before: it then keeps its description. */
+  /** Registers a campaign. If it is already registered, changes nothing and returns false. */
   async announce(order: Order): Promise<boolean> {
     return (await this.redis.hsetnx(CAMPAIGNS, order.id, JSON.stringify(order))) === 1
   }
@@ -112,7 +112,7 @@ export class QueueStore {
     await this.queueOf(order).obliterate({ force: true })
   }
 
-  /** Lists a worker for the next seconds. */
+  /** Publishes a worker's status, which expires unless it is renewed. */
   async appear(worker: Presence): Promise<void> {
     await this.redis.set(`${WORKERS}:${worker.name}`, JSON.stringify(worker), 'PX', SILENCE)
     await this.redis.sadd(WORKERS, worker.name)
@@ -147,7 +147,7 @@ function notInstalled(error: NodeJS.ErrnoException): never {
   )
 }
 
-/** The manifest accepts every version, so that seedbed installs in projects that never use a queue. */
+/** Checks the major version at run time. package.json allows any version, so that projects without a queue get no dependency conflict. */
 function requireVersion(name: string, least: number): void {
   const { version } = createRequire(import.meta.url)(`${name}/package.json`) as { version: string }
   if (Number.parseInt(version) < least)

@@ -13,7 +13,7 @@ import type { QueueStore } from './queue-store.js'
 const POLL_MS = 200
 /** The number of jobs that are added with one request. */
 const BULK = 1_000
-/** The time in which workers notice a new sample, ms. */
+/** The time that workers need to notice a new reference run. */
 const NOTICE_MS = 2_000
 /** How often the results of one job may be rejected. */
 const MAX_REJECTIONS = 5
@@ -120,7 +120,7 @@ export class RemoteExecutor implements Executor {
       if (job === undefined) await this.submit(missing())
       else if (typeof job.returnvalue === 'string') return unpacked<T>(job.returnvalue)
       else if (job.failedReason !== undefined && (await job.isFailed())) {
-        // The same command then tries it again.
+        // Remove the failed job, so that rerunning the command retries it.
         await job.remove()
         throw new InputError('--queue', `the workers could not finish the job ${job.id}: ${job.failedReason}`)
       }

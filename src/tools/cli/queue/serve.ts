@@ -16,12 +16,12 @@ import { Assignment } from './assignment.js'
 export interface WorkerArguments {
   readonly queue: string
   readonly workers?: number
-  /** The time without work after which the worker ends, ms. Default: never. */
+  /** The time without work after which the worker ends, in ms. Default: never. */
   readonly idle?: number
 }
 
 const ROUND_MS = 1_000
-/** The time after which a worker repeats the samples of a campaign that it has refused, ms. */
+/** The delay before a worker repeats the reference runs of a campaign that it has rejected. */
 const AGAIN_MS = 15_000
 /** The interval at which the worker looks for an interrupt. It has less than a second to return its jobs. */
 const INTERRUPT_POLL_MS = 50
@@ -60,7 +60,7 @@ class QueueWorkerHost {
   readonly name = `${hostname()}-${randomUUID().slice(0, 4)}`
   private readonly assignments = new Map<string, Assignment>()
   private readonly refusals = new Map<string, string>()
-  /** By campaign: the result of `otherResult` or its error, and the time until which it holds. */
+  /** The cached result or error of `otherResult` for each campaign, with its expiry time. */
   private readonly probes = new Map<string, { order: Order; reason: string | undefined; until: number }>()
 
   constructor(
@@ -68,7 +68,7 @@ class QueueWorkerHost {
     private readonly threads: number,
   ) {}
 
-  /** Begins and ends assignments, as the campaigns and the files of this machine require. Returns whether there is work. */
+  /** Starts and stops campaign workers to match the open campaigns that this machine can run. Returns whether there is work. */
   async round(): Promise<boolean> {
     const orders = await this.store.campaigns()
     const listed = new Set(orders.map(({ id }) => id))

@@ -12,7 +12,7 @@ import { Pace } from './pace.js'
 import { RemoteExecutor } from './remote-executor.js'
 
 const EVERY_MS = 1_000
-/** The interval between progress lines if stderr is not a terminal, ms. */
+/** The interval between progress lines if stderr is not a terminal, in ms. */
 const IN_LOGS_EVERY_MS = 10_000
 
 /** Puts a campaign into a queue, or finds it there, and waits for its results. It is removed when they have been printed. */
@@ -41,7 +41,7 @@ export async function runOnQueue(
   }
 }
 
-/** Shows progress, rate and remaining time, and the reasons of workers that refuse the campaign. */
+/** Shows progress, rate and remaining time, and the reasons of workers that reject the campaign. */
 async function showProgress(store: QueueStore, order: Order, signal: AbortSignal): Promise<void> {
   const progress = new Progress()
   signal.addEventListener('abort', () => progress.clear())

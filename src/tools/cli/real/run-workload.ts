@@ -27,9 +27,9 @@ export interface RealArguments extends Source {
 }
 
 const MAX_SERVERS = 30
-/** The time for which the last operations may go on after the duration of the scenario, ms. */
+/** The time for which the last operations may go on after the duration of the scenario, in ms. */
 const PATIENCE = 10_000
-/** In one of so many rounds, all servers are killed. Only then must the data come from their disks. */
+/** Every n-th round kills all servers at once. Only that forces them to recover the data from disk. */
 const ALL_AT_ONCE = 5
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
 
@@ -56,7 +56,7 @@ export async function runWorkload(name: string, options: RealArguments): Promise
   )
   if (exit === Exit.passed && run.kills < options.kills)
     print(`The workload has ended before all ${options.kills} kills. Give the scenario a longer duration.`)
-  // The command knows no models of users.
+  // `seedbed check` supports only built-in models, so a custom model gets a placeholder.
   const model = parts.checks.find(({ modelName }) => modelNames.includes(modelName!))?.modelName ?? 'MODEL'
   if (history.length > 0)
     print(`Check the history: npx seedbed check ${quotedPath(options.history)} --model ${quoted(model)}`)

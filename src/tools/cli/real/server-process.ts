@@ -5,7 +5,7 @@ import { createServer } from 'node:net'
 import { builtFile } from '../../system/own-package.js'
 import { conditionFlags } from '../../system/conditions.js'
 
-/** Outgoing connections take higher ports, and so cannot take that of a server while it is down. */
+/** A range below the ephemeral ports, so that no outgoing connection takes a server's port while it is down. */
 const [FIRST_PORT, PORTS] = [20_000, 12_000]
 
 export async function freePorts(count: number): Promise<number[]> {

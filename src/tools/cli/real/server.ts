@@ -2,7 +2,7 @@
 import { type RealNodeOptions, startNode } from 'seedbed/real'
 import { loadParts, type Source } from './parts.js'
 
-// The command may be killed before it can end its servers.
+// Exit if the parent is killed before it can stop its servers.
 process.on('disconnect', () => process.exit())
 if (!process.connected) process.exit()
 

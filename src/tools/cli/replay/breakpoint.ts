@@ -3,7 +3,7 @@ import type { TraceEvent } from 'seedbed/trace'
 import { InputError, invalidValue, formatValue } from '../../../engine/input/index.js'
 import type { OnStep } from '../../../runs/run/simulation-options.js'
 
-/** Programs get other versions of these. */
+/** Captured at load time, because they are replaced while hosted programs run. */
 const { open, url } = inspector
 const { debugPort, stderr } = process
 
@@ -52,7 +52,7 @@ export class Breakpoint {
   }
 }
 
-/** A debugger shows these arguments. */
+/** Pauses in the debugger, where the user can inspect both arguments. */
 function beforeStep(event: TraceEvent, state: object | null): unknown {
   // oxlint-disable-next-line no-debugger
   debugger

@@ -32,7 +32,7 @@ function changedSoftware({ plan, digest }: Failure, result: RunResult): ChangedS
   return changes
 }
 
-/** Returns whether a run passes on another path than the stored one, and seedbed itself may be the reason. */
+/** Returns whether a replay passes with a different digest, and a different seedbed version may be the reason. */
 export const mayDifferByVersion = (
   { writtenBy, violation }: Failure,
   { sameDigest, result }: Replay,
@@ -80,7 +80,7 @@ export function asJson(
   }
 }
 
-/** @param goesOn - whether a search follows the run, so that the run has no verdict of its own */
+/** Prints the result of a replay. @param goesOn - whether a search follows the run, so that the run has no verdict of its own */
 export function printReplay(failure: Failure, again: Replay, withoutMutant: boolean, goesOn: boolean): void {
   const { result, divergence } = again
   const mutant = result.mutant === undefined ? '' : ` with the mutant ${result.mutant}`
@@ -109,7 +109,7 @@ export function printReplay(failure: Failure, again: Replay, withoutMutant: bool
     for (const line of violationLines(violation, result.trace !== null && isOverdue(violation, result.trace)))
       print(line)
   for (const reason of result.undecided) print(`${label('undecided')}${reason}`)
-  // Without the mutant, other messages are sent, so entries without effect are no mistake in the file.
+  // Without the mutant, other messages are sent, so entries without effect are not a mistake in the file.
   if (!withoutMutant) for (const line of unusedLines(result.unused)) print(line)
 }
 

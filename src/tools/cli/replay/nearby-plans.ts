@@ -43,7 +43,7 @@ export interface Searched {
 const WIDTH = 100
 
 interface SearchOptions {
-  /** Whether the result is stored beside the test that has stored the failure. */
+  /** Whether to update the test's file of stored failures with the result. */
   readonly records: boolean
   /** The failure with which the search begins, if the stored plan is outdated. */
   readonly renewed?: Failure
@@ -51,7 +51,7 @@ interface SearchOptions {
   readonly json?: boolean
 }
 
-/** Says that a stored plan is outdated. With `--nearby`, it searches for the bug with today's requests and faults, and retires the plan. */
+/** Reports that a stored plan is outdated. With `--nearby`, searches for the bug with the current workload and faults, and retires the plan. */
 export async function replayOutdated(
   stored: StoredFailure,
   loaded: Loaded,
@@ -74,7 +74,7 @@ export async function replayOutdated(
   return retired ? Exit.passed : (nearby?.exit ?? Exit.undecided)
 }
 
-/** Searches deeply near a failure whose own plan passes or is outdated. */
+/** Tries plans similar to that of a failure whose own plan now passes or is outdated. */
 export async function tryNearby(
   stored: StoredFailure,
   loaded: Loaded,
@@ -175,7 +175,7 @@ async function keep(
   return { ...write(small.failure), story: small.story }
 }
 
-/** Marks the line of a failure, if its test has stored it, and adds a line for a new failure. Returns that file. */
+/** Marks a test's stored failure as fixed or retired, and adds any new failure. Returns the path of the updated file. */
 function record(
   { test, failure }: StoredFailure,
   { mutant, marksOf, cwd }: Loaded,

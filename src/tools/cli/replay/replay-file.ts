@@ -28,7 +28,7 @@ export async function replayFile(file: string, options: ReplayArguments): Promis
     exits.push(await replayOne(one, options).catch(reportUnusable))
     if (exits.includes(Exit.interrupted)) break
   }
-  // The last lines are about one failure, so they must not look like a pass of all.
+  // End with a summary, so that a pass of the last failure is not mistaken for a pass of all.
   const open = all.filter((_, i) => exits[i] !== Exit.passed).map((one) => one.file)
   if (options.nearby && !options.json && open.length > 0)
     print(`\n${open.length} of ${all.length} stored failures did not pass: ${open.join(', ')}`)

@@ -43,7 +43,7 @@ export async function replayLoaded(
   const observations = observationFiles(options)
   const exports = exportFiles(options)
   const played = await load()
-  // A field of a failure file that does not fit is invalid input. People edit these files.
+  // A stored plan may no longer fit its test. In a failure file, which users edit, such a mismatch is invalid input instead.
   const outdated = stored.isLine && (await detectOutdatedRegression({ ...stored.test, failure }, played))
   if (outdated) return (await import('./nearby-plans.js')).replayOutdated(stored, played, outdated, options)
   saveInterimOutput(file, failure, failure.violation, json, Exit.interrupted)
@@ -126,7 +126,7 @@ function searchOfGoTest({
   return `search again: npx seedbed go test ${folder} -run ${quoted(String(parameters.run))} --seeds ${seeds}`
 }
 
-/** Refuses the options that show messages. Those of a race have the real values in place of the placeholders of its file. */
+/** Rejects the options that print messages. A replayed race contains the real secrets, where its failure file has placeholders. */
 function refuseTraces(options: ReplayArguments): void {
   const option = (['report', 'trace', 'traces', 'export', 'nearby'] as const).find(
     (name) => options[name] !== undefined,
@@ -176,7 +176,7 @@ async function rerun(
   }
 }
 
-/** Returns a replay without the parts that may have values of a recording. */
+/** Redacts the parts of a replay that may contain secrets from a recording. */
 function withoutMessages({ divergence, result, ...rest }: Replay): Replay {
   const violations = result.violations.map((one) => ({ ...one, message: publicMessage(one.message) }))
   const event = divergence?.event && { ...divergence.event, payload: 'not shown' }
@@ -189,14 +189,14 @@ function withoutMessages({ divergence, result, ...rest }: Replay): Replay {
 
 /** The options of `seedbed replay`. */
 export interface ReplayArguments {
-  /** False with `--without-mutant`. */
+  /** Whether to run the correct protocol instead of the mutant. */
   readonly withoutMutant?: boolean
   /** Whether to try similar plans if the run passes. */
   readonly nearby?: boolean
   /** The step before which a debugger stops. */
   readonly break?: string
   readonly report?: string
-  /** The time that the report shows, ms of virtual time. */
+  /** The time that the report shows, in ms of virtual time. */
   readonly around?: number
   /** Whether the report contains source code. */
   readonly source?: boolean
@@ -205,7 +205,7 @@ export interface ReplayArguments {
   readonly export?: readonly string[]
   /** The number of events to list. */
   readonly trace?: number
-  /** Whether no steps are folded. */
+  /** Whether to list every step instead of a selection. */
   readonly allSteps?: boolean
   readonly json?: boolean
 }

@@ -34,7 +34,7 @@ import type { SavedOutage } from '../../campaign/findings.js'
 import { describeKnownFailures } from '../../campaign/known-failures.js'
 import { countKeptRuns } from '../../../runs/search/campaign-result.js'
 
-/** A judgement with the results of the command's further work. */
+/** The outcome of a campaign, with the results of extra analyses such as `--causes`. */
 export interface Shown extends CampaignOutcome {
   readonly causes?: readonly Cause[] | undefined
   readonly addition?: Addition | undefined
@@ -141,11 +141,11 @@ export function campaignJson(job: Job, shown: Shown): string {
 
 const MAX_LISTED = 20
 
-/** Returns the summary for people. A violation comes first, and the verdict last, directly above the prompt. */
+/** Formats the human-readable summary. A violation comes first, and the verdict last, directly above the prompt. */
 export function campaignText(job: Job, shown: Shown): string {
   const { result, smoke, ended, verdict } = shown
   const hasViolation = result.failed > 0 || ofKind(shown, 'outage').length > 0
-  // The answers by route show whether the requests of programs work at all.
+  // For hosted programs, the table of responses by route shows whether the requests work at all.
   const hasStatistics = job.stats || (job.hasPrograms && !hasViolation)
   const lines =
     ended === 'smoke-test'
@@ -309,7 +309,7 @@ function stateLines(shown: Shown): string[] {
       '  these states were written for the replaced processes, so yours need not reach them',
     )
   const missing = neverReached(result).filter((name) => !unseen.includes(name))
-  // Few runs need not reach every state, so this advice would only distract from their failure.
+  // A short campaign need not reach every state, so this advice would only distract from its failure.
   if (missing.length === 0 || (result.failed > 0 && result.runs < ENOUGH_RUNS)) return lines
   const verdict =
     ofKind(shown, 'unreached-state').length > 0

@@ -21,7 +21,7 @@ import { DEFAULT_SEEDS, getDefaultSeedCount } from '../../campaign/declared-opti
 
 /** The default number of events to list. Most runs have fewer. */
 const LISTED = 1000
-/** The most seeds of a campaign in a queue. Redis holds all its jobs and results in memory. */
+/** The maximum number of seeds in a queued campaign. Redis holds all jobs and results in memory. */
 const MAX_QUEUED = 10_000_000
 const LARGEST_SEED = Number.MAX_SAFE_INTEGER
 
@@ -191,7 +191,7 @@ function refuseConflicts(options: RunArguments): void {
       seeds,
       'Split the campaign with --from.',
     )
-  // One seed runs in one thread.
+  // `--workers 1` is allowed with `--seed`, because one seed runs in one thread anyway.
   const ofCampaigns = {
     workers: workers === 1 ? undefined : workers,
     shard,

@@ -7,7 +7,7 @@ import { formatUnreachedLines } from '../../campaign/plant/lines-text.js'
 import { label } from '../output/layout.js'
 import type { Job } from './prepare.js'
 
-/** Says what the pass of a campaign is worth: whether its last seeds still reached something new, and how to search deeper. */
+/** Describes how thorough a passing campaign was: whether its last seeds still reached new behaviour, and how to search deeper. */
 export function depthLines(job: Job, result: CampaignResult): string[] {
   if (result.tried) return [`${label('depth')}${describeTriedFaults(result.tried)}`]
   const parts = job.scenario.options(job.subject.parameters)

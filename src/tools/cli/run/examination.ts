@@ -10,13 +10,13 @@ import type { Job } from './prepare.js'
 import { pickSettings } from '../../campaign/declared-options.js'
 
 class CommandSource extends ModuleSource {
-  /** The thread of the command can load modules itself. */
+  /** Tests for shared state directly in the command's thread, which can load modules itself. */
   override findSharing(seeds: readonly number[]): Promise<Sharing | undefined> {
     return sharing({ ...this.subject, seeds })
   }
 }
 
-/** Returns the means with which the command runs a scenario. Close its source after any seed has run. */
+/** Creates the context in which the command runs a scenario. The caller must close its `source` if any seed has run. */
 export function examinationOf(
   job: Job,
   signal: Signal = { aborted: false },

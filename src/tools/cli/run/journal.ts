@@ -10,7 +10,7 @@ import type { Job } from './prepare.js'
 
 const VERSION = 1
 
-/** Marks the journals whose `portfolio` is the present one. A lower number names an earlier one, and no mark means `portfolio-1`. */
+/** The current version of the `portfolio` strategy, stored in the journal's header. A header without one means `portfolio-1`. */
 const PORTFOLIO = 6
 
 /** The journal of a campaign. It has one line for each run, so that an interrupted campaign can continue. */
@@ -23,7 +23,7 @@ export class Journal {
     readonly job: Job,
     /** The runs that the journal already had, each seed once. */
     readonly known: readonly RunSummary[],
-    /** Whether this version of seedbed has begun it. */
+    /** Whether the journal was created by this version of seedbed. */
     readonly isCurrent: boolean,
     private readonly file: number,
   ) {}
@@ -102,7 +102,7 @@ function headerOf({ scenario, subject }: Job): object {
     mutant: mutant ?? null,
     strategy,
     ...(strategy === 'portfolio' && { portfolio: PORTFOLIO }),
-    // Variants keep the name of their scenario.
+    // Variants share their scenario's name, so the code hash and the export name must distinguish them.
     code: reference.file === undefined ? undefined : codeOf(reference.file),
     export: reference.member ?? null,
   }
@@ -118,7 +118,7 @@ function read(file: string): { lines: object[]; length: number } {
   return { lines: lines.map((line, index) => parsed(line, file, index + 1)), length }
 }
 
-/** Returns a header with the present name of its strategy. */
+/** Renames the strategy in an older header from `portfolio` to its versioned name, such as `portfolio-3`. */
 function upgraded(header: object): Readonly<Record<string, unknown>> {
   const fields = header as Readonly<Record<string, unknown>>
   const { strategy, portfolio = 1 } = fields
@@ -166,7 +166,7 @@ function refuseOther(has: Readonly<Record<string, unknown>>, wanted: object, fil
   }
 }
 
-/** Returns whether the release of a journal did not write a field yet. The first release wrote no hash of the code. */
+/** Returns whether a journal predates a header field. For example, the first release wrote no code hash. */
 const isMissingSince = (has: Readonly<Record<string, unknown>>, key: string): boolean =>
   has[key] === undefined && (key === 'export' || (key === 'code' && has.release === '0.0.0'))
 

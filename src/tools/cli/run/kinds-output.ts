@@ -8,7 +8,7 @@ import { count } from '../output/table.js'
 import { sizeText } from '../shrink/shrunk-line.js'
 import type { Job } from './prepare.js'
 
-/** The most characters of a message, and the most seeds, that are printed for a kind. */
+/** The limits on the message length and on the number of seeds printed for each kind of failure. */
 const MESSAGE = 100
 const SEEDS = 10
 

@@ -40,7 +40,7 @@ export interface Seeds extends Pick<CampaignJob, 'seeds' | 'from' | 'shard' | 'b
   readonly executor?: Executor
   /** Called when runs and shrinking have ended, before the results are printed. */
   readonly onAllDone?: () => void
-  /** A further test after all seeds have passed. It returns an addition to the results, or prints its own and returns the exit code. */
+  /** An extra step after all seeds have passed. It returns additional output, or prints its own result and returns an exit code. */
   readonly afterPass?: (job: Job, result: CampaignOutcome['result']) => Promise<Addition | Exit>
 }
 
@@ -48,7 +48,7 @@ export interface Seeds extends Pick<CampaignJob, 'seeds' | 'from' | 'shard' | 'b
 const WORTH_THREADS = 50
 const REPORT_EVERY_MS = 300
 
-/** Runs a campaign, shows its progress, and prints its judgement. */
+/** Runs a campaign, shows its progress, and prints its outcome. */
 export async function runMany(given: Job, asked: Seeds): Promise<Exit> {
   const journal = asked.resume === undefined ? undefined : Journal.open(asked.resume, given)
   const job = journal?.job ?? given
@@ -71,7 +71,7 @@ export async function runMany(given: Job, asked: Seeds): Promise<Exit> {
     if (sofar === undefined) return
     const { timeLeft: within, isUnexplained } = judge.found
     saveInterimResult(textOf(job, { ...sofar, causes }), exitOf(sofar), { within, isUnexplained })
-    // The text of a large campaign takes longer to make. It gets 2 % of the time at most.
+    // Formatting a large campaign is slow, so limit it to 2 % of the time.
     nextReport = now + Math.max(REPORT_EVERY_MS, 50 * (judge.elapsed - now))
   }
   const listener: CampaignListener = {
@@ -113,7 +113,7 @@ export async function runMany(given: Job, asked: Seeds): Promise<Exit> {
     interrupt.release()
     const addition = judgement.verdict === 'pass' ? await asked.afterPass?.(job, judgement.result) : undefined
     if (typeof addition === 'number') return addition
-    // Runs that depend on each other cannot be compared.
+    // Grouping by cause is meaningless if runs depend on each other.
     const shown = { ...judgement, addition, causes: judge.found.areDependent ? undefined : causes }
     const name = shard === undefined ? 'campaign' : `shard ${shard.index}/${shard.count}`
     writeJunit(job, name, shown.reasons, () => campaignText(job, shown))
@@ -127,7 +127,7 @@ export async function runMany(given: Job, asked: Seeds): Promise<Exit> {
   }
 }
 
-/** Returns the judgement of a campaign that is interrupted before its first run has ended. */
+/** Returns the outcome of a campaign that is interrupted before its first run has ended. */
 function withoutRuns(
   { scenario }: Job,
   { from, seeds, shard }: Seeds,

@@ -116,7 +116,7 @@ async function writeFiles(job: Job, result: RunResult, kept: SavedFailure | unde
   return lines
 }
 
-/** Repeats a long run whose trace has gaps, because its list of events may need the omitted ones. A shrunk run has its own list. */
+/** Explains a failure again from a full trace, if the original trace has gaps. A shrunk failure already has its own explanation. */
 async function withWholeStory(
   { scenario, mutant }: Job,
   found: RunResult,
@@ -132,7 +132,7 @@ async function withWholeStory(
   return { ...kept, story: createFailureRecord(result).story }
 }
 
-/** Judges a run, and shows the progress of shrinking. */
+/** Evaluates a run, and shows the progress of shrinking. */
 async function judged(
   job: Job,
   found: RunResult,

@@ -1,7 +1,7 @@
 import { InputError } from '../../../engine/input/index.js'
 import { assertWritableFile } from '../../files/write-whole.js'
 
-/** The files of one run for tools that watch live systems. */
+/** The output paths of `--metrics` and `--traces`. */
 export interface ObservationFiles {
   readonly metrics?: string | undefined
   readonly traces?: string | undefined

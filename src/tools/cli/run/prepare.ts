@@ -49,7 +49,7 @@ export interface Job extends CampaignSettings {
   readonly junit: string | undefined
   /** Whether to print the statistics also after a violation. */
   readonly stats: boolean
-  /** The time that the report shows, ms. */
+  /** The time that the report shows, in ms. */
   readonly around?: number
   /** The file for the history of one run. */
   readonly history?: string
@@ -66,7 +66,7 @@ export interface Job extends CampaignSettings {
   readonly json: boolean
   /** The accepted causes. Only campaigns of programs group their failures by causes. */
   readonly accepted?: AcceptedFailures
-  /** Whether to add the causes of this campaign to them. */
+  /** Whether to add this campaign's failure causes to the accepted ones. */
   readonly accept?: boolean
 }
 
@@ -78,7 +78,7 @@ function acceptedOf(
   owner: AcceptedOwner,
 ): Pick<Job, 'accepted' | 'accept'> {
   const { accept = false, accepted, report, history, resume } = options
-  // The results of Maelstrom's workloads have their own form.
+  // Maelstrom workloads report results in their own format, which has no accepted failures.
   if (reference.program !== undefined) {
     if (!accept && accepted === undefined) return {}
     throw new InputError(
@@ -162,7 +162,7 @@ export interface RunArguments extends CampaignSettings {
   readonly shard?: string
   readonly budget?: number
   readonly resume?: string
-  /** The address of a Redis server; true if the environment has it. */
+  /** The URL of a Redis server; true to read it from the environment. */
   readonly queue?: string | true
   readonly set?: Readonly<Record<string, string>>
   readonly mutant?: string
@@ -171,7 +171,7 @@ export interface RunArguments extends CampaignSettings {
   readonly source?: boolean
   readonly junit?: string
   readonly stats?: boolean
-  /** ms of virtual time. */
+  /** The virtual time that the report shows, in ms. */
   readonly around?: number
   readonly history?: string
   readonly metrics?: string

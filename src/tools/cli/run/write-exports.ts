@@ -24,7 +24,7 @@ export async function writeExports(
   { scenario, mutant }: ScenarioAndMutant,
   { seed, parameters, plan }: RunInput,
 ): Promise<string[]> {
-  // Only the roles are needed of the states, and these are recorded for the whole run.
+  // An empty state window suffices: exports need only the roles, which are recorded for the whole run.
   const states = { from: Infinity, to: Infinity }
   const options = { seed, parameters, plan, outsideModel: true, quiet: true, trace: true, states }
   const result = await run(scenario, { ...options, ...(mutant && { mutant }) })

@@ -33,7 +33,7 @@ function asJepsenHas(history: readonly Operation[]): Operation[] {
   const atOnce = backToBackClients(inOrder)
   return inOrder.map((operation: Operation<{ f?: string } | undefined, unknown>) => {
     const { process, input, invoked, completed, outcome, output } = operation
-    // The order of lines cannot express that the next operations of two clients each overlap with the last one of the other.
+    // If several clients end one operation and start the next at the same instant, line order cannot express the overlaps. Give them new numbers.
     if ((atOnce.get(invoked)?.size ?? 0) > 1 && atOnce.get(invoked)!.has(process))
       numbers.set(process, numbers.get(process)! + clients)
     const number = numbers.get(process)!

@@ -58,7 +58,7 @@ export async function writeRunReport(
   )
 }
 
-/** Gives a repeated run the verdict that later steps have found for it, such as the test for shared state. */
+/** Copies the final verdict to a repeated run. Later checks, such as the test for shared state, may have changed it. */
 function asJudged(
   repeated: RunResult,
   {

@@ -19,14 +19,14 @@ export interface AskedTest extends Pick<CampaignContext, 'code' | 'accepted'> {
   readonly testFile: string
   readonly name: string
   readonly marksOf: (failure: Failure) => StoredTestMetadata
-  /** Starts the watch for an event that never ends. */
+  /** Starts the watchdog that detects a handler that never returns. */
   readonly watch: () => void
 }
 
 const real = (path: string): string => (existsSync(path) ? realpathSync(path) : path)
 
 /**
- * Returns whether the test must fail, so that the code after it does not run.
+ * Handles the command's request inside a test. Returns whether the test must fail, so that the code after it does not run.
  *
  * @param folder - the value of `SEEDBED_REQUEST`
  */
@@ -35,7 +35,7 @@ export async function answerRequest(folder: string, test: AskedTest): Promise<bo
   const send = (answer: Answer): void => appendFileSync(join(folder, ANSWERS), `${JSON.stringify(answer)}\n`)
   if (relative(real(request.testFile), real(test.testFile)) !== '') return false
   const { work } = request
-  // A debugger may pause a handler for any time.
+  // No watchdog with `--break`, because a debugger may pause a handler indefinitely.
   if (work === undefined || !('break' in work.options)) test.watch()
   try {
     send({ pid: process.pid })
@@ -61,11 +61,11 @@ export async function answerRequest(folder: string, test: AskedTest): Promise<bo
   }
 }
 
-/** Returns a path of the command, as an absolute one if the runner has another working directory. */
+/** Makes a path from the command line absolute if the runner has a different working directory. */
 const located = (path: string, { cwd }: Request): string =>
   relative(cwd, '.') === '' ? path : resolve(cwd, path)
 
-/** Counts by folders, because the projects of a runner share no variable. */
+/** Claims the next free number by creating a folder, because a runner's projects share no memory. */
 function nextNumber(folder: string): number {
   let number = 0
   while (mkdirSync(join(folder, String(number)), { recursive: true }) === undefined) number++
@@ -134,7 +134,7 @@ async function doWork(
   }
 }
 
-/** Sends all output to the command, and returns a function that ends this. */
+/** Redirects stdout, stderr and the console to the command. Returns a function that restores them. */
 function redirectOutput({ columns }: Request, send: (answer: Answer) => void): () => void {
   const streamOf = (name: string): object => ({
     isTTY: columns !== undefined,

@@ -1,4 +1,4 @@
-/** Starts a test runner with a request, and collects the answers of its tests. */
+/** Starts a test runner with a request, and collects the responses of its tests. */
 import { spawn } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -19,21 +19,21 @@ import { type Answer, ANSWERS, type ListedTest, REQUEST, type Request } from './
 export type Question = Omit<Request, 'cwd' | 'columns' | 'debugPort'>
 
 const POLL_MS = 20
-/** The time for hooks, other tests and the runner's shutdown while no test is answering, ms. It depends on what has arrived so far. */
+/** The idle timeouts for hooks, other tests and shutdown: after the result, after the requested test has responded, and before either. */
 const MAX_IDLE_MS = { result: 10_000, wantedTest: 30_000, nothing: 300_000 }
-/** The length of the end of the runner's output that is kept, and the number of its lines in an error. */
+/** How many trailing characters of the runner's output are kept, and how many lines an error shows. */
 const LOG = { characters: 20_000, lines: 25 }
 
-/** One start of a runner. */
+/** One execution of a test runner, with the responses of its tests. */
 export class Answers {
   readonly tests: ListedTest[] = []
-  /** The output of the work. */
+  /** The output of the replay or shrink command inside the test. */
   stdout = ''
   exit: Exit | undefined
   error: string | undefined
   isInterrupted = false
   private log = ''
-  /** The process of each test that is answering. */
+  /** The process ids of the tests that are currently handling the request. */
   private readonly pids: number[] = []
   private idleMs = 0
   private known: Known | undefined
@@ -44,7 +44,7 @@ export class Answers {
     private readonly launch: Launch,
   ) {}
 
-  /** Asks the stored runner, or else the likely ones. It runs the other tests of the file only if the title does not lead to the wanted one. */
+  /** Sends the query to the stored runner, or else to the likely ones. It filters by test title first, and runs the whole file if that finds nothing. */
   static async find(question: Question, stored: TestRunner | undefined): Promise<Answers> {
     const { testFile, test } = question
     let first: Answers | undefined
@@ -100,7 +100,7 @@ export class Answers {
         )
       if (interrupt.aborted) this.stop()
       await endRunner(child)
-      // A process that the tests have left behind would keep these open.
+      // An orphaned child process of the tests would keep these pipes open.
       for (const stream of [child.stdout, child.stderr]) stream.destroy()
       return this
     } finally {
@@ -127,7 +127,7 @@ export class Answers {
     writeFileSync(join(folder, REQUEST), JSON.stringify(request))
     writeFileSync(join(folder, ANSWERS), '')
     writeFileSync(preload, HOLD_TIMERS + EXIT_WHEN_DONE)
-    // A test of another runner may have started this command.
+    // Remove the variables of an outer test runner, whose test may have started this command.
     const env = Object.fromEntries(
       Object.entries(process.env).filter(
         ([name]) => !/^(VITEST(_MODE|_\w+_ID)?|JEST_WORKER_ID|NODE_TEST_CONTEXT)$/.test(name),

@@ -1,4 +1,4 @@
-/** Keeps a runner from ending a test while it works for the command. No option of a runner overrides the timeout of a single test. */
+/** Keeps a test from timing out while it replays or shrinks a failure. No runner option overrides a per-test timeout. */
 import { runInThisContext } from 'node:vm'
 
 const KEY = 'seedbed/hold-timers'

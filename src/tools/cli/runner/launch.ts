@@ -30,7 +30,7 @@ function programOf(name: string, from: string): string | undefined {
   return join(dirname(manifest), typeof bin === 'string' ? bin : bin[name])
 }
 
-/** Returns the runners to try if a file names none. Only the one in which the test answers is used. */
+/** Returns the runners to try if a failure file names none. The first in which the test responds is used. */
 export function likelyRunners(testFile: string): Runner[] {
   const text = textOf(testFile)
   const home = packageOf(testFile)
@@ -54,6 +54,8 @@ export function likelyRunners(testFile: string): Runner[] {
 const OWN_COMPILER = 'jiti/register'
 
 /**
+ * Builds the command line that starts a test runner.
+ *
  * @param title - the only test to run. Default: all tests of the file
  * @throws InputError if the runner is not installed, or a path is missing or outside the project
  */
@@ -96,7 +98,7 @@ export function launchOf(runner: Runner, testFile: string, title: string | undef
 const flags = (values: Readonly<Record<string, string | undefined>>): string[] =>
   Object.entries(values).flatMap(([name, value]) => (value === undefined ? [] : `--${name}=${value}`))
 
-/** Coverage and reporters are switched off, because they would replace the files of the last real test run. */
+/** Builds the runner's arguments. Coverage and configured reporters are disabled, because they would overwrite the files of the last real test run. */
 function optionsOf({ name, root, config, project, mode, title }: Runner): string[] {
   const pattern = title && `${title.replace(/[\\^$.*+?()[\]{}|/]/g, '\\$&').replaceAll(' ', ' (> )?')}$`
   switch (name) {

@@ -20,7 +20,7 @@ export interface Request {
   readonly testFile: string
   /** The name of the wanted test. Without it, each test only describes itself. */
   readonly test?: string
-  /** The work, and which of the tests with that name does it, from 0. Without it, each of them tries the plan. */
+  /** The command to run. `by` is the index of the test that runs it, among those with that name. If absent, each of them replays the plan. */
   readonly work?: Work & { readonly by: number }
   /** The width of the command's terminal, if it has one. */
   readonly columns?: number
@@ -31,11 +31,11 @@ export interface Request {
 export interface ListedTest {
   readonly name: string
   readonly scenario: string
-  /** Present if it has the wanted name and mutant. */
+  /** The test's index among those with the requested name and mutant; absent for other tests. */
   readonly number?: number
   /** The result of the plan. Absent if it was not tried, or does not fit. */
   readonly run?: { readonly digest: string; readonly verdict: string }
-  /** Present if the test describes itself, and has the parameters and the mutant of the failure. */
+  /** The metadata to store with the failure. Present if the request names no test, and this one has the failure's parameters and mutant. */
   readonly marks?: StoredTestMetadata
   /** The reason why the plan does not fit its scenario. */
   readonly misfit?: string

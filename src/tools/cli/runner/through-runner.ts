@@ -1,4 +1,4 @@
-/** Lets the test of a failure replay or shrink it, so that the code is the one that its runner loads. */
+/** Replays or shrinks a failure inside its test, so that the runner's aliases and mocks apply. */
 import { existsSync } from 'node:fs'
 import { relative } from 'node:path'
 import { InputError, unknownWord } from '../../../engine/input/index.js'
@@ -11,12 +11,17 @@ import { saveInterimResult } from '../supervised/known.js'
 import { Answers, type Question } from './ask-runner.js'
 import type { ListedTest, Work } from './request.js'
 
-/** Returns undefined if no test can do the work, and the file names a module instead. @throws InputError */
+/**
+ * Runs the command inside the failure's test. Returns undefined if no test is available, and the caller must load the scenario
+ * module itself.
+ *
+ * @throws InputError
+ */
 export async function throughRunner(stored: StoredFailure, work: Work): Promise<Exit | undefined> {
   const { file, test, reference } = stored
   if (test === undefined) return undefined
   const question: Question = { file, testFile: test.file, test: test.name }
-  // Usually one test has the name, and does the work at once. `--nearby` writes a mark, so it must first know that.
+  // Usually the test name is unique, so the command can run at once. `--nearby` modifies the stored failures, so it must verify that first.
   const isEager = !('nearby' in work.options) && !test.shared && !test.runner?.partial
   const first = existsSync(test.file)
     ? await Answers.find({ ...question, ...(isEager && { work: { ...work, by: 0 } }) }, test.runner)
@@ -70,7 +75,7 @@ function missing(
   )
 }
 
-/** Returns the test that repeats the failure, or any if all have the same run. @throws InputError otherwise */
+/** Returns the test that reproduces the failure, or any test if all give the same result. @throws InputError otherwise */
 function chosen(
   tests: readonly ListedTest[],
   { failure }: StoredFailure,

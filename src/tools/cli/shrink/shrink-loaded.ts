@@ -78,7 +78,7 @@ export async function shrinkLoaded(
     printResult(textOf(shrunk, kept), exit)
     return exit
   } catch (error) {
-    // A small plan that fails only after other runs does not count.
+    // Restore the output file: a shrunk plan that fails only after other runs is invalid.
     if (written) restore()
     throw error
   } finally {
@@ -164,7 +164,7 @@ function shrunkText(failure: Failure, shrunk: LimitedShrinkResult | null, file: 
 export interface ShrinkArguments {
   readonly out?: string
   readonly runs?: number
-  /** ms */
+  /** The time limit for shrinking, in ms. */
   readonly shrinkFor?: number
   /** The former name of `shrinkFor`. */
   readonly budget?: number

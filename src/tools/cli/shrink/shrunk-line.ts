@@ -47,7 +47,7 @@ export function sizeText({ faults, operations, decisions }: PlanSize): string {
   return [...parts, ...(decisions > 0 ? [amount(decisions, 'decision')] : [])].join(', ')
 }
 
-/** The interval between progress lines if stderr is not a terminal, ms. */
+/** The interval between progress lines if stderr is not a terminal, in ms. */
 const EVERY_MS = 10_000
 
 /** Shows the progress of shrinking: on a terminal as one line that is updated, elsewhere as a new line at intervals. */

@@ -20,7 +20,7 @@ import { forBrowser, type Text, Texts, titled } from './texts.js'
 
 type Item = Week['items'][number]
 
-/** An object that gets its HTML later: a link can be resolved only when all items are known. */
+/** Removes `readonly`, so that an item's HTML can be filled in once all link targets are known. */
 type Unfinished<T> = { -readonly [Field in keyof T]: T[Field] }
 
 const MODULE = /(?<!\.(test|config|d))\.[cm]?[jt]s$/
@@ -29,13 +29,15 @@ export interface Published {
   readonly course: Course
   /** The numbers of pages, pictures and downloads, such as "2 pictures". */
   readonly contents: readonly string[]
-  /** Sentences about the parts that could not be published as they are written. */
+  /** Warnings about content that could not be published as written. */
   readonly notes: readonly string[]
 }
 
 /**
+ * Reads a course with its lessons, labs and linked pages.
+ *
  * @param path - an outline, or a folder. A folder without `course.md` is one list in the order of the names
- * @throws InputError if a caption is untrue, or if the page would contain a solution of the staff
+ * @throws InputError if a caption is untrue, or if the page would contain a reference solution
  */
 export async function readCourse(path: string): Promise<Published> {
   const outline = statOf(path)?.isDirectory() ? join(path, 'course.md') : path
@@ -69,9 +71,9 @@ export async function readCourse(path: string): Promise<Published> {
 class Reader {
   readonly notes = new Set<string>()
   readonly texts: Texts
-  /** The paths of the files that the page gets. */
+  /** The paths of the source files that are embedded in the page. */
   private readonly published = new Set<string>()
-  /** The labs, by the code of the classes that solve them. */
+  /** Maps the source text of each reference solution's class to its lab. */
   private readonly solutions = new Map<string, LabItem>()
   private readonly tasks: { item: Unfinished<LabItem>; text: Text; tokens: readonly Token[] }[] = []
 
@@ -215,7 +217,7 @@ class Reader {
     return classes.map((one) => this.solutions.get(String(one))).find(Boolean)
   }
 
-  /** A file may contain the solution of one lab although another lab or a lesson imports it. */
+  /** Throws if a published file contains a lab's reference solution. Another lab or a lesson may have imported it. */
   async refuseSolutions(): Promise<void> {
     for (const path of this.published) {
       const solved = await this.labSolvedBy(path)
@@ -238,7 +240,7 @@ async function solutionOf({ staff }: Lab, path: string): Promise<string | undefi
   )
 }
 
-/** Returns the task of a lab whose first solution must stay secret, because it solves an earlier lab. Only the types before its class are shown. */
+/** Returns the task of a lab whose starter code must stay secret, because it solves an earlier lab. Only its type declarations are shown. */
 function continuing(file: MarkdownFile, task: readonly Token[], earlier: LabItem, first: string): Token[] {
   const types =
     sourceOf(first).match(

@@ -5,7 +5,7 @@ import { InputError } from '../../../engine/input/index.js'
 import { statOf } from '../../files/write-whole.js'
 import type { Target } from './html-writer.js'
 
-/** Sizes in MB. Each lesson loads the whole page. */
+/** The size limits of embedded files. Opening any lesson loads the whole page. */
 const MOST = { picture: 5, download: 1, all: 20 }
 const MB = 1_000_000
 
@@ -19,7 +19,7 @@ const PICTURES: Readonly<Partial<Record<string, string>>> = {
   '.avif': 'avif',
 }
 
-/** Code and archives are left out, because they may contain a solution. */
+/** The file types that can be embedded as downloads. Code and archives are excluded, because they may contain a solution. */
 const DOCUMENT = /(?<!\.[cm]?[jt]s)\.(pdf|txt|csv|tsv|tex|bib|rtf|epub|docx?|pptx?|xlsx?|od[tps])$/i
 
 export class EmbeddedFiles {
@@ -27,7 +27,7 @@ export class EmbeddedFiles {
   readonly downloads = new Set<string>()
   private bytes = 0
 
-  /** A browser runs no scripts of an SVG in an `img` element, and loads nothing for it. */
+  /** Embeds an image. SVG is safe here: inside an `img` element, it runs no scripts and loads no resources. */
   picture(path: string): Target {
     const type = PICTURES[extname(path).toLowerCase()]
     if (type === undefined) return `a picture must end in ${Object.keys(PICTURES).join(', ')}`
@@ -37,7 +37,7 @@ export class EmbeddedFiles {
     if (svg?.includes('http://www.w3.org/2000/svg') === false)
       return 'a browser shows an SVG file only with xmlns="http://www.w3.org/2000/svg"'
     this.pictures.add(path)
-    // Other pictures get a white ground, because their lines may be black.
+    // Images without a colour scheme get a white background, because their lines may be black.
     const hasThemes = svg?.includes('color-scheme') === true
     return {
       src: `data:image/${type};base64,${bytes.toString('base64')}`,
@@ -45,7 +45,7 @@ export class EmbeddedFiles {
     }
   }
 
-  /** Returns undefined for a file that must be published beside the page. */
+  /** Embeds a file as a download. Returns undefined if it must be published next to the page instead. */
   download(path: string): Target | undefined {
     const isKnown = DOCUMENT.test(path) || extname(path).toLowerCase() in PICTURES
     if (!isKnown || statOf(path)!.size > MOST.download * MB) return undefined

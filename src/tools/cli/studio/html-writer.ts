@@ -5,7 +5,7 @@ import { childrenOf, type MarkdownFile } from './markdown-file.js'
 
 type Attributes = Readonly<Record<string, string>>
 
-/** The attributes of a link or a picture, or the reason why it stays text. An empty reason is not printed. */
+/** The HTML attributes of a link or image, or the reason why it is rendered as plain text. An empty reason gives no warning. */
 export type Target = Attributes | string
 
 export type Resolve = (token: Tokens.Link | Tokens.Image) => Target
@@ -58,7 +58,7 @@ export class HtmlWriter {
       return undefined
     }
     renderer.heading = (token) => {
-      // The page has its own title.
+      // Demote `h1` to `h2`, because the page has its own title.
       const level = Math.max(2, token.depth)
       return `<h${level} data-anchor="${escape(this.anchorOf(token))}">${inline(token.tokens)}</h${level}>\n`
     }

@@ -1,9 +1,9 @@
-/** A scenario as the studio plays it. */
+/** Adapts a scenario for interactive use in the studio. */
 import { type Check, type Scenario, variant } from 'seedbed'
 
 export const NO_PLAN = { faults: [], operations: [] }
 
-/** Returns a scenario with the checks that can judge a run while it goes on. A viewer may delay anything for ever, so progress is not judged. */
+/** Keeps only the checks that can be evaluated during a run. Liveness checks are removed, because the user may delay anything indefinitely. */
 export function withLiveChecks(
   given: Scenario,
   change: (check: Check) => Check = (check) => check,

@@ -10,7 +10,7 @@ const MOST = { bytes: 1_000_000, levels: 20, paragraph: 10_000 }
 
 const FRONT_MATTER = /^\s*---[ \t]*\n(?=(?:#.*\n|\n)*["']?[\w-]+["']?[ \t]*:)([^]*?\n)(?:---|\.\.\.)[ \t]*$/my
 
-/** HTML stays text, so a tag must not hide the Markdown after it. */
+/** Treats HTML as plain text, so that a tag does not hide the Markdown after it. */
 class WithoutHtml extends Tokenizer {
   override html = (): undefined => undefined
   override tag = (): undefined => undefined
@@ -57,12 +57,12 @@ export class MarkdownFile {
   readonly frontMatter: string
   /** The text without front matter and comments. */
   text: string
-  /** The number in the file of each line of `text`. */
+  /** The original line number of each line of `text`. */
   private lines: number[]
   private readonly definitions: Lexer['tokens']['links']
 
   /**
-   * @param notes - receives what the author should know
+   * @param notes - collects warnings for the course's author
    * @throws InputError beyond a limit
    */
   constructor(
@@ -116,12 +116,9 @@ export class MarkdownFile {
     })
   }
 
-  /**
-   * A comment lasts until `-->`, as in a browser. In Markdown, one that begins within a line would end at the next list or empty line, and
-   * publish the rest.
-   */
+  /** Removes HTML comments up to `-->`, as a browser does. Markdown would end an inline comment at the next list or empty line, and publish the rest. */
   private removeComments(): void {
-    // A comment may contain half of a code block. The parser then takes later comments for code, until the next round.
+    // An unclosed code fence inside a comment makes later comments look like code, so repeat until none is left.
     for (let round = 0; round <= MOST.levels; round++) {
       const comments: [number, number][] = []
       for (const start of this.commentStarts()) {

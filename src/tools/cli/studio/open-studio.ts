@@ -37,12 +37,12 @@ interface Given {
   readonly watch?: { readonly script: string; readonly nonce: string } | undefined
 }
 
-/** The data of the page, and a function that reads the files that it follows. */
+/** The data of the page, and a function that rereads the watched files. */
 interface Opened extends Given, Partial<Omit<Published, 'course'>> {
   readonly reread?: () => LabFiles | Pick<LessonFiles, 'files'>
 }
 
-/** The time between two looks for changed files, ms. */
+/** The polling interval for changed files. */
 const PAUSE = 200
 
 /** Writes the studio with a course, a lesson, a solution, a failure or a scenario in it, and opens it in the browser. */
@@ -77,7 +77,7 @@ function summaryOf({ weeks }: Course): string {
 function pageWith(given: Given): string {
   const page = readFileSync(studioPage(), 'utf8')
   const { nonce } = given.watch ?? {}
-  // With this number, the page may load its script with the newest files, and nothing else may load any.
+  // The CSP nonce lets the page load the script with the updated files, and blocks all other scripts.
   const allowed =
     nonce === undefined
       ? page
@@ -137,7 +137,7 @@ async function contentOf(file: string | undefined): Promise<Opened> {
   }
 }
 
-/** The editor of the studio has one file. */
+/** Reads a scenario file. It must not import other files, because the studio's editor holds only one. */
 function scenarioText(file: string): string {
   const text = textOf(file)
   const other = importsIn(text).find((specifier) => !runsInBrowser(specifier))

@@ -9,7 +9,7 @@ import { childrenOf, type MarkdownFile } from './markdown-file.js'
 export interface Entry {
   readonly kind: string
   readonly name: string
-  /** `file:line` */
+  /** The location of the entry, as `file:line`. */
   readonly place: string
 }
 
@@ -28,14 +28,14 @@ const ENTRY = /^\s*(?:[-*+]|\d+[.)])\s+(lesson|challenge|lab):(.*)$/i
 /** Words that an author may use for an entry. */
 const KINDS = ['lesson', 'challenge', 'lab', 'laboratory', 'exercise', 'assignment', 'homework']
 
-/** A word and then names, in any decoration. */
+/** Matches a line that resembles an entry: a keyword followed by names, with any bullet or separator. */
 const LIKE_ENTRY = /^(?:[-+•–]|\d+[.)])?\s*(?:\[[ x]\]\s*)?([a-z]+)(?: \d+)?(?:\s*[:=：–-]\s*|\s+)(\S.*)$/i
 
-/** Returns a text of the front matter. Other lines are not read, because they may be meant for another tool. */
+/** Returns one string field of the front matter. Other lines are not parsed, because they may be meant for another tool. */
 export function frontField({ frontMatter, path }: MarkdownFile, field: 'id' | 'title'): string | undefined {
   const line = new RegExp(`^["']?${field}["']?[ \\t]*:.*(?:\\n[ \\t]+\\S.*)*`, 'm').exec(frontMatter)?.[0]
   if (line === undefined) return undefined
-  // With this schema, 2024.10 is a text.
+  // The failsafe schema parses a value such as 2024.10 as a string.
   const value = parseDocument(line, { schema: 'failsafe' }).get(field)
   if (typeof value === 'string' && value.trim() !== '') return value.trim()
   if (field === 'title') return undefined
@@ -70,7 +70,7 @@ export class Outline {
   private partsOf(token: Token): (Token | Entry)[] {
     if (token.type === 'list') return this.partsOfList(token as Tokens.List)
     const lines = token.raw.split('\n')
-    // Directly below a paragraph, Markdown begins no list that is indented or that starts above 1.
+    // Directly after a paragraph, Markdown does not recognise a list that is indented or numbered from above 1.
     const first = isParagraph(token) ? lines.findIndex((line) => this.entryIn(line)) : -1
     if (first < 0) return this.checked(token)
     return [...this.partsIn(lines.slice(0, first)), ...this.beginningWithEntry(lines.slice(first))]
@@ -117,7 +117,7 @@ export class Outline {
     return kind !== 'challenge' || this.isItem(name) ? { kind, name } : undefined
   }
 
-  /** Returns a token that stays text, and notes each line of it that was probably meant as an entry. */
+  /** Warns about each line of a text token that looks like a mistyped entry. Returns the token unchanged. */
   private checked(token: Token): Token[] {
     const isIndented = (token as Tokens.Code).codeBlockStyle === 'indented'
     if (!isParagraph(token) && !isIndented) for (const child of childrenOf(token)) this.checked(child)

@@ -1,4 +1,4 @@
-/** Collects the texts that the studio compiles in the browser. */
+/** Collects the source files that the studio compiles in the browser. */
 import { basename, dirname, relative, resolve } from 'node:path'
 import { InputError } from '../../../engine/input/index.js'
 import { statOf } from '../../files/write-whole.js'
@@ -6,7 +6,7 @@ import type { LabFiles, SourceFile } from '../../lab/page-data.js'
 import { sourceOf } from '../lab/compile.js'
 import { importedFile } from '../lab/solution.js'
 
-/** Leaves out `import()`, with which a lab loads the solution of its staff. */
+/** Matches static imports and `require`. It skips `import()`, with which a lab loads its reference solution. */
 const IMPORT =
   /(?:^|;)[ \t]*(?:import\s*|(?:import|export)\b([\w$*\s,]*(?:\{[^{}]*\}\s*)?)\bfrom\s*)['"]([^'"\n]+)['"]|^(?![ \t]*\/\/).*?\brequire\(['"]([^'"\n]+)['"]\)/gm
 const ONLY_TYPES = /^\s*(?:type\s*[{*]|type\s+[\w$]+\s*$|\{(?:\s*type\s[^,}]*,?)+\s*\}\s*$)/

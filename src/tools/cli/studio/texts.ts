@@ -18,10 +18,10 @@ export interface Text {
   readonly root: string
 }
 
-/** Where a link stands in the course. A page gets this from the first link to it in a week, or else from the first link. */
+/** The position of a link in the course. A linked page inherits it from its first link inside a week, or else from its first link anywhere. */
 export type Position = Pick<Page, 'next' | 'back' | 'isInWeek'>
 
-/** Returns the names on the way from a folder to a path; undefined if the path is outside. */
+/** Returns the segments of a path relative to a folder; undefined if it is outside the folder or in `node_modules`. */
 function namesFrom(folder: string, path: string): string[] | undefined {
   const way = relative(folder, path)
   const names = way.split(sep)
@@ -43,7 +43,7 @@ export function titled({ tokens }: MarkdownFile): { heading: Token | undefined; 
   return { heading, body: tokens.filter((token) => token !== heading) }
 }
 
-/** Leaves out the end of a task or of the guide, which only users of the command need. */
+/** Removes everything from the heading "In a terminal" on, which applies only to the command line. */
 export function forBrowser(tokens: readonly Token[]): readonly Token[] {
   const end = tokens.findIndex(({ type, raw }) => type === 'heading' && /^## In a terminal\b/.test(raw))
   return end < 0 ? tokens : tokens.slice(0, end)
@@ -51,7 +51,7 @@ export function forBrowser(tokens: readonly Token[]): readonly Token[] {
 
 export class Texts {
   readonly embedded = new EmbeddedFiles()
-  /** The addresses to which links may lead: as they are written, and by the real paths of their files. */
+  /** Maps each valid link target, given as a page address or as a real file path, to its page address. */
   private readonly addresses = new Map<string, string>()
   private readonly texts = new Map<string, Text>()
   private readonly linked: (Text & Position)[] = []
@@ -71,7 +71,7 @@ export class Texts {
     this.addresses.set(realpathSync(OWN_COURSE), ADDRESS.index)
   }
 
-  /** Lets links lead to an item, by its address or by one of its files. */
+  /** Registers an item as a link target, under its address and the paths of its files. */
   addItem(item: Pick<Week['items'][number], 'kind' | 'name'>, ...paths: string[]): void {
     for (const key of [itemAddress(item), ...paths.map((path) => realpathSync(path))])
       if (!this.addresses.has(key)) this.addresses.set(key, itemAddress(item))
@@ -79,7 +79,7 @@ export class Texts {
 
   add(file: MarkdownFile, address: string, otherRoot = dirname(file.path)): Text {
     const path = realpathSync(file.path)
-    // Our texts link to the manual, which is no part of a course.
+    // Links are followed only within the root. The built-in texts link to the manual, which is not part of a course.
     const root = [this.own, this.folder].find((one) => namesFrom(one, path)) ?? realpathSync(otherRoot)
     const text = { writer: new HtmlWriter(file), address, root }
     this.addresses.set(path, address)
@@ -90,7 +90,7 @@ export class Texts {
   htmlOf(text: Text, tokens: readonly Token[], position: Position): string {
     return text.writer.htmlOf(tokens, (token) => {
       const target = this.targetOf(token, text, position)
-      // An author of another course cannot change our texts.
+      // Suppress warnings about the built-in texts, which the author of another course cannot fix.
       return typeof target === 'string' && text.root === this.own && this.folder !== this.own ? '' : target
     })
   }
@@ -152,13 +152,13 @@ export class Texts {
 
   private fileAt(given: string, isPicture: boolean, text: Text, position: Position): Target {
     if (statOf(given) === undefined) return 'there is no such file'
-    // A symbolic link must not hide where a file is.
+    // Resolve symbolic links, so that they cannot bypass the folder checks below.
     const path = realpathSync(given)
     const ways = [relative(text.root, path), relative(dirname(text.writer.file.path), given)]
     if (ways.some((way) => way.toLowerCase().split(sep).slice(0, -1).includes('staff')))
       return 'it is in a folder "staff"'
     const href = isPicture ? undefined : this.addresses.get(path)
-    // The introduction may list all readings, but each leads on to its own week.
+    // A page may be linked from both the introduction and a week. Its navigation follows the week.
     const page = this.linked.find((one) => one.address === href && !one.isInWeek)
     if (page && position.isInWeek) Object.assign(page, position)
     if (href !== undefined) return { href }

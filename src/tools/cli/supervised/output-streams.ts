@@ -57,8 +57,8 @@ export function writeWhole(fd: number, bytes: Uint8Array): void {
 let reason: string | undefined
 
 /**
- * Keeps a command going when its output cannot be written: files are still written, and the exit code tells what was found. A reader that
- * has seen enough, such as `head`, closes the pipe: long work then ends as with Ctrl-C.
+ * Handles write errors on stdout and stderr, so that files are still written and the exit code is still set. If a reader such
+ * as `head` closes the pipe, the command stops as after Ctrl-C.
  */
 export function handleOutputErrors(): void {
   for (const stream of [process.stdout, process.stderr]) {
@@ -72,9 +72,9 @@ export function handleOutputErrors(): void {
   }
 }
 
-/** Returns the exit code of a command: for a passed run whose output was lost, that of invalid input. */
+/** Replaces `Exit.passed` by `Exit.badInput` if the output could not be written. */
 export async function afterOutput(exit: Exit): Promise<Exit> {
-  // Streams report errors after the call that wrote.
+  // Streams report write errors asynchronously.
   await new Promise((resolve) => setImmediate(resolve))
   return reason && exit === Exit.passed ? Exit.badInput : exit
 }

@@ -10,15 +10,15 @@ import { writeWhole } from './output-streams.js'
 
 /** Clears the progress line of a terminal. */
 const CLEAR = isatty(2) ? `\r${String.fromCharCode(27)}[K` : ''
-/** The time that a command has to end by itself after an interrupt or a timeout, ms. */
+/** The time that a command has to end by itself after an interrupt or a timeout, in ms. */
 const GRACE = 600
-/** The same time for a command that has found a failure, and has not yet listed its steps. */
+/** The longer grace period for a command that has found a failure, but has not yet listed its steps. */
 const TO_EXPLAIN = 5_000
-/** The time that the command's thread has to end after its last report, ms. */
+/** The time that the command's thread has to end after its last report, in ms. */
 const EXIT_GRACE_MS = 200
-/** The delay before a failure is printed on stderr, ms. A command that ends sooner prints it itself. */
+/** The delay before a failure is printed on stderr, in ms. A command that ends sooner prints it itself. */
 const SOON = 500
-/** The time limit for finding the position of the command's thread, ms. */
+/** The timeout for reading the call stack of the command's thread, and for terminating it. */
 const ANSWER = 20_000
 
 /**
@@ -101,7 +101,7 @@ class Supervisor {
     clearTimeout(this.outOfTime)
     if (known.within === undefined) return
     const stop = (): void => this.giveUp('the time limit of --shrink-for has been reached', Exit.failed)
-    // After the run in progress, the command repeats the smallest failure to explain it.
+    // Allow extra time: after the current run, the command repeats the smallest failure to explain it.
     this.outOfTime = setTimeout(stop, known.within + Math.max(GRACE, known.within / 4))
   }
 
@@ -125,7 +125,7 @@ class Supervisor {
     this.giveUp(`${text}: ${where}`, Exit.badInput)
   }
 
-  /** Returns the position of the command's thread. A thread that waits in a call of the system does not answer. */
+  /** Describes what the command's thread is executing. Times out if the thread is blocked in a system call. */
   private where(): Promise<string> {
     const unknown = 'its position could not be determined'
     return new Promise((resolve) => {

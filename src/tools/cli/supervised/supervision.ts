@@ -1,7 +1,7 @@
 import { isMainThread, parentPort, workerData } from 'node:worker_threads'
 import { Exit } from '../exit-code.js'
 
-/** Marks the thread that runs a command among other threads. */
+/** The value in `workerData` that identifies the command's thread. */
 export const COMMAND = 'command'
 
 /** Data that the main thread passes to the thread of a command. */
@@ -13,12 +13,12 @@ export interface Given {
   readonly columns: number | undefined
 }
 
-/** The results so far. */
+/** The partial result to print if the command is stopped early. */
 export interface Known {
   /** Text for stdout. */
   readonly text: string
   readonly exit: Exit
-  /** The time after which the command is ended, ms, unless it reports new results before. */
+  /** The time after which the command is ended, in ms, unless it reports new results before. */
   readonly within?: number
   /** Whether the text lacks the steps of its failure. The command then gets time to list them after an interrupt. */
   readonly isUnexplained?: boolean
@@ -28,9 +28,9 @@ export interface Known {
 export interface Activity {
   /** A description such as `seed 7 of shop`. */
   readonly what: string
-  /** The time after which it is reported as overdue, ms. Default: never. */
+  /** The time after which it is reported as overdue, in ms. Default: never. */
   readonly patience?: number
-  /** The time that this work may still take after an interrupt, ms. Default: less than a second. */
+  /** The time that this work may still take after an interrupt, in ms. Default: less than a second. */
   readonly grace?: number
 }
 
@@ -101,8 +101,8 @@ export const supervision = given?.seedbed === COMMAND ? new Supervision(given as
 const SIGNALS = ['SIGINT', 'SIGTERM'] as const
 
 /**
- * Asks work to stop after the current run: the command got a first Ctrl-C or SIGTERM. The main thread receives signals; this thread does
- * only in a process that is debugged.
+ * An abort signal that the first SIGINT or SIGTERM sets, so that work stops after the current run. It listens for signals
+ * itself only if there is no supervisor, as under a debugger.
  */
 export class Interrupt {
   private struck = false

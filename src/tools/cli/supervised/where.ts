@@ -21,7 +21,7 @@ export async function whereThreadIs({ threadId }: Worker): Promise<string> {
   }
 }
 
-/** A thread as the inspector shows it. */
+/** A connection to a worker thread through Node's inspector protocol. */
 class Thread {
   private asked = 0
   private readonly answers = new Map<number, (result: unknown) => void>()

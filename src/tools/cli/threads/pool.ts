@@ -11,7 +11,7 @@ type NewsOf<One extends Task> =
 
 export interface Threads<Tasks extends Record<keyof Tasks, Task> = typeof ofScenarios> {
   readonly size: number
-  /** Does a task in a free thread. @throws InputError */
+  /** Runs a task in an idle thread. @throws InputError */
   ask<Name extends keyof Tasks & string>(
     name: Name,
     task: Parameters<Tasks[Name]>[0] & object,
@@ -40,7 +40,7 @@ export function startThreads<Tasks extends Record<keyof Tasks, Task> = typeof of
   }
 }
 
-/** Does the tasks in this thread. */
+/** A pool that runs its tasks in the current thread. */
 export const thisThread: Threads = {
   size: 1,
   async ask(name, task, { onNews = () => undefined, signal = { aborted: false } } = {}): Promise<never> {

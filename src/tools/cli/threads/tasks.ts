@@ -17,7 +17,7 @@ export async function seedsWithFiles(
   signal: Signal,
 ): Promise<void> {
   const { file } = task.reference
-  // The code of seedbed's own scenarios is part of its version.
+  // Built-in scenarios need no file list, because the seedbed version identifies their code.
   const recorder = file === undefined ? undefined : new FileRecorder()
   const ran = (summary: AnnotatedRunSummary): void =>
     onRun({ ...summary, ...(recorder && { files: recorder.take([file!, ...usersModules()]) }) })

@@ -9,7 +9,7 @@ const DEFAULT = 30_000
 const DAY = 86_400_000
 
 /**
- * Returns the time after which a run that has not ended is reported, ms of real time: `SEEDBED_PATIENCE`. No verdict depends on it.
+ * Returns the time after which a run that has not ended is reported, in ms of real time: `SEEDBED_PATIENCE`. No verdict depends on it.
  *
  * @throws InputError when this value or `SEEDBED_EVENT_TIMEOUT` is not a whole number from 1 to the ms of a day
  */
@@ -44,7 +44,7 @@ function watchAnother(scenario: string, commandOf: (seed: number) => string): Se
   }
 }
 
-/** Returns `runSeeds` with a watch on each seed, and with a hint if one package takes most of a seed. */
+/** Wraps `runSeeds` to report seeds that take too long, and packages that dominate a seed's run time. */
 export function watched({ reference, parameters }: Subject, runSeeds: RunSeeds, isHere: boolean): RunSeeds {
   const watch: typeof watchAnother = isHere ? watchThisThread : watchAnother
   return async (task, onRun, signal) => {
@@ -76,7 +76,7 @@ export function watched({ reference, parameters }: Subject, runSeeds: RunSeeds, 
 
 const named = new Set<string>()
 
-/** Prints the hint, once for each package. */
+/** Prints a hint that a package took much of a seed's run time, once per package. */
 export function printCostly(costly: CostlyPackage | undefined, seed: number): void {
   if (costly === undefined || named.has(costly.name)) return
   named.add(costly.name)

@@ -10,7 +10,7 @@ import { findSourceLines, type SourceLine } from './source-lines.js'
 import { listSteps, type StepList } from './step-list.js'
 import type { TraceStep, Steps } from './steps.js'
 
-/** The facts about a failed run that do not depend on the selection of its steps. */
+/** The analysis of a failed run, before the steps to show are selected. */
 export interface Analysis extends StepList {
   readonly violation: Violation
   /** The trace to which the events of the steps refer. */

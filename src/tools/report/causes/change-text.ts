@@ -1,10 +1,10 @@
 import { grouped } from '../values.js'
 import { type Change, fieldOf } from './changes.js'
 
-/** The number of characters from which a common beginning of paths is written once. */
+/** A common path prefix that is longer than this is printed only once. */
 const LONG_PREFIX = 6
 
-/** A text that describes changes, and the first of them. */
+/** The description of a group of changes, and the first change of that group. */
 export interface ChangeEntry {
   readonly text: string
   readonly first: Change
@@ -21,7 +21,7 @@ export function describeChanges(
   const textOf = ({ kind, from, to }: Change): string => {
     if (kind !== 'set') return kind === 'add' ? `+ ${parts(to)}` : `− ${parts(from)}`
     const [before, after] = [shown(from), shown(to)]
-    // Shortening may hide the difference.
+    // Two different values may look equal after truncation.
     return `${before} → ${before === after ? 'a different value' : after}`
   }
   const listed = (own: readonly Change[], skipped: number): ChangeEntry[] => {
@@ -56,7 +56,7 @@ export function describeChanges(
 const isSimple = (value: unknown): boolean =>
   typeof value === 'string' ? value.length <= 12 : Object(value) !== value
 
-/** Returns the names with which all paths begin. */
+/** Returns the longest common prefix of the changes' dotted paths. */
 function commonPrefix(changes: readonly Change[]): string {
   const [first, ...others] = changes.map(({ path }) => path.split('.'))
   const end = first.findIndex((name, i) => others.some((other) => other[i] !== name))

@@ -5,11 +5,11 @@ import { isSameData } from '../../../engine/trace/same-data.js'
 export interface Change {
   /** The place of the value, such as `match.n2` or `log[3].term`. */
   readonly path: string
-  /** `set` replaces a value. The others add parts to a container, or remove them. */
+  /** `set` replaces a value. `add` and `remove` apply to elements of an array or properties of an object. */
   readonly kind: 'set' | 'add' | 'remove'
   /** The position in a list of objects at which elements are added or removed. */
   readonly index?: number | undefined
-  /** Whether the value is that of a `Durable`. */
+  /** Whether the value is stored in a `Durable`. */
   readonly isOnDisk?: true
   readonly from?: unknown
   readonly to?: unknown
@@ -23,7 +23,7 @@ type Fields = Readonly<Record<string, unknown>>
 export const isRecord = (value: unknown): value is Fields =>
   typeof value === 'object' && value !== null && !Array.isArray(value) && !ArrayBuffer.isView(value)
 
-/** The largest number of elements of a list whose changes are listed one by one. */
+/** The maximum number of elements of a list whose changes are listed one by one. */
 const MAX_BY_INDEX = 3
 
 /** Returns the differences between two values, down to the innermost parts that differ. */
@@ -43,7 +43,7 @@ export const ofStored = (from: unknown, to: unknown, path: string): Change[] =>
 function ofRecords(from: Fields, to: Fields, path: string): Change[] {
   const within = (name: string): string => (path === '' ? name : `${path}.${name}`)
   const names = [...new Set([...Object.keys(to), ...Object.keys(from)])]
-  // A field of the process itself has no container to which it could be added.
+  // New or deleted top-level fields are reported as `set`, because they have no parent path.
   const common = path === '' ? names : names.filter((name) => name in from && name in to)
   const only = (one: Fields, other: Fields): Fields | undefined => {
     const entries = Object.entries(one).flatMap(([name, part = 'none']) =>
@@ -60,7 +60,7 @@ function ofRecords(from: Fields, to: Fields, path: string): Change[] {
   ]
 }
 
-/** Compares two lists without the elements that they share at their beginning and at their end. */
+/** Diffs two arrays, ignoring their common prefix and suffix. */
 function ofLists(from: readonly unknown[], to: readonly unknown[], path: string): Change[] {
   const shorter = Math.min(from.length, to.length)
   let first = 0
@@ -83,7 +83,7 @@ function ofLists(from: readonly unknown[], to: readonly unknown[], path: string)
   return [isOfObjects ? { ...place, kind: 'set', from: removed, to: added } : { path, kind: 'set', from, to }]
 }
 
-/** Returns the number of elements that have left the beginning of a list while new ones have come at its end; 0 unless most have stayed. */
+/** Detects a sliding window: returns how many elements were dropped from the front while others were appended. Returns 0 unless at least half remain. */
 function slidBy(from: readonly unknown[], to: readonly unknown[]): number {
   for (let left = 1; 2 * left <= from.length; left++)
     if (to.length > from.length - left && from.every((part, i) => i < left || isSameData(part, to[i - left])))

@@ -2,11 +2,11 @@ import { grouped } from '../values.js'
 import { triggerOf } from './step-kinds.js'
 import type { TraceStep } from './steps.js'
 
-/** One turn of what a system repeats until the end of its run. */
+/** One iteration of the steps that a stuck system repeats until the run ends. */
 export interface Cycle {
-  /** One step of each kind, in the order of time. */
+  /** One step of each kind, in chronological order. */
   readonly steps: readonly TraceStep[]
-  /** The number of further kinds. */
+  /** The number of recurring kinds of steps that are not in `steps`. */
   readonly omitted: number
   /** The period of each step. */
   readonly periods: readonly Period[]
@@ -15,29 +15,29 @@ export interface Cycle {
 interface Period {
   /** The time after which a series of steps repeats; the mean time between them if it is irregular. */
   readonly ms: number
-  /** The number of steps in that time. Several timers of one length form one series. */
+  /** The number of steps per period. Timers with the same duration count as one series. */
   readonly count: number
   readonly isRegular: boolean
 }
 
-/** The share by which equal periods may differ. */
+/** The relative difference up to which two periods count as equal. */
 export const PERIOD_TOLERANCE = 0.1
 /** The number of last steps of a series from which its period is computed. */
 const PERIOD_SAMPLE = 40
 
 const MAX_STEPS = 10
-/** The number of these that the requests of clients get for certain. */
+/** The number of a cycle's listed steps that are reserved for client requests. */
 const OF_CLIENTS = 3
 /** The number of times that a step must occur to be part of a cycle. */
 const FEWEST = 3
 
-/** Returns a text that is equal for steps that any nodes take in the same way. */
+/** Returns a grouping key made of a step's trigger and its first sent message, regardless of the node. */
 const actionOf = (step: TraceStep): string =>
   `${triggerOf(step)} ${step.received?.isOfProgram ? '' : step.sent.at(0)?.name}`
 
 const kindOf = (step: TraceStep): string => `${step.event.node} ${actionOf(step)}`
 
-/** Returns the mean time between the steps of a series, ms. */
+/** Returns the mean time between the steps of a series, in ms. */
 const gapOf = (own: readonly TraceStep[]): number =>
   (own.at(-1)!.event.at - own[0].event.at) / (own.length - 1)
 
@@ -59,11 +59,11 @@ const slowestOf = (series: readonly TraceStep[][]): TraceStep[] =>
   series.reduce((a, b) => (gapOf(b) > 1.2 * gapOf(a) ? b : a))
 
 /**
- * Returns the last whole turn of the slowest step that keeps recurring; undefined if none does.
+ * Returns the steps in the last full period of the slowest recurring step; undefined if no step recurs.
  *
- * @param from - the end of the faults, ms
- * @param end - the end of the run, ms
- * @param servers - the nodes that are no clients
+ * @param from - the end of the faults, in ms
+ * @param end - the end of the run, in ms
+ * @param servers - the nodes that are not clients
  */
 export function cycleOf(
   all: readonly TraceStep[],
@@ -78,7 +78,7 @@ export function cycleOf(
   if (recurring.length === 0) return undefined
   const isAmongServers = ({ event: { node, peer = node } }: TraceStep): boolean =>
     servers.has(node) && servers.has(peer)
-  // A turn reads best if it begins with a timer or a request of a client. But it must be long enough for what the servers do.
+  // A cycle is easiest to read if it starts with a timer or a client request, but it must also cover slower activity among the servers.
   const drivers = recurring.filter(([{ received }]) => received === undefined)
   const driver = slowestOf(drivers.length > 0 ? drivers : recurring)
   const slower = recurring.filter((own) => isAmongServers(own[0]) && gapOf(own) > 2 * gapOf(driver))
@@ -101,7 +101,7 @@ export function cycleOf(
   }
 }
 
-/** Divides steps into the first one of each action, and those in which further nodes do the same. */
+/** Splits steps into the first occurrence of each action, and its repetitions on other nodes. */
 function differentFirst(steps: readonly TraceStep[]): { different: TraceStep[]; alike: TraceStep[] } {
   const different = [...grouped(steps, actionOf).values()].map(([first]) => first)
   return { different, alike: steps.filter((step) => !different.includes(step)) }

@@ -1,18 +1,18 @@
 import { PREVIOUS_VALUE_KEY } from '../../../engine/kernel/shown-as.js'
 import { type Change, changesOf, isRecord, ofStored } from './changes.js'
 
-/** A write to a file, and its difference from the former content if it replaces that. */
+/** A write to a file. If it replaces the content, it includes the difference. */
 export interface Write {
   /** An operation of the disk, or `begin` for a call whose write reaches the disk in another step, or never. */
   readonly operation: string
   readonly file: string
   readonly payload?: unknown
   readonly changes?: readonly Change[] | undefined
-  /** Whether a `Durable` has written. Its changes are those of its value. */
+  /** Whether the write comes from a `Durable`. If so, `changes` describes the stored value. */
   readonly isDurable?: true
   /** The key, if a member has called `store.set` or `store.delete`. */
   readonly key?: string
-  /** The time at which the write reached the disk, ms, if that was after its step. */
+  /** The time at which the write reached the disk, in ms, if that was after its step. */
   readonly doneAt?: number | undefined
 }
 
@@ -29,7 +29,7 @@ export const isStoreRecord = (
 /** Tracks the files of each node, so that a report can show a write as a difference. */
 export class DiskContents {
   private readonly files = new Map<string | undefined, Map<string, unknown>>()
-  /** The second files of `Durable`s, which hold only their answers. */
+  /** The `.answers` files in which each `Durable` caches its responses. Reports omit them. */
   private readonly internalFiles = new Set<string>()
 
   /** Records a write, and returns it with its changes. Returns undefined for a file that reports omit. */

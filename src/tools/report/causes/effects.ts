@@ -13,7 +13,7 @@ export const enum Priority {
 export interface Effect {
   readonly text: string
   readonly priority: Priority
-  /** Where a changed field is. Changes in the same place form one list. */
+  /** Whether a changed field is in memory or on disk. Changes of one group are listed together. */
   readonly group?: 'memory' | 'disk'
   readonly isLog?: true
 }
@@ -40,7 +40,7 @@ export function fitEffects(effects: readonly Effect[], width: number): string {
     )
   }
   if (textOf(effects).length <= width) return textOf(effects)
-  // Log lines take no room from changes. Errors continue on a further line, and other lines come last.
+  // State changes take precedence over log lines. Logged errors are always kept and may wrap; other log lines are added last.
   const logs = effects.some(({ group, priority }) => group && priority < Priority.low)
     ? effects.filter(({ isLog }) => isLog)
     : []

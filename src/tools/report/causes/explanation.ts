@@ -8,15 +8,15 @@ import { type TraceStep, Steps } from './steps.js'
 
 /** The steps that explain the violation of a run, and what is needed to describe them. */
 export interface Explanation extends Analysis {
-  /** The steps to show, in the order of time. */
+  /** The steps to show, in chronological order. */
   readonly shown: readonly TraceStep[]
   /** The steps whose rows are not shortened. Empty if the caller has chosen the number of steps. */
   readonly keySteps: ReadonlySet<TraceStep>
-  /** Whether every step and every effect is wanted. */
+  /** Whether to show all steps and effects instead of a selection. */
   readonly hasAll: boolean
 }
 
-/** The largest number of events to read. In a longer trace, those near the violation are read. */
+/** The maximum number of events to read. In a longer trace, those near the violation are read. */
 const MAX_READ = 100_000
 
 /** Divides a run into steps. @throws RangeError if the run has no trace */
@@ -35,7 +35,7 @@ function wholeOf({ trace }: RunResult): Trace {
 /**
  * Explains the first violation of a run; returns undefined for a run without a violation.
  *
- * @param options - `most` is the largest number of steps
+ * @param options - `most` is the maximum number of steps
  * @throws RangeError if the run has no trace
  */
 export function explain(
@@ -58,5 +58,5 @@ export function explain(
   }
 }
 
-/** The list of steps, the experiments and the pictures of a run all begin with the same analysis, which takes far longer than the run. */
+/** Caches the analysis of each run. The step table, the fault-removal runs and the diagrams all need it, and it takes far longer than the run. */
 const analyses = new WeakMap<RunResult, Analysis>()

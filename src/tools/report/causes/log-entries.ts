@@ -13,12 +13,12 @@ import { logSummary, logText, placeIn } from '../text/log-text.js'
 export interface LogEntry {
   /** The event of its first line. */
   readonly event: TraceEvent
-  /** Its lines as one, with only one frame of a stack. */
+  /** The entry's lines joined into one, with a stack trace reduced to one frame. */
   readonly text: string
   readonly severity: Severity | undefined
 }
 
-/** The largest number of lines of an entry that are read. */
+/** The maximum number of lines of an entry that are read. */
 const MAX_LINES = 60
 
 const FRAME = /^\s+(?:at |\.\.\. \d+ (?:lines|more))/
@@ -50,7 +50,7 @@ function continues({ id, node, at, payload }: TraceEvent, lines: readonly TraceE
   const before = lines.at(-1)!
   if (id !== before.id + 1 || node !== before.node || at !== before.at || typeof payload !== 'string')
     return false
-  // The further lines of a warning are not indented.
+  // Node does not indent the continuation lines of a warning.
   const isOfWarning = isNodeWarning(String(lines[0].payload)) && payload.startsWith(STDERR_PREFIX)
   return (
     isContinuation(payload) ||

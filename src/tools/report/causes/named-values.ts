@@ -6,19 +6,19 @@ import { namedOperations } from '../operations.js'
 import { grouped, plain, verbOf } from '../values.js'
 import type { Steps, TraceStep } from './steps.js'
 
-/** The largest number of steps that are listed for the values, in addition to the budget of rows. */
+/** The maximum number of extra steps that are listed because they involve a value from the violation. */
 const MAX_STEPS = 12
 const MAX_VALUES = 40
-/** The largest number of parts of the details that are read. They may be large, or circular. */
+/** The maximum number of nested values to read from a violation's details, which may be large or circular. */
 const MAX_PARTS = 500
-/** The largest number of characters of a change that are searched. */
+/** The maximum number of characters of a change that are searched. */
 const MAX_SEARCHED = 4_000
 /** Smaller numbers cannot be distinguished from terms, indexes and counters. */
 const MIN_NUMBER = 100
 
 /** Returns the quoted strings and identifiers such as `k0` of a violation's message, and the values of its details. */
 export function listNamedValues(violation: Violation, history: readonly Operation[]): string[] {
-  // Clients that get no response have sent arbitrary values.
+  // If the violation is that clients got no response, the values in their requests are irrelevant.
   if (stallOf(violation)?.waiting.length) return []
   const { message, details } = violation
   const quoted = [...message.matchAll(/"([^"]*)"(:\S)?/g)].flatMap(([, text, isField]) =>
@@ -30,7 +30,7 @@ export function listNamedValues(violation: Violation, history: readonly Operatio
   const verbs = operations.map(({ input }) => verbOf(input))
   const data =
     operations.length > 0 ? operations.map(({ input, output }): unknown => [input, output]) : details
-  // The numbers in other details are mostly times.
+  // Use numbers only if they come from operations. In other details, they are mostly timestamps.
   const scalars = listScalars(data).filter(
     (value) =>
       typeof value === 'string' ||
@@ -80,7 +80,7 @@ interface SearchedStep {
   readonly step: TraceStep
   /** The text before and after each change. */
   readonly changes: readonly (readonly string[])[]
-  /** The records that the step has written, and the message that a program has received. They stand for state that is not visible. */
+  /** The records that the step wrote, and the message that a hosted program received. They are searched in place of state that cannot be observed. */
   readonly input: string
 }
 

@@ -7,9 +7,9 @@ import type { TraceStep } from './steps.js'
 
 /** The part of a run that can have caused a violation. */
 export interface Past {
-  /** The steps in which the violation showed. Empty if it is about the end of the run, such as something that never happened. */
+  /** The steps in which the violation was detected. Empty if it concerns the end of the run, such as an event that never occurred. */
   readonly ends: readonly TraceStep[]
-  /** The steps that happened before them, in Lamport's sense. Without `ends`, all steps. */
+  /** The steps that precede `ends` in Lamport's happened-before order; all steps if `ends` is empty. */
   readonly steps: ReadonlySet<TraceStep>
   /** The steps that lead to `ends` directly: each has sent the message of the next one, or set its timer. */
   readonly chain: ReadonlySet<TraceStep>
@@ -42,10 +42,10 @@ export function pastOf(
   const last = endsOf(all, violation, judged)
   // The step in which a time limit is noticed has not caused the violation.
   const ends = isStuck ? [] : last
-  // A story may read any node.
+  // A scripted `story` can inspect any node, so every step may be a cause.
   const steps = new Set(ends.length === 0 || violation.check === 'story' ? all : ends)
   for (const { cause, previous } of steps) for (const step of [cause, previous]) if (step) steps.add(step)
-  // The grader of a lab judges the answers of one node, and has no steps that link them.
+  // A lab's grader has no steps of its own that would link the node's responses, so start from the last received messages.
   const isGraded = (result.trace?.processes.grader.length ?? 0) > 0
   const chain = new Set(isGraded ? [...all.filter(({ received }) => received).slice(-4), ...ends] : ends)
   for (const { cause, event } of chain) if (cause && event.kind !== 'invoke') chain.add(cause)
@@ -64,7 +64,7 @@ function endsOf(
     const last = before.findLast(({ event }) => node !== undefined && event.node === node) ?? before.at(-1)
     return last === undefined ? [] : [last]
   }
-  // A single operation is named if its effect is missing, so all later steps count too.
+  // A violation cites a single operation when its effect is missing. Any later step may have lost that effect.
   if (judged.length < 2) return []
   const completions = new Set(judged.map(({ process, completed }) => `${nodeOf(process)} ${completed}`))
   return all.filter(({ results }) =>

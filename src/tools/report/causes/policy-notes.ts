@@ -22,7 +22,7 @@ const OF_BULKHEAD = new Map<unknown, string>([
 ])
 const ofBulkhead = ({ event }: Data): string | undefined => OF_BULKHEAD.get(event)
 
-/** For each kind of note, its fields, and its text. An empty text leaves out a note that says nothing new. */
+/** The required fields and the formatter for each kind of note. A formatter returns an empty string to hide a redundant note. */
 const TEXTS = new Map<unknown, readonly [fields: string, (data: Data) => string | undefined]>([
   [
     'circuit-breaker',
@@ -55,7 +55,7 @@ const TEXTS = new Map<unknown, readonly [fields: string, (data: Data) => string 
   ],
 ])
 
-/** Describes the notes that the ready policies write for checks, such as `breaker closed → open`. */
+/** Describes the notes that the built-in resilience policies emit for checks, such as `breaker closed → open`. */
 export class PolicyNotes {
   private readonly texts = new Map<number, string>()
 
@@ -74,13 +74,13 @@ export class PolicyNotes {
     }
   }
 
-  /** Returns undefined for any other event. */
+  /** Returns the description of a policy's note; undefined for any other event. */
   textOf({ id }: TraceEvent): string | undefined {
     return this.texts.get(id)
   }
 }
 
-/** Says whether an answer is of an earlier state of the breaker, and how the state changes. */
+/** Describes a circuit breaker's state transition, and whether the result belongs to a call from an earlier state. */
 function changeOf(note: Data, lastNotes: Map<unknown, Data> | undefined): string {
   const { breaker, state, of } = note
   const before = lastNotes?.get(breaker) ?? { state: 'closed', era: 0 }

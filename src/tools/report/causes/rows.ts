@@ -11,10 +11,11 @@ import { MAX_STATES } from './select-steps.js'
 import { type Detail, StepTexts } from './step-text.js'
 import type { SourceLine } from './source-lines.js'
 import type { TraceStep } from './steps.js'
+import { stripTimerSerial } from '../timer-names.js'
 
 /** One entry of an explanation, as the terminal, the HTML report and diagrams show it. */
 export interface Row {
-  /** ms of virtual time. */
+  /** The virtual time, in ms. */
   readonly at: number
   /** Its node. Several nodes share a row if a broadcast has the same effect on them. A fault may have none. */
   readonly nodes: readonly string[]
@@ -24,31 +25,31 @@ export interface Row {
   readonly change: string
   /** The parts of `change`, if the row is a step. */
   readonly effects?: readonly Effect[]
-  /** The time at which its message was sent, ms, if no row shows the sender. */
+  /** The time at which its message was sent, in ms, if no row shows the sender. */
   readonly sentAt?: number | undefined
   readonly place?: SourceLine | undefined
   /** Whether the violation has occurred in this step. */
   readonly isViolating?: boolean
   /** Whether the row must not be shortened to fit a line. */
   readonly isKey?: boolean
-  /** Absent for the end of the faults, for a cycle, and for the state of a process at the end of the run. */
+  /** The step that the row describes. Absent for headings and for the final state of a process. */
   readonly step?: TraceStep
 }
 
-/** The largest number of characters of a node's state. */
+/** The maximum number of characters of a node's state. */
 const MAX_STATE_LENGTH = { compact: 120, usual: 360, all: 360 }
 
-/** The largest number of characters of a key row's uncut trigger, and of each of its effects. All effects together may have twice as many. */
+/** The maximum length of the untruncated trigger, and of each effect, in the row of a key step. All effects together may be twice as long. */
 const MAX_KEY_LENGTH = 300
 const MAX_TIMERS = 4
 
 const heading = (at: number, trigger: string): Row => ({ at, nodes: [], trigger, change: '' })
 
 /**
- * Returns the rows of an explanation in the order of time. If a liveness check has failed, one round of what repeats follows the steps. A
- * violation without a step ends with the state of the nodes.
+ * Builds the rows of an explanation in chronological order. A liveness failure adds one iteration of the repeating steps. If no
+ * single step caused the violation, the final node states follow.
  *
- * @param end - the end of the run, ms
+ * @param end - the end of the run, in ms
  */
 export function rowsOf(
   explanation: Explanation,
@@ -77,7 +78,7 @@ export function rowsOf(
   ]
 }
 
-/** Gives a key row its uncut trigger and effects, unless they are too long. */
+/** Replaces the shortened trigger and effects of a key step by their full text, unless that is too long. */
 function expandRow(row: Row, uncut: StepTexts, { run }: Explanation): Row {
   const step = row.step!
   const trigger = uncut.trigger(step)
@@ -165,13 +166,13 @@ function isAlike(a: TraceStep, b: TraceStep): boolean {
   )
 }
 
-/** The largest number of calls of a story that are shown. */
+/** The maximum number of rows for the calls of a scripted `story`. */
 const MAX_CALLS = 16
 
-/** Inserts the last calls of a story. */
+/** Inserts a heading row for each of the last calls made by a scripted `story`. */
 function withStory(rows: Row[], { trace, hasAll }: Explanation): Row[] {
   for (const { at, position, text } of trace.processes.story.slice(hasAll ? 0 : -MAX_CALLS)) {
-    // The positions do not apply to an excerpt with gaps.
+    // Recorded event positions are invalid in a trace with gaps, so compare times there.
     const next = rows.findIndex(
       ({ step }) => step && (trace.gaps.length === 0 ? step.event.id >= position : step.event.at >= at),
     )
@@ -180,7 +181,7 @@ function withStory(rows: Row[], { trace, hasAll }: Explanation): Row[] {
   return rows
 }
 
-/** Inserts the beginning of the fair phase, if faults last until then. */
+/** Inserts a row at the start of the recovery phase, if a fault ends there or servers stay cut off. */
 function withFairPhase(rows: readonly Row[], { trace, run }: Explanation, until: number): Row[] {
   const { fairPhase } = trace.processes
   if (fairPhase === undefined || fairPhase.from >= until) return [...rows]
@@ -195,7 +196,7 @@ function withFairPhase(rows: readonly Row[], { trace, run }: Explanation, until:
   return [...rows.filter(({ at }) => at < from), row, ...rows.filter(({ at }) => at >= from)]
 }
 
-/** Describes what each process holds at the end, when that last changed, and what it waits for. Those that the violation names come first. */
+/** Builds a row for each process with its final state, its last change and what it waits for. Nodes mentioned by the violation come first. */
 function stateRows(
   { run, trace, violation, isClock, past }: Explanation,
   format: (fields: ProcessFields) => string,
@@ -216,7 +217,7 @@ function stateRows(
       const own = byNode.get(node) ?? []
       if (['crash', 'exit'].includes(own.at(-1)?.event.kind ?? ''))
         return [{ at, nodes: [node], trigger: 'final state: down', change: '' }]
-      // Fields that no process ever changes are settings, and clock fields only show the time.
+      // Omit fields that never change, which are configuration, and fields that only track the time.
       const held = Object.entries(fields).filter(([name]) => changing.has(name))
       const last = own.findLast(
         (step) => step.changes.some((change) => !isClock(change)) || step.writes.length > 0,
@@ -245,13 +246,11 @@ function waiting(steps: readonly TraceStep[], timers: readonly string[]): string
   return `${unanswered}${timers.length === 0 ? 'has no timer set' : `waits for ${describeTimers(timers)}`}`
 }
 
-/** Describes pending timers. Those of a program are named after their length, with a serial number from the second one on. */
+/** Describes pending timers. A hosted program's timers with the same duration are counted together. */
 export function describeTimers(timers: readonly string[]): string {
-  const texts = [...grouped(timers, (name) => name.replace(/^(of .* ms), \d+$/, '$1'))].map(
-    ([name, { length }]) => {
-      if (getStorageLabel(name) !== undefined) return 'its storage'
-      return length === 1 ? `the timer ${name}` : `${length} timers ${name}`
-    },
-  )
+  const texts = [...grouped(timers, stripTimerSerial)].map(([name, { length }]) => {
+    if (getStorageLabel(name) !== undefined) return 'its storage'
+    return length === 1 ? `the timer ${name}` : `${length} timers ${name}`
+  })
   return atMost([...new Set(texts)], MAX_TIMERS).join(' and ')
 }

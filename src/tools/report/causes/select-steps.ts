@@ -7,27 +7,27 @@ import { greetingsIn, kindOf, triggerOf } from './step-kinds.js'
 import { changesSomething, hasEffect, hasError, SMALL_PLAN } from './step-list.js'
 import type { TraceStep } from './steps.js'
 
-/** The default number of rows. The state of a program is not visible, so its shrunk failure needs more messages. */
+/** The default number of rows. Hosted programs get more, because only their messages reveal their state. */
 const MAX_ROWS = { processes: 40, programs: 72 }
 /** A run with at most this many steps is listed completely. */
 const SHORT_RUN = 32
-/** The largest number of nodes whose final state is shown. */
+/** The maximum number of nodes whose final state is shown. */
 export const MAX_STATES = 5
-/** The number of last changes that are shown of each stuck node. */
+/** The number of most recent state changes to show for each stuck node. */
 const LAST_CHANGES = 3
-/** The largest number of steps of the message chain to a witness that are shown regardless of their cost. */
+/** The maximum length of the message chain that is always shown before a witness, which is a step whose result the check compared. */
 const MAX_CHAIN = 8
-/** The largest numbers of selected steps that differ only in their time, and of those of one kind. */
+/** The limits on selected steps that are identical except for their time, and on steps of the same kind. */
 const MAX_REPEATS = 2
 const MAX_OF_KIND = 10
 const MAX_DISTANCE = 9
-/** The largest number of compared steps that are key steps. A counterexample may have hundreds of operations. */
+/** The maximum number of witness steps that are shown untruncated. A counterexample may have hundreds of operations. */
 const MAX_COMPARED = 8
 
-/** Costs are measured in links between steps. */
+/** The weights for ranking steps; cheaper steps are shown first. One unit equals one edge of distance in the step graph. */
 const COST = { doubling: 3, client: 2, noChange: 2, noEffect: 2, outsidePast: 2, clue: -4 }
 
-/** Returns the selected steps in the order of time. @param most - the largest number of steps */
+/** Returns the selected steps in chronological order. @param most - the maximum number of steps */
 export function selectSteps(
   analysis: Analysis,
   keySteps: ReadonlySet<TraceStep>,
@@ -36,7 +36,7 @@ export function selectSteps(
   const { listed, past, isStuck, cycle } = analysis
   if (listed.length <= Math.min(most ?? Infinity, SHORT_RUN)) return [...listed]
   const witnesses = [...witnessesOf(analysis), ...(isStuck ? lastChangesOf(analysis) : [])]
-  // If the budget is small, each witness keeps its nearest causes.
+  // Sort by depth, so that a small row budget still keeps the direct causes of every witness step.
   const chains = witnesses
     .flatMap((witness) => chainTo(witness, analysis).map((step, depth) => ({ step, depth })))
     .sort((a, b) => a.depth - b.depth)
@@ -49,11 +49,11 @@ export function selectSteps(
   const restarts = landmarks.filter(({ event }) => event.kind === 'start')
   const ranked = rankSteps(analysis, [...chains, ...(cycle?.steps ?? [])], restarts)
   fill(selected, ranked, budget, analysis)
-  // Within the budget, the key steps would displace other evidence.
+  // Key steps do not count against the budget, because they would displace other evidence.
   return listed.filter((step) => selected.has(step) || keySteps.has(step))
 }
 
-/** Returns the steps that are listed whole: those that the check has compared, their direct causes, and those with the values that it names. */
+/** Returns the steps to show untruncated: those that the check compared, their direct causes, and those with values from the violation. */
 export function findKeySteps(analysis: Analysis): ReadonlySet<TraceStep> {
   const compared = witnessesOf(analysis).slice(-MAX_COMPARED)
   return new Set([...compared.flatMap((step) => chainTo(step, analysis).slice(0, 2)), ...analysis.followed])
@@ -66,10 +66,10 @@ interface Candidate {
 }
 
 /**
- * Returns the candidates, the cheapest first.
+ * Ranks steps by their distance from the violation and their rarity, the most relevant first.
  *
  * @param origins - the steps from which distances are counted
- * @param restarts - further origins. The steps whose changes they have lost are clues
+ * @param restarts - additional origins. Steps whose changes were lost in these restarts rank higher
  */
 function rankSteps(
   analysis: Analysis,
@@ -83,7 +83,7 @@ function rankSteps(
   const candidates = [...grouped(analysis.listed, (step) => signatureOf(step, analysis))].flatMap(
     ([kind, alike]) =>
       alike.filter(isRelevant).map((step) => {
-        // The first step of its kind shows when a behaviour began.
+        // Halve the frequency penalty for the first step of a kind, because it shows when the behaviour began.
         const frequency = (COST.doubling * Math.log2(alike.length)) / (step === alike[0] ? 2 : 1)
         const surcharge = surchargeOf(step, analysis) + (lost.has(step) ? COST.clue : 0)
         return { step, kind, cost: (distances.get(step) ?? MAX_DISTANCE) + frequency + surcharge }
@@ -92,7 +92,7 @@ function rankSteps(
   return candidates.sort((a, b) => a.cost - b.cost || b.step.event.id - a.step.event.id)
 }
 
-/** Adds candidates until the budget is used, but only a few that are alike. */
+/** Adds ranked candidates to `selected` until the budget is reached, with a limit on similar steps. */
 function fill(
   selected: Set<TraceStep>,
   ranked: readonly Candidate[],
@@ -106,14 +106,14 @@ function fill(
     if (selected.size >= budget) return
     if (selected.has(step) || !isWithin(repeatKeyOf(step, analysis), hasEffect(step) ? MAX_REPEATS : 1))
       continue
-    // Each request of a program may have changed its data in another way.
+    // Requests to hosted programs are exempt from the limit per kind, because each may change hidden state differently.
     const { event, operation } = step
     const isRequest = analysis.run.hosts.has(event.node) && operation && analysis.isOperation(operation)
     if (isRequest || isWithin(kind, MAX_OF_KIND)) selected.add(step)
   }
 }
 
-/** Leaves room for the rows that are no steps. */
+/** Returns the default number of steps: the row limit minus the rows for headings, the cycle and final states. */
 function defaultBudgetOf({ run, past, cycle, trace, isShrunk }: Analysis): number {
   const states = past.ends.length === 0 ? Math.min(MAX_STATES, run.lastFields.size) : 0
   const others = states + (cycle ? cycle.steps.length + 1 : 0) + (trace.processes.fairPhase ? 1 : 0)
@@ -130,7 +130,7 @@ function landmarksOf({ listed, run, past, isFault, isOperation }: Analysis): Tra
     ...listed.filter(isFault),
     ...listed.filter(isNamed).slice(-SMALL_PLAN / 2),
     ...(lifecycle.length <= SMALL_PLAN ? lifecycle : []),
-    // Only its messages show what a program has done for an operation.
+    // A hosted program's work on an operation is visible only in its messages.
     ...listed
       .filter(({ event, operation }) => run.hosts.has(event.node) && past.named.has(operation!))
       .slice(-SMALL_PLAN),
@@ -138,7 +138,7 @@ function landmarksOf({ listed, run, past, isFault, isOperation }: Analysis): Tra
   ]
 }
 
-/** Returns the steps whose results the check has compared. */
+/** Returns the witnesses of a violation: the steps whose results the check has compared. */
 function witnessesOf({ listed, run, past, violation, isStuck }: Analysis): TraceStep[] {
   const isServer = ({ event }: TraceStep): boolean => run.serverIds.has(event.node)
   const ofOperations = [...past.named]
@@ -150,7 +150,7 @@ function witnessesOf({ listed, run, past, violation, isStuck }: Analysis): Trace
         begin,
     )
   if (ofOperations.length > 0 || isStuck) return [...past.ends, ...ofOperations]
-  // A check often compares two nodes, and its message names their values.
+  // A check often compares two nodes, so look for another node's step whose values appear in the violation message.
   const words = wordsOf(violation.message)
   const score = ({ event, changes, results }: TraceStep): number => {
     const values = [...changes.map(({ to }) => to), ...results.map(({ payload }) => payload)]
@@ -168,7 +168,7 @@ function witnessesOf({ listed, run, past, violation, isStuck }: Analysis): Trace
 
 const wordsOf = (text: string): Set<string> => new Set(text.match(/[\p{L}\p{N}]+/gu))
 
-/** Returns for each server the last steps that gave a field the value that it has kept for the second half of the stall. */
+/** Returns the last steps of each server that changed a field which then stayed constant through the second half of the recovery phase. */
 export function lastChangesOf({ listed, run, trace, isClock }: Analysis): TraceStep[] {
   const middle = (trace.processes.fairPhase!.from + (listed.at(-1)?.event.at ?? 0)) / 2
   const lastWriters = new Map<string, TraceStep>()
@@ -187,7 +187,7 @@ function chainTo(last: TraceStep, { run, isStuck }: Analysis): TraceStep[] {
   const chain = [last]
   for (let step = last; chain.length < (isStuck ? 1 : MAX_CHAIN); step = step.cause) {
     const { event, received, cause } = step
-    // A short timer usually stands for a wait for the disk.
+    // Follow short timers too, because they usually simulate disk latency.
     const isWait =
       cause !== undefined && event.at - cause.event.at < 5 && triggerOf(cause) !== triggerOf(step)
     const continues = received !== undefined || isWait
@@ -224,7 +224,7 @@ class Links {
     for (const [step, distance] of distances) {
       if (distance + 1 >= MAX_DISTANCE) break
       const linked = [step.cause, ...step.sent.map(({ receiver }) => receiver), ...this.writersOf(step)]
-      // Any step since the last change of a node may have decided not to change it.
+      // Link all steps back to the node's last state change: the bug may be a missing update in any of these steps.
       for (let one = step.previous; one !== undefined && linked.length < 100; one = one.previous)
         if (linked.push(one) && one.changes.length > 0) break
       for (const one of linked) if (one !== undefined && !distances.has(one)) distances.set(one, distance + 1)
@@ -233,7 +233,7 @@ class Links {
   }
 }
 
-/** Returns a text that is equal for steps with the same trigger that change the same fields, and send and report the same kinds of things. */
+/** Returns a grouping key made of a step's trigger, its changed fields, and the kinds of its messages, notes and log lines. */
 function signatureOf(step: TraceStep, { isLate, isClock }: Analysis): string {
   const { received, changes, results, logs, sent } = step
   const parts = [
@@ -245,7 +245,7 @@ function signatureOf(step: TraceStep, { isLate, isClock }: Analysis): string {
   return `${triggerOf(step)} ${received !== undefined && isLate(received)} ${[...new Set(parts)].join()}`
 }
 
-/** Returns a text that is equal for the steps of one node that differ only in their time. */
+/** Returns a key that is equal for steps of one node that differ only in their time. */
 function repeatKeyOf(step: TraceStep, { isClock }: Analysis): string {
   const { event, received, changes, results, logs, sent, operation } = step
   const effects = [
@@ -273,7 +273,7 @@ function surchargeOf(step: TraceStep, { run, past, isLate, isClock }: Analysis):
   )
 }
 
-/** Returns a function that rejects the routine of programs: the greetings of connections, and the gossip among servers such as databases. */
+/** Returns a filter that drops the background traffic of hosted programs: connection handshakes, and gossip among servers such as databases. */
 function relevanceIn({ listed, run: { servers } }: Analysis): (step: TraceStep) => boolean {
   const greetings = greetingsIn(listed)
   return (step) => {

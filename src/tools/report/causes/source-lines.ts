@@ -1,4 +1,4 @@
-/** Selects one line of the user's code for each step. Only observed stacks decide. */
+/** Selects one line of the user's code for each step, based only on recorded stack traces. */
 import { parseStackFrame } from '../../../engine/input/index.js'
 import { getUserFrames } from '../../../engine/kernel/guard/calling-line.js'
 import type { Trace } from '../../../engine/trace/index.js'
@@ -11,7 +11,7 @@ export interface SourceLine {
   readonly line: number
 }
 
-/** The kinds of effects, from the one that says most about a step. */
+/** The kinds of effects, the most informative first. */
 const PRIORITY = ['write', 'assignment', 'result', 'send', 'other'] as const
 
 interface Effect {
@@ -24,11 +24,11 @@ interface Effect {
 interface Frame {
   /** The line of the stack trace. */
   readonly text: string
-  /** The path, line and column. A callback may be on the line that registers it. */
+  /** The path, line and column. The column distinguishes a callback from the call that registers it on the same line. */
   readonly place: string
 }
 
-/** The steps of a sample that reach a place, and their kinds. */
+/** The sampled steps that execute a source location, and the kinds of their triggers. */
 interface Usage {
   readonly steps: Set<TraceStep>
   readonly kinds: Set<string>
@@ -69,7 +69,7 @@ export function findSourceFrames(trace: Trace, run: Steps): (step: TraceStep) =>
       const fewest = Math.min(...kinds)
       const frame = frames[kinds.indexOf(fewest)]
       const rank = PRIORITY.indexOf(kind) + (fewest > 1 ? PRIORITY.length : 0)
-      // Of several assignments, the rarest wins. Of other effects, the last: general work, such as adopting a term, comes first.
+      // Among assignments, prefer the rarest. Among other effects, prefer the last, because handlers do generic work such as adopting a term first.
       return { frame, rank, order: kind === 'assignment' ? (usageOf(frame)?.steps.size ?? 0) : -i }
     })
     return candidates.sort((a, b) => a.rank - b.rank || a.order - b.order)[0]?.frame.text
@@ -78,7 +78,7 @@ export function findSourceFrames(trace: Trace, run: Steps): (step: TraceStep) =>
 
 function groupEffects({ gaps, processes }: Trace, run: Steps): Map<TraceStep, Effect[]> {
   const effects = new Map<TraceStep, Effect[]>()
-  // The ids of events do not apply to an excerpt with gaps.
+  // Recorded event ids are invalid in a trace with gaps.
   if (gaps.length > 0) return effects
   const assignments = (processes.assignments ?? []).map((one) => ({ ...one, kind: 'assignment' as const }))
   for (const { event, kind, stack } of [...processes.calls, ...assignments]) {
@@ -104,11 +104,11 @@ function sampleUsages(
   const usages = new Map<string, Usage>()
   const sampled = new Map<string, number>()
   for (const [step, own] of effects) {
-    // A step with another number of effects has taken another branch, which may be rare.
+    // Sample separately by number of effects: a different number indicates a different, possibly rare branch.
     const group = `${kindOf(step)} ${own.length}`
     sampled.set(group, (sampled.get(group) ?? 0) + 1)
     if (sampled.get(group)! > SAMPLE_SIZE) continue
-    // A step includes the messages that its node sends to itself, but their handlers do not belong to its kind.
+    // Skip the handlers of messages that a node sends to itself. They are merged into the step, but have a different trigger.
     const direct = own.filter(({ event }) => event === step.event.id || trace.get(event).kind !== 'deliver')
     for (const { place } of direct.flatMap(framesOf)) {
       const { steps, kinds } = usages.get(place) ?? { steps: new Set<TraceStep>(), kinds: new Set<string>() }

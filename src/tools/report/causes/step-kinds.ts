@@ -1,13 +1,13 @@
 import { normalizeLogLine } from '../../../engine/trace/log-level.js'
-import { grouped } from '../values.js'
+import { grouped, isTypeName } from '../values.js'
 import { type Change, isRecord } from './changes.js'
 import type { Message, TraceStep } from './steps.js'
 import { getTimerName } from '../../../engine/kernel/storage-event.js'
 
-/** The smallest number of comparisons, and the share of them that must agree, for a statement about a field. */
+/** To count as a clock, a field needs this many samples, and this share of them must advance with the time. */
 const FEWEST = 3
 const MAX_OF = 0.7
-/** The number of characters by which the requests of programs are compared. */
+/** Messages of hosted programs are compared by a prefix of this length. */
 const OF_NAME = 80
 
 /** Returns a function that recognises changes of clock fields: numbers that grow as time passes, such as a deadline or the time of a heartbeat. */
@@ -32,7 +32,7 @@ export function clockFields(steps: readonly TraceStep[]): (change: Change) => bo
 const isMostly = (votes: readonly boolean[]): boolean =>
   votes.length >= FEWEST && votes.filter(Boolean).length >= MAX_OF * votes.length
 
-/** Returns the kind of a message. The texts of a program that differ only in numbers have one kind. */
+/** Returns the kind of a message. Messages of hosted programs have the same kind if they differ only in numbers. */
 export function kindOf({ name, content, isOfProgram }: Message): string {
   if (isOfProgram) return normalizeLogLine(name).slice(0, OF_NAME)
   return (isNameless(name) ? findType([content].flat()) : undefined) ?? name
@@ -44,29 +44,27 @@ const TYPE_FIELDS = [
   /^(?:topic|subject|event|cmd|rpc|tag|t|(?:msg|message|rpc|event)?_?type)$/i,
 ]
 
-/** Returns the outermost type, which may be within an envelope. Lists are skipped, because their types are those of entries. */
+/** Finds the outermost type field of a message, also inside an envelope. Arrays are skipped, because their type fields describe elements. */
 function findType(level: readonly unknown[]): string | undefined {
   const fields = level.filter(isRecord).flatMap((record) => Object.entries(record))
   if (fields.length === 0) return undefined
-  const words = fields.filter(
-    ([, value]) => typeof value === 'string' && /^[a-z][\w./:-]{0,31}$/i.test(value),
-  )
+  const words = fields.filter(([, value]) => typeof value === 'string' && isTypeName(value))
   const [type] = TYPE_FIELDS.flatMap((names) => words.filter(([name]) => names.test(name)))
   return type ? String(type[1]) : findType(fields.map(([, value]) => value))
 }
 
 export const isNameless = (name: string): boolean => name === 'message' || name === 'request'
 
-/** Returns a text that is equal for steps that begin in the same way. */
+/** Returns a grouping key for what triggered a step: the kind of its message, timer or event. */
 export function triggerOf({ event: { kind, payload }, received }: TraceStep): string {
   if (received !== undefined) return kindOf(received)
   return kind === 'timeout' ? `timer ${normalizeLogLine(getTimerName(payload))}` : kind
 }
 
-/** The number of first requests on a connection that may belong to its greeting. */
+/** The maximum number of initial requests on a connection that can count as its handshake. */
 const OF_GREETING = 4
 
-/** Finds the requests with which programs begin their connections: the same requests and answers have begun another one, outside of any operation. */
+/** Finds connection handshakes: initial requests and responses that also open another connection outside any client operation. */
 export function greetingsIn(steps: readonly TraceStep[]): Set<TraceStep> {
   const requests = steps.filter(({ received }) => received?.isOfProgram && !received.isAnswer)
   const first = [...grouped(requests, ({ received }) => received!.connection).values()].flatMap((own) =>

@@ -7,24 +7,24 @@ import type { Message, TraceStep, Steps } from './steps.js'
 
 /** The steps of a failed run from which a report selects. */
 export interface StepList {
-  /** The steps up to the violation, and the later ones of a small plan. Each received message has its sender among them. */
+  /** All steps up to the violation, plus the later faults and operations of a small plan. The sender of every received message is included. */
   readonly complete: readonly TraceStep[]
-  /** Those of them that need their own row. */
+  /** The steps of `complete` that need their own row. */
   readonly listed: readonly TraceStep[]
   /** Returns whether a step is a fault of a small plan, or is affected by one of its delays or losses. */
   readonly isFault: (step: TraceStep) => boolean
   /** Returns whether a step begins or ends an operation of a small plan, or one that the violation names. */
   readonly isOperation: (step: TraceStep) => boolean
-  /** Whether the plan is small. */
+  /** Whether the plan has at most `SMALL_PLAN` faults and operations each, as a shrunk plan does. */
   readonly isShrunk: boolean
   readonly isClock: (change: Change) => boolean
   /** Returns whether a message has taken far longer than the others, or the plan has delayed it. */
   readonly isLate: (message: Message) => boolean
 }
 
-/** The largest number of faults, and of operations, in a plan that is listed completely. Shrinking leaves far fewer. */
+/** The maximum number of faults, and of operations, in a plan that is listed completely. Shrinking leaves far fewer. */
 export const SMALL_PLAN = 20
-/** A message is late if it takes so many times as long as the median message, and at least `LATE_MS`. */
+/** A message is late if it takes longer than this multiple of the median latency, and longer than `LATE_MS`. */
 const LATE_FACTOR = 8
 const LATE_MS = 10
 
@@ -56,11 +56,11 @@ export function listSteps(run: Steps, past: Past, plan: Plan): StepList {
     const { event, sent } = step
     if (past.ends.includes(step) || hasError(step)) return true
     const isHost = run.hosts.has(event.node)
-    // A program logs the same lines at its first start in every run. They matter only if it ends there.
+    // A hosted program logs the same startup lines in every run. Show them only if it exits during startup.
     if (event.kind === 'start' && event.payload === 1) return isHost ? fatal.has(step) : hasEffect(step)
     if (changesSomething(step)) return true
     if (isHost ? isIdle(step) : event.kind === 'wake' && sent.length === 0) return false
-    // A process may decide on a reply without changing a field.
+    // Keep a step that sends messages, because a process can make a decision without changing a field.
     return (!isHost && sent.length > 0) || !isInRowOfRequest(step, isLate)
   }
   const listed = steps.filter(needsRow)
@@ -78,7 +78,7 @@ export function listSteps(run: Steps, past: Past, plan: Plan): StepList {
   }
 }
 
-/** An operation of the plan may end after the violation, so its answer may lack a sender. */
+/** Adds the sending step of every received message. It may be missing for an operation that completes after the violation. */
 function withSenders(steps: readonly TraceStep[]): TraceStep[] {
   const closed = new Set(steps)
   for (const { received } of closed) if (received?.sender) closed.add(received.sender)
@@ -88,7 +88,7 @@ function withSenders(steps: readonly TraceStep[]): TraceStep[] {
 /** Returns whether a step only receives a reply, which the row of its request shows. */
 function isInRowOfRequest({ received, sent }: TraceStep, isLate: StepList['isLate']): boolean {
   if (received?.isAnswer !== true || received.sender === undefined || isLate(received)) return false
-  // The receivers of its messages show these.
+  // The step can be omitted only if each message that it sends appears in the receiver's row.
   return sent.every(
     ({ receiver, isAnswer }) => receiver !== undefined && (!isAnswer || changesSomething(receiver)),
   )
@@ -108,7 +108,7 @@ export const changesSomething = ({ changes, writes, results, logs }: TraceStep):
 
 export const hasEffect = (step: TraceStep): boolean => changesSomething(step) || step.sent.length > 0
 
-/** Returns whether a program's timer only does background work that other steps show, or a connection is closed while no operation is under way. */
+/** Returns whether a hosted program's step is background activity: a timer whose messages other rows show, or closing an idle connection. */
 function isIdle({ event, received, sent, open, operation }: TraceStep): boolean {
   const isClosing = open === 0 && sent.every((message) => message.isClosing)
   if (event.kind !== 'timeout') return isClosing && received?.isClosing === true

@@ -6,17 +6,17 @@ import type { Message, TraceStep } from './step-types.js'
 interface Segment {
   readonly type: string
   readonly id: string
-  /** Absent in a datagram. */
+  /** Whether the segment goes from client to server. Absent in a datagram. */
   readonly up?: boolean
 }
 
 /** Links the steps that send messages to those that receive them. */
 export class StepMessages {
-  /** The messages by the event of their sending. */
+  /** The messages, by the id of their send event. */
   private readonly messages = new Map<number | undefined, Message>()
-  /** The messages of programs that no arrival or loss has added to their steps yet. */
+  /** The messages of hosted programs that are not yet in their sender's `sent` list. */
   private readonly unlisted = new Set<Message>()
-  /** The sendings whose segment or datagram has arrived. */
+  /** The ids of the send events whose segment or datagram has arrived. */
   private readonly arrived = new Set<number | undefined>()
   /** The arrival of the unanswered request of each connection. */
   private readonly requests = new Map<string, TraceEvent>()
@@ -60,7 +60,7 @@ export class StepMessages {
     const { payload } = sending ?? event
     if (isOfConnection(payload)) return this.arriveAtProgram(event, payload as Segment, sending?.id)
     const known = this.messages.get(sending?.id)
-    // An excerpt may lack the sending.
+    // The send event may be missing from a partial trace.
     if (known === undefined)
       return { ...protocolMessage(payload), sender: undefined, to: node!, sentAt: at, arrival: event }
     if (known.arrival?.kind === 'deliver') return { ...known, arrival: event, repeat: 'duplicate' }
@@ -69,7 +69,7 @@ export class StepMessages {
     return known
   }
 
-  /** Describes the first part of a write, if the plan names splits, or the program logs or ends because of a part without a whole message. */
+  /** Describes the arrival of a partial write, but only if the plan contains splits, or the program reacts by logging or exiting. */
   private splitIn(event: TraceEvent): string | undefined {
     const split = this.wire.splitIn(event)
     if (split === undefined || this.hasPlannedSplits) return split
@@ -108,7 +108,7 @@ export class StepMessages {
     return message
   }
 
-  /** Lists a message in the step that has sent it. If it joins the writes of several steps, each keeps its own part. */
+  /** Adds a message to its sender's step. If it combines the writes of several steps, each step lists its own part. */
   private addToSender(message: Message, sending = -1): void {
     const arrival = message.arrival!
     const sendings = message.connection === undefined ? [sending] : this.wire.sendingsOf(arrival)
@@ -127,7 +127,7 @@ export class StepMessages {
     up: boolean,
     sending: number | undefined,
   ): TraceStep | undefined {
-    // A server answers a request that has waited, such as one for a lock, in the step of another request.
+    // A server may respond to a blocked request, such as one for a lock, while it handles another. Attribute the response to the original request.
     const asked = up || !this.trace.formats.has(event.peer!) ? undefined : this.requests.get(connection)
     const origin =
       asked !== undefined && asked.id < sending! ? this.ofEvent[asked.id] : this.ofEvent[sending ?? -1]

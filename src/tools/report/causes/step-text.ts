@@ -19,24 +19,24 @@ import { describeLoss, describeRecord, lossIn } from './write-text.js'
 /** `compact` is for rows that would not fit on one line. `all` leaves out no effect of a step, and `uncut` also shortens no value. */
 export type Detail = 'compact' | 'usual' | 'all' | 'uncut'
 
-/** The number of characters of a value, the number by which fields that differ between the rows may exceed it, and the numbers of effects. */
+/** The limits of each detail level: the length of a value, the extra length for fields that differ between rows, and the numbers of listed items. */
 const LIMITS = {
   compact: { value: 20, extra: 8, changes: 3, effects: 4, logs: 2 },
   usual: { value: 50, extra: 110, changes: 10, effects: 4, logs: 3 },
   all: { value: 50, extra: 110, changes: Infinity, effects: Infinity, logs: Infinity },
   uncut: { value: Infinity, extra: 0, changes: Infinity, effects: Infinity, logs: Infinity },
 }
-/** The largest numbers of characters of a program's message and of a log line. */
+/** The maximum numbers of characters of a program's message and of a log line. */
 const OF_PROGRAM = 160
 const OF_ERROR = 240
 const MAX_FRAMES = 8
-/** The number of values in the fields of a process with which a record is compared. */
+/** The maximum number of scalars of a process's state to search when testing whether a written record only copies them. */
 const MAX_COMPARED = 2_000
 
 type Context = Pick<Explanation, 'trace' | 'wire' | 'run' | 'isClock' | 'isLate'> &
   Partial<Pick<Explanation, 'past'>>
 
-/** Describes the steps of one list. A message is written once: where it arrives if that step is in the list, and else where it is sent. */
+/** Formats the steps of one table. A message's content appears once: in the receiver's row if that is shown, otherwise in the sender's. */
 export class StepTexts {
   private readonly shown: ReadonlySet<TraceStep | undefined>
   private readonly times: readonly number[]
@@ -68,7 +68,7 @@ export class StepTexts {
     )
   }
 
-  /** Returns what has reached the process, such as `← n1 vote {term: 2}`. */
+  /** Describes what triggered a step, such as `← n1 vote {term: 2}`. */
   trigger(step: TraceStep): string {
     const { event, received } = step
     const { trace, wire } = this.context
@@ -103,7 +103,7 @@ export class StepTexts {
     return `${text ?? `← ${this.sender(step)} ${this.isSummarized(step) ? kindOf(message) : this.message(message)}`}${when}`
   }
 
-  /** Returns whether a compact row has only the type of its message, because its changes show what matters of the content. */
+  /** Returns whether a compact row can omit the message's content, because its state changes already show the relevant part. */
   private isSummarized(step: TraceStep): boolean {
     const message = step.received!
     if (this.detail !== 'compact' || message.isOfProgram || this.isViolating(step)) return false
@@ -114,7 +114,7 @@ export class StepTexts {
 
   /** Returns the time at which a message was sent, unless its row says so or another row shows its sender. */
   sendingTime({ received }: TraceStep): number | undefined {
-    // The row of a program's request stands for its sending too.
+    // For a hosted program, one row represents both sending and receiving a request.
     if (received?.sender === undefined || received.isOfProgram || this.shown.has(received.sender))
       return undefined
     return this.context.isLate(received) ? undefined : received.sentAt
@@ -124,7 +124,7 @@ export class StepTexts {
     return this.context.past?.ends.includes(step) === true
   }
 
-  /** Numbers the connection of a request, if the list has several from this program to this server: `app#2`. */
+  /** Returns the sender's name, with a connection number such as `app#2` if the table has several of its connections to this server. */
   private sender({ event, received }: TraceStep): string {
     const connections = this.connections.get(`${event.peer} ${event.node}`) ?? []
     const index = connections.length > 1 ? connections.indexOf(received!.connection) : -1
@@ -138,7 +138,7 @@ export class StepTexts {
   listEffects(step: TraceStep): Effect[] {
     const { event, ends, refusals = [], unknownHosts = [], logs } = step
     const { isClock } = this.context
-    // A client that waits for a server only stores and forgets its request when an operation begins and ends.
+    // Hide a client's state changes at the start and end of an operation: they only track the pending request.
     const isBookkeeping =
       (event.kind === 'invoke') !== (ends !== undefined) && !this.context.run.devices.has(event.node)
     const changes = isBookkeeping ? [] : step.changes
@@ -186,7 +186,7 @@ export class StepTexts {
     return Math.max(characters, this.limits.value)
   }
 
-  /** Formats the fields of a process. Each gets an equal share of the characters that shorter ones leave. */
+  /** Formats the fields of a process within `most` characters. Long values equally share the space left by short ones. */
   state(fields: Readonly<Record<string, unknown>>, most: number): string {
     const lengths = Object.values(fields).map((value) => plain(value, most).length)
     const short = lengths.filter((length) => length <= most / lengths.length)
@@ -291,7 +291,7 @@ export class StepTexts {
   private result(event: TraceEvent, { received }: TraceStep): string {
     const { trace, wire } = this.context
     const text = (eventText(event, trace, wire, { show: this.show }) ?? '').replace(/^note /, 'notes ')
-    // The answer of a program is already in the line.
+    // Do not repeat a hosted program's response, which the row's trigger already shows.
     return received?.isOfProgram && text.startsWith('got ok: ') && text.length > 24 ? 'got ok' : text
   }
 
@@ -303,11 +303,11 @@ export class StepTexts {
   /** Describes messages. A broadcast is one entry. */
   private sent(step: TraceStep): Effect[] {
     const isCompact = this.detail === 'compact' && !this.isViolating(step)
-    // The content of a message matters only where it has an effect. A caller may keep a reply without any.
+    // Compact rows show only the kind of a sent message. Replies keep their content, because the caller may show no effect of it.
     const isNamed = ({ isOfProgram, isAnswer }: Message): boolean => isCompact && !isOfProgram && !isAnswer
     const keyOf = (one: Message): string =>
       `${one.name} ${isNamed(one) ? kindOf(one) : plain(one.content, this.limit(OF_ERROR))}`
-    // Between programs whose state is not visible, the row of an arrival stands for the sending too.
+    // Between hosted programs without visible state, the receiver's row represents the send too.
     const isImplied = this.context.run.isOpaque(step.event.node) && step.received?.isOfProgram !== false
     const unseen = step.sent.filter(
       ({ isOfProgram, isSplit, receiver }) =>
@@ -337,12 +337,12 @@ export class StepTexts {
     return texts.map((text, i) => ({ ...effects[i], text }))
   }
 
-  /** Describes equal messages, with the receivers that lose them at the end. */
+  /** Describes the sending of identical messages. Receivers whose copy was lost are listed last. */
   private sending(same: readonly Message[], text: string, isCompact: boolean): string {
     const [first] = same
     const copiesOf = ({ connection }: Message): Message[] =>
       same.filter((one) => connection && one.connection === connection)
-    // Of the copies that TCP has sent, the first lost one stands for all.
+    // List a retransmitted TCP message once, as its first lost copy.
     const originals = same.filter((one) => (copiesOf(one).find(isDropped) ?? one) === one)
     const fates = grouped(originals, (one) => {
       const { arrival, sentAt } = one
@@ -353,7 +353,7 @@ export class StepTexts {
         : ` (${lostText(arrival, this.timeAfter(sentAt, arrival.at))}${later})`
     })
     const [fate] = fates.keys()
-    // These texts of the wire are verbs.
+    // These descriptions already are verb phrases, so they need no "sends".
     const isVerb = first.isOfProgram && /^(?:connects|closes the connection)$/.test(text)
     const waited = this.timeAfter(first.sender!.event.at, first.sentAt)
     if (
@@ -374,7 +374,7 @@ const isDropped = ({ arrival }: Message): boolean => arrival?.kind === 'drop'
 const isSameChange = (a: Change, b: Change): boolean =>
   b.isOnDisk === true && plain([a.kind, a.from, a.to], OF_ERROR) === plain([b.kind, b.from, b.to], OF_ERROR)
 
-/** Shortens each message of a program separately, because one chunk may have several. The end of a message has the values of a statement. */
+/** Truncates each protocol frame of a chunk separately. It cuts the middle, because a statement's parameters are at the end. */
 function shortenFrames(text: string, most: number): string {
   if (text.length <= most) return text
   const frames = atMost(text.split('; '), MAX_FRAMES)

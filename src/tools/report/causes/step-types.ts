@@ -8,7 +8,7 @@ import type { LogEntry } from './log-entries.js'
 export interface Message {
   readonly sender: TraceStep | undefined
   readonly to: string
-  /** Its type. For a program, its whole text. */
+  /** The message type. For a hosted program, the full text of the message. */
   readonly name: string
   readonly content?: unknown
   readonly isOfProgram: boolean
@@ -21,7 +21,7 @@ export interface Message {
   readonly isSplit?: boolean
   /** Whether it only closes a connection. */
   readonly isClosing?: boolean
-  /** How it has arrived, if this is not the first or only copy. */
+  /** Set if this delivery is a duplicate or a retransmission. */
   readonly repeat?: 'duplicate' | 'TCP retransmission' | undefined
   /** The reply to a call. */
   reply?: Message
@@ -31,23 +31,23 @@ export interface Message {
   receiver?: TraceStep | undefined
 }
 
-/** One call of a process: what reached it, what it changed, and what it sent. A fault is a step without a process. */
+/** One invocation of a process's handler: its trigger, its state changes and the messages it sent. A fault is a step without a process. */
 export interface TraceStep {
-  /** The event with which it begins. */
+  /** The event that triggered the step. */
   readonly event: TraceEvent
   /** The step that sent its message or set its timer. */
   readonly cause: TraceStep | undefined
-  /** The step of the same node before it. */
+  /** The previous step of the same node. */
   readonly previous: TraceStep | undefined
-  /** The step in which a client began the operation that has caused it. */
+  /** The first step of the client operation that caused this step. */
   operation: TraceStep | undefined
-  /** The number of operations that are under way. */
+  /** The number of pending client operations when the step begins. */
   readonly open: number
-  /** The first step of the operation that it ends. */
+  /** The first step of the operation that this step completes. */
   ends?: TraceStep | undefined
   readonly received: Message | undefined
   changes: readonly Change[]
-  /** The fields of its process after it, if it has changed them. */
+  /** The process's fields after the step, if it changed them. */
   fields?: ProcessSnapshot['fields']
   readonly writes: Write[]
   /** Its calls of `env` that have ended with an error, such as `writes log (refused: the disk is full)`. */
@@ -56,11 +56,11 @@ export interface TraceStep {
   readonly results: TraceEvent[]
   readonly logs: LogEntry[]
   readonly sent: Message[]
-  /** The hosts that its program has looked up in vain for the first time. */
+  /** The host names whose DNS lookup failed for the first time in this step. */
   unknownHosts?: readonly string[]
-  /** The step whose queued callback it runs. That step has no row if it has done nothing else. */
+  /** The earlier step that queued the callback which this step runs. The earlier step has no row if it did nothing else. */
   resumes?: TraceStep
-  /** Whether a later step runs a callback that it has queued. */
+  /** Whether this step queued a callback that a later step runs. */
   isResumed?: true
   /** The node to which TCP has sent a segment again. */
   retransmitsTo?: string | undefined

@@ -10,6 +10,7 @@ import type { Message, TraceStep } from './step-types.js'
 import { lossIn } from './write-text.js'
 import type { Wire } from '../trace-reader.js'
 import { getStorageLabel } from '../../../engine/kernel/storage-event.js'
+import { isZeroDelayTimer } from '../timer-names.js'
 
 export type { Message, TraceStep }
 
@@ -18,10 +19,10 @@ const EFFECTS = new Set<TraceEvent['kind']>(['send', 'write', 'flush', 'note', '
 /** The kinds of events in which no handler runs. */
 const FAULTS = new Set<TraceEvent['kind']>(['fault', 'crash', 'exit', 'pause', 'resume'])
 
-/** The time for which a process may work on a step or wait for its disk, ms. */
+/** Output within this time after a step begins still belongs to it, because a process may be computing or waiting for its disk. */
 const SOON = 20
 
-/** The notes of SQL servers that repeat what their messages say, and those that only the checks of this package read. */
+/** Matches the notes that reports hide: internal notes for seedbed's checks, and notes of SQL servers that duplicate their messages. */
 const REDUNDANT_NOTE = /^seedbed\/|^(?:postgres|mysql)\/(?:statement|waits|committed)$/
 
 /** The notes that only the devices of `syncDevices` write. */
@@ -30,30 +31,30 @@ const DEVICE_NOTE = /^seedbed\/(?:acknowledged|state)$/
 /** The name of the timer that starts the code of a member. */
 export const MEMBER_START = 'to start'
 
-/** Returns whether a timer only continues a program, or starts the code of a member. */
+/** Returns whether a timer is internal: it resumes a hosted program without delay, or starts a cluster member. */
 const isInternalTimer = (name: unknown, cause: TraceStep | undefined): boolean =>
-  /^of 0 ms/.test(String(name)) || (name === MEMBER_START && cause?.event.kind === 'start')
+  isZeroDelayTimer(name) || (name === MEMBER_START && cause?.event.kind === 'start')
 
 /** Divides the events of a run into steps. */
 export class Steps {
-  /** The steps in the order of time. */
+  /** The steps in chronological order. */
   readonly all: TraceStep[] = []
   /** The nodes that host a program or a server for programs. */
   readonly hosts = new Set<string | undefined>()
   /** The clients that hold a replica of the data. */
   readonly devices = new Set<string | undefined>()
-  /** The nodes that are no clients. */
+  /** All nodes except the clients. */
   readonly serverIds: ReadonlySet<string | undefined>
-  /** Those of them that are servers, such as a database. */
+  /** The nodes that run an infrastructure server, such as a database. */
   readonly servers: ReadonlySet<string | undefined>
-  /** Whether all changes of fields are known. They are not in a very long run. */
+  /** Whether all field changes were recorded. False for a very long run. */
   readonly knowsFields: boolean
   /** The fields of each process at the end of the run. */
   readonly lastFields = new Map<string, ProcessSnapshot['fields']>()
   readonly policyNotes: PolicyNotes
-  /** The step of each event. An event that a program does not notice has the step that has led to it. */
+  /** The step of each event, by event id. An event that is invisible to the program belongs to the step that caused it. */
   private readonly ofEvent: (TraceStep | undefined)[] = []
-  /** The operation of each client that has not ended. */
+  /** The first step of each client's pending operation. */
   private readonly open = new Map<string | undefined, TraceStep>()
   private readonly last = new Map<string | undefined, TraceStep>()
   /** The last event that each node has handled. */
@@ -64,7 +65,7 @@ export class Steps {
   private readonly origins = new Map<number, number>()
   private readonly firstFaults = new Map<string, TraceStep>()
   private readonly withFields: ReadonlySet<string | undefined>
-  /** The facts that are recorded by position. They do not apply to an excerpt with gaps. */
+  /** The process log, which is indexed by event position. Undefined for a trace with gaps, where those positions are invalid. */
   private readonly facts: ProcessLog | undefined
   private readonly messages: StepMessages
   /** The fields of each process before its current step. */
@@ -95,7 +96,7 @@ export class Steps {
       for (; snapshots[next]?.position === event.id + 1; next++) this.addChanges(snapshots[next])
     }
     this.messages.finish()
-    // The effects of a slow node appear after later events.
+    // Steps can be created out of order, because a slow node's effects appear after later events.
     this.all.sort((a, b) => a.event.id - b.event.id)
   }
 
@@ -139,7 +140,7 @@ export class Steps {
         : this.addTrigger(event, cause)
   }
 
-  /** Adds a fault or its consequence. The faults of a power loss share their steps or their causes, so that their rows are joined. */
+  /** Adds the step of a fault or its consequence. Simultaneous faults of one power loss share a step or a cause, so that they appear as one row. */
   private addFault(event: TraceEvent, cause: TraceStep | undefined): TraceStep {
     const { kind, at, payload } = event
     const { node = event.node, fault } = Object(payload) as {
@@ -173,12 +174,12 @@ export class Steps {
   /** Returns whether the effects of an event can be shown in an earlier step, without a wrong time or order. */
   private isPartOf(step: TraceStep, { kind, node, peer, at }: TraceEvent): boolean {
     if (step !== this.last.get(node) || (kind === 'deliver' && peer !== node)) return false
-    // The state with which a member starts belongs to its restart.
+    // A cluster member's initial state belongs to its start step, even if it appears slightly later.
     const isStarting = step.event.kind === 'start' && step.fields === undefined
     return at - step.event.at <= (isStarting ? SOON : 0)
   }
 
-  /** Returns the step of an event that has a visible effect. */
+  /** Returns the step of an event that has a visible effect. If the event was deferred, creates its step now. */
   private reveal(eventId = -1): TraceStep | undefined {
     const cause = this.ofEvent[eventId]
     if (!this.deferred.delete(eventId)) return cause
@@ -221,7 +222,7 @@ export class Steps {
     return step
   }
 
-  /** Returns the operation of a step's cause. The timer of a protocol's server has none, because any step may set it anew. */
+  /** Returns the client operation that caused a step. A protocol server's timer belongs to none, because any step may reset it. */
   private operationOf({ event, cause }: TraceStep): TraceStep | undefined {
     if (event.kind === 'deliver') return this.ofEvent[this.wire.causeOf(event) ?? -1]?.operation
     const isOwn = event.kind === 'wake' || this.hosts.has(event.node) || !this.serverIds.has(event.node)
@@ -229,7 +230,7 @@ export class Steps {
     return isOwn && this.open.get(operation?.event.node) === operation ? operation : undefined
   }
 
-  /** Returns the step that an event only continues: no time has passed for the process, or it has waited for its disk or its sockets. */
+  /** Returns the earlier step that an event continues after no delay, or after disk or socket I/O. Returns undefined if it starts a new step. */
   private continued(
     { id, kind, node, at, payload }: TraceEvent,
     cause = this.last.get(node),
@@ -237,19 +238,22 @@ export class Steps {
     if (kind === 'deliver') return cause
     if (kind !== 'timeout' && kind !== 'wake') return undefined
     if (getStorageLabel(payload) !== undefined) return this.continuedByStorage(node, cause)
-    // The timers of a server only take the time of its work.
+    // The timers of a server such as a database only simulate its processing time.
     if (this.servers.has(node) || isInternalTimer(payload, cause)) return cause
     if (kind === 'timeout') return this.hosts.has(node) && !/^of /.test(String(payload)) ? cause : undefined
     return this.isSilentWake(id, node, at, cause) ? cause : undefined
   }
 
-  /** Returns whether a wait has taken no time, or is the timeout of a call that has its response. */
+  /** Returns whether a wake event needs no step: no time has passed, or it is the timeout of a call that has already returned. */
   private isSilentWake(id: number, node: string | undefined, at: number, cause?: TraceStep): boolean {
     const isStale = this.facts?.$staleWakes.has(id) ?? this.hosts.has(node)
     return isStale || (this.last.get(node) === cause && at === cause?.event.at)
   }
 
-  /** Once the storage calls of a node overlap with its other steps, each gets its own step, because their order may be the race. */
+  /**
+   * Returns the step that a completed storage call continues. Calls that interleave with other steps get their own, because their
+   * order may be the bug.
+   */
   private continuedByStorage(node: TraceEvent['node'], cause: TraceStep | undefined): TraceStep | undefined {
     return this.last.get(node) === cause && getStorageLabel(cause?.event.payload) === undefined
       ? cause
@@ -317,7 +321,7 @@ export class Steps {
 
   private write(event: TraceEvent, cause: TraceStep | undefined): TraceStep | undefined {
     const { id, node, at, payload } = event
-    // The files of programs and servers consist of pages and bytes. Their messages show the content.
+    // Skip the raw file writes of hosted programs and servers. Their messages show the same data more readably.
     if (this.isOpaque(node)) return cause
     const call = this.facts?.$interruptions.ended.get(id)?.call
     const last = this.last.get(node)

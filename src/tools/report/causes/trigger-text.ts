@@ -2,6 +2,7 @@ import { getStorageLabel } from '../../../engine/kernel/storage-event.js'
 import { messageName } from '../messages.js'
 import { rounded } from '../values.js'
 import { MEMBER_START, type TraceStep } from './steps.js'
+import { stripTimerSerial } from '../timer-names.js'
 
 /** Describes the end of a sleep, or of the time limit of a call. */
 export function wakeText({ event, cause }: TraceStep): string {
@@ -14,8 +15,7 @@ export function wakeText({ event, cause }: TraceStep): string {
 }
 
 export function timerText({ event: { payload }, retransmitsTo }: TraceStep): string {
-  // A program may have several timers of one length.
-  const name = String(payload).replace(/^(of .* ms), \d+$/, '$1')
+  const name = stripTimerSerial(String(payload))
   if (name === MEMBER_START) return 'runs its start function'
   if (name === 'of 0 ms') return 'continues'
   return getStorageLabel(payload) ?? `${retransmitsTo ? 'TCP ' : ''}timer ${name}`

@@ -11,21 +11,22 @@ import { clockFields, kindOf } from './step-kinds.js'
 import { StepTexts } from './step-text.js'
 import type { TraceStep, Steps } from './steps.js'
 
-/** The largest number of experiments. Each is a run. A plan with more faults has not been shrunk far enough for them to say much. */
+/** The maximum number of reruns, one per removed fault. A plan with more faults is not shrunk enough for them to be informative. */
 const MOST = 12
-/** The largest number of characters for the effects of a step. */
+/** The maximum number of characters for the effects of a step. */
 const OF_EFFECTS = 100
 
-/** The plan of a failure without one of its parts. */
+/** The plan of a failure with one fault, delay, split or loss removed. */
 interface Experiment {
   readonly without: string
   readonly plan: Plan
 }
 
 /**
- * Runs the plan of a failure without each of its faults, delays and losses, and says where each run that passes parts from the failing one.
+ * Reruns a failure once without each fault, delay and loss. For each rerun that passes, describes where it diverges from the
+ * failing run.
  *
- * @param run - that of `seedbed`. The command is bundled on its own, and a second copy of the kernel would throw errors of other classes
+ * @param run - the `run` export of `seedbed`. The command is bundled separately, and a second copy of the kernel would throw errors of other classes
  */
 export async function turningPoints(
   result: RunResult,
@@ -47,7 +48,7 @@ export async function turningPoints(
   }
   const lines: string[] = []
   for (const { without, plan } of experiments) {
-    // Some faults are valid only together.
+    // Skip a plan that is now invalid: some faults depend on each other.
     const other = await run(scenario, { ...options, plan }).catch(() => undefined)
     if (other === undefined) continue
     const outcome =
@@ -106,12 +107,12 @@ function parting(failing: Explanation, passing: RunResult): string {
       .sort((a, b) => a.step.event.at - b.step.event.at)
       .at(0)
   }
-  // A process may keep its state on its disk or in a closure, so any message may matter.
+  // Fall back to comparing all received messages, because state on disk or in a closure shows no field changes.
   const first = firstAmong((steps) => effectsIn(steps, isClock)) ?? firstAmong(arrivalsIn)
   if (first === undefined)
     return 'until the time of the violation, the same kinds of messages arrive in the same order'
   const { step, isOnlyFailing, before } = first
-  // The list of the failing run tells which fields are worth showing.
+  // Include the failing run's steps, so that truncated values keep the fields that differ from them.
   const texts = new StepTexts({ ...other, isClock, isLate: () => false }, [...failing.shown, step])
   const when = `at ${Math.round(step.event.at)} ms`
   if (isOnlyFailing) return `${step.event.node} does not get ${arrivalText(step, texts)} ${when}`
@@ -127,7 +128,7 @@ function arrivalText(step: TraceStep, texts: StepTexts): string {
   return event.kind === 'timeout' ? `its ${texts.trigger(step)}` : `to "${texts.trigger(step)}"`
 }
 
-/** A step with an effect, and a text that is equal for steps with the same effect at any time. */
+/** A step with a key that identifies its effect, regardless of its time. */
 interface Effect {
   readonly step: TraceStep
   readonly key: string
@@ -145,7 +146,7 @@ function effectsIn(
     const changed = changes.filter((change) => !isClock(change)).map(({ path, kind }) => `${path} ${kind}`)
     const outcomes = results.map(({ kind, payload }) => (kind === 'complete' ? plain(payload, 200) : kind))
     const key = plain([event.node, event.peer, received && kindOf(received), changed, outcomes])
-    // The state of a program is unknown, so its messages stand for its changes. Its background work counts once.
+    // A hosted program's state is invisible, so compare its messages instead. Repeated background messages count once.
     const isGossip = servers.has(event.node) && servers.has(event.peer)
     const isRequest = received?.isOfProgram && !isGossip && (operation !== undefined || !seen.has(key))
     seen.add(key)
@@ -163,11 +164,11 @@ function arrivalsIn({ all }: Steps): Map<string | undefined, Effect[]> {
   return grouped(arrivals, ({ step }) => step.event.node)
 }
 
-/** The first step of a node that only one of two runs has at this place. */
+/** The first step of a node at which the failing and the passing run diverge. */
 interface Difference {
   readonly step: TraceStep
   readonly isOnlyFailing: boolean
-  /** The step that comes first in the failing run, if both runs have both. */
+  /** The step that precedes `step` in the failing run, if the runs differ in the order of the two. */
   readonly before?: TraceStep | undefined
 }
 

@@ -40,7 +40,11 @@ export function lossIn({ kind, at, node, payload }: TraceEvent, trace: Trace): L
   return trace.processes.$interruptions.losses.get(`${kind} ${isPowerCut ? fault.node : node} ${at}`)
 }
 
-/** Returns the end of the sentence about a crash. @param most - the largest number of entries in each list */
+/**
+ * Describes the writes lost in a crash, as a suffix such as `, and lost a pending write: …`.
+ *
+ * @param most - the maximum number of entries in each list
+ */
 export function describeLoss(loss: Loss | undefined, show: Show, most: number): string {
   const { unflushed = [], pending = [] } = loss ?? {}
   const list = (texts: readonly string[], one: string, many: string): string =>

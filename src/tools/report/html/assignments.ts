@@ -4,12 +4,12 @@ import type { FieldWrite } from '../../../engine/trace/process-log.js'
 import type { RunResult } from '../../../runs/run/index.js'
 import type { OnStep } from '../../../runs/run/simulation-options.js'
 
-/** The least number of last assignments that are kept. */
+/** The minimum number of recent assignments to keep. The buffer is trimmed when it reaches twice this size. */
 const MOST = 10_000
 
 /**
- * Adds to a trace the lines that have assigned the fields of processes and of members' instances. Setters find them, and code can notice
- * setters. They are therefore added in a second run, which counts only if it has the same digest.
+ * Records in a trace which source lines assigned each field of a process or cluster member. This needs setters, which could
+ * change the code's behaviour. They are therefore installed in a second run, which is used only if its digest is the same.
  *
  * @param repeat - runs the same plan with a trace and with this option
  */
@@ -42,10 +42,10 @@ export async function addAssignments(
     ))
       if (writable && configurable && typeof value !== 'function') watch(instance, field, value)
   }).catch(() => undefined)
-  // An instance may outlive its run.
+  // Remove the setters, because an instance may outlive its run.
   for (const restore of undo) restore()
   const trace = result.trace!
-  // The result may come from a repetition with another load, which gets no `onStep`.
+  // Compare the last event too: the result may come from an internal rerun under a different load, which does not call `onStep`.
   const isSame = again?.digest === result.digest && event < trace.length && trace.get(event).at === time
   if (!isSame) return
   trace.processes.assignments = writes

@@ -124,7 +124,7 @@ export function campaignReport({
       : runs === 1
         ? `seed ${grouped(from)}`
         : `seeds ${grouped(from)} to ${grouped(from + runs - 1)}`
-  // The story and the tables show the failed runs.
+  // Violations and outages need no card, because the featured run and the tables show them.
   const cards = reasons
     .filter(({ kind }) => kind !== 'violation' && kind !== 'outage')
     .map(
@@ -171,7 +171,7 @@ function causesTable(causes: readonly ListedCause[]): string {
 }
 
 const MAX_FAILURES = 100
-/** The largest number of characters of a message in the table. The details above it and the failure files contain full messages. */
+/** The maximum number of characters of a message in the table. The details above it and the failure files contain full messages. */
 const MAX_OF_A_MESSAGE = 160
 
 function failuresTable({ failures }: CampaignResult): string {

@@ -11,7 +11,7 @@ import { plain } from '../values.js'
 import { escape } from './escape.js'
 import { counted, page } from './page.js'
 
-/** A compared property, with its value on each side. @public */
+/** One row of a comparison: a metric, with its value for each compared configuration. @public */
 export interface Measure {
   readonly name: string
   readonly cells: readonly string[]
@@ -48,7 +48,7 @@ function answeredIn({ answered }: Side, reach: Reach): string | undefined {
   return of && percent(of.answered, of.wanted)
 }
 
-/** Returns the strongest level that all runs kept. */
+/** Returns the strongest consistency level that all runs satisfied. */
 function strongest({ levels }: Side): string | undefined {
   if (Object.keys(levels).length === 0) return undefined
   const level = consistencyLevels.find((one) => levels[one]?.kept === levels[one]?.judged && levels[one])
@@ -72,7 +72,7 @@ function percent(part: number, whole: number): string {
 /** Formats a time in ms with at most three significant digits. */
 const rounded = (ms: number): string => String(Number(ms.toPrecision(3)))
 
-/** The share of unanswered operations from which on missing answers are named as a disadvantage. */
+/** Above this share of timed-out operations, the report lists availability as a disadvantage. */
 const MISSED = 0.1
 
 /** Describes the disadvantages of each side. @public */
@@ -191,7 +191,7 @@ function describeResult({ at, behind }: Wanted, operation: Wanted['operation']):
   return `${at} ms: ${plain(input, 60)} ${ended}${late}`
 }
 
-/** The last result that a client got in a period. @public */
+/** The worst outcome of a client's operations in a time interval. @public */
 export type Met = 'nothing' | 'answered' | 'unanswered' | 'stale'
 
 /** The results of one client, by period. @public */

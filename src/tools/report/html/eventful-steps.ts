@@ -7,7 +7,10 @@ export type Steps = Pick<Story, 'steps' | 'omitted' | 'chain' | 'decisive'>
 
 const MAX_EVENTFUL = 12
 
-/** Returns the faults, crashes and elections of a run without a violation that are nearest to the shown time, and its operations if there are few. */
+/**
+ * Lists the events to show for a run without a violation: the faults, crashes and elections nearest to the selected time, and
+ * the operations if there are few.
+ */
 export function eventfulSteps(story: Omit<Story, keyof Steps>): Steps {
   const { nodes, faults, marks, spans, operations, end, asked, moment } = story
   const isPlanned = (at: number, node: string): boolean =>

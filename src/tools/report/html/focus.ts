@@ -5,10 +5,10 @@ import { stallOf } from './stall.js'
 import { namedOperations, nodeOf } from '../operations.js'
 
 /**
- * Returns the part of a run that its report shows first, ms: the time before the violation. Pass it as `states` to `run` to record the
+ * Returns the part of a run that its report shows first, in ms: the time before the violation. Pass it as `states` to `run` to record the
  * state of processes in this part.
  *
- * @param around - a time to show instead of the violation, ms
+ * @param around - a time to show instead of the violation, in ms
  *
  * @example
  * ```ts
@@ -32,11 +32,11 @@ export function focusOf(result: RunResult, around?: number): StateWindow {
 const MAX_MOMENTS = 4
 
 /**
- * Returns the times that explain a run, ms: the time of the violation, and the start of each operation that the violation names or that was
+ * Returns the times that explain a run, in ms: the time of the violation, and the start of each operation that the violation names or that was
  * never answered. Without a violation, it is the middle of the most eventful part. Pass them as `traceAround` to `run`, so that a long run
  * needs no more memory than a short one.
  *
- * @param around - a time to show instead of the violation, ms
+ * @param around - a time to show instead of the violation, in ms
  * @public
  */
 export function momentsOf(result: RunResult, around?: number): number[] {
@@ -57,9 +57,8 @@ export function momentsOf(result: RunResult, around?: number): number[] {
 }
 
 /**
- * Returns the time and the node of a violation. If the violation does not contain the time, it is derived. For a run that stalls, it is the
- * time from which on nothing prevented progress. Otherwise it is the end of the last operation that the violation names. If clients waited
- * in vain, it is the start of their first request, because the cause is earlier than the end of the run.
+ * Returns the time and node of a violation. If it has no time, uses the start of the stall, or else the end of the last cited
+ * operation. Without either, it uses the start of the first unanswered request, because the cause precedes the end of the run.
  */
 export function violatingOperations(
   violation: Violation,
@@ -82,9 +81,9 @@ export function violatingOperations(
 type Length = Pick<RunResult, 'virtualMs' | 'events'>
 
 const WIDEST_FOCUS = 2_000
-/** The average number of events in the first view. It is shorter if many events happen in little time. */
+/** The initial time window is narrowed until it contains at most this many events on average. */
 const MAX_IN_FOCUS = 20_000
-/** The factor for the length of the picture, so that the last events are not at its edge. */
+/** Extends the time axis, so that the last events are not at the edge of the diagram. */
 const MARGIN = 1.03
 
 /** Returns the time around a violation: mostly before it, and for a stall also after it. */
@@ -93,7 +92,7 @@ export function focusAt(run: Length, at: number, stalled = false): StateWindow {
   return within(at - width * (stalled ? 0.5 : 0.8), width, run.virtualMs * MARGIN)
 }
 
-/** Returns the part with the most faults and crashes. */
+/** Returns the time window with the most faults and crashes. */
 function busiestPart(run: Length, moments: readonly number[]): StateWindow {
   const width = widthIn(run)
   const near = (from: number): number =>

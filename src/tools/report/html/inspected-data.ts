@@ -3,17 +3,17 @@
 /** A line of the user's code. */
 export type Place = readonly [file: number, line: number]
 
-/** A part of the state, such as `log[3]`, with its new text. A part without a text no longer exists. */
+/** A state path, such as `log[3]`, and the index of its new value in `texts`. Without an index, the path was deleted. */
 export type InspectedChange = readonly [path: string, text?: number]
 
 export interface Effect {
-  /** A text such as `sends vote to n2`. */
+  /** A label such as `sends vote to n2`. */
   readonly text: string
-  /** Its whole content. */
+  /** The index in `texts` of the effect's full content. */
   readonly value?: number | undefined
   /** The step that receives its message. */
   readonly receiver?: number | undefined
-  /** The line that has made the call, and then the lines that have led there. */
+  /** The call stack in the user's code, innermost frame first. */
   readonly places?: readonly Place[] | undefined
 }
 
@@ -22,29 +22,29 @@ export interface InspectedStep {
   readonly id: number
   readonly at: number
   readonly node: string
-  /** A text such as `receives vote from n1`. */
+  /** A label such as `receives vote from n1`. */
   readonly title: string
-  /** The whole message or request. */
+  /** The index in `texts` of the full message or request. */
   readonly value?: number | undefined
   /** The step that has sent its message or set its timer. */
   readonly cause?: number | undefined
-  /** The time at which its message was sent, ms. */
+  /** The time at which its message was sent, in ms. */
   readonly sentAt?: number | undefined
   /** The source line that its row in the table of steps names. */
   readonly line?: { readonly file: string; readonly line: number } | undefined
   readonly effects: readonly Effect[]
   readonly changes: readonly InspectedChange[]
-  /** The changes by the omitted steps before it. */
+  /** The state changes made by omitted steps since the node's previous included step. */
   readonly earlier?: readonly InspectedChange[] | undefined
   /** The lines that have assigned fields. */
   readonly assignments: readonly (readonly [...place: Place, field: string])[]
 }
 
 export interface Inspected {
-  /** The steps of nodes in the order of time. Those of a long run are incomplete. */
+  /** The steps of all nodes in chronological order. A long run includes only some of them. */
   readonly steps: readonly InspectedStep[]
   readonly texts: readonly string[]
-  /** The user's files. One that is left out has no text. */
+  /** The user's source files. `text` is absent if a file is not embedded. */
   readonly files: readonly { readonly name: string; readonly text?: string | undefined }[]
   /** Whether all changes of fields are known. */
   readonly knowsFields: boolean

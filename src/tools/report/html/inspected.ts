@@ -12,20 +12,20 @@ import type { Effect, Inspected, InspectedStep, InspectedChange } from './inspec
 import { type Code, Sources } from './sources.js'
 import { differences, wholeText } from './whole-values.js'
 
-/** The largest number of steps, besides those that explain a violation; of their senders; and of effects in each step. */
+/** The limit on steps near the selected time, and again on their senders. Steps that explain the violation do not count. */
 const MAX_STEPS = 1_000
 const MAX_EFFECTS = 200
-/** The largest number of characters of all values. Beyond it, only the steps that explain a violation have whole values. */
+/** The maximum number of characters of all values. Beyond it, only the steps that explain a violation have whole values. */
 const MAX_CHARACTERS = 1_000_000
 const SHORT = 140
 
 type Run = Pick<Explanation, 'trace' | 'wire' | 'run'> & Partial<Pick<Explanation, 'shown' | 'lineOf'>>
 
-/** Returns the data of the inspector. Of a long run, it has the steps nearest to a time, ms, and those that explain the violation. */
+/** Builds the data of the step inspector. For a long run, it includes the steps nearest to `moment` (ms), and those that explain the violation. */
 export const inspected = (run: Run, moment: number, code: Code): Inspected =>
   new Inspection(run, moment, new Sources(code)).data()
 
-/** Returns whether an event of a host is a TCP segment, a message to itself, or a write without a line of the user's code. */
+/** Returns whether a hosted program's event is an implementation detail: a TCP segment, a message to itself, or a write without a user stack. */
 const isInternalToHost = ({ kind, node, peer, payload }: TraceEvent, stack: HandlerCall['stack']): boolean =>
   kind === 'send' ? isOfConnection(payload) || peer === node : kind === 'write' && stack === undefined
 
@@ -63,7 +63,7 @@ class Inspection {
 
   data(): Inspected {
     this.readTrace()
-    /** The fields of each node after its last step, and after its last step that is kept. */
+    /** The current state of each node, and its state after the last step that the page includes. */
     const states = new Map<
       string,
       { fields?: ProcessFields; variables?: ProcessFields; kept: ProcessFields }
@@ -84,10 +84,10 @@ class Inspection {
     return { steps, texts: [...this.texts.keys()], files: this.sources.files, knowsFields }
   }
 
-  /** Gives the effects and the variables of closures to their steps. */
+  /** Assigns each effect, and each snapshot of closure variables, to its step. */
   private readTrace(): void {
     const { trace, run } = this.context
-    // Positions do not apply to an excerpt with gaps.
+    // Recorded event positions are invalid in a trace with gaps.
     const known: Partial<ProcessLog> = trace.gaps.length === 0 ? trace.processes : {}
     const { calls = [], assignments = [], closures } = known
     const snapshots = closures?.snapshots ?? []
@@ -116,7 +116,7 @@ class Inspection {
         this.add(owner, stack, () => this.effectOf(event, owner!))
     }
     catchUp(Infinity)
-    // A program sends segments. Its step has them as whole messages.
+    // The TCP segments of hosted programs were skipped above. Add the reassembled messages instead.
     for (const one of this.effects.keys())
       for (const message of one.sent.filter(({ isOfProgram }) => isOfProgram))
         this.add(one, undefined, () => this.sending(one, message))

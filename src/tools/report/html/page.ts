@@ -104,7 +104,7 @@ export function embedded(id: string, data: unknown): string {
   return `<script type="application/json" id="${escape(id)}">${text}</script>`
 }
 
-/** Returns a large number with its name. */
+/** Renders a tile with one statistic and its label. */
 export function tile(value: string | number, name: string): string {
   return `<div class="tile"><b>${escape(typeof value === 'number' ? grouped(value) : value)}</b><span>${escape(name)}</span></div>`
 }
@@ -161,5 +161,5 @@ function table([first = '', ...numbers]: readonly string[], rows: readonly strin
   return `<div class="card"><table><tr>${head}</tr>${rows.join('')}</table></div>`
 }
 
-/** The script of a page with the picture of a run. The build compiles it from `src/tools/report/picture/main.ts`. */
+/** The script of a page with the diagram of a run. The build compiles it from `src/tools/report/picture/main.ts`. */
 export const script = PICTURE_SCRIPT

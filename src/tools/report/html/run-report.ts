@@ -67,7 +67,7 @@ function findFirstStep(explanation: Explanation, story: Story): number | undefin
   return opening?.at === story.moment ? opening.id : findAnsweringStep(explanation, story)
 }
 
-/** Returns the id of the server step whose response has shown the violation to a client. An error that the client throws is its own. */
+/** Returns the id of the server step whose response revealed the violation to a client; undefined if the client itself threw an error. */
 function findAnsweringStep({ run, violation }: Explanation, story: Story): number | undefined {
   const { at, node } = story.violation!
   if (node === undefined || run.serverIds.has(node) || violation.stack !== undefined) return undefined
@@ -129,7 +129,7 @@ export interface RunReportOptions {
    * with `--around` and the time in view.
    */
   readonly command?: string
-  /** The time to show, ms. Default: the events that explain the violation, or the most eventful part. */
+  /** The time to show, in ms. Default: the events that explain the violation, or the most eventful part. */
   readonly around?: number
   /**
    * The address of the studio, in which a reader can change this run. Give it only for scenarios of the package, because the studio knows no

@@ -1,4 +1,4 @@
-/** Finds the user's lines for the steps of a page. */
+/** Maps stack traces to the user's source files, for embedding in a report. */
 import { parseStackFrame } from '../../../engine/input/index.js'
 import { getUserFrames } from '../../../engine/kernel/guard/calling-line.js'
 import { loadBuiltinModule } from '../../../engine/kernel/guard/index.js'
@@ -8,14 +8,14 @@ import type { Inspected, Place } from './inspected-data.js'
 export interface Code {
   /** Returns the user's lines in a stack, the innermost first. */
   linesIn(stack: Error): readonly (readonly [path: string, line: number])[]
-  /** Returns the text of a file; undefined leaves it out. */
+  /** Returns the content of a file, or undefined to omit it from the report. */
   read(path: string): string | undefined
 }
 
-/** The largest number of characters of a file. A larger one is a bundle. */
+/** The maximum length of an embedded source file. Larger files are assumed to be bundles. */
 const LARGEST = 300_000
 
-/** Returns the code on the disk of this machine. */
+/** Returns a reader for source files on the local disk. If `hasSource` is false, it gives only locations. */
 export const codeOnDisk = (hasSource: boolean): Code => ({
   linesIn: (stack) =>
     getUserFrames(stack)
@@ -52,7 +52,7 @@ export class Sources {
   private indexOf(path: string): number {
     if (!this.indexes.has(path)) {
       const text = this.code.read(path)?.replace(/\r\n?/g, '\n')
-      // Folders differ between machines, and may name a person.
+      // Keep only the base name: folders differ between machines, and may reveal a user name.
       this.indexes.set(path, this.files.push({ name: path.slice(path.lastIndexOf('/') + 1), text }) - 1)
     }
     return this.indexes.get(path)!

@@ -3,10 +3,10 @@ import type { Trace } from '../../../engine/trace/index.js'
 
 /** A run in which an expected event did not happen. Times are in ms. */
 export interface Stall {
-  /** The time from which on nothing prevented the event: the end of the faults, or the time at which it was first expected. */
+  /** The time from which progress was possible: the end of the faults, or the time at which the event was first expected. */
   readonly from: number
   readonly until: number
-  /** The clients without any answer; empty if the violation is not about clients. */
+  /** The clients without any response; empty if the violation is not about clients. */
   readonly waiting: readonly string[]
 }
 

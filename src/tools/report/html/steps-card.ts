@@ -10,7 +10,7 @@ const HEAD = `<thead><tr>${['ms', 'node', 'trigger', 'change', 'source'].map((na
  * Returns the table of the steps that led to the violation.
  *
  * @param all - the rows for the switch "all steps". Without them, the table has no switch and no filter
- * @param uncut - the rows of the story with uncut values, which the filter searches
+ * @param uncut - the selected rows with untruncated values, which the filter searches
  */
 export function stepsCard(
   story: Story,

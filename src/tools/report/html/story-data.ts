@@ -5,7 +5,7 @@ import type { FaultBar, Mark, MessageLine, MessageText, OperationBar } from './s
 export interface Missing {
   readonly from: number
   readonly to: number
-  /** A text such as `3,412 messages`. */
+  /** A label such as `3,412 messages`. */
   readonly what: string
 }
 
@@ -20,29 +20,29 @@ export interface ReportStep {
   readonly change?: string
   /** Its source line, such as `raft.ts:86`. */
   readonly source?: string | undefined
-  /** For each node, the id of the first event of its step. A fault has one id and no node. Absent if the row is no step. */
+  /** The step's first event id for each of `nodes`. A fault has one id and no node. Absent for a row without a step. */
   readonly ids?: readonly number[] | undefined
   readonly isViolating?: boolean | undefined
   /** Whether it leads directly to the violation. */
   readonly isOnChain?: boolean | undefined
-  /** Its number in the list and in the picture. Only the most important steps have one. */
+  /** Its number in the list and in the diagram. Only the most important steps have one. */
   readonly number?: number
 }
 
-/** A link of the causal chain. It waits on one lane from `since` until `sent`, and then leads to another. The link of a timer only waits. */
+/** An edge of the causal chain: a wait on lane `from` between `since` and `sent`, then a message to lane `to`. A timer has only the wait. */
 export type ChainLink = readonly [since: number, from: number, sent: number, to: number, arrived: number]
 
-/** The data for the picture of a run, as plain data. Long lists contain numbers instead of names. */
+/** The serializable data for a run's space-time diagram. Long lists use indexes instead of names. */
 export interface Story {
   /** The nodes, each with a lane, from top to bottom. */
   readonly nodes: readonly string[]
-  /** ms of virtual time. */
+  /** The end of the run, in ms of virtual time. */
   readonly end: number
   readonly messages: readonly MessageLine[]
   /** The number of each message on its link, as in the `losses` and `delays` of a plan. Pages of reports omit it. */
   readonly numbers?: readonly number[]
   readonly texts: readonly MessageText[]
-  /** The types of messages, by the number in each message. */
+  /** The names of the message types. Each message has an index into this array. */
   readonly types: readonly string[]
   readonly spans: readonly Span[]
   readonly marks: readonly Mark[]
@@ -63,20 +63,20 @@ export interface Story {
     readonly at: number
     readonly node?: string
   }
-  /** The steps that led to the violation, in the order of time. */
+  /** The steps that led to the violation, in chronological order. */
   readonly steps: readonly ReportStep[]
-  /** A sentence that counts what `steps` omits. */
+  /** A notice that says how many steps are omitted from `steps`. */
   readonly omitted?: string
   /** The messages and waits that lead directly to the violation. */
   readonly chain: readonly ChainLink[]
   /** The indexes of the messages of the chain and of the numbered steps. */
   readonly decisive: readonly number[]
-  /** The time from which on clients send requests that only test whether the system has recovered, ms. */
+  /** The time from which on clients send requests that only test whether the system has recovered, in ms. */
   readonly recovery?: number
   /** The command that writes a page with another part of a long run. */
   readonly command?: string
-  /** The time that is selected first, ms. */
+  /** The time that is selected first, in ms. */
   readonly moment: number
-  /** The period that is shown first, ms. */
+  /** The period that is shown first, in ms. */
   readonly focus: readonly [from: number, to: number]
 }

@@ -153,7 +153,7 @@ export type MessageLine = readonly [
 /** The text of a message. For a truncated text, its full length is added. */
 export type MessageText = string | readonly [text: string, length: number]
 
-/** The largest numbers of characters in a page: in one message, in all messages near the shown time, and in each other message. */
+/** The maximum lengths of one message and of all messages together. Beyond that total, messages are cut to a short preview. */
 const MAX_IN_MESSAGE = 10_000
 const MAX_CHARACTERS = 1_500_000
 const SHORT = 140
@@ -170,7 +170,7 @@ export function messagesOf(
   types: string[]
   /** The number of each message on its link, as in the `losses` and `delays` of a plan. */
   numbers: number[]
-  /** Returns the index of the message that arrives or is lost in an event, which may be of another excerpt of the run. */
+  /** Returns the index of the message for a deliver or drop event. The event may come from a different excerpt of the trace. */
   messageOf: (arrival: TraceEvent | undefined) => number | undefined
 } {
   const lanes = new Map(nodes.map((id, lane) => [id, lane]))
@@ -250,9 +250,9 @@ export interface OperationBar {
   readonly to?: number
   readonly outcome: 'ok' | 'fail' | 'info' | 'open'
   readonly text: string
-  /** Whether the violation names it. */
+  /** Whether the violation cites this operation. */
   readonly bad: boolean
-  /** Whether it was started after all planned operations, only to test whether clients get answers. */
+  /** Whether it was started after all planned operations, only to test whether clients get responses. */
   readonly probe?: boolean
 }
 
@@ -295,7 +295,7 @@ function asked(input: unknown): string {
   return call(fields[verb] as string, given, LONGEST)
 }
 
-/** Formats an answer. `null` means success for an operation that changes a value, and that there is none for one that reads. */
+/** Formats the outcome of an operation. A `null` result is shown as "nothing" for a read, and as "ok" otherwise. */
 function endedAs(outcome: OperationBar['outcome'], output: unknown, input: unknown): string {
   if (outcome === 'open') return ''
   if (outcome === 'info') return ' · outcome unknown'

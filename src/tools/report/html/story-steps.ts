@@ -15,12 +15,12 @@ import type { ChainLink, Story } from './story-data.js'
 
 type MessageOf = (arrival: TraceEvent | undefined) => number | undefined
 
-/** The parts of a story that explain its violation. */
+/** The part of the diagram's data that explains the violation. */
 export interface Explained extends Required<Pick<Story, 'violation' | 'moment'>> {
   steps(story: Pick<Story, 'nodes' | 'end'>, messageOf: MessageOf): Steps
 }
 
-/** Explains the violation of a run for its story; returns undefined if it has none. */
+/** Explains a run's violation for the diagram. Returns undefined if the run has none. */
 export function explained(result: RunResult): Explained | undefined {
   const explanation = explain(result)
   if (explanation === undefined) return undefined
@@ -30,13 +30,13 @@ export function explained(result: RunResult): Explained | undefined {
   }
 }
 
-/** The largest number of numbered steps on the chain, and of other numbered steps. More numbers would hide the arrows. */
+/** The maximum number of numbered steps on the chain, and of other numbered steps. More numbers would hide the arrows. */
 const MAX_NUMBERED = 10
-/** The largest number of links to draw. The chain of a token that circles is as long as the run. */
+/** The maximum number of causal edges to draw. In a token ring, for example, the chain spans the whole run. */
 const MAX_LINKS = 1_000
 
 /**
- * Returns the rows of an explanation and its causal chain, placed on the lanes and messages of the picture.
+ * Returns the rows of an explanation and its causal chain, placed on the lanes and messages of the diagram.
  *
  * @param messageOf - returns the index of the message that arrives or is lost in an event, if the page has it
  */
@@ -105,7 +105,7 @@ export function listAllSteps(result: RunResult, { steps }: Inspected): Story['st
   )
 }
 
-/** The largest number of characters of a table with uncut values. Each message may contain a whole database. */
+/** The maximum number of characters of a table with uncut values. Each message may contain a whole database. */
 const MAX_CHARACTERS = 1_000_000
 
 /** Returns rows with uncut values. If they are too large for a page, the longest cells are cut to an equal length. */
@@ -140,14 +140,14 @@ const lossesOf = ({ sent }: TraceStep): TraceEvent[] =>
 const isDisruption = (step: TraceStep): boolean =>
   ['fault', 'crash', 'exit', 'pause', 'operate'].includes(step.event.kind) || lossesOf(step).length > 0
 
-/** Returns whether a reader looks for a step in the picture: a fault strikes it, the violation names it, or its process then stops. */
+/** Returns whether a step deserves a number in the diagram: a fault, a restart, a lost or late message, or an operation that the violation cites. */
 function isLandmark(step: TraceStep, { past, isLate }: Explanation): boolean {
   const { event, received } = step
   if (isDisruption(step) || (event.kind === 'start' && event.payload !== 1)) return true
   return past.named.has(step) || (received !== undefined && isLate(received))
 }
 
-/** Returns the way from the cause of a step to it. A client begins an operation without a cause, and a fault has no lane. */
+/** Returns the edge from a step's cause to the step. There is none for the start of an operation, or for a fault without a node. */
 function linkTo({ event, cause, received }: TraceStep, nodes: readonly string[]): ChainLink[] {
   if (cause === undefined || event.kind === 'invoke') return []
   const [from, to] = [cause, { event }].map((step) => nodes.indexOf(step.event.node ?? ''))
@@ -166,7 +166,7 @@ export function findOpeningStep(explanation: Explanation): TraceStep | undefined
   return before.findLast(isDisruption) ?? shown.findLast((step) => lasting.includes(step)) ?? before.at(-1)
 }
 
-/** Returns the violation with its place in the picture, and the time to show first. */
+/** Returns the violation with its place in the diagram, and the time to show first. */
 function placeOf(
   explanation: Explanation,
   { history, virtualMs: end }: RunResult,

@@ -73,7 +73,7 @@ function linesOf(
   return { lines: all.slice(last - MAX_LINES, last), left: all.length - MAX_LINES }
 }
 
-/** The largest number of events to draw. A longer run is reduced to an excerpt. */
+/** The maximum number of events to draw. A longer run is reduced to an excerpt. */
 const MAX_EVENTS = 24_000
 
 const MAX_OPERATIONS = 2_000
@@ -81,7 +81,7 @@ const MAX_OPERATIONS = 2_000
 const MAX_SPANS = 2_000
 
 /**
- * Returns the data for the picture of a run that has a trace.
+ * Returns the data for the diagram of a run that has a trace.
  *
  * @param bad - the explanation of its violation. The studio loads that code only for a run that fails
  */
@@ -142,7 +142,7 @@ export function storyOf(result: RunResult, bad: Explained | undefined, around?: 
   return { ...story, ...steps }
 }
 
-/** Returns the nodes in the order of the world, in which all of them start. Nodes that do nothing else are omitted, such as clients without operations. */
+/** Returns the nodes in start order. Nodes that only start, such as clients without operations, are omitted. */
 function nodesOf(events: readonly TraceEvent[]): readonly string[] {
   const all = new Set<string>()
   const active = new Set<string>()

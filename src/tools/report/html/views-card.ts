@@ -9,7 +9,7 @@ import type { Scene } from '../views/scene.js'
 
 const OF_MOMENT: readonly ViewName[] = ['logs', 'state', 'quorums', 'states', 'clocks', 'groups']
 
-/** Returns the views of a failure: its operations without a valid order, or else the servers at the moment of the violation. */
+/** Renders the non-linearizable operations of a failure, or else the state of the servers at the violation. */
 export function viewsCard(result: RunResult): string {
   const violation = result.violations.at(0)
   const counterexample = violation?.details as Counterexample | undefined

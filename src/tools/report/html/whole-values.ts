@@ -1,7 +1,7 @@
-/** Writes whole values, and divides a state into parts that change separately. */
+/** Pretty-prints values for the inspector, and diffs process states by path. */
 import { isMap, isSet } from '../../../engine/input/any-realm.js'
 
-/** The largest number of characters of a value, and of a container that stays on one line. */
+/** The maximum number of characters of a value, and of a container that stays on one line. */
 const MOST = 10_000
 const ONE_LINE = 56
 
@@ -48,10 +48,10 @@ function scalarText(value: unknown): string {
   return /^(?:a function|a promise|an object)$/.test(value) ? value : JSON.stringify(value)
 }
 
-/** The depth to which a state is divided. */
+/** The nesting depth below which values are compared as a whole. */
 const DEEPEST = 3
 
-/** Returns the parts of a record or of a list of objects. Other values, and the elements of a list, change as a whole. */
+/** Returns the children of an object or of an array of objects, by path. Returns undefined for values that are compared as a whole. */
 function partsOf(value: unknown, path: string, depth: number): ReadonlyMap<string, unknown> | undefined {
   if (!isContainer(value) || depth === DEEPEST || path.endsWith(']')) return undefined
   if (Array.isArray(value))
@@ -61,7 +61,7 @@ function partsOf(value: unknown, path: string, depth: number): ReadonlyMap<strin
   return new Map(entries.map(([name, part]) => [depth === 0 ? name : `${path}.${name}`, part]))
 }
 
-/** Returns the parts in which two states differ, with their new texts. A removed part has none. */
+/** Returns the paths at which two states differ, with their formatted new values. A removed path has no value. */
 export function differences(
   from: unknown,
   to: unknown,

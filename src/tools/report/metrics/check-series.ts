@@ -8,7 +8,7 @@ interface Read {
 }
 
 /**
- * Checks the samples of a metric together: each series occurs once, its samples are adjacent and in the order of time, and the buckets of a
+ * Checks the samples of a metric together: each series occurs once, its samples are adjacent and in chronological order, and the buckets of a
  * histogram are cumulative.
  *
  * @throws InputError with the line

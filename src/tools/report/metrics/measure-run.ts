@@ -9,7 +9,7 @@ import { verbOf } from '../values.js'
 import { requireFullTrace } from '../../../engine/trace/whole-trace.js'
 import { FewNames, MetricFamily, type MetricLabels, unixSeconds } from './metric-family.js'
 
-/** The metrics of measured runs, because the text and the dashboard need the same. */
+/** Caches the metrics of each run, because both the OpenMetrics export and the dashboard need them. */
 const known = new WeakMap<RunResult, readonly MetricFamily[]>()
 
 /** Measures a run. @throws RangeError if the run has no complete trace */
@@ -60,7 +60,7 @@ function messages(trace: Trace): MetricFamily[] {
   return [sent, delivered, lost]
 }
 
-/** Returns the name of a message without the path of an HTTP request, which may always be different. */
+/** Returns a message's name for use as a label. HTTP paths are removed, because their number is unbounded. */
 function boundedName(message: unknown): string {
   const name = messageName(message)
   const isRequest = (message as { type?: unknown } | null)?.type === 'tcp data' && name.includes(' /')
@@ -168,7 +168,7 @@ function services(trace: Trace): MetricFamily[] {
   return [requests, working, queue, work, response]
 }
 
-/** Counts something from one time to another, or to the end of the run. */
+/** Increments a gauge at `from`, and decrements it at `to` if that is given. */
 function addWhile(family: MetricFamily, labels: MetricLabels, from: Instant, to: Instant | undefined): void {
   if (to?.at === from.at) return
   family.add(labels, from.at)
@@ -181,15 +181,15 @@ function violations({ violations: found, virtualMs }: RunResult): MetricFamily {
   return family
 }
 
-/** The possible steps, ms. In seconds, these are exact floating-point numbers; Prometheus truncates others. */
+/** The possible sample intervals. In seconds, they are exact floating-point numbers; Prometheus truncates others. */
 const steps = [125, 250, 500, 1_000, 2_000, 5_000, 10_000, 30_000, 60_000]
 
-/** The largest number of samples for which a short run gets smaller steps. */
+/** A sample interval below one second is used only if it gives at most this many samples. */
 const MAX_SAMPLES_OF_SHORT_RUN = 150
 
 const MAX_LINES = 1_000_000
 
-/** Returns the virtual time between two samples, ms: a second, less for a short run, and more if the text would have a million lines. */
+/** Returns the virtual time between two samples, in ms: a second, less for a short run, and more if the text would have a million lines. */
 export function stepFor(virtualMs: number, families: readonly MetricFamily[]): number {
   const lines = families.reduce((sum, { lines }) => sum + lines, 0)
   const suits = (step: number): boolean => {
@@ -204,7 +204,7 @@ export class Sampling {
   /** The times, in seconds since 1970. */
   readonly stamps: readonly string[]
 
-  /** @param step - ms */
+  /** @param step - the sample interval, in ms */
   constructor(
     virtualMs: number,
     private readonly step: number,
@@ -212,7 +212,7 @@ export class Sampling {
     this.stamps = Array.from({ length: samplesIn(virtualMs, step) }, (_, i) => unixSeconds(i * step))
   }
 
-  /** Returns for each sample the sum of all values up to its time. `at` contains the times of the values, ms. */
+  /** Returns for each sample the sum of all values up to its time. `at` contains the times of the values, in ms. */
   sums(at: readonly number[], amount: (i: number) => number): number[] {
     const sums = new Array<number>(this.stamps.length).fill(0)
     at.forEach((time, i) => (sums[Math.ceil(time / this.step)] += amount(i)))

@@ -1,6 +1,6 @@
 import { wellFormed } from '../values.js'
 
-/** One time series: the added values with their times (ms). For a histogram, the values are durations, ms. */
+/** One time series: the added values with their times (ms). For a histogram, the values are durations, in ms. */
 export interface MetricSeries {
   readonly labels: MetricLabels
   readonly at: number[]
@@ -87,7 +87,7 @@ const MOST = 50
 
 const LONGEST = 100
 
-/** The value for all names after the first fifty. */
+/** The label value that replaces all distinct values after the first fifty. */
 const OTHER = 'other'
 
 /** Limits the number and length of the values of a label, because each value costs a time series. */

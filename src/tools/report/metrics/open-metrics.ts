@@ -58,7 +58,7 @@ function escaped(text: string): string {
 /** Options of `toOpenMetrics`. @public */
 export interface OpenMetricsOptions {
   /**
-   * The virtual time between two samples, ms. Default: 1000; less for a run of up to 74 s, and more if the text would have a million lines.
+   * The virtual time between two samples, in ms. Default: 1000; less for a run of up to 74 s, and more if the text would have a million lines.
    */
   readonly step?: number
 }

@@ -13,9 +13,9 @@ export interface ServiceLaws {
   readonly node: string
   /** Requests answered per second: X. Rejected requests do not count. */
   readonly throughput: number
-  /** Mean time of work on an answered request, ms: S. */
+  /** Mean time of work on an answered request, in ms: S. */
   readonly serviceTime: number
-  /** Mean time from the arrival of a request to its answer, ms: R. */
+  /** Mean time from the arrival of a request to its response, in ms: R. */
   readonly responseTime: number
   /** The mean number of requests in progress. The utilisation law predicts X · S. */
   readonly working: LawAndMeasure
@@ -24,7 +24,7 @@ export interface ServiceLaws {
   /** The number of requests that the node handles at the same time; absent if no request ever had to wait. */
   readonly places?: number
   /**
-   * The response time for random arrivals and exponentially distributed work, by Erlang's C formula, ms; `Infinity` if more requests arrive
+   * The response time for random arrivals and exponentially distributed work, by Erlang's C formula, in ms; `Infinity` if more requests arrive
    * than the node can answer. Absent without `places`.
    */
   readonly expected?: number
@@ -121,11 +121,11 @@ function numberOver(
   return { mean: area / runEnd, most }
 }
 
-/** Returns the mean waiting time in a queue with random arrivals and this number of places, by Erlang's C formula, ms. Rates are per ms. */
+/** Returns the mean waiting time in an M/M/c queue with `places` servers, in ms, by Erlang's C formula. Rates are per ms. */
 function erlangWait(places: number, rate: number, serviceTime: number): number {
   const offered = rate * serviceTime
   if (offered >= places) return Infinity
-  // Erlang's B formula, for one place after the other: the share of arrivals that would find all places occupied.
+  // The Erlang B recurrence gives the probability that an arrival finds all servers busy.
   let blocked = 1
   for (let n = 1; n <= places; n++) blocked = (offered * blocked) / (n + offered * blocked)
   const waits = blocked / (1 - (offered / places) * (1 - blocked))

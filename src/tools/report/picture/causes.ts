@@ -3,7 +3,7 @@ import { svg } from './dom.js'
 import type { Frame } from './frame.js'
 import { clipOf } from './messages.js'
 
-/** The places of a number, relative to its step, in the order of preference. Each is nearer to its own lane than to another. */
+/** The candidate offsets of a step's number badge, in px and in order of preference. All are closer to the step's lane than to another. */
 const PLACES = [0, -10, 10, -22, 22, -36, 36].flatMap((x) => [15, -15].map((y) => [x, y]))
 
 /** Reserves space for the numbers of the listed steps, and returns the function that draws them. A number without space is left out. */
@@ -29,7 +29,7 @@ export function placeSteps(frame: Frame): () => void {
   return () => badges.forEach((draw) => draw())
 }
 
-/** Draws the causal chain: a broad band behind its messages, and a line on the lane where it waits, which leaves a role visible. */
+/** Draws the causal chain as a wide band behind its messages. Waits are thin lines on the lane, so that the node's role stays visible. */
 export function drawChain(frame: Frame): void {
   const links = frame.story.chain.filter((link) => frame.shows(link[0], link[4]))
   if (links.length === 0) return

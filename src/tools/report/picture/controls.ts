@@ -29,9 +29,9 @@ export const KEYS: Readonly<Record<string, Action>> = {
 }
 
 /**
- * Adds the buttons above the picture, and returns the element for the visible period.
+ * Adds the buttons above the diagram, and returns the element for the visible period.
  *
- * @param rescale - switches between an even scale and one that shortens quiet time
+ * @param rescale - switches between a linear scale and one that shortens quiet time
  */
 export function addControls(
   root: Element,

@@ -1,4 +1,4 @@
-/** Calls `move` with the distance from where the pointer went down, px, or `click` if it hardly moved. */
+/** Calls `move` with the distance from where the pointer went down, in px, or `click` if it hardly moved. */
 export function onDrag<Start>(
   root: SVGSVGElement,
   on: {

@@ -1,14 +1,14 @@
 import type { Story } from '../html/story-data.js'
 import type { TimeScale } from './time-scale.js'
 
-/** The shortest time that is shown after a moment that precedes the violation, ms. */
+/** The minimum time to show after the selected time, if the violation occurs later. */
 const LEAST_AFTER = 50
 
 /**
  * Returns the period that is shown first: from the first step that explains the violation, if there are not too many messages to distinguish,
  * until soon after the violation.
  *
- * @param width - the width of the picture, px
+ * @param width - the width of the diagram, in px
  */
 export function firstView(
   story: Story,
@@ -31,6 +31,6 @@ export function firstView(
   const before = (position - scale.position(from)) * 1.05
   const start = scale.time(position - before)
   if (moment === violation.at) return [start, scale.time(position + before * 0.08)]
-  // The violation is found later, so what follows the moment matters too.
+  // The violation is detected after the selected time, so show what follows too.
   return [start, Math.min(end * 1.03, Math.max(scale.time(position + before), moment + LEAST_AFTER))]
 }

@@ -2,10 +2,10 @@ import type { Story } from '../html/story-data.js'
 import { shortened, svg } from './dom.js'
 import type { TimeScale } from './time-scale.js'
 
-/** The height of a row of names above a lane, px. */
+/** The height of a row of names above a lane, in px. */
 const ROW = 15
 
-/** The place for the axis above the lanes. */
+/** The height of the time axis above the lanes, in px. */
 const AXIS = 26
 
 export interface Size {
@@ -17,7 +17,7 @@ export interface Size {
   readonly scale: TimeScale
 }
 
-/** One drawing of a period: the positions of times and nodes, and functions that several layers use. */
+/** The drawing context for the visible time range: maps times and nodes to coordinates, and places labels. */
 export class Frame {
   readonly width: number
   readonly left: number
@@ -29,7 +29,7 @@ export class Frame {
   readonly scale: TimeScale
   /** Returns the horizontal position of a time. */
   readonly x: (at: number) => number
-  /** The boxes that texts and numbers have taken. */
+  /** The areas already occupied by labels and badges. */
   private readonly taken: (readonly [left: number, right: number, y: number])[] = []
 
   /**
@@ -69,7 +69,7 @@ export class Frame {
     return scale.time(from + ((x - left) / (width - left - 8)) * (to - from))
   }
 
-  /** Returns the position of a time, or the edge of the picture if the time is not visible. */
+  /** Returns the position of a time, or the edge of the diagram if the time is not visible. */
   clip(at: number): number {
     return Math.max(this.left, Math.min(this.width - 4, this.x(at)))
   }
@@ -82,13 +82,13 @@ export class Frame {
     return to >= this.from && from <= this.to
   }
 
-  /** Sets the text that is shown when someone points at the element. */
+  /** Sets the tooltip of an element. */
   explain(element: SVGElement, text: string): void {
     this.explained.set(element, text)
     svg(element, 'title', {}, text)
   }
 
-  /** Reserves space for one line of text with its middle at `y`, unless some of it is taken or outside the picture. */
+  /** Reserves space for one line of text with its middle at `y`, unless some of it is taken or outside the diagram. */
   claim(x: number, y: number, width: number): boolean {
     const isFree = this.taken.every(([a, b, other]) => b <= x || a >= x + width || Math.abs(other - y) >= ROW)
     if (!isFree || x < this.left - 2 || x + width > this.width) return false
@@ -111,7 +111,7 @@ export class Frame {
   }
 }
 
-/** Returns the function that gives the horizontal position of a time, px. */
+/** Returns the function that gives the horizontal position of a time, in px. */
 export function positionsIn({ width, left, scale }: Size, from: number, to: number): (at: number) => number {
   const first = scale.position(from)
   const last = scale.position(to)
@@ -121,10 +121,10 @@ export function positionsIn({ width, left, scale }: Size, from: number, to: numb
 const ruler = document.createElement('canvas').getContext('2d')!
 ruler.font = '600 11px ui-sans-serif, system-ui, sans-serif'
 
-/** Returns the width of a text in the widest font of labels, px. */
+/** Returns the width of a text in the widest font of labels, in px. */
 export const widthOf = (text: string): number => ruler.measureText(text).width
 
-/** Puts overlapping bars in separate rows. Each bar gets at least `least` of space, in the unit of its ends. */
+/** Assigns a row to each bar, so that bars in one row do not overlap. `least` is the minimum length of a bar. */
 export function rowsOf(
   bars: readonly { readonly from: number; readonly to: number }[],
   least: number,

@@ -2,20 +2,20 @@ import type { Effect, Inspected, InspectedStep, Place } from '../html/inspected-
 import { html, ms } from './dom.js'
 import { SourceView } from './source-view.js'
 
-/** A part of a node's state, and the step that has changed it last. The step is absent if the page omits it. */
+/** A value in a node's state, and the index of the step that last changed it. The index is absent if the page omits that step. */
 interface Held {
   readonly text: string
   readonly by: number | undefined
 }
 
-/** The largest number of lines of a message that is shown unfolded. A longer one would push the effects out of sight. */
+/** The maximum number of lines of a message that is shown unfolded. A longer one would push the effects out of sight. */
 const MAX_LINES = 3
 
 /** Shows one step: its message, its effects, the state of its node before and after, and the user's code. Reports and labs use it. */
 export class Inspector {
   /** The index of the step that is shown. */
   index = -1
-  /** The steps from which links have led here. */
+  /** The navigation history, as step indexes, for the "undo jump" button. */
   private readonly trail: number[] = []
   private readonly title: HTMLElement
   private readonly back: HTMLButtonElement
@@ -74,7 +74,7 @@ export class Inspector {
     for (const one of [this.events, this.state, this.source.root]) one.replaceChildren()
   }
 
-  /** Returns the outermost observed line of the node's nearest step that has one. */
+  /** Returns a fallback source line: the outermost recorded frame of the node's nearest step that has a stack. */
   private findNearbyLine({ node, id }: InspectedStep): Place | undefined {
     const own = this.data.steps.filter((step) => step.node === node)
     const nearestFirst = own.sort((a, b) => Math.abs(a.id - id) - Math.abs(b.id - id))
@@ -88,7 +88,7 @@ export class Inspector {
     if (index === undefined) return
     this.show(index, path)
     this.onSelect(this.data.steps[index])
-    // The button that was used may be gone.
+    // Restore the keyboard focus, because rendering may have removed the clicked button.
     if (!document.activeElement?.closest('.head button:not([hidden])'))
       this.title.focus({ preventScroll: true })
   }
@@ -182,7 +182,7 @@ export class Inspector {
           : data.texts[text],
       ]),
     )
-    // Settings come last: only the first step has assigned them.
+    // Changed fields come first. Fields that only the first step assigned are configuration, and come last.
     const first = data.steps.findIndex((step) => step.node === node)
     const rank = (path: string): number => (after.has(path) ? 0 : before.get(path)!.by === first ? 2 : 1)
     const paths = [...new Set([...after.keys(), ...before.keys()])]
@@ -203,11 +203,11 @@ export class Inspector {
   }
 }
 
-/** Returns the text of a path without a value. A container has none while its parts have rows of their own. */
+/** Returns the placeholder for a path without a value: `…` if its children have their own rows, otherwise `(none)`. */
 const missing = (path: string, others: readonly string[]): string =>
   others.some((one) => one.startsWith(`${path}.`) || one.startsWith(`${path}[`)) ? '…' : '(none)'
 
-/** Adds a value. One of several lines is folded to one. */
+/** Adds a value to the page. A multi-line value is collapsed to one line. */
 function addValue(parent: Element, text: string): void {
   if (!text.includes('\n')) return void html(parent, 'span', 'value', text)
   const details = html(parent, 'details')
@@ -222,7 +222,7 @@ function button(parent: Element, text: string, onClick: () => void): HTMLButtonE
   return element
 }
 
-/** Adds a part that scrolls, also with the keyboard. */
+/** Adds a scrollable pane that can receive the keyboard focus. */
 function pane(parent: Element, kind: string, label: string): HTMLElement {
   return Object.assign(html(parent, 'div', kind), { tabIndex: 0, role: 'group', ariaLabel: label })
 }

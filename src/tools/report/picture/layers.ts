@@ -4,10 +4,10 @@ import { ms, svg } from './dom.js'
 import { type Frame, rowsOf, widthOf } from './frame.js'
 import { clipOf } from './messages.js'
 
-/** The least distance between two lines of the axis, px. */
+/** The least distance between two lines of the axis, in px. */
 const TICKS = 72
 
-/** Draws the lines of the time axis at the roundest times that have room, and marks the periods that are shortened. */
+/** Draws grid lines at the roundest times that fit, and marks the compressed periods of the time axis. */
 export function drawAxis(frame: Frame, height: number): void {
   const { root, width, left, to, story, scale } = frame
   for (const [from, until] of scale.quiet) {
@@ -148,7 +148,7 @@ export function drawLanes(frame: Frame): () => void {
     })
     frame.explain(band, `${story.nodes[span.node]}: ${span.text}, ${ms(span.from)} to ${ms(span.to)}`)
     if (span.kind === 'paused') return []
-    // The colour says that it is the leader.
+    // A narrow leader bar needs only the term, because its colour already shows the role.
     const part = span.kind === 'leads' ? /^.*, (?=term)/ : /,.*/
     const short = maxWidth < 70 ? span.text.replace(part, '') : span.text
     return [() => frame.label(x + 4, y + (isRole ? -7 : 4), short, maxWidth - 6, `on-span ${span.kind}`)]

@@ -19,7 +19,7 @@ import {
 import { drawMessages, thinned } from './messages.js'
 import { drawNotices, type Notice, noticesOf } from './notices.js'
 
-/** The choices of the reader. */
+/** The user's current view: time range, selection and message filter. */
 interface DiagramSettings {
   readonly from: number
   readonly to: number
@@ -39,7 +39,7 @@ export interface Drawing {
   readonly messageOf: WeakMap<Element, MessageLine>
 }
 
-/** Draws all layers of a period. Texts take their room in the order of their importance, and one without room is left out. */
+/** Draws all layers of the visible time range. Labels are placed in order of importance, and omitted if they do not fit. */
 export function draw(root: SVGSVGElement, story: Story, size: Size, view: DiagramSettings): Drawing {
   const { from, to, selected, node, mark } = view
   const { width, left } = size
@@ -72,7 +72,7 @@ export function draw(root: SVGSVGElement, story: Story, size: Size, view: Diagra
   }
   drawViolation(frame, height)
   if (mark !== undefined) drawMark(frame, mark, height)
-  // The callouts have reserved their space first, but belong above the arrows.
+  // Callouts were placed first to reserve their space. Move them in front of the arrows.
   root.append(...root.querySelectorAll('.asked.bad'))
   const drawSteps = placeSteps(frame)
   nameOperations()

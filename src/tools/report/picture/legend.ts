@@ -1,7 +1,7 @@
 import type { Story } from '../html/story-data.js'
 import { html } from './dom.js'
 
-/** Adds the meaning of each colour and sign that occurs in the picture. */
+/** Adds the meaning of each colour and sign that occurs in the diagram. */
 export function addLegend(
   parent: Element,
   { spans, operations, faults, messages, marks, steps, chain }: Story,

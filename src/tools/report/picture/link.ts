@@ -1,7 +1,7 @@
 import type { Parameters } from '../../../runs/scenario/index.js'
 import type { Plan } from '../../../runs/run/index.js'
 
-/** What is run: a scenario of the package or the text of a module, with a seed. */
+/** The input of a run: a built-in scenario or a module's source code, and a seed. */
 export interface Subject {
   readonly scenario: string
   readonly mutant?: string
@@ -30,12 +30,12 @@ export interface Shared<Change = unknown> {
   readonly at?: number
 }
 
-/** Returns the part of an address after `#`. */
+/** Encodes a run as a URL fragment. */
 export function toHash(shared: Omit<Shared, 'format'>): Promise<string> {
   return packedText({ format: FORMAT, ...shared })
 }
 
-/** Returns plain data as a text for an address. */
+/** Encodes JSON data as a compressed base64url string. */
 export async function packedText(data: object): Promise<string> {
   const text = JSON.stringify(data)
   const packed = new Uint8Array(await through(text, new CompressionStream('deflate-raw')))
@@ -44,7 +44,7 @@ export async function packedText(data: object): Promise<string> {
 }
 
 /**
- * Reads the part of an address after `#`.
+ * Decodes a run from a URL fragment.
  *
  * @throws (rejects) Error if it is incomplete or of another format
  */

@@ -13,14 +13,14 @@ export function showLogs(
   logs: readonly LogLine[],
   selected: number,
 ): void {
-  // Entries without terms are not recorded.
+  // Nothing can be drawn for logs without terms, because their entries are not recorded.
   if (logs.every((line) => line[3].length === 0)) return
   const servers = [...new Set(logs.map(([, node]) => node))]
     .sort((a, b) => a - b)
     .map((server) => {
       const past = logs.filter(([at, node]) => node === server && at <= selected)
       const log = entriesOf(past.at(-1))
-      // Each line adds the entries beyond those that were committed before.
+      // Collect the newly committed entries from each snapshot of the log.
       let known = 0
       const committed = past.flatMap((line) => {
         if ((line[4] ?? 0) <= known) return []

@@ -1,4 +1,4 @@
-// The script of a report. It keeps the table of steps, the diagram, the inspector and the address on the same step.
+// The browser script of a report. It keeps the selected step in sync across the table, the diagram, the inspector and the URL.
 import type { Inspected } from '../html/inspected-data.js'
 import type { Story } from '../html/story-data.js'
 import { Inspector } from './inspector.js'
@@ -12,7 +12,7 @@ const find = (selector: string): HTMLElement => document.querySelector(selector)
 const story = JSON.parse(find('#story').textContent) as Story
 const inspected = JSON.parse(find('#inspected').textContent) as Inspected
 const { steps } = inspected
-/** The address stays unchanged until the reader selects a step. */
+/** False during initialization, so that the URL changes only when the user selects a step. */
 let hasStarted = false
 const screen = find('.screen')
 const table = new StepTable(find('.steps'))
@@ -27,7 +27,7 @@ const picture = new Picture(find('#picture'), story, {
   select: (at, message) => moment.show(at, isShown, message),
   pick({ at, node, messages: [message], isStep }) {
     if (message === undefined || isStep) return select(findNearestStep(at, node), at)
-    // A lost message leads to its sender.
+    // Clicking a message selects the receiving step, or the sending step if the message was lost.
     const [sent, from, to, arrived, , , lost] = message
     const [time, lane] = lost === undefined ? [arrived, to] : [sent, from]
     select(findNearestStep(time, story.nodes[lane]), time)
@@ -37,14 +37,14 @@ const picture = new Picture(find('#picture'), story, {
 })
 const inspector = new Inspector(find('#step'), inspected, ({ id }) => markStep(id), find('.source'))
 
-/** Returns the id of the last of the steps that are nearest to a time. */
+/** Returns the id of the step nearest to a time. On a tie, the later step wins. */
 function findNearestStep(at: number, node?: string): number | undefined {
   const own = steps.filter((step) => step.node === (node ?? step.node))
   const distances = own.map((step) => Math.abs(step.at - at))
   return own.at(distances.lastIndexOf(Math.min(...distances)))?.id
 }
 
-/** Shows a step in the inspector and in all other panes. A row that is no step of a node, such as a fault, has no details. */
+/** Selects a step in the inspector and all other panes. For a row without a node's step, such as a fault, the inspector shows only a title. */
 function select(id: number | undefined, at?: number, row?: HTMLElement): void {
   const index = steps.findIndex((step) => step.id === id)
   if (index >= 0) inspector.show(index)
@@ -52,7 +52,7 @@ function select(id: number | undefined, at?: number, row?: HTMLElement): void {
   markStep(id, at, row)
 }
 
-/** Shows a step in the table, the diagram and the address. */
+/** Highlights a step in the table and the diagram, and writes it to the URL. */
 function markStep(id: number | undefined, at?: number, row?: HTMLElement): void {
   const step = steps.find((one) => one.id === id)
   table.select(id, row)
@@ -75,7 +75,7 @@ function selectRow(row: HTMLElement, target = row): void {
   select(id, steps.some((step) => step.id === own) ? undefined : at, isInTable ? row : undefined)
 }
 
-/** Selects the step or the time that the address names, or else the step of the violation. */
+/** Selects the step or time given in the URL fragment, or else the step of the violation. */
 function readAddress(): void {
   const parameters = new URLSearchParams(location.hash.slice(1))
   const [id, time] = ['step', 'at'].map((name) => Number.parseFloat(parameters.get(name) ?? ''))

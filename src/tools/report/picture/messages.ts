@@ -3,7 +3,7 @@ import type { Story } from '../html/story-data.js'
 import { grouped, ms, svg } from './dom.js'
 import { type Frame, widthOf } from './frame.js'
 
-/** A part of the view in which not all messages are drawn. */
+/** A time range with too many messages to draw them all. */
 export interface Crowd {
   readonly from: number
   to: number
@@ -14,12 +14,12 @@ export interface Crowd {
 
 export interface Chosen {
   readonly drawn: readonly MessageLine[]
-  /** The number of visible messages, with those that are not drawn. */
+  /** The number of messages in the visible range, including those that are not drawn. */
   readonly count: number
   readonly crowds: readonly Crowd[]
 }
 
-/** The number of parts of the view that are thinned separately. */
+/** The number of time buckets in which messages are downsampled separately. */
 const PARTS = 40
 
 /** Returns the messages that explain the violation. */
@@ -53,7 +53,7 @@ export function thinned(
     if (every <= 1) return part
     const kept = part.filter((message, k) => k % every === 0 || decisive.has(message))
     let last = crowds.at(-1)
-    // A quiet part between two crowded ones does not need a separate notice.
+    // Merge crowded buckets that are separated by one quiet bucket, so that they share a notice.
     if (last === undefined || last.part < i - 2)
       crowds.push((last = { from: from + i * wide, to: 0, count: 0, left: 0, part: i }))
     last.part = i
@@ -65,7 +65,7 @@ export function thinned(
   return { drawn, count: visible.length, crowds }
 }
 
-/** The part of its way after which a lost message ends in the picture. */
+/** The fraction of its full length at which the arrow of a lost message ends. */
 const LOST_AFTER = 0.7
 
 /** Returns the place where a message arrives, or where the cross of a lost message is drawn. */
@@ -113,7 +113,7 @@ export function drawMessages(
   return () => [...others, ...drawn.filter(isDecisive)].reverse().forEach((one) => drawLabel(frame, one))
 }
 
-/** The largest number of arrows that all get a label. */
+/** With more arrows than this, only those that explain the violation get a label. */
 const ALL_LABELLED = 20
 
 /** Writes the type of a message on its arrow, at the first free place between two lanes. */
@@ -157,7 +157,7 @@ export function textOf(
   return typeof text === 'string' ? { text, length: text.length } : { text: text[0], length: text[1] }
 }
 
-/** Returns the beginning of the text of a message, and whether that is all. */
+/** Returns a preview of a message's text, and whether the preview is complete. */
 export function shortText(
   story: Story,
   message: MessageLine,
@@ -180,7 +180,7 @@ export function describeView(from: number, to: number, count: number): string {
   return `${about(from, to - from)} to ${about(to, to - from)} · ${grouped(count)} ${count === 1 ? 'message' : 'messages'}`
 }
 
-/** Formats a time for a sentence about a period of this length. */
+/** Formats a time, rounded to whole ms if the visible period is longer than 50 ms. */
 export function about(at: number, period: number): string {
   return ms(period > 50 ? Math.round(at) : at)
 }

@@ -6,7 +6,7 @@ import { shortText, textOf } from './messages.js'
 import { showLogs } from './logs.js'
 import { howToSee, isOfMessages } from './notices.js'
 
-/** The numbers of lines before and after the selected time, and of messages. */
+/** The number of log lines to list before and after the selected time, and the number of messages to list. */
 const BEFORE = 40
 const AFTER = 15
 const MESSAGES = 14
@@ -23,9 +23,9 @@ export interface MomentOptions {
   readonly move: (at: number) => void
   /** Adds buttons to a message in the list. */
   readonly act?: (row: HTMLElement, message: MessageLine) => void
-  /** The place for the logs of servers. */
+  /** The element in which the servers' replicated logs are drawn. */
   readonly logs?: Element | null
-  /** Shows what happened around a time that the story of a long run omits. */
+  /** Loads the events around a time that was omitted from a long run. */
   readonly load?: (at: number) => void
 }
 

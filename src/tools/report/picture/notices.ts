@@ -3,14 +3,14 @@ import { grouped, html, ms, svg } from './dom.js'
 import type { Frame } from './frame.js'
 import { about, type Crowd } from './messages.js'
 
-/** A notice in the picture about messages or operations that it does not show. */
+/** A notice in the diagram about messages or operations that it does not show. */
 export interface Notice {
   readonly from: number
   readonly to: number
   readonly row: number
   readonly short: string
   readonly text: string
-  /** What the page does not contain; absent if it is there and only not drawn. */
+  /** The kind of data that is missing from the page. Undefined if the data is present, but too dense to draw. */
   readonly absent?: 'messages' | 'operations'
 }
 
@@ -48,7 +48,7 @@ export function noticesOf(
   return { notices, rows: kinds.length }
 }
 
-/** Tells whether a gap such as `3,412 messages` is one of messages. */
+/** Returns whether the description of omitted data, such as `3,412 messages`, refers to messages. */
 export const isOfMessages = (what: string): boolean => /message/.test(what)
 
 export function drawNotices(frame: Frame, notices: readonly Notice[]): void {
@@ -65,7 +65,7 @@ export function drawNotices(frame: Frame, notices: readonly Notice[]): void {
   }
 }
 
-/** Lists the notices below the picture, with the command that writes a page with the missing data. */
+/** Lists the notices below the diagram, with the command that writes a page with the missing data. */
 export function listNotices(
   list: Element,
   notices: readonly Notice[],

@@ -4,12 +4,12 @@ import { isOfMessages } from './notices.js'
 
 const LANE = 4
 
-/** The small picture of the whole run, with a frame around the visible period. */
+/** The small diagram of the whole run, with a frame around the visible period. */
 export class Overview {
   private frame!: SVGRectElement
   private drawnFor = 0
 
-  /** @param length - the length of the overview, ms */
+  /** @param length - the length of the overview, in ms */
   constructor(
     private readonly root: SVGSVGElement,
     private readonly story: Story,

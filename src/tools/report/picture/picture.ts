@@ -11,49 +11,49 @@ import { listNotices } from './notices.js'
 import { Overview } from './overview.js'
 import { TimeScale } from './time-scale.js'
 
-/** What is under the pointer. */
+/** The time, node and messages at a clicked position. */
 export interface Picked {
   readonly at: number
   /** The node whose lane is nearest. */
   readonly node: string
-  /** The messages there: several, where arrows cross. */
+  /** The messages under the pointer; several where arrows cross. */
   readonly messages: readonly MessageLine[]
-  /** Whether it is the number of a step. */
+  /** Whether a step's number badge was clicked. */
   readonly isStep: boolean
-  /** The position in the window, px. */
+  /** The position in the window, in px. */
   readonly x: number
   readonly y: number
 }
 
 /** Functions that are called when a user navigates. */
 export interface Listeners {
-  /** A time was selected. */
+  /** Called when a time is selected. */
   readonly select?: (at: number, message?: MessageLine) => void
-  /** Another period is shown. */
+  /** Called when the visible time range changes. */
   readonly look?: (from: number, to: number) => void
-  /** A place was clicked. */
+  /** Called when the diagram is clicked. */
   readonly pick?: (picked: Picked) => void
-  /** Message types were hidden or shown. */
+  /** Called when message types are hidden or shown. */
   readonly filter?: () => void
-  /** Shows what happened around a time that the story of a long run omits. Default: the command that writes such a page is shown. */
+  /** Loads the events around a time that was omitted from a long run. By default, the page shows a command that reports on that time. */
   readonly load?: (at: number) => void
 }
 
 export interface PictureOptions extends Listeners {
-  /** Removes the listeners of the window. */
+  /** Aborting this signal removes the diagram's event listeners from `window`. */
   readonly signal?: AbortSignal
   /** A time to mark with a line and a text. */
   readonly mark?: { readonly at: number; readonly text: string }
-  /** Whether lanes are low, so that two pictures fit on a screen. Default: false. */
+  /** Whether lanes are low, so that two diagrams fit on a screen. Default: false. */
   readonly compact?: boolean
-  /** Returns the height that all lanes should share, px. Default: they have a fixed height. */
+  /** Returns the height that all lanes should share, in px. Default: they have a fixed height. */
   readonly lanesHeight?: () => number
 }
 
-/** The number of pictures in the page, so that their ids differ. */
+/** The number of diagrams in the page, so that their ids differ. */
 let count = 0
 
-/** The picture of a run: messages between nodes over time. It is drawn again for each visible period. */
+/** The diagram of a run: messages between nodes over time. It is drawn again for each visible period. */
 export class Picture {
   readonly hidden = new Set<string>()
   private from: number
@@ -165,7 +165,7 @@ export class Picture {
     }
   }
 
-  /** Shows the period between two places of a view, where 0 is its left edge and 1 its right edge. */
+  /** Shows the range from `a` to `b`, given as fractions of `view`: 0 is its left edge, and 1 its right edge. */
   private lookBetween(a: number, b: number, view = this.window()): void {
     const { scale } = this
     const [from, to, limit] = [...view, this.limit].map((at) => scale.position(at))
@@ -252,7 +252,7 @@ export class Picture {
     addEventListener('resize', () => this.draw(), signal === undefined ? {} : { signal })
   }
 
-  /** Selects the clicked time, and reports what is there. The picture is drawn again, so elements are read before. */
+  /** Selects the clicked time and calls `pick`. It reads the elements under the pointer first, because selecting redraws the diagram. */
   private click({ clientX: x, clientY: y }: PointerEvent): void {
     const under = document.elementsFromPoint(x, y)
     const messages = under.flatMap((element) => {

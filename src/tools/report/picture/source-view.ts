@@ -2,7 +2,7 @@ import type { Inspected, InspectedStep, Place } from '../html/inspected-data.js'
 import { html, shortened } from './dom.js'
 import { highlight, type Token } from './highlight.js'
 
-/** An observed action of a step in a source line. */
+/** An annotation on a source line that a step has executed. */
 interface Mark {
   readonly place: Place
   readonly kind: 'assignment' | 'effect' | 'caller'

@@ -18,7 +18,7 @@ export class StepTable {
     root.addEventListener('input', () => this.select(this.id))
   }
 
-  /** Returns the row of a step in the selected or in the full table. Default: in the visible one. */
+  /** Finds a step's row in the table of all steps, or in the table of selected steps. By default, it searches the visible one. */
   findRow(id: number | undefined, inAll = this.showsAll.checked): HTMLElement | null {
     return this.bodies[Number(inAll)].querySelector(`tr[data-step~="${id}"]`)
   }
@@ -31,7 +31,7 @@ export class StepTable {
     return (this.current?.hidden ? [...following, ...rows] : following).find((row) => !row.hidden)
   }
 
-  /** Makes a row the current one, by default that of a step. A step that only the full table has is inserted while it is current. */
+  /** Highlights a row, by default that of step `id`. If only the full table has the step, its row is temporarily copied to the short table. */
   select(id: number | undefined, row?: HTMLElement): void {
     const body = this.bodies[Number(this.showsAll.checked)]
     const hadFocus = this.list.contains(document.activeElement)

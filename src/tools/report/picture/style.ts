@@ -1,4 +1,4 @@
-/** The style of the picture and of the details of the selected time. The colours are variables of the page. */
+/** The style of the diagram and of the details of the selected time. The colours are variables of the page. */
 export const pictureStyle = `
 .detail { min-height: 3em; margin: 8px 0 10px; font: 13px/1.5 ui-monospace, monospace; color: var(--soft); overflow-wrap: anywhere }
 svg { display: block; width: 100% } svg text { font: 11px ui-sans-serif, system-ui, sans-serif; fill: var(--ink); pointer-events: none }

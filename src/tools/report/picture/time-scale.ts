@@ -1,20 +1,20 @@
 import type { Story } from '../html/story-data.js'
 
-/** The largest length of the time between two steps. The usual time of a message has the length 1. */
+/** The maximum width of the gap between two steps, in units of the median message latency. */
 const LONGEST = 3
 
-/** Maps time to a position in the whole run. Between the steps that explain a violation, long times are shortened. */
+/** A non-linear time axis that compresses long gaps between the steps that explain a violation. */
 export class TimeScale {
   private readonly times = [0, 1]
   private readonly positions = [0, 1]
   /** The periods that are shortened most. */
   readonly quiet: (readonly [from: number, to: number])[] = []
 
-  /** @param story - absent for an even scale */
+  /** @param story - absent for a linear scale */
   constructor(story?: Story) {
     if (story?.violation === undefined || story.decisive.length === 0) return
     const listed = new Set(story.steps.map(({ at }) => at))
-    // The chain also has the messages of folded steps.
+    // Ignore messages of the causal chain whose steps are not listed.
     const messages = story.decisive
       .map((index) => story.messages[index])
       .filter(([sent, , , arrived]) => listed.has(sent) || listed.has(arrived))
@@ -31,7 +31,7 @@ export class TimeScale {
       this.positions.push(this.positions[i] + Math.min(LONGEST, Math.log2(1 + share)))
       if (share > 8 * LONGEST) this.quiet.push([this.times[i], to])
     }
-    // The scale goes on evenly after the end.
+    // Extend the scale linearly beyond the end of the run.
     this.times.push(this.times.at(-1)! + usual)
     this.positions.push(this.positions.at(-1)! + 1)
   }

@@ -4,9 +4,9 @@ import { stepTable } from './step-table.js'
 
 /** Options of `decisiveLines`. @public */
 export interface DecisiveLinesOptions {
-  /** The largest number of steps, or `Infinity` for all. Default: as many as fit into 40 rows, or into 72 for programs, and the key steps. */
+  /** The maximum number of steps, or `Infinity` for all. Default: as many as fit into 40 rows, or into 72 for programs, and the key steps. */
   readonly most?: number
-  /** The largest number of characters in a line. Default: 160. */
+  /** The maximum number of characters in a line. Default: 160. */
   readonly width?: number
   /** Whether steps name their source lines. @internal */
   readonly places?: boolean

@@ -14,15 +14,15 @@ type Fields = Readonly<Record<string, unknown>>
 const LEVELS = ['level', 'severity', 'levelname', 'lvl', 'log.level']
 const MESSAGES = ['msg', 'message']
 const ERRORS = ['err', 'error', 'exception']
-/** Fields that the line of an event already shows, or that are the same in each line. */
+/** The fields of a JSON log line to omit: the report already shows them, or they are the same in every line. */
 const ROUTINE = ['time', 'timestamp', '@timestamp', 'ts', 'pid', 'hostname', 'v', 'stack']
 
 /** The names of the levels of pino and bunyan. */
 const LEVEL_NAMES: Fields = { 10: 'trace', 20: 'debug', 30: 'info', 40: 'warn', 50: 'error', 60: 'fatal' }
 
 /**
- * Returns a log line in the order in which people need it. A JSON line of a logger becomes its level, its message, its error and its other
- * fields: `error: request failed: connect ECONNREFUSED 10.0.0.2:5432 {"order":7}`. Other lines only lose their colours.
+ * Makes a log line readable. A JSON line becomes its level, message, error and other fields:
+ * `error: request failed: connect ECONNREFUSED 10.0.0.2:5432 {"order":7}`. Other lines only have their colour codes removed.
  */
 export function logSummary(line: string): string {
   const prefix = line.startsWith(STDERR_PREFIX) ? STDERR_PREFIX : ''
@@ -58,7 +58,7 @@ function jsonIn(text: string): Fields | undefined {
 
 const firstLine = (stack: unknown): string => (typeof stack === 'string' ? stack.split('\n', 1)[0] : '')
 
-/** Returns the message of a logged error with its code and its causes; an empty text if it has none. */
+/** Returns the message of a logged error with its code and its causes; an empty string if it has none. */
 function errorIn(error: unknown): string {
   if (typeof error === 'string') return error.split(/\n\s+at /, 1)[0]
   if (typeof error !== 'object' || error === null) return ''
@@ -84,13 +84,13 @@ export function placeIn(stack: string): string | undefined {
   return own && `(at ${own.path}:${own.line})`
 }
 
-/** The text of an error. The name of a level is not one, because a long prefix may follow it. */
+/** The patterns that locate an error message in a log line. A log level does not count, because a long prefix may follow it. */
 const ERROR_TEXT = [
   /\b\w*(?:Error|Exception)(?: \[\w+\])?:|\bE(?:CONN[A-Z]+|TIMEDOUT|NOTFOUND|AI_AGAIN|PIPE|NOENT|NOSPC)\b/g,
   /"?\b(?:err|error|reason|cause)"?\s?[:=]|\b(?:failed|cannot|could not|unable|refused|denied|timed out)\b/gi,
 ]
 
-/** The number of characters that stay visible at the beginning of a line, and of its error. */
+/** The number of characters that truncation keeps from the start of a line, and from the start of its error message. */
 const HEAD = 40
 const OF_ERROR = 60
 

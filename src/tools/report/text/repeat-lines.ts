@@ -5,7 +5,7 @@ import { IMPLICIT_CHECKS } from '../../../runs/run/violations.js'
 import { explain } from '../causes/explanation.js'
 import type { TraceStep } from '../causes/steps.js'
 
-/** Returns a hint if a server that takes no request id has treated a repeated request as a new one before a violation. */
+/** Returns a hint if a server that ignores request ids executed a duplicate request again before the violation. */
 export function repeatLines(result: RunResult): string[] {
   const ignoreIds = result.trace?.processes.ignoreIds
   const explanation = ignoreIds?.size ? explain(result) : undefined

@@ -1,12 +1,12 @@
-import { grouped, plain } from '../values.js'
+import { grouped, isTypeName, plain } from '../values.js'
 
 /** The text for omitted parts of a value. */
 const LEFT_OUT = '…'
-/** The largest number of characters of a string within a long value. */
+/** The maximum number of characters of a string within a long value. */
 const LONGEST = 40
-/** The largest number of scalars of one value that are read. A message may contain a whole database. */
+/** The maximum number of scalars of one value that are read. A message may contain a whole database. */
 const MAX_READ = 300
-/** The largest number of them that are tried for a line. */
+/** The maximum number of scalars that are considered for a shortened value. */
 const MAX_TRIED = 60
 
 /** A scalar, or an empty object or list, within a value. */
@@ -22,7 +22,7 @@ const TYPE_FIELDS = new Set(['type', 'kind', 'f', 'op', 'method', 'action'])
 
 /** Formats the values of one table, so that the differences between them stay visible. */
 export class Shortener {
-  /** For each name of a field, its texts in each value that has it. */
+  /** The distinct formatted values of each field name across the table. */
   private readonly texts = new Map<string, Set<string>>()
 
   /**
@@ -69,7 +69,7 @@ export class Shortener {
 
 const typeLeafOf = (leaves: readonly Leaf[]): Leaf | undefined =>
   leaves
-    .filter(({ field, text }) => TYPE_FIELDS.has(field) && /^[a-z][\w./:-]{0,31}$/i.test(text))
+    .filter(({ field, text }) => TYPE_FIELDS.has(field) && isTypeName(text))
     .sort((a, b) => a.path.length - b.path.length)[0]
 
 const isContainer = (value: unknown): value is object =>
@@ -78,7 +78,7 @@ const isContainer = (value: unknown): value is object =>
 /** Returns the first and the last parts of a long list, and all parts of other containers. */
 function partsOf(container: object): [string, unknown][] {
   const parts = Object.entries(container).filter(([, part]) => part !== undefined)
-  // The end of a log has changed last.
+  // Prefer the last elements, because the newest entries of a log are at its end.
   return Array.isArray(container) && parts.length > 6 ? [parts[0], ...parts.slice(-3).reverse()] : parts
 }
 
@@ -94,7 +94,7 @@ function leavesOf(value: unknown, path: readonly string[] = [], field = '', foun
   return found
 }
 
-/** Formats a value with only these leaves. One mark at the end of an object stands for its other fields. A list counts the elements in its gaps. */
+/** Formats only the given leaves of a value. Omitted fields become `…`, and omitted array elements become `…N more`. */
 function written(value: unknown, leaves: readonly Leaf[], depth = 0): string {
   if (!isContainer(value)) return leaves[0].text
   const isList = Array.isArray(value)

@@ -10,18 +10,18 @@ import { widthOf, wrapped } from './width.js'
 const GAP = '  '
 const VIOLATING = '✗'
 const MIN_TRIGGER_WIDTH = 'trigger'.length
-/** The largest share of the trigger in the width that it shares with the change. */
+/** The maximum width of the trigger column, as a fraction of the trigger and change columns together. */
 const MAX_TRIGGER_SHARE = 0.6
 
 interface Cells {
   /** The whole trigger, and a shorter one for a narrow column. */
   readonly trigger: readonly [usual: string, compact: string]
-  /** Returns the change for a width. It is longer if no more effects can be omitted. */
+  /** Formats the change column for a width. The result may exceed it if no more effects can be omitted. */
   readonly change: (width: number) => string
   readonly place: string
 }
 
-/** @param showsPlaces - whether the table has a column for source lines */
+/** Formats the steps of an explanation as a text table. @param showsPlaces - whether the table has a column for source lines */
 export function stepTable(
   explanation: Explanation,
   result: RunResult,
@@ -44,7 +44,7 @@ export function stepTable(
   const triggerWidth = bestTriggerWidth(cells, room)
   const blocks = cells.map((one) => layOut(one, triggerWidth, room))
   const titles = `${pad('trigger', triggerWidth)}${GAP}change`
-  // The source lines end at one column, directly after the longest row.
+  // Right-align the source locations directly after the longest row.
   const end = cells.reduce(
     (most, { place }, i) => Math.max(most, widthOf(blocks[i].at(-1)!) + reservedFor(place)),
     Math.min(room, titles.length + reservedFor(file ?? '')),
@@ -63,7 +63,7 @@ export function stepTable(
   return [header + withPlace(titles, file), ...lines]
 }
 
-/** Returns the file with the most source lines. The header names it, so its rows need only the number. */
+/** Returns the file that most rows refer to. The header shows its name, so those rows need only a line number. */
 function mainFileOf(rows: readonly Row[]): string | undefined {
   const files = grouped(
     rows.flatMap(({ place }) => place ?? []),
@@ -101,7 +101,7 @@ function cellsOf(rows: readonly Row[], explanation: Explanation, result: RunResu
   })
 }
 
-/** Returns the width of the trigger that needs the fewest lines, and of those the one that omits the least. */
+/** Chooses the width of the trigger column that needs the fewest lines, and then omits the least text. */
 function bestTriggerWidth(all: readonly Cells[], room: number): number {
   const sample = all.slice(-100)
   const widths = new Set(sample.flatMap(({ trigger }) => trigger.map(widthOf)))
@@ -110,7 +110,7 @@ function bestTriggerWidth(all: readonly Cells[], room: number): number {
       const [usual, compact] = cells.trigger.map(widthOf)
       const change = cells.change(room - reservedFor(cells.place) - width - GAP.length)
       const isMisaligned = change !== '' && compact > width
-      // The change says more than the content of a message.
+      // Message content gets a quarter of the weight, because state changes are more informative.
       const shown = change.length + (usual <= width ? (usual - compact) / 4 : 0)
       return sum + layOut(cells, width, room).length + (isMisaligned ? 1 : 0) - shown / Math.min(room, 200)
     }, 0)
@@ -126,7 +126,7 @@ function bestTriggerWidth(all: readonly Cells[], room: number): number {
 function layOut({ trigger, change, place }: Cells, triggerWidth: number, room: number): string[] {
   const triggerWithin = (width: number): string => (widthOf(trigger[0]) <= width ? trigger[0] : trigger[1])
   const indent = triggerWidth + GAP.length
-  // In a very narrow terminal, a row rather exceeds the width than loses text.
+  // In a very narrow terminal, let the row overflow instead of losing text.
   const rest = Math.max(room - reservedFor(place), indent + MIN_TRIGGER_WIDTH)
   const text = change(rest - indent)
   if (text === '') return wrapped('', triggerWithin(rest), rest)

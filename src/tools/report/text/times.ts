@@ -8,7 +8,7 @@ const DAY = 86_400_000
  * Returns the format for the times of a list: `12.500 ms` in a run of minutes, `3:04:05.678` in one of hours, and `2 d 03:04:05.678` in one
  * of days.
  *
- * @param latest - the last of the times, ms
+ * @param latest - the last of the times, in ms
  */
 export function timesUpTo(latest: number): (at: number) => string {
   if (latest < 10 * MINUTE) return (at) => `${at.toFixed(3).padStart(10)} ms`
@@ -23,7 +23,7 @@ export function timesUpTo(latest: number): (at: number) => string {
 export function timeColumn(times: readonly number[]): string[] {
   const latest = times.reduce((last, at) => Math.max(last, at), 0)
   const isLong = latest >= 10 * MINUTE
-  // A column has as few decimals as keep most of its times apart. Rounding down lets `--break` stop before a step.
+  // Use the fewest decimals that keep most times distinct. Rounding down lets `--break` stop before a step.
   const floored = (at: number, scale: number): number => Math.floor(at * scale + 1e-6) / scale
   const scale =
     [10, 100].find((one) => new Set(times.map((at) => floored(at, one))).size >= 0.8 * new Set(times).size) ??
@@ -48,17 +48,17 @@ function hours(ms: number): string {
   return `${two(rounded / 3_600_000)}:${two((rounded % 3_600_000) / MINUTE)}:${seconds}`
 }
 
-/** The date at which programs see a run begin, and their time zones by node. */
+/** The simulated start date of hosted programs, and their time zones by node. */
 interface Dates {
   readonly startDate?: string
   readonly timeZones?: Readonly<Record<string, string>>
 }
 
 /**
- * Returns for each event the time by the clock of its node, as in `[local 1275.510 ms]`, or an empty text if that is the time of the run. If the run has a start
+ * Returns for each event the time by the clock of its node, as in `[local 1275.510 ms]`, or an empty string if that is the time of the run. If the run has a start
  * date, it returns the date and time that programs see, as in `[Sun 26 Oct 02:30:00 CET]`.
  *
- * @param events - the events, in the order of time
+ * @param events - the events, in chronological order
  * @param time - formats a time as in the rest of the list
  */
 export function localTimes(
@@ -69,7 +69,7 @@ export function localTimes(
 ): string[] {
   const isOfClock = ({ kind, payload }: TraceEvent): boolean =>
     kind === 'fault' && (payload as Fault).fault?.startsWith('clock-')
-  // Only clock faults in the list are relevant.
+  // Without a start date, show local times only if the listed events include a clock fault.
   if (startDate === undefined && !events.some(isOfClock)) return events.map(() => '')
   const clocks = new ClockReplay(trace.processes.$clockLimits)
   let next = 0
@@ -93,10 +93,10 @@ export function localTimes(
   })
 }
 
-/** The start of runs without a start date. */
+/** The date of virtual time 0 if a run sets no start date. */
 const START = Date.parse('2030-01-01')
 
-/** Formats a local time. A clock on another day is shown with its date. A clock before the start of the run is shown by its difference. */
+/** Formats a node's local time. It includes the date on another day, and becomes an offset if it is before the start of the run. */
 function written(local: number, at: number, time: (at: number) => string): string {
   if (Math.abs(local) >= DAY)
     return `local ${new Date(START + local).toISOString().replace('T', ' ').replace('Z', '')}`

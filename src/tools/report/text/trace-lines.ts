@@ -9,14 +9,15 @@ import { keepingError, logSummary, logText } from './log-text.js'
 import { timesUpTo } from './times.js'
 import { wireOf, type Wire } from '../trace-reader.js'
 import { getStorageLabel } from '../../../engine/kernel/storage-event.js'
+import { isZeroDelayTimer } from '../timer-names.js'
 
 /** The layout of the lines in one list. */
 interface Layout {
-  /** Formats a time of the run, ms. */
+  /** Formats a time of the run, in ms. */
   readonly time: (at: number) => string
   /** The width of the column for names of nodes, in characters. */
   readonly names: number
-  /** The largest number of characters in a line. */
+  /** The maximum number of characters in a line. */
   readonly width: number
 }
 
@@ -33,11 +34,11 @@ export function lineHead({ at, kind, node, peer }: TraceEvent, layout: Layout): 
   return `${layout.time(at)}  ${who.padEnd(layout.names)} `
 }
 
-/** Changes to the usual text of an event. */
+/** Options for describing an event. */
 interface Wording {
   /** Formats a value within a number of characters. */
   readonly show?: (value: unknown, most: number) => string
-  /** The largest number of lost writes that are listed. */
+  /** The maximum number of lost writes that are listed. */
   readonly maxLost?: number
 }
 
@@ -62,10 +63,7 @@ export function eventText(
       return text && `→ ${event.node}  ${text}, ${lostText(event)}`
     }
     case 'timeout':
-      // No time has passed: this timer only continues a hosted program.
-      return /^of 0 ms/.test(String(payload))
-        ? undefined
-        : (getStorageLabel(payload) ?? `timer ${String(payload)}`)
+      return isZeroDelayTimer(payload) ? undefined : (getStorageLabel(payload) ?? `timer ${String(payload)}`)
     case 'invoke':
       return `asks: ${describeCall(payload, undefined)}`
     case 'complete': {
@@ -74,7 +72,7 @@ export function eventText(
     }
     case 'note': {
       const { kind: name, data } = payload as { kind: string; data?: unknown }
-      // The data of the connection already describes these events.
+      // Skip RabbitMQ's notes, which duplicate the messages on the connection.
       if (name.startsWith('seedbed/rabbitmq-')) return undefined
       if (name === 'postgres/committed' || name === 'mysql/committed')
         return `committed a transaction of ${(data as { by: string }).by}`
@@ -103,7 +101,7 @@ export function eventText(
       return written(payload as Write, show)
     case 'flush':
       return 'flushed'
-    // The event of the plan already describes any other command.
+    // Commands other than SIGTERM are already described by their fault event.
     case 'operate':
       return (payload as { readonly command: string }).command === 'SIGTERM' ? 'got SIGTERM' : undefined
     case 'send':
@@ -116,7 +114,7 @@ export function eventText(
 export const lostText = ({ payload }: TraceEvent, when = ''): string =>
   payload === 'lost' ? `lost${when}` : `lost${when}: ${String(payload)}`
 
-/** The largest number of characters of an output that reports an error. */
+/** The maximum number of characters of an output that reports an error. */
 const LONGEST_ERROR = 120
 
 /** Formats the output of an operation. An error gets more space than a result. */
@@ -141,7 +139,7 @@ function written({ operation, file, payload }: Write, show: Show): string {
   return `${how} ${file}${payload === undefined ? '' : ` ${show(payload, 120)}`}`
 }
 
-/** @param end - the time at which all faults end, ms */
+/** Describes an injected fault. @param end - the time at which all faults end, in ms */
 export function faultText(fault: Fault, end = Infinity): string {
   if (fault.fault === 'operate') return describeEffect(fault)
   const shortened = fault.until === undefined ? fault : { ...fault, until: Math.min(fault.until, end) }
@@ -180,9 +178,9 @@ function message(payload: unknown, show: Show, most = 400): string {
 export interface TraceLinesOptions {
   /** The number of events before the end, or before `until`. Default: 60. */
   readonly last?: number
-  /** The time of the last event, ms. Default: the end of the run. */
+  /** The time of the last event, in ms. Default: the end of the run. */
   readonly until?: number
-  /** The largest number of characters in a line. Default: 160. */
+  /** The maximum number of characters in a line. Default: 160. */
   readonly width?: number
 }
 

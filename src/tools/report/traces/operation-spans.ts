@@ -1,10 +1,10 @@
 import type { Trace, TraceEvent } from '../../../engine/trace/index.js'
 import { brief, verbOf } from '../values.js'
 
-/** The largest number of characters of a request or an answer in a span. */
+/** The maximum number of characters of a request or a response in a span. */
 const LONGEST = 200
 
-/** A period of work at a node. Its number is that of the event with which it began. */
+/** A tracing span at one node. Its id is the id of its first event. */
 export interface Span {
   readonly id: number
   /** The span that caused it; absent if a client or a node started it on its own. */
@@ -12,7 +12,7 @@ export interface Span {
   readonly kind: 'operation' | 'call' | 'request' | 'message'
   readonly node: string
   readonly name: string
-  /** ms. */
+  /** The start time, in ms. */
   readonly from: number
   readonly to: number
   readonly attributes: Readonly<Record<string, string>>

@@ -8,7 +8,7 @@ import { brief, grouped, wellFormed } from '../values.js'
 
 /** Each step may need an arrow and a note, and a diagram should fit on a page. */
 const MAX_STEPS = 20
-/** The largest numbers of characters in the text of an event, and of the violation. */
+/** The maximum numbers of characters in the text of an event, and of the violation. */
 const LONGEST = 70
 const LONGEST_VIOLATION = 200
 
@@ -59,7 +59,7 @@ function nodesIn({ trace, shown }: Explanation): string[] {
   return trace.nodeIds().filter((node) => nodes.has(node))
 }
 
-/** Returns the losses and answers of a step that no other step draws. The receivers of a lost broadcast share one arrow. */
+/** Returns the lost messages and responses of a step that no other step draws. A lost broadcast gets one arrow. */
 function arrowsOf({ sent }: TraceStep, shown: readonly (TraceStep | undefined)[]): (readonly Message[])[] {
   const own = sent.filter(
     ({ arrival, isAnswer, receiver }) => arrival?.kind === 'drop' || (isAnswer && !shown.includes(receiver)),
@@ -77,7 +77,7 @@ function stepLines(explanation: Explanation, idOf: (node: string | undefined) =>
   const label = (text: string): string => escaped(brief(text, LONGEST))
   return explanation.shown.flatMap((step) => {
     const { event, received, changes } = step
-    // A note is cut short, so changes to a word, such as a role, come first.
+    // Notes are truncated, so put changes of string fields, such as a role, first.
     const isWord = ({ to }: Change): number => Number(typeof to === 'string')
     const own = { ...step, sent: [], changes: changes.toSorted((a, b) => isWord(b) - isWord(a)) }
     const trigger = received === undefined ? `${Math.round(event.at)} ms: ${texts.trigger(own)}` : ''
@@ -98,9 +98,7 @@ function stepLines(explanation: Explanation, idOf: (node: string | undefined) =>
   })
 }
 
-/**
- * Characters that Mermaid, its HTML or its formulas could interpret. The words are those after which Mermaid changes the rest of a line.
- */
+/** Matches characters that are special in Mermaid, its HTML or its formulas, and the first letter of the keywords `style` and `classDef`. */
 const SPECIAL = /[#;<>&%$`\\]|s(?=tyle)|c(?=lassDef)/g
 
 /** Returns a text on one line with Mermaid's codes for special characters. */

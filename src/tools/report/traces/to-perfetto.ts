@@ -7,6 +7,7 @@ import { brief, wellFormed } from '../values.js'
 import { requireFullTrace } from '../../../engine/trace/whole-trace.js'
 import { operationSpans } from './operation-spans.js'
 import { wireOf } from '../trace-reader.js'
+import { microsOf } from '../metrics/metric-family.js'
 
 /** An event in Chrome's trace format. @public */
 export interface PerfettoEvent {
@@ -16,14 +17,14 @@ export interface PerfettoEvent {
   readonly cat?: string
   readonly pid: number
   readonly tid: number
-  /** µs of virtual time. */
+  /** The virtual time, in µs. */
   readonly ts: number
-  /** µs. */
+  /** The duration, in µs. */
   readonly dur?: number
   readonly id?: number
-  /** The end of a message belongs to the period around it. */
+  /** The binding point: `e` attaches the end of a message's arrow to the enclosing slice. */
   readonly bp?: 'e'
-  /** The instant belongs to its track (`t`) or to the whole run (`g`). */
+  /** The scope of an instant event: its track (`t`) or the whole run (`g`). */
   readonly s?: 't' | 'g'
   readonly args?: Readonly<Record<string, string>>
 }
@@ -43,13 +44,13 @@ interface Period {
   readonly node: string | undefined
   readonly track: (typeof TRACKS)[number]
   readonly name: string
-  /** ms. */
+  /** The start time, in ms. */
   readonly from: number
   readonly to: number
   readonly args?: Readonly<Record<string, string>>
 }
 
-/** The largest number of characters in a name. */
+/** The maximum number of characters in a name. */
 const LONGEST = 120
 
 /**
@@ -112,7 +113,7 @@ function periodsOf({ virtualMs: end, states }: RunResult, trace: Trace): Period[
 
 const NOTES = new Set<TraceEvent['kind']>(['note', 'log', 'drop', 'crash', 'exit'])
 
-/** Adds messages, and notes with everything else that takes no time. */
+/** Adds the events without a duration: messages, notes, log lines, drops, crashes and exits. */
 function addMoments(trace: Trace, tracks: Tracks): void {
   const wire = wireOf(trace)
   /** The messages that each event sent or received. */
@@ -132,7 +133,7 @@ function addMoments(trace: Trace, tracks: Tracks): void {
       const name =
         kind === 'deliver' || kind === 'send' ? messageName(payload) : (eventText(event, trace, wire) ?? kind)
       const text = kind === 'deliver' ? messageText(event, trace, wire) : undefined
-      // Arrows belong to the last period before them in the track.
+      // Perfetto attaches an arrow to the preceding slice of the track, so add an empty slice first.
       tracks.add(node, 'messages', {
         ph: 'X',
         dur: 0,
@@ -157,14 +158,14 @@ function senderOf({ id, at, node, cause }: TraceEvent, trace: Trace): number {
 
 type Added = Omit<PerfettoEvent, 'pid' | 'tid' | 'ts' | 'cat'> & { readonly at: number }
 
-/** Assigns events to numbered processes and threads. Periods that overlap are in threads of their own, because a thread may only nest them. */
+/** Assigns Perfetto process and thread ids to events. Overlapping periods get separate threads, because slices of one thread must nest. */
 class Tracks {
   readonly names: PerfettoEvent[] = []
   readonly events: PerfettoEvent[] = []
   private readonly pids: ReadonlyMap<string | undefined, number>
-  /** The threads with a name. Perfetto finds the name of a thread by its number only, so no two processes share one. */
+  /** The ids of threads that are already named. Perfetto looks up names by thread id alone, so ids are unique across processes. */
   private readonly named = new Set<number>()
-  /** The ends of the last periods in the threads of a track, ms. */
+  /** The ends of the last periods in the threads of a track, in ms. */
   private readonly ends = new Map<string, number[]>()
 
   constructor(nodes: readonly string[]) {
@@ -185,7 +186,7 @@ class Tracks {
       {
         ph: 'X',
         at: from,
-        dur: micros(to) - micros(from),
+        dur: microsOf(to) - microsOf(from),
         name: about.name,
         ...(about.args && { args: about.args }),
       },
@@ -204,7 +205,7 @@ class Tracks {
       ...event,
       pid,
       tid,
-      ts: micros(at),
+      ts: microsOf(at),
       ...(args && { args: mapped(args) }),
     })
   }
@@ -214,7 +215,6 @@ class Tracks {
   }
 }
 
-const micros = (ms: number): number => Math.round(ms * 1000)
 const textOf = (name: string): string => wellFormed(brief(name, LONGEST))
 const mapped = (args: Readonly<Record<string, string>>): Record<string, string> =>
   Object.fromEntries(Object.entries(args).map(([key, value]) => [key, wellFormed(value)]))

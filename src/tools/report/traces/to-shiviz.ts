@@ -8,10 +8,10 @@ import { wireOf } from '../trace-reader.js'
 /** Matches a line of the log. ShiViz requires the groups `host`, `clock` and `event`. */
 const PARSER = String.raw`(?<host>\S+) (?<clock>\{\S*\}) (?<event>.*)`
 
-/** Kinds of events without a line of their own. The line of a lost message is that of its sending. */
+/** The kinds of events that get no log line. A lost message is reported on the line of its send event. */
 const SILENT = new Set<TraceEvent['kind']>(['drop', 'timeout', 'write', 'flush'])
 
-/** The largest number of characters in the text of an event. */
+/** The maximum number of characters in the text of an event. */
 const LONGEST = 200
 
 /** Options of `toShiViz`. @public */
@@ -20,7 +20,7 @@ export interface ShiVizOptions {
   readonly last?: number
 }
 
-/** An event of the log. A message is the event in which it was sent. */
+/** A line of the ShiViz log. `sends` and `receives` identify a message by the id of its send event. */
 interface Line {
   readonly node: string
   readonly text: string
@@ -75,7 +75,7 @@ function linesOf(result: RunResult): Line[] {
       if (text !== undefined) lines.push({ node, text, receives: kind === 'deliver' ? cause : undefined })
     }
   }
-  // A run ends with its violation.
+  // Violations come last, because they end the run.
   for (const { check, message, node = lines.at(-1)?.node } of result.violations)
     if (node !== undefined) lines.push({ node, text: `VIOLATION ${check}: ${message}` })
   return lines
@@ -102,7 +102,7 @@ class Clocks {
   }
 }
 
-/** Returns a name without spaces and quotes. ShiViz cannot show hosts with the names of properties that each object has. */
+/** Percent-encodes a node name for ShiViz, which cannot handle spaces, quotes, or property names of `Object.prototype`. */
 function hostOf(node: string): string {
   const name = encodeURIComponent(wellFormed(node))
   return name in {} ? `%${name.charCodeAt(0).toString(16)}${name.slice(1)}` : name

@@ -47,7 +47,7 @@ const isOfProgram = (timer: unknown): boolean =>
 function ownersOf(trace: Trace, calls: readonly Call[]): (number | undefined)[] {
   const owners: (number | undefined)[] = []
   const arrivals = new Set<number>()
-  /** The request that was started by an event which ended another one. */
+  /** Maps an event that started work on a queued request to that request's arrival event. */
   const turns = new Map<number, number>()
   const answers = new Map<number, Call>()
   for (const call of calls) {

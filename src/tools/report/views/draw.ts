@@ -1,4 +1,4 @@
-/** Draws the views of a scene as HTML. Lessons and reports show the same ones. */
+/** Renders views of a system's state as HTML, for both lessons and reports. */
 import {
   isLogEntryList,
   isEnumState,
@@ -20,7 +20,7 @@ interface Drawn {
   readonly body: string
 }
 
-/** The views that draw some values of a process, which the view `state` then leaves out. */
+/** For each specialised view, a predicate for the values that it draws. The general `state` view omits those. */
 const TAKES: Partial<Record<ViewName, (value: ViewValue) => boolean>> = {
   logs: isLog,
   states: isEnumState,
@@ -40,7 +40,7 @@ const TITLES: Record<ViewName, string> = {
 const MAX_ENTRIES = 4
 const MAX_BOXES = 4
 
-/** Returns whether a scene has something for a view. */
+/** Returns whether a scene has any data for the given view. */
 export function hasView({ servers, cuts, history }: Scene, name: ViewName): boolean {
   if (name === 'groups') return cuts.length > 0
   if (name === 'history') return history !== undefined && history.bars.length > 0
@@ -49,7 +49,7 @@ export function hasView({ servers, cuts, history }: Scene, name: ViewName): bool
   return servers.some(({ values, isDown }) => !(isDown && isOfMemory) && Object.values(values).some(isFor))
 }
 
-/** Logs and clocks are also drawn while they are empty, so that the picture does not jump. */
+/** Renders the given views. Logs and clocks are rendered even if empty, so that the layout does not shift. */
 export function drawViews(scene: Scene, names: readonly ViewName[]): string {
   const servers = scene.servers.map((server) =>
     server.isDown ? { ...server, values: keptOnDisk(server.values, server.onDisk) } : server,
@@ -69,7 +69,7 @@ export function drawViews(scene: Scene, names: readonly ViewName[]): string {
     .join('')
 }
 
-/** The table of the state has its own headings. */
+/** Wraps a view in a titled section. The `state` view gets no title, because its table has headings. */
 export const section = (name: ViewName, { hint, body }: Drawn): string =>
   `<section class="view view-${name}" aria-label="${TITLES[name]}" tabindex="0">${name === 'state' ? '' : `<header><b>${TITLES[name]}</b> ${hint}</header>`}${body}</section>`
 
@@ -101,7 +101,7 @@ const valueHtml = (value: ViewValue): string =>
     ? `${value.length > MAX_BOXES ? '… ' : ''}${value.slice(-MAX_BOXES).map(entryBox).join(' ')}`
     : `<b>${escape(formatViewValue(value))}</b>`
 
-/** Returns a row for each value of a form, of the servers that are up. */
+/** Renders a table with a row for each value of a running server that satisfies `is`. */
 function rowsOf<T extends ViewValue>(
   servers: readonly Server[],
   is: (value: ViewValue) => value is T,

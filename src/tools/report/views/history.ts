@@ -1,4 +1,4 @@
-/** Draws operations as bars from their request to their answer, with a valid order or the conflict. */
+/** Draws operations as bars from their request to their response, with a valid order or the conflict. */
 import type { Counterexample, LinearizabilityResult } from '../../../checks/check/linearizability/index.js'
 import type { Operation } from '../../../checks/history/index.js'
 import { escape } from '../html/escape.js'
@@ -6,10 +6,10 @@ import { escape } from '../html/escape.js'
 interface Bar {
   readonly client: string
   readonly text: string
-  /** Columns. Each request, each answer and each moment of effect has one. */
+  /** The grid column in which the bar starts. Each request, response and linearization point has its own column. */
   readonly from: number
   to?: number
-  /** The moment at which it takes effect in a valid order, and its position in that order. */
+  /** The operation's linearization point: its grid column, and its position in the valid order. */
   point?: { readonly column: number; readonly number: number }
   readonly isInConflict: boolean
 }
@@ -21,10 +21,10 @@ export interface HistoryShown {
   readonly more: number
 }
 
-/** The number of last operations that are shown if there is no conflict, and the largest conflict that is drawn. */
+/** The maximum numbers of operations to draw: the most recent ones of a valid history, and those of a counterexample. */
 const MOST = { last: 6, inConflict: 12 }
 
-/** The result of a checker: a valid order for each key, or operations without one. */
+/** The evidence from the linearizability checker: a valid order for each key, or a counterexample. */
 interface Judged {
   readonly orders?: readonly (readonly Operation[])[] | undefined
   readonly counterexample?: Counterexample | undefined
@@ -62,7 +62,7 @@ export function historyShown(
       bars.set(id, { client, text: textOf(operation), from: ++column, isInConflict: conflict.has(id) })
       continue
     }
-    // An operation takes effect just before its answer, and so do all that precede it in the order and have no moment yet.
+    // Place the linearization point just before the response, after any unplaced points that precede it in the order.
     for (const order of waiting)
       for (const one of order.splice(0, order.findIndex((other) => other.id === id) + 1))
         bars.get(one.id)!.point = { column: ++column, number: ++number }
@@ -73,7 +73,7 @@ export function historyShown(
 
 export function historyView({ bars, columns, more }: HistoryShown): { hint: string; body: string } {
   const clients = [...new Set(bars.map(({ client }) => client))].sort()
-  // The operations of a client overlap if it has given up on one of them.
+  // A client needs a second lane if it abandoned an operation, which then overlaps its later ones.
   const lanes: Bar[][] = []
   for (const client of clients)
     for (const bar of bars.filter((one) => one.client === client)) {

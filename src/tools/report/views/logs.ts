@@ -5,7 +5,7 @@ import { progressRow } from './progress.js'
 import { leads, type Server } from './scene.js'
 
 const COLOURS = 6
-/** The characters of entries that fit side by side, next to the columns that only the indexes of a leader need. */
+/** The maximum total length of a row's entries if the table also shows the leader's follower indexes. */
 const MAX_CHARACTERS = 15
 
 export const isLog = (value: ViewValue): value is readonly ViewLogEntry[] =>
@@ -14,7 +14,7 @@ export const isLog = (value: ViewValue): value is readonly ViewLogEntry[] =>
 const entriesOf = (values: Server['values'] = {}): readonly ViewLogEntry[] =>
   Object.values(values).find(isLog) ?? []
 
-/** Entries of one value may differ in their terms, as in Paxos. */
+/** Compares entries by value if both have one, and otherwise by term. In Paxos, the same value may have different terms. */
 const agree = (a: ViewLogEntry, b: ViewLogEntry): boolean =>
   a.text && b.text ? a.text === b.text : a.term === b.term
 
@@ -39,10 +39,10 @@ function charactersAt(indexes: readonly number[], servers: readonly Server[]): n
   return indexes.reduce((sum, index) => sum + longest(index), 0)
 }
 
-/** @param most - the number of indexes that fit */
+/** Renders the servers' logs as a table. @param most - the number of indexes that fit */
 export function logsView(servers: readonly Server[], most: number): { hint: string; body: string } {
   const conflict = conflictIn(servers)
-  // With a conflict, the columns may end before nextIndex.
+  // Hide the leader's follower indexes if there is a conflict, because the visible columns may end before `nextIndex`.
   const leader = conflict === undefined ? servers.find((server) => server.progress) : undefined
   const progress = leader?.progress ?? []
   const last = Math.max(

@@ -1,4 +1,4 @@
-/** Draws what a leader knows of the logs of its followers: the name of each follower stands in the column of its index. */
+/** Renders a leader's replication progress: each follower's name appears in the column of its log index. */
 import { escape } from '../html/escape.js'
 import type { Progress } from './scene.js'
 

@@ -6,10 +6,10 @@ export interface Server {
   readonly id: string
   readonly isDown: boolean
   readonly role?: string | undefined
-  /** Of a server that is down, the views show only those of `onDisk`. */
+  /** The server's state. While it is down, views show only the fields listed in `onDisk`. */
   readonly values: Readonly<Record<string, ViewValue>>
   readonly onDisk?: readonly string[] | undefined
-  /** The reading of its clock, ms. */
+  /** The reading of its clock, in ms. */
   readonly clock?: number | undefined
   /** The entries of its log that it has ever shown as committed. */
   readonly committed?: readonly ViewLogEntry[] | undefined
@@ -27,7 +27,7 @@ export interface Progress {
 
 export const leads = (role = ''): boolean => /^(lead|primary)/.test(role)
 
-/** Returns the values that survive a crash. A log loses its marks, because servers keep in memory how far it is committed. */
+/** Returns the values that survive a crash. Log entries lose their committed flag, because the commit index is kept in memory. */
 export function keptOnDisk(values: Server['values'], onDisk: readonly string[] = []): Server['values'] {
   const unmarked = (box: ViewLogEntry): ViewLogEntry =>
     box.index === undefined ? box : { ...box, isFinal: false }
@@ -41,7 +41,7 @@ export function keptOnDisk(values: Server['values'], onDisk: readonly string[] =
 /** A link that carries no messages from its first node to its second. */
 export type CutLink = readonly [from: string, to: string]
 
-/** A system at one moment. */
+/** A snapshot of the servers, the network and the history at one time. */
 export interface Scene {
   readonly servers: readonly Server[]
   readonly cuts: readonly CutLink[]
