@@ -9,8 +9,9 @@ import {
   type ExplanationLines,
 } from '../campaign/explanation-layout.js'
 import { buildExplanation } from '../campaign/failure-record.js'
-import { messageContent, messageName } from '../report/messages.js'
+import { isOfConnection, messageContent, messageName } from '../report/messages.js'
 import { describePlace } from '../report/text/violation-place.js'
+import { isZeroDelayTimer } from '../report/timer-names.js'
 import { brief } from '../report/values.js'
 import { getStorageLabel } from '../../engine/kernel/storage-event.js'
 
@@ -112,7 +113,12 @@ function describeViolatingEvent(
   const when = `at ${at} ms${describePlace(node, isOverdue)}`
   if (isOverdue) return when
   const event = trace === null || node === undefined ? undefined : findLastStepStart([...trace], at, node)
-  return event === undefined ? when : `${when}: ${describeEvent(event)}`
+  // For a socket or a queued callback, only the table of steps knows the message that has caused the event.
+  const isInternal =
+    event === undefined ||
+    isOfConnection(event.payload) ||
+    (event.kind === 'timeout' && isZeroDelayTimer(event.payload))
+  return isInternal ? when : `${when}: ${describeEvent(event)}`
 }
 
 const STEP_START_KINDS: ReadonlySet<TraceEvent['kind']> = new Set([

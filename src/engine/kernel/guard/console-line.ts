@@ -9,9 +9,14 @@ const MAX_ITEMS = 100
 export function formatConsoleLine(given: readonly unknown[]): string {
   const util = loadBuiltinModule<{ inspect(value: unknown, options: object): string }>('node:util')
   const options = { customInspect: false, breakLength: Infinity }
-  return given
-    .map((value) => (typeof value === 'string' ? value : (util?.inspect(value, options) ?? inspect(value))))
-    .join(' ')
+  const [first = '', ...rest] = given.map((value) =>
+    typeof value === 'string' ? value : (util?.inspect(value, options) ?? inspect(value)),
+  )
+  const hasFormat = typeof given[0] === 'string' && rest.length > 0
+  const line = hasFormat
+    ? first.replace(/%[%sdifjoO]/g, (code) => (code === '%%' ? '%' : (rest.shift() ?? code)))
+    : first
+  return [line, ...rest].join(' ')
 }
 
 /** A minimal `util.inspect` for plain data, maps and sets, for runtimes without `node:util`. */

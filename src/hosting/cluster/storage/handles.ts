@@ -137,8 +137,7 @@ export class StoreHandles {
         `persist cannot replay the writes of ${route.prefix.slice(0, -1)}: the handle is frozen or a proxy`,
       )
     else if (hasAsyncMethods(object))
-      this.file.warn(
-        'persist-takes-no-time',
+      this.file.warnOfNoDelay(
         'persist cannot delay the calls of a handle that is frozen or a proxy, so it may miss races',
       )
   }

@@ -81,13 +81,11 @@ export function noteCallback(
 export function warnOfInstantWrite(file: StoreFile, call: StoreInvocation): void {
   const ifIntended = 'If it is synchronous in production, pass { callbacks: [] } to persist'
   if (call.isCompletedAtOnce)
-    file.warn(
-      'persist-takes-no-time',
+    file.warnOfNoDelay(
       `${call.name}() calls back synchronously, so persist may miss races. Call back with process.nextTick. ${ifIntended}`,
     )
   else if (file.usesCallbacks && !call.hasCalledBack && !call.parent && call.outcome!.value === undefined)
-    file.warn(
-      'persist-takes-no-time',
+    file.warnOfNoDelay(
       `${call.name}() got no callback, so it is durable at once. If it takes one, pass { callbacks: ['${call.name}'] } to persist. ${ifIntended}`,
     )
 }

@@ -19,7 +19,7 @@ export interface StoreFile {
   readonly styles: Map<PropertyKey, 'promise' | 'callback'>
   /** Reports that the data restored after a restart may differ from the data written. */
   readonly reportMismatch: (text: string) => void
-  readonly warn: (code: 'persist-takes-no-time', text: string) => void
+  readonly warnOfNoDelay: (text: string) => void
   readonly unlisted: UnlistedWrites
   /** The number of writes that have begun, over all restarts. */
   writeCount: number
@@ -77,7 +77,7 @@ export class StoreFiles implements MachineResource {
       identity,
       styles: new Map(),
       reportMismatch: (text) => void (this.mismatch ??= text),
-      warn: (code, text) => void (this.warning ??= appendWarningCode(code, text)),
+      warnOfNoDelay: (text) => void (this.warning ??= appendWarningCode('persist-takes-no-time', text)),
       unlisted: new UnlistedWrites(),
       writeCount: 0,
     })

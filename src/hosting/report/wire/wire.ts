@@ -319,6 +319,9 @@ export class Wire {
             first: segmentAt(message.from),
             last: segmentAt(Math.min(message.to, bytes.length) - 1),
           })) ?? asSent()
+      // A short write after the last recognised frame is a message too.
+      const end = stream.messages.at(-1)?.last ?? Infinity
+      if (!format) stream.messages = [...stream.messages, ...asSent().filter(({ first }) => first > end)]
     } catch (error) {
       // A report must also be possible if a program has sent nonsense, or the format has a mistake.
       stream.messages = asSent(notDecoded(error))

@@ -47,7 +47,12 @@ export function fitEffects(effects: readonly Effect[], width: number): string {
   const ranked = effects.filter((one) => !logs.includes(one)).sort((a, b) => a.priority - b.priority)
   const fits = (effect: Effect): boolean => textOf([effect]).length <= width
   const kept = [ranked.find((one) => one.priority === ranked[0].priority && fits(one)) ?? ranked[0]]
-  for (const effect of [...ranked, ...logs].filter((one) => one !== kept[0]))
+  // A row always shows a change of state, even if its required effects fill the line.
+  const change =
+    kept[0].priority === Priority.required &&
+    ranked.find(({ group, priority }) => group && priority < Priority.low)
+  if (change && change !== kept[0]) kept.push(change)
+  for (const effect of [...ranked, ...logs].filter((one) => !kept.includes(one)))
     if (effect.priority === Priority.required || textOf([...kept, effect]).length <= width) kept.push(effect)
   return textOf(kept)
 }

@@ -42,6 +42,8 @@ const MAX_STATE_LENGTH = { compact: 120, usual: 360, all: 360 }
 /** The maximum length of the untruncated trigger, and of each effect, in the row of a key step. All effects together may be twice as long. */
 const MAX_KEY_LENGTH = 300
 const MAX_TIMERS = 4
+/** The number of a node's last calls whose durations show how long a response may take. */
+const RECENT_CALLS = 10
 
 const heading = (at: number, trigger: string): Row => ({ at, nodes: [], trigger, change: '' })
 
@@ -227,19 +229,29 @@ function stateRows(
         last === undefined
           ? `last acted at ${Math.round(own.at(-1)?.event.at ?? 0)} ms`
           : `last changed at ${Math.round(last.event.at)} ms`,
-        waiting(own, trace.processes.timers.get(node) ?? []),
+        waiting(own, trace.processes.timers.get(node) ?? [], at),
       ]
       return [{ at, nodes: [node], trigger: `final state: ${parts.filter(Boolean).join(' · ')}`, change: '' }]
     })
 }
 
-function waiting(steps: readonly TraceStep[], timers: readonly string[]): string {
+function waiting(steps: readonly TraceStep[], timers: readonly string[], end: number): string {
   const since = steps.findLastIndex(({ event }) => event.kind === 'start')
-  const call = steps
+  const calls = steps
     .slice(since)
     .flatMap(({ sent }) => sent)
-    .findLast(({ isCall }) => isCall)
-  const isOpen = call !== undefined && call.reply?.arrival?.kind !== 'deliver'
+    .filter(({ isCall }) => isCall)
+  const call = calls.at(-1)
+  // The last call may only be in flight, if earlier responses have taken as long.
+  const isOpen =
+    call !== undefined &&
+    call.reply?.arrival?.kind !== 'deliver' &&
+    !calls
+      .slice(-RECENT_CALLS)
+      .some(
+        ({ reply, sentAt }) =>
+          reply?.arrival?.kind === 'deliver' && reply.arrival.at - sentAt > end - call.sentAt,
+      )
   const unanswered = isOpen
     ? `got no reply from ${call.to} to its last call, ${call.name} ${plain(call.content, 60)} · `
     : ''

@@ -21,9 +21,9 @@ export function timerText({ event: { payload }, retransmitsTo }: TraceStep): str
   return getStorageLabel(payload) ?? `${retransmitsTo ? 'TCP ' : ''}timer ${name}`
 }
 
-/** Describes the arrival of a segment that completes no message. */
+/** Describes the arrival of a segment that completes no recognised message. */
 export function segmentText({ event: { peer, payload } }: TraceStep): string {
   const { type } = Object(payload) as { readonly type?: string }
   if (type === 'tcp syn-ack') return `connected to ${peer}`
-  return `← ${peer} ${type === 'tcp data' ? 'part of a message' : messageName(payload)}`
+  return `← ${peer} ${type === 'tcp data' ? 'data' : messageName(payload)}`
 }

@@ -1,6 +1,6 @@
-import { inspect as ofNode } from 'node:util'
+import { format, inspect as ofNode } from 'node:util'
 import { expect, it } from 'vitest'
-import { inspect } from '../../../../src/engine/kernel/guard/console-line.js'
+import { formatConsoleLine, inspect } from '../../../../src/engine/kernel/guard/console-line.js'
 
 const cyclic: Record<string, unknown> = {}
 cyclic.self = cyclic
@@ -24,3 +24,10 @@ it.each([
 it('the browser version of inspect truncates a circular object', () => {
   expect(inspect(cyclic)).toBe('{ self: { self: { self: [Object] } } }')
 })
+
+it.each([[['[%d] %s is 100%% up', 2, 'n1', { a: 1 }]], [['%s and %s', 'n1']], [['%d%%']]])(
+  'formatConsoleLine fills the placeholders of %j as Node does',
+  (given) => {
+    expect(formatConsoleLine(given)).toBe(format(...given))
+  },
+)
