@@ -53,6 +53,6 @@ it('explains a stale read with the words of the first lessons', async () => {
   })
   const [{ check, message }] = broken
   expect(checkWords[check]).toBe('acts like one copy')
-  expect(message).toMatch(/write x=1[^]*read x → 0|read x → 0[^]*write x=1/)
+  expect(message).toContain("c2 read 0 after c1's write of 1 had completed")
   expect(message).not.toMatch(/\b(key|put|get)\b/)
 })
