@@ -85,6 +85,14 @@ it('docs/README.md lists each page of docs/ and servers/', () => {
   expect(pages.filter((page) => !listed.includes(page))).toEqual([])
 })
 
+it.each(['examples', 'scenarios'])('%s/README.md has a row for each entry of its folder', (parent) => {
+  const listed = textOf(`${parent}/README.md`).match(/(?<=^\| [[`])[\w.-]+/gm)
+  const entries = readdirSync(join(root, parent)).filter(
+    (name) => !/^(\..*|README\.md|node_modules|seedbed-failures)$/.test(name),
+  )
+  expect(listed?.sort()).toEqual(entries.sort())
+})
+
 describe('instructions to install seedbed', () => {
   const inFolder = (folder: string): string[] =>
     readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' })
