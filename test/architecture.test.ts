@@ -123,7 +123,7 @@ const planted: [file: string, source: string, rules: string[]][] = [
   ['src/checks/check/undeclared.ts', "import 'tsup'", ['declared-packages-only']],
 ]
 
-describe('the arrows', () => {
+describe('the dependency rules', () => {
   let project: string
   let spoke: Map<string, string[]>
 
@@ -149,7 +149,7 @@ describe('the arrows', () => {
 
   afterAll(() => rmSync(project, { recursive: true, force: true }))
 
-  it.each(planted)('%s: %s', (file, _source, rules) => {
+  it.each(planted)('for %s containing `%s` report the violations %j', (file, _source, rules) => {
     expect(spoke.get(file)!.sort()).toEqual(rules)
   })
 })
@@ -213,13 +213,13 @@ describe('the linter', () => {
   afterAll(() => rmSync(project, { recursive: true, force: true }))
 
   it.each(written.map(([file, source, rules]) => [file, source.slice(0, 50), rules] as const))(
-    '%s: %s',
+    'for %s containing %j reports the violations %j',
     (file, _source, rules) => expect(spoke.get(file)).toEqual(rules),
   )
 })
 
-describe('types', () => {
-  it('know no Node global in a deterministic module', () => {
+describe('tsconfig.core.json', () => {
+  it("does not expose Node's types to the deterministic modules", () => {
     const files = execFileSync(
       process.execPath,
       [tsc, '-p', join(root, 'tsconfig.core.json'), '--listFilesOnly'],

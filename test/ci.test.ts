@@ -59,7 +59,7 @@ describe.skipIf(process.platform !== 'linux')('.ci/run', () => {
     expect(calls.split('\n')).toEqual([...new Set(calls.split('\n'))])
   })
 
-  it.each(all)('runs %s alone', (stage) => {
+  it.each(all)('runs only the stage %s if it is named', (stage) => {
     expect(ci([stage])).toMatchObject({ status: 0, ran: [stage] })
   })
 
@@ -79,11 +79,11 @@ describe.skipIf(process.platform !== 'linux')('.ci/run', () => {
     ['npm run site', ['site']],
     ['wine *', ['windows']],
     ['micromamba *mongodb*', ['long', 'newest-node', 'published-bugs', 'test']],
-  ])('goes on after %s has failed, and fails at the end', (fails, failed) => {
+  ])('continues after %s has failed, and fails at the end', (fails, failed) => {
     expect(ci([], fails)).toMatchObject({ status: 1, ran: all, failed })
   })
 
-  it('refuses an unknown stage', () => {
+  it('rejects an unknown stage', () => {
     expect(ci(['static', 'lint'])).toMatchObject({
       status: 2,
       calls: '',
@@ -91,7 +91,7 @@ describe.skipIf(process.platform !== 'linux')('.ci/run', () => {
     })
   })
 
-  it('has the same stages as the workflow of GitHub', () => {
+  it('has the same stages as the GitHub workflow', () => {
     const { jobs } = parse(readFileSync(join(root, '.github/workflows/ci.yml'), 'utf8'))
     expect(['static', ...jobs.stages.strategy.matrix.stages].join(' ').split(' ').sort()).toEqual(all)
   })

@@ -19,8 +19,8 @@ const earlier = releasedExamples
 beforeAll(() => mkdirSync(folder, { recursive: true }))
 afterAll(() => rmSync(folder, { recursive: true, force: true }))
 
-describe('the examples of the documentation', () => {
-  it('are found', () => {
+describe('the code examples in the documentation', () => {
+  it('include more than 15 runnable ones, with those in TSDoc comments', () => {
     const whole = all.filter(isWhole).map(({ file }) => file)
     expect(whole).toEqual(
       expect.arrayContaining([
@@ -33,7 +33,7 @@ describe('the examples of the documentation', () => {
   })
 
   it.each([...all.filter(isWhole), ...earlier].map((snippet) => [place(snippet), snippet] as const))(
-    '%s runs, and comes to what it says',
+    'run and produce the values in their comments: %s',
     { tags: 'long' },
     async (name, snippet) => {
       const path = join(folder, `${name.replace(/[^\w-]+/g, '-')}.ts`)
@@ -44,7 +44,7 @@ describe('the examples of the documentation', () => {
     },
   )
 
-  it('that leave something to the reader parse', () => {
+  it('are syntactically valid, including incomplete ones', () => {
     const wrong = all.flatMap((snippet) => {
       try {
         transformSync(snippet.code, { loader: 'ts', logLevel: 'silent' })
@@ -57,7 +57,7 @@ describe('the examples of the documentation', () => {
   })
 })
 
-it('the paragraphs of all pages end with a complete sentence', () => {
+it('each paragraph in the Markdown files ends with a complete sentence', () => {
   const cut = files()
     .filter((file) => file.endsWith('.md'))
     .flatMap((file) => {
@@ -103,13 +103,13 @@ describe('instructions to install seedbed', () => {
       (file) => textOf(file).match(pattern) ?? [],
     )
 
-  it('never name the registry, where the name is not ours', () => {
+  it('never install it by name from npm, where the name belongs to another package', () => {
     const byName = /\b(?:npm|pnpm|yarn|bun) (?:install|add|i)(?: [\w@/.-]+)* seedbed(?![\w/-])/g
     expect('npm install --save-dev express seedbed@1').toMatch(byName)
     expect(found(byName)).toEqual([])
   })
 
-  it('come with notes for this version, which name no commit', () => {
+  it('come with a changelog for the current version that mentions no commit hash', () => {
     const { version } = JSON.parse(textOf('package.json')) as { version: string }
     expect(/^## (\d.*)$/m.exec(textOf('CHANGELOG.md'))![1]).toBe(version)
     expect(textOf('CHANGELOG.md') + textOf('docs/reference/upgrading.md')).not.toMatch(/`[\da-f]{7,8}`/)

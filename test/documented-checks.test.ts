@@ -88,12 +88,15 @@ const PAIRS: Pair[] = [
   },
 ]
 
-it.each(PAIRS)('$page: $check', async ({ page, check, text = check, of, bug = {}, fix = {} }) => {
-  expect(await outcomeOf((await exampleOf(page, text, { edits: bug }))[of], 30)).toBe(check)
-  expect(await outcomeOf((await exampleOf(page, text, { edits: fix }))[of], 5)).toBe('pass')
-})
+it.each(PAIRS)(
+  'in $page, the example check $check catches its bug and passes the correct system',
+  async ({ page, check, text = check, of, bug = {}, fix = {} }) => {
+    expect(await outcomeOf((await exampleOf(page, text, { edits: bug }))[of], 30)).toBe(check)
+    expect(await outcomeOf((await exampleOf(page, text, { edits: fix }))[of], 5)).toBe('pass')
+  },
+)
 
-describe('write-a-check.md', () => {
+describe('the examples in write-a-check.md', () => {
   const page = guide('write-a-check')
   const shopWith = (check: Check, shop: (env: Env) => object, more: object = {}) =>
     scenario({
@@ -105,14 +108,14 @@ describe('write-a-check.md', () => {
       ...more,
     })
 
-  it('answered-in-time', async () => {
+  it('answered-in-time fails a slow server and passes a fast one', async () => {
     const { answeredInTime } = await exampleOf(page, 'answered-in-time')
     const taking = (ms: number) => shopWith(answeredInTime, (env) => ({ serve: () => env.sleep(ms) }))
     expect(await outcomeOf(taking(2500), 1)).toBe('answered-in-time')
     expect(await outcomeOf(taking(300), 10)).toBe('pass')
   })
 
-  it('confirmed-once', async () => {
+  it('confirmed-once fails a server that confirms duplicates and passes one that deduplicates', async () => {
     const { confirmedOnce } = await exampleOf(page, 'confirmed-once')
     const confirming = (remembers: boolean) => {
       const shop = (env: Env) => {
@@ -130,12 +133,12 @@ describe('write-a-check.md', () => {
     expect(await outcomeOf(confirming(true), 3)).toBe('pass')
   })
 
-  it('sold out is not reached while items are left', async () => {
+  it('the state "sold out" is not reached while items are in stock', async () => {
     const { reached } = await exampleOf(page, 'sold out', { edits: { 'stock = 10': 'stock = 1000' } })
     expect(reached).not.toContain('sold out')
   })
 
-  it('four-seats misses a fifth sale, until it has the `.value` that the text names', async () => {
+  it('four-seats misses a fifth sale unless it reads `.value`, as the guide says', async () => {
     const outcomeWith = async (edits: Record<string, string>, seats: number) => {
       const before = "import { ensure } from 'seedbed'\nexport default"
       const office = (env: Env) => {
@@ -156,8 +159,8 @@ describe('write-a-check.md', () => {
   })
 })
 
-describe('stories.md', () => {
-  it('a deposed leader serves no stale read', async () => {
+describe('the examples in stories.md', () => {
+  it('the deposed-leader script catches a Raft mutant with stale reads and passes correct Raft', async () => {
     const [, raftKv, , script] = (await exampleOf(guide('stories'), 'no stale read')).tested
     const mutant = clientMutants.find(({ name }) => name === 'reads-from-memory')!
     expect(await outcomeOf(story(raftKv, script), 3, { mutant })).toBe('story')
@@ -167,32 +170,35 @@ describe('stories.md', () => {
   it.each([
     [false, 'linearizable'],
     [true, 'pass'],
-  ])('a stored value survives any one fault, in a store that flushes (%s): %s', async (flushes, outcome) => {
-    const before = 'export let tested\nconst simTest = (...all) => (tested = all)\nconst raftKv = null'
-    const [, , options, script] = (await exampleOf(guide('stories'), 'any one fault', { before })).tested
-    const store = (env: Env) => ({
-      serve({ f, value }: { f: string; value: unknown }) {
-        if (f === 'get') return env.disk.read('x').at(-1) ?? null
-        env.disk.append('x', value)
-        if (flushes) env.disk.flush()
-        return null
-      },
-    })
-    const request = ({ client, n, random }: RequestSite) =>
-      random.chance(0.5) ? { f: 'get', key: 'x' } : { f: 'put', key: 'x', value: client + n }
-    const of = scenario({
-      name: 'store',
-      servers: services({ store }),
-      clients: callers('store', { count: 2, request }),
-      faults: nemesis({ only: ['crash'] }),
-      duration: 1000,
-      checks: [linearizable(kv())],
-    })
-    expect(await outcomeOf(story(of, script, options), 1)).toBe(outcome)
-  })
+  ])(
+    'the any-one-fault script passes only a store that flushes (flushes: %s, result: %s)',
+    async (flushes, outcome) => {
+      const before = 'export let tested\nconst simTest = (...all) => (tested = all)\nconst raftKv = null'
+      const [, , options, script] = (await exampleOf(guide('stories'), 'any one fault', { before })).tested
+      const store = (env: Env) => ({
+        serve({ f, value }: { f: string; value: unknown }) {
+          if (f === 'get') return env.disk.read('x').at(-1) ?? null
+          env.disk.append('x', value)
+          if (flushes) env.disk.flush()
+          return null
+        },
+      })
+      const request = ({ client, n, random }: RequestSite) =>
+        random.chance(0.5) ? { f: 'get', key: 'x' } : { f: 'put', key: 'x', value: client + n }
+      const of = scenario({
+        name: 'store',
+        servers: services({ store }),
+        clients: callers('store', { count: 2, request }),
+        faults: nemesis({ only: ['crash'] }),
+        duration: 1000,
+        checks: [linearizable(kv())],
+      })
+      expect(await outcomeOf(story(of, script, options), 1)).toBe(outcome)
+    },
+  )
 })
 
-it('lessons.md: the captions hold, and a leader without a successor fails the lesson', async () => {
+it("the example in lessons.md passes, and fails if the leader's crash is removed", async () => {
   const played = async (edits: Record<string, string>) => {
     const { default: lesson } = await exampleOf(guide('lessons'), 'A leader crashes', { edits })
     return outcomeOf(
@@ -207,17 +213,20 @@ it('lessons.md: the captions hold, and a leader without a successor fails the le
 it.each([
   ['at most two', 'world', 'fail', { 'this.count++': 'this.count += 2' }],
   ['one-inside', 'lock', 'pass', { "where === 'looked')": "where === 'looked' && !locked)" }],
-])('explore.md: %s gives the other verdict for the changed system', async (text, of, verdict, edits) => {
-  expect(explore((await exampleOf(guide('explore'), text, { edits }))[of]).verdict).toBe(verdict)
-})
+])(
+  'the example "%s" in explore.md gets the opposite verdict when its bug is added or fixed',
+  async (text, of, verdict, edits) => {
+    expect(explore((await exampleOf(guide('explore'), text, { edits }))[of]).verdict).toBe(verdict)
+  },
+)
 
-it('judge-histories.md: a read of nothing is accepted', async () => {
+it('the example history in judge-histories.md is linearizable once its read returns null', async () => {
   const edits = { '"never written"': 'null' }
   const { history } = await exampleOf(guide('judge-histories'), 'never written', { edits })
   expect(checkLinearizability(history, kv()).verdict).toBe('ok')
 })
 
-describe('clusters.md: the ready checks', () => {
+describe('the built-in checks in clusters.md', () => {
   /** Members that send each other their writes, and know who is alive. Each flaw breaks one of the checks. */
   const member = (flaw: string) => (env: Env) => ({
     isLeader: env.id === 'n1' || flaw === 'two leaders',
@@ -242,7 +251,7 @@ describe('clusters.md: the ready checks', () => {
     ['keeps writes', 'reaches-all'],
     ['ignores n3', 'agree-on-members'],
     ['no flaw', 'pass'],
-  ])('%s: %s', async (flaw, outcome) => {
+  ])('evaluate members with the flaw "%s" as "%s"', async (flaw, outcome) => {
     const { checks } = await exampleOf(guide('clusters'), 'agreeOnMembers(')
     const of = scenario({
       name: 'members',

@@ -124,7 +124,7 @@ function publicChecks(): string[] {
   })
 }
 
-it('every ready-made check has a test in which it fails', () => {
+it('every built-in check has a test in which it fails', () => {
   const listed = Object.entries(tests).flatMap(([folder, all]) =>
     all.flatMap(([, , ...checks]) => checks.map((check) => `${folder} ${check}`)),
   )

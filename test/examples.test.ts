@@ -58,8 +58,8 @@ async function without(example: string, words: string): Promise<Scenario> {
   return ((await import(/* @vite-ignore */ path)) as { default: Scenario }).default
 }
 
-describe('the examples', () => {
-  it('show what a payment service without its check of old charges comes to', async () => {
+describe('the programs in examples/', () => {
+  it('report a double charge if the payment service does not deduplicate', async () => {
     const careless = await without('orders', 'without this line')
     const { message, story } = await toldOf(careless, 0)
     expect([message, story.join()]).toEqual([
@@ -68,13 +68,13 @@ describe('the examples', () => {
     ])
   })
 
-  it('find a chair that nobody gets, where a cancelled order releases none', async () => {
+  it('report a leaked reservation if a cancelled order does not release it', async () => {
     const careless = await without('checkout', "what: 'release' })")
     const failed = (await campaign(careless, { seeds: 20, bail: true })).failures[0]
     expect(failed.violations[0].check).toBe('reserved-leads-to-confirmed-or-released')
   })
 
-  it('show what a leader that does not ask for a majority comes to', async () => {
+  it('produce the stale-read failure shown in the Raft README', async () => {
     const page = 'protocols/raft/README.md'
     const seed = Number(/^ {2}seed {6}(\d+)$/m.exec(text(page))![1])
     const { message, plan, story } = await toldOf(staleReads, seed)
@@ -84,13 +84,13 @@ describe('the examples', () => {
     for (const part of quoted.split(/…|\n/)) expect(spaced(story.join(' '))).toContain(spaced(part))
   })
 
-  it('stand in the pages as they are', () => {
+  it('contain the StaleReads class exactly as the Raft README quotes it', () => {
     expect(text('examples/stale-reads.ts')).toContain(
       /class StaleReads [^]*?\n}\n/.exec(text('protocols/raft/README.md'))![0],
     )
   })
 
-  it('find the double charge of the shop with the scenario of the guide', async () => {
+  it("reveal the shop's double charge under the scenario in bring-your-own-service.md", async () => {
     const code = /```typescript\n([^]*?)```/.exec(text('docs/guides/bring-your-own-service.md'))![1]
     const path = join(folder, 'shop.scenario.ts')
     mkdirSync(folder, { recursive: true })
@@ -103,7 +103,7 @@ describe('the examples', () => {
     })
   })
 
-  it('pass when they are right', async () => {
+  it('pass if they contain no deliberate bug', async () => {
     expect(new Set(await verdicts(register, 50))).toEqual(new Set(['pass']))
     expect(new Set(await verdicts(replicatedStore, 30))).toEqual(new Set(['pass']))
     expect(new Set(await verdicts(orders, 50))).toEqual(new Set(['pass']))

@@ -57,7 +57,7 @@ const publicNames = (specifier: string): string[] =>
     .map(([name]) => name)
     .sort()
 
-it('each exported name says whether it is @public, @internal or @deprecated, and new public names are listed', async () => {
+it('each export is tagged @public, @internal or @deprecated, and public-names.txt lists the public ones', async () => {
   const unmarked = [...exported].flatMap(([specifier, names]) =>
     [...names].filter(([, { marks }]) => marks.length === 0).map(([name]) => `${specifier}: ${name}`),
   )
@@ -86,14 +86,14 @@ describe('the public names of protocols and scenarios', () => {
     /^seedbed\/(protocols|scenarios)\//.test(specifier),
   )
 
-  it.each(families)('%s: are those in the section "API" of its README', (specifier) => {
+  it.each(families)('of %s match the section "API" of its README', (specifier) => {
     const page = `${specifier.split('/').slice(1, 3).join('/')}/README.md`
     expect(publicNames(specifier), `list a name in ${page}, or mark it as @internal`).toEqual(
       documentedNames(page, specifier),
     )
   })
 
-  it('seedbed/scenarios: are those in docs/reference/protocols.md, and the scenarios of the command in camel case', () => {
+  it('of seedbed/scenarios are those in docs/reference/protocols.md plus the built-in scenario names in camel case', () => {
     const camelCase = (name: string): string =>
       name.replace('hotstuff', 'hot-stuff').replace(/-(.)/g, (_, first: string) => first.toUpperCase())
     const scenarios = Object.keys(JSON.parse(read('scenarios/names.json')) as object).map(camelCase)
@@ -101,7 +101,7 @@ describe('the public names of protocols and scenarios', () => {
     expect(publicNames('seedbed/scenarios')).toEqual([...documented, ...scenarios].sort())
   })
 
-  it('include all that pages, examples and labs import', () => {
+  it('include every name that the documentation, examples and labs import', () => {
     const hidden = importsForUsers().filter(
       ({ name, specifier }) =>
         /^seedbed\/(protocols|scenarios)/.test(specifier) && !publicNames(specifier).includes(name),
@@ -110,7 +110,7 @@ describe('the public names of protocols and scenarios', () => {
   })
 })
 
-it('pages, examples and labs import no deprecated name', () => {
+it('the documentation, examples and labs import no deprecated name', () => {
   const isDeprecated = ({ name, specifier }: { name: string; specifier: string }) =>
     exported.get(specifier)?.get(name)?.marks.includes('deprecated')
   expect(isDeprecated({ name: 'kv', specifier: 'seedbed' })).toBe(true)
@@ -147,7 +147,7 @@ function filesForUsers(): string[] {
   return ts.sys.readDirectory(root, ['.md', '.ts', '.js'], [], include).map((file) => file.slice(root.length))
 }
 
-describe('what was released', () => {
+describe('compatibility with earlier releases', () => {
   type Names = Record<string, Record<'values' | 'types', readonly string[]>>
 
   it.each([

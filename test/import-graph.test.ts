@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { importGraph, onCyclesWith } from '../scripts/import-graph.mjs'
 
-it('finds a cycle through entries, types and dynamic imports, but not through comments', () => {
+it('importGraph finds a cycle through re-exports, type imports and dynamic imports, and ignores comments', () => {
   const sources = {
     'src/index.ts': "export * from './a/a.js'\nimport './leaf.js'",
     'src/a/a.ts': 'import type {\n  B,\n} from "../b.js"',

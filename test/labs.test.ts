@@ -35,7 +35,7 @@ const verdictOf = async (property: Property, server: ProcessFactory) =>
 
 const labs = [deliver, breaker, broadcast, backup, paxos, elections, log, store, snapshots, commit, shards]
 
-it.each([...labs, hunt])('the lab $name has 100 points', (lab) => {
+it.each([...labs, hunt])('the points of the lab $name add up to 100', (lab) => {
   expect(propertiesOf(lab).reduce((sum, { points }) => sum + points, 0)).toBe(100)
 })
 
@@ -55,7 +55,7 @@ function reachedFrom(file: string, reached = new Set<string>()): Set<string> {
 
 it.each(
   readdirSync(folder).filter((name) => !['common', 'readings'].includes(name) && !name.endsWith('.md')),
-)('a web page can publish the lab %s', (name) => {
+)('the lab %s can be published on the web without Node imports or staff solutions', (name) => {
   const reached = [...reachedFrom(join(folder, name, 'lab.ts'))]
   const files = reached
     .filter((one) => one.startsWith(folder))
@@ -75,7 +75,7 @@ describe.each(labs)('the lab $name', (lab) => {
   const quick = quickOf(lab)
   const tags = [log, store, snapshots, shards].includes(lab) ? 'long' : []
 
-  it('gives all points to the solution, and none to a server that does nothing', { tags }, async () => {
+  it('passes the reference solution and fails a server that does nothing', { tags }, async () => {
     const { solution } = await lab.staff!()
     for (const property of quick) {
       const { name } = property
@@ -84,7 +84,7 @@ describe.each(labs)('the lab $name', (lab) => {
     }
   })
 
-  it('finds each mistake', { tags }, async () => {
+  it('fails each faulty sample solution', { tags }, async () => {
     const { mistakes } = await lab.staff!()
     for (const [mistake, { server, loses }] of Object.entries(mistakes)) {
       const property = [...quick, ...propertiesOf(lab)].find(({ name }) => loses.includes(name))!
@@ -93,7 +93,7 @@ describe.each(labs)('the lab $name', (lab) => {
   })
 })
 
-it('the bug hunt needs a check that reports the suspect and not the correct Raft', async () => {
+it('the bug-hunt lab requires a check that reports the faulty Raft but not the correct one', async () => {
   const parts = propertiesOf(hunt)[3].test as Part[]
   const [acquits, convicts] = [parts[0], parts.at(-1)!]
   const part = (one: Part): Property => ({ name: 'part', points: 1, rule: '', ...one })
@@ -104,7 +104,7 @@ it('the bug hunt needs a check that reports the suspect and not the correct Raft
   expect(await verdictOf(part(convicts), () => ({ receive: () => undefined }))).toBe('undecided')
 })
 
-it('a lost property names the rule, the method and what was said', async () => {
+it('the feedback for a failed lab property includes the violation, the method and the exchanged messages', async () => {
   const { mistakes } = await elections.staff!()
   const property = propertiesOf(elections).find(({ name }) => name === 'remembers its vote')!
   const { server } = mistakes['forgets its vote']

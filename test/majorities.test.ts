@@ -58,7 +58,7 @@ it('Paxos chooses a value with three of four servers, and not with two', async (
   expect(await divided(paxos(), client, 0, HALVES)).toMatchObject({ isWritten: false })
 })
 
-it('a comparison counts two of four servers as a minority', () => {
+it('ServerReachability counts two of four servers as a minority', () => {
   const halves = at(0).partition(['n1', 'n2'], ['n3', 'n4']).until(END)
   expect(new ServerReachability([halves], ['n1', 'n2', 'n3', 'n4'], END).during('c1', 10, 20)).toBe(
     'minority',

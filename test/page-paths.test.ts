@@ -33,7 +33,7 @@ function anchorsOf(page: string): string[] {
   return [...numbered, ...[...text.matchAll(/<a id="(.+?)"/g)].map(([, id]) => id)]
 }
 
-it('each link of a page leads to a file and a heading that exist', () => {
+it('each link in the documentation points to an existing file and heading', () => {
   const links = pages.flatMap((page) =>
     [...withoutBlocks(textOf(page)).matchAll(/\]\((?!\w+:)([^)\s]+)\)/g)].map(([, link]) => ({ page, link })),
   )
@@ -50,7 +50,7 @@ it('each link of a page leads to a file and a heading that exist', () => {
 const PATH =
   /(?<=^|[\s`(])(?:src|servers|protocols|scenarios|examples|labs|studio|scripts|bench|test|docs)\/[a-z][\w./-]*(?=$|[\s`),:#])/gm
 
-it('each path of the repository that a page names in code exists', () => {
+it('each repository path that the documentation mentions in code exists', () => {
   const named = pages.flatMap((page) =>
     (textOf(page).match(/^ *```[^]*?^ *```$|`[^`]+`/gm) ?? [])
       .flatMap((code) => code.match(PATH) ?? [])

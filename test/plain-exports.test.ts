@@ -2,6 +2,6 @@ import { expect, it } from 'vitest'
 import * as seedbed from 'seedbed'
 import { run } from '../src/runs/run/run.js'
 
-it('tests read the exports of sources as plain values', () => {
+it('the test setup exposes module exports as data properties instead of getters', () => {
   expect(Object.getOwnPropertyDescriptor(seedbed, 'run')).toMatchObject({ value: run })
 })

@@ -4,7 +4,7 @@ import { affectedTests, withinBudget } from '../scripts/affected-tests.mjs'
 import { testsIn } from '../scripts/test-parts.mjs'
 import { expectedSeconds, readTimes, unlistedSkips } from '../scripts/test-records.mjs'
 
-describe('the parts of the tests', () => {
+describe('testsIn', () => {
   const tagged = "it('a', { tags: 'long' })"
 
   it.each([
@@ -14,13 +14,13 @@ describe('the parts of the tests', () => {
     ['test/e2e/services/a.test.ts', ['// @module-tag', 'long'].join(' '), 'none', 'all'],
     ['test/services/a.test.ts', tagged, 'none', 'all'],
     ['protocols/paxos-commit/test/a.test.ts', '', 'none', 'all'],
-  ])('divide %s', (file, text, ...expected) => {
+  ])('divides the tests of %s between the short and the long suite', (file, text, ...expected) => {
     const read = (one: string): string => ({ [file]: text, 'test/suite.ts': tagged })[one] ?? ''
     expect([testsIn('short', file, read), testsIn('long', file, read)]).toEqual(expected)
   })
 })
 
-describe('a change affects', () => {
+describe('for a changed file, affectedTests selects', () => {
   const project = new Map(
     Object.entries({
       'src/engine/one/low.ts': '',
@@ -54,19 +54,23 @@ describe('a change affects', () => {
   const throughPackage = ['command', 'high', 'page', 'store']
 
   it.each([
-    ['importers and the users of the package', 'src/engine/one/low.ts', throughPackage],
+    [
+      'the tests that import it and those that use the built package',
+      'src/engine/one/low.ts',
+      throughPackage,
+    ],
     ['the importers of a deleted file', 'src/engine/one/gone.ts', throughPackage],
-    ['the module of a thread that imports it', 'src/engine/two/part.ts', throughPackage],
+    ['the tests of a module whose worker thread imports it', 'src/engine/two/part.ts', throughPackage],
     ['only the tests that name its server', 'servers/store/keys.ts', ['store']],
-    ['the tests beside its data', 'protocols/vote/failures.jsonl', ['family']],
+    ['the adjacent tests if it is a data file', 'protocols/vote/failures.jsonl', ['family']],
     ['the tests that compute its path', 'test/runs/b/programs/echo.cjs', ['other', 'starts']],
-    ['the readers of a page that runs its example', 'examples/till/schema.sql', ['page']],
-    ['no reader of a page that only links to it', 'docs/other.md', []],
-    ['only itself if it is a test', 'test/e2e/page.test.ts', ['page']],
+    ['the tests of a documentation page that runs it as an example', 'examples/till/schema.sql', ['page']],
+    ['no test of a documentation page that only links to it', 'docs/other.md', []],
+    ['only that file if it is a test', 'test/e2e/page.test.ts', ['page']],
   ])('%s', (_title, changed, expected) => expect(names(changed)).toEqual(expected))
 
   it.each(['package.json', 'new/kind.txt', 'scripts/pack.mjs', 'test/sequencer.ts'])(
-    'all tests if it is in %s',
+    'all tests if the file is %s',
     (changed) => {
       expect(names(changed)).toHaveLength(7)
       expect(affectedTests([changed], project).unknown).toEqual([changed])
@@ -81,7 +85,7 @@ describe('a change affects', () => {
   })
 })
 
-it('a budget takes the tests of the module, then near and cheap ones, and returns all others', () => {
+it("withinBudget selects the changed module's tests, then close and cheap ones, and lists the rest as left out", () => {
   const times = new Map(
     Object.entries({ own: 50, near: 20, far: 15, huge: 90 }).map(([file, long]) => [
       file,
@@ -100,7 +104,7 @@ it('a budget takes the tests of the module, then near and cheap ones, and return
   expect(withinBudget(tests, secondsOf, Infinity).leftOut).toEqual([])
 })
 
-describe('a skip', () => {
+describe('a skipped test in CI', () => {
   const record = (ran: string[], skipped: string[]) => ({
     file: 'a.ts',
     seconds: 0,
@@ -109,18 +113,18 @@ describe('a skip', () => {
     skipped,
   })
 
-  it('is reported unless a pattern matches it or another run has run it', () => {
+  it('is reported unless the allow list matches it or another CI step ran it', () => {
     const records = [record([], ['b > c (1)', 'b > d', 'e', 'empty']), record(['b > d', 'empty > f'], [])]
     expect(unlistedSkips(records, '')).toEqual(['a.ts > b > c (1)', 'a.ts > e'])
     expect(unlistedSkips(records, '# a comment\n\n* > c (1) # a reason')).toEqual(['a.ts > e'])
   })
 
-  it('cannot be listed without a reason', () => {
+  it('cannot be added to the allow list without a reason', () => {
     expect(() => unlistedSkips([], 'a.ts > e')).toThrow('found "a.ts > e"; expected "PATTERN # REASON"')
   })
 })
 
-it('the committed lists can be read', () => {
+it('the committed lists of allowed skips and test durations can be parsed', () => {
   expect(unlistedSkips([])).toEqual([])
   expect(readTimes().size).toBeGreaterThan(100)
 })

@@ -25,7 +25,7 @@ function headingsOf(page: string): Map<string, string> {
   return names
 }
 
-it('the reference of the root entry begins with the main names', () => {
+it('the API reference of the root entry point lists the most important names first', () => {
   const names = Array.from(reference.matchAll(/^### (\w+)/gm), ([, name]) => name)
   expect(names.slice(0, 16).join(' ')).toBe(
     'scenario services callers nemesis ensure linearizable invariant seconds run story Env Durable Sessions Pending Refusal callQuorum',
@@ -33,14 +33,14 @@ it('the reference of the root entry begins with the main names', () => {
   expect(reference).not.toMatch(/captureStackTrace|Inherited from/)
 })
 
-it('the reference lists each deprecated name once, folded, with its entry', () => {
+it('the API reference lists each deprecated name once, in a collapsed section, with its new entry point', () => {
   const [open, folded] = reference.split('<details>')
   const names = Array.from(folded.matchAll(/`(\w+)`.* \| `seedbed\/\w+` \|$/gm), ([, name]) => name)
   expect(names).toHaveLength(read('src/deprecated.ts').match(/@deprecated/g)!.length)
   expect(names.filter((name) => new RegExp(`^### ${name}\\b`, 'm').test(open))).toEqual([])
 })
 
-it('each link to a name in the reference leads to the heading of that name', () => {
+it('each link to a name in the API reference points to the heading of that name', () => {
   const headings = new Map(readdirSync(`${root}docs/api`).map((page) => [page, headingsOf(page)]))
   const links = [...headings.keys()].flatMap((page) =>
     Array.from(
@@ -56,7 +56,7 @@ it('each link to a name in the reference leads to the heading of that name', () 
   expect(links.filter(({ name, heading }) => name !== heading)).toEqual([])
 })
 
-it('the navigation has the sections of the index that list pages', () => {
+it('the site navigation includes only the sections of the documentation index that list pages', () => {
   const index = `# Documentation
 
 ## Teach
@@ -76,7 +76,7 @@ No [list](guides/none.md).
   ])
 })
 
-it('the check of links reports missing files and headings, and files of other hosts', () => {
+it('brokenLinks reports missing files, missing anchors and resources loaded from other hosts', () => {
   const folder = mkdtempSync(join(tmpdir(), 'seedbed-site-'))
   onTestFinished(() => rmSync(folder, { recursive: true }))
   const links = ['a.html?embedded#here', 'https://example.com/', 'a.html#gone', 'b.html']

@@ -4,7 +4,7 @@ import { once } from 'node:events'
 import { expect, it } from 'vitest'
 import { killAfter } from './time-limit.js'
 
-it('lists and kills the descendants of a command that hangs', async () => {
+it('killAfter lists and kills the descendants of a command that hangs', async () => {
   const child = exec('sleep 1000 & echo $!; wait')
   const [pid] = await once(child.stdout!, 'data')
   let report = ''

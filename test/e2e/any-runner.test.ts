@@ -33,7 +33,7 @@ const counting = scenario({
 const replayOf = (text: string): string => /^ +replay +(.*)$/m.exec(text)![1]
 
 describe('assertPasses in node:test', () => {
-  it('fails with a command that replays, begins with stored failures, and passes after the fix', async () => {
+  it('fails with a working replay command, runs stored failures first, and passes after the fix', async () => {
     project.write('counting.js', `${imports}\n${counting(2)}\nexport default counting\n`)
     project.write(
       'counting.test.js',
@@ -82,7 +82,7 @@ test('other', (t) => assertPasses(counting, { name: 'other', skip: (reason) => t
     expect(project.read('seedbed-failures/counting-2-seed-0.json')).toContain('more than 1')
   })
 
-  it('prints a failure even if its files cannot be written, and the reason', async () => {
+  it('still prints the failure if its files cannot be written, along with the write error', async () => {
     project.write(
       'unwritten.test.mjs',
       `import test from 'node:test'
@@ -102,7 +102,7 @@ test('counts', () => assertPasses(counting, { file: '/dev/null/counting.test.mjs
     )
   })
 
-  it('names unknown options and invalid values', async () => {
+  it('reports unknown options and invalid values', async () => {
     project.write(
       'options.test.js',
       `import test from 'node:test'
@@ -119,8 +119,8 @@ test('none', () => assertPasses(counting, { seeds: 0 }))
   })
 })
 
-describe('assertPasses with a handler that never returns, in code whose steps are not counted', () => {
-  it('names the seed and ends the process', async () => {
+describe('assertPasses with an infinite loop in uninstrumented code', () => {
+  it('prints the seed and kills the process', async () => {
     const blocked = counting(3).replace(
       'this.count++',
       'for (const end = 1e11; this.count < end; ) this.count++',

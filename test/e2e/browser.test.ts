@@ -32,7 +32,7 @@ const beside = `
   port1.onmessage = () => (listeners.forEach((listener) => listener()), port2.postMessage(0))
   port2.postMessage(0)`
 
-it('a worker of a page finds undecided calls of handlers, even after a promise', () => {
+it('in a web worker, nondeterministic calls in handlers are detected even after an await', () => {
   expect(violations(`globalThis.WorkerGlobalScope = class {}; ${beside}`)).toEqual({
     atOnce: [atOnce],
     leftAlone: [
@@ -45,7 +45,7 @@ it('a worker of a page finds undecided calls of handlers, even after a promise',
 })
 
 // Unlike a browser, Node settles no promises between two listeners. runtimes.test.ts has a real page.
-it('a page finds those before the first promise, and its own code may call anything', () => {
+it("in a web page, nondeterministic calls are detected only before a handler's first await, and not in the page's own code", () => {
   expect(violations(beside)).toEqual({
     atOnce: [atOnce],
     leftAlone: [],

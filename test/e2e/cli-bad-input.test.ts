@@ -83,7 +83,7 @@ const cases: [what: string, args: string[], sentence: RegExp][] = [
     ['run', 'raft-kv', '--sed', '1'],
     /unknown option '--sed'; did you mean one of --seed, --set\?/,
   ],
-  ['an unknown option of the program', ['--jsno'], /unknown option '--jsno'/],
+  ['an unknown global option', ['--jsno'], /unknown option '--jsno'/],
   ['an option without its value', ['run', 'raft-kv', '--seed'], /'--seed <n>' argument missing/],
   [
     'an unknown strategy',
@@ -105,20 +105,20 @@ const cases: [what: string, args: string[], sentence: RegExp][] = [
     ['run', 'raft-kv', '--budget', '30'],
     /--budget must be a duration such as 30s, 5m or 2h, .*but got "30"/,
   ],
-  ['a budget of no time', ['run', 'raft-kv', '--budget', '0s'], /--budget must be a duration .*got "0s"/],
+  ['a budget of zero', ['run', 'raft-kv', '--budget', '0s'], /--budget must be a duration .*got "0s"/],
   [
-    'one seed of a shard',
+    '--seed with --shard',
     ['run', 'raft-kv', '--seed', '1', '--shard', '1/2'],
     /--shard: cannot be used with --seed/,
   ],
   [
-    'a journal in the place of a file',
+    'a journal path below a regular file',
     ['run', 'raft-kv', '--resume', 'syntax.ts/journal'],
     /--resume: nothing can be written to syntax\.ts/,
   ],
-  ['no scenario', ['run'], /missing required argument 'scenario'/],
-  ['an argument too many', ['run', 'raft-kv', 'other'], /too many arguments for 'run'/],
-  ['no failure file', ['replay'], /missing required argument 'failure'/],
+  ['a missing scenario argument', ['run'], /missing required argument 'scenario'/],
+  ['an extra argument', ['run', 'raft-kv', 'other'], /too many arguments for 'run'/],
+  ['a missing failure file argument', ['replay'], /missing required argument 'failure'/],
 
   ['an unknown scenario', ['run', 'raft-kb'], /"raft-kb" is not a scenario.*did you mean "raft-kv"\?/],
   [
@@ -126,11 +126,11 @@ const cases: [what: string, args: string[], sentence: RegExp][] = [
     ['run', 'raft-kv', '--mutant', 'vote-twice'],
     /--mutant: .*did you mean "votes-twice"\?/,
   ],
-  ['a mutant of no name', ['mutants', '--only', 'zzz'], /--only: "zzz" is not a mutant/],
+  ['an unknown mutant in --only', ['mutants', '--only', 'zzz'], /--only: "zzz" is not a mutant/],
   ['an unknown family', ['mutants', '--family', 'rafft'], /--family: .*did you mean "raft"\?/],
 
   [
-    'a seed that is no number',
+    'a non-numeric seed',
     ['run', 'raft-kv', '--seed', 'seven'],
     /--seed must be an integer.*, but got "seven"/,
   ],
@@ -145,15 +145,11 @@ const cases: [what: string, args: string[], sentence: RegExp][] = [
     ['run', 'raft-kv', '--seed', '9007199254740993'],
     /--seed must be .* to 9007199254740991/,
   ],
-  ['no seeds at all', ['run', 'raft-kv', '--seeds', '0'], /--seeds must be an integer from 1.*, but got "0"/],
+  ['--seeds 0', ['run', 'raft-kv', '--seeds', '0'], /--seeds must be an integer from 1.*, but got "0"/],
   ['too many seeds', ['run', 'raft-kv', '--seeds', '1e12'], /--seeds must be an integer.*, but got "1e12"/],
+  ['a non-numeric --from', ['run', 'raft-kv', '--from', 'x'], /--from must be an integer.*, but got "x"/],
   [
-    'a first seed that is no number',
-    ['run', 'raft-kv', '--from', 'x'],
-    /--from must be an integer.*, but got "x"/,
-  ],
-  [
-    'no workers',
+    '--workers 0',
     ['run', 'raft-kv', '--workers', '0'],
     /--workers must be an integer from 1 to 256.*, but got "0"/,
   ],
@@ -167,8 +163,8 @@ const cases: [what: string, args: string[], sentence: RegExp][] = [
     ['run', 'raft-kv', '--seed', '1', '--from', '2'],
     /--from: cannot be used with --seed/,
   ],
-  ['no runs for mutants', ['mutants', '--runs', '0'], /--runs must be an integer.*, but got "0"/],
-  ['no campaigns', ['mutants', '--campaigns', '0'], /--campaigns must be an integer.*, but got "0"/],
+  ['mutants --runs 0', ['mutants', '--runs', '0'], /--runs must be an integer.*, but got "0"/],
+  ['mutants --campaigns 0', ['mutants', '--campaigns', '0'], /--campaigns must be an integer.*, but got "0"/],
 
   [
     'a setting without =',
@@ -182,7 +178,7 @@ const cases: [what: string, args: string[], sentence: RegExp][] = [
   ],
   ['an unknown setting', ['run', 'raft-kv', '--set', 'server=3'], /--set: .*did you mean "servers"\?/],
   [
-    'a setting of another type',
+    'a setting of the wrong type',
     ['run', 'raft-kv', '--set', 'servers=many'],
     /--set: servers must be a number, but got "many"/,
   ],
@@ -192,12 +188,12 @@ const cases: [what: string, args: string[], sentence: RegExp][] = [
     /--set: "keys" is set twice/,
   ],
   [
-    'a setting that makes no sense',
+    'a setting out of range',
     ['run', 'raft-kv', '--set', 'servers=0'],
     /servers\.count must be an integer from 1 to 1000, but got 0/,
   ],
   [
-    'a truth value that is none',
+    'an invalid boolean setting',
     ['run', 'pings.ts', '--set', 'moon=1'],
     /--set: moon must be a boolean, but got "1"/,
   ],
@@ -209,12 +205,12 @@ const cases: [what: string, args: string[], sentence: RegExp][] = [
     /model: "paxos-spc" is not a model.*did you mean "paxos-spec"\?/,
   ],
   [
-    'a size out of bounds',
+    'a model parameter out of range',
     ['explore', 'two-phase-spec', '--set', 'n=10'],
     /--set: n must be an integer from 2 to 9, but got "10"/,
   ],
   [
-    'an unknown size',
+    'an unknown model parameter',
     ['explore', 'paxos-spec', '--set', 'ballot=1'],
     /--set: "\w+" is.*did you mean "ballots"\?/,
   ],
@@ -224,18 +220,18 @@ const cases: [what: string, args: string[], sentence: RegExp][] = [
     /--variant: .*did you mean "quorum-of-half"\?/,
   ],
   [
-    'a variant where there are none',
+    '--variant with a model without variants',
     ['explore', 'tcommit-spec', '--variant', 'x'],
     /--variant: the model "tcommit-spec" has no variants/,
   ],
-  ['an unknown order', ['explore', 'paxos-spec', '--order', 'width'], /--order.*breadth, depth/],
+  ['an unknown --order', ['explore', 'paxos-spec', '--order', 'width'], /--order.*breadth, depth/],
   [
-    'a depth of nothing',
+    '--depth 0',
     ['explore', 'paxos-spec', '--depth', '0'],
     /--depth must be an integer from 1.*, but got "0"/,
   ],
   [
-    'no states',
+    'a negative --states',
     ['explore', 'paxos-spec', '--states', '-1'],
     /--states must be an integer from 1.*, but got "-1"/,
   ],
@@ -255,13 +251,13 @@ const cases: [what: string, args: string[], sentence: RegExp][] = [
     /model: "bad" cannot be explored: RangeError: too far/,
   ],
   [
-    'a model of no symmetry',
+    '--symmetry with a model without symmetry',
     ['explore', 'bad-model.ts', '--symmetry'],
     /--symmetry: the model "bad" declares no symmetry/,
   ],
 
-  ['a file that is not there', ['run', './gone.ts'], /there is no file .*gone\.ts/],
-  ['a folder for a file', ['run', './folder.ts'], /folder\.ts is not a file/],
+  ['a missing scenario file', ['run', './gone.ts'], /there is no file .*gone\.ts/],
+  ['a folder given as the scenario file', ['run', './folder.ts'], /folder\.ts is not a file/],
   [
     'a file with a syntax error',
     ['run', 'syntax.ts'],
@@ -273,23 +269,15 @@ const cases: [what: string, args: string[], sentence: RegExp][] = [
     /throws\.ts cannot be loaded: RangeError: no such luck at throws\.ts:1$/m,
   ],
   ['a file that rejects', ['run', 'rejects.ts'], /rejects\.ts cannot be loaded: Error: later/],
-  [
-    'a file that imports what is not there',
-    ['run', 'missing.ts'],
-    /missing\.ts cannot be loaded: .*not-there/,
-  ],
+  ['a file with an unresolvable import', ['run', 'missing.ts'], /missing\.ts cannot be loaded: .*not-there/],
   ['a file that exports nothing', ['run', 'nothing.ts'], /nothing\.ts exports nothing/],
   ['a file that exports no scenario', ['run', 'number.ts'], /number\.ts exports no scenario/],
   [
-    'a file that exports several',
+    'a file that exports several scenarios',
     ['run', 'several.ts'],
     /several scenarios \(one, two\): name one of them, as in .*several\.ts#one/,
   ],
-  [
-    'an export that is not there',
-    ['run', 'several.ts#on'],
-    /"on" is not a scenario that .*did you mean "one"\?/,
-  ],
+  ['an unknown export', ['run', 'several.ts#on'], /"on" is not a scenario that .*did you mean "one"\?/],
   [
     'a scenario with a bad name',
     ['run', 'no-name.ts'],
@@ -312,72 +300,80 @@ const cases: [what: string, args: string[], sentence: RegExp][] = [
   ],
 
   [
-    'a folder that cannot be made',
+    'an output folder that cannot be created',
     ['run', 'raft-kv', '--out', 'pings.ts/out'],
     /--out: nothing can be written to pings\.ts\/out/,
   ],
-  ['a file for a folder', ['mutants', '--out', 'pings.ts'], /--out: nothing can be written to pings\.ts/],
   [
-    'a report below a file',
+    'a file given as the output folder',
+    ['mutants', '--out', 'pings.ts'],
+    /--out: nothing can be written to pings\.ts/,
+  ],
+  [
+    'a report path below a regular file',
     ['run', 'raft-kv', '--report', 'pings.ts/r.html'],
     /--report: nothing can be written/,
   ],
   [
-    'a moment without a report',
+    '--around without --report',
     ['run', 'raft-kv', '--seed', '1', '--around', '5'],
     /--around: .*give --report/,
   ],
   [
-    'a moment of no run',
+    '--around without --seed',
     ['run', 'raft-kv', '--report', 'r.html', '--around', '5'],
     /--around: .*give --seed/,
   ],
   ['a report that is a folder', ['run', 'raft-kv', '--report', 'a-folder'], /--report: a-folder is a folder/],
   [
-    'a report of a replay below a file',
+    'a replay report path below a regular file',
     ['replay', failure('good.json', {}), '--report', 'pings.ts/r'],
     /--report: nothing/,
   ],
 
   ['a failure file that is not there', ['replay', 'gone.json'], /there is no file gone\.json/],
-  ['a folder', ['replay', 'a-folder'], /a-folder is not a file/],
-  ['a truncated file', ['replay', 'truncated.json'], /truncated\.json: .*not whole JSON/],
-  ['an empty file', ['replay', 'empty.json'], /empty\.json: .*not valid JSON/],
-  ['a file that is not JSON', ['replay', 'throws.ts'], /throws\.ts: .*not valid JSON/],
-  ['other JSON', ['replay', 'other.json'], /other\.json: this is not a failure file/],
-  ['another version', ['replay', failure('v2.json', { version: 2 })], /version must be 1, but got 2/],
+  ['a folder given as the failure file', ['replay', 'a-folder'], /a-folder is not a file/],
+  ['a truncated failure file', ['replay', 'truncated.json'], /truncated\.json: .*not whole JSON/],
+  ['an empty failure file', ['replay', 'empty.json'], /empty\.json: .*not valid JSON/],
+  ['a failure file that is not JSON', ['replay', 'throws.ts'], /throws\.ts: .*not valid JSON/],
+  ['JSON that is not a failure file', ['replay', 'other.json'], /other\.json: this is not a failure file/],
   [
-    'an unknown field',
+    'an unsupported failure file version',
+    ['replay', failure('v2.json', { version: 2 })],
+    /version must be 1, but got 2/,
+  ],
+  [
+    'an unknown field in a failure file',
     ['replay', failure('field.json', { sed: 1 })],
     /"sed" is not a field.*did you mean "seed"\?/,
   ],
   [
-    'a bad seed',
+    'an invalid seed in a failure file',
     ['replay', failure('seed.json', { seed: -1 })],
     /seed\.json: seed must be a non-negative integer, but got -1/,
   ],
   [
-    'a bad digest',
+    'an invalid digest in a failure file',
     ['replay', failure('digest.json', { digest: 'xyz' })],
     /digest must be 16 hexadecimal digits, but got "xyz"/,
   ],
   [
-    'an unknown scenario in it',
+    'an unknown scenario in a failure file',
     ['replay', failure('s.json', { scenario: 'raft-vk' })],
     /scenario: "raft-vk" is not.*"raft-kv"/,
   ],
   [
-    'a scenario file gone',
+    'a failure file whose scenario file is missing',
     ['replay', failure('f.json', { scenario: './gone.ts' })],
     /f\.json: scenario: there is no file/,
   ],
   [
-    'an unknown mutant in it',
+    'an unknown mutant in a failure file',
     ['replay', failure('m.json', { mutant: 'votes-thrice' })],
     /mutant: .*did you mean "votes-twice"\?/,
   ],
   [
-    'an unknown parameter in it',
+    'an unknown parameter in a failure file',
     ['replay', failure('p.json', { parameters: { key: 1 } })],
     /p\.json: "key" .*"keys"/,
   ],
@@ -392,22 +388,22 @@ const cases: [what: string, args: string[], sentence: RegExp][] = [
     /faults\[0\]\.node is required/,
   ],
   [
-    'a time in the past',
+    'a fault that ends before it starts',
     ['replay', withFault('u.json', { until: 400 })],
     /faults\[0\]\.until: 400 ms is not after/,
   ],
   [
-    'a time below 0',
+    'a fault at a negative time',
     ['replay', withFault('t.json', { at: -5 })],
     /faults\[0\]\.at must be a non-negative number of milliseconds, but got -5/,
   ],
   [
-    'a time after the end',
+    'a fault after the end of the run',
     ['replay', withFault('e.json', { at: 9e9, until: undefined })],
     /at: 9000000000 ms is after the end/,
   ],
   [
-    'a node that does not exist',
+    'a fault on an unknown node',
     ['replay', withFault('n.json', { node: 'n7' })],
     /faults\[0\]\.node: "n7" is not a node/,
   ],
@@ -423,16 +419,19 @@ const before = listing()
 
 afterAll(() => rmSync(cwd, { recursive: true, force: true }))
 
-describe('bad input', () => {
-  it.concurrent.each(cases)('%s', async (_what, args, sentence) => {
-    const { code, stdout, stderr } = await seedbed(args, cwd)
-    expect(stderr).toMatch(/^seedbed: [^\n]+[^.\n]\n$/)
-    expect(stderr).toMatch(sentence)
-    expect(stderr).not.toMatch(/\bat .*:\d+:\d+|node_modules|dist\//)
-    expect({ code, stdout }).toEqual({ code: 2, stdout: '' })
-  })
+describe('the seedbed command', () => {
+  it.concurrent.each(cases)(
+    'exits with code 2 and a one-line error for %s',
+    async (_what, args, sentence) => {
+      const { code, stdout, stderr } = await seedbed(args, cwd)
+      expect(stderr).toMatch(/^seedbed: [^\n]+[^.\n]\n$/)
+      expect(stderr).toMatch(sentence)
+      expect(stderr).not.toMatch(/\bat .*:\d+:\d+|node_modules|dist\//)
+      expect({ code, stdout }).toEqual({ code: 2, stdout: '' })
+    },
+  )
 })
 
-it('leaves no files', () => {
+it('commands with invalid input create no files', () => {
   expect(listing()).toEqual(before)
 })

@@ -38,8 +38,8 @@ const seedsIn = (file: string): number[] =>
     .slice(1, -1)
     .map((line) => JSON.parse(line).seed)
 
-describe('--strategy', () => {
-  it.concurrent('of a campaign lists failures by strategy; default: portfolio', async () => {
+describe('seedbed run --strategy', () => {
+  it.concurrent('defaults to portfolio, and counts runs and failures per strategy', async () => {
     const { strategy, strategies, failed, runs } = await json('--seeds', '30', '--out', 'portfolio')
     expect(strategy).toBe('portfolio')
     expect(Object.keys(strategies).sort()).toEqual(['guided', 'pct', 'pos', 'random', 'swarm'])
@@ -53,7 +53,7 @@ describe('--strategy', () => {
     expect(alone.strategies).toEqual({ pos: { runs: 10, failures: alone.failed } })
   })
 
-  it.concurrent('of a seed is printed, and is the same in the library and in a campaign', async () => {
+  it.concurrent('prints the strategy chosen for a seed, and produces a different run with a different strategy', async () => {
     const one = await json('--seed', '19', '--out', 'one')
     expect(one.strategy).toBe('guided')
     const { digests } = await json('--seeds', '1', '--from', '19', '--out', 'one')
@@ -64,8 +64,8 @@ describe('--strategy', () => {
   })
 })
 
-describe('--shard', () => {
-  it.concurrent('divides the seeds', async () => {
+describe('seedbed run --shard', () => {
+  it.concurrent('splits the seeds into shards that together find the same failures', async () => {
     const whole = await json('--seeds', '25', '--out', 'whole')
     const parts = []
     for (const shard of ['1/3', '2/3', '3/3'])
@@ -84,8 +84,8 @@ describe('--shard', () => {
   })
 })
 
-describe('--budget', () => {
-  it.concurrent('ends a campaign, which has passed with what it ran when nothing else was asked', async () => {
+describe('seedbed run --budget', () => {
+  it.concurrent('stops at the time limit and passes, but is undecided if requested seeds remain', async () => {
     const args = ['run', 'pings.ts', '--workers', '1', '--budget', '300ms']
     const alone = await warm([...args, '--json'], cwd)
     expect(alone.code).toBe(0)
@@ -101,14 +101,14 @@ describe('--budget', () => {
   })
 })
 
-describe('--resume', () => {
+describe('seedbed run --resume', () => {
   let whole: any
   beforeAll(async () => {
     whole = await json('--seeds', '120', '--out', 'whole-120')
   }, 240_000)
 
   it.each(['SIGKILL', 'SIGINT'] as const)(
-    'after %s half-way loses no failure, and runs no seed twice',
+    'loses no failure and runs no seed twice after an interruption by %s',
     async (signal) => {
       const journal = `${signal}.journal`
       const asked = ['--seeds', '120', '--out', `out-${signal}`]
@@ -134,7 +134,7 @@ describe('--resume', () => {
     240_000,
   )
 
-  it.concurrent('accepts a folder, and repeats a seed whose line is incomplete', async () => {
+  it.concurrent('accepts a folder, and reruns a seed whose journal line is truncated', async () => {
     mkdirSync(join(cwd, 'journals'))
     const first = await json('--seeds', '6', '--resume', 'journals', '--out', 'torn')
     expect(first.known).toBe(0)
@@ -149,7 +149,7 @@ describe('--resume', () => {
     expect([more.known, more.runs]).toEqual([6, 9])
   })
 
-  it.concurrent('rejects the journal of another campaign, and other files', async () => {
+  it.concurrent('rejects the journal of another campaign, a corrupt journal and an unrelated file', async () => {
     await run('--seeds', '2', '--resume', 'mine.journal', '--out', 'mine')
     const refused = async (sentence: RegExp, ...args: string[]) => {
       const { code, stdout, stderr } = await run('--seeds', '2', '--resume', ...args)
@@ -170,8 +170,8 @@ describe('--resume', () => {
   })
 })
 
-describe('an undecided run', () => {
-  it.concurrent('is stored, and its replay is undecided too', async () => {
+describe('an undecided run of seedbed run', () => {
+  it.concurrent('is saved to a file whose replay is also undecided', async () => {
     const args = ['run', 'pings.ts', '--set', 'events=40', '--out', 'open', '--json']
     const campaign = await warm([...args, '--seeds', '3'], cwd)
     expect(campaign.code).toBe(3)
@@ -191,8 +191,8 @@ describe('an undecided run', () => {
   })
 })
 
-describe('--causes', () => {
-  it('divides a kind with two causes, joins two kinds with one, and shrinks a failure of each', async () => {
+describe('seedbed run --causes', () => {
+  it('groups failures by the causing source line instead of the violated check, and shrinks one per group', async () => {
     copyFileSync(join(import.meta.dirname, 'fixtures/ledger.ts'), join(cwd, 'ledger.ts'))
     const args = ['run', 'ledger.ts', '--seeds', '60', '--workers', '1', '--causes', '--out', 'causes']
     const { stdout } = await warm(args, cwd)
@@ -205,8 +205,8 @@ describe('--causes', () => {
   })
 })
 
-describe('the default campaign', () => {
-  it('goes on after 100 seeds until one fails, with any number of threads and from a journal', async () => {
+describe('seedbed run without --seeds', () => {
+  it('continues beyond 100 seeds to the first failure, with the same result across thread counts and --resume', async () => {
     writeFileSync(
       join(cwd, 'rare.mjs'),
       `import { ensure, scenario } from 'seedbed'

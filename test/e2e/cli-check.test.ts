@@ -49,7 +49,7 @@ describe.skipIf(!present)('the recorded histories', { tags: 'long' }, () => {
     )
   }
 
-  it('of etcd get the right verdict, fifty in one call', async () => {
+  it('of etcd get the expected verdicts from seedbed check, 50 files in one call', async () => {
     const ok = ['002', '005', '007', '018', '025', '031', '038', '045', '048', '049']
     const expected = Array.from({ length: 50 }, (_, i) => String(i).padStart(3, '0')).map((number) => [
       `etcd_${number}.log`,
@@ -58,7 +58,7 @@ describe.skipIf(!present)('the recorded histories', { tags: 'long' }, () => {
     expect(await verdicts('jepsen-etcd', '--model', 'cas-register')).toEqual(Object.fromEntries(expected))
   })
 
-  it('of a key-value store get the right verdict for each key', async () => {
+  it('of a key-value store get the expected verdicts from seedbed check', async () => {
     expect(await verdicts('kv', '--model', 'kv', '--initial', '', '--every')).toEqual({
       'c01-bad.txt': 'violation',
       'c01-ok.txt': 'ok',
@@ -70,8 +70,8 @@ describe.skipIf(!present)('the recorded histories', { tags: 'long' }, () => {
   })
 })
 
-describe('a verdict', () => {
-  it.concurrent('is printed in a table, with a picture of the violation', async () => {
+describe('seedbed check', () => {
+  it.concurrent('prints a table of verdicts and a diagram of the violation', async () => {
     const { code, stdout } = await seedbed(['check', fine, stale, '--model', 'register', '--verify'], cwd)
     expect(code).toBe(1)
     expect(stdout).toMatch(/file +operations +verdict +algorithm +ms\n/)
@@ -83,7 +83,7 @@ describe('a verdict', () => {
     expect(stdout).toMatch(/2 histories · 1 ok · 1 in violation · 2 certificates verified\n$/)
   })
 
-  it.concurrent('has the documented JSON fields', { tags: 'long' }, async () => {
+  it.concurrent('prints the documented fields with --json', { tags: 'long' }, async () => {
     const printed = await seedbed(['check', fine, stale, '--model', 'register', '--every', '--json'], cwd)
     const [one, two] = objects(printed)
     expect(one).toMatchObject({ file: 'fine.json', model: 'register', operations: 2, verdict: 'ok' })
@@ -101,7 +101,7 @@ describe('a verdict', () => {
   })
 
   it.concurrent(
-    'is 0 when all histories are ok, with the given initial value',
+    'exits with code 0 if the history is valid for the value of --initial',
     { tags: 'long' },
     async () => {
       const zero = file('zero.json', ...read(0))
@@ -112,22 +112,26 @@ describe('a verdict', () => {
     },
   )
 
-  it.concurrent('is 3 when the steps are used up without a violation', { tags: 'long' }, async () => {
-    const hard = file(
-      'hard.json',
-      ...[0, 1, 2, 3].map((i) => event(i, 'invoke', 'cas', [3 - i, 4 - i])),
-      ...[0, 1, 2, 3].map((i) => event(i, 'ok', 'cas')),
-    )
-    const args = ['check', fine, hard, '--model', 'cas-register', '--initial', '0', '--steps', '1']
-    const { code, stdout } = await seedbed([...args, '--verify'], cwd)
-    expect(stdout).toMatch(/^hard\.json · unknown$/m)
-    expect(stdout).toMatch(/undecided after \d+ steps?; --steps allows more/)
-    expect(code).toBe(3)
-    expect((await seedbed([...args, stale], cwd)).code).toBe(1)
-  })
+  it.concurrent(
+    'exits with code 3 if it reaches the --steps limit without a violation',
+    { tags: 'long' },
+    async () => {
+      const hard = file(
+        'hard.json',
+        ...[0, 1, 2, 3].map((i) => event(i, 'invoke', 'cas', [3 - i, 4 - i])),
+        ...[0, 1, 2, 3].map((i) => event(i, 'ok', 'cas')),
+      )
+      const args = ['check', fine, hard, '--model', 'cas-register', '--initial', '0', '--steps', '1']
+      const { code, stdout } = await seedbed([...args, '--verify'], cwd)
+      expect(stdout).toMatch(/^hard\.json · unknown$/m)
+      expect(stdout).toMatch(/undecided after \d+ steps?; --steps allows more/)
+      expect(code).toBe(3)
+      expect((await seedbed([...args, stale], cwd)).code).toBe(1)
+    },
+  )
 
   it.concurrent(
-    'on transactions names the anomaly, its cycle, and the levels that still hold',
+    'reports a transaction anomaly with its cycle and the isolation levels that still hold',
     { tags: 'long' },
     async () => {
       const told = await seedbed(['check', skew, '--model', 'list-append'], cwd)
@@ -147,7 +151,7 @@ describe('a verdict', () => {
   )
 
   it.concurrent(
-    'on transactions tries each order of the writes that the history does not show',
+    'finds a transaction anomaly by trying each write order that the history leaves open',
     { tags: 'long' },
     async () => {
       const txn = (process: number, type: string, ...steps: unknown[][]) => event(process, type, 'txn', steps)
@@ -171,7 +175,7 @@ describe('a verdict', () => {
   )
 
   it.concurrent(
-    'on transactions is verified by its cycles or its order, and is told when there is neither',
+    'certifies a transaction verdict with --verify, or says that it has no certificate',
     { tags: 'long' },
     async () => {
       const verify = ['--model', 'list-append', '--verify']
@@ -190,27 +194,31 @@ describe('a verdict', () => {
 
 const good = ['--model', 'register']
 const cases: [what: string, args: string[], sentence: RegExp][] = [
-  ['no model', [fine], /required option '--model <name>' not specified/],
+  ['a missing --model', [fine], /required option '--model <name>' not specified/],
   ['an unknown model', [fine, '--model', 'registr'], /--model: .*did you mean "register"\?/m],
-  ['no file', good, /missing required argument 'history'/],
+  ['a missing file argument', good, /missing required argument 'history'/],
   ['a file that is not there', [fine, 'gone.json', ...good], /there is no file gone\.json/],
   ['a folder', ['.', ...good], /\. is a folder/],
   ['stdin twice', ['-', '-', ...good], /"-" is given twice/],
   [
-    'an initial value where there is none',
+    '--initial with a model without an initial value',
     [fine, '--model', 'queue', '--initial', '1'],
     /--initial: the model queue/,
   ],
   [
-    'a level without transactions',
+    '--level with a non-transactional model',
     [fine, ...good, '--level', 'serializable'],
     /--level: it has no effect on/,
   ],
   ['an unknown level', [skew, '--model', 'list-append', '--level', 'x'], /--level: "x" is not a level/],
-  ['steps of transactions', [skew, '--model', 'list-append', '--steps', '1'], /--steps: it has no effect on/],
+  [
+    '--steps with a transactional model',
+    [skew, '--model', 'list-append', '--steps', '1'],
+    /--steps: it has no effect on/,
+  ],
   ['an empty file', [file('empty.json'), ...good], /empty\.json:1: expected a history, found an empty file/],
   [
-    'something else',
+    'a file that is not a history',
     [file('else.txt', 'Dear diary,'), ...good],
     /else\.txt:1: expected a history: the log of/,
   ],
@@ -220,7 +228,7 @@ const cases: [what: string, args: string[], sentence: RegExp][] = [
     /cut\.json:3: expected a closing " before the end of the line/,
   ],
   [
-    'a line of the log that is none',
+    'a malformed Jepsen log line',
     [
       file('odd.log', 'INFO  jepsen.util - 3 :invoke :read nil', 'INFO  jepsen.util - 3 :answers :read 1'),
       ...good,
@@ -228,12 +236,12 @@ const cases: [what: string, args: string[], sentence: RegExp][] = [
     /odd\.log:2: expected "process :type :f value"/,
   ],
   [
-    'EDN that is none',
+    'malformed EDN',
     [file('odd.edn', '{:process 1, :type'), ...good],
     /odd\.edn:1: the operation that begins here has no closing }/,
   ],
   [
-    'an answer nobody asked for',
+    'a response without a request',
     [file('nobody.json', read(1)[1]), ...good],
     /nobody\.json:1: process 1 completes/,
   ],
@@ -243,20 +251,20 @@ const cases: [what: string, args: string[], sentence: RegExp][] = [
     /push\.json:3: the model register knows read, write; found "push"/,
   ],
   [
-    'an answer of another kind',
+    'a response of the wrong type',
     [file('set.json', ...read(7)), '--model', 'set'],
     /set\.json:2: .* returned 7/,
   ],
   ['a key that is missing', [fine, '--model', 'kv'], /fine\.json:1: expected a field key for the model kv/],
   [
-    'no transaction',
+    'a plain operation in a transactional model',
     [fine, '--model', 'rw-register'],
     /fine\.json:1: expected a transaction, a list of steps/,
   ],
 ]
 
-describe('bad input', { tags: 'long' }, () => {
-  it.concurrent('in one file does not affect the verdicts of others', async () => {
+describe('seedbed check with invalid input', { tags: 'long' }, () => {
+  it.concurrent('still checks the other files if one is invalid', async () => {
     const okay = file('okay.json', ...write(1), event(1, 'okay', 'read'))
     const args = ['check', okay, file('blank.edn', ''), stale, ...good]
     const told = await seedbed(args, cwd)
@@ -270,7 +278,7 @@ describe('bad input', { tags: 'long' }, () => {
     expect(objects(json)[1].error).toBe('blank.edn:1: expected a history, found an empty file')
   })
 
-  it('a history that does not fit the heap is an error, and the other files are judged', async () => {
+  it('reports a history that exceeds the heap as an error, and checks the other files', async () => {
     const huge = file('huge.json', event(0, 'invoke', 'write', Array(3_000_000).fill({})))
     const padded = file('padded.json', ...write(1), ...read(2), ' '.repeat(1_000_000))
     const env = { NODE_OPTIONS: '--max-old-space-size=32' }
@@ -284,10 +292,13 @@ describe('bad input', { tags: 'long' }, () => {
     ])
   })
 
-  it.concurrent.each(cases)('%s', async (_what, args, sentence) => {
-    const { code, stdout, stderr } = await seedbed(['check', ...args], cwd)
-    expect(stderr).toMatch(/^seedbed: [^\n]+[^.\n]\n$/)
-    expect(stderr).toMatch(sentence)
-    expect({ code, stdout }).toEqual({ code: 2, stdout: '' })
-  })
+  it.concurrent.each(cases)(
+    'exits with code 2 and a one-line error for %s',
+    async (_what, args, sentence) => {
+      const { code, stdout, stderr } = await seedbed(['check', ...args], cwd)
+      expect(stderr).toMatch(/^seedbed: [^\n]+[^.\n]\n$/)
+      expect(stderr).toMatch(sentence)
+      expect({ code, stdout }).toEqual({ code: 2, stdout: '' })
+    },
+  )
 })

@@ -7,7 +7,7 @@ import { folder, objects, warm as seedbed } from './command.js'
 const cwd = folder()
 afterAll(() => rmSync(cwd, { recursive: true, force: true }))
 
-it('compares the choices of a scenario, and writes a report', async () => {
+it('seedbed compare tabulates the results for each value of a parameter, and writes a report', async () => {
   const { code, stdout, stderr } = await seedbed(
     ['compare', 'replicated-kv', '--by', 'store=raft,asynchronous', '--seeds', '4', '--report', 'both.html'],
     cwd,
@@ -21,7 +21,7 @@ it('compares the choices of a scenario, and writes a report', async () => {
   expect(readFileSync(join(cwd, 'both.html'), 'utf8')).toContain('What clients met in seed')
 })
 
-it('accepts any parameter, and prints JSON', async () => {
+it('seedbed compare accepts a numeric parameter, and prints JSON', async () => {
   const printed = await seedbed(
     ['compare', 'raft-kv', '--by', 'servers=3,5', '--seeds', '2', '--set', 'seconds=3', '--json'],
     cwd,
@@ -53,7 +53,7 @@ it.each([
     '--by: store: "rft" is not one of its values; did you mean "raft"?',
   ],
   [['replicated-kv', '--set', 'store=raft'], '--set: store is the parameter to compare'],
-])('compare %j is refused: %s', async (args, sentence) => {
+])('seedbed compare rejects %j with "%s"', async (args, sentence) => {
   const { code, stderr, stdout } = await seedbed(['compare', ...args], cwd)
   expect(stderr).toContain(`seedbed: ${sentence}`)
   expect([code, stdout]).toEqual([2, ''])

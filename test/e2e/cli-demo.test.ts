@@ -6,7 +6,7 @@ import { folder, text, warm } from './command.js'
 const cwd = folder()
 afterAll(() => rmSync(cwd, { recursive: true, force: true }))
 
-it('finds a stale read of an isolated leader, and draws it', async () => {
+it('seedbed demo finds a stale read from an isolated leader, and writes a report and a replayable failure', async () => {
   const { code, stdout } = await warm(['demo', '--report', 'demo.html'], cwd)
   expect(stdout).toContain('no violation in 25 runs')
   // The story that the text tells: the partition lasts while the client reads.

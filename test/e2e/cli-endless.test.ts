@@ -54,28 +54,25 @@ writeFileSync(join(cwd, 'counted.ts'), counter(LOOP))
 writeFileSync(join(cwd, 'counted.mjs'), counter('void (async () => { for (;;) await n })()'))
 writeFileSync(join(cwd, 'counted.cjs'), commonJs(counter(LOOP)))
 
-describe('a handler that takes too many steps', { timeout: 600_000 }, () => {
+describe('seedbed run with an infinite loop in an instrumented handler', { timeout: 600_000 }, () => {
   it.each([
     ['counted.ts', '2'],
     ['counted.mjs', '1'],
     ['counted.cjs', '1'],
-  ])(
-    'fails each seed of a campaign, and is shrunk and replayed: %s with %s workers',
-    async (file, workers) => {
-      rmSync(join(cwd, 'seedbed-failures'), { recursive: true, force: true })
-      const campaign = await seedbed(['run', file, '--seeds', '3', '--workers', workers], cwd)
-      expect(campaign.code).toBe(1)
-      expect(campaign.stdout).toContain('0 of 3 runs passed, 3 failed')
-      const replay = await seedbed(['replay', 'seedbed-failures/endless-seed-0.min.json'], cwd)
-      expect(replay.code).toBe(1)
-      expect(replay.stdout).toContain(`n2 does not return from the loop at ${file}:17`)
-    },
-  )
+  ])('fails each seed, and writes a shrunk failure that replays (%s, %s workers)', async (file, workers) => {
+    rmSync(join(cwd, 'seedbed-failures'), { recursive: true, force: true })
+    const campaign = await seedbed(['run', file, '--seeds', '3', '--workers', workers], cwd)
+    expect(campaign.code).toBe(1)
+    expect(campaign.stdout).toContain('0 of 3 runs passed, 3 failed')
+    const replay = await seedbed(['replay', 'seedbed-failures/endless-seed-0.min.json'], cwd)
+    expect(replay.code).toBe(1)
+    expect(replay.stdout).toContain(`n2 does not return from the loop at ${file}:17`)
+  })
 })
 
-describe('a handler that never returns from code whose steps are not counted', { timeout: 600_000 }, () => {
+describe('seedbed run with a handler that hangs in uninstrumented code', { timeout: 600_000 }, () => {
   it.each([[['--seed', '7']], [['--seeds', '3', '--from', '7', '--workers', '1']]])(
-    'is told of, with its seed, node and event: %s',
+    'reports the seed, node and event (%s)',
     async (args) => {
       const told = await endless(['run', 'endless.mjs', ...args], cwd)
       expect(told).toMatch(/seed 7 of \S*endless\S* has run for 0\.5 s and has not ended/)
@@ -86,7 +83,7 @@ describe('a handler that never returns from code whose steps are not counted', {
   it.each([
     [['endless.mjs', '--seed', '7'], 'n2 handles receive'],
     [withWorker, 'shows its position'],
-  ])('ends the command without a verdict: %s', async (args, position) => {
+  ])('exits with code 2 after SEEDBED_EVENT_TIMEOUT (%s)', async (args, position) => {
     const { code, stderr } = await seedbed(['run', ...args], cwd, {
       SEEDBED_EVENT_TIMEOUT: '700',
     })
@@ -95,13 +92,13 @@ describe('a handler that never returns from code whose steps are not counted', {
     expect(stderr).toContain(position)
   })
 
-  it('in another thread is reported with its seed', async () => {
+  it('reports the seed if the hang is in a worker thread', async () => {
     const told = await endless(['run', ...withWorker], cwd)
     expect(told).toMatch(/seed (\d+) of \S*endless.* --seed \1` shows its position/)
   })
 
   it.each([[['--seed', '7']], [['--seeds', '2', '--workers', '2']]])(
-    'is waited for as long as it makes sense: %s',
+    'rejects a SEEDBED_PATIENCE that is not an integer (%s)',
     async (args) => {
       const { code, stdout, stderr } = await seedbed(['run', 'endless.mjs', ...args], cwd, {
         SEEDBED_PATIENCE: 'a while',

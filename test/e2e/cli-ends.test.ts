@@ -29,19 +29,22 @@ export default scenario({ name: '${name}', servers: { count: 1, process: Server 
 const run = (file: string, ...more: string[]) =>
   seedbed(['run', file, '--seed', '1', '--no-shrink', ...more], cwd)
 
-describe('a scenario that would end the process', () => {
+describe('seedbed run with a scenario that would terminate the process', () => {
   it.concurrent.each([
     ['handler', 1, /no-uncaught-errors\n.*process\.exit\(0\) was called.* at handler\.ts:6/],
     ['check', 1, /process\.abort\(\) was called.* at check\.ts:8/],
     ['beside', 2, /beside\.ts cannot be loaded: .*process\.exit\(0\) was called.* at beside\.ts:2/],
-  ])('gets an error in its place: %s', async (where, code, sentence) => {
-    const call = where === 'check' ? 'process.abort()' : 'process.exit(0)'
-    const printed = await run(scenarioFile(where, { [where]: call }))
-    expect(printed.code).toBe(code)
-    expect(printed.stdout + printed.stderr).toMatch(sentence)
-  })
+  ])(
+    'reports process.exit or process.abort as an error with its source line (%s.ts)',
+    async (where, code, sentence) => {
+      const call = where === 'check' ? 'process.abort()' : 'process.exit(0)'
+      const printed = await run(scenarioFile(where, { [where]: call }))
+      expect(printed.code).toBe(code)
+      expect(printed.stdout + printed.stderr).toMatch(sentence)
+    },
+  )
 
-  it.concurrent('cannot do so with an uncaught error, or with a promise that never settles', async () => {
+  it.concurrent('exits with code 2 for an unhandled rejection or a top-level await that never settles', async () => {
     const rejected = await run(
       scenarioFile('rejected', { beside: "void Promise.reject(new Error('no one looks'))" }),
     )
@@ -55,14 +58,14 @@ describe('a scenario that would end the process', () => {
   })
 })
 
-it.concurrent('a command ends even if its scenario has left resources open, and names them', async () => {
+it.concurrent('seedbed run exits even if the scenario leaves a timer open, and reports the timer', async () => {
   const { code, stderr } = await run(scenarioFile('open', { beside: 'setInterval(() => undefined, 1000)' }))
   expect(code).toBe(0)
   expect(stderr).toBe('seedbed: the scenario file left open: a timer (open.ts:2)\n')
 })
 
 it.concurrent.each(['SIGINT', 'SIGTERM'] as const)(
-  'a run that never lets go of its thread is ended by %s, and what was found before is printed',
+  '%s stops a run in an infinite loop, and earlier failures are still printed',
   async (signal) => {
     // Of these seeds, the first fails and the second loops for ever, in code whose steps are not counted.
     const file = scenarioFile(signal.toLowerCase(), {

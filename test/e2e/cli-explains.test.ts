@@ -7,7 +7,7 @@ import { folder, warm } from './command.js'
 const cwd = folder()
 afterAll(() => rmSync(cwd, { recursive: true, force: true }))
 
-it('repeats a run without each fault with the errors that its processes know', async () => {
+it('instanceof CallTimeoutError still works when seedbed replay reruns a failure without each fault', async () => {
   writeFileSync(
     join(cwd, 'catches.mjs'),
     `import { at, CallTimeoutError, ensure, scenario, services } from 'seedbed'

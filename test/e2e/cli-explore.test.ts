@@ -39,7 +39,7 @@ const explored = async (...args: string[]) => {
   return { code: printed.code, ...objects(printed)[0] }
 }
 
-describe('explore', () => {
+describe('seedbed explore', () => {
   it.concurrent('finds the published number of states, and reports that all were explored', async () => {
     const all = { code: 0, complete: true, endedBy: 'exhausted', verdict: 'pass', violations: [] }
     expect(await explored('two-phase-spec', '--set', 'n=3')).toMatchObject({
@@ -71,17 +71,21 @@ describe('explore', () => {
     expect(steps).toEqual([1, 2, 3, 4, 5, 6, 7, 8, 9])
   })
 
-  it.concurrent('lists the property that a variant must violate first', { tags: 'long' }, async () => {
-    const { code, violations, variant } = await explored('two-phase-crashes', '--variant', 'half-suffices')
-    expect({ code, variant }).toEqual({ code: 1, variant: 'half-suffices' })
-    const found = violations.map(({ property, steps, path }: any) => [property, steps, path.length])
-    expect(found).toEqual([
-      ['agreement', 7, 7],
-      ['unanimity', 6, 6],
-    ])
-  })
+  it.concurrent(
+    'reports first the property that a faulty variant is expected to violate',
+    { tags: 'long' },
+    async () => {
+      const { code, violations, variant } = await explored('two-phase-crashes', '--variant', 'half-suffices')
+      expect({ code, variant }).toEqual({ code: 1, variant: 'half-suffices' })
+      const found = violations.map(({ property, steps, path }: any) => [property, steps, path.length])
+      expect(found).toEqual([
+        ['agreement', 7, 7],
+        ['unanimity', 6, 6],
+      ])
+    },
+  )
 
-  it.concurrent('is undecided if a limit ended it', { tags: 'long' }, async () => {
+  it.concurrent('is undecided if it stops at the state or depth limit', { tags: 'long' }, async () => {
     const bounded = { code: 3, verdict: 'undecided', complete: false }
     expect(await explored('paxos-spec', '--states', '50')).toMatchObject({
       ...bounded,
@@ -123,7 +127,7 @@ describe('explore', () => {
     expect(await explored('./lock.ts#alone')).toMatchObject({ code: 0, states: 3, parameters: {} })
   })
 
-  it.concurrent('are listed with their variants', { tags: 'long' }, async () => {
+  it.concurrent('has its models and their variants shown by seedbed list', { tags: 'long' }, async () => {
     const models = objects(await seedbed(['list', '--json'], cwd)).filter(({ model }) => model !== undefined)
     const paxos = models.find(({ model }) => model === 'paxos-spec')
     expect(paxos).toMatchObject({ parameters: { acceptors: 3, values: 2, ballots: 2 } })

@@ -8,8 +8,8 @@ afterAll(() => rmSync(cwd, { recursive: true, force: true }))
 
 const only = ['--only', 'one vote in a term']
 
-describe('lab', () => {
-  it('creates the files of a lab once, and names the broken rule and the method', async () => {
+describe('seedbed lab', () => {
+  it('creates starter files without overwriting, and reports the rule and method that a solution gets wrong', async () => {
     const created = await warm(['lab', 'init', 'raft-elections', 'mine'], cwd)
     expect(created).toMatchObject({ code: 0, stderr: '' })
     expect(created.stdout).toContain('npx seedbed lab raft-elections mine/raft.ts --watch')
@@ -25,7 +25,7 @@ describe('lab', () => {
   })
 
   it(
-    'names the rule about messages if a solution waits for one that the lab does not know',
+    'lists the allowed message types if a solution waits for a reply to an unknown one',
     { tags: 'long' },
     async () => {
       const preVote = join(import.meta.dirname, '../tools/lab/fixtures/correct-pre-vote.ts')
@@ -41,10 +41,13 @@ describe('lab', () => {
     },
   )
 
-  it('names the error of a loop that no handler awaits, after a long event', { tags: 'long' }, async () => {
-    writeFileSync(
-      join(cwd, 'throws.ts'),
-      `export class Server {
+  it(
+    'reports an error that an unawaited async function throws after a long computation',
+    { tags: 'long' },
+    async () => {
+      writeFileSync(
+        join(cwd, 'throws.ts'),
+        `export class Server {
         constructor(env) { this.env = env }
         start() { this.repeat() }
         async repeat() {
@@ -54,12 +57,13 @@ describe('lab', () => {
         }
         serve() { return new Promise(() => {}) }
       }`,
-    )
-    const { stdout } = await seedbed(['lab', 'deliver-once', 'throws.ts', '--only', 'tries again'], cwd)
-    expect(stdout).toMatch(/no\s+such\s+text/)
-  })
+      )
+      const { stdout } = await seedbed(['lab', 'deliver-once', 'throws.ts', '--only', 'tries again'], cwd)
+      expect(stdout).toMatch(/no\s+such\s+text/)
+    },
+  )
 
-  it('accepts a loop that no handler awaits, however long it runs', { tags: 'long' }, async () => {
+  it('accepts an unawaited background loop, however long it runs', { tags: 'long' }, async () => {
     writeFileSync(
       join(cwd, 'loop.ts'),
       `export class Server {
@@ -128,10 +132,13 @@ describe('lab', () => {
     },
   )
 
-  it('gives no grade for what it could not judge, and says what to look at', { tags: 'long' }, async () => {
-    const echo = (body: string) => `export class Echo { serve(text) { ${body} } }\n`
-    const files = {
-      'echo/lab.ts': `import { conversation, lab } from 'seedbed/lab'
+  it(
+    'gives no grade to a submission that it could not evaluate, and says why',
+    { tags: 'long' },
+    async () => {
+      const echo = (body: string) => `export class Echo { serve(text) { ${body} } }\n`
+      const files = {
+        'echo/lab.ts': `import { conversation, lab } from 'seedbed/lab'
         import { renameSync, writeFileSync } from 'node:fs'
         let answer
         const talk = conversation(async ({ ask, broken }) => {
@@ -146,35 +153,38 @@ describe('lab', () => {
         }
         export default lab({ name: 'echo', summary: 'echo', file: 'echo.ts', solution: 'Echo',
           stages: [{ name: 'all', properties: [{ name: 'answers', points: 5, rule: 'It answers.', test }] }] })`,
-      'class/ann/echo (1).ts': echo(''),
-      'class/ann/echo (2).ts.txt': `${echo('return text')}// seedbed: 0 of 5 points in the browser\r\n`,
-      'class/bob_1_2_echo-1.ts': `import { same } from './same.js'\n${echo('return same(text)')}// seedbed: 5 of 5 points in the browser`,
-      'class/bob_1_3_same-1.ts': 'export const same = (text) => text',
-      'class/failed.ts': echo("return 'fail'"),
-      'waits.ts': echo("return 'wait'"),
-      'class/packed/echo.zip': '',
-      'out/failed/results.json': '{ "score": 0 }',
-    }
-    for (const [name, text] of Object.entries(files)) {
-      mkdirSync(dirname(join(cwd, name)), { recursive: true })
-      writeFileSync(join(cwd, name), text)
-    }
-    const { code, stdout } = await seedbed(['lab', 'echo', '--grade', 'class', '--out', 'out'], cwd)
-    expect(code).toBe(3)
-    expect(stdout).toMatch(/ann: .*echo \(2\).ts.txt, not .*echo \(1\).ts\n/)
-    expect(stdout.match(/\S+: .* the file says .*/g)).toEqual([
-      'ann: 5 of 5 points here, but the file says 0 of 5',
-    ])
-    expect(stdout).toMatch(/failed: not judged: Error: a mistake of the grader[^]*packed: not judged: unpack/)
-    const rows = readFileSync(join(cwd, 'out/canvas.csv'), 'utf8').split('\n').slice(2, -1)
-    expect(rows).toEqual(['ann,,,ann,,5', 'bob,1,,,,5'])
-    expect(existsSync(join(cwd, 'out/failed/results.json'))).toBe(false)
-    const alone = seedbed(['lab', 'echo', 'waits.ts'], cwd)
-    await expect.poll(() => existsSync(join(cwd, 'pid'))).toBe(true)
-    process.kill(Number(readFileSync(join(cwd, 'pid'), 'utf8')), 'SIGKILL')
-    expect(await alone).toMatchObject({
-      code: 3,
-      stdout: expect.stringMatching(/5 more could not be judged\s+.* was ended/),
-    })
-  })
+        'class/ann/echo (1).ts': echo(''),
+        'class/ann/echo (2).ts.txt': `${echo('return text')}// seedbed: 0 of 5 points in the browser\r\n`,
+        'class/bob_1_2_echo-1.ts': `import { same } from './same.js'\n${echo('return same(text)')}// seedbed: 5 of 5 points in the browser`,
+        'class/bob_1_3_same-1.ts': 'export const same = (text) => text',
+        'class/failed.ts': echo("return 'fail'"),
+        'waits.ts': echo("return 'wait'"),
+        'class/packed/echo.zip': '',
+        'out/failed/results.json': '{ "score": 0 }',
+      }
+      for (const [name, text] of Object.entries(files)) {
+        mkdirSync(dirname(join(cwd, name)), { recursive: true })
+        writeFileSync(join(cwd, name), text)
+      }
+      const { code, stdout } = await seedbed(['lab', 'echo', '--grade', 'class', '--out', 'out'], cwd)
+      expect(code).toBe(3)
+      expect(stdout).toMatch(/ann: .*echo \(2\).ts.txt, not .*echo \(1\).ts\n/)
+      expect(stdout.match(/\S+: .* the file says .*/g)).toEqual([
+        'ann: 5 of 5 points here, but the file says 0 of 5',
+      ])
+      expect(stdout).toMatch(
+        /failed: not judged: Error: a mistake of the grader[^]*packed: not judged: unpack/,
+      )
+      const rows = readFileSync(join(cwd, 'out/canvas.csv'), 'utf8').split('\n').slice(2, -1)
+      expect(rows).toEqual(['ann,,,ann,,5', 'bob,1,,,,5'])
+      expect(existsSync(join(cwd, 'out/failed/results.json'))).toBe(false)
+      const alone = seedbed(['lab', 'echo', 'waits.ts'], cwd)
+      await expect.poll(() => existsSync(join(cwd, 'pid'))).toBe(true)
+      process.kill(Number(readFileSync(join(cwd, 'pid'), 'utf8')), 'SIGKILL')
+      expect(await alone).toMatchObject({
+        code: 3,
+        stdout: expect.stringMatching(/5 more could not be judged\s+.* was ended/),
+      })
+    },
+  )
 })

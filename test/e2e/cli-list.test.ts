@@ -5,9 +5,9 @@ import { folder, objects, warm as seedbed } from './command.js'
 const cwd = folder()
 afterAll(() => rmSync(cwd, { recursive: true, force: true }))
 
-describe('help', () => {
+describe('the seedbed command', () => {
   it.concurrent.each([[], ['list'], ['run'], ['replay'], ['mutants'], ['check'], ['explore']])(
-    'of %s has examples',
+    'prints usage and examples for --help (subcommand: %s)',
     async (...command) => {
       const { code, stdout, stderr } = await seedbed([...command, '--help'], cwd)
       expect({ code, stderr }).toEqual({ code: 0, stderr: '' })
@@ -17,18 +17,18 @@ describe('help', () => {
     },
   )
 
-  it.concurrent('is printed on stderr without a command', async () => {
+  it.concurrent('prints usage on stderr if no subcommand is given', async () => {
     const { code, stdout, stderr } = await seedbed([], cwd)
     expect({ code, stdout }).toEqual({ code: 2, stdout: '' })
     expect(stderr).toContain('Usage: seedbed')
   })
 
-  it.concurrent('prints the version', async () => {
+  it.concurrent('prints its version for --version', async () => {
     expect((await seedbed(['--version'], cwd)).stdout).toMatch(/^\d+\.\d+\.\d+\+[\da-f]{8}\n$/)
   })
 })
 
-describe('list', () => {
+describe('seedbed list', () => {
   it.concurrent('lists scenarios and models, and counts mutants by family', async () => {
     const { code, stdout } = await seedbed(['list'], cwd)
     expect(code).toBe(0)
@@ -37,7 +37,7 @@ describe('list', () => {
     expect(stdout).not.toMatch(/.{101}/)
   })
 
-  it.concurrent('describes the named items', async () => {
+  it.concurrent('prints the details of the scenarios and models given as arguments', async () => {
     const { code, stdout } = await seedbed(['list', 'raft-kv', 'paxos'], cwd)
     expect(code).toBe(0)
     expect(stdout).toMatch(/^raft-kv$/m)
@@ -54,7 +54,7 @@ describe('list', () => {
     expect(stderr).toMatch(/"raft-vk" is not a scenario.*did you mean "raft-kv"\?/)
   })
 
-  it.concurrent('prints one JSON object per line, for the same items as the stored overview', async () => {
+  it.concurrent('prints one JSON object per line with --json, for the same items as the text output', async () => {
     const lines = objects(await seedbed(['list', '--json'], cwd))
     expect(lines[0]).toMatchObject({ scenario: 'raft-kv', parameters: { servers: 5 } })
     expect(lines[0].checks).toContain('linearizable')

@@ -24,16 +24,16 @@ async function loaded(...args: string[]): Promise<string[]> {
   return [...new Set(names)].sort()
 }
 
-it.concurrent('a scenario loads no other protocols', async () => {
+it.concurrent('seedbed run raft-kv loads no unrelated protocols', async () => {
   const used = ['common', 'raft', 'replicated-log', 'state-machines', 'view']
   expect(await loaded('run', 'raft-kv', '--seed', '1')).toEqual(used)
 })
 
-it.concurrent('a specification loads no protocols', async () => {
+it.concurrent('seedbed explore loads only the specification, and no protocol implementation', async () => {
   const args = ['explore', 'two-phase-spec', '--set', 'n=2']
   expect(await loaded(...args)).toEqual(['two-phase-commit/specification'])
 })
 
-it.concurrent('a scenario in a file loads what the file imports', async () => {
+it.concurrent('seedbed run loads no built-in protocol for a scenario file that imports none', async () => {
   expect(await loaded('run', 'pings.ts', '--seed', '1')).toEqual([])
 })

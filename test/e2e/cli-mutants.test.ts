@@ -20,8 +20,8 @@ write(
   "export const m = { name: 'm', caughtBy: 'recovers', server: services.with({ till: class {} }) }",
 )
 
-describe('the mutants of a file', () => {
-  it.concurrent('run in its scenario, are stored and replayed', async () => {
+describe("mutants defined in a user's file", () => {
+  it.concurrent("are run in that file's scenario, and their failures are saved and replay", async () => {
     const args = ['mutants', './orders.ts', '--only', 'charges-twice', '--out', 'caught', '--json']
     const printed = await warm(args, cwd)
     expect(printed).toMatchObject({ code: 0, stderr: '' })
@@ -37,7 +37,7 @@ describe('the mutants of a file', () => {
     expect(objects(again)[0]).toMatchObject({ reproduced: true, sameDigest: true, mutant: 'charges-twice' })
   })
 
-  it.concurrent('determine the exit code by whether they were caught', async () => {
+  it.concurrent('make seedbed mutants exit with code 1 if one of them is not caught', async () => {
     const { code, stdout } = await warm(['mutants', 'orders.ts', '--runs', '5', '--workers', '1'], cwd)
     expect(code).toBe(1)
     expect(stdout).toMatch(/charges-twice +- +charges-recorded-once +same +\d/)
@@ -45,7 +45,7 @@ describe('the mutants of a file', () => {
     expect(stdout).toMatch(/ guarantee\n[^]*1 by guarantees, 0 by conformance rules/)
   })
 
-  it.concurrent('can be run by name from a list', async () => {
+  it.concurrent('can be selected by name with seedbed run --mutant', async () => {
     const args = ['run', 'orders.ts', '--mutant', 'charges-twice', '--seed', '0', '--no-shrink']
     const { code, stdout } = await warm(args, cwd)
     expect(code).toBe(1)
@@ -63,14 +63,14 @@ describe('the mutants of a file', () => {
     ['elsewhere.ts', /m\.scenario: "ordres" is not a scenario that .*did you mean "orders"\?/],
     ['orders.ts#ordres', /file: "ordres" is not a scenario that .*orders\.ts exports/],
     ['throws.ts', /mutant "m" in "orders": services\.with: "till" is not a service of the scenario/],
-  ])('%s is refused in a sentence', async (file, sentence) => {
+  ])('are rejected with an explanation for the invalid argument %s', async (file, sentence) => {
     const { code, stdout, stderr } = await warm(['mutants', file], cwd)
     expect({ code, stdout }).toEqual({ code: 2, stdout: '' })
     expect(stderr).toMatch(sentence)
   })
 })
 
-it('says which kind of check has caught each mutant', async () => {
+it('seedbed mutants reports whether a guarantee or a conformance check caught each mutant', async () => {
   const printed = await warm(
     ['mutants', '--only', 'votes-twice', '--only', 'load-without-bound', '--no-shrink', '--json'],
     cwd,

@@ -7,8 +7,8 @@ import { folder, text, warm } from './command.js'
 const here = folder()
 afterAll(() => rmSync(here, { recursive: true }))
 
-describe('metrics, traces and exports are written', () => {
-  it('for one seed, with a dashboard and alert rules', async () => {
+describe('the export options of seedbed run', () => {
+  it('write metrics, traces, a dashboard and alert rules for one seed', async () => {
     const files = ['--metrics', 'seen/run.om', '--traces', 'seen/traces.json']
     const { code, stdout } = await warm(['run', 'pings.ts', '--seed', '3', ...files], here)
     expect(code).toBe(0)
@@ -24,7 +24,7 @@ traces: seen/traces.json`)
     expect(JSON.parse(text(here, 'seen/traces.json'))).toEqual({ resourceSpans: [] })
   })
 
-  it('for the first failure of a campaign, and for its file', async () => {
+  it('write the metrics of the first failing seed, identical to those of its replay', async () => {
     const many = ['run', 'pings.ts', '--seeds', '3', '--from', '5', '--set', 'limit=5', '--out', 'kept']
     const { code, stdout } = await warm([...many, '--metrics', 'first'], here)
     expect(code).toBe(1)
@@ -34,7 +34,7 @@ traces: seen/traces.json`)
     expect(text(here, 'again')).toMatch(/^seedbed_violations_total\{.*check="few-pings"\} 1 /m)
   })
 
-  it('for other tools, in the format that the name of each file selects', async () => {
+  it('select the Mermaid, ShiViz or Perfetto format by the file extension', async () => {
     const files = ['--export', 'failure.mmd', '--export', 'failure.log', '--export', 'failure.json']
     const failing = ['run', 'pings.ts', '--seed', '5', '--set', 'limit=5', '--out', 'exported']
     const { code, stdout } = await warm([...failing, ...files], here)
@@ -70,7 +70,7 @@ trace for Perfetto: failure.json`)
       /^seedbed: --export: a\.json is requested twice; give another file$/m,
     ],
     [['--metrics', 'a', '--verify'], /^seedbed: --metrics: cannot be used with --verify$/m],
-  ])('but not with %s', async (given, message) => {
+  ])('are rejected if they are invalid: %s', async (given, message) => {
     const { code, stdout, stderr } = await warm(['run', 'pings.ts', '--seed', '1', ...given], here)
     expect([code, stdout]).toEqual([2, ''])
     expect(stderr).toMatch(message)

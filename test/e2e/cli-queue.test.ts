@@ -17,7 +17,7 @@ afterAll(() => {
 
 const recipe = (name: string) => parse(readFileSync(join(root, 'examples/campaigns', name), 'utf8'))
 
-it('--queue names a wrong address without its password, wrong options and missing packages', async () => {
+it('seedbed run --queue reports an invalid address without its password, conflicting options and missing packages', async () => {
   const said = async (...args: string[]) => {
     const { code, stderr } = await warm(['run', 'pings.ts', '--queue', ...args], here)
     return [code, stderr]
@@ -36,7 +36,7 @@ it('--queue names a wrong address without its password, wrong options and missin
   ])
 })
 
-it('the recipes with shards run each seed once', async () => {
+it('the sharding examples for GitHub Actions and Kubernetes run each seed exactly once', async () => {
   const { strategy, steps } = recipe('matrix.yml').jobs.seeds
   const { run } = steps.find(({ run }: any) => run?.includes('seedbed'))
   const matrix = strategy.matrix.shard.map((shard: number) =>
@@ -63,7 +63,7 @@ it('the recipes with shards run each seed once', async () => {
   }
 })
 
-describe.skipIf(!hasRedis)('a queue', () => {
+describe.skipIf(!hasRedis)('a campaign distributed through a Redis queue', () => {
   let port: number
   let url: string
   /** Returns the arguments of a service of the recipe for Docker Compose. */
@@ -83,7 +83,7 @@ describe.skipIf(!hasRedis)('a queue', () => {
     appendFileSync(join(changed, 'pings.ts'), '// changed\n')
   })
 
-  it('gives the results of one machine, although workers and Redis fail and the user leaves', async () => {
+  it('has the same results as a local one despite a dead worker, a Redis restart and an interrupted client', async () => {
     const unreachable = startCommand(['campaigns', '--queue', url], here)
     expect(await unreachable.code).toBe(2)
     expect(unreachable.stderr).toContain(`Redis at 127.0.0.1:${port} cannot be used`)

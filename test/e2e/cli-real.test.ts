@@ -30,38 +30,42 @@ it(
   },
 )
 
-it('three terminals keep a value through kills', { tags: 'long' }, async () => {
-  function terminal(n: number) {
-    const child = spawn(process.execPath, ['main.mjs', String(n)], {
-      cwd,
-      env: { ...process.env, FORCE_COLOR: '0' },
-    })
-    const [lines, ended] = [createInterface({ input: child.stdout }), once(child, 'exit')]
-    const kill = async () => void (child.kill('SIGKILL') && (await ended))
-    onTestFinished(kill)
-    // On a busy machine, a request may time out before the others have started.
-    const type = async (text: string): Promise<string> => {
-      child.stdin.write(`${text}\n`)
-      const line = String(await Promise.race([once(lines, 'line'), ended]))
-      return line.includes("'info'") ? type(text) : line
+it(
+  'the three real processes of the guide keep a value when they are killed and restarted',
+  { tags: 'long' },
+  async () => {
+    function terminal(n: number) {
+      const child = spawn(process.execPath, ['main.mjs', String(n)], {
+        cwd,
+        env: { ...process.env, FORCE_COLOR: '0' },
+      })
+      const [lines, ended] = [createInterface({ input: child.stdout }), once(child, 'exit')]
+      const kill = async () => void (child.kill('SIGKILL') && (await ended))
+      onTestFinished(kill)
+      // On a busy machine, a request may time out before the others have started.
+      const type = async (text: string): Promise<string> => {
+        child.stdin.write(`${text}\n`)
+        const line = String(await Promise.race([once(lines, 'line'), ended]))
+        return line.includes("'info'") ? type(text) : line
+      }
+      return { type, kill, ended, child }
     }
-    return { type, kill, ended, child }
-  }
-  const all = [1, 2, 3].map(terminal)
-  expect(await all[0].type('x=1')).toBe("{ outcome: 'ok', output: null }")
-  expect((await terminal(1).child.stderr.toArray()).join('')).toContain(
-    `is used by the process ${all[0].child.pid}`,
-  )
-  await all[0].kill()
-  expect(await all[1].type('x')).toBe("{ outcome: 'ok', output: '1' }")
-  for (const one of all) await one.kill()
-  const [first] = [1, 2].map(terminal)
-  expect(await first.type('x')).toBe("{ outcome: 'ok', output: '1' }")
-  first.child.stdin.end()
-  expect(await first.ended).toEqual([0, null])
-})
+    const all = [1, 2, 3].map(terminal)
+    expect(await all[0].type('x=1')).toBe("{ outcome: 'ok', output: null }")
+    expect((await terminal(1).child.stderr.toArray()).join('')).toContain(
+      `is used by the process ${all[0].child.pid}`,
+    )
+    await all[0].kill()
+    expect(await all[1].type('x')).toBe("{ outcome: 'ok', output: '1' }")
+    for (const one of all) await one.kill()
+    const [first] = [1, 2].map(terminal)
+    expect(await first.type('x')).toBe("{ outcome: 'ok', output: '1' }")
+    first.child.stdin.end()
+    expect(await first.ended).toEqual([0, null])
+  },
+)
 
-it('Ctrl-C leaves no server of a lab solution', { tags: 'long' }, async () => {
+it('Ctrl-C on seedbed real stops all server processes', { tags: 'long' }, async () => {
   const words = ['real', join(root, 'labs/primary-backup/staff/store.ts'), '--lab', 'primary-backup']
   const { code, stdout } = await struckAt(/Clients send/, words, cwd, 'SIGINT')
   const pids = [...stdout.matchAll(/as process (\d+)/g)].map(([, pid]) => Number(pid))
@@ -69,7 +73,7 @@ it('Ctrl-C leaves no server of a lab solution', { tags: 'long' }, async () => {
   for (const pid of pids) expect(() => process.kill(pid, 0)).toThrow('ESRCH')
 })
 
-it('a scenario without clients is refused', { tags: 'long' }, async () => {
+it('seedbed real rejects a scenario without clients', { tags: 'long' }, async () => {
   expect(await warm(['real', 'pings.ts'], cwd)).toMatchObject({
     code: 2,
     stderr: expect.stringContaining('has no clients'),

@@ -6,7 +6,7 @@ import { failing, folder, objects, seedbed, text, warm } from './command.js'
 const cwd = folder()
 afterAll(() => rmSync(cwd, { recursive: true, force: true }))
 
-describe('replay', () => {
+describe('seedbed replay', () => {
   it.concurrent('reproduces a failure in a new process: same digest, same violation', async () => {
     const [found] = objects(await warm(failing('again', '--seed', '4', '--json'), cwd))
     const [{ file, check, message, at, node }] = found.failures
@@ -22,7 +22,7 @@ describe('replay', () => {
     expect((await warm(['replay', file], cwd)).stdout).toContain('reproduced: same digest, same violation')
   })
 
-  it.concurrent('finds the scenario from where the failure file is, wherever the command is started', async () => {
+  it.concurrent('resolves the scenario relative to the failure file, from any working directory', async () => {
     await warm(failing('deep/er', '--seed', '4'), cwd)
     const { code, stdout } = await warm(['replay', join(cwd, 'deep/er/pings-seed-4.json')], '/')
     expect({ code, same: stdout.includes('same digest') }).toEqual({ code: 1, same: true })
@@ -54,7 +54,7 @@ describe('replay', () => {
   })
 })
 
-describe('mutants', () => {
+describe('seedbed mutants', () => {
   it.concurrent(
     'stores the failure of a mutant, which does not occur in the correct protocol',
     { tags: 'long' },

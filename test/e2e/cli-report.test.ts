@@ -7,12 +7,12 @@ import { failing, folder, text, warm } from './command.js'
 const cwd = folder()
 afterAll(() => rmSync(cwd, { recursive: true, force: true }))
 
-describe('--report', () => {
+describe('seedbed run --report', () => {
   it.concurrent.each([
     ['a run', ['run', 'raft-kv', '--seed', '7'], 0],
     ['a campaign', ['run', 'raft-kv', '--seeds', '5'], 0],
     ['a failure', failing('reported', '--seed', '3'), 1],
-  ])('of %s is one file that asks nothing of the network', async (what, args, code) => {
+  ])('writes one HTML file without external resources for %s', async (what, args, code) => {
     const path = join(cwd, 'reports', `${what}.html`)
     expect((await warm([...args, '--report', path], cwd)).code).toBe(code)
     const html = text(path)

@@ -7,7 +7,7 @@ import { failing, folder, objects, seedbed, struckAt, text, warm } from './comma
 const cwd = folder()
 afterAll(() => rmSync(cwd, { recursive: true, force: true }))
 
-describe('run --seed', () => {
+describe('seedbed run --seed', () => {
   it.concurrent('prints all details of one run', async () => {
     const { code, stdout } = await warm(['run', 'raft-kv', '--seed', '7'], cwd)
     expect(code).toBe(0)
@@ -66,14 +66,14 @@ describe('run --seed', () => {
     })
   })
 
-  it.concurrent('does not mix the output of a scenario with JSON', async () => {
+  it.concurrent("sends the scenario's own output to stderr with --json", async () => {
     const printed = await seedbed(['run', 'pings.ts', '--seed', '1', '--set', 'talk=true', '--json'], cwd)
     expect(objects(printed)).toHaveLength(1)
     expect(printed.stderr).toContain('a scenario talks')
   })
 })
 
-describe('run --seeds', () => {
+describe('seedbed run --seeds', () => {
   it.concurrent('has the same verdicts and digests with any number of threads', async () => {
     const campaign = async (workers: string) => {
       const args = ['run', 'pings.ts', '--seeds', '24', '--from', '10', '--set', 'limit=70', '--json']
@@ -95,7 +95,7 @@ describe('run --seeds', () => {
       expect(text(cwd, 'by-1', file)).toBe(text(cwd, 'by-2', file))
   })
 
-  it.concurrent('writes at most twenty files, and counts other failures', async () => {
+  it.concurrent('writes at most 20 failure files, but counts all failures', async () => {
     const printed = await warm(failing('many', '--seeds', '30', '--json', '--workers', '1'), cwd)
     const [{ failed, failures }] = objects(printed)
     expect(printed.code).toBe(1)
@@ -152,14 +152,14 @@ describe('run --seeds', () => {
     ])
   })
 
-  it.concurrent('prints tables that fit a terminal, and colours only if they are wanted', async () => {
+  it.concurrent('prints tables within 80 columns, without colour codes if colours are off', async () => {
     const { stdout } = await warm(['run', 'pings.ts', '--seeds', '10', '--workers', '1'], cwd)
     expect(stdout).toMatch(/10 of 10 runs passed/)
     expect(Math.max(...stdout.split('\n').map((line) => line.length))).toBeLessThanOrEqual(80)
     expect(stdout).not.toContain('\u001b[')
   })
 
-  it.concurrent('finds one of several scenarios by its name', async () => {
+  it.concurrent("selects one of a file's scenarios with file#export", async () => {
     writeFileSync(
       join(cwd, 'two.ts'),
       "import pings from './pings.ts'\nexport const a = pings\nexport const b = { ...pings, name: 'b' }",
@@ -168,16 +168,19 @@ describe('run --seeds', () => {
     expect(result.scenario).toBe('b')
   })
 
-  it.concurrent.each(['a.mjs', 'a.cjs', 'a.js', 'a.mts'])('loads %s', async (name) => {
-    const body =
-      "scenario({ name: 'idle', servers: { count: 1, process: class {} }, duration: 10, checks: [] })"
-    const source =
-      /c?js$/.test(name) && !name.endsWith('.mjs')
-        ? `const { scenario } = require('seedbed')\nmodule.exports = ${body}`
-        : `import { scenario } from 'seedbed'\nexport default ${body}`
-    writeFileSync(join(cwd, name), source)
-    expect((await warm(['run', name, '--seed', '1'], cwd)).stdout).toMatch(/idle · seed 1 · passed/)
-  })
+  it.concurrent.each(['a.mjs', 'a.cjs', 'a.js', 'a.mts'])(
+    'loads a scenario from the file %s',
+    async (name) => {
+      const body =
+        "scenario({ name: 'idle', servers: { count: 1, process: class {} }, duration: 10, checks: [] })"
+      const source =
+        /c?js$/.test(name) && !name.endsWith('.mjs')
+          ? `const { scenario } = require('seedbed')\nmodule.exports = ${body}`
+          : `import { scenario } from 'seedbed'\nexport default ${body}`
+      writeFileSync(join(cwd, name), source)
+      expect((await warm(['run', name, '--seed', '1'], cwd)).stdout).toMatch(/idle · seed 1 · passed/)
+    },
+  )
 
   it.concurrent('loads CommonJS that was compiled from ESM', async () => {
     const source = `Object.defineProperty(exports, '__esModule', { value: true })

@@ -12,7 +12,7 @@ const failing = (out: string, ...more: string[]) => [
   ...more,
 ]
 
-describe('shrink', () => {
+describe('seedbed shrink', () => {
   it.concurrent('writes a smaller failure to a second file, which replays in another process', async () => {
     const [{ failures }] = objects(await warm(failing('shrunk', '--seed', '0', '--no-shrink', '--json'), cwd))
     const [{ file, check, shrunk }] = failures
@@ -46,18 +46,22 @@ describe('shrink', () => {
     },
   )
 
-  it.concurrent('continues in the same file after the time limit', { tags: 'long' }, async () => {
-    await warm(failing('stopped', '--seed', '0', '--no-shrink'), cwd)
-    const file = 'stopped/raft-elections-votes-for-any-log-seed-0.json'
-    const small = file.replace('.json', '.min.json')
-    const stopped = await warm(['shrink', file, '--shrink-for', '1ms'], cwd)
-    expect(stopped.code).toBe(0)
-    expect(stopped.stdout).toContain('stopped after 0 s')
-    expect(stopped.stdout).toContain(`npx seedbed shrink ${small}`)
-    const ended = await warm(['shrink', small, '--budget', '1h'], cwd)
-    expect(ended.stdout).toMatch(/shrunk from \d+ faults, \d+ operations to .* nothing more can be removed/)
-    expect(ended.stdout).toContain(`npx seedbed replay ${small}`)
-  })
+  it.concurrent(
+    'can resume from its output file after it stops at the time limit',
+    { tags: 'long' },
+    async () => {
+      await warm(failing('stopped', '--seed', '0', '--no-shrink'), cwd)
+      const file = 'stopped/raft-elections-votes-for-any-log-seed-0.json'
+      const small = file.replace('.json', '.min.json')
+      const stopped = await warm(['shrink', file, '--shrink-for', '1ms'], cwd)
+      expect(stopped.code).toBe(0)
+      expect(stopped.stdout).toContain('stopped after 0 s')
+      expect(stopped.stdout).toContain(`npx seedbed shrink ${small}`)
+      const ended = await warm(['shrink', small, '--budget', '1h'], cwd)
+      expect(ended.stdout).toMatch(/shrunk from \d+ faults, \d+ operations to .* nothing more can be removed/)
+      expect(ended.stdout).toContain(`npx seedbed replay ${small}`)
+    },
+  )
 
   it.concurrent('writes no file if the failure does not occur any more', async () => {
     await warm(failing('passes', '--seed', '0', '--no-shrink'), cwd)
@@ -75,7 +79,7 @@ describe('shrink', () => {
     [['shrink', 'pings.ts'], 'not a failure file'],
     [['shrink', 'pings.ts', '--runs', '0'], '--runs must be an integer from 1 to 1000000000, but got "0"'],
     [['shrink'], "missing required argument 'failure'"],
-  ])('%j is refused in a sentence', async (args, sentence) => {
+  ])('rejects the arguments %j with an explanation', async (args, sentence) => {
     const { code, stdout, stderr } = await warm(args, cwd)
     expect({ code, stdout }).toEqual({ code: 2, stdout: '' })
     expect(stderr).toContain(sentence)
@@ -83,11 +87,11 @@ describe('shrink', () => {
   })
 })
 
-describe('run', () => {
+describe('seedbed run', () => {
   it.concurrent.each([
-    ['in its own thread', ['--seed', '20000']],
-    ['in another', ['--from', '20000', '--seeds', '1', '--workers', '2']],
-  ])('keeps the smallest plan so far when SIGTERM ends shrinking %s', async (_, seeds) => {
+    ['in the main thread', ['--seed', '20000']],
+    ['in a worker thread', ['--from', '20000', '--seeds', '1', '--workers', '2']],
+  ])('saves the smallest plan so far if SIGTERM interrupts shrinking %s', async (_, seeds) => {
     const out = `struck-${seeds.length}`
     const file = join(cwd, out, 'raft-late-replies-counts-old-replies-seed-20000.json')
     let sent = false

@@ -24,8 +24,8 @@ function before(behind: string, ...args: string[]): Promise<string> {
 /** Where writing fails as on a full disk. */
 const full = '/dev/full'
 
-describe('a failure is reported, with its exit code,', () => {
-  it('if its file cannot be written, which is reported last', async () => {
+describe('seedbed run still reports a failure with exit code 1', () => {
+  it('if the failure file cannot be written', async () => {
     writeFileSync(join(here, 'seedbed-failures'), '')
     const { code, stdout, stderr } = await seedbed(
       ['run', 'pings.ts', '--set', 'limit=5', '--seeds', '3'],
@@ -40,7 +40,7 @@ describe('a failure is reported, with its exit code,', () => {
     )
   })
 
-  it.runIf(existsSync(full))('where the disk is full: a report, and a history', async () => {
+  it.runIf(existsSync(full))('if --report and --history fail on a full disk', async () => {
     const files = ['--report', full, '--history', full]
     const { code, stdout, stderr } = await seedbed(failing('kept', '--seed', '1', ...files), here)
     expect(code).toBe(1)
@@ -54,7 +54,7 @@ describe('a failure is reported, with its exit code,', () => {
     expect(passed.stdout).toContain('passed')
   })
 
-  it.runIf(existsSync(full))('where nothing can be printed', async () => {
+  it.runIf(existsSync(full))('if stdout cannot be written', async () => {
     const found = await before(`> ${full}`, ...failing('unprinted', '--seeds', '2'))
     expect(found).toMatch(/the output cannot be written: ENOSPC[^]*exit 1$/m)
     expect(text(here, 'unprinted/pings-seed-0.json')).toContain('few-pings')
@@ -69,7 +69,7 @@ describe('a failure is reported, with its exit code,', () => {
   })
 })
 
-describe('a device', () => {
+describe('a device file given to --history', () => {
   it('is written to, not replaced', async () => {
     const printed = await before('| cat', 'run', 'pings.ts', '--seed', '1', '--history', '/dev/stdout')
     expect(printed).toMatch(/passed[^]*exit 0$/m)

@@ -11,14 +11,14 @@ const leaking = text(cwd, 'pings.ts')
   .replace('let built = 0', 'let built = 0\nconst known = new Set<number>()')
   .replace('this.received++', 'known.add(this.received++)\n    this.env.log(`${known.size} known`)')
 
-describe('run --verify', () => {
+describe('seedbed run --verify', () => {
   it.concurrent('reports that both runs of each seed are equal', async () => {
     const { code, stdout } = await warm(['run', 'pings.ts', '--verify', '--seeds', '3'], cwd)
     expect(stdout).toBe('pings · deterministic · 3 seeds, each run twice, every event the same\n')
     expect(code).toBe(0)
   })
 
-  it.concurrent('names the first difference and its place', async () => {
+  it.concurrent('reports the first event at which two runs differ, and the variable that causes it', async () => {
     writeFileSync(join(cwd, 'leaking.ts'), leaking)
     const told = await seedbed(['run', 'leaking.ts', '--verify', '--seed', '1'], cwd)
     expect(told.stdout).toMatch(
@@ -48,13 +48,13 @@ describe('run --verify', () => {
     expect(code).toBe(1)
   })
 
-  it.concurrent('rejects options for threads and reports', async () => {
+  it.concurrent('rejects --workers', async () => {
     const { code, stderr } = await warm(['run', 'pings.ts', '--verify', '--workers', '2'], cwd)
     expect([code, stderr]).toEqual([2, 'seedbed: --workers: cannot be used with --verify\n'])
   })
 })
 
-it.concurrent('run names variables that servers share, even if every run passes', async () => {
+it.concurrent('seedbed run reports a variable that servers share, even if every check passes', async () => {
   writeFileSync(join(cwd, 'total.mjs'), 'let total = 0\nexport const add = (n) => (total += n)\n')
   const sharing = `import { callers, scenario, services } from 'seedbed'
 import { add } from './total.mjs'

@@ -91,7 +91,7 @@ const FILES = {
   'course.md': `# Course\n${'\nText.\n'.repeat(40)}## Week\n[Read](reading.md) [notes](notes.txt)\n\n- lab: ./probe`,
 }
 
-describe.skipIf(installed === undefined)('a published course', () => {
+describe.skipIf(installed === undefined)('a course published as a web page', () => {
   let browser: Browser
   let page: Page
   const logged: string[] = []
@@ -118,7 +118,7 @@ describe.skipIf(installed === undefined)('a published course', () => {
   const widthOf = (name: string) =>
     page.getByRole('img', { name }).evaluate((image: { naturalWidth: number }) => image.naturalWidth)
 
-  it('has downloads, and readings with pictures and anchors that lead on to the next item', async () => {
+  it('has working downloads, images, anchors and links to the next item', async () => {
     await page.goto(address)
     const [download] = await Promise.all([page.waitForEvent('download'), page.click('text=notes')])
     expect(readFileSync(await download.path(), 'utf8')).toBe('The notes.')
@@ -147,7 +147,7 @@ describe.skipIf(installed === undefined)('a published course', () => {
     return page.innerText('#score')
   }
 
-  it('gives the same points in the browser and in each version of Node', async () => {
+  it('grades a solution the same in the browser as in each Node version', async () => {
     const main = join(inject('project'), 'node_modules/seedbed/dist/cli/main.js')
     for (const node of [process.execPath, process.env.SEEDBED_NEWEST_NODE].filter(
       (one) => one !== undefined,
@@ -164,7 +164,7 @@ describe.skipIf(installed === undefined)('a published course', () => {
     expect(score).toContain(`${PROPERTIES.length - LOST.length} of ${PROPERTIES.length} points`)
   })
 
-  it('refuses a regular expression that Node 20 lacks on both sides', async () => {
+  it('rejects regular expression syntax that Node 20 lacks, both in the browser and on the command line', async () => {
     expect(await gradeInBrowser('pattern.ts')).toContain('two groups with one name')
     expect((await seedbed(['lab', 'probe', 'pattern.ts'], cwd)).stderr).toContain('two groups with one name')
   })

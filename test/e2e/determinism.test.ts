@@ -26,14 +26,14 @@ const digests = `async (name = 'raft-kv') => {
 /** One system of each kind: calls with retries, transactions and messages. */
 const services = ['resilient-calls', 'bank', 'saga-choreographed']
 
-describe('a seed, in the packed library,', () => {
+describe('a seeded run of the packed library', () => {
   const program = `${load.module}
     const first = await (${digests})()
     for (let seed = 1000; seed < 1010; seed++) await run(raftKv, { seed, parameters: { seconds: 2 } })
     console.log(JSON.stringify([first, await (${digests})()]))`
   const [expected, later] = printed('module', program) as string[][]
 
-  it('has a digest', () => {
+  it('has a 16-digit hexadecimal digest that differs between seeds', () => {
     expect(expected).toEqual([1, 42].map(() => expect.stringMatching(/^[0-9a-f]{16}$/) as unknown))
     expect(new Set(expected).size).toBe(2)
   })
@@ -43,7 +43,7 @@ describe('a seed, in the packed library,', () => {
   })
 
   it(
-    'has the same digest by require, with other settings for garbage collection and optimization',
+    'has the same digest when loaded with require and with different V8 heap and optimization flags',
     { tags: 'long' },
     () => {
       const commonjs = `${load.commonjs} (${digests})().then((found) => console.log(JSON.stringify(found)))`

@@ -32,7 +32,7 @@ describe.each(['4', '5'])('fast-check %s', (version) => {
     return `${version}/${name}`
   }
 
-  it('has types that fit our arbitraries, in both formats', async () => {
+  it("type-checks with seedbed's arbitraries in ESM and CommonJS", async () => {
     const files = (version === '4' ? ['types', 'only-4'] : ['types']).flatMap((name) =>
       ['mts', 'cts'].map((format) => copy(`fast-check/${name}.ts`, `${name}.${format}`)),
     )
@@ -40,7 +40,7 @@ describe.each(['4', '5'])('fast-check %s', (version) => {
     expect(await project.shell(`${tsc} --module nodenext ${files.join(' ')}`)).toEqual({ code: 0, text: '' })
   })
 
-  it('draws, shrinks and replays our arbitraries, alone and combined with its own', async () => {
+  it("generates, shrinks and replays seedbed's arbitraries, alone and combined with its own", async () => {
     const { code, text } = await project.shell(`${node} ${copy('fast-check/properties.mjs', 'main.mjs')}`)
     expect(code, text).toBe(0)
     const shown = JSON.parse(text) as { version: string; found: object }

@@ -11,10 +11,10 @@ const page = readFileSync(`${root}docs/explanations/from-one-server-to-many.md`,
 const steps = [...page.matchAll(/^`npx seedbed (run growing .+)`\n\n```\n([^]*?)^```/gm)]
 const spaced = (text: string): string => text.replace(/\s+/g, ' ').trim()
 
-it('the page of the growing shop has the output of nine steps', () => expect(steps).toHaveLength(9))
+it('from-one-server-to-many.md shows nine commands with their output', () => expect(steps).toHaveLength(9))
 
 it.each(steps.map(([, command, shown]) => [command, shown]))(
-  '%s prints what the page shows',
+  'seedbed %s prints the output shown in from-one-server-to-many.md',
   async (command, shown) => {
     // Later failures do not change the description of the first one.
     const bail = /\bruns\b|kinds/.test(shown) || command.includes('--seed ') ? [] : ['--bail']

@@ -14,24 +14,24 @@ async function expectPass(command: string, env?: Record<string, string>): Promis
   expect(code, text).toBe(0)
 }
 
-it.each(['', 'true'])('leaves the process as it was, with FAKE=%j', (FAKE) =>
+it.each(['', 'true'])('seedbed leaves the global state of the host process unchanged (FAKE=%j)', (FAKE) =>
   expectPass('node in-node.mjs', { FAKE }),
 )
 
-it('works with the fake timers, assertions and snapshots of vitest', async () => {
+it('seedbed works with the fake timers, assertions and snapshots of vitest', async () => {
   await expectPass('npx vitest run --update')
   await expectPass('npx vitest run assertions', { SEEDBED_SEEDS: '7' })
   const changed = await project.shell('npx vitest run assertions -t shares', { ANSWER: 'pears' })
   expect(changed.text).toMatch(/violates story[^]*every run 1` mismatched/)
 })
 
-it('works with the sandbox, fake timers and snapshots of jest', async ({ skip }) => {
+it('seedbed works with the sandbox, fake timers and snapshots of jest', async ({ skip }) => {
   if (spawnSync('jest', ['--version']).status !== 0) skip('jest is not in PATH')
   await expectPass('jest --runInBand --updateSnapshot')
 })
 
 // The conversion to CommonJS mistakes a private field for an export with the same name.
-it('has no private field that overwrites an export', () => {
+it('no private field overwrites an export in the CommonJS build', () => {
   const dist = 'node_modules/seedbed/dist'
   const files = readdirSync(join(project.folder, dist), { recursive: true })
     .map(String)

@@ -41,7 +41,7 @@ const exported = (kind: 'module' | 'commonjs') =>
 
 describe('the packed library in an empty project', () => {
   // An error thrown through one entry must be an instance of the class that another entry exports.
-  it('exports the same names by import and by require, and each class once', () => {
+  it('exports the same names through import and require, and shares classes between entry points', () => {
     const byImport = exported('module')
     const byRequire = exported('commonjs')
     expect(byImport.names.seedbed).not.toEqual([])
@@ -53,7 +53,7 @@ describe('the packed library in an empty project', () => {
   })
 
   // ESM is rewritten to CommonJS by names alone: where an object's field is called as an export of its module is, it would be written to both.
-  it('overwrites no export in CommonJS', () => {
+  it('has no field assignment that overwrites an export in CommonJS', () => {
     const files = published.filter((file) => file.endsWith('.cjs'))
     expect(files).not.toEqual([])
     const overwriting = /\.\w+ ?= ?exports\.\w+ ?=/g
@@ -61,12 +61,12 @@ describe('the packed library in an empty project', () => {
   })
 
   // The command is a bundle of its own. A copy of the simulator in it would not recognise the errors of the library.
-  it('has the simulator once for each kind of module', () => {
+  it('contains exactly one copy of the simulator per module format', () => {
     const code = published.filter((file) => /\.c?js$/.test(file))
     expect(code.filter((file) => text(file).includes('is not a client, and ended'))).toHaveLength(2)
   })
 
-  it('asks no Node built-in of a browser, outside the command and what stands in tests', () => {
+  it('imports no Node built-in from the entry points meant for browsers', () => {
     const builtin = new RegExp(
       `(?:from|import|require\\()\\s*["'](?:node:[^"']+|${builtinModules.join('|')})["']`,
     )
@@ -89,7 +89,7 @@ describe('the packed library in an empty project', () => {
     expect([...loaded].filter((file) => builtin.test(text(file)))).toEqual([])
   })
 
-  it('carries its licences, its types and nothing but what it names', () => {
+  it('includes its licences and type declarations, but no tests or build scripts', () => {
     expect(published).toEqual(expect.arrayContaining(['LICENSE', 'THIRD-PARTY-NOTICES.md', 'CHANGELOG.md']))
     // The only sources are those that Go compiles.
     const forGo = 'src/hosting/go/internals'
@@ -113,7 +113,7 @@ describe('the packed library in an empty project', () => {
     expect(matched.filter((name) => !names.includes(name))).toEqual([])
   })
 
-  it('maps each class of a protocol to its line in the sources, for --causes', () => {
+  it('has source maps that map each protocol class to its source line', () => {
     const places = published
       .filter((file) => file.endsWith('.js.map'))
       .flatMap((file) => {
@@ -132,17 +132,17 @@ describe('the packed library in an empty project', () => {
       expect(readFileSync(root + source, 'utf8').split('\n')[originalLine], source).toContain(name)
   })
 
-  it('names no path of the machine that built it', () => {
+  it('contains no path of the machine that built it', () => {
     const files = published.filter((file) => /\.(c?js|map|ts|cts|json|md)$/.test(file))
     expect(files.filter((file) => text(file).includes(root.replace(/.$/, '')))).toEqual([])
   })
 
-  it('takes at most 25 MB of a disk', () => {
+  it('takes at most 25 MB of disk space', () => {
     const sizes = published.map((file) => statSync(join(installed, file))).filter((stat) => stat.isFile())
     expect(sizes.reduce((sum, { size }) => sum + size, 0)).toBeLessThanOrEqual(25e6)
   })
 
-  it('has the manifest of the sources without scripts, which npm would ask users to approve', () => {
+  it('has a package.json without scripts, devDependencies or workspaces', () => {
     const sources = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as Record<string, unknown>
     // An installation from git builds the package with this script.
     expect(sources.scripts).toHaveProperty('prepare')
@@ -154,12 +154,12 @@ describe('the packed library in an empty project', () => {
     })
   })
 
-  it('accepts every version of its optional peers, which npm would otherwise refuse', () => {
+  it('accepts any version of its optional peer dependencies', () => {
     const { peerDependencies } = JSON.parse(text('package.json')) as { peerDependencies: object }
     expect(new Set(Object.values(peerDependencies))).toEqual(new Set(['*']))
   })
 
-  it('starts the command by its name', () => {
+  it('installs a working seedbed executable', () => {
     const output = execFileSync(`${join('node_modules/.bin/seedbed')} --help`, {
       cwd: project,
       shell: true,

@@ -51,7 +51,7 @@ const seedbed = (args: string) => project.shell(`node_modules/.bin/seedbed ${arg
 const withoutFlush = (list: { line: number; after: string }[]) =>
   list.find(({ line, after }) => line === 16 && after === '')
 
-it('the command catches a missing flush, which survives without the main check', async () => {
+it('seedbed mutants --plant catches a removed flush only if the scenario checks linearizability', async () => {
   const { text } = await seedbed('mutants store.ts --plant --runs 12 --workers 2 --json 2>/dev/null')
   const { checks, caught, unchanged, unreached } = JSON.parse(text)
   expect(checks).toEqual([
@@ -74,7 +74,7 @@ it('the command catches a missing flush, which survives without the main check',
   expect([weak.code, project.read('server.ts')]).toEqual([0, server])
 })
 
-it('once, a Durable and callQuorum are disabled however they are written, and look-alikes are not', async () => {
+it('seedbed mutants --plant mutates once, Durable and callQuorum under any alias, but not EventEmitter.once', async () => {
   project.write(
     'parts.ts',
     `import { EventEmitter } from 'node:events'
@@ -123,7 +123,7 @@ export default scenario({ name: 'parts', servers: { count: 3, process: Member },
   expect(ofLibrary(unchanged)).toEqual([])
 })
 
-it('the library plants mistakes in modules that Node loads itself', async () => {
+it('plantMistakes mutates ES modules that Node loads natively', async () => {
   project.write(
     'main.mjs',
     `import { plantMistakes } from 'seedbed/campaign'
@@ -133,7 +133,7 @@ console.log(JSON.stringify((await plantMistakes(store, { seeds: 12, workers: 1, 
   expect(withoutFlush(JSON.parse((await project.shell('node main.mjs')).text))).toBeDefined()
 })
 
-it('a scenario that fails, and a file that no process runs, are refused', async () => {
+it('seedbed mutants --plant rejects a scenario that already fails, and a file that no process executes', async () => {
   project.write('broken.ts', server.replace('this.value = value', ''))
   project.write('failing.ts', scenario('./broken.js'))
   const failing = await seedbed('mutants failing.ts --plant --workers 1')
@@ -145,7 +145,7 @@ it('a scenario that fails, and a file that no process runs, are refused', async 
   expect([idle.code, idle.text]).toEqual([2, expect.stringContaining('no process has run code of store.ts')])
 })
 
-it('a pass says what it has tried, and on request which lines no run has reached', async () => {
+it('a passing simTest prints a summary of its runs and, with lines: true, the unreached source lines', async () => {
   project.write(
     'store.test.ts',
     `import { simTest } from 'seedbed/vitest'

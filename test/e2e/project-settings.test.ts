@@ -30,7 +30,7 @@ class Till {
 throw new Error([...seen, 'unset' in new Till()].join())`
 
 describe('the command compiles a scenario', () => {
-  it('with the current settings for fields and decorators, and keeps its lines', async () => {
+  it('with the current tsconfig settings for fields and decorators, and preserves line numbers', async () => {
     const folder = write({
       'a.ts': CLASSES,
       'tsconfig.json': { extends: './base.json' },
@@ -43,7 +43,7 @@ describe('the command compiles a scenario', () => {
     )
   })
 
-  it('with the conditions of Node and of the referenced project', async () => {
+  it('with the import conditions from NODE_OPTIONS and from a referenced tsconfig project', async () => {
     const choice = (name: string) => ({ [name]: './new.ts', default: './old.ts' })
     const folder = write({
       'package.json': {
@@ -79,17 +79,17 @@ describe('the command compiles a scenario', () => {
       /ParseError.*a\.ts:2/s,
     ],
     [
-      'whose settings cannot be read',
+      'even if its tsconfig cannot be read',
       { 'a.ts': 'throw new Error("loaded!")', 'tsconfig.json': { extends: 'missing' } },
       /loaded!/,
     ],
     [
-      'that assigns its export',
+      'that requires a module with `export =`',
       { 'a.ts': 'throw new Error(require("./b.cts"))', 'b.cts': 'export = "loaded!"', 'tsconfig.json': {} },
       /loaded!/,
     ],
     [
-      'whose CommonJS modules get the same seedbed',
+      'so that its CommonJS and ES modules share one seedbed instance',
       {
         'a.ts': `import { isSame } from './b.mjs'; throw new Error('same:' + isSame)`,
         'b.mjs': `import c from './c.cjs'; import { Raft } from 'seedbed/protocols/raft'; export const isSame = c.Raft === Raft`,
@@ -102,7 +102,7 @@ describe('the command compiles a scenario', () => {
   })
 })
 
-it('a scenario has the same runs in both copies of the package', () => {
+it('a scenario produces the same runs with any mix of the ESM and CommonJS builds', () => {
   const program = `import { createRequire } from 'node:module'
     const copies = [await import('seedbed'), createRequire(import.meta.url)('seedbed')]
     for (const { scenario, services, callers, nemesis } of copies) for (const { run } of copies) {

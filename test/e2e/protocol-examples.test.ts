@@ -20,18 +20,18 @@ const examples = new Map(
 )
 for (const [name, code] of examples) project.write(`${name}.test.ts`, code)
 
-it('each protocol with scenarios has an example', () => {
+it('each protocol with scenarios has a simTest example in its README', () => {
   const families = folders.filter((name) => existsSync(`${root}protocols/${name}/family.ts`))
   expect(['readme', 'circuit-breaker', ...families].filter((name) => !examples.has(name))).toEqual([])
 })
 
-it('the examples compile in strict mode', async () => {
+it('the examples in the protocol READMEs compile in strict mode', async () => {
   const compilerOptions = { strict: true, noEmit: true, module: 'nodenext', skipLibCheck: true, types: [] }
   project.write('tsconfig.json', JSON.stringify({ compilerOptions }))
   expect(await project.shell(`node ${root}node_modules/typescript-7/bin/tsc`)).toEqual({ code: 0, text: '' })
 })
 
-it('the examples pass without a warning', async () => {
+it('the examples in the protocol READMEs pass without a warning', async () => {
   const { code, text } = await project.shell('npx vitest run --no-isolate --maxWorkers 1 --reporter default')
   expect(code, text).toBe(0)
   expect(text).toContain(`Test Files  ${examples.size} passed`)

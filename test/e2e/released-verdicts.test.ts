@@ -29,7 +29,7 @@ const EXCEPTIONS = new Map([
 const project = new UserProject()
 afterAll(() => rmSync(project.folder, { recursive: true, force: true }))
 
-it('keeps each verdict that a release got right', async () => {
+it('each sample program that an earlier release judged correctly still gets that verdict', async () => {
   linkFolder(join(root, 'node_modules/@swc'), join(project.folder, 'node_modules/@swc'))
   cpSync(`${root}test/released/verdicts`, join(project.folder, 'verdicts'), { recursive: true })
   const { code, text } = await project.shell('node verdicts/run.mjs > current.json')

@@ -9,8 +9,8 @@ afterAll(() => rmSync(cwd, { recursive: true, force: true }))
 
 optionsSuite('core')
 
-describe('released: stored files (`sim-test.test.ts` runs a regression file)', () => {
-  it.concurrent('a journal of format 1 opens, and its campaign continues', async () => {
+describe('seedbed run --resume with a journal from an earlier release', () => {
+  it.concurrent('continues a campaign from journal format 1', async () => {
     copyFileSync(join(released, 'journal'), join(cwd, 'journal'))
     const printed = await warm(['run', 'raft-kv', '--seeds', '52', '--resume', 'journal', '--json'], cwd)
     expect(printed.code).toBe(0)
@@ -22,7 +22,7 @@ describe('released: stored files (`sim-test.test.ts` runs a regression file)', (
 
   // 22554bad wrote the same bytes as 924e5bdf.
   it.concurrent.each(['journal-924e5bdf', 'journal-2834dd13', 'journal-9d0333df', 'journal-abd0ec63'])(
-    '%s continues',
+    'skips the seeds recorded in %s, and runs the rest',
     async (journal) => {
       copyFileSync(join(released, journal), join(cwd, journal))
       const printed = await warm(['run', 'raft-kv', '--seeds', '42', '--resume', journal, '--json'], cwd)
@@ -34,7 +34,7 @@ describe('released: stored files (`sim-test.test.ts` runs a regression file)', (
     [2, '23', '4c3ed389e72c6ee7'],
     [3, '29', 'faafe2b80d37cbfb'],
     [5, '23', 'e2b7f8dcfc4ff4ae'],
-  ])('a journal of portfolio-%i continues with it', async (portfolio, seed, digest) => {
+  ])('keeps the recorded search strategy portfolio-%i', async (portfolio, seed, digest) => {
     const strategy = `portfolio-${portfolio}`
     const [header] = readFileSync(join(released, 'journal'), 'utf8').split('\n')
     writeFileSync(join(cwd, strategy), `${JSON.stringify({ ...JSON.parse(header), portfolio })}\n`)

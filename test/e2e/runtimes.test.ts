@@ -39,7 +39,7 @@ test('like Node', async () => {
   if (found !== ${JSON.stringify(JSON.stringify(inNode))}) throw new Error(found)
 })`
 
-it('the cases of the comparison have these results in Node', () => {
+it('the fixture for comparing JavaScript runtimes has the expected results in Node', () => {
   const digest = expect.stringMatching(/^[\da-f]{16}$/) as unknown
   expect(inNode).toEqual({
     correct: digest,
@@ -64,17 +64,17 @@ describe.each([
   },
   { name: 'Bun', host: 'Bun', run: 'bun', test: 'bun test --timeout 600000' },
   { name: 'Deno', host: 'Deno', run: 'deno run --allow-read --allow-env', test: 'deno test --no-check' },
-])('$name', ({ name, host, run, test }) => {
+])('seedbed in $name', ({ name, host, run, test }) => {
   const isMissing = lacks(name, spawnSync(run.split(' ')[0], ['--version']).status === 0)
 
-  it.skipIf(isMissing)('gives the verdicts, digests and counterexamples of Node', async () => {
+  it.skipIf(isMissing)('produces the same verdicts, digests and counterexamples as in Node', async () => {
     project.write('same.test.mjs', comparison(`import { test } from 'node:test'`))
     const { code, text } = await project.shell(`${test} ./same.test.mjs`, offline)
     expect(text).toMatch(/\b1 pass|pass 1\b/)
     expect(code, text).toBe(0)
   })
 
-  it.skipIf(isMissing)('fails if a handler leaves a rejected promise', async () => {
+  it.skipIf(isMissing)('fails a run if a handler leaves an unhandled rejection', async () => {
     project.write(
       'stray.mjs',
       `import { run, scenario } from 'seedbed'
@@ -87,7 +87,7 @@ describe.each([
     expect(code).toBe(1)
   })
 
-  it.skipIf(isMissing)('refuses the entries that need Node, and the command, in one sentence', async () => {
+  it.skipIf(isMissing)('rejects the Node-only entry points and the CLI with a one-line error', async () => {
     // Each has a process of its own, because Bun 1.3 throws the error of a module only for its first import.
     for (const [file, load] of [
       ['test.mjs', `import('seedbed/test')`],
@@ -110,7 +110,7 @@ it.skipIf(
   lacks('Chromium', chromium !== undefined) ||
     lacks('@vitest/browser-playwright', existsSync(root + provider)),
 )(
-  'the browser mode of vitest gives the results of Node, and refuses the entries for tests in one sentence',
+  'vitest browser mode produces the same results as Node, and rejects the Node-only entry points',
   async () => {
     mkdirSync(join(project.folder, 'node_modules/@vitest'), { recursive: true })
     linkFolder(root + provider, join(project.folder, provider))

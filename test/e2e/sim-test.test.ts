@@ -25,7 +25,7 @@ const replayOf = ({ text }: Shown) => /^ +replay +(.*)$/m.exec(text)![1]
 const quickReplayOf = (shown: Shown) => replayOf(shown).replace('npx ', 'node_modules/.bin/')
 const fileOf = ({ text }: Shown) => /^ +file +(.*)$/m.exec(text)![1]
 
-describe.skipIf(lacksUnix('a POSIX shell'))('a project of a user: a bug,', () => {
+describe.skipIf(lacksUnix('a POSIX shell'))("a bug in a user's project", () => {
   let found: Shown
 
   beforeAll(async () => {
@@ -38,7 +38,7 @@ describe.skipIf(lacksUnix('a POSIX shell'))('a project of a user: a bug,', () =>
     project.write('released.test.ts.seedbed.json', released)
   })
 
-  it('is found by simTest, and described in full', () => {
+  it('is found by simTest, and reported with its seed, plan and replay command', () => {
     expect(found.code).toBe(1)
     const { text } = found
     expect(text).toContain('register violates linearizable\n')
@@ -58,7 +58,7 @@ describe.skipIf(lacksUnix('a POSIX shell'))('a project of a user: a bug,', () =>
     expect(code).toBe(1)
   })
 
-  it('is stored next to the test, and occurs again first with any seeds', async () => {
+  it('is stored next to the test, and replayed first whichever seeds are selected', async () => {
     const kept = project.read('register.test.ts.seedbed.json')
     expect(JSON.parse(kept)).toMatchObject({
       seedbed: 'regressions',
@@ -112,8 +112,8 @@ describe.skipIf(lacksUnix('a POSIX shell'))('a project of a user: a bug,', () =>
   })
 })
 
-describe('if no module exports the scenario', () => {
-  it('the printed command runs the test itself, and reproduces the failure', { tags: 'long' }, async () => {
+describe('a scenario defined inside its test file', () => {
+  it('has its failure reproduced by seedbed replay, which runs the test', { tags: 'long' }, async () => {
     const inline = wrong.replace('export default scenario(', 'const keeping = scenario(')
     project.write(
       'inline.test.ts',
@@ -141,8 +141,8 @@ describe("the server's disk", () => simTest('keeps [v1.2] what it was (told)', k
   })
 })
 
-describe('the matchers and the plans of fast-check', () => {
-  it('are part of the package, and fail with the reason', { tags: 'long' }, async () => {
+describe('the vitest matchers and fast-check arbitraries', () => {
+  it('work from the packed library, and explain their failures', { tags: 'long' }, async () => {
     project.write('register.ts', right)
     project.write('wrong.ts', wrong)
     project.write(

@@ -24,7 +24,7 @@ describe.skipIf(lacksUnix('a POSIX shell'))('stored failures', () => {
   })
 
   it(
-    'adopts a failure of the command, replays it through its test, and reports a renamed test',
+    'can be adopted into a test and replayed through it, and a renamed test is reported',
     { tags: 'long' },
     async () => {
       const tests =
@@ -47,7 +47,7 @@ describe.skipIf(lacksUnix('a POSIX shell'))('stored failures', () => {
     },
   )
 
-  it('--break stops before its step, and a breakpoint in the handler is hit once', async () => {
+  it("pause in the debugger before the step given to replay --break, and hit a handler's breakpoint once", async () => {
     const { file, violation } = JSON.parse((await seedbed(`replay ${FAILURE} --json 2>/dev/null`)).text)
     const args = [
       '--inspect-port=0',
@@ -69,7 +69,7 @@ describe.skipIf(lacksUnix('a POSIX shell'))('stored failures', () => {
   })
 
   it(
-    'processes that fail at once keep all their lines, also after a killed one has left its lock',
+    'are all kept if several processes write at once, even with a stale lock file',
     { tags: 'long' },
     async () => {
       project.write(

@@ -40,7 +40,7 @@ async function vitest(name: string, code: string, env = {}): Promise<string> {
   ).text
 }
 
-it('SEEDBED_SEEDS=auto finds the failure of the command, in several threads, and writes its report', async () => {
+it('simTest with SEEDBED_SEEDS=auto and two workers finds the same failure as the CLI, and writes a report', async () => {
   const text = await vitest('auto', 'simTest(rare, { parameters: { least: 1 }, workers: 2 })', {
     SEEDBED_SEEDS: 'auto',
   })
@@ -57,17 +57,20 @@ it('SEEDBED_SEEDS=auto finds the failure of the command, in several threads, and
 it.each([
   ['variable', 'limits.least = 1', 'limits differs'],
   ['mock', "vi.mock('./luck.js', () => ({ isLucky: (luck) => luck > 0 }))", 'isLucky differs'],
-])('a test that changes its scenario stays in one thread, and fails: %s', async (name, change, reason) => {
-  const text = await vitest(
-    name,
-    `${change}\nsimTest(rare, { seeds: 'auto', workers: 2, shrink: 0, report: false })`,
-  )
-  expect(text).toContain(`runs in one thread, because ${reason}`)
-  expect(text).toContain(`seed     ${SEED}\n`)
-  expect(text).toMatch(/replay +npx seedbed replay/)
-})
+])(
+  'a test that changes its scenario through a %s falls back to one thread, and still finds the failure',
+  async (name, change, reason) => {
+    const text = await vitest(
+      name,
+      `${change}\nsimTest(rare, { seeds: 'auto', workers: 2, shrink: 0, report: false })`,
+    )
+    expect(text).toContain(`runs in one thread, because ${reason}`)
+    expect(text).toContain(`seed     ${SEED}\n`)
+    expect(text).toMatch(/replay +npx seedbed replay/)
+  },
+)
 
-it('loads a scenario only once by default, whether it passes or fails', async () => {
+it('judgeCampaign loads a scenario module only once by default, whether it passes or fails', async () => {
   project.write('once.js', `${project.read('rare.js')}\nappendFileSync('loads.txt', 'loaded')`)
   project.write(
     'once.mjs',
@@ -79,7 +82,7 @@ for (const least of [0, 500]) console.log((await judgeCampaign(once, { seeds: 20
   expect(project.read('loads.txt')).toBe('loaded')
 })
 
-it('says where its own loaders get other code than an alias of vitest', async () => {
+it("simTest warns if seedbed's loaders resolve an import differently from a vitest alias", async () => {
   project.write('built.js', 'const all = new Set()\nexport const claim = (id) => all.add(id).size')
   project.write('source.js', 'const all = new Set()\nexport const claim = (id) => all.add(id).has(id)')
   project.write('port.cjs', '')
@@ -111,7 +114,7 @@ simTest(scenario({ name: 'app', servers: programs({ app: { file: './app.cjs' } }
   expect(code, text).toBe(0)
 })
 
-it('the test of a new protocol in the README finds its fault', async () => {
+it('the README example of a new protocol prints the failure shown in the README', async () => {
   project.write(
     'readme.test.ts',
     /## I write a new protocol.*?```typescript\n(.*?)```/s.exec(readFileSync(`${root}README.md`, 'utf8'))![1],
@@ -121,7 +124,7 @@ it('the test of a new protocol in the README finds its fault', async () => {
   for (const part of shown.split('…')) expect(text).toContain(part.trim())
 })
 
-it('runs a cluster in a worker, checks the imports of that worker, and notices a global of the test', async () => {
+it('a cluster test with workers reports a mocked import, and falls back to one thread if the test sets a global', async () => {
   linkFolder(`${root}node_modules/@swc`, `${project.folder}/node_modules/@swc`)
   project.write('member.js', "if (!globalThis.__vitest_worker__) await import('./luck.js')")
   project.write(

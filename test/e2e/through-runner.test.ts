@@ -32,7 +32,7 @@ const ends = (code: number, text: string | RegExp) => ({ code, text: expect.stri
 const lines = () => JSON.parse(project.read(STORED)).regressions
 const inNode = (call: string) => project.write('a.test.js', `${NODE}test('a', () => assertPasses(${call}))`)
 
-it('replays, shrinks and debugs with the configuration, mocks and hooks of vitest, and runs no other test', async () => {
+it("the CLI replays, shrinks and debugs a test's failure with vitest's configuration and mocks, and runs no other test", async () => {
   project.write('price.js', "export { right as default } from './prices.js'")
   project.write(
     'setup.js',
@@ -66,7 +66,7 @@ it('replays, shrinks and debugs with the configuration, mocks and hooks of vites
   )
 })
 
-it('stores the conditions of Node, and refuses commands, flags and paths outside the project', async () => {
+it("seedbed replay restores Node's import conditions, but rejects stored commands, flags and paths outside the project", async () => {
   project.write(
     'package.json',
     '{ "type": "module", "imports": { "#price": { "source": "./new.js", "default": "./old.js" } } }',
@@ -95,7 +95,7 @@ it('stores the conditions of Node, and refuses commands, flags and paths outside
   }
 })
 
-it('does not call a pass a fix if the runner had options that the file cannot store', async () => {
+it('a passing replay is not recorded as a fix if the test ran with arguments that cannot be stored', async () => {
   inNode('prices(process.argv[2] ? wrong : right)')
   await sh('node a.test.js wrong')
   expect(await sh(`seedbed replay ${STORED} --nearby`)).toEqual(ends(3, 'SEEDBED_NEARBY=1'))
@@ -105,7 +105,7 @@ it('does not call a pass a fix if the runner had options that the file cannot st
 it.each([
   ['a program has called the runner', 'node run.js'],
   ['the npm script sets a variable', 'npm test'],
-])('does not call a pass a fix if %s', async (_, command) => {
+])('a passing replay is not recorded as a fix if %s', async (_, command) => {
   project.write('package.json', '{ "type": "module", "scripts": { "test": "SOURCE=1 vitest run" } }')
   project.write(
     'run.js',
@@ -117,14 +117,14 @@ it.each([
   expect(lines()[0].fixed).toBeUndefined()
 })
 
-it('replays the test of an npm script whose variables select no code', async () => {
+it('a test offers seedbed replay if its npm script sets only harmless environment variables', async () => {
   const test = 'NODE_ENV=test TZ=UTC NODE_OPTIONS=--no-warnings node a.test.js'
   project.write('package.json', JSON.stringify({ type: 'module', scripts: { test } }))
   inNode('prices(wrong)')
   expect(await sh('npm test')).toEqual(ends(1, 'npx seedbed replay'))
 })
 
-it('finds the failing one among tests of one name', async () => {
+it('seedbed replay finds the failing test among several with the same name', async () => {
   inNode('prices(wrong)')
   await sh('node a.test.js')
   project.write(
@@ -134,7 +134,7 @@ it('finds the failing one among tests of one name', async () => {
   expect(await sh(`seedbed replay ${STORED}`)).toEqual(ends(1, /^prices · seed 0 · failed/))
 })
 
-it('calls a plan outdated, finds its bug again with the new requests, and retires it', async () => {
+it('seedbed replay reports an outdated plan, and --nearby replaces it with one in the new request format', async () => {
   inNode('prices(wrong)')
   await sh('node a.test.js')
   inNode("prices(wrong, 'amount')")
@@ -149,7 +149,7 @@ it('calls a plan outdated, finds its bug again with the new requests, and retire
   expect(Object.fromEntries(byField)).toEqual({ cents: [true, 'node'], amount: [undefined, 'node'] })
 })
 
-it('adopts the line that the test itself has stored, from the root of a workspace and through a shared function', async () => {
+it('seedbed adopt writes the same entry as the test itself, even from a workspace root and through a helper function', async () => {
   project.write('package.json', '{ "type": "module", "workspaces": ["shop"] }')
   project.write('simulate.js', `${IMPORTS}export const simulate = () => assertPasses(prices(wrong))`)
   project.write('a.test.js', '')
@@ -161,7 +161,7 @@ it('adopts the line that the test itself has stored, from the root of a workspac
   expect(project.read(`shop/${STORED}`)).toBe(project.read('own'))
 })
 
-it('has skip, only, each, a budget and no files on request, stops with its test, and leaves a JSON report valid', async () => {
+it("simTest supports skip, only, each, budget, timeout and store: false, and keeps vitest's JSON report valid", async () => {
   project.write(
     'only.test.js',
     `${VITEST}simTest.only('only', prices(right), { seeds: 1 })\nsimTest('not only', prices(wrong))`,
@@ -199,7 +199,7 @@ test('later', () => new Promise((resolve) => setTimeout(resolve, 500)))`,
   expect(readdirSync(project.folder).filter((name) => name.includes('seedbed'))).toEqual([])
 })
 
-it('lists the unreached lines of each scenario that only its test file has', async () => {
+it('simTest with lines: true lists unreached lines separately for each scenario defined in the test file', async () => {
   const price =
     "const price = (kind) => (cents) => {\nif (kind === 'net')\nreturn cents + 0\nelse\nreturn cents * 1\n}"
   const tests =
@@ -213,7 +213,7 @@ it('lists the unreached lines of each scenario that only its test file has', asy
   )
 })
 
-it('does not run the code after a failing assertPasses', async () => {
+it('seedbed replay and shrink do not run the code after a failing assertPasses', async () => {
   project.write(
     'a.test.js',
     `${IMPORTS}await assertPasses(prices(wrong))\nprocess.getBuiltinModule('fs').writeFileSync('approved', '')`,
@@ -224,7 +224,7 @@ it('does not run the code after a failing assertPasses', async () => {
   expect(readdirSync(project.folder)).not.toContain('approved')
 })
 
-it('knows the failures of assertPasses in a file that also has simTest', async () => {
+it('a stored failure of assertPasses is not reported as orphaned in a file that also uses simTest', async () => {
   project.write(
     'a.test.js',
     `${VITEST}test('a', () => assertPasses(prices(wrong)), 0)\nsimTest('b', prices(right), { seeds: 1 })`,
@@ -233,7 +233,7 @@ it('knows the failures of assertPasses in a file that also has simTest', async (
   expect([code, lines().length, text.includes('not a test of this file')]).toEqual([1, 1, false])
 })
 
-it('ends a runner that has an open handle and a child process, after its last test', async () => {
+it('seedbed replay stops a test runner with an open handle, and its child process, after the last test', async () => {
   inNode('prices(wrong), { report: false }')
   expect(await sh('node a.test.js')).toEqual(ends(1, 'charged 100'))
   const start = `${NODE}import { spawn } from 'node:child_process'

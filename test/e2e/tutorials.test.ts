@@ -16,6 +16,6 @@ const EXIT_CODES: Record<string, number[]> = {
 // `services/tutorials.test.ts` follows the page about a service.
 const pages = readdirSync(`${root}docs/tutorials`).filter((name) => name !== 'service.md')
 
-it.each(pages)('docs/tutorials/%s prints what it shows', async (name) => {
+it.each(pages)('the commands in docs/tutorials/%s print the output that the page shows', async (name) => {
   expect(await followTutorial(name)).toEqual(EXIT_CODES[name])
 })

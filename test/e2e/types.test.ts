@@ -32,7 +32,7 @@ function complaints(
   return project.shell(`node ${join(root, 'node_modules', compiler, 'bin/tsc')}`)
 }
 
-it('every entry has types of the format of its code', () => {
+it('each package export points to type declarations in the same module format as its code', () => {
   const { exports } = JSON.parse(project.read('node_modules/seedbed/package.json')) as {
     exports: Record<string, null | string | Record<'import' | 'require', { types: string; default: string }>>
   }
@@ -48,12 +48,12 @@ it('every entry has types of the format of its code', () => {
   }
 })
 
-it('every entry has types for import and for require, each in the format of its code', async () => {
+it('each entry point type-checks through both import and require', async () => {
   const files = { 'imports.mts': imports, 'requires.cts': requires }
   expect(await complaints(files, { module: 'node16' })).toEqual({ code: 0, text: '' })
 })
 
-it('every entry has types with the resolution that ignores `exports`', async () => {
+it('each entry point has types with moduleResolution node10, which ignores `exports`', async () => {
   const options = {
     module: 'commonjs',
     moduleResolution: 'node10',
@@ -63,7 +63,7 @@ it('every entry has types with the resolution that ignores `exports`', async () 
   expect(await complaints({ 'imports.ts': imports }, options, 'typescript')).toEqual({ code: 0, text: '' })
 })
 
-it('arbitraries have the types of the fast-check that the program loads', async () => {
+it('the arbitraries type-check against fast-check in both ESM and CommonJS', async () => {
   const use = `fc.assert(fc.property(own.seeds(), (seed: number) => seed >= 0))\n`
   const files = {
     'property.mts': `import fc from 'fast-check'\nimport * as own from 'seedbed/fast-check'\n${use}`,
@@ -74,7 +74,7 @@ it('arbitraries have the types of the fast-check that the program loads', async 
 
 const fixture = (name: string): string => readFileSync(`${root}test/e2e/fixtures/types/${name}`, 'utf8')
 
-it('the compiler finds planted mistakes with short errors, and accepts the correct and the released forms', async () => {
+it('TypeScript rejects typical API mistakes with short errors, and accepts correct and previously released usage', async () => {
   const correct = fixture('correct.mts')
   const mistakes = JSON.parse(fixture('mistakes.json')) as Record<
     'name' | 'right' | 'wrong' | 'missed',
@@ -97,7 +97,7 @@ it('the compiler finds planted mistakes with short errors, and accepts the corre
   expect(found.filter(({ errors }) => errors.length > 700)).toEqual([])
 })
 
-it('a library can export its scenarios with declarations', async () => {
+it('a library that exports scenarios compiles with declaration: true', async () => {
   const small = `import { variant } from 'seedbed'\nimport { raftKv } from 'seedbed/scenarios'\nexport default variant(raftKv, {})\n`
   const options = { module: 'node16', skipLibCheck: true, declaration: true }
   for (const text of [small, fixture('released.mts')])

@@ -82,7 +82,7 @@ const members = (storage, bug, options) =>
     setTimeout(() => void issue(last + 1), 100)
   }, options)
 
-describe('blackouts', () => {
+describe('the blackouts strategy (simultaneous power loss)', () => {
   const listFaults = async (parts) =>
     (await runSeeds({ servers: processes(), ...parts }, range(0, 12), 'blackouts')).map(
       ({ plan }) => plan.faults,
@@ -96,7 +96,7 @@ describe('blackouts', () => {
     ['store', ['flush', 'error']],
     ['persist', ['await', 'error']],
     ['fs', ['flush', 'error']],
-  ])('passes correct members with %s, and finds the bugs %j', async (storage, bugs) => {
+  ])('passes correct members that save with %s, and finds the durability bugs %j', async (storage, bugs) => {
     for (const bug of [undefined, ...bugs]) {
       const parts = { servers: members(storage, bug), checks: [neverRepeats] }
       const results = await runSeeds(parts, range(0, 12), 'blackouts')
@@ -131,7 +131,7 @@ describe('blackouts', () => {
     expect(plans.filter((faults) => !isAllowed(faults))).toEqual([])
   })
 
-  it('draws only faults of the fault model', async () => {
+  it('injects only faults that the fault model allows', async () => {
     const survives = ['disk-full', 'loss']
     const plans = await listFaults({ faultModel: { ...defaultFaultModel, survives } })
     expect(new Set(plans.flat().map(({ fault }) => fault))).toEqual(new Set(survives))
@@ -145,15 +145,15 @@ describe('blackouts', () => {
       2,
     ],
     [
-      'one role',
+      'the members of one role',
       members('store', undefined, { beside: members('store', undefined, { names: ['a', 'b'] }) }),
       3,
     ],
-  ])('crashes only %s together', async (_, servers, most) => {
+  ])('limits a simultaneous crash to %s', async (_, servers, most) => {
     expect(Math.max(...(await listFaults({ servers })).map(countJointCrashes))).toBe(most)
   })
 
-  it('gives a shrunk plan that reads as one power loss', async () => {
+  it('describes the shrunk failure as one power loss of both servers', async () => {
     const someServerRemembers = invariant('remembers', (view) => {
       let highest = 0
       return () => {
@@ -172,13 +172,13 @@ describe('blackouts', () => {
   })
 })
 
-describe('the default portfolio', () => {
+describe('the default portfolio of search strategies', () => {
   const listChangedSeeds = async (parts, seeds) => {
     const [now, before] = [await runSeeds(parts, seeds), await runSeeds(parts, seeds, 'portfolio-5')]
     return now.filter(({ digest }, i) => digest !== before[i].digest).map(({ seed }) => seed)
   }
 
-  it('differs from portfolio-5 in three of 20 seeds from seed 20 on, if servers write', async () => {
+  it('differs from its predecessor portfolio-5 in three of every 20 seeds from seed 20 on, if servers write to disk', async () => {
     expect(await listChangedSeeds({ servers: processes() }, range(0, 60))).toEqual([23, 25, 26, 43, 44, 46])
   })
 
@@ -189,7 +189,7 @@ describe('the default portfolio', () => {
     ],
     ['no server writes', { servers: { count: 3, process: () => ({}) } }],
     ['no fault can lose a write', { servers: members('store'), faults: nemesis({ only: ['partition'] }) }],
-  ])('equals portfolio-5 if %s', async (_, parts) => {
+  ])('produces the same runs as its predecessor portfolio-5 if %s', async (_, parts) => {
     expect(await listChangedSeeds(parts, range(20, 10))).toEqual([])
   })
 
@@ -207,7 +207,7 @@ describe('the default portfolio', () => {
     return [...orders]
   }
 
-  it('starts members together, and in other orders', async () => {
+  it('varies the start order of cluster members, including a simultaneous start', async () => {
     const orders = await listStartTimes({})
     expect(orders).toEqual(expect.arrayContaining(['0 1 2', '0 0 0', expect.stringMatching(/^[12] .*0/)]))
   })
@@ -218,7 +218,7 @@ describe('the default portfolio', () => {
     ['a warm-up', { faults: nemesis({ after: 100 }) }],
     ['a spared member', { faults: nemesis({ spare: ['n1'] }) }],
     ['schedules: false', { schedules: false }],
-  ])('keeps the start order with %s', async (_, parts, strategy) => {
+  ])('does not vary the start order of cluster members with %s', async (_, parts, strategy) => {
     expect(await listStartTimes(parts, strategy)).toEqual(['0 1 2'])
   })
 })
@@ -230,7 +230,7 @@ it.each([
     [1, 2],
     [3, 4],
   ],
-])('disk-full with write %j fails only these writes', async (writes, expected) => {
+])('a disk-full fault that targets the writes %j fails only those writes', async (writes, expected) => {
   let stored
   const monitor = ({ nodes }) => ({ end: () => void (stored = nodes[0].readDisk('numbers')) })
   const faults = writes.map((write) => ({ at: 50, fault: 'disk-full', node: 'n1', write }))

@@ -19,7 +19,7 @@ const membersUsing = (getStorage: () => Storage, onStarted = () => {}) =>
 
 afterEach(() => expect(hasPromiseAsyncIds()).toBe(false))
 
-it('a run disables the storages that its members have created', async () => {
+it('a run disables each AsyncLocalStorage that its cluster members created', async () => {
   await notesOf(
     membersUsing(() => new AsyncLocalStorage()),
     restart(),
@@ -27,14 +27,14 @@ it('a run disables the storages that its members have created', async () => {
   expect(hasPromiseAsyncIds()).toBe(false)
 })
 
-it('a shared storage outlasts a crash and the end of a concurrent run', async () => {
+it('an AsyncLocalStorage shared by members keeps its contexts after a crash and after a concurrent run ends', async () => {
   const shared: Storage = new AsyncLocalStorage()
   const servers = membersUsing(() => shared)
   const runs = [1000, 5000].map((duration) => notesOf(servers, { ...restart(), duration }))
   expect(await Promise.all(runs)).toEqual([[], []])
 })
 
-it('a shared storage does not count as shared state', async () => {
+it('an AsyncLocalStorage shared by members is not reported as shared state', async () => {
   const shared: Storage = new AsyncLocalStorage()
   const result = await judgeCampaign(
     of(
@@ -46,35 +46,38 @@ it('a shared storage does not count as shared state', async () => {
   expect(result).toMatchObject({ verdict: 'pass', warnings: [] })
 })
 
-it.each(['before', 'during'])('the test keeps a context that it enters %s the run', async (when) => {
-  const shared: Storage = new AsyncLocalStorage()
-  let isStarted = false
-  const start = () =>
-    notesOf(
-      membersUsing(
-        () => shared,
-        () => void (isStarted = true),
-      ),
-      { duration: 5000 },
-    )
-  const running = when === 'during' ? start() : undefined
-  while (running && !isStarted) await new Promise(setImmediate)
-  const context = await shared.run('test', async () => {
-    await (running ?? start())
-    return shared.getStore()
-  })
-  shared.disable()
-  expect(context).toBe('test')
-})
+it.each(['before', 'during'])(
+  'a test keeps an AsyncLocalStorage context that it enters %s a cluster run',
+  async (when) => {
+    const shared: Storage = new AsyncLocalStorage()
+    let isStarted = false
+    const start = () =>
+      notesOf(
+        membersUsing(
+          () => shared,
+          () => void (isStarted = true),
+        ),
+        { duration: 5000 },
+      )
+    const running = when === 'during' ? start() : undefined
+    while (running && !isStarted) await new Promise(setImmediate)
+    const context = await shared.run('test', async () => {
+      await (running ?? start())
+      return shared.getStore()
+    })
+    shared.disable()
+    expect(context).toBe('test')
+  },
+)
 
-it('a storage of an earlier run does not make another cluster run twice', async () => {
+it('an AsyncLocalStorage from an earlier run does not make the next cluster run twice', async () => {
   await notesOf(membersUsing(() => new AsyncLocalStorage()))
   let starts = 0
   await notesOf(alone(() => void setTimeout(() => starts++, 1)))
   expect(starts).toBe(1)
 })
 
-it('enterWith reaches neither an earlier timer nor another member', async () => {
+it('AsyncLocalStorage.enterWith does not leak its context to earlier timers or other members', async () => {
   const shared: Storage = new AsyncLocalStorage()
   const servers = cluster(({ id, peers, note, send, onMessage }) => {
     const enter = () => {

@@ -74,7 +74,7 @@ const KINDS = {
   file: cluster('./fixtures/conformance-node.mjs', { ...options, start: startMember }),
 }
 
-describe.each(Object.entries(KINDS))('%s', (kind, servers) => {
+describe.each(Object.entries(KINDS))('a node defined with %s', (kind, servers) => {
   const isEnv = kind === 'Env'
 
   async function play(faults, parts = {}) {
@@ -111,7 +111,9 @@ describe.each(Object.entries(KINDS))('%s', (kind, servers) => {
         ['a message', () => command('send', action)],
         ['a call', () => command('call', action)],
         ['a request of a client', () => request(action)],
-      ])('in %s', async (_, act) => expect((await act()).violated).toBe('no-uncaught-errors'))
+      ])('when it occurs while handling %s', async (_, act) =>
+        expect((await act()).violated).toBe('no-uncaught-errors'),
+      )
     },
   )
 
@@ -120,45 +122,45 @@ describe.each(Object.entries(KINDS))('%s', (kind, servers) => {
     ['ordinary', 'info'],
     ['failedFetch', 'info'],
     ['refusal', 'fail'],
-  ])('the request %s ends as %s', async (action, outcome) => {
+  ])('records a client request with the action "%s" with the outcome "%s"', async (action, outcome) => {
     const { violated, history } = await request(action)
     expect([violated, history[0].outcome]).toEqual([outcome === 'ok' ? undefined : 'recovers', outcome])
   })
 
-  test('a call returns the answer, or rejects with the message of an ordinary error', async () => {
+  test("resolves a call with the response, or rejects it with a RemoteError that has the handler's message", async () => {
     expect((await command('call', 'count')).notes.answer).toEqual([1])
     expect((await command('call', 'failedFetch')).notes.error).toMatchObject([
       { name: 'RemoteError', message: 'fetch failed' },
     ])
   })
 
-  test('an ordinary error in a message handler fails the run', async () => {
+  test('fails the run if a message handler throws an ordinary error', async () => {
     expect((await command('send', 'ordinary')).violated).toBe('no-uncaught-errors')
   })
 
-  test('checks see each state, a restart keeps only the disk, and a node that is down misses commands', async () => {
+  test('exposes each state to checks, keeps only its disk across a restart, and misses commands while it is down', async () => {
     const commands = [50, 60, 120, 300].map((ms) => at(ms).operate('n1', 'count'))
     const { counts, notes } = await play([...commands, at(100).crash('n1').lasting(50)])
     expect(counts).toEqual([0, 1, 2, 0, 1])
     expect(notes.started.map(({ starts }) => starts)).toEqual([1, 2])
   })
 
-  test('a crash within an event keeps the earlier effects, and drops the later ones', async () => {
+  test('keeps the effects before a crash in the middle of a handler, and drops those after it', async () => {
     const crash = { at: 40, until: 100, fault: 'crash', node: 'n1', afterEffects: 2 }
     const { verdict, notes } = await play([crash, at(50).operate('n1', 'writeTwice')])
     expect([verdict, notes.started[1].saved, notes.after]).toEqual(['pass', ['a'], undefined])
   })
 
-  test('only members get the code of an error', async () => {
+  test('receives the code of a remote error only if it is a cluster member', async () => {
     expect((await command('call', 'ordinary')).notes.error[0].code).toBe(isEnv ? null : 'BUSY')
   })
 
-  test('only members may note a set', async () => {
+  test('may pass a Set to note() only if it is a cluster member', async () => {
     const { verdict, notes } = await command('noteSet')
     expect([verdict, notes.votes]).toEqual(isEnv ? ['fail', undefined] : ['pass', [new Set(['n1'])]])
   })
 
-  test('a missing field is a violation of a process, and a mistake in the view of a member', async () => {
+  test('reports a field that a check misses as a violation for Env processes, and as an InputError for members', async () => {
     const outcome = await play([], { checks: [electionSafety] }).catch((error) => error)
     expect(outcome).toMatchObject(
       isEnv

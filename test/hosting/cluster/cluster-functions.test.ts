@@ -17,19 +17,21 @@ import { alone, notesOf, of, ran, restart, type Start } from './members.js'
 const folder = mkdtempSync(join(tmpdir(), 'functions-'))
 afterAll(() => rmSync(folder, { recursive: true }))
 
-describe('a member that a function starts', () => {
+describe('a cluster member started by a function', () => {
   const uses: Record<string, () => unknown> = {
     timers: () => new Promise((done) => setTimeout(() => done(performance.now()), 50)),
-    'promises of timers': () => timers.setTimeout(50).then(Date.now),
-    'a signal': () => once(AbortSignal.timeout(50), 'abort').then(() => String(process.hrtime.bigint())),
+    'timers/promises': () => timers.setTimeout(50).then(Date.now),
+    'AbortSignal.timeout': () =>
+      once(AbortSignal.timeout(50), 'abort').then(() => String(process.hrtime.bigint())),
     'random numbers': () => [Math.random(), randomUUID(), crypto.randomUUID(), new Date().toISOString()],
-    ticks: () => new Promise((done) => process.nextTick(() => setImmediate(() => done(Math.random())))),
-    'a context': () => {
+    'nextTick and setImmediate': () =>
+      new Promise((done) => process.nextTick(() => setImmediate(() => done(Math.random())))),
+    AsyncLocalStorage: () => {
       const context = new AsyncLocalStorage()
       return new Promise((done) => context.run(7, () => setTimeout(() => done(context.getStore()), 5)))
     },
   }
-  it.each(Object.keys(uses))('gets %s from the seed', async (name) => {
+  it.each(Object.keys(uses))('behaves deterministically when it uses %s', async (name) => {
     const servers = alone(async ({ note }) => note('got', await uses[name]()))
     const [first] = await notesOf(servers)
     expect(first).toBeTruthy()
@@ -37,7 +39,7 @@ describe('a member that a function starts', () => {
     expect((await verifyRun(of(servers), { seed: 1 })).reasons).toEqual([])
   })
 
-  it('leaves no wrapper behind', async () => {
+  it('does not wrap process.exit, stdout.write or prepareStackTrace again in each run', async () => {
     const functions = () => [
       Reflect.get(process, 'exit'),
       Reflect.get(process.stdout, 'write'),
@@ -50,7 +52,7 @@ describe('a member that a function starts', () => {
     expect(functions()).toEqual(before)
   })
 
-  it('has the clock of its node', async () => {
+  it('reads the simulated clock through Date.now() and performance.now()', async () => {
     const servers = alone(
       ({ note }) => void setTimeout(() => note('at', [Date.now(), performance.now()]), 70),
     )
@@ -82,7 +84,7 @@ describe('a member that a function starts', () => {
     expect(existsSync(file)).toBe(false)
   })
 
-  it('reads the variables of the test, and ends only itself', async () => {
+  it("inherits the test's environment variables, and process.exit stops only the member", async () => {
     process.env.OF_THE_TEST = 'yes'
     const start: Start = ({ note }) => {
       note('env', [process.env.OF_THE_TEST, process.env.OWN])
@@ -96,7 +98,7 @@ describe('a member that a function starts', () => {
     ])
   })
 
-  it('ends only itself after the runner has replaced process.exit', async () => {
+  it('does not call a process.exit mock that the test runner has installed', async () => {
     const before = Object.getOwnPropertyDescriptor(process, 'exit')!
     const exit = vi.fn<() => never>()
     process.exit = exit
@@ -105,7 +107,7 @@ describe('a member that a function starts', () => {
     expect(exit).not.toHaveBeenCalled()
   })
 
-  it('violates no-uncaught-errors with the line of an error or a rejection', async () => {
+  it('violates no-uncaught-errors, with the source line, if it throws or rejects', async () => {
     for (const fail of [() => JSON.parse('{'), async () => JSON.parse('{')]) {
       const [violation] = (await ran(alone(() => void setTimeout(fail, 5)))).violations
       expect(violation).toMatchObject({ check: 'no-uncaught-errors' })
@@ -113,30 +115,30 @@ describe('a member that a function starts', () => {
     }
   })
 
-  it('has the same digest whether or not it prints', async () => {
+  it('has the same run digest whatever it prints', async () => {
     const printing = (text: string) => ran(alone(() => console.log(text)))
     expect((await printing('a')).digest).toBe((await printing('b')).digest)
   })
 
-  it('may print through the console of the runner', async () => {
+  it("may call the test runner's console.log without failing the run", async () => {
     const servers = alone(() => console.log('a member of cluster-functions.test.ts prints this line'))
     expect(await run(of(servers), { seed: 0 })).toMatchObject({ verdict: 'pass' })
   })
 
-  it('may write to the standard output that a logger has saved', async () => {
+  it('has its output captured when it writes to a saved reference to process.stdout', async () => {
     const { stdout } = process
     const { verdict, trace } = await ran(alone(() => stdout.write('ready\n')))
     expect(verdict).toBe('pass')
     expect([...trace!.processes.printed.values()].flat()).toEqual([{ node: 'n1', text: 'ready' }])
   })
 
-  it('does not pass with import(), which its runner answers', async () => {
+  it('does not pass if it calls import(), which the test runner resolves outside the simulation', async () => {
     const file = join(folder, 'late.mjs')
     writeFileSync(file, '')
     expect((await ran(alone(() => import(file)))).verdict).not.toBe('pass')
   })
 
-  it('leaves the process as it was', async () => {
+  it('leaves http.globalAgent and the set of globals unchanged after the run', async () => {
     const [agent, keys] = [http.globalAgent, Object.keys(globalThis)]
     await notesOf(
       alone(() => void setInterval(() => process.pid, 100)),
@@ -147,11 +149,11 @@ describe('a member that a function starts', () => {
   })
 })
 
-describe('a member that loads a file', () => {
+describe('a cluster member loaded from a file', () => {
   const file = join(folder, 'counter.mjs')
   writeFileSync(file, 'let made = 0\nexport class Counter { number = ++made }')
 
-  it('has its own modules, a transport and storage', async () => {
+  it('gets fresh module state at each start, can call its peers, and keeps its stored values', async () => {
     const servers = cluster(file, {
       count: 2,
       async start({ id, peers, call, onCall, store, note }, { Counter }) {
@@ -168,7 +170,7 @@ describe('a member that loads a file', () => {
     ])
   })
 
-  it('passes a campaign without using a socket', async () => {
+  it('passes a campaign without warnings although it opens no socket', async () => {
     const servers = cluster(file, {
       start({ peers, call, onCall }, { Counter }) {
         onCall(() => new Counter().number)
@@ -185,7 +187,7 @@ describe('a member that loads a file', () => {
   }, 120_000)
 })
 
-it('tells a process that sets its own timer how to run unchanged', async () => {
+it('the violation for an Env process that calls setTimeout suggests cluster()', async () => {
   const { violations } = await ran({
     count: 1,
     process: () => ({ start: () => void setTimeout(() => {}, 5) }),

@@ -16,10 +16,10 @@ beforeAll(() => {
 afterAll(() => Reflect.deleteProperty(globalThis, 'accessor'))
 
 describe.each(['before', 'after', 'without'])(
-  "a global that a member's function sets %s loadModule",
+  'a global that a cluster member sets %s loadModule',
   (order) => {
     it.each(['window', 'fetch', 'BroadcastChannel', 'accessor'])(
-      'belongs to that start of the member: %s',
+      'is invisible to other members, later restarts and the test: %s',
       async (name) => {
         const original = Reflect.get(globalThis, name)
         const servers = cluster(async ({ id, loadModule, note }) => {
@@ -37,7 +37,7 @@ describe.each(['before', 'after', 'without'])(
   },
 )
 
-it('warns of a change to a built-in object that comes too late to be isolated', async () => {
+it('a run warns if a member modifies a built-in object after startup, when the change cannot be isolated', async () => {
   const changingAfter = (isLate: boolean) =>
     cluster(async ({ loadModule }) => {
       await loadModule(MODULE)

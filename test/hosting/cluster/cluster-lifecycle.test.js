@@ -1,28 +1,9 @@
-import { at, callers, ensure, nemesis, run, scenario, settles } from 'seedbed'
+import { at, callers, ensure, nemesis, settles } from 'seedbed'
 import { agreeOnMembers, reachesAll } from 'seedbed/check'
 import { cluster, deployment, memberClient, scaling } from 'seedbed/node'
-import { electionSafety, leaderCompleteness, logMatching, stateMachineSafety } from 'seedbed/protocols/raft'
 import { judgeCampaign } from 'seedbed/campaign'
 import { describe, expect, test } from 'vitest'
-import timers from 'node:timers/promises'
-
-const scenarioOf = (servers, faults = [], parts = {}) =>
-  scenario({ name: 'lifecycle', servers, faults, duration: 2000, checks: [], ...parts })
-
-/** Runs one seed, and adds the notes of the kind `log` to its result. */
-async function play(servers, faults, { checks = [], seed = 1, ...parts } = {}) {
-  const log = []
-  const monitor = () => ({
-    noted: ({ id }, kind, text) => void (kind === 'log' && log.push(`${id} ${text}`)),
-  })
-  return {
-    ...(await run(scenarioOf(servers, faults, { ...parts, checks: [...checks, { name: 'log', monitor }] }), {
-      seed,
-      quiet: true,
-    })),
-    log,
-  }
-}
+import { play, scenarioOf } from './play.js'
 
 const playSeeds = async (count, servers, faults, parts) => {
   const results = []
@@ -32,7 +13,7 @@ const playSeeds = async (count, servers, faults, parts) => {
 const verdictsOf = (results) =>
   [...new Set(results.map(({ verdict }) => verdict))].sort((a, b) => a.localeCompare(b))
 
-describe('membership', () => {
+describe('cluster membership changes', () => {
   test('members join, leave gracefully, and are replaced with an empty disk', async () => {
     const start = ({ members, joinedLate, currentMembers, store, note, onMembershipChange }) => {
       note('log', `starts with ${members}, late ${joinedLate}, data ${store.keys().length}`)
@@ -72,7 +53,7 @@ describe('membership', () => {
     `)
   })
 
-  test('a change is repeated until a member accepts it, and one that none accepts does not pass', async () => {
+  test('a change is retried until a member accepts it, and the run is undecided if none does', async () => {
     const acceptingFrom = (ms) =>
       cluster(({ onMembershipChange }) => onMembershipChange(() => performance.now() > ms))
     const faults = [at(100).operate('n3', 'leave')]
@@ -123,32 +104,35 @@ describe('membership', () => {
   test.each([
     [true, ['pass']],
     [false, ['fail', 'pass']],
-  ])('checks and clients know the members (hand-over: %s)', async (handsOver, verdicts) => {
-    const faults = [
-      nemesis({ only: ['crash', 'partition'], most: 3 }),
-      scaling('members', { between: [2, 4], replace: true }),
-    ]
-    const results = await playSeeds(12, replicatedSet(handsOver), faults, {
-      clients: callers(memberClient({ at: 'any' }), {
-        count: 1,
-        request: ({ n }) => ({ f: 'put', key: `k${n}` }),
-      }),
-      checks: [
-        reachesAll(({ keys }, { key }) => keys.includes(key), { isDurable: true, within: 3000 }),
-        agreeOnMembers(({ alive }) => alive, { within: 3000 }),
-        settles('has-keys', (members) => Object.values(members).every(({ view }) => view.keys.length > 0), {
-          within: 3000,
+  ])(
+    'checks and clients follow the current members: with handover of data %s, the verdicts are %j',
+    async (handsOver, verdicts) => {
+      const faults = [
+        nemesis({ only: ['crash', 'partition'], most: 3 }),
+        scaling('members', { between: [2, 4], replace: true }),
+      ]
+      const results = await playSeeds(12, replicatedSet(handsOver), faults, {
+        clients: callers(memberClient({ at: 'any' }), {
+          count: 1,
+          request: ({ n }) => ({ f: 'put', key: `k${n}` }),
         }),
-      ],
-    })
-    expect(verdictsOf(results)).toEqual(verdicts)
-  })
+        checks: [
+          reachesAll(({ keys }, { key }) => keys.includes(key), { isDurable: true, within: 3000 }),
+          agreeOnMembers(({ alive }) => alive, { within: 3000 }),
+          settles('has-keys', (members) => Object.values(members).every(({ view }) => view.keys.length > 0), {
+            within: 3000,
+          }),
+        ],
+      })
+      expect(verdictsOf(results)).toEqual(verdicts)
+    },
+  )
 })
 
-describe('versions', () => {
+describe('deployments of cluster versions', () => {
   const versions = ['old', 'new']
 
-  test('a bug of a rollback is found, and shrinks to two commands', async () => {
+  test('a rollback bug is found and shrinks to one deploy and one roll-back command', async () => {
     const servers = cluster(
       ({ version, store }) => {
         if (version === 'old') store.get('name')?.toUpperCase()
@@ -168,17 +152,23 @@ describe('versions', () => {
     ['rolling', 'fail'],
     ['canary', 'fail'],
     ['recreate', 'pass'],
-  ])('%s: a check against mixed versions gives %s', async (strategy, verdict) => {
-    const checks = [
-      ensure('same', (members) => new Set(Object.values(members).map(({ view }) => view.version)).size <= 1),
-    ]
-    const servers = cluster(({ version }) => ({ version }), { versions })
-    expect(
-      verdictsOf(await playSeeds(4, servers, [deployment('members', { strategy })], { checks })),
-    ).toEqual([verdict])
-  })
+  ])(
+    'with the %s strategy, a check that forbids mixed versions has the verdict %s',
+    async (strategy, verdict) => {
+      const checks = [
+        ensure(
+          'same',
+          (members) => new Set(Object.values(members).map(({ view }) => view.version)).size <= 1,
+        ),
+      ]
+      const servers = cluster(({ version }) => ({ version }), { versions })
+      expect(
+        verdictsOf(await playSeeds(4, servers, [deployment('members', { strategy })], { checks })),
+      ).toEqual([verdict])
+    },
+  )
 
-  test('upgrades and crashes together respect mostDown', async () => {
+  test('upgrades and crashes together never stop more members than mostDown allows', async () => {
     const monitor = ({ nodes, now }) => ({
       changed: () => now() > 10 && nodes.filter(({ up }) => !up).length > 1 && 'two are down',
     })
@@ -228,7 +218,7 @@ describe('versions', () => {
     [{}, at(1).operate('n1', 'join', 'n2'), /give your own command another name/],
     [{}, scaling('members', { between: [3, 5] }), /must be a range from 1 to 3 members/],
     [{}, scaling('members', { between: [3, 3] }), /allows no change/],
-  ])('invalid commands are rejected: %#', async (options, fault, message) => {
+  ])('an invalid deployment or scaling command is rejected (case %#)', async (options, fault, message) => {
     await expect(
       play(
         cluster(() => ({}), options),
@@ -238,7 +228,7 @@ describe('versions', () => {
   })
 })
 
-describe('nemesis', () => {
+describe('nemesis() in a cluster', () => {
   const forming = cluster(({ store, note }) => {
     const state = { isFormed: store.get('formed') === true }
     if (store.get('started')) note('log', state.isFormed ? 'restarts' : 'restarts early')
@@ -252,32 +242,32 @@ describe('nemesis', () => {
     ),
   ]
 
-  test('except leaves out crashes, and the faults that cause one', async () => {
+  test('restarts no member if "except" lists crash and disk-full', async () => {
     expect(await restartsWith({})).toContain('restarts early')
     expect(await restartsWith({ except: ['crash', 'disk-full'] })).toEqual([])
   })
 
   test.each([1100, (views) => views.every(({ isFormed }) => isFormed)])(
-    'after delays the faults: %#',
+    'delays faults until the time or condition given in "after" (case %#)',
     async (after) => {
       expect(await restartsWith({ after })).toEqual(['restarts'])
     },
   )
 
-  test('a condition that never holds does not pass, and hand-written faults ignore it', async () => {
+  test('leaves the run undecided if the "after" condition never holds, but does not delay explicit faults', async () => {
     const faults = [nemesis({ after: () => false }), at(50).crash('n1').lasting(10)]
     expect(await play(forming, faults)).toMatchObject({ verdict: 'undecided', log: ['n1 restarts early'] })
     expect((await judgeCampaign(scenarioOf(forming, faults), { seeds: 3 })).verdict).toBe('undecided')
   })
 })
 
-describe('restarts', () => {
+describe('a restarted cluster member', () => {
   test.each([
     ['hangs', () => new Promise(() => {}), /the start of n2 had not completed/],
     ['exits', () => process.exit(1), /n2 still exits during each start/],
     ['breaks its view', () => ({}), /the view of n2 threw/],
     ['is slow', () => new Promise((resolve) => setTimeout(resolve, 5000, { log: [] })), /^$/],
-  ])('a member that %s after a restart', async (_, restart, reason) => {
+  ])('makes the run undecided only if it never recovers: it %s', async (_, restart, reason) => {
     const start = ({ store }) =>
       store.get('started') ? restart() : (store.set('started', true), { log: [] })
     const { undecided, violations } = await play(
@@ -286,101 +276,4 @@ describe('restarts', () => {
     )
     expect([violations, undecided.join()]).toEqual([[], expect.stringMatching(reason)])
   })
-})
-
-test('clients call the outermost role, or the members that they name', async () => {
-  const start = ({ note }) => ({ get: () => note('log', 'is asked') })
-  const servers = cluster(start, { names: ['gateway'], beside: cluster(start, { names: ['catalog'] }) })
-  const ask = (options) =>
-    play(servers, [], { clients: callers(memberClient(options), { request: () => ({ f: 'get' }) }) })
-  const { log, doubts } = await ask({})
-  expect([[...new Set(log)], doubts]).toEqual([
-    ['gateway is asked'],
-    [expect.stringContaining('although catalog has it too')],
-  ])
-  expect([...new Set((await ask({ among: ['catalog'] })).log)]).toEqual(['catalog is asked'])
-  await expect(ask({ among: ['catalogue'] })).rejects.toThrow(/"catalogue" is not a member/)
-})
-
-test('ready checks read bigints', async () => {
-  const withCommand = (commandOf) =>
-    cluster(({ id }) => ({
-      role: 'follower',
-      term: 1n,
-      log: [{ term: 1n, command: commandOf(id) }],
-      commitIndex: 1n,
-      lastApplied: 1n,
-    }))
-  const checks = [electionSafety, stateMachineSafety]
-  expect(
-    (
-      await play(
-        withCommand(() => 7n),
-        [],
-        { checks },
-      )
-    ).verdict,
-  ).toBe('pass')
-  expect(
-    (
-      await play(
-        withCommand((id) => BigInt(id[1])),
-        [],
-        { checks },
-      )
-    ).violations,
-  ).toMatchObject([{ check: 'state-machine-safety', message: expect.not.stringContaining('threw') }])
-})
-
-test.each([
-  ['callbacks', () => new Promise((resolve) => setImmediate(resolve))],
-  ['timers/promises', () => timers.setImmediate()],
-])('timers fire during a loop of immediates: %s', async (_, nextTurn) => {
-  const start = async ({ note }) => {
-    const signal = AbortSignal.timeout(20)
-    while (!signal.aborted) await nextTurn()
-    note('log', Math.round(performance.now()))
-  }
-  expect((await play(cluster(start, { count: 1 }), [], { limits: { events: 20_000 } })).log).toEqual([
-    'n1 20',
-  ])
-})
-
-test.each([100, 399])(
-  'a change of one old entry is found in a log of %i entries, also just before the end',
-  async (length) => {
-    for (const index of [3, 50]) {
-      const servers = cluster(({ id }) => {
-        const log = []
-        setInterval(() => {
-          if (log.push({ term: 1, command: log.length }) === length && id === 'n2') log[index].command = -1
-        }, 5)
-        return { log }
-      })
-      expect((await play(servers, [], { checks: [logMatching] })).violations).toMatchObject([
-        { check: 'log-matching' },
-      ])
-    }
-  },
-)
-
-test.each([
-  ['leader-completeness', leaderCompleteness, { role: 'leader', term: 2 }],
-  ['state-machine-safety', stateMachineSafety, { lastApplied: 300 }],
-])('%s sees an old entry that changes in the event in which it is used', async (name, check, change) => {
-  for (const index of [3, 150]) {
-    const servers = cluster(({ id }) => {
-      const log = Array.from({ length: 300 }, (_, command) => ({ term: 1, command }))
-      const state = { role: 'follower', term: 1, log, commitIndex: 300, lastApplied: 0 }
-      if (id === 'n1') Object.assign(state, { role: 'leader', lastApplied: 300 })
-      if (id === 'n2')
-        setTimeout(() => {
-          log[index] = { term: 1, command: -1 }
-          Object.assign(state, change)
-        }, 100)
-      return state
-    })
-    const { violations } = await play(servers, [], { checks: [logMatching, check] })
-    expect(violations.map((one) => one.check)).toContain(name)
-  }
 })

@@ -16,7 +16,7 @@ const withCounter = (start: (counter: typeof ofTest, member: ClusterMember) => u
   )
 
 describe('loadModule', () => {
-  it('gives each start of each member its own copy, with values from the seed', async () => {
+  it('gives each start of each member a fresh module instance with deterministic random values', async () => {
     const servers = withCounter(({ next, ID }, { note }) => note('got', [next(), ID]))
     const notes = await notesOf(servers, restart())
     expect(notes.map(([count]) => count)).toEqual([1, 1, 1, 1])
@@ -24,7 +24,7 @@ describe('loadModule', () => {
     expect(await notesOf(servers, restart())).toEqual(notes)
   })
 
-  it('returns one copy for an arrow and a string, and shares seedbed itself', async () => {
+  it('returns the same instance for an import arrow and a string specifier, and does not reload seedbed', async () => {
     const servers = withCounter(async (counter, { loadModule, note }) =>
       note(
         'got',
@@ -42,7 +42,7 @@ describe('loadModule', () => {
     expect(await notesOf(servers)).toEqual(['a', 'b'])
   })
 
-  it('gives instances in messages and stores the classes of their receiver', async () => {
+  it("restores objects in messages and stores as instances of the receiving member's classes", async () => {
     const servers = withCounter(({ instances, ID }, { id, send, onMessage, store, note }) => {
       const report = (got: ofTest.Exported[]) =>
         note(
@@ -60,7 +60,7 @@ describe('loadModule', () => {
   it.each<[string, (counter: typeof ofTest) => unknown]>([
     ['a global variable', ({ countGlobally }) => countGlobally()],
     ['a polyfill behind import()', async ({ lazy }) => (await lazy()).polyfilled()],
-  ])('isolates %s, also if only a later run has it', async (_, count) => {
+  ])('isolates %s between members, even if it first appears in a later run', async (_, count) => {
     const servers = withCounter((counter, { store }) => {
       const state = { count: 1 as unknown }
       if (store.get('began'))
@@ -75,7 +75,7 @@ describe('loadModule', () => {
     expect(['counted' in globalThis, 'count' in Reflect]).toEqual([false, false])
   })
 
-  it('names the line of an error', async () => {
+  it('reports the source line of an error in a loaded module', async () => {
     expect((await ran(withCounter(({ fail }) => fail()))).violations[0].place).toMatch(/counter\.ts:23$/)
     const { violations } = await ran(alone(({ loadModule }) => loadModule('./fixtures/modules/reexports.js')))
     expect(violations[0].place).toMatch(/reexports\.ts:1$/)
@@ -85,12 +85,12 @@ describe('loadModule', () => {
     [(name: string) => import(name), "Pass the specifier instead: loadModule('./raft.js')"],
     [7, 'must be a string or an arrow'],
     ['@app/raft', 'add it to "paths" in tsconfig.json'],
-  ])('rejects %s', async (module, message) => {
+  ])('rejects the invalid argument %s', async (module, message) => {
     await expect(ran(alone(({ loadModule }) => loadModule(module)))).rejects.toThrow(message)
   })
 })
 
-describe('a test with loadModule', () => {
+describe('a test that imports a module that its members load with loadModule', () => {
   afterEach(() => {
     vi.restoreAllMocks()
     ofTest.config.quorum = 2
@@ -102,11 +102,11 @@ describe('a test with loadModule', () => {
     return warn.mock.calls.flat().filter((text) => text.includes('load their own'))
   }
 
-  it('may use constants of its own copy', async () => {
+  it("gets no warning for reading the module's constants", async () => {
     expect(await warningsOf(() => ofTest.Role.Leader === 'leader')).toEqual([])
   })
 
-  it('warns if it changes its own copy, or reads state that members change', async () => {
+  it("gets a warning if it modifies the module, or reads state that only the members' copies update", async () => {
     ofTest.config.quorum = 1
     expect(await warningsOf(() => ofTest.leaders.size < 2)).toEqual([
       expect.stringContaining('has changed config.quorum'),
@@ -114,12 +114,12 @@ describe('a test with loadModule', () => {
     ])
   })
 
-  it('rejects a spy', async () => {
+  it('is rejected if it spies on the module', async () => {
     vi.spyOn(ofTest.Exported.prototype, 'owner')
     await expect(warningsOf()).rejects.toThrow('the spy on Exported.prototype.owner')
   })
 
-  it('loads a file again that has changed since the last test', async () => {
+  it('reloads a file that has changed since the previous test', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'watched-'))
     onTestFinished(() => rmSync(folder, { recursive: true }))
     const file = join(folder, 'server.mjs')

@@ -54,14 +54,14 @@ describe.each([
       checks: [atMostOnce('issued', (n: number) => n)],
     })
 
-  it('has not made the note that follows the flush', async () => {
+  it('discards the note() call after the interrupted flush, so no duplicate is reported', async () => {
     expect((await judgeCampaign(issuer('save', 'note'), { seeds: 2 })).verdict).toBe('pass')
   })
 
   it.each<[string, Step[]]>([
     ['before the flush', ['note', 'save']],
     ['twice after a completed flush', ['save', 'note', 'note']],
-  ])('still fails if it makes the note %s', async (_when, steps) => {
+  ])('still violates atMostOnce if it calls note() %s', async (_when, steps) => {
     expect((await run(issuer(...steps), { seed: 1 })).violations).toMatchObject([
       { check: 'issued-at-most-once' },
     ])

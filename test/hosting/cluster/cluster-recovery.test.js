@@ -8,7 +8,7 @@ test.each([
   ['data of a client', 100, 'n2'],
   ['data of a server', 100, 'n1'],
   ['a handshake', 1500, 'n2'],
-])('time limits begin when TCP has retransmitted %s', async (_, connectsAt, reader) => {
+])('the deadline of settles() starts only after TCP has retransmitted %s', async (_, connectsAt, reader) => {
   const start = ({ id }) => {
     const state = { bytes: 0 }
     const use = (socket) =>
@@ -32,26 +32,29 @@ test.each([
 test.each([
   ['join', 2],
   ['leave', 3],
-])('a stuck %s fails recovers only if no client is served', async (command, initial) => {
-  const play = (blocksClients) => {
-    const start = ({ joinedLate, onMembershipChange }) => {
-      let isChanging = joinedLate
-      onMembershipChange(() => new Promise(() => (isChanging = true)))
-      return { ask: () => (isChanging && blocksClients ? new Promise(() => {}) : 'ok') }
+])(
+  'a membership %s that never completes violates the recovers check only if it blocks all clients',
+  async (command, initial) => {
+    const play = (blocksClients) => {
+      const start = ({ joinedLate, onMembershipChange }) => {
+        let isChanging = joinedLate
+        onMembershipChange(() => new Promise(() => (isChanging = true)))
+        return { ask: () => (isChanging && blocksClients ? new Promise(() => {}) : 'ok') }
+      }
+      const servers = cluster(start, { count: 3, initial })
+      const clients = callers(memberClient({ at: 'any' }), { request: () => ({ f: 'ask' }), requests: 3 })
+      const faults = [at(500).operate('n3', command)]
+      const checks = [settles('changed', () => false, { within: 100 })]
+      return run(scenario({ name: 'stuck', servers, clients, faults, duration: 1000, checks }), { seed: 0 })
     }
-    const servers = cluster(start, { count: 3, initial })
-    const clients = callers(memberClient({ at: 'any' }), { request: () => ({ f: 'ask' }), requests: 3 })
-    const faults = [at(500).operate('n3', command)]
-    const checks = [settles('changed', () => false, { within: 100 })]
-    return run(scenario({ name: 'stuck', servers, clients, faults, duration: 1000, checks }), { seed: 0 })
-  }
-  expect((await play(true)).violations).toMatchObject([
-    { check: 'recovers', message: expect.stringContaining(`"${command}" of n3 still waits`) },
-  ])
-  expect((await play(false)).verdict).toBe('undecided')
-})
+    expect((await play(true)).violations).toMatchObject([
+      { check: 'recovers', message: expect.stringContaining(`"${command}" of n3 still waits`) },
+    ])
+    expect((await play(false)).verdict).toBe('undecided')
+  },
+)
 
-test('a member reads a torn file while its disk is full', async () => {
+test('a member can read a partially written file after a crash while its disk is full', async () => {
   const start = () => {
     setTimeout(() => appendFileSync('log', 'abcd'), 150)
     if (existsSync('log')) return { text: readFileSync('log', 'utf8') }

@@ -21,8 +21,8 @@ async function warningsOf(servers: Parameters<typeof ran>[0]) {
   return [...doubts, ...idleChecks].map((text) => /\[(.*)\]$/.exec(text)![1])
 }
 
-describe('the option replace', () => {
-  it('matches every import of a file, except in its replacement, and no other file of that name', async () => {
+describe('the cluster option "replace"', () => {
+  it("replaces every import of the file except the replacement's own, and no other file with that name", async () => {
     const servers = loading(['a/name', 'a/index.js', 'b/index.js'], {
       [path('a/name.js')]: path('wrapper.js'),
     })
@@ -37,7 +37,7 @@ describe('the option replace', () => {
     [['b/name.js'], ['b'], ['replacement-unused']],
     [[], [], ['replacement-unused']],
   ])(
-    'matches a path without a file by its text: %j gives %j, and warns %j',
+    'matches an unresolvable path by its text: loading %j yields %j with the warnings %j',
     async (files, notes, warnings) => {
       const servers = loading(files, { './name.js': path('wrapper.js') })
       expect([await notesOf(servers), await warningsOf(servers)]).toEqual([notes, warnings])
@@ -48,7 +48,7 @@ describe('the option replace', () => {
     ['CommonJS exports', { size: 1 }],
     ['the namespace of CommonJS exports', { default: { size: 1 } }],
     ['an ES namespace', { default: {}, size: 1 }],
-  ])('shares %s with import and require', async (_, given) => {
+  ])('provides %s to both import and require', async (_, given) => {
     const servers = cluster(
       async ({ loadModule, note }) =>
         note('got', [
@@ -74,7 +74,7 @@ describe('the option replace', () => {
     })
   })
 
-  it('compares more than five seeds if the state of a shared module varies', async () => {
+  it('detects shared state in a replacement object that first matters after the fifth seed', async () => {
     const state = { last: 0 }
     const servers = cluster(
       async ({ loadModule, id, note }) => {
@@ -89,7 +89,7 @@ describe('the option replace', () => {
     expect(result.failures[0].seed).toBeGreaterThan(4)
   })
 
-  it('rejects a promise, and a module for a program in a file', () => {
+  it('rejects a promise as a replacement, and an object as a replacement in programs()', () => {
     expect(() => loading([], { zod: Promise.resolve({}) })).toThrow('cluster.replace.zod')
     expect(() => programs({ app: path('wrapper.ts') }, { replace: { zod: {} as never } })).toThrow(
       'only cluster(function)',
@@ -102,7 +102,7 @@ describe('loadModule', () => {
     expect(await notesOf(loading(['vite.mjs']))).toEqual([['test', 'n1', "export const folder = 'a'"]])
   })
 
-  it('warns of .then in its arrow, also if the run fails because of it', async () => {
+  it('warns about .then in the import arrow, even if it makes the run fail', async () => {
     const servers = alone(async ({ loadModule }) =>
       (await loadModule(() => import('./fixtures/modules/counter.js').then(({ next }) => next)))(),
     )
@@ -113,18 +113,18 @@ describe('loadModule', () => {
     `import("a").then(s=>{const e="default";return s[e]&&typeof s[e]=="object"&&"__esModule"in s[e]?s[e]:s})`,
     `Promise.resolve().then(() => jitiImport("a").then((m) => _interopRequireWildcard(m)))`,
     `Promise.resolve().then(() => __importStar(require("a")))`,
-  ])("tells a compiler's .then from the user's in %s", (code) => {
+  ])("distinguishes a compiler-generated .then from the user's in %s", (code) => {
     const isWarned = (body: string) =>
       readModuleRequest(runInThisContext(`() => ${body}`), readModuleRequest).warning !== undefined
     expect([isWarned(code), isWarned(`${code}.then((m) => m.Raft)`)]).toEqual([false, true])
   })
 
-  it('charges search budgets for each loaded module', async () => {
+  it('raises the estimated cost of a run for each loaded module', async () => {
     const [one, two] = [await ran(loading(['a/name.js'])), await ran(loading(['a/index.js']))]
     expect(estimateWork(two, false)).toBeGreaterThan(estimateWork(one, false))
   })
 
-  it('names the slowest package only if loading dominates the test', () => {
+  it("suggests replacing the slowest package only if loading dominates the test's duration", () => {
     const times = new Map([
       ['ms', 100],
       ['zod/v4', 5000],

@@ -7,7 +7,7 @@ import { judgeCampaign } from 'seedbed/campaign'
 import { commitInvariants } from 'seedbed/protocols/atomic-commit'
 import { notesOf, of, ran, type Start } from './members.js'
 
-describe('members with several roles', () => {
+describe('a cluster with several roles', () => {
   const committing = (votes: boolean[], needs: 'every' | 'some') => {
     const participants = cluster(
       ({ id, members, onCall }) => {
@@ -35,13 +35,13 @@ describe('members with several roles', () => {
     })
   }
 
-  it('are judged by the checks of commit protocols', async () => {
+  it('can be checked with the invariants of commit protocols', async () => {
     const parts = { checks: commitInvariants }
     expect(await notesOf(committing([true, false], 'every'), parts)).toEqual([])
     expect((await ran(committing([true, false], 'some'), parts)).violations[0].message).toMatch(/p2.*no/)
   })
 
-  it('stand beside processes', async () => {
+  it('exchanges messages and calls with an Env process', async () => {
     const bank = (env: Env) => ({
       serve: (n: number) => `${env.id} ${n}`,
       start: () => env.send('n1', 'open'),
@@ -54,7 +54,7 @@ describe('members with several roles', () => {
     expect(await notesOf(cluster(start, { count: 1, beside: { bank } }))).toEqual(['open', 'bank 3'])
   })
 
-  it('stand beside a ready-made server', async () => {
+  it('can fetch from a stub HTTP server', async () => {
     const start: Start = () => {
       http.createServer().listen(80)
       return { get: async () => (await fetch('http://prices/')).json() }
@@ -68,13 +68,13 @@ describe('members with several roles', () => {
     expect([reasons, result.traffic?.unreached]).toEqual([[], []])
   }, 120_000)
 
-  it('do not pass if the view of one role is broken', async () => {
+  it('makes the run undecided if the view function of one role throws', async () => {
     const beside = cluster(() => ({}), { names: ['b'], view: (one: any) => ({ term: one.raft.term }) })
     const { undecided } = await ran(cluster(() => ({}), { names: ['a'], beside }))
     expect(undecided).toEqual([expect.stringContaining('the view of b threw TypeError')])
   })
 
-  it('are called by the client that needs their function', async () => {
+  it('routes each client request to the role that has the requested function', async () => {
     const beside = cluster(() => ({ get: () => 'got' }), { names: ['reader'] })
     const servers = cluster(() => ({ put: () => 'put' }), { names: ['writer'], beside })
     const clients = callers(memberClient(), { request: ({ n }) => ({ f: n % 2 ? 'get' : 'put' }) })
@@ -92,7 +92,7 @@ describe('members with several roles', () => {
     [{ names: ['a'], count: 1 }, 'cluster.count: cannot be used with names'],
     [{ beside: cluster(() => ({})) }, 'cluster.beside.n1: names such as n1 belong to members'],
     [{ preload: [] }, '"preload" is not an option of cluster'],
-  ])('refuse the options %j', (options, message) => {
+  ])('rejects the invalid options %j', (options, message) => {
     expect(() => cluster(() => ({}), options)).toThrow(message)
   })
 })

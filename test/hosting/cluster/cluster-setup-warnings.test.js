@@ -18,12 +18,12 @@ describe('memberClient', () => {
     clients: callers(memberClient(options), { request: () => ({ f: 'get' }) }),
   })
 
-  it('warns that it skips followers, unless at is given', async () => {
+  it('warns that it never calls followers, unless the option "at" is set', async () => {
     expect(await listCodes(of(servers, calling()))).toEqual(['followers-not-called'])
     for (const at of ['leader', 'any']) expect(await listCodes(of(servers, calling({ at })))).toEqual([])
   })
 
-  it('tries the next member after a returned rejection', async () => {
+  it('tries the next member if isRejectedResult matches the response', async () => {
     const { history } = await ran(
       servers,
       calling({ at: 'any', isRejectedResult: ({ success }) => !success }),
@@ -48,11 +48,11 @@ describe.each([
 ])('the cluster option %s', (option, value, command, faults) => {
   const servers = cluster(() => ({}), { [option]: value })
 
-  it('causes a warning if no command uses it', async () => {
+  it('causes a warning if no deployment or scaling command uses it', async () => {
     expect(await listCodes(of(servers))).toEqual(['cluster-option-unused'])
   })
 
-  it('causes no warning with drawn, written or scripted commands', async () => {
+  it('causes no warning if a generated, explicit or scripted command uses it', async () => {
     const scripted = story(of(servers), async (sim) => {
       await sim.operate('n3', command)
       await sim.runFor(100)
@@ -66,19 +66,19 @@ describe.each([
   })
 })
 
-describe('the view of a cluster with an unrelated bug', () => {
+describe('the view function of a cluster whose members also throw an unrelated error', () => {
   const start = () => void setTimeout(() => JSON.parse('{'), 900)
 
-  it('is an InputError if it returns a promise', async () => {
+  it('causes an InputError if it returns a promise', async () => {
     await expect(ran(cluster(start, { view: () => Promise.resolve({}) }))).rejects.toThrow('cluster.view')
   })
 
-  it('causes a warning only if it is unusable', async () => {
+  it('causes a warning if it throws, and none if it works', async () => {
     expect(await listCodes(of(cluster(start, { view: ({ a }) => a.b })))).toEqual(['unusable-view'])
     expect(await listCodes(of(cluster(start, { view: () => ({}) })))).toEqual([])
   })
 
-  it('leaves the run undecided if it is unusable and mayFail allows the bug', async () => {
+  it('makes the run undecided if it returns no object and mayFail allows the error', async () => {
     const { undecided } = await ran(cluster(start, { view: () => 1, mayFail: true }))
     expect(undecided.join()).toMatch(/the view of n\d returned 1/)
   })

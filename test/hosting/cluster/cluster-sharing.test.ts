@@ -23,8 +23,8 @@ const shares = (text: string) => ({
   message: expect.stringMatching(text),
 })
 
-describe('a variable of a module', () => {
-  it('is reported if it is a counter, with the remedy', async () => {
+describe('a module-level variable shared by cluster members', () => {
+  it('is reported if it is a counter, with the advice to use loadModule', async () => {
     let lastId = 0
     const nextId = () => ++lastId
     const found = await judged(of(({ note }) => note('id', nextId())))
@@ -32,7 +32,7 @@ describe('a variable of a module', () => {
     expect(found.message).toContain('await loadModule(')
   })
 
-  it('is reported if each run begins by resetting it', async () => {
+  it('is reported even if each run resets it first', async () => {
     let leader = ''
     const start: Start = ({ id, note }) => {
       if (id === 'n1') leader = id
@@ -41,7 +41,7 @@ describe('a variable of a module', () => {
     expect(await judged(of(start))).toMatchObject(shares('^leader .* between members'))
   })
 
-  it('is reported if it replaces the disk', async () => {
+  it('is reported if it carries data across a crash', async () => {
     const terms = new Map<string, number>()
     const start: Start = ({ id, note }) => {
       setTimeout(() => terms.set(id, 1), 50)
@@ -52,7 +52,7 @@ describe('a variable of a module', () => {
     expect(found).toMatchObject(shares('^terms .* across a crash'))
   })
 
-  it('is reported if it is a static field, a private one or an emitter', async () => {
+  it('is reported if it is a static field, a private field or an EventEmitter', async () => {
     class Registry {
       static all: string[] = []
       add(id: string) {
@@ -88,7 +88,7 @@ describe('a variable of a module', () => {
     Reflect.deleteProperty(globalThis, 'leaderOfTest')
   })
 
-  it('is reported beside an object that cannot be read', async () => {
+  it('is reported even if a revoked proxy is also in scope', async () => {
     const { proxy, revoke } = Proxy.revocable({}, {})
     const ids = new Set<string>()
     revoke()
@@ -97,13 +97,13 @@ describe('a variable of a module', () => {
     )
   })
 
-  it('is reported if the members also use ticks', async () => {
+  it('is reported if it changes in a process.nextTick callback', async () => {
     let lastId = 0
     const start: Start = ({ note }) => process.nextTick(() => note('id', ++lastId))
     expect(await judged(of(start))).toMatchObject(shares('^lastId'))
   })
 
-  it('is named with the remedy if only a repeated run shows its effect', async () => {
+  it('violates determinism, with the advice to use loadModule, if only a repeated run shows its effect', async () => {
     const seen = new WeakMap<object, number>()
     const start: Start = ({ note }) => note('n', seen.set(seen, (seen.get(seen) ?? 0) + 1).get(seen))
     expect(await judged(of(start))).toMatchObject({
@@ -112,7 +112,7 @@ describe('a variable of a module', () => {
     })
   })
 
-  it('is reported if each run has a new one', async () => {
+  it('is reported even if it is created anew for each run', async () => {
     const build = () => {
       const seen = new Set<string>()
       return { servers: cluster(({ id, note }) => note('n', seen.add(id).size)), duration: 100, checks: [] }
@@ -120,7 +120,7 @@ describe('a variable of a module', () => {
     expect(await judged(scenario({ name: 'built', build }) as never)).toMatchObject(shares('^seen'))
   })
 
-  it('is reported instead of a failure that it causes, but not of another one', async () => {
+  it('is reported in place of a violation that it causes, but does not hide an unrelated one', async () => {
     const owners = new Set<string>()
     const start: Start = ({ id, note }) => (note('n', owners.add(id).size), { owners: owners.size })
     const checks = (most: number) => [ensure('few', ({ n3 }) => n3.view.owners <= most)]
@@ -143,7 +143,7 @@ describe('a variable of a module', () => {
     expect(ticks).toBeGreaterThan(0)
   })
 
-  it('is accepted if a story steers the members with it', async () => {
+  it('is accepted if a test script uses it to control the members', async () => {
     let isFailing = false
     const members = of(({ note }) => void setInterval(() => note('fails', isFailing), 100))
     const told = story(members, async (sim) => {
@@ -156,16 +156,16 @@ describe('a variable of a module', () => {
   })
 })
 
-describe('a function of Node that a module has saved', () => {
+describe('a saved reference to a Node function, called by a cluster member,', () => {
   const { now } = Date
   const realNow = unwrapFunction(now) as typeof now
   const realTimer = unwrapFunction(setTimeout) as typeof setTimeout
 
-  it('is simulated if it was saved after the import', async () => {
+  it('is simulated if it was saved after seedbed/node was imported', async () => {
     expect(await judged(of(({ note }) => note('now', now())))).toEqual(passes)
   })
 
-  it('is reported if it is the real clock, although no run differs', async () => {
+  it('violates determinism if it is the real Date.now, even if all runs are identical', async () => {
     const found = await judged(of(({ note }) => note('is late', realNow() > 0)))
     expect(found).toMatchObject({ verdict: 'fail', check: 'determinism' })
     expect(found.message).toMatch(
@@ -173,7 +173,7 @@ describe('a function of Node that a module has saved', () => {
     )
   })
 
-  it('is reported if it is the real timer', async () => {
+  it('violates determinism if it is the real setTimeout', async () => {
     const found = await judged(of(() => void realTimer(() => {}, 1)))
     expect(found).toMatchObject({
       check: 'determinism',

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { run, settles } from 'seedbed'
 import { alone, notesOf, of, restart, type Start } from './members.js'
 
-describe('the storage of a member', () => {
+describe('the storage of a cluster member', () => {
   /** Returns what a member finds after a crash, in some seeds. */
   async function afterCrash(start: Start, time = 500): Promise<Set<string>> {
     const found = new Set<string>()
@@ -11,7 +11,7 @@ describe('the storage of a member', () => {
     return found
   }
 
-  it('keeps flushed values, and may lose the others', async () => {
+  it('keeps flushed values across a crash, and may lose unflushed ones', async () => {
     const writing = (options?: { flush: boolean }) =>
       afterCrash(({ store, note }) => {
         note('found', [store.keys(), store.get('votes')?.get('n1')])
@@ -47,7 +47,7 @@ describe('the storage of a member', () => {
       await write(log)
     }, time)
 
-  it('repeats the writes of an in-memory store once', async () => {
+  it('replays each write of a persisted in-memory store exactly once after a crash', async () => {
     const write = async (log: Log) => [log.addAll([1, 2]), log.add(3, () => {}), await log.save(4)]
     expect(await logging(write)).toEqual(new Set(['[1,2,3,4]']))
   })
@@ -75,7 +75,7 @@ describe('the storage of a member', () => {
     expect(afterEnd).toBeLessThan(2)
   })
 
-  it('may lose a write whose promise is open, or that was not flushed', async () => {
+  it('may lose a write in a crash if its promise is pending or it was not flushed', async () => {
     expect(await logging((log) => log.save(1), undefined, 0.5)).toContain('[]')
     const write = (log: Log) => [log.add(1), log.sync(), log.add(2)]
     const found = await logging(write, { flushedBy: 'sync' })

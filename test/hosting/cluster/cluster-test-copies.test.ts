@@ -55,20 +55,20 @@ exports.next = () => (count = count + 1)`
     expect(await collectWarnings(using(file))).not.toContain('has changed')
   })
 
-  it('is not created for a package that only members load', async () => {
+  it('is not created if only the members load the package', async () => {
     const file = write('node_modules/unloaded/index.js', CODE)
     await collectWarnings(using(file))
     expect(require.cache[file]).toBeUndefined()
   })
 
-  it('causes a warning for a change after 60 other exports', async () => {
+  it('causes a warning if the test changes a module with more than 60 exports', async () => {
     const file = write('many.cjs', `for (let i = 0; i < 70; i++) exports['n' + i] = i\n${CODE}`)
     require(file).setLevel(2)
     expect(await collectWarnings(using(file))).toContain('has changed level of')
   })
 })
 
-describe('a member', () => {
+describe('a cluster member', () => {
   it.each([
     [
       'a local class with a closure',
@@ -81,17 +81,20 @@ describe('a member', () => {
       'let id; class Vote { at() { return id } }; export const create = () => new Vote()',
       false,
     ],
-  ])('is warned of shared variables only if it gets them: %s', async (name, code, isShared) => {
-    const file = write(`${name}.mjs`, code)
-    const warnings = await collectWarnings(async ({ loadModule, id, peers, send, onMessage }) => {
-      const { create } = await loadModule<any>(file)
-      onMessage(() => {})
-      setTimeout(() => send(peers[0], create(id)), 5)
-    })
-    expect(warnings.includes('local-class-shared')).toBe(isShared)
-  })
+  ])(
+    'gets a warning for sending an instance only if its class captures local variables: %s',
+    async (name, code, isShared) => {
+      const file = write(`${name}.mjs`, code)
+      const warnings = await collectWarnings(async ({ loadModule, id, peers, send, onMessage }) => {
+        const { create } = await loadModule<any>(file)
+        onMessage(() => {})
+        setTimeout(() => send(peers[0], create(id)), 5)
+      })
+      expect(warnings.includes('local-class-shared')).toBe(isShared)
+    },
+  )
 
-  it("is warned of a listener on the test's process, but not on its own", async () => {
+  it("gets a warning for adding a listener to the test's process object, but not to its own", async () => {
     const listener = (): void => {}
     onTestFinished(() => {
       while (testProcess.listeners('exit').includes(listener)) testProcess.off('exit', listener)

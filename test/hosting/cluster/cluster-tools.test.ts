@@ -33,7 +33,7 @@ class Elector {
   }
 }
 
-describe('the tools of protocols', () => {
+describe('protocol testing of a cluster', () => {
   const election = (flush: boolean) =>
     scenario({
       name: 'election',
@@ -45,7 +45,7 @@ describe('the tools of protocols', () => {
       checks: [electionSafety],
     })
 
-  it('find a vote that was not flushed, shrink it and show the messages', async () => {
+  it('finds a vote that was not flushed, shrinks the failure and shows its messages', async () => {
     const { failures, strategies } = await campaign(election(false), { seeds: 200, bail: true })
     expect(Object.keys(strategies)).not.toContain('incidents')
     const { failure } = (await shrink(
@@ -60,11 +60,11 @@ describe('the tools of protocols', () => {
     expect(text).not.toMatch(/seedbed\/|member\//)
   }, 120_000)
 
-  it('pass the repair', async () => {
+  it('passes an election that flushes its votes', async () => {
     expect(await campaign(election(true), { seeds: 60 })).toMatchObject({ passed: 60 })
   }, 120_000)
 
-  it('drive members in a story', async () => {
+  it('lets a scripted test restart a member and inspect its state', async () => {
     const told = story(election(true), async (sim) => {
       const leader = await sim.until(() => sim.servers.find(({ process }) => process?.view.role === 'leader'))
       const { term } = leader.process!.view
@@ -75,7 +75,7 @@ describe('the tools of protocols', () => {
     expect(await run(told, { seed: 0 })).toMatchObject({ verdict: 'pass' })
   })
 
-  it('accept a Paxos whose members propose their own values', async () => {
+  it('accepts Paxos members that propose values without client requests', async () => {
     const servers = cluster(() => {
       const state = { promised: null as unknown, accepted: null as unknown, chosen: null as unknown }
       setTimeout(() => (state.promised = 1), 10)
@@ -87,7 +87,7 @@ describe('the tools of protocols', () => {
     expect((await ran(servers, { checks: paxosInvariants })).violations).toEqual([])
   })
 
-  it('read the instance if there is no view', async () => {
+  it('checks the member instance itself if no view function is given', async () => {
     const servers = cluster(({ id }) => {
       const acceptor = { promised: null, accepted: null, chosen: null as string | null }
       setTimeout(() => (acceptor.chosen = id), 10)
@@ -99,7 +99,7 @@ describe('the tools of protocols', () => {
   })
 })
 
-it('gives the types of an instance to views, checks and stories', async () => {
+it('cluster() infers the instance type for view functions, checks and scripted tests', async () => {
   class Counter {
     count = 0
     add({ by }: { by: number }) {

@@ -4,7 +4,7 @@ import { at, callers, CallTimeoutError, Refusal } from 'seedbed'
 import { cluster } from 'seedbed/node'
 import { alone, notesOf, ran, type Start } from './members.js'
 
-describe('the transport of a member', () => {
+describe('the transport of a cluster member', () => {
   /** n1 sends the numbers from 0 to 39, and each receiver notes them. */
   const counting = (to: string) =>
     cluster(({ id, send, onMessage, note }) => {
@@ -22,7 +22,7 @@ describe('the transport of a member', () => {
     expect((await notesOf(counting('n2'), { faults: [at(0).duplicate(0.5)] })).length).toBeGreaterThan(40)
   })
 
-  it('delays a message to oneself, and never loses it', async () => {
+  it('delays messages that a member sends to itself, but never loses them', async () => {
     const own = await notesOf(counting('n1'), { faults: [at(0).loss(1)] })
     expect(own).not.toEqual(all)
     expect(sorted(own)).toEqual(all)
@@ -53,7 +53,7 @@ describe('the transport of a member', () => {
     expect(Object.isFrozen(got[0].log)).toBe(false)
   })
 
-  it('answers calls, and rejects them after an error or a time-out', async () => {
+  it('resolves a call with its response, and rejects it on a remote error or a timeout', async () => {
     const servers = cluster(async ({ id, call, onCall, note }) => {
       await timers.setTimeout(id === 'n1' ? 1 : 100)
       onCall(async (n, from) => (n > 0 ? `${from} ${n}` : Promise.reject(new Error('too small'))))
@@ -66,7 +66,7 @@ describe('the transport of a member', () => {
     expect(notes).toEqual(['n1 1', 'RemoteError: too small', true])
   })
 
-  it('serves callers, who follow a refusal', async () => {
+  it('lets clients follow the leader hint of a Refusal', async () => {
     const servers = cluster(({ id, onCall }) =>
       onCall(() => {
         if (id !== 'n3') throw new Refusal('not the leader', { leader: 'n3' })
@@ -95,13 +95,16 @@ describe('the transport of a member', () => {
       () => new Promise(() => void setInterval(() => {}, 100)),
       'the function that starts n\\d has not returned',
     ],
-  ])('leaves a run undecided if it is used wrongly: %#', async (start, reason) => {
-    expect((await ran(cluster(start))).undecided).toEqual([expect.stringMatching(reason)])
-  })
+  ])(
+    'makes the run undecided, with an explanation, if the member API is misused (case %#)',
+    async (start, reason) => {
+      expect((await ran(cluster(start))).undecided).toEqual([expect.stringMatching(reason)])
+    },
+  )
 })
 
 it.each([Uint8Array.of(1), Buffer.of(1)])(
-  'copies bytes for each receiver and each read: %o',
+  "a member's send() and store copy byte arrays, so later mutations have no effect: %o",
   async (original) => {
     const servers = alone(({ id, send, onMessage, store, note }) => {
       const bytes = Uint8Array.prototype.slice.call(original)

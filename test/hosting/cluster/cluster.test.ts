@@ -37,7 +37,7 @@ const leaders = (terms: Record<string, number>, more = '') =>
     ${more}`)
 
 describe('a cluster', () => {
-  it('tells each member its true address and its peers', async () => {
+  it('passes each member its own address and those of its peers', async () => {
     const file = program(
       `require('dns').lookup(NAME, (_, host) => console.log(host, process.env.ADDRESS, process.env.PEERS, process.argv[2]))`,
     )
@@ -46,7 +46,7 @@ describe('a cluster', () => {
     expect(line?.payload).toBe('10.0.0.2 10.0.0.2:81 10.0.0.1:81,10.0.0.3:81 n1')
   })
 
-  it('shows its views to the checks of Raft and in the steps', async () => {
+  it('exposes member state to the Raft checks and to the failure report', async () => {
     const [options, parts] = [
       { view, beside: { other: stub({ 'GET /': {} }) } },
       { checks: [electionSafety] },
@@ -57,7 +57,7 @@ describe('a cluster', () => {
     expect(decisiveLines(result).join('\n')).toMatch(/n2 .*role follower → Leader, term 0 → 2/)
   })
 
-  it('shows its views, or else its exports, to the checks of members', async () => {
+  it('passes the result of the view function to oneLeader, or the exports if there is none', async () => {
     const [file, beside] = [leaders({ n1: 1, n3: 2 }), { other: stub({ 'GET /': {} }) }]
     const leads = ({ role }: { role: string }) => role === 'Leader'
     for (const [servers, check] of [
@@ -68,7 +68,7 @@ describe('a cluster', () => {
       expect((await ran(servers, { checks: [check] })).violations[0].message).toContain('two members lead')
   })
 
-  it('shows its views to the checks of Paxos', async () => {
+  it('exposes member state to the Paxos checks', async () => {
     const verdictOf = async (value: string) => {
       const file = program(`exports.state = { promised: 1, accepted: { ballot: 1, value: 'a' }, chosen: null }
         setTimeout(() => (exports.state.chosen = ${value}), 100)`)
@@ -78,7 +78,7 @@ describe('a cluster', () => {
     expect([await verdictOf("'a'"), await verdictOf('NAME')]).toEqual(['pass', 'fail'])
   })
 
-  it('says which field a check misses, also in plain programs', async () => {
+  it('is suggested in the error when a check needs a field that a program does not expose', async () => {
     await expect(ran(programs({ a: leaders({}) }), { checks: [electionSafety] })).rejects.toThrow(
       /a shows no "role", but state; .* cluster\(…, \{ view/,
     )
@@ -88,12 +88,12 @@ describe('a cluster', () => {
   it.each([
     ['always throws', ({ raft }: any) => raft.state, /the view of n\d threw TypeError/],
     ['throws for a leader', ({ state }: any) => (state.term ? state.a.b : state), /the view of n2 threw/],
-  ])('is undecided if its view %s', async (_, broken, reason) => {
+  ])('makes the run undecided if its view function %s', async (_, broken, reason) => {
     const { undecided } = await ran(cluster(leaders({ n2: 1 }), { view: broken }))
     expect(undecided.join()).toMatch(reason)
   })
 
-  it('starts its members 1 ms apart, and keeps early connections for them', async () => {
+  it('starts its members 1 ms apart, and queues connections to those that have not started', async () => {
     const file = program(`const began = Date.now() % 1000
       net.createServer(() => console.log(NAME, began, process.uptime() < 0.02)).listen(1)
       if (NAME === 'n1') net.connect(1, 'n12')`)
@@ -103,30 +103,34 @@ describe('a cluster', () => {
     ])
   })
 
-  it('waits for the first state of a member', async () => {
+  it('does not check a member before it exposes its first state', async () => {
     const servers = cluster(program('setTimeout(() => (exports.state = { n: 1 }), 50)'), { view })
     const checks = [ensure('one', ({ n3 }) => n3.view.n === 1)]
     expect((await ran(servers, { checks })).verdict).toBe('pass')
   })
 
-  it('aims faults at the leader of its view', { tags: 'long' }, async () => {
-    const file = leaders(
-      { n4: 1 },
-      `net.createServer((s) => s.resume()).listen(1)
+  it(
+    'directs most reactive faults at the member whose view says it is the leader',
+    { tags: 'long' },
+    async () => {
+      const file = leaders(
+        { n4: 1 },
+        `net.createServer((s) => s.resume()).listen(1)
       const socket = net.connect(1, NAME === 'n1' ? 'n2' : 'n1').on('error', () => {})
       setInterval(() => socket.write('x'), 100)`,
-    )
-    const five = of(cluster(file, { count: 5, view }), { faults: nemesis(), duration: 3000 })
-    const struck: string[] = []
-    for (let seed = 0; seed < 8; seed++)
-      for (const fault of (await run(five, { seed, strategy: 'reactive' })).plan.faults) {
-        const { node, from } = fault as { node?: string; from?: string[] }
-        struck.push(...(node ? [node] : from?.length === 1 ? from : []))
-      }
-    expect(struck.filter((id) => id === 'n4').length).toBeGreaterThan(struck.length / 2)
-  })
+      )
+      const five = of(cluster(file, { count: 5, view }), { faults: nemesis(), duration: 3000 })
+      const struck: string[] = []
+      for (let seed = 0; seed < 8; seed++)
+        for (const fault of (await run(five, { seed, strategy: 'reactive' })).plan.faults) {
+          const { node, from } = fault as { node?: string; from?: string[] }
+          struck.push(...(node ? [node] : from?.length === 1 ? from : []))
+        }
+      expect(struck.filter((id) => id === 'n4').length).toBeGreaterThan(struck.length / 2)
+    },
+  )
 
-  it('has one cause for an error of any member', async () => {
+  it('groups the same error from different members under one failure cause', async () => {
     const causeAt = async (name: string, make: (file: string) => ScenarioOptions['servers']) => {
       const one = of(make(restarts), { faults: at(10).crash(name).lasting(10) })
       return (await causesIn(await run(one, { seed: 0, trace: true }), one))[0]
@@ -157,12 +161,12 @@ describe('a cluster', () => {
     [{ view: {} }, "cluster.view must be a function that returns a member's state, but got {}"],
     [{ beside: { n4: './a.js' } }, 'cluster.beside.n4'],
     [{ veiw: view }, 'view'],
-  ])('refuses %j', (options, message) => {
+  ])('rejects the invalid options %j', (options, message) => {
     expect(() => cluster(leaders({}), options as never)).toThrow(message)
   })
 })
 
-describe('a client of members', () => {
+describe('memberClient', () => {
   const asking = (code: string, options?: MemberClientOptions, parts?: Parts) =>
     ran(cluster(leaders({ n2: 1 }, code), { view }), {
       clients: callers(memberClient(options), {
@@ -185,12 +189,12 @@ describe('a client of members', () => {
     ].sort()
   }
 
-  it('finds the leader, or calls any member', async () => {
+  it('calls the leader by default, and any member with at: "any"', async () => {
     expect(await answers('return NAME')).toEqual(['ok n2'])
     expect((await answers('return NAME', { at: 'any' })).length).toBeGreaterThan(1)
   })
 
-  it('says that a request had no effect only after a rejection', async () => {
+  it('records a request as definitely failed only if isRejected matches its error', async () => {
     const rejected = {
       at: 'any',
       isRejected: ({ message }) => message === 'no',
@@ -206,7 +210,7 @@ describe('a client of members', () => {
     expect((await answers('return ++n', {}, { faults })).at(-1)).toBe('ok 8')
   })
 
-  it('does not pass without a function of the workload, or with a result that is no data', async () => {
+  it('makes the run undecided if the requested function is missing or does not return plain data', async () => {
     expect((await asking('exports.ask = () => 1')).undecided.join()).toContain('exports no function "last"')
     expect((await asking('exports.ask = exports.last = () => exports')).undecided.join()).toContain(
       'expected plain data',
@@ -214,7 +218,7 @@ describe('a client of members', () => {
   })
 })
 
-describe('a split write', () => {
+describe('a TCP write that the network splits into chunks', () => {
   const pair = (read: string, network = {}) =>
     of(
       cluster(
@@ -226,23 +230,27 @@ describe('a split write', () => {
     )
   const careless = "socket.on('data', JSON.parse)"
 
-  it('is a cause and a step, and shrinks to one', { tags: 'long' }, async () => {
-    const result = await run(pair(careless), { seed: 0, trace: true })
-    expect((await causesIn(result, pair(careless)))[0].detail).toContain('splitWrites: false')
-    expect(decisiveLines(result).join('\n')).toMatch(/split write, \d+ of 15 bytes: \{/)
-    const { plan } = (await shrink(failureOf(result, 'members'), pair(careless)))!.failure
-    expect(plan.splits).toHaveLength(1)
-    expect(describePlan(plan)[0]).toMatch(/^split a TCP write from n\d to n\d/)
-  })
+  it(
+    'is reported as the cause of a parse error, and shrinks to a single split',
+    { tags: 'long' },
+    async () => {
+      const result = await run(pair(careless), { seed: 0, trace: true })
+      expect((await causesIn(result, pair(careless)))[0].detail).toContain('splitWrites: false')
+      expect(decisiveLines(result).join('\n')).toMatch(/split write, \d+ of 15 bytes: \{/)
+      const { plan } = (await shrink(failureOf(result, 'members'), pair(careless)))!.failure
+      expect(plan.splits).toHaveLength(1)
+      expect(describePlan(plan)[0]).toMatch(/^split a TCP write from n\d to n\d/)
+    },
+  )
 
-  it('is left out by the scenario, or by a plan', async () => {
+  it('can be disabled by the scenario or by the fault plan', async () => {
     const plan = { faults: [], operations: [] }
     expect((await run(pair(careless), { seed: 0, plan })).verdict).toBe('fail')
     expect((await run(pair(careless), { seed: 0, plan: { ...plan, splits: [] } })).verdict).toBe('pass')
     expect((await run(pair(careless, { splitWrites: false }), { seed: 0, plan })).verdict).toBe('pass')
   })
 
-  it('is not blamed for another failure', { tags: 'long' }, async () => {
+  it('is not reported as the cause of an unrelated failure', { tags: 'long' }, async () => {
     const other = pair("socket.resume().on('end', () => process.uptime() > 0.9 && fail())")
     const result = await run(other, { seed: 0, trace: true })
     expect((await causesIn(result, other))[0].detail).toBeUndefined()
@@ -250,7 +258,7 @@ describe('a split write', () => {
   })
 })
 
-it('steps show failed connections, datagrams, and what a decoder returns', async () => {
+it("a cluster's failure report shows failed connections, datagrams and custom-decoded messages", async () => {
   const file = program(`net.createServer((socket) => socket.resume()).listen(1)
     const socket = require('dgram').createSocket('udp4').bind(1)
     if (NAME === 'n1') {

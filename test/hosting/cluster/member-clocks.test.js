@@ -18,24 +18,27 @@ const process = (env) => ({
 it.each([
   ['member', members],
   ['process', { count: 3, process }],
-])('a check reads the clocks of a %s through jumps, drift and a restart', async (_, servers) => {
-  const restarted = new Set()
-  const noted = (node, _kind, clocks) => {
-    expect([node.wallClock(), node.uptime()]).toEqual(clocks)
-    expect(node.now()).toBeLessThan(3000)
-    if (node.incarnation > 1) restarted.add(node.id)
-  }
-  const faults = [
-    at(50).fault('clock-jump', { node: 'n2', by: 700 }),
-    at(60).fault('clock-drift', { node: 'n2', rate: 1.13 }).lasting(500),
-    at(250).fault('crash', { node: 'n2' }).lasting(100),
-  ]
-  const checks = [{ name: 'clocks', monitor: () => ({ kinds: ['read'], noted }) }]
-  const { violations } = await run(scenario({ name: 'clocks', servers, faults, duration: 1000, checks }), {
-    seed: 1,
-  })
-  expect([violations, [...restarted]]).toEqual([[], ['n2']])
-})
+])(
+  'a check reads the same clock values as a %s despite clock jumps, drift and a restart',
+  async (_, servers) => {
+    const restarted = new Set()
+    const noted = (node, _kind, clocks) => {
+      expect([node.wallClock(), node.uptime()]).toEqual(clocks)
+      expect(node.now()).toBeLessThan(3000)
+      if (node.incarnation > 1) restarted.add(node.id)
+    }
+    const faults = [
+      at(50).fault('clock-jump', { node: 'n2', by: 700 }),
+      at(60).fault('clock-drift', { node: 'n2', rate: 1.13 }).lasting(500),
+      at(250).fault('crash', { node: 'n2' }).lasting(100),
+    ]
+    const checks = [{ name: 'clocks', monitor: () => ({ kinds: ['read'], noted }) }]
+    const { violations } = await run(scenario({ name: 'clocks', servers, faults, duration: 1000, checks }), {
+      seed: 1,
+    })
+    expect([violations, [...restarted]]).toEqual([[], ['n2']])
+  },
+)
 
 describe.each([
   ['wallClock() with Date.now()', () => Date.now(), (member) => member.wallClock()],

@@ -27,7 +27,7 @@ it.each([
   ['a callback', () => fs.writeFile('term', '1', rethrow)],
   ['a promise', () => fs.promises.writeFile('term', '1')],
   ['a stream', () => fs.createWriteStream('term').end('1')],
-])('a member restarts without a violation if %s meets a full disk', async (_, save) => {
+])('a member restarts without a violation if a write through %s fails on a full disk', async (_, save) => {
   expect(await runOnFullDisk(save)).toEqual([undefined, 2])
 })
 
@@ -35,7 +35,7 @@ it.each([
   ['a missing file', () => fs.readFileSync('missing')],
   ['a bug in the error handler', () => fs.writeFile('term', '1', (error) => error.retry())],
   ['its own error with that code', () => rethrow(Object.assign(new Error('quota'), { code: 'ENOSPC' }))],
-])('a member on a full disk still fails for %s', async (_, save) => {
+])('a member with a full disk still violates no-uncaught-errors for %s', async (_, save) => {
   expect(await runOnFullDisk(save)).toEqual(['no-uncaught-errors', 1])
 })
 
@@ -62,11 +62,14 @@ it.each([
   ['env.disk', { count: 1, process }],
   ['store', createMember((store) => store.set('term', 1))],
   ['fs', createMember(() => fs.writeFileSync('term', '1'))],
-])('a node restarts if an error of %s stops it after the faults have ended', async (_, servers) => {
-  const faults = [at(150).fault('disk-full', { node: 'n1' })]
-  const checks = [eventually('restarts', ({ nodes }) => nodes[0]?.incarnation === 2, { within: 100 })]
-  const { verdict } = await run(scenario({ name: 'late', servers, faults, duration: 200, checks }), {
-    seed: 1,
-  })
-  expect(verdict).toBe('pass')
-})
+])(
+  'a node restarts if a disk-full error from %s stops it after the faults have ended',
+  async (_, servers) => {
+    const faults = [at(150).fault('disk-full', { node: 'n1' })]
+    const checks = [eventually('restarts', ({ nodes }) => nodes[0]?.incarnation === 2, { within: 100 })]
+    const { verdict } = await run(scenario({ name: 'late', servers, faults, duration: 200, checks }), {
+      seed: 1,
+    })
+    expect(verdict).toBe('pass')
+  },
+)

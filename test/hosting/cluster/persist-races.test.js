@@ -48,14 +48,17 @@ function counter(open, isLocked, faults = []) {
   })
 }
 
-it.each(Object.entries(STORES))('finds a lost update through %s, and accepts a lock', async (_, open) => {
-  expect((await campaign(counter(open, false), { seeds: 3 })).failures[0].violations[0].check).toBe(
-    'unique-ids',
-  )
-  expect((await campaign(counter(open, true), { seeds: 3 })).failures).toEqual([])
-})
+it.each(Object.entries(STORES))(
+  'a campaign finds a lost update in a store that uses %s, and passes once a lock is added',
+  async (_, open) => {
+    expect((await campaign(counter(open, false), { seeds: 3 })).failures[0].violations[0].check).toBe(
+      'unique-ids',
+    )
+    expect((await campaign(counter(open, true), { seeds: 3 })).failures).toEqual([])
+  },
+)
 
-it('keeps every acknowledged write and no half of a transaction after any crash', async () => {
+it('persist keeps every acknowledged write and no partial transaction after any crash', async () => {
   const writes = fc.array(
     fc.record({ size: fc.integer({ min: 1, max: 3 }), pause: fc.nat(8), isAwaited: fc.boolean() }),
     { minLength: 1, maxLength: 8 },
@@ -99,7 +102,7 @@ it('keeps every acknowledged write and no half of a transaction after any crash'
   await fc.assert(property, { seed: 1, numRuns: 150 })
 })
 
-it('reorders overlapping writes only with ordered: false', async () => {
+it('persist reorders overlapping writes only with ordered: false', async () => {
   const winners = async (ordered) => {
     const servers = alone(async (member) => {
       const store = await db({}, [], { ordered })(member)
@@ -114,19 +117,22 @@ it('reorders overlapping writes only with ordered: false', async () => {
   expect([await winners(true), await winners(false)]).toEqual([new Set([2]), new Set([1, 2])])
 })
 
-it.each(['promises', 'an adapter'])('lets timers run while a slow disk delays %s', async (name) => {
-  const servers = alone(async (member) => {
-    const store = await STORES[name](member)
-    await sleep(10)
-    setTimeout(() => member.note('timer', performance.now()), 10)
-    await store.put('a', 1)
-  })
-  expect(
-    await notesOf(servers, { duration: 2000, faults: [at(1).fault('disk-slow', { node: 'n1', by: 500 })] }),
-  ).toEqual([20])
-})
+it.each(['promises', 'an adapter'])(
+  'timers keep firing while a slow disk delays a persisted store that uses %s',
+  async (name) => {
+    const servers = alone(async (member) => {
+      const store = await STORES[name](member)
+      await sleep(10)
+      setTimeout(() => member.note('timer', performance.now()), 10)
+      await store.put('a', 1)
+    })
+    expect(
+      await notesOf(servers, { duration: 2000, faults: [at(1).fault('disk-slow', { node: 'n1', by: 500 })] }),
+    ).toEqual([20])
+  },
+)
 
-it('draws stalls only if the nemesis may slow disks', async () => {
+it('storage stalls are injected only if nemesis() allows slow disks', async () => {
   const stalls = async (faults) => {
     const plans = []
     for (let seed = 0; seed < 4; seed++) plans.push((await run(counter(db({}), true, faults), { seed })).plan)
@@ -139,7 +145,7 @@ it('draws stalls only if the nemesis may slow disks', async () => {
   ])
 })
 
-it('names its calls in the trace, and keeps the timing of a plan of 1.2.0', async () => {
+it('persist records the completion of calls in the trace, except when replaying a plan from 1.2.0', async () => {
   const tested = of(alone(async (member) => (await db({})(member)).get('term')))
   const textOf = async (plan) =>
     [...(await run(tested, { seed: 0, plan, trace: true })).trace].map(({ payload }) => payload).join()
@@ -147,7 +153,7 @@ it('names its calls in the trace, and keeps the timing of a plan of 1.2.0', asyn
   expect(await textOf({ faults: [], operations: [], nodeDefaults: {} })).not.toContain('completes')
 })
 
-it('recognises stores that are opened in another order', async () => {
+it('persist restores the right data to stores that are opened in a different order after a restart', async () => {
   const servers = alone(async ({ persist, store, note }) => {
     const openers = { a: () => persist(new Db(), ['set']), b: () => persist(new Db(), ['set']) }
     for (const name of store.get('order') ?? ['a', 'b']) {
@@ -160,7 +166,7 @@ it('recognises stores that are opened in another order', async () => {
   expect((await notesOf(servers, restart())).slice(2)).toEqual(['b', 'a'])
 })
 
-it('leaves a violation undecided that may come from a write that cannot be replayed', async () => {
+it('a violation becomes undecided if it may result from a write that persist cannot replay', async () => {
   const servers = alone(async (member) => {
     const store = await db({
       batch() {

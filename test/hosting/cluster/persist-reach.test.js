@@ -1,6 +1,5 @@
 // @module-tag long
-import { isDeepStrictEqual, promisify } from 'node:util'
-import fc from 'fast-check'
+import { promisify } from 'node:util'
 import { describe, expect, it } from 'vitest'
 import { at, ensure, run } from 'seedbed'
 import { alone, notesOf, of, ran, restart } from './members.js'
@@ -52,7 +51,7 @@ const callbackStore = (rows = {}) => ({
   put: (key, value, done) => void setTimeout(() => ((rows[key] = value), done?.(null)), 10 / value),
 })
 
-describe('persist exposes a lost update', () => {
+describe('a persisted store', () => {
   const through = (open) => async (member) => increment.bind(null, await open(member))
   const ownMethod = db(
     {
@@ -79,9 +78,9 @@ describe('persist exposes a lost update', () => {
   const inOwnMethod = (member) => ownMethod(member).then((s) => () => s.next())
 
   it.each([
-    ['in an unlisted method', inOwnMethod],
+    ['in a method that is not listed as a write', inOwnMethod],
     [
-      'in a method that uses a handle',
+      'in a method that uses a nested table',
       ({ persist }) => persist(new Tables(), ['users.put']).then((s) => () => s.next()),
     ],
     ['through a query builder', through(builder)],
@@ -89,9 +88,11 @@ describe('persist exposes a lost update', () => {
       [`through the listed ${path}`, through(openHandle(path))],
       [`through the unlisted ${path}`, through(openHandle(path, []))],
     ]),
-  ])('%s', async (_, open) => expect(await notesOf(racing(open))).toContain(1))
+  ])('exposes a lost update between concurrent increments %s', async (_, open) =>
+    expect(await notesOf(racing(open))).toContain(1),
+  )
 
-  it('unless the plan has the storage model of 1.3.0', async () => {
+  it('keeps its own methods atomic when a plan from 1.3.0 is replayed', async () => {
     const plan = { faults: [], operations: [], nodeDefaults: { storageModel: 2 } }
     const { trace } = await run(of(racing(inOwnMethod)), { seed: 0, plan, trace: true })
     expect([...trace].flatMap(({ payload }) => (payload?.kind === 'tickets' ? payload.data : []))).toEqual(
@@ -100,12 +101,12 @@ describe('persist exposes a lost update', () => {
   })
 })
 
-describe('a restart restores', () => {
+describe('after a restart, persist restores', () => {
   testRestarts({
     ...Object.fromEntries(
       Object.keys(HANDLES).map((path) => [`the writes of ${path}`, { open: openHandle(path), finds: [ab] }]),
     ),
-    'a handle that is persisted itself': {
+    'a nested table that is also passed to persist': {
       open: async ({ persist }) => persist((await persist(new Tables(), [])).users, ['put']),
       finds: [ab],
     },
@@ -127,7 +128,7 @@ describe('a restart restores', () => {
       write: (s) => (s.batch().put('c', 3), s.batch().put('a', 1).put('b', 2).write()),
       finds: [ab],
     },
-    'a handle with a random id': {
+    'a document handle with a random id': {
       open: db(
         {
           doc(id = Math.random()) {
@@ -183,7 +184,7 @@ describe('a restart restores', () => {
   })
 })
 
-describe('a crash right after an acknowledgement', () => {
+describe('a crash right after a member acknowledges a write', () => {
   /** Returns whether any of several acknowledged writes is lost. */
   async function losesWrite(open, write) {
     let isLost = false
@@ -215,13 +216,13 @@ describe('a crash right after an acknowledgement', () => {
   }
   const unawaited = (s, acknowledge) => (s.put('a', 1), acknowledge())
 
-  it('loses an unawaited write of an adapter', async () =>
+  it('loses the write if the call of the storage adapter was not awaited', async () =>
     expect(await losesWrite((m) => adapter(m), unawaited)).toBe(true))
-  it('loses a write whose callback was omitted', async () =>
+  it('loses the write if it was made without its completion callback', async () =>
     expect(
       await losesWrite((m) => m.persist(callbackStore(), ['put'], { callbacks: ['put'] }), unawaited),
     ).toBe(true))
-  it('keeps an awaited write of an adapter', async () =>
+  it('keeps the write if the call of the storage adapter was awaited', async () =>
     expect(
       await losesWrite(
         (m) => adapter(m),
@@ -239,12 +240,12 @@ describe('a crash right after an acknowledgement', () => {
         adapter(m, wake)
       ),
     }),
-  )('keeps a write that an adapter has announced through %s', async (_, open) =>
+  )('keeps the write if the storage adapter itself reported completion through %s', async (_, open) =>
     expect(await losesWrite(open, (s) => s.put('a', 1))).toBe(false),
   )
 })
 
-describe('warnings of persist', () => {
+describe('persist', () => {
   const use = (open, act, checks = []) =>
     ran(
       alone(async (member) => {
@@ -265,15 +266,25 @@ describe('warnings of persist', () => {
 
   it.each([
     [
-      'an unlisted removal',
+      'a delete method that is not listed as a write',
       removing,
       (s) => two(s).then(() => s.remove('a')),
       /remove\(\).*not listed.*persist-cannot-replay/,
     ],
-    ['an unlisted write of a handle', openHandle('collection.put', []), two, /put\(\).*not listed/],
-    ['an unlisted write to a closure', (m) => m.persist(closure(), []), two, /persist-unlisted-write/],
     [
-      'an unlisted write to another field',
+      'a method of a nested table that is not listed as a write',
+      openHandle('collection.put', []),
+      two,
+      /put\(\).*not listed/,
+    ],
+    [
+      'a method that changes a closure but is not listed as a write',
+      (m) => m.persist(closure(), []),
+      two,
+      /persist-unlisted-write/,
+    ],
+    [
+      'a method that changes a separate field but is not listed as a write',
       db(
         {
           term: 0,
@@ -286,8 +297,18 @@ describe('warnings of persist', () => {
       (s) => two(s).then(() => s.vote(7)),
       /"term".*persist-unlisted-write/,
     ],
-    ['a misspelled path', openHandle('users.put', ['users.putt']), two, /users.putt\(\).*no such method/],
-    ['a frozen handle', db({ table: () => Object.freeze(closure()) }, []), (s) => s.table(), /frozen/],
+    [
+      'a misspelled method path',
+      openHandle('users.put', ['users.putt']),
+      two,
+      /users.putt\(\).*no such method/,
+    ],
+    [
+      'a method that returns a frozen table object',
+      db({ table: () => Object.freeze(closure()) }, []),
+      (s) => s.table(),
+      /frozen/,
+    ],
     [
       'a synchronous callback',
       db({ save: (_, done) => done() }),
@@ -300,11 +321,11 @@ describe('warnings of persist', () => {
       (s) => s.get('a', () => s.put('a', 1)),
       /got no callback/,
     ],
-  ])('name %s', async (_, open, act, text) =>
+  ])('warns about %s', async (_, open, act, text) =>
     expect((await use(open, act)).doubts).toEqual([expect.stringMatching(text)]),
   )
 
-  it('leave a failure undecided that an unlisted write may have caused', async () => {
+  it('makes a failure undecided if a write method missing from its list may have caused it', async () => {
     let isRemoved = false
     const act = (s) =>
       two(s)
@@ -316,7 +337,7 @@ describe('warnings of persist', () => {
     expect(verdict).toBe('undecided')
   })
 
-  it('ignore caches, counters, locks and write-behind buffers', async () => {
+  it('does not warn about caches, counters, locks and write-behind buffers', async () => {
     const open = (member) =>
       db(
         {
@@ -350,15 +371,15 @@ describe('warnings of persist', () => {
   })
 })
 
-describe('a store finds its data', () => {
-  it('when its name is reopened without a restart', async () => {
+describe('a persisted store gets its own data back', () => {
+  it('when it is reopened under the same name without a restart', async () => {
     const servers = alone(async ({ persist, note }) => {
       for (let i = 0; i < 2; i++) note('n', await increment(await persist(new Db(), ['put'], { name: 'db' })))
     })
     expect(await notesOf(servers, restart())).toEqual([1, 2, 3, 4])
   })
 
-  it('when one line opens stores with different fields in another order', async () => {
+  it('when one call site opens several stores in a different order after a restart', async () => {
     const servers = alone(async (member) => {
       for (const name of member.store.get('order') ?? ['a', 'b']) {
         const table = await db({ name }, [])(member)
@@ -368,95 +389,5 @@ describe('a store finds its data', () => {
       member.store.set('order', ['b', 'a'])
     })
     expect((await notesOf(servers, restart())).slice(2)).toEqual(['b', 'a'])
-  })
-})
-
-describe('store.set', () => {
-  const createValues = () => [
-    0,
-    -0,
-    NaN,
-    undefined,
-    null,
-    '',
-    1n,
-    [],
-    {},
-    [undefined],
-    Array(1),
-    { a: undefined },
-    [1, 2],
-    { 0: 1, 1: 2 },
-    new Map([
-      ['a', 1],
-      ['b', {}],
-    ]),
-    { map: [] },
-    new Set([1, 2]),
-    new Date(0),
-    new Date(NaN),
-    Uint8Array.of(1, 2),
-  ]
-  const isObject = (value) => Object(value) === value
-  const entriesOf = (value) =>
-    value instanceof Map || value instanceof Set ? [...value.entries()] : Object.entries(value)
-  const listObjects = (value) =>
-    isObject(value) ? [value, ...entriesOf(value).flatMap(([, item]) => listObjects(item))] : []
-  /** Makes order, holes and types visible to a deep comparison. */
-  const expand = (value) =>
-    isObject(value)
-      ? [
-          value.constructor.name,
-          value.length,
-          value.getTime?.(),
-          entriesOf(value).map((entry) => entry.map(expand)),
-        ]
-      : value
-
-  function mutate(target, action, key, value) {
-    if (target instanceof Date) return target.setTime(key.charCodeAt(0))
-    if (target instanceof Uint8Array) return target[0]++
-    const [oldKey = key, oldValue] = entriesOf(target)[0] ?? []
-    const put = (k, v) => target.set?.(k, v) ?? target.add?.(v) ?? (target[k] = v)
-    if (action === 'set') return put(key, value)
-    if (action === 'replace') return put(oldKey, value)
-    if (action === 'grow') return Array.isArray(target) && target.length++
-    if (!target.delete?.(oldKey)) delete target[oldKey]
-    return action === 'move' && put(oldKey, oldValue)
-  }
-
-  it('keeps what structuredClone keeps after each mutation, and after a restart', async () => {
-    const step = fc.tuple(
-      fc.nat(),
-      fc.constantFrom('set', 'replace', 'delete', 'move', 'grow'),
-      fc.constantFrom('0', '1', '3', 'a', 'b'),
-      fc.nat(createValues().length - 1),
-    )
-    const property = fc.asyncProperty(
-      fc.array(step, { minLength: 1, maxLength: 40, size: 'max' }),
-      async (steps) => {
-        const [found, expected] = [[], []]
-        const state = { values: createValues().map((value) => ({ value })) }
-        await notesOf(
-          alone(({ store }) => {
-            const compare = () => (
-              found.push(expand(store.get('state'))),
-              expected.push(expand(structuredClone(state)))
-            )
-            if (found.length > 0) return compare()
-            store.set('state', state)
-            for (const [position, action, key, value] of steps) {
-              const objects = listObjects(state.values)
-              mutate(objects[position % objects.length], action, key, createValues()[value])
-              store.set('state', state)
-              compare()
-            }
-          }),
-          restart(),
-        )
-        expect(isDeepStrictEqual(found, expected)).toBe(true)
-      },
-    )
-    await fc.assert(property, { seed: 1, numRuns: 40 })
   })
 })

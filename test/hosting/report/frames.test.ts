@@ -21,14 +21,14 @@ const messages = Array.from({ length: 260 }, (_, n) => ({ type: 'vöte "}', term
 describe.each([
   ['JSON', (value: unknown) => Buffer.from(JSON.stringify(value))],
   ['MessagePack', pack],
-])('%s', (_, encode) => {
-  it.each(Object.entries(frames))('is read in frames with %s', (__, frame) => {
+])('readFrames with %s messages', (_, encode) => {
+  it.each(Object.entries(frames))('decodes a stream framed with %s', (__, frame) => {
     const bytes = messages.map((message) => frame(encode(message).toString('latin1'))).join('')
     expect(readFrames(bytes)?.map(({ text }) => text)).toEqual(messages.map((message) => plain(message)))
   })
 })
 
-it('MessagePack has the values that another library has written', () => {
+it('the MessagePack decoder reads the values that an independent library encoded', () => {
   const scalar = fc.oneof(
     fc.integer(),
     fc.double({ noNaN: true }).map((n) => n + 0),
@@ -41,7 +41,7 @@ it('MessagePack has the values that another library has written', () => {
   fc.assert(same, { seed: 1, numRuns: 50 })
 })
 
-it('random bytes and plain text are not taken for messages', () => {
+it('readFrames does not mistake random bytes or plain text for messages', () => {
   const all = fc.sample(fc.uint8Array({ minLength: 8, maxLength: 120, size: 'max' }), {
     seed: 1,
     numRuns: 300,
@@ -50,7 +50,7 @@ it('random bytes and plain text are not taken for messages', () => {
   expect(readFrames('[1] this line of a log is no message\n')).toBeUndefined()
 })
 
-it('each frame has its own text, which begins with its kind', () => {
+it('readFrames formats each frame separately, with its kind or type field first', () => {
   const sender = { id: 'x'.repeat(2_000) }
   const bytes = [
     { sender, kind: 'heartbeat' },

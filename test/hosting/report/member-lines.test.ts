@@ -30,7 +30,7 @@ async function observe(start: (member: ClusterMember) => object, view?: (instanc
 }
 
 it.each([undefined, ({ term }: { term: number }) => ({ epoch: term })])(
-  'records the calls and assignments of members, with the view %s',
+  "the trace records the source lines of a member's calls and assignments (view: %s)",
   async (view) => {
     const { calls, assignments } = await observe(async (member) => {
       const state = { term: 0 }
@@ -62,7 +62,7 @@ it.each([undefined, ({ term }: { term: number }) => ({ epoch: term })])(
   },
 )
 
-it('leaves no setters on an instance that outlives the run', async () => {
+it('tracing assignments leaves no setters on an instance that outlives the run', async () => {
   const shared = { term: 0 }
   await observe(() => (setTimeout(() => {}, 10), shared))
   expect(Object.getOwnPropertyDescriptor(shared, 'term')).toMatchObject({ value: 0, writable: true })

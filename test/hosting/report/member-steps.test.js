@@ -4,7 +4,7 @@ import { cluster } from 'seedbed/node'
 import { expect, it } from 'vitest'
 import { rowTexts } from '../../tools/report/table-text.js'
 
-it('the store of a member shows what has changed, and the whole value after a lost write', async () => {
+it('a report shows a store write as a diff, and as the whole value after a crash lost a write', async () => {
   const servers = cluster(
     ({ store }) => {
       const state = { ticks: 0 }
@@ -37,7 +37,7 @@ it('the store of a member shows what has changed, and the whole value after a lo
   ])
 })
 
-it('a restart of a member is one row with what it has lost, and a persisted write is shown as its call', async () => {
+it('a report shows a persisted write as its method call, and a restart as one row with the lost state', async () => {
   const servers = cluster(
     async ({ persist }) => {
       const state = { term: 0 }
@@ -58,7 +58,7 @@ it('a restart of a member is one row with what it has lost, and a persisted writ
   ])
 })
 
-it('a chunk with two frames shows the kind of each', async () => {
+it('a report shows the kind of both messages in a TCP chunk with two frames', async () => {
   const frame = (kind) => `${JSON.stringify({ sender: 'x'.repeat(300), kind })}\n`
   const servers = cluster(
     ({ id }) => {

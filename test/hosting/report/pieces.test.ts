@@ -3,7 +3,7 @@ import { constant, type Env, run, scenario, services } from 'seedbed'
 import { traceLines } from 'seedbed/report'
 import { hosting } from '../../../src/hosting/plug-in.js'
 
-it('a report shows an HTTP request that comes in pieces once, when it is complete', async () => {
+it('a report shows a fragmented HTTP request once, when it is complete', async () => {
   class Browser {
     constructor(private readonly env: Env) {}
     start() {

@@ -89,11 +89,11 @@ it.each<[string, Schedule]>([
       [1, 'SELECT id FROM outbox WHERE id > 2'],
     ],
   ],
-])('names a race: %s', async (text, schedule) => {
+])('raceLines describes a database race as "%s"', async (text, schedule) => {
   expect(await raceOf(schedule)).toBe(text)
 })
 
-it('finds no race between requests that follow each other, or that lock what they read', async () => {
+it('raceLines reports no race between sequential requests, or requests that lock the rows they read', async () => {
   const inTurn: Schedule = [
     [1, read('a')],
     [1, write('a')],
@@ -114,7 +114,7 @@ it('finds no race between requests that follow each other, or that lock what the
   expect(await raceOf(locked)).toBeUndefined()
 })
 
-it('explains an uncaught error only if it came from the database', async () => {
+it('raceLines does not blame a race for an uncaught error that did not come from the database', async () => {
   const schedule: Schedule = [
     [1, 'BEGIN'],
     [1, read('a')],

@@ -36,26 +36,26 @@ const member = (start) => cluster(start, { count: 1 })
 const slow = (node = 'n1') => ({ fault: 'disk-slow', node, at: 5, until: 300, by: 100 })
 const crash = (at, node = 'n1') => ({ fault: 'crash', node, at })
 
-describe('a crash', () => {
+describe('the report of a crash', () => {
   const saving = (after = () => {}) =>
     member(async ({ persist }) => {
       const table = await persist({ async save() {} }, ['save'])
       setTimeout(() => (table.save({ term: 2 }), after()), 10)
     })
 
-  it('names a pending write, but not one that has reached the disk', async () => {
+  it('lists a pending write as lost, but not one that reached the disk', async () => {
     expect(await tableOf({ servers: saving(), faults: [slow(), crash(50)] })).toContain(
       'crashed, and lost a pending write: save({term: 2}), begun at 10 ms',
     )
     expect(await tableOf({ servers: saving(), faults: [slow(), crash(350)] })).not.toContain('lost')
   })
 
-  it('names a pending write if only the process ends', async () => {
+  it('lists a pending write as lost if the process exits', async () => {
     const servers = saving(() => process.exit(0))
     expect(await tableOf({ servers })).toMatch(/stopped: .*lost a pending write: save/)
   })
 
-  it('names the changes of files on one line, and the calls in progress', async () => {
+  it('lists the lost file changes and the file call in progress on one line', async () => {
     const servers = member(() => {
       fs.appendFileSync('/tmp/log', 'a\nb')
       setTimeout(() => void fs.promises.writeFile('/tmp/vote', 'n2'), 10)
@@ -65,7 +65,7 @@ describe('a crash', () => {
     )
   })
 
-  it('removes only the notes after a flush that it interrupts', async () => {
+  it('omits only the note() calls that follow an interrupted flush', async () => {
     const servers = acting((env) => {
       env.note('before')
       env.disk.replace('vote', ['n2'])
@@ -78,7 +78,7 @@ describe('a crash', () => {
     expect(await tableOf({ servers, faults: [slow(), crash(200)] })).toContain('notes after')
   })
 
-  it('of several nodes has one row, as has the fault of their disks', async () => {
+  it('merges simultaneous crashes of several nodes into one row, and likewise their disk faults', async () => {
     const faults = [slow(), slow('n2'), crash(50), crash(50, 'n2')]
     expect(await tableOf({ servers: acting(() => {}), faults })).toMatch(
       /fault: .*\(also n2\)\n.*\n50 n1 crashed \(also n2\)/,
@@ -86,8 +86,8 @@ describe('a crash', () => {
   })
 })
 
-describe('a row', () => {
-  it('names a TCP retransmission', async () => {
+describe('a row of a failure report', () => {
+  it('marks a TCP retransmission', async () => {
     const servers = cluster(
       ({ id }) => {
         if (id === 'n1') return void net.createServer((socket) => socket.resume()).listen(7000)
@@ -107,7 +107,7 @@ describe('a row', () => {
     ['append', { topic: 'append', command: { type: 'set' } }],
     ['vote', { from: 'n1', body: { type: 'vote' } }],
     ['message', { entries: [{ type: 'set' }] }],
-  ])('names a message after its own type: %s', async (name, message) => {
+  ])('labels a message with its own type, not that of its payload: %s', async (name, message) => {
     expect(await tableOf({ servers: acting((env) => env.send('n2', message)) })).toContain(
       `sends ${name} to n2`,
     )
@@ -134,7 +134,7 @@ describe('a row', () => {
     expect(await tableOf({ servers })).toContain('timer act cache.#items + {k: 1}\n')
   })
 
-  it.each(['info', 'ERROR'])('keeps its changes beside a long log line of the level %s', async (level) => {
+  it.each(['info', 'ERROR'])('still shows state changes next to a long %s log line', async (level) => {
     const elect = (env, state) => {
       env.log(`${level} ${'a long line '.repeat(10)}`)
       state.role = 'leader'
@@ -143,7 +143,7 @@ describe('a row', () => {
     expect(await tableOf({ servers }, { width: 80 })).toContain('role follower → leader')
   })
 
-  it('shows the edit of a sync device', async () => {
+  it('shows the local edit of a syncDevices client', async () => {
     const device = (env) => ({
       items: [],
       async change(id) {

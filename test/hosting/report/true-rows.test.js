@@ -76,28 +76,31 @@ function compareLosses(rows, log, recovered) {
 
 const format = ({ at, nodes, trigger, change }) => `${at} ${nodes} ${trigger} | ${change}`
 
-describe('the rows of a report agree with the log of a generated program', () => {
+describe('the rows of a failure report', () => {
   it.each([
     ['processes', 0, false],
     ['members', 3, false],
     ['members with sockets', 3, true],
     ['members with sockets beside a process', 2, true],
-  ])('of %s', async (_, memberCount, hasSockets) => {
-    const agrees = async (program) => {
-      const { result, log, recovered } = await runLogged({ ...program, memberCount, hasSockets })
-      expect(result.violations.map(({ message }) => message)).toEqual(['always'])
-      const rows = rowsOf(explain(result, { most: Infinity }), result.virtualMs).filter(({ step }) => step)
-      const problems = [
-        ...compareEffects(rows, log),
-        ...compareArrivals(rows),
-        ...compareLosses(rows, log, recovered),
-      ]
-      if (problems.length > 0) throw new Error([...problems, '', ...rows.map(format)].join('\n'))
-    }
-    await fc.assert(fc.asyncProperty(fc.record({ script, faults, seed: fc.nat(1000) }), agrees), {
-      seed: 1,
-      numRuns: 15,
-      endOnFailure: true,
-    })
-  })
+  ])(
+    'match the independent log of a generated program that runs as %s',
+    async (_, memberCount, hasSockets) => {
+      const agrees = async (program) => {
+        const { result, log, recovered } = await runLogged({ ...program, memberCount, hasSockets })
+        expect(result.violations.map(({ message }) => message)).toEqual(['always'])
+        const rows = rowsOf(explain(result, { most: Infinity }), result.virtualMs).filter(({ step }) => step)
+        const problems = [
+          ...compareEffects(rows, log),
+          ...compareArrivals(rows),
+          ...compareLosses(rows, log, recovered),
+        ]
+        if (problems.length > 0) throw new Error([...problems, '', ...rows.map(format)].join('\n'))
+      }
+      await fc.assert(fc.asyncProperty(fc.record({ script, faults, seed: fc.nat(1000) }), agrees), {
+        seed: 1,
+        numRuns: 15,
+        endOnFailure: true,
+      })
+    },
+  )
 })

@@ -8,7 +8,7 @@ const UPGRADE = 'GET / HTTP/1.1\r\nUpgrade: websocket\r\n\r\n'
 const texts = (bytes: string): string[] =>
   readHttpOrWebSocket(bytes, true, () => bytes).map(({ text, cut }) => (cut ? `${text}…` : text))
 
-it('reads the frames of the package ws', async () => {
+it('the trace decodes the WebSocket frames that the ws package sends', async () => {
   const file = '../node/programs/talks-websocket.mjs'
   const servers = programs({ server: file, client: { file, env: { URL: 'ws://server:3000' } } })
   const { trace } = await run(scenario({ name: 'ws', servers, duration: 900, checks: [] }), {
@@ -33,12 +33,12 @@ it('reads the frames of the package ws', async () => {
   expect(received('client')).toEqual(['text welcome', 'pong there?', 'close 4001 done'])
 })
 
-it('says that a message lacks its end', () => {
+it('readHttpOrWebSocket marks an incomplete WebSocket message as truncated', () => {
   expect(texts(`${UPGRADE}\x81\x05hel`)).toEqual(['GET /', 'WebSocket text hel…'])
   expect(texts(`${UPGRADE}\x01\x02he`)).toEqual(['GET /', 'WebSocket text he…'])
   expect(texts(`${UPGRADE}\x81`)).toEqual(['GET /', 'WebSocket text…'])
 })
 
-it('reads HTTP after an upgrade that was refused', () => {
+it('readHttpOrWebSocket continues to parse HTTP after a rejected upgrade', () => {
   expect(texts(`${UPGRADE}GET /poll HTTP/1.1\r\nhost: a\r\n\r\n`)).toEqual(['GET /', 'GET /poll'])
 })

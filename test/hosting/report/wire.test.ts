@@ -4,7 +4,7 @@ import { readHttp } from '../../../src/engine/trace/http-format.js'
 const texts = (messages: readonly { readonly text: string; readonly cut?: boolean }[]): string[] =>
   messages.map(({ text, cut }) => (cut ? `${text}…` : text))
 
-it('reads HTTP messages one after the other, also one whose end is missing', () => {
+it('readHttp parses consecutive messages, and reports a truncated body', () => {
   const asked = 'PUT /orders/7 HTTP/1.1\r\ncontent-length: 4\r\n\r\npaidGET / HTTP/1.1\r\nhost: shop\r\n\r\n'
   expect(texts(readHttp(asked))).toEqual(['PUT /orders/7 paid', 'GET /'])
   expect(texts(readHttp('HTTP/1.1 502 Bad Gateway\r\nContent-Length: 9\r\n\r\nECONN'))).toEqual([
@@ -12,7 +12,7 @@ it('reads HTTP messages one after the other, also one whose end is missing', () 
   ])
 })
 
-it('says that a body in chunks is cut off, but not that the answer to HEAD is', () => {
+it('readHttp reports a truncated chunked body, but accepts a HEAD response without a body', () => {
   const head = 'HTTP/1.1 200 OK\r\ntransfer-encoding: chunked\r\n\r\n'
   expect(texts(readHttp(`${head}4\r\n10\r\n\r\n`))).toEqual([
     'HTTP 200 (the body is cut off before its last chunk) 10\r\n',
@@ -25,7 +25,7 @@ it('says that a body in chunks is cut off, but not that the answer to HEAD is', 
   ])
 })
 
-it('reads an error page as its text', () => {
+it('readHttp extracts the text of an HTML error page', () => {
   const page =
     '<!DOCTYPE html>\n<html><head><title>Error</title></head><body><pre>Error: no table &quot;a&quot;<br> &nbsp;at f</pre></body></html>'
   expect(texts(readHttp(`HTTP/1.1 500 X\r\ncontent-length: ${page.length}\r\n\r\n${page}`))).toEqual([

@@ -24,7 +24,7 @@ function watched() {
   return { shop, traced }
 }
 
-it('explains one run of a campaign in which every seed fails', async () => {
+it('a campaign in which every seed fails traces and explains only one run', async () => {
   const { shop, traced } = watched()
   const { findings } = await judgeCampaign(shop, { seeds: 10, bail: false, workers: 1 })
   expect(findings[0].seeds).toHaveLength(10)
@@ -33,14 +33,17 @@ it('explains one run of a campaign in which every seed fails', async () => {
   expect(traced.size).toBe(2)
 })
 
-it.each([8, 12, 20, 60])('explains its failure if it is interrupted at look number %i', async (last) => {
-  let looks = 0
-  const signal = {
-    get aborted() {
-      return ++looks >= last
-    },
-  }
-  const { verdict, findings } = await judgeCampaign(watched().shop, { seeds: 1, workers: 1, signal })
-  expect([verdict, signal.aborted]).toEqual(['fail', true])
-  expect(findings[0].happened!.join('\n')).toContain('sold 2 → 3')
-})
+it.each([8, 12, 20, 60])(
+  'a campaign still explains its failure if the abort signal is set at poll %i',
+  async (last) => {
+    let looks = 0
+    const signal = {
+      get aborted() {
+        return ++looks >= last
+      },
+    }
+    const { verdict, findings } = await judgeCampaign(watched().shop, { seeds: 1, workers: 1, signal })
+    expect([verdict, signal.aborted]).toEqual(['fail', true])
+    expect(findings[0].happened!.join('\n')).toContain('sold 2 → 3')
+  },
+)

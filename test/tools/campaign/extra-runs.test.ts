@@ -82,14 +82,14 @@ async function search(tested: Scenario<any>, options: NearbyOptions, parameters 
 }
 
 it.each(['fresh seeds', 'further faults'] as const)(
-  'an undecided run ends the search with %s',
+  'an undecided run ends the verification of a fix with %s',
   async (only) => {
     const { failed } = await search(systemOf([FIXED, undecidedIf(({ starts }) => starts > 1)]), { only })
     expect(failed?.undecided).toEqual([expect.stringContaining('cannot tell')])
   },
 )
 
-it('a similar plan that violates another check gets a warning and a file', async () => {
+it('verifying a fix writes a warning and a failure file if a similar plan violates a different check', async () => {
   const { failed, warnings } = await search(systemOf([FIXED, holds('other', ({ served }) => served < 2)]), {
     only: 'similar plans',
   })
@@ -99,7 +99,7 @@ it('a similar plan that violates another check gets a warning and a file', async
   ])
 })
 
-it('an error under the tapering load fails the run', async () => {
+it('an error thrown while the recovery load tapers off fails the run', async () => {
   const judge = (crashes: boolean) => {
     class Idle extends Server {
       last = 0
@@ -122,19 +122,19 @@ it('an error under the tapering load fails the run', async () => {
   expect((await judge(true)).violations[0].message).toContain('has expired')
 })
 
-it('a plan that is undecided without load stays so if it passes under load', async () => {
+it('a run that is undecided without recovery load stays undecided even if it passes with load', async () => {
   const tested = systemOf([undecidedIf(({ served }) => served < 4)])
   expect((await run(tested, { seed: 0, plan: { ...PLAN, load: 'steady' } })).verdict).toBe('undecided')
 })
 
-it('a stored plan that fails once is undecided', async () => {
+it('a stored plan is undecided if it fails once and passes when repeated', async () => {
   let calls = 0
   const reviewer = createReviewer(systemOf([holds('stored', () => calls++ > 0)]))
   const { failed } = await reviewer.runStored({ test: 'system', failure: await createFailure() })
   expect(failed?.undecided).toEqual([expect.stringContaining('did not recur')])
 })
 
-it('a story with further faults continues past a known failure', async () => {
+it('a scripted test with furtherFaults finds a new violation behind an accepted one', async () => {
   const judge = (...checks: Check[]) => {
     const told = story(
       systemOf([NEVER_RESTARTS, ...checks]),
@@ -148,7 +148,7 @@ it('a story with further faults continues past a known failure', async () => {
   expect(reasons[0].message).toContain('violates behind')
 })
 
-it('a new violation counts in the runs that try a known failure without faults', async () => {
+it('a new violation is reported if it occurs while an accepted failure is rerun without faults', async () => {
   const needsFaults: Check = {
     name: 'calm',
     alteredData: false,
@@ -167,7 +167,7 @@ it('a new violation counts in the runs that try a known failure without faults',
   expect((await judge('only with'))[0].message).toContain('violates calm')
 })
 
-it('a failure of an earlier seed counts if that seed guides a requested one', async () => {
+it('the guided strategy reports a failure in a seed that it ran only to learn from', async () => {
   const process = (env: Env) => ({ coin: env.random('coin').int(0, 1e9) })
   const avoiding = (isLucky: (coin: number) => boolean) =>
     systemOf([ensure('lucky', ({ n1 }) => isLucky(n1.coin) || `${n1.coin}`)], {
@@ -188,14 +188,14 @@ it('a failure of an earlier seed counts if that seed guides a requested one', as
   ])
 })
 
-it('the plan of a tested fix no longer ignores a check whose line is removed', async () => {
+it('verifying a fix re-enables a check whose failure is no longer accepted', async () => {
   const faults = [{ at: 50, until: 60, fault: 'crash', node: 'n1' } as const]
   const fix = { followed: 0, digests: [], plan: { ...PLAN, faults, ignoredChecks: ['stored'] } }
   const { answer, runs } = await search(systemOf([{ ...NEVER_RESTARTS, name: 'stored' }]), { fix })
   expect([answer, runs]).toEqual(['fails', 2])
 })
 
-it('fresh seeds have the parameters of the test, not those of the shrunk failure', async () => {
+it("verifying a fix runs fresh seeds with the test's parameters, not those of the shrunk failure", async () => {
   const tested = scenario({
     name: 'system',
     parameters: { count: 3 },

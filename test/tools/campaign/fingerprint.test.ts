@@ -31,19 +31,19 @@ it.each([
   ['a bound argument', 'const server = Math.max.bind(null, X)'],
   ['a map', 'const a = new Map([[0, new Date(X)]]), server = () => a'],
   ['bytes', 'const a = Uint8Array.of(X), server = () => a'],
-])('sees a change of %s', (_, code) => {
+])("a scenario's fingerprint changes when %s changes", (_, code) => {
   const [one, same, other] = ['1', '1', '2'].map((value) => of(code.replace('X', value)) as Fingerprint)
   expect(findFingerprintMismatch(one, same)).toBeUndefined()
   expect(findFingerprintMismatch(one, other)).toBeTypeOf('string')
 })
 
-it('sees a global variable', ({ onTestFinished }) => {
+it("a scenario's fingerprint changes with a global variable that its code reads", ({ onTestFinished }) => {
   onTestFinished(() => void Reflect.deleteProperty(globalThis, 'IS_FAST'))
   const code = 'const server = () => typeof IS_FAST'
   expect(difference(code, `globalThis.IS_FAST = true; ${code}`)).toContain('process')
 })
 
-it('ignores how a runner writes imports', () => {
+it("a scenario's fingerprint does not depend on how the test runner compiles imports", () => {
   const plain = "const price = (n) => n, server = () => { price('a') }"
   const compiled = 'const m = { __esModule: true, price: n => n }, server = () => { (0, m.price)("a"); }'
   expect(difference(plain, compiled)).toBeUndefined()
@@ -57,11 +57,11 @@ it.each([
   ['uses `this`', 'const server = () => this.n'],
   ['all of globalThis', 'const server = (name) => globalThis[name]'],
   ['a very large amount', 'const a = Array.from({ length: 30001 }, () => ({})), server = () => a'],
-])('has none for what it cannot read: %s', (reason, code) => {
+])('createFingerprint returns the reason if it cannot inspect a scenario: "%s"', (reason, code) => {
   expect(of(code)).toContain(reason)
 })
 
-it('compares a namespace by its exports, which may include an empty WeakMap', () => {
+it("a scenario's fingerprint compares module namespaces by their exports, and allows an empty WeakMap", () => {
   const hold = (fields: string): string =>
     `const all = [new Proxy({ [Symbol.toStringTag]: 'Module', cache: new WeakMap(), ${fields} }, {})], server = () => all`
   expect(difference(hold('n: 1'), hold('get n() { return 1 }'))).toBeUndefined()

@@ -43,19 +43,19 @@ const errorOf = async (call: () => unknown): Promise<string> => {
   }
 }
 
-describe.each(entries)('%s', (_, entry, valid) => {
+describe.each(entries)('%s()', (_, entry, valid) => {
   it('accepts valid options', async () => {
     expect(await errorOf(() => entry(idle, valid))).toBe('none')
   })
 
-  it('refuses what is no scenario, and what are no options', async () => {
+  it('throws an InputError if the scenario or the options object is invalid', async () => {
     for (const wrong of [undefined, 'idle', {}, () => idle, Promise.resolve(idle), { default: idle }])
       expect(await errorOf(() => entry(wrong, valid))).toBe('InputError')
     for (const wrong of [5, [], null, Promise.resolve(valid), { ...valid, numRuns: 1 }])
       expect(await errorOf(() => entry(idle, wrong))).toBe('InputError')
   })
 
-  it('refuses a wrong value in each field', async () => {
+  it('throws an InputError for an invalid value of each option', async () => {
     for (const field of [...Object.keys(valid), 'parameters', 'mutant', 'strategy']) {
       const zero = ['seed', 'from'].includes(field) ? [] : [0]
       for (const value of [NaN, -1, 'many', [], new AbortController(), ...zero]) {
@@ -68,8 +68,8 @@ describe.each(entries)('%s', (_, entry, valid) => {
   })
 })
 
-describe('a campaign without a run', () => {
-  it('is refused', async () => {
+describe('a campaign with zero runs', () => {
+  it('is rejected if its options select nothing to run', async () => {
     await expect(campaign(idle, {} as never)).rejects.toThrow('seeds is required')
     await expect(campaign(idle, { seeds: 'auto' as never })).rejects.toThrow('judgeCampaign')
     await expect(hunt(idle, undefined as never, { runs: 1 })).rejects.toThrow('must be a mutant')
@@ -77,13 +77,13 @@ describe('a campaign without a run', () => {
     await expect(judgeCampaign(idle, { seeds: 2, shard })).rejects.toThrow('1/3 has none of the 2 seeds')
   })
 
-  it('is undecided after an early interrupt', async () => {
+  it('is undecided if it was aborted before it started', async () => {
     const signal = AbortSignal.abort()
     expect(await judgeCampaign(idle, { seeds: 2, signal })).toMatchObject({ verdict: 'undecided' })
     expect(await campaign(idle, { seeds: 2, signal })).toMatchObject({ runs: 0, interrupted: true })
   })
 
-  it('does not occur in a test with fewer seeds than shards', () => {
+  it('is avoided by reducing the shard count if a test has fewer seeds than shards', () => {
     const shards = [1, 2, 3].map(
       (index) => applySeedEnvVariables({ seeds: 2 }, { SEEDBED_SHARD: `${index}/3` }).shard,
     )
@@ -91,7 +91,7 @@ describe('a campaign without a run', () => {
   })
 })
 
-it('keeps the forms that have worked', async () => {
+it('campaign() still accepts numeric strings, false, null and Infinity as option values', async () => {
   expect(
     await campaign(idle, { seeds: '2', from: '3', mutant: false, parameters: null } as never),
   ).toMatchObject({ from: 3, runs: 2 })
@@ -100,7 +100,7 @@ it('keeps the forms that have worked', async () => {
   expect(await campaign(idle, { seeds: Infinity, signal, onRun })).toMatchObject({ runs: 1 })
 })
 
-it('refuses wrong arguments of simTest, matchers and properties', async () => {
+it('simTest, the matchers and the fast-check helpers reject invalid arguments', async () => {
   for (const given of [[], ['name'], ['name', idle, 100, () => undefined], [idle, {}, {}]])
     expect(await errorOf(() => readSimTest(given))).toBe('InputError')
   const result = await campaign(idle, { seeds: 1 })

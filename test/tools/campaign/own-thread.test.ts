@@ -20,7 +20,7 @@ const judging = (isRight: (luck: number) => unknown, count = 1): Scenario =>
 const verdictOf = async (of: Scenario): Promise<string> =>
   (await judgeCampaign(of, { seeds: 40, shrink: 0 })).verdict
 
-it('confirms a failure with the settings of its own campaign', async () => {
+it('a campaign confirms a failure with the current values of captured variables, not those of an earlier campaign', async () => {
   const settings = { isRight: true }
   const shared = judging(() => settings.isRight)
   expect(await verdictOf(shared)).toBe('pass')
@@ -28,7 +28,7 @@ it('confirms a failure with the settings of its own campaign', async () => {
   expect(await verdictOf(shared)).toBe('fail')
 })
 
-it('confirms a failure beside a reassigned variable, unless that causes it', async () => {
+it('a failure is confirmed despite a counter that outlives runs, but is undecided if the counter causes it', async () => {
   let ids = 0
   const { verdict, findings } = await judgeCampaign(
     judging((luck) => ++ids > 0 && luck !== 7),
@@ -39,17 +39,20 @@ it('confirms a failure beside a reassigned variable, unless that causes it', asy
   expect(await verdictOf(judging(() => ++runs < 6))).toBe('undecided')
 })
 
-it.each(['pass', 'fail'])('neither hides nor undoes the changes of other code: %s', async (verdict) => {
-  const list: string[] = []
-  const judged = verdictOf(judging((luck) => list.push('run') > 0 && (verdict === 'pass' || luck !== 7)))
-  for (let added = 0; (await Promise.race([judged, setImmediate()])) === undefined; added++) {
-    expect(list.filter((one) => one === 'other')).toHaveLength(added)
-    list.push('other')
-  }
-  expect(await judged).toBe(verdict)
-})
+it.each(['pass', 'fail'])(
+  'a campaign with the verdict %s does not hide or undo concurrent changes to a captured array',
+  async (verdict) => {
+    const list: string[] = []
+    const judged = verdictOf(judging((luck) => list.push('run') > 0 && (verdict === 'pass' || luck !== 7)))
+    for (let added = 0; (await Promise.race([judged, setImmediate()])) === undefined; added++) {
+      expect(list.filter((one) => one === 'other')).toHaveLength(added)
+      list.push('other')
+    }
+    expect(await judged).toBe(verdict)
+  },
+)
 
-it('resets no stream', async () => {
+it('a campaign does not reset a stream that the scenario writes to', async () => {
   let written = 0
   let received = 0
   const log = new Writable({ write: (_chunk, _encoding, done) => (received++, done()) })
@@ -59,7 +62,7 @@ it('resets no stream', async () => {
   expect(received).toBe(written)
 })
 
-it('leaves the counters of coverage alone', async () => {
+it('a campaign neither resets coverage counters nor warns about them', async () => {
   const actualCoverage = { statementMap: {}, fnMap: {}, s: { 0: 0 } }
   const { warnings } = await judgeCampaign(
     judging(() => actualCoverage.s[0]++, 2),

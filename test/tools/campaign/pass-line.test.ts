@@ -14,7 +14,7 @@ const answersOneIn = (every: number) =>
     checks: [],
   })
 
-it('states the faults and the share of successes, and warns only if few operations succeed', async () => {
+it('a passing campaign reports its faults and success rate, and warns only if few operations succeed', async () => {
   const few = await judgeCampaign(answersOneIn(10), { seeds: 20 })
   expect(formatPassSummary(few.result)).toMatch(
     /^no violation in 20 runs · \d+ s simulated · no fault had an effect · 1\d % ops ok$/,
@@ -23,7 +23,7 @@ it('states the faults and the share of successes, and warns only if few operatio
   expect((await judgeCampaign(answersOneIn(2), { seeds: 20 })).warnings).toEqual([])
 })
 
-it('warns of a kind of request that never succeeds', async () => {
+it('a passing campaign warns about a request type that never succeeds', async () => {
   const store = () => ({
     serve: ({ f }: { f: string }) => f !== 'get' || Promise.reject(new Error('not yet')),
   })
@@ -39,7 +39,7 @@ it('warns of a kind of request that never succeeds', async () => {
   expect(warnings).toEqual([expect.stringMatching(/none of \d+ operations "get" succeeded/)])
 })
 
-it('fits about 100 columns, and mentions depth only if more seeds would help', async () => {
+it('the summary of a passing campaign suggests more seeds only if the last seeds reached new behaviour', async () => {
   const { result } = await judgeCampaign(answersOneIn(2), { seeds: 20 })
   const faults = { crash: { injected: 500, effective: 412 } }
   const lineWith = (late: number) =>

@@ -19,7 +19,7 @@ it.each([
   ['timeout / 2', []],
   ['stack.length > 2', []],
   ['this.quorum === undefined', []],
-])('makes the quorum in %s one too small', (code, wrong) => {
+])('quorum mutations of `%s` are %j', (code, wrong) => {
   expect(mistakes('quorum', `return ${code}`)).toEqual(wrong)
 })
 
@@ -30,11 +30,11 @@ it.each([
   ['return await disk?.flush()', ['undefined']],
   ['later(() => disk.flush())', ['undefined']],
   ['return file.flush().then(answer)', []],
-])('leaves out the flush in %s, once', (code, wrong) => {
+])('mutations that drop the flush in `%s` replace it with %j', (code, wrong) => {
   expect(mistakes('flush', code)).toEqual(wrong)
 })
 
-it('tells dropped guards, dropped writes and changed constants from other mistakes', () => {
+it('mutations are classified as dropped guards, dropped writes or changed constants', () => {
   expect(mistakes('guard', 'if (isOld) return')).toEqual(['false'])
   expect(mistakes('guard', 'if (isNew) apply()')).toEqual(['true'])
   expect(mistakes('write', 'this.term = term; log.push(entry); wait()')).toEqual(['', ''])

@@ -28,7 +28,7 @@ function results(source: string, ...given: unknown[]): unknown[] {
   })
 }
 
-describe('mistakes', () => {
+describe('instrumentMutations', () => {
   it.each([
     ['return a < b', ['a < b → a <= b']],
     ['return (a) /* - */ - (b)', ['(a) /* - */ - (b) → (a) + (b)']],
@@ -39,21 +39,23 @@ describe('mistakes', () => {
     ['return a ? b : a', ['a → true', 'a → false']],
     ['a++', ['a++ → ', 'a++ → a--']],
     ['if (a) { b(); return a } return a', ['a → true', 'a → false', 'b() → ', 'return a → ']],
-  ])('in %s', (body, expected) => expect(mistakesIn(body)).toEqual(expected))
+  ])('generates the expected mutations for `%s`', (body, expected) =>
+    expect(mistakesIn(body)).toEqual(expected),
+  )
 
-  it('are not made in types, in keys, in notes, or in code that runs when the file is loaded', () => {
+  it('does not mutate types, property keys, logging calls or code that runs at load time', () => {
     expect(mistakesIn('let c: 1 | true; return { 1: a as 2 }')).toEqual([])
     expect(mistakesIn('this.env.note("n", a + 1); console.log(!a)')).toEqual([])
     expect(rewritten('const MOST = 5 + 2').mistakes).toEqual([])
     expect(rewritten('class A { b = 5; static c = 6 }').mistakes).toHaveLength(1)
   })
 
-  it('are made one at a time', () => {
+  it('lets each mutation be enabled on its own', () => {
     const source = '(a, b) => { let c = 5\nif (a < b) c += b\nelse c = 2\nreturn c }'
     expect(results(source, 2, 2)).toEqual([2, 2, 8, 2, 7, 2, 2, 5, 3].with(2, 7).with(3, 2))
   })
 
-  it('leave invalid code to the loader', () => {
+  it('returns code with a syntax error unchanged', () => {
     expect(rewritten('function (').text).toBe('function (')
   })
 })
@@ -64,7 +66,7 @@ it.each([
   '(a) => { class A { #b = 1; c() { return this.#b } } class B extends A { constructor() { super(); this.d = a } } return new B().c() }',
   "(a) => { 'use strict'; const { b = 2 } = {}; do a++; while (a < 3); try { throw `${a + b}😀` } catch (e) { return e } }",
   '(a) => { function* g() { yield a ? 1 : 2 } let b = a\r\n;[b] = [...g()]\r\nreturn ((x) => ({ x }))(b)?.x }',
-])('without a mistake, the code does the same: %s', (source) => {
+])('instrumented code behaves like the original while no mutation is enabled: %s', (source) => {
   const { text } = rewritten(source, 'a.js')
   expect(text).toContain(SWITCH_FUNCTION_NAME)
   expect(

@@ -4,26 +4,26 @@ import { families } from '../../../scenarios/families-by-name.js'
 import { explorableNamed, mutantNamed, scenarioNamed } from '../../../scenarios/by-name.js'
 import { loadScenario } from '../../../src/tools/load/scenario.js'
 
-it('the names of all scenarios are listed with their folders', async () => {
+it('all scenarios are listed with their folders in scenarios/names.json', async () => {
   const names: Record<string, string> = {}
   for (const [folder, load] of Object.entries(families))
     for (const { name } of (await load()).family.scenarios) names[name] = folder
   await expect(`${JSON.stringify(names, null, 2)}\n`).toMatchFileSnapshot('../../../scenarios/names.json')
 })
 
-describe('the command finds by name', () => {
+describe('lookup by name on the command line', () => {
   it.each(scenarios.map((scenario) => [scenario.name, scenario] as const))(
-    'the scenario %s',
+    'finds the scenario %s',
     async (name, scenario) => {
       expect(await scenarioNamed(name)).toBe(scenario)
     },
   )
 
-  it('every mutant in its scenario, even if two families have a mutant with this name', async () => {
+  it("finds each scenario's mutants, even if two protocols use the same mutant name", async () => {
     for (const mutant of mutants) expect(await mutantNamed(mutant.name, mutant.scenario)).toBe(mutant)
   })
 
-  it('a mutant of the same family before those of other families', async () => {
+  it("prefers a mutant of the scenario's own protocol family", async () => {
     expect(await mutantNamed('half-is-enough', 'paxos-two-majorities')).toMatchObject({
       family: 'paxos',
     })
@@ -32,13 +32,13 @@ describe('the command finds by name', () => {
   })
 
   it.each(explorables.map((explorable) => [explorable.name, explorable] as const))(
-    'the model %s',
+    'finds the model %s',
     async (name, explorable) => {
       expect(await explorableNamed(name)).toBe(explorable)
     },
   )
 
-  it('nothing for the beginning of a name', async () => {
+  it('finds nothing for a partial or unknown name', async () => {
     for (const name of ['raft', 'raft-kvs', 'constructor', ''])
       expect(await scenarioNamed(name)).toBeUndefined()
     expect(await explorableNamed('raft-kv')).toBeUndefined()

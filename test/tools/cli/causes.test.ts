@@ -14,7 +14,7 @@ function branch(place: string, share: number) {
 
 const innocent = Array.from({ length: 50 }, (_, i) => branch(`innocent ${i}`, (i + 1) / 52))
 
-it('finds two causes of one kind among innocent branches', () => {
+it('groupByCause splits failures with one symptom by the two code branches that cause them', () => {
   const [first, second] = [branch('first', 0.1), branch('second', 0.2)]
   const kind = all.filter((run) => first.ran[run] || (second.ran[run] && run % 2 === 0))
   const groups = groupByCause([kind], [...innocent, first, second], RUNS)
@@ -22,7 +22,7 @@ it('finds two causes of one kind among innocent branches', () => {
   expect(groups.find(({ suspect }) => suspect === first)!.runs).toHaveLength(first.runs)
 })
 
-it('joins a branch that only selects the symptom of another', () => {
+it('groupByCause merges two symptoms that share one causing code branch', () => {
   const root = branch('root', 0.3)
   const [one, other] = [0, 1].map((rest) => all.filter((run) => root.ran[run] && run % 2 === rest))
   const inner = {
@@ -34,12 +34,12 @@ it('joins a branch that only selects the symptom of another', () => {
   expect(groups).toEqual([{ suspect: root, runs: [...one, ...other] }])
 })
 
-it('suspects nothing if failures have no branch in common, and keeps their kinds apart', () => {
+it('groupByCause groups failures by symptom if they have no code branch in common', () => {
   const kinds = [0, 1].map((rest) => all.filter((run) => run % 7 === rest))
   expect(groupByCause(kinds, innocent, RUNS)).toEqual(kinds.map((runs) => ({ runs })))
 })
 
-it('knows a branch that only the runs of another process have skipped', () => {
+it('branchesOf merges coverage from several processes, including a branch that only one of them skipped', () => {
   const branches = branchesOf([
     { runs: [{ f: [] }, {}], places: { f: { 0: 'start' } } },
     { runs: [{ f: [[5, 9]] }], places: { f: { 0: 'start', 5: 'inside' } } },

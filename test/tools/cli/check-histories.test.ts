@@ -23,7 +23,7 @@ function file(...text: (string | Buffer)[]): string {
   return path
 }
 
-it('a time that cannot be read gets a note, unless --order is lines', async () => {
+it('seedbed check notes an unparsable timestamp, except with --order lines', async () => {
   const path = file(
     '{:process 0, :type :invoke, :f :write, :value 1, :time "noon"}\n{:process 0, :type :ok, :f :write, :value 1}',
   )
@@ -34,7 +34,7 @@ it('a time that cannot be read gets a note, unless --order is lines', async () =
   expect((await check(path, { model: 'register', order: 'lines' })).notes ?? []).toEqual([])
 })
 
-describe('files in different encodings and formats', () => {
+describe('seedbed check with different file formats and encodings', () => {
   it.each([
     ['ok-independent-keys.edn', 'cas-register'],
     ['ok-multi-register-read-and-write.edn', 'multi-register'],
@@ -42,7 +42,7 @@ describe('files in different encodings and formats', () => {
     ['violation-read-invoked-with-its-value.edn', 'register'],
     ['violation-read-invoked-with-its-value.log', 'register'],
     ['violation-vector-on-one-line.edn', 'register'],
-  ])('%s', async (name, model) => {
+  ])('returns the verdict in the file name for %s', async (name, model) => {
     const { verdict } = await check(join(import.meta.dirname, 'fixtures/histories', name), { model })
     expect(verdict).toBe(name.split('-')[0])
   })
@@ -55,25 +55,25 @@ describe('files in different encodings and formats', () => {
   ].join('\r\n')
   it.each([
     ['a byte-order mark', `\uFEFF${stale}`],
-    ['UTF-16 with its mark', Buffer.from(`\uFEFF${stale}`, 'utf16le')],
-    ['UTF-16 without', Buffer.from(stale, 'utf16le')],
-    ['UTF-16, the other way round', Buffer.from(`\uFEFF${stale}`, 'utf16le').swap16()],
-  ])('%s', async (_what, text) => {
+    ['UTF-16 LE and a byte-order mark', Buffer.from(`\uFEFF${stale}`, 'utf16le')],
+    ['UTF-16 LE and no byte-order mark', Buffer.from(stale, 'utf16le')],
+    ['UTF-16 BE', Buffer.from(`\uFEFF${stale}`, 'utf16le').swap16()],
+  ])('reads a file with %s', async (_what, text) => {
     expect((await check(file(text), { model: 'register' })).verdict).toBe('violation')
   })
 
   it.each([
-    ['another encoding', Buffer.from(stale, 'latin1'), /is not valid UTF-8; save it as UTF-8$/],
+    ['a Latin-1 file', Buffer.from(stale, 'latin1'), /is not valid UTF-8; save it as UTF-8$/],
     ['a compressed file', Buffer.from([0x1f, 0x8b, 8, 0]), /compressed; try: zcat/],
-    ['nothing', ' \n', /found an empty file$/],
+    ['an empty file', ' \n', /found an empty file$/],
     ['an empty list', '[]', /found no operation of any client$/],
-  ])('refuses %s', async (_what, text, message) => {
+  ])('rejects %s', async (_what, text, message) => {
     await expect(check(file(text), { model: 'register' })).rejects.toThrow(message)
   })
 })
 
 it.each(['9007199254740993', '[9007199254740993]'])(
-  'distinguishes %s from the next number',
+  'seedbed check distinguishes %s from the adjacent integer beyond double precision',
   async (value) => {
     const write = `{:process 0, :type :invoke, :f :write, :value ${value}}{:process 0, :type :ok, :f :write, :value ${value}}`
     const read = `{:process 0, :type :invoke, :f :read}{:process 0, :type :ok, :f :read, :value ${value.replace('93', '92')}}`
@@ -93,18 +93,18 @@ const sequence = (...operations: [f: string, asked: string, answered: string][])
     .flat()
     .join('\n')
 
-describe("histories of Jepsen's workloads", () => {
+describe('seedbed check with Jepsen workloads', () => {
   it.each([
     ['long-fork', 'violation', sequence(['read', '[[:r 0 nil] [:r 1 nil]]', '[[:r 0 5] [:r 1 nil]]'], ['read', '[[:r 1 nil] [:r 0 nil]]', '[[:r 1 6] [:r 0 nil]]'])],
     ['long-fork', 'ok', sequence(['write', '[[:w 0 5]]', '[[:w 0 5]]'], ['txn', '[[:r 0 nil] [:r 1 nil]]', '[[:r 0 5] [:r 1 nil]]'])],
     ['log-offsets', 'violation', sequence(['send', '[[:send 3 "a"]]', '[[:send 3 [0 "a"]]]'], ['send', '[[:send 3 "b"] [:send 3 "c"]]', '[[:send 3 [1 "b"]] [:send 3 [2 "c"]]]'], ['poll', '[[:poll]]', '[[:poll {3 [[0 "a"] [2 "c"]]}]]'])],
     ['log-offsets', 'ok', sequence(['txn', '[[:send 3 "a"] [:poll]]', '[[:send 3 [7 "a"]] [:poll {3 [[7 "a"]], 4 [[0 "z"]]}]]'])],
     ['set-full', 'ok', sequence(['broadcast', '1', '1'], ['read', 'nil', '[1]'])],
-  ] as const)('%s: %s', async (model, verdict, text) => {
+  ] as const)("checks a %s history whose verdict is %s", async (model, verdict, text) => {
     expect((await check(file(text), { model })).verdict).toBe(verdict)
   }) // prettier-ignore
 
-  it('is rejected if a check would ignore it', async () => {
+  it('rejects an operation that the selected model would ignore', async () => {
     const text = sequence(['read', 'nil', '[1]'], ['flush', 'nil', 'nil'])
     await expect(check(file(text), { model: 'set-full' })).rejects.toThrow(
       /:3: "flush" is not an operation of the check set-full/,
@@ -141,7 +141,7 @@ const violations: Record<string, [violation: string, wrong: string, right: strin
 } // prettier-ignore
 
 it.each([...modelNames, ...transactionModels, ...domainChecks])(
-  '%s: a history in violation, and the same with a correct answer',
+  'seedbed check --model %s reports a violation, and accepts the corrected history',
   async (model) => {
     const [violation, wrong, right] = violations[model]
     const correct =
@@ -152,7 +152,7 @@ it.each([...modelNames, ...transactionModels, ...domainChecks])(
   },
 )
 
-it('writes carry fencing tokens', async () => {
+it('seedbed check --model fencing reports an accepted write with a stale token', async () => {
   const write = (process: number, token: string) =>
     ['invoke', 'ok'].map((type) => `{:process ${process}, :type :${type}, :f :write, :value "x"${token}}\n`)
   const history = file(...write(0, ''), ...write(1, ', :token 8'), ...write(2, ', :token 7'))
@@ -161,25 +161,25 @@ it('writes carry fencing tokens', async () => {
   ])
 })
 
-it('a number that is read as text causes a hint', async () => {
+it('seedbed check prints a hint if a value is written as a number and read as a string', async () => {
   const { story } = await check(file(sequence(['write', '1', '1'], ['read', 'nil', '"1"'])), {
     model: 'register',
   })
   expect(story?.lines.join(' ')).toContain('1 was written as a number and read as text')
 })
 
-describe('hints about options', () => {
+describe('option hints of seedbed check', () => {
   const pairs = file(
     '{:process 0, :type :invoke, :f :write, :value [0 3]}{:process 0, :type :ok, :f :write, :value [0 3]}',
     '{:process 0, :type :invoke, :f :write, :value [1 4]}{:process 0, :type :ok, :f :write, :value [1 4]}',
     '{:process 0, :type :invoke, :f :read, :value [0 3]}{:process 0, :type :ok, :f :read, :value [0 3]}',
   )
-  it('ambiguous pairs are an error that names the option', async () => {
+  it('ask for --independent or --no-independent if values may be [key value] pairs', async () => {
     await expect(check(pairs, { model: 'register' })).rejects.toThrow(/--independent or --no-independent/)
     expect((await check(pairs, { model: 'register', independent: true })).verdict).toBe('ok')
     expect((await check(pairs, { model: 'register', independent: false })).verdict).toBe('violation')
   })
-  it('a value that nothing has written suggests --initial', async () => {
+  it('suggest --initial if a read returns a value that was never written', async () => {
     const get =
       '{:process 0, :type :invoke, :f :get, :key 1}{:process 0, :type :ok, :f :get, :key 1, :value ""}'
     const { verdict, story } = await check(file(get), { model: 'kv' })
@@ -187,7 +187,7 @@ describe('hints about options', () => {
     expect(story?.lines.join(' ')).toContain("add --initial ''")
     expect((await check(file(get), { model: 'kv', initial: '' })).verdict).toBe('ok')
   })
-  it('a stale read causes no hint', async () => {
+  it('do not suggest --initial for a stale read', async () => {
     const write = (value: number) =>
       `{:process 0, :type :invoke, :f :write, :value ${value}}{:process 0, :type :ok, :f :write, :value ${value}}`
     const read = '{:process 0, :type :invoke, :f :read}{:process 0, :type :ok, :f :read, :value 1}'
@@ -218,7 +218,7 @@ const outcome = (path: string, options: CheckArguments): Promise<string> =>
     ({ message }: Error) => message,
   )
 
-describe('an answer must fit its request', () => {
+describe('validation of responses in seedbed check', () => {
   it.each([
     ['register', 'write', '1', '2', 'expected the same value'],
     ['register', 'read', '[1 nil]', '[2 nil]', 'expected the same key'],
@@ -254,7 +254,7 @@ describe('an answer must fit its request', () => {
     ['set-full', 'read', 'nil', '""', 'expected a list'],
     ['total-queue', 'drain', 'nil', '"a"', 'expected a list'],
     ['unique-ids', 'generate', 'nil', 'nil', 'expected an id'],
-  ])('%s rejects %s %s with the answer %s', async (model, f, asked, answer, expected) => {
+  ])('the model %s rejects %s %s with the response %s', async (model, f, asked, answer, expected) => {
     expect(await outcome(events(`invoke ${f} ${asked}; ok ${f} ${answer}`), { model })).toContain(expected)
   })
 
@@ -267,11 +267,11 @@ describe('an answer must fit its request', () => {
     ['kv', 'put', '"a" :key 1', '""'],
     ['set', 'add', '1', 'true'],
     ['append-log', 'append', '7', '0'],
-  ])('%s accepts %s %s with the answer %s', async (model, f, asked, answer) => {
+  ])('the model %s accepts %s %s with the response %s', async (model, f, asked, answer) => {
     expect(await outcome(events(`invoke ${f} ${asked}; ok ${f} ${answer}`), { model })).toBe('ok')
   })
 
-  describe.each(['list-append', 'rw-register', 'multi-register'])('%s', (model) => {
+  describe.each(['list-append', 'rw-register', 'multi-register'])('the model %s', (model) => {
     it.each([
       ['another kind of step', ' [[:w 1 5] [:w 2 6]]'],
       ['another key', ' [[:w 1 5] [:r 3 nil]]'],
@@ -281,8 +281,8 @@ describe('an answer must fit its request', () => {
       ['more steps', ' [[:w 1 5] [:r 2 nil] [:r 3 nil]]'],
       ['a read without a value', ' [[:w 1 5] [:r 2]]'],
       ['nil', ' nil'],
-      ['no answer', ''],
-    ])('rejects %s', async (_what, answer) => {
+      ['no value', ''],
+    ])('rejects a transaction response with %s', async (_what, answer) => {
       const text = `invoke txn [[:w 1 5] [:r 2 nil]]; ok txn${answer}`
       const path = events(model === 'list-append' ? text.replaceAll(':w', ':append') : text)
       expect(await outcome(path, { model })).toMatch(
@@ -291,12 +291,12 @@ describe('an answer must fit its request', () => {
     })
   })
 
-  it('compares the keys of --independent', async () => {
+  it('rejects a response for a different key with --independent', async () => {
     const path = events('invoke read [1 nil]; ok read [2 nil]')
     expect(await outcome(path, { model: 'register', independent: true })).toContain('expected the same key')
   })
 
-  it('takes a read without a value for nil', async () => {
+  it('treats a read response without a value as nil', async () => {
     const read = 'invoke read; ok read'
     expect(await outcome(events(read), { model: 'register' })).toBe('ok')
     expect(await outcome(events(`invoke write 1; ok write; ${read}`), { model: 'register' })).toBe(
@@ -304,14 +304,14 @@ describe('an answer must fit its request', () => {
     )
   })
 
-  it('accepts any answer to a write in the history of a run', async () => {
+  it('accepts any response to a write in a history that seedbed itself exported', async () => {
     const event = (index: number, type: string, value: number) =>
       `${JSON.stringify({ index, time: index, type, process: 'c1', f: 'write', value })}\n`
     expect(await outcome(file(event(0, 'invoke', 1), event(1, 'ok', 9)), { model: 'register' })).toBe('ok')
   })
 })
 
-describe('advice hides no bug', () => {
+describe('the explanation of a violation by seedbed check', () => {
   const story = async (model: string, text: string) =>
     (await check(events(text), { model })).story!.lines.join(' ')
 
@@ -325,7 +325,7 @@ describe('advice hides no bug', () => {
     ['multi-register', 'txn [[:w 1 8]]', 'invoke txn [[:r 1 nil]]; ok txn [[:r 1 8]]'],
     ['queue', 'enqueue 8', 'invoke dequeue nil; ok dequeue 8'],
     ['set', 'add 8', 'invoke read nil; ok read [8]'],
-  ])('%s names the failed %s', async (model, write, read) => {
+  ])('with the model %s, points to the failed "%s" whose effect was observed', async (model, write, read) => {
     const text = await story(model, `invoke ${write}; fail ${write}; ${read}`)
     expect(text).toMatch(/reported as failed: \w+ of \S+ \(lines 1 and 2\)/)
     expect(text).not.toContain('--initial')
@@ -335,12 +335,12 @@ describe('advice hides no bug', () => {
     ['a later write', 'invoke read nil; ok read 8; invoke write 8; ok write 8'],
     ['another key', 'invoke write [1 8]; ok write [1 8]; invoke read [2 nil]; ok read [2 8]'],
     ['nowhere, after a read of nil', 'invoke read nil; ok read nil; invoke read nil; ok read 8'],
-  ])('a value from %s is no initial value', async (_what, text) => {
+  ])('does not suggest --initial for a value that comes from %s', async (_what, text) => {
     expect(await story('register', text)).not.toContain('--initial')
   })
 })
 
-describe('files that are easily misread', () => {
+describe('seedbed check with ambiguous input', () => {
   /** Writes a file with an invocation and a completion for each call, whose process is its number. */
   const calls = (...all: [f: string, asked: unknown, answer?: unknown, times?: number[]][]) =>
     file(
@@ -357,7 +357,7 @@ describe('files that are easily misread', () => {
   }
   const model = 'register'
 
-  it('joined logs are judged by their times, with a note', async () => {
+  it('orders concatenated logs by timestamp, and says so', async () => {
     const stale = calls(['read', null, null, [50, 60]], ['write', 1, 1, [10, 20]])
     expect(await said(stale, { model })).toMatch(/^violation: The time in line 3 is before that in line 2/)
     expect(await said(stale, { model, order: 'lines' })).toBe('ok')
@@ -368,7 +368,7 @@ describe('files that are easily misread', () => {
       check(calls(['read', null, null, [50, 60]], ['raed', 1, 1, [10, 20]]), { model }),
     ).rejects.toThrow(/:3: the model/)
   })
-  it('a small inversion is mentioned only if the verdict depends on it', async () => {
+  it('mentions slightly out-of-order timestamps only if the verdict depends on them', async () => {
     const reading = (value: unknown) => calls(['write', 1, 1, [10, 21]], ['read', null, value, [20, 30]])
     expect(await said(reading(1), { model })).toBe('ok')
     expect(await said(reading(2), { model })).not.toContain('time')
@@ -380,26 +380,29 @@ describe('files that are easily misread', () => {
     )
     expect(await said(overtaken, { model })).toMatch(/^violation: .*By its lines alone the history is ok/)
   })
-  it.each([{}, { independent: true }])('a compare-and-set may be [key from to]: %j', async (options) => {
-    const reading = (value: number) =>
-      calls(['write', ['a', 1]], ['cas', ['a', 1, 2]], ['read', ['a', null], ['a', value]])
-    for (const model of ['kv', 'cas-register', 'no-stale-read'])
-      expect([
-        await said(reading(2), { model, ...options }),
-        await said(reading(1), { model, ...options }),
-      ]).toEqual(['ok', expect.stringMatching(/^violation/)])
-  })
-  it('reads whose answers are in another field get a note', async () => {
+  it.each([{}, { independent: true }])(
+    'reads a compare-and-set written as [key from to], with the options %j',
+    async (options) => {
+      const reading = (value: number) =>
+        calls(['write', ['a', 1]], ['cas', ['a', 1, 2]], ['read', ['a', null], ['a', value]])
+      for (const model of ['kv', 'cas-register', 'no-stale-read'])
+        expect([
+          await said(reading(2), { model, ...options }),
+          await said(reading(1), { model, ...options }),
+        ]).toEqual(['ok', expect.stringMatching(/^violation/)])
+    },
+  )
+  it('prints a note if no read response has a value field', async () => {
     const misnamed = file('{:process 0 :type :invoke :f :read} {:process 0 :type :ok :f :read :result 7}')
     expect(await said(misnamed, { model })).toMatch(/^ok: No read has the field value/)
   })
-  it('[key nil] writes nil, and checks of one property keep keys apart', async () => {
+  it('reads [key nil] as a write of nil, and checks each key separately with set-full', async () => {
     expect(await said(calls(['write', ['a', null]], ['read', ['a', null]]), { model: 'kv' })).toBe('ok')
     const reading = (elements: number[]) => calls(['add', ['a', 1]], ['read', ['b', null], ['b', elements]])
     expect(await said(reading([]), { model: 'set-full' })).toBe('ok')
     expect(await said(reading([1]), { model: 'set-full' })).toBe('violation')
   })
-  it('says what it has not judged', async () => {
+  it('lists the operations that it has not checked', async () => {
     expect(await said(file('{:process 0 :type :invoke :f :read}'), { model })).toMatch(
       /^unknown: No operation completed/,
     )
@@ -423,7 +426,7 @@ describe('files that are easily misread', () => {
       'register',
       ':2: expected "process',
     ],
-  ])('refuses (%#)', async (path, model, message) => {
+  ])('rejects a malformed operation with an explanation (case %#)', async (path, model, message) => {
     await expect(check(path, { model })).rejects.toThrow(message)
   })
 })

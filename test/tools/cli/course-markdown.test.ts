@@ -33,7 +33,7 @@ async function read(folder: string) {
 
 const publish = (outline: string | Buffer, files?: Files) => read(write(outline, files))
 
-describe('the outline', () => {
+describe('the parser of course.md', () => {
   it.each([
     ['numbers and backticks', '1. Lesson: `timeouts`\n2) LESSON:leases  '],
     ['a nested list', '- Monday\n  - lesson: timeouts\n- Friday\n\t* lesson: leases'],
@@ -44,7 +44,7 @@ describe('the outline', () => {
     ['a list within HTML', '<details>\n- lesson: timeouts\n- lesson: leases\n</details>'],
     ['a rule before the list', '---\n- lesson: timeouts\n- lesson: leases\n---\n'],
     ['a challenge that is text', '- lesson: timeouts\n- Challenge: find the bug\n- lesson: leases'],
-  ])('reads %s', async (_, outline) => {
+  ])('finds the lessons in an outline with %s', async (_, outline) => {
     expect(await publish(outline)).toMatchObject({ names: ['timeouts', 'leases'], notes: [] })
   })
 
@@ -88,7 +88,7 @@ describe('the outline', () => {
     expect(all).not.toContain('secret')
   })
 
-  it('shows code as it is written', async () => {
+  it('leaves headings, items and comments inside code unchanged', async () => {
     const { course, names } = await publish(`# T\n\`<!--\`\n~~~\n# no\n- lab: paxos\n<!-- a -->\n~~~${ONE}`)
     expect([course.title, names]).toEqual(['T', ['timeouts']])
     expect(course.text).toMatch(/<code>&lt;!--<\/code>[^]*# no\n- lab: paxos\n&lt;!-- a --&gt;/)
@@ -104,7 +104,7 @@ describe('the outline', () => {
     'lesson: ./mine.ts',
     '    - lab: paxos',
     '- challenge: break-rafft',
-  ])('warns of "%s" with its line', async (line) => {
+  ])('warns about the malformed item "%s" with its line number', async (line) => {
     const { names, notes } = await publish(`---\nid: a\n---\n<!-- a\nb -->\n\n${line}${ONE}`)
     expect([names, notes]).toEqual([['timeouts'], [expect.stringMatching(/^course.md:7: /)]])
   })
@@ -120,13 +120,13 @@ describe('the outline', () => {
     ['a long paragraph', '*a '.repeat(20_000), /at most 10000/],
     ['a large file', 'a\n\n'.repeat(400_000), /at most 1000000/],
     ['an empty id', '---\nid:\n---', /the id must be a string/],
-  ])('refuses %s', async (_, text, error) => {
+  ])('rejects %s', async (_, text, error) => {
     await expect(publish(text + ONE)).rejects.toThrow(error)
   })
 })
 
-describe('links and pictures', () => {
-  it('embeds pictures and documents, and leaves other files beside the page', async () => {
+describe('publishing the links and images of a course', () => {
+  it('embeds images and documents, and asks to publish other files next to the page', async () => {
     const { course, notes } = await publish(
       `![a "b"](my%20plan.svg) [n](notes.txt) [c](code/start.ts) [m](mailto:a@example.org) <b>x</b>${ONE}`,
       { 'my plan.svg': SVG, 'notes.txt': 'notes', 'code/start.ts': 'secret' },
@@ -137,7 +137,7 @@ describe('links and pictures', () => {
     expect(notes).toEqual(['publish code/start.ts beside the page, as code/start.ts'])
   })
 
-  it('publishes each linked Markdown file once, and leads on to the next item of its week', async () => {
+  it("includes each linked Markdown file once, with a link to the week's next item", async () => {
     const { course, notes } = await publish(
       `# T\n[all](r/a.md)\n## One${ONE}## Two\n[a](r/a.md#the-rule)\n\n- lesson: leases`,
       {
@@ -167,7 +167,7 @@ describe('links and pictures', () => {
     ['[a](#/labs/paxos)', 'no such lesson or lab'],
     ['[a](#nowhere)', 'no heading has the anchor'],
     ['<img src="a.png">', 'HTML stays text'],
-  ])('names %s, which it cannot publish', async (link, reason) => {
+  ])('warns that it cannot publish %s', async (link, reason) => {
     const secrets = ['Staff/a.md', '../other.md', 'exam/README.md', 'exam/lab.ts'].map((name) => [
       name,
       'secret',
@@ -178,7 +178,7 @@ describe('links and pictures', () => {
     expect(all).not.toMatch(/secret|<img|javascript/)
   })
 
-  it('does not follow a symbolic link to the staff', async () => {
+  it('does not follow a symbolic link into the staff folder', async () => {
     const folder = write(`[a](public/a.md)${ONE}`, { 'staff/a.md': 'secret' })
     symlinkSync(join(folder, 'staff'), join(folder, 'public'), 'junction')
     const { all, notes } = await read(folder)

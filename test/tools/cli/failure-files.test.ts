@@ -25,8 +25,8 @@ afterEach(() => rmSync(folder, { recursive: true }))
 const file = (name: string) => ({ file: join(folder, name) })
 const keep = (found: Failure, name = 'orders.ts') => basename(keepFailure(found, file(name), folder)!)
 
-describe('the file of a failure', () => {
-  it('is the same when the failure is found again', () => {
+describe('the name of a failure file', () => {
+  it('is reused when the same failure is found again', () => {
     expect(keep(failure)).toBe('orders-seed-3.json')
     expect(keep({ ...failure, digest: 'fedcba9876543210' })).toBe('orders-seed-3.json')
     const kept = parseFailure(readFileSync(join(folder, 'orders-seed-3.json'), 'utf8'))
@@ -35,7 +35,7 @@ describe('the file of a failure', () => {
     expect(keep({ ...failure, mutant: 'forgets' })).toBe('orders-forgets-seed-3.json')
   })
 
-  it('has a number if the first file belongs to another scenario or other parameters', () => {
+  it('gets a number if the existing file belongs to a different scenario or parameters', () => {
     const other = { ...failure, parameters: { servers: 5, fast: true } }
     const found = (): string[] => [
       keep(failure),
@@ -53,14 +53,14 @@ describe('the file of a failure', () => {
     expect(found()).toEqual(names)
   })
 
-  it('is never an unreadable one, which may be of another release', () => {
+  it('gets a number if the existing file is unreadable, so that it is not overwritten', () => {
     writeFileSync(join(folder, 'orders-seed-3.json'), 'null')
     writeFileSync(join(folder, 'orders-2-seed-3.json'), '{ "scenario": "./orders.ts", ')
     expect(keep(failure)).toBe('orders-3-seed-3.json')
     expect(readFileSync(join(folder, 'orders-seed-3.json'), 'utf8')).toBe('null')
   })
 
-  it('is not that of another test', () => {
+  it('gets a number if the existing file belongs to a different test', () => {
     const byName = { name: 'orders' }
     const [a, b] = ['a', 'b'].map((name) => ({ ...failure, test: { file: '../orders.test.ts', name } }))
     keepFailure(a, byName, folder)

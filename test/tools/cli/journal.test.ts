@@ -21,8 +21,11 @@ it.each<[string, Reference, Reference]>([
   ['listed', { name: 'ring' }, { file }],
   ['own', { file }, { name: 'ring' }],
   ['exported', { file, member: 'one' }, { file, member: 'other' }],
-])('refuses the journal of another scenario with the same name: %s', (name, first, second) => {
-  open(name, first)
-  expect(open(name, first).isCurrent).toBe(true)
-  expect(() => open(name, second)).toThrow(/different code|another campaign/)
-})
+])(
+  'Journal.open rejects the journal of a different scenario with the same name (%s scenario)',
+  (name, first, second) => {
+    open(name, first)
+    expect(open(name, first).isCurrent).toBe(true)
+    expect(() => open(name, second)).toThrow(/different code|another campaign/)
+  },
+)

@@ -7,7 +7,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import { tryNearby } from '../../../src/tools/cli/replay/nearby-plans.js'
 import type { StoredFailure } from '../../../src/tools/files/stored-failures.js'
 
-test('a nearby failure has its file before it is shrunk', async () => {
+test('replay --nearby writes the file of a new failure before shrinking it', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'seedbed-nearby-'))
   onTestFinished(() => rmSync(folder, { recursive: true }))
   let hadFile = false

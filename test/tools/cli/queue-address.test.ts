@@ -3,14 +3,14 @@ import { expect, it } from 'vitest'
 import { queueAddress, withoutMisplacedSecrets } from '../../../src/tools/cli/queue/address.js'
 
 it.each(['rediss://:pw@host', 'REDISS://:pw@host', 'Rediss://user:pw@host:6380/1', ' rediss://:pw@host\r'])(
-  '%j means TLS',
+  'the queue address %j enables TLS',
   (text) => {
     const { options } = new Redis(queueAddress(text), { lazyConnect: true })
     expect(options).toMatchObject({ tls: true, host: 'host', password: 'pw' })
   },
 )
 
-it('the address comes from the option, or else from SEEDBED_QUEUE', () => {
+it('the queue address comes from --queue, or else from SEEDBED_QUEUE', () => {
   const env = { SEEDBED_QUEUE: 'redis://variable' }
   expect(queueAddress('redis://option', env)).toBe('redis://option')
   expect([queueAddress(true, env), queueAddress(undefined, env)]).toEqual([
@@ -39,7 +39,7 @@ const invalid = [
   'host:6379,password=secret',
 ]
 
-it.each(invalid)('%s is refused without its password', (text) => {
+it.each(invalid)('the invalid queue address %s is rejected without revealing its password', (text) => {
   expect(() => queueAddress(text)).toThrow('must be a URL')
   expect(() => queueAddress(text)).not.toThrow(/cret|123/)
 })
@@ -50,11 +50,11 @@ it.each([
   ['--redis=REDIS://host?password=secret', '--redis=REDIS://host?password=…'],
   ['-qredis://:secret@host', '-qredis://…@host'],
   ['rediss://:secret@host:6380/1', 'rediss://…@host:6380/1'],
-])('the misplaced argument %s loses its password', (given, shown) => {
+])('the password in the misplaced argument %s is redacted', (given, shown) => {
   expect(withoutMisplacedSecrets(['run', given])).toEqual(['run', shown])
 })
 
-it('addresses in their proper places are unchanged', () => {
+it('passwords in the values of --queue and --env are passed on unchanged', () => {
   const url = 'redis://:secret@host'
   const args = [
     '--queue',

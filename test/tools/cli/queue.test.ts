@@ -3,13 +3,13 @@ import { batchesFrom } from '../../../src/tools/cli/queue/jobs.js'
 import { type Order, otherCode } from '../../../src/tools/cli/queue/order.js'
 import { Pace } from '../../../src/tools/cli/queue/pace.js'
 
-describe('the jobs of a campaign', () => {
+describe('the batches of a queued campaign', () => {
   it.each([
     [0, 1],
     [7, 100],
     [199, 50_001],
     [5, 1_000_000],
-  ])('from seed %i contain each of %i seeds once', (from, seeds) => {
+  ])('start at seed %i and contain each of %i seeds exactly once', (from, seeds) => {
     let next = from
     for (const batch of batchesFrom({ from, seeds } as Order, from)) {
       if (batch.from !== next || batch.seeds < 1 || batch.seeds > 200) expect.fail(JSON.stringify(batch))
@@ -19,13 +19,13 @@ describe('the jobs of a campaign', () => {
   })
 })
 
-it('a worker refuses another version of Node', () => {
+it('a queue worker rejects a campaign that needs a different Node version', () => {
   expect(otherCode({ node: '18.0.0' } as Order)).toBe(
     `the campaign needs Node 18.0.0, and this is Node ${process.versions.node}`,
   )
 })
 
-it('the remaining time follows the rate of the last minute', () => {
+it('the estimated remaining time of a queued campaign uses the rate of the last minute', () => {
   const pace = new Pace()
   expect(pace.describe(500, 100_000, 0)).toEqual([])
   expect(pace.describe(1_500, 100_000, 50_000)).toEqual(['20 runs/s', '82 min left'])

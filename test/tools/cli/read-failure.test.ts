@@ -41,7 +41,7 @@ it.each<[string, string | Buffer]>([
   ['a byte-order mark and CRLF', `\uFEFF${text.replaceAll('\n', '\r\n')}`],
   ['UTF-16', Buffer.from(`\uFEFF${text}`, 'utf16le')],
   ['big-endian UTF-16', Buffer.from(`\uFEFF${text}`, 'utf16le').swap16()],
-])('reads a failure file with %s', (_, content) => expect(read(content)).toEqual(JSON.parse(text)))
+])('readFailure reads a file with %s', (_, content) => expect(read(content)).toEqual(JSON.parse(text)))
 
 const crash = '"fault":"crash","node":"n1"'
 
@@ -76,12 +76,12 @@ it.each([
   ['[],', '[]', 'line 14: this is not JSON: found "calm":; expected a comma or }'],
   ['"idle"', '"C:\\work"', 'line 4: a backslash in a string must be written twice'],
   ['"seed": 0', '"seed":\u00a00', 'line 6: this is not JSON: found the character U+00A0'],
-])('names the line if %s becomes %s', (right, wrong, message) => {
+])('the error for a failure file has the line number if %s is replaced with %s', (right, wrong, message) => {
   for (const end of ['\n', '\r\n'])
     expect(() => read(text.replace(right, wrong).replaceAll('\n', end))).toThrow(message)
 })
 
-it('refuses another encoding, and a file beyond the limit', () => {
+it('readFailure rejects Latin-1 text and files larger than 128 MB', () => {
   expect(() => read(Buffer.from(text.replace('→', ''), 'latin1'))).toThrow('line 8: this is not UTF-8')
   truncateSync(file, 200 * 2 ** 20)
   expect(() => readFailure(file)).toThrow('it has 200 MB; a failure file may have at most 128 MB')

@@ -11,7 +11,7 @@ const holding = (holds: boolean) =>
     checks: [],
   })
 
-it('a replay claims no pass if a search follows it', async () => {
+it('replay does not print "passed" if a search of similar plans is still to follow', async () => {
   const failure = failureOf(await run(holding(false), { seed: 0, trace: true }), 'title')
   const again = await replay(failure, holding(true))
   const printed = (goesOn: boolean): string => {

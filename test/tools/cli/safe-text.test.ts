@@ -11,11 +11,11 @@ it.each([
   ['🚀 é\t👩‍👩‍👧\nnext', '🚀 é\t👩‍👩‍👧\nnext'],
   ['one\n  ::error::two', 'one\n  \\::error::two'],
   ['##[group]one', '\\##[group]one'],
-])('%j is printed as %j', (text, printed) => {
+])('safeText sanitizes %j for the terminal as %j', (text, printed) => {
   expect(safeText(text)).toBe(printed)
 })
 
-it('cuts long lines, and keeps colours if they are allowed', () => {
+it('safeText truncates long lines, and keeps colour codes if they are allowed', () => {
   expect(safeText(`${'x'.repeat(1_000_000)}\nshort`)).toBe(
     `${'x'.repeat(1_000)}… and 999000 more characters\nshort`,
   )

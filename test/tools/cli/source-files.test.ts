@@ -3,7 +3,7 @@ import { entries } from '../../../scripts/entries.mjs'
 import { browserModules } from '../../../scripts/studio.mjs'
 import { importsIn, runsInBrowser } from '../../../src/tools/cli/studio/source-files.js'
 
-it('knows which entries of the package the studio has', () => {
+it('runsInBrowser accepts exactly the package entry points that the browser studio bundles', () => {
   expect(
     entries()
       .map(({ specifier }) => specifier)
@@ -20,4 +20,6 @@ it.each([
   ["const later = () => import('./staff')", []],
   ["// import a from 'a'\n/*\nimport b from 'b'\n*/\n// require('c')", []],
   ["export class Shop {\n  state: 'closed'\n}\nexport default 'text'", []],
-])('finds the imports of %j', (text, imports) => expect(importsIn(text)).toEqual(imports))
+])('importsIn lists only the static value imports of %j', (text, imports) =>
+  expect(importsIn(text)).toEqual(imports),
+)

@@ -29,7 +29,7 @@ function graded(...names: string[]) {
 const BLACKBOARD = 'Lab_2_j_roe_attempt_2026-03-'
 const BRIGHTSPACE = '12-34 - Mary-Ann Roe - '
 
-describe('--grade', () => {
+describe('seedbed lab --grade', () => {
   it.each([
     'shop (1).ts',
     'shop(1).ts',
@@ -39,7 +39,7 @@ describe('--grade', () => {
     'Shop.TS',
     'mine.js',
     'a/b/c/d/shop.ts',
-  ])('finds %s', (name) => {
+  ])('finds a submission named %s among unrelated files', (name) => {
     const others = ['ann/helper.ts', 'ann/._shop.ts', 'ann/__MACOSX/shop.ts', 'ann/shop.test.ts', 'ann/a.zip']
     expect(graded(`ann/${name}`, ...others)).toEqual([`ann/${name}`])
   })
@@ -57,22 +57,22 @@ describe('--grade', () => {
     [`${BRIGHTSPACE}Apr 1, 2026 105 PM/shop.ts`, `${BRIGHTSPACE}Apr 1, 2026 1259 PM/shop.ts`, 'index.html'],
     [`${BRIGHTSPACE}1 April 2026 1201 AM - shop.ts`, `${BRIGHTSPACE}31 March 2026 1159 PM - shop.ts`],
     ['ann/shop.zip'],
-  ])('takes %s', (...names) => {
+  ])('selects %s from the files of one student', (...names) => {
     expect(graded(...names)).toEqual([names[0]])
   })
 
-  it('tells the students of an unpacked archive apart', () => {
+  it('keeps the students of an unpacked archive separate', () => {
     const names = ['all/ann_1_10_shop.ts', 'all/ann_2_11_shop.ts', 'bob (1).ts', 'bob.ts']
     expect(graded(...names)).toEqual(names)
   })
 
-  it("finds a copy of the lab's file for a platform that names the file, but no file of another student", () => {
+  it("falls back to a numbered copy of the requested file, but not to another student's file", () => {
     const folder = write(['shop (1).ts', 'ann.ts'])
     expect(singleSubmission(join(folder, 'shop.ts'), lab).file).toBe(join(folder, 'shop (1).ts'))
     expect(singleSubmission(join(folder, 'bob.ts'), lab).file).toBe(join(folder, 'bob.ts'))
   })
 
-  it('names students in the gradebook as their platform does', () => {
+  it('derives the student names in the gradebook from Canvas and Blackboard file names', () => {
     const students = [
       'roe_LATE_12_100_shop',
       `${BLACKBOARD}02-08-00-00_a`,

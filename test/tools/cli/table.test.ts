@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { table } from '../../../src/tools/cli/output/table.js'
 
-it('aligns numbers to the right, and counts wide characters, colours and lines of cells', () => {
+it('table() right-aligns numbers, and handles wide characters, colour codes and multi-line cells', () => {
   const rows = [
     ['日本', 1200, 'first\nsecond'],
     ['\u001b[31mred\u001b[39m', 7, ''],

@@ -17,7 +17,7 @@ async function verdictOf(result: RunResult, name: string, model: string): Promis
 }
 
 it.each(['edn', 'json', 'jsonl'])(
-  'a key-value history written as .%s has the verdict of its run',
+  'a key-value history exported as .%s gets the same verdict from seedbed check as its run',
   { tags: 'long' },
   async (ending) => {
     const mutant = mutants.find(({ name }) => name === 'applies-retries-again')
@@ -30,11 +30,11 @@ it.each(['edn', 'json', 'jsonl'])(
   },
 )
 
-it('transactions keep their verdict too', async () => {
+it('the exported transaction history of a passing run passes seedbed check', async () => {
   expect(await verdictOf(await run(bank, { seed: 1 }), 'bank.edn', 'list-append')).toBe('ok')
 })
 
-it('clients are numbers, and get a new one after an unknown outcome', async () => {
+it('an exported history gives a client a new process number after an unknown outcome', async () => {
   const result = await run(raftLateReplies, { seed: 1 })
   writeHistory(join(folder, 'all.json'), result)
   const events = JSON.parse(readFileSync(join(folder, 'all.json'), 'utf8')) as {

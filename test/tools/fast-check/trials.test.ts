@@ -10,7 +10,7 @@ const broken = variant(adding, { server: forgetful.server })
 const parts = raftKv.options(configure(raftKv, {}))
 const nodes = ['n1', 'n2', 'n3', 'n4', 'n5', 'c1', 'c2', 'c3', 'c4']
 
-describe('plans that fast-check draws', () => {
+describe('fault plans generated with fast-check', () => {
   it('are valid and within the fault model, even after shrinking', { tags: 'long' }, () => {
     for (const arbitrary of [planFor(raftKv), runOf(raftKv), workloadFor(raftKv)]) {
       const trials = fc.sample(arbitrary, { numRuns: 20, seed: 5 })
@@ -28,7 +28,7 @@ describe('plans that fast-check draws', () => {
     }
   })
 
-  it('and their runs are the same for the same seed', async () => {
+  it('are identical for the same seed, and produce identical runs', async () => {
     const draw = () => fc.sample(runOf(raftKv, { seconds: 5 }), { numRuns: 5, seed: 3 })
     expect(draw().map(({ plan }) => plan)).toEqual(draw().map(({ plan }) => plan))
     const [trial] = draw()
@@ -62,17 +62,17 @@ describe('plans that fast-check draws', () => {
     expect(fc.stringify(trial)).toMatch(/^adding, seed \d+.*\n {2}at \d+ ms /)
   })
 
-  it('are drawn from seeds that do not shrink', () => {
+  it('use varied seeds that do not shrink', () => {
     expect([...seeds().shrink(1000, undefined)]).toEqual([])
     expect(new Set(fc.sample(seeds(), { numRuns: 50, seed: 1 })).size).toBeGreaterThan(40)
   })
 
-  it('reject unknown parameters', () => {
+  it('cannot be requested with an unknown scenario parameter', () => {
     expect(() => planFor(raftKv, { serverz: 3 })).toThrow('did you mean "servers"?')
   })
 })
 
-it('a trial shows its parameters before and after its plan is generated', () => {
+it('a fast-check trial prints its parameters both before and after its plan is generated', () => {
   const [trial] = fc.sample(planFor(raftKv, { servers: 4 }), { seed: 1, numRuns: 1 })
   expect(fc.stringify(trial)).toMatch(/^raft-kv, seed \d+, servers=4.*not yet run$/)
   void trial.plan

@@ -30,13 +30,13 @@ it.each<[(servers: any) => boolean, string[]]>([
   [({ n1 }) => n1.count < 2, []],
   [({ n1 }) => n1.count < 2 || n1.count > 0, ['"counting": the check low may be unable to fail']],
   [({ n1 }) => !n1.cuont, ['"counting": the check low reads "cuont"']],
-])('a property warns once of a dead check: %s', async (condition, texts) => {
+])('a fast-check property warns once, and only if the check cannot fail: %s', async (condition, texts) => {
   expect(await warningsOf({ checks: [ensure('low', condition)] }, 3)).toEqual(
     texts.map((text) => expect.stringContaining(text)),
   )
 })
 
-it('a property warns of a state that 100 trials have not reached', async () => {
+it('a fast-check property warns about a required state that 100 trials have not reached', async () => {
   const states = [1, 2].map((count) =>
     sometimes(`the count ${count}`, () => ({ changed: ({ process }) => process?.count === count })),
   )
@@ -45,14 +45,14 @@ it('a property warns of a state that 100 trials have not reached', async () => {
   ])
 })
 
-it('a property warns once if it reads the plan before the run, and not if it does so afterwards', async () => {
+it('a fast-check property warns once if it reads the plan before the run, but not afterwards', async () => {
   const early: typeof holds = (trial) => (trial.plan.faults.length < 99 ? holds(trial) : Promise.resolve())
   const late: typeof holds = (trial) => holds(trial).then(() => void trial.plan)
   expect(await warningsOf({}, 3, late)).toEqual([])
   expect(await warningsOf({}, 3, early)).toEqual([expect.stringContaining('was read before the run')])
 })
 
-it('a property that creates a scenario for each trial warns once of each dead check', async () => {
+it('a fast-check property with a new scenario per trial warns only once about each check that cannot fail', async () => {
   const warn = vi.spyOn(console, 'warn').mockImplementation(() => {})
   const checks = ['first', 'second'].map((name) =>
     ensure(name, (servers) => Object.values(servers).every(({ count }) => count < 2 || count > 0)),

@@ -14,11 +14,11 @@ it.each([
   ],
   [new Error('no build\noutput of go:\n./a.go:1: x'), 'Error: no build\noutput of go:\n./a.go:1: x'],
   [new Error('no module\nRequire stack:\n- /a.ts'), 'Error: no module'],
-])('keeps the lines and causes of %s', (error, text) =>
+])('the message for a load error includes the details and causes of %s', (error, text) =>
   expect(printed(error)).toBe(`a.ts cannot be loaded: ${text}`),
 )
 
-it('ends a cycle of causes, and joins the lines of an InputError', () => {
+it('error formatting terminates on cyclic causes, and prints an InputError on one line', () => {
   const error = new Error('a')
   error.cause = new Error('b', { cause: error })
   expect(printed(error).split('\n')).toHaveLength(7)

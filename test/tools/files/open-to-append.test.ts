@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { openToAppend } from '../../../src/tools/files/write-whole.js'
 
-it('truncates a file, appends to it, and creates a missing one', () => {
+it('openToAppend creates a missing file, and truncates an existing one to the given length before appending', () => {
   const folder = mkdtempSync(join(tmpdir(), 'seedbed-append-'))
   const path = join(folder, 'deep/runs.journal')
   const write = (length: number, text: string): string => {

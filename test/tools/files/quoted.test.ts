@@ -18,31 +18,31 @@ const paths = [
   'größe.json',
 ]
 
-describe('an argument of a printed command', () => {
-  it.skipIf(lacksSh)('reaches a command unchanged', () => {
+describe('a quoted argument in a printed command', () => {
+  it.skipIf(lacksSh)('passes through a POSIX shell unchanged', () => {
     for (const path of paths) expect(read(quotedPath(path, 'linux'))).toBe(path)
     expect(read(quoted('limit=a b', 'darwin'))).toBe('limit=a b')
   })
 
-  it('is never an option, and has quotes only if necessary', () => {
+  it('never starts with a dash, and has quotes only if necessary', () => {
     expect(quotedPath('-x.json', 'linux')).toBe('./-x.json')
     expect(quotedPath('a/b-1.min.json', 'linux')).toBe('a/b-1.min.json')
     expect(quotedPath('a\\b-1.min.json', 'win32')).toBe('a/b-1.min.json')
   })
 
-  it('is quoted for all shells of Windows', () => {
+  it('uses double quotes on Windows', () => {
     expect(quotedPath('C:\\my files\\c#\\a.json', 'win32')).toBe('"C:/my files/c#/a.json"')
     expect(quotedPath("it's\\a & b\\a.json", 'win32')).toBe(`"it's/a & b/a.json"`)
     expect(quoted('files\\', 'win32')).toBe('"files\\\\"')
   })
 
-  it('is quoted for PowerShell if that would replace a part of it', () => {
+  it('uses single quotes on Windows if PowerShell would expand a part of it', () => {
     expect(quotedPath('$Recycle.Bin\\a.json', 'win32')).toBe("'$Recycle.Bin/a.json'")
     expect(quotedPath("it's $5\\a.json", 'win32')).toBe("'it''s $5/a.json'")
   })
 })
 
-describe('the name of a test as a pattern', () => {
+describe('the quoted filter pattern for a test name', () => {
   const names = [
     'keeps orders [v1.2] (twice)',
     'a | b ^ c $d {1,2} \\ /x/',
@@ -52,7 +52,7 @@ describe('the name of a test as a pattern', () => {
   ]
 
   it.each<NodeJS.Platform>(lacksSh ? ['win32'] : ['linux', 'win32'])(
-    'matches only this name: %s',
+    'escapes regular expression and shell characters on %s',
     (platform) => {
       for (const name of names) {
         const shown = quotedPattern([name], platform)
@@ -65,7 +65,7 @@ describe('the name of a test as a pattern', () => {
     },
   )
 
-  it.skipIf(lacksSh)('begins with the names of its suites, with any separator', () => {
+  it.skipIf(lacksSh)('matches whether suite names are joined by a space or by ">"', () => {
     const pattern = new RegExp(read(quotedPattern(['a (b)', 'c.'], 'linux')))
     for (const name of ['a (b) c.', 'a (b) > c.']) expect(name).toMatch(pattern)
     expect('a (b) > cd').not.toMatch(pattern)

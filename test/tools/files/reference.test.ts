@@ -14,12 +14,12 @@ describe('a reference to a scenario', () => {
     ['c#/mine', { file: resolve('/base/c#/mine') }],
     ['mine#2.ts', { file: resolve('/base/mine#2.ts') }],
     ['c#/mine#2.ts#quick', { file: resolve('/base/c#/mine#2.ts'), member: 'quick' }],
-  ])('%s', (typed, reference) => {
+  ])('is parsed into a name, or a file and an export: %s', (typed, reference) => {
     expect(parseReference(typed, '/base')).toEqual(reference)
   })
 
   it.each(['mine.ts', './x/mine.ts#one', '../mine.js', 'c#/mine#2.ts', 'raft-kv'])(
-    '%s means the same from another folder',
+    'resolves to the same scenario after it is rewritten for another folder: %s',
     (typed) => {
       const reference = parseReference(typed, '/base/here')
       const written = writeReference(reference, '/base/failures/deep')

@@ -35,15 +35,18 @@ it.each([
   [['a', 'b', 'confirm'], 'n1 has ""'],
   [['a', 'b', 'confirm', 'flush'], 'n1 has ""; it crashed within a method'],
   [['a', 'flush', 'b', 'flush', 'confirm'], 'n1 has "a"; it crashed within a method'],
-] as const)('a crash after each of the effects %j gives the message %s', async (effects, expected) => {
-  const { verdict, message } = await judge(storesBoth, doing(...effects))
-  expect({ verdict, message }).toEqual({
-    verdict: expected === undefined ? 'pass' : 'fail',
-    message: expected,
-  })
-})
+] as const)(
+  "crashDuring tries a crash after each of the server's effects %j, and reports: %s",
+  async (effects, expected) => {
+    const { verdict, message } = await judge(storesBoth, doing(...effects))
+    expect({ verdict, message }).toEqual({
+      verdict: expected === undefined ? 'pass' : 'fail',
+      message: expected,
+    })
+  },
+)
 
-it('effects before the steps are no crash points, also in the same instant', async () => {
+it('crashDuring does not crash at effects that precede its callback, even at the same time', async () => {
   const ticking: ProcessFactory = (env: Env) => ({
     start: () => env.setTimer('tick', 10),
     timeout: () => env.send('n2', { type: 'tick' }),
@@ -56,21 +59,21 @@ it('effects before the steps are no crash points, also in the same instant', asy
   expect((await judge(property({ test }), ticking)).verdict).toBe('pass')
 })
 
-it('a conversation has one crash', async () => {
+it('a lab conversation rejects crashDuring combined with the option "crash"', async () => {
   const test = conversation(({ crashDuring, sleep }) => crashDuring(() => sleep(1)), { crash: 50 })
   expect((await judge(property({ test }), doing())).message).toContain(
     'call crashDuring once, without the option crash',
   )
 })
 
-it('public seeds do not depend on the secret', async () => {
+it('a lab property with publicSeeds ignores the secret grading seeds', async () => {
   const test = conversation(({ broken }) => broken('always'))
   const seedOf = () => 77
   expect((await judge(property({ test }), doing(), { seedOf })).seed).toBe(77)
   expect((await judge(property({ test, publicSeeds: true }), doing(), { seedOf })).seed).toBe(0)
 })
 
-it('a solution may call other servers unless the script waits for its messages', async () => {
+it('a lab solution may use env.call unless the test script waits for its messages', async () => {
   const calling: ProcessFactory = (env: Env) => ({
     start: () => env.call<void>('n2', { next: 1 }, { timeout: 5 }).catch(() => undefined),
   })

@@ -42,19 +42,22 @@ async function lostBy(server: ProcessFactory, lab: Lab, seeds: number): Promise<
 it.each([
   { lab: elections, server: SavesAfterSend, loses: 'remembers its vote', why: 'it crashed within a method' },
   { lab: commit, server: InquiryWhileOpen, loses: 'all decide alike', why: 'both to commit and to abort' },
-])('$server.name loses "$loses" with each of ten secrets', async ({ lab, server, loses, why }) => {
-  const property = propertiesOf(lab).find(({ name }) => name === loses)!
-  for (let n = 0; n < 10; n++)
-    expect(
-      (await judge(property, server, { seedOf: seedsOf(`secret ${n}`), explain: false })).message,
-    ).toContain(why)
-})
+])(
+  'the faulty lab solution $server.name fails the property $loses with each of ten grading secrets',
+  async ({ lab, server, loses, why }) => {
+    const property = propertiesOf(lab).find(({ name }) => name === loses)!
+    for (let n = 0; n < 10; n++)
+      expect(
+        (await judge(property, server, { seedOf: seedsOf(`secret ${n}`), explain: false })).message,
+      ).toContain(why)
+  },
+)
 
 it.each([
   { lab: elections, server: Resends, style: 'repeats its requests for votes' },
   { lab: commit, server: OneByOne, style: 'asks one participant after the other' },
   { lab: commit, server: PresumedAbort, style: 'uses presumed abort' },
-])('a solution that $style loses nothing', async ({ lab, server }) => {
+])('a correct lab solution that $style gets all points', async ({ lab, server }) => {
   expect(await lostBy(server, lab, 6)).toEqual([])
 })
 
@@ -62,7 +65,7 @@ it.each([
   { promised: true, finding: false },
   { promised: false, finding: 'a promise for ballot 7 reports "old" with ballot 2, and n1 proposes "own"' },
 ])(
-  'a proposer may reuse a value that it has accepted and never sent, if a majority had promised: $promised',
+  'the Paxos lab lets a proposer reuse its own unsent value only if a majority had promised (promised: $promised)',
   ({ promised, finding }) => {
     const nodes = ['n1', 'n2', 'n3'].map((id) => ({ id, role: 'server' }))
     const monitor = paxosRules.monitor({ nodes } as never)
@@ -78,7 +81,7 @@ it.each([
   },
 )
 
-it('the rules of Paxos report two values that majorities have accepted, without a learner', () => {
+it('the Paxos lab reports two values accepted by majorities, even if no learner sees them', () => {
   const nodes = ['n1', 'n2', 'n3'].map((id) => ({ id, role: 'server' }))
   const monitor = paxosRules.monitor({ nodes } as never)
   const accepts = (from: string, ballot: number, value: string) =>
@@ -102,7 +105,7 @@ const loyal = (refuses: boolean) =>
   }
 
 it.each([false, true])(
-  'a Raft may disregard candidates while it hears a leader; it answers them: %s',
+  'the Raft labs accept a server that denies votes while it hears from a leader (sends a rejection: %s)',
   async (refuses) => {
     const voters = log.stages.filter(({ name }) => name === 'voters')
     const stages = [...elections.stages.filter(({ name }) => name !== 'all servers'), ...voters]
@@ -129,10 +132,13 @@ it.each([
   { lab: log, server: ConfirmsWhileItLeads, loses: 'answers when a majority has stored the command' },
   { lab: store, server: ConfirmsWhileItLeads, loses: 'does not confirm a replaced command' },
   { lab: snapshots, server: ConfirmsWithSnapshots, loses: 'installs a snapshot' },
-])('$lab.name notices that $server.name confirms a replaced command', async ({ lab, server, loses }) => {
-  const property = propertiesOf(lab).find(({ name }) => name === loses)!
-  expect((await judge(property, server, { explain: false })).message).toContain('confirms it to its client')
-})
+])(
+  'the lab $lab.name detects that $server.name acknowledges an overwritten command',
+  async ({ lab, server, loses }) => {
+    const property = propertiesOf(lab).find(({ name }) => name === loses)!
+    expect((await judge(property, server, { explain: false })).message).toContain('confirms it to its client')
+  },
+)
 
 const labs = [deliver, breaker, broadcast, backup, paxos, elections, log, store, snapshots, commit, shards]
 
@@ -141,12 +147,16 @@ it.each(labs)('the lab $name accepts a solution that works in batches', { tags: 
   expect(await lostBy(inBatches(20)(solution as never), lab, 8)).toEqual([])
 })
 
-it.each(labs)('each mistake in $name loses all that it should', { tags: 'long' }, async (lab) => {
-  const { mistakes } = await lab.staff!()
-  const kept: string[] = []
-  for (const [mistake, { server, loses }] of Object.entries(mistakes))
-    for (const property of propertiesOf(lab).filter(({ name }) => loses.includes(name)))
-      if ((await judge(property, server, { explain: false })).verdict === 'pass')
-        kept.push(`${mistake}: ${property.name}`)
-  expect(kept).toEqual([])
-})
+it.each(labs)(
+  'each faulty sample solution of the lab $name fails all the properties listed for it',
+  { tags: 'long' },
+  async (lab) => {
+    const { mistakes } = await lab.staff!()
+    const kept: string[] = []
+    for (const [mistake, { server, loses }] of Object.entries(mistakes))
+      for (const property of propertiesOf(lab).filter(({ name }) => loses.includes(name)))
+        if ((await judge(property, server, { explain: false })).verdict === 'pass')
+          kept.push(`${mistake}: ${property.name}`)
+    expect(kept).toEqual([])
+  },
+)

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest'
 import { neverFinish } from './fixtures/never-finish.js'
 
 describe.each(Object.entries(neverFinish))('the lab %s', { tags: 'long' }, (name, solutions) => {
-  it.each(Object.entries(solutions))('takes points from a solution that %s', async (_what, server) => {
+  it.each(Object.entries(solutions))('deducts points from a solution that %s', async (_what, server) => {
     const { default: lab } = (await import(`../../../labs/${name}/lab.ts`)) as { default: Lab }
     const verdicts: string[] = []
     for (const property of propertiesOf(lab)) {

@@ -33,7 +33,7 @@ function withOneSeed<P extends Part>({ reaches: _, ...part }: P): P {
 
 const course = [...read('course.md').matchAll(/^- lab: (\S+)/gm)].map(([, name]) => name)
 
-it('reads the labs of the course', () => expect(course.length).toBeGreaterThanOrEqual(6))
+it('labs/course.md lists at least six labs', () => expect(course.length).toBeGreaterThanOrEqual(6))
 
 describe.each(course)('the lab %s', async (name) => {
   const { default: lab } = (await import(`../../../labs/${name}/lab.ts`)) as { default: Lab }
@@ -42,7 +42,7 @@ describe.each(course)('the lab %s', async (name) => {
   const properties = propertiesOf(lab)
   const listed = Object.values(rules).flat()
 
-  it('has a mistake for each sentence of its rules', () => {
+  it('has a faulty sample solution for each sentence of its rules', () => {
     const task = read(`${name}/README.md`)
     const sentences = sentencesOf(RULES.exec(task)![1])
     const quotes = Object.keys(rules).filter((quote) => rules[quote].length > 0)
@@ -54,14 +54,14 @@ describe.each(course)('the lab %s', async (name) => {
     expect(listed.filter((one) => typeof one === 'string' && !(one in known))).toEqual([])
   })
 
-  it('has diagrams that fit beside the editor', () => {
+  it('has no diagram wider than 60 columns in its README', () => {
     const blocks = read(`${name}/README.md`)
       .split('```')
       .filter((_, i) => i % 2 === 1)
     expect(blocks.flatMap((block) => block.split('\n')).filter((line) => line.length > 60)).toEqual([])
   })
 
-  it('takes points for each of these mistakes', { tags: 'long' }, async () => {
+  it('deducts points from each sample solution that breaks a rule', { tags: 'long' }, async () => {
     const missed: string[] = []
     for (const [what, loses, change] of listed.filter((one) => typeof one !== 'string')) {
       const property = properties.find((one) => one.name === loses)!

@@ -25,7 +25,7 @@ async function judged(name: string, shortcut: Shortcut, loses: string, explain: 
 }
 
 describe.each(Object.entries(shortcuts))('the lab %s', { tags: 'long' }, (name, all) => {
-  it.each(Object.entries(all))('takes points from a solution that %s', async (_what, [shortcut, loses]) => {
+  it.each(Object.entries(all))('deducts points from a solution that %s', async (_what, [shortcut, loses]) => {
     expect((await judged(name, shortcut, loses, false)).verdict).not.toBe('pass')
   })
 })
@@ -43,13 +43,17 @@ it.each([
   ['raft-log', 'entries', misnamesInMessages('appendEntries', 'entries'), 'keeps the rules of elections'],
   ['two-phase-commit', 'yes', misnamesInMessages('vote', 'yes'), 'votes'],
   ['shards', 'contents', misnamesInMessages('handover', 'contents'), 'hands a shard over'],
-])('the lab %s names the missing field %s', { tags: 'long' }, async (name, field, shortcut, loses) => {
-  const { message, property } = await judged(name, shortcut, loses, true)
-  expect(message).toContain(`field "${field}"`)
-  expect(property.rule).toMatch(/^Keep the names of the task/)
-})
+])(
+  'the feedback of the lab %s names the field "%s" if a solution omits or misspells it',
+  { tags: 'long' },
+  async (name, field, shortcut, loses) => {
+    const { message, property } = await judged(name, shortcut, loses, true)
+    expect(message).toContain(`field "${field}"`)
+    expect(property.rule).toMatch(/^Keep the names of the task/)
+  },
+)
 
-describe('a conversation with anyName', () => {
+describe('the option anyName of a lab conversation', () => {
   const greeting = (server: ProcessFactory, anyName = true): Promise<Judgement> => {
     const test = conversation(
       async ({ send, next, broken }) => {
@@ -66,13 +70,13 @@ describe('a conversation with anyName', () => {
       env.send(from, { type: 'hello', text: `${nameOf(env)} greets ${names[env.id]}` }),
   })
 
-  it('runs the server under each name, and translates the names for the script', async () => {
+  it('runs the server under each node name, and translates the names for the test script', async () => {
     const names = new Set<string>()
     expect((await greeting(greeter(({ id }) => (names.add(id), id)))).verdict).toBe('pass')
     expect([...names].sort()).toEqual(['n1', 'n2', 'n3'])
   })
 
-  it('explains a failure with the name n1, unless it needs another name', async () => {
+  it('reports a failure for the name n1, unless it occurs only under another name', async () => {
     expect(await greeting(() => ({}))).toMatchObject({ message: 'n1 does not greet n2', tested: 'n1' })
     expect(await greeting(greeter(() => 'n1'))).toMatchObject({
       message: 'n3 does not greet n1; your server is n3 in this run',
@@ -82,7 +86,7 @@ describe('a conversation with anyName', () => {
     })
   })
 
-  it('is not the default', async () => {
+  it('runs the server only as n1 if it is false', async () => {
     expect(
       (
         await greeting(

@@ -99,8 +99,8 @@ const odd = () => ({
 describe.each([
   ['simulated', simulated],
   ['real', real],
-])('the %s environment', (_, play) => {
-  it('names the nodes', async () => {
+])('the %s Env', (_, play) => {
+  it('provides the ids of the node, the caller, its peers and each role', async () => {
     const names = serving((env, __, from) => [
       env.id,
       from,
@@ -112,7 +112,7 @@ describe.each([
     expect(await play(names, ask())).toEqual([['a', 'c1', ['b'], ['a', 'b'], ['c1'], []]])
   })
 
-  it('gives each call an id, and keeps the answers of once across a crash', async () => {
+  it('passes a request id with which Durable.once deduplicates calls across a crash', async () => {
     const counter = (env: Env) => {
       const count = new Durable(env, 'count', 0)
       const add = (): number => (count.set(count.value + 1), count.value)
@@ -122,7 +122,7 @@ describe.each([
     expect(await play(counter, again, ask(), again, 'restart', again, ask())).toEqual([1, 2, 1, 1, 3])
   })
 
-  it('tells a refusal from another error', async () => {
+  it('lets a caller distinguish a Refusal from other remote errors', async () => {
     const refusing = serving((_, leader) =>
       Promise.reject(leader ? new Refusal('no', { leader }) : new Error('no')),
     )
@@ -136,7 +136,7 @@ describe.each([
     ])
   })
 
-  it('carries all plain data, between servers too', async () => {
+  it('transmits all kinds of plain data unchanged, including between servers', async () => {
     const relay = serving((env, request) => (env.id === 'a' ? env.call('b', request, patient) : request))
     expect(await play(relay, ask(odd()), ask(), ask(Buffer.from([1])))).toStrictEqual([
       odd(),
@@ -145,7 +145,7 @@ describe.each([
     ])
   })
 
-  it('keeps the class of bytes, and copies them', async () => {
+  it('copies Buffer and Uint8Array values and preserves their class', async () => {
     const server = serving(({ disk }, { bytes }) => {
       disk.append('log', { bytes })
       bytes.fill(0)
@@ -161,7 +161,7 @@ describe.each([
     expect(await play(server, step)).toStrictEqual([[Buffer.from('hi'), Uint8Array.of(1)]])
   })
 
-  it('gives each process its own lists of nodes', async () => {
+  it('gives each process its own copy of the node lists', async () => {
     const step: Step = (env) => ((env.nodes('server') as string[]).reverse(), env.call('a', 0, patient))
     expect(
       await play(
@@ -171,7 +171,7 @@ describe.each([
     ).toEqual([['a', 'b']])
   })
 
-  it('ignores the timeout of a call that has lost a race', async () => {
+  it('ignores the timeout of a call that has lost a Promise.race', async () => {
     const step: Step = async (env) => {
       const first = await Promise.race([env.call('a', 0, { timeout: 20 }), env.sleep(1).then(() => 'sleep')])
       await env.sleep(40)
@@ -185,7 +185,7 @@ describe.each([
     ).toEqual(['sleep'])
   })
 
-  it('freezes a message on both sides, and refuses other data', async () => {
+  it('freezes a message for sender and receiver, and rejects data that is not plain', async () => {
     const step: Step = async (env) => {
       const message = { list: [] }
       expect(() => env.send('a', { at: new Map() })).toThrow('found an instance of Map at "at"')
@@ -199,7 +199,7 @@ describe.each([
     ).toEqual([[true, true]])
   })
 
-  it('rejects calls with the same errors', async () => {
+  it('rejects a failed call with RemoteError and an unanswered one with CallTimeoutError', async () => {
     const server = serving((env, waits) => (waits ? env.sleep(1e10) : Promise.reject(new Error('sold out'))))
     const failing =
       (waits: boolean, Class: new (...given: any[]) => Error): Step =>
@@ -220,7 +220,7 @@ describe.each([
     ['disk.replace: found {"term":1}', (env: any) => env.disk.replace('state', { term: 1 })],
     ['found an instance of Key', (env: Env) => env.send('b', new (class Key extends Uint8Array {})(1))],
     ['timer "t" of a: -1 is not a number of ms from 0 on', (env: Env) => env.setTimer('t', -1)],
-  ])('ends a server for a bug: %s', async (message, bug) => {
+  ])('stops a server on the programming error "%s"', async (message, bug) => {
     await expect(play(serving(bug), ask())).rejects.toThrow(message)
   })
 
@@ -245,7 +245,7 @@ describe.each([
     expect(await play(echo, step)).toEqual([[['first', 'second', 'third', 'moved'], true, true]])
   })
 
-  it('lets the promises of an event settle before the next one', async () => {
+  it('settles the promises of one event before it handles the next', async () => {
     const step: Step = async (env, heard) => {
       env.send('c1', 'message')
       for (let i = 0; i < 20; i++) await Promise.resolve()
@@ -264,7 +264,7 @@ describe.each([
     expect(await play(echo, step)).toEqual([[true, 1, 2, 3]])
   })
 
-  it('keeps what was flushed before an answer, and loses the rest', async () => {
+  it('keeps flushed disk writes across a crash, and loses unflushed ones', async () => {
     const server = serving(({ disk }, writes) => {
       if (writes) {
         for (const record of [odd(), 2, 3]) disk.append('../log', record)

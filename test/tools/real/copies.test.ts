@@ -46,7 +46,7 @@ async function cluster(process: ProcessFactory = recovering) {
   return { start, startOne, stop, copy, write, testBackup, nodes, ports, root, logs, journal }
 }
 
-it('servers that exchange no messages store how far the other has got, and refuse its old backup', async () => {
+it('a real server restored from an old backup is rejected, even if the servers exchanged no application messages', async () => {
   const { start, stop, copy, nodes, journal } = await cluster()
   copy('b', 'backup')
   for (let n = 0; n < 100; n++) await nodes.b.call('b', 'new', patient)
@@ -64,20 +64,23 @@ it.each([
   ['fewer writes than the cluster', 1, 20],
   ['more writes than the cluster', 20, 1],
   ['writes, while the cluster had none', 5, 0],
-])('a backup that has run with %s ends no other server, and is set aside', async (_, inTrial, inCluster) => {
-  const { start, stop, copy, write, testBackup, nodes, root } = await cluster()
-  await testBackup(inTrial)
-  for (const id in nodes) await write(id, 'new', inCluster)
-  await stop('a')
-  copy('backup-a', 'a')
-  const refusal = await reasonOf(start('a'))
-  expect(refusal).toContain('different histories')
-  expect((await start('a', { admit: tokenIn(refusal) })).process.read()).toEqual([])
-  expect(readdirSync(join(root, 'a'))).toContainEqual(expect.stringMatching(/^journal-/))
-  for (const id of ['b', 'c']) await reach(nodes[id], 'a')
-})
+])(
+  'a backup that ran elsewhere with %s is rejected, is archived on admission, and stops no other server',
+  async (_, inTrial, inCluster) => {
+    const { start, stop, copy, write, testBackup, nodes, root } = await cluster()
+    await testBackup(inTrial)
+    for (const id in nodes) await write(id, 'new', inCluster)
+    await stop('a')
+    copy('backup-a', 'a')
+    const refusal = await reasonOf(start('a'))
+    expect(refusal).toContain('different histories')
+    expect((await start('a', { admit: tokenIn(refusal) })).process.read()).toEqual([])
+    expect(readdirSync(join(root, 'a'))).toContainEqual(expect.stringMatching(/^journal-/))
+    for (const id of ['b', 'c']) await reach(nodes[id], 'a')
+  },
+)
 
-it('a tested backup ends although it has started first, or is admitted at once', async () => {
+it('a real server with a diverged backup stops, even if it starts first or has an admit token', async () => {
   const { start, stop, copy, write, testBackup, nodes, root } = await cluster()
   await testBackup(5)
   await write('a', 'new')
@@ -94,7 +97,7 @@ it('a tested backup ends although it has started first, or is admitted at once',
   }
 })
 
-it('a server that has ended for a majority of copies starts again without admit', async () => {
+it('a real server that was stopped by a majority with diverged backups restarts without an admit token', async () => {
   const { start, stop, copy, write, testBackup, nodes } = await cluster()
   await testBackup(5)
   for (const id in nodes) await write(id, 'new')
@@ -111,7 +114,7 @@ it('a server that has ended for a majority of copies starts again without admit'
   expect(nodes.c.process.read()).toEqual(['old', 'new'])
 })
 
-it('a process without admitted() is warned, and keeps the data of its only copy', async () => {
+it('admitting a diverged backup warns and keeps its data if the process has no admitted() method', async () => {
   const { start, stop, copy, write, testBackup, nodes, logs } = await cluster(plain)
   await testBackup(1)
   await write('a', 'new')
@@ -128,13 +131,16 @@ it('a process without admitted() is warned, and keeps the data of its only copy'
   expect(logs.join()).not.toContain('is refused')
 })
 
-it.each([0, 3])('a clone ends, and its server goes on after %i further writes', async (writes) => {
-  const { startOne, copy, write, ports, root, logs } = await cluster()
-  copy('b', 'clone')
-  await write('b', 'new', writes)
-  const [listen] = await freePorts(1)
-  const clone = startOne('b', recovering, { servers: ports, listen, folder: join(root, 'clone') })
-  expect(await reasonOf(clone)).toContain('another process with its name answers at its address')
-  await write('b', 'later')
-  expect(logs.join()).not.toContain('is refused')
-})
+it.each([0, 3])(
+  'a clone of a running real server stops, and the original continues (%i writes since the copy)',
+  async (writes) => {
+    const { startOne, copy, write, ports, root, logs } = await cluster()
+    copy('b', 'clone')
+    await write('b', 'new', writes)
+    const [listen] = await freePorts(1)
+    const clone = startOne('b', recovering, { servers: ports, listen, folder: join(root, 'clone') })
+    expect(await reasonOf(clone)).toContain('another process with its name answers at its address')
+    await write('b', 'later')
+    expect(logs.join()).not.toContain('is refused')
+  },
+)

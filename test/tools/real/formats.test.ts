@@ -8,7 +8,7 @@ const seeded = { seed: 1, numRuns: 200 }
 const flipped = (bytes: Buffer, at: number, bit: number) =>
   Buffer.from(bytes.map((byte, i) => (i === at ? byte ^ (1 << bit) : byte)))
 
-it('any plain data is read as it was written', () => {
+it('the encoding of real nodes round-trips any plain data', () => {
   const values = [
     fc.double(),
     fc.bigInt(),
@@ -22,13 +22,13 @@ it('any plain data is read as it was written', () => {
   )
 })
 
-describe('the reader of frames', () => {
+describe('FrameReader', () => {
   const contents = fc.array(
     fc.uint8Array().map((bytes) => Buffer.from(bytes)),
     { minLength: 1 },
   )
 
-  it('finds them in any chunks', () => {
+  it('reassembles frames from chunks of any size', () => {
     fc.assert(
       fc.property(contents, fc.integer({ min: 1, max: 30 }), (all, size) => {
         const [bytes, reader, found] = [Buffer.concat(all.map(frameOf)), new FrameReader(), [] as Buffer[]]
@@ -40,7 +40,7 @@ describe('the reader of frames', () => {
     )
   })
 
-  it('returns nothing from a flipped bit on', () => {
+  it('returns no frame at or after a flipped bit', () => {
     fc.assert(
       fc.property(contents, fc.nat(), fc.nat(7), (all, at, bit) => {
         const [bytes, found] = [Buffer.concat(all.map(frameOf)), [] as Buffer[]]
@@ -57,7 +57,7 @@ describe('the reader of frames', () => {
   })
 })
 
-describe('the reader of journals', () => {
+describe('readJournal', () => {
   const records = fc.array(fc.string({ unit: 'binary' }), { minLength: 1 })
   const flushOf = (record: string, i: number) => lineOf(`${i + 2},["log",${i},${JSON.stringify(record)}]`)
   const beginning = (marked = 1) =>
@@ -73,7 +73,7 @@ describe('the reader of journals', () => {
     return found
   }
 
-  it('drops a last line that is cut or has an unwritten part', () => {
+  it('drops a last line that is truncated or partly unwritten', () => {
     fc.assert(
       fc.property(records, fc.nat(), (all, n) => {
         const [before, whole] = [journalOf(all.slice(0, -1)), journalOf(all)]
@@ -90,7 +90,7 @@ describe('the reader of journals', () => {
     )
   })
 
-  it('refuses any cut before the mark', () => {
+  it('rejects a journal that is truncated within data marked as flushed', () => {
     fc.assert(
       fc.property(records, fc.nat(), (all, n) => {
         const whole = journalOf(all, all.length + 1)
@@ -102,7 +102,7 @@ describe('the reader of journals', () => {
     )
   })
 
-  it('refuses any flipped bit outside the mark, also in the last line', () => {
+  it('rejects any flipped bit outside the flush marker, even in the last line', () => {
     fc.assert(
       fc.property(records, fc.nat(), fc.nat(7), (all, n, bit) => {
         const bytes = journalOf(all)
@@ -116,7 +116,7 @@ describe('the reader of journals', () => {
     )
   })
 
-  it('refuses a missing line, and skips that of a process that had lost its lock', () => {
+  it('rejects a missing line, and skips a line written by a process that had lost its lock', () => {
     expect(() => read(Buffer.from(beginning() + flushOf('a', 0) + flushOf('c', 2)))).toThrow('checksum')
     expect(read(Buffer.from(beginning() + flushOf('a', 0) + flushOf('late', 0) + flushOf('b', 1)))).toEqual([
       'a',
@@ -124,7 +124,7 @@ describe('the reader of journals', () => {
     ])
   })
 
-  it('reads version 1, unless it ends within the records of its compaction', () => {
+  it('reads format version 1, but rejects it if the compacted records are truncated', () => {
     const compacted = headingOf('a', 1) + lineOf('["log",0,"a"]')
     expect(read(Buffer.from(compacted + lineOf('') + lineOf('["log",1,"b"]') + '0000'))).toEqual(['a', 'b'])
     expect(() => read(Buffer.from(compacted))).toThrow('ends before data')

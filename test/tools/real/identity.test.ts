@@ -20,7 +20,7 @@ const counter = ({ disk }: Env) => ({
 const tokenIn = (text: string) => /admit: '(.*)'/.exec(text)![1]
 const reasonOf = (node: Promise<RealNode>) => node.then(({ stopped }) => stopped).then(() => '', String)
 
-describe.each(['TCP', 'a transport of the user'])('over %s', (way) => {
+describe.each(['TCP', 'a custom transport'])('real nodes connected by %s', (way) => {
   /** Returns the means to start the servers a, b and c, and their clients. */
   async function cluster(usual: ProcessFactory = counter) {
     const { start, ports, root, logs } = await localNodes()
@@ -47,7 +47,7 @@ describe.each(['TCP', 'a transport of the user'])('over %s', (way) => {
   }
   const ask = (node: RealNode, to: string) => vi.waitFor(() => node.call(to, 0, { timeout: 300 }), patient)
 
-  it('a server with an empty folder is refused until it is admitted, and only once for each admission', async () => {
+  it('reject a server that lost its data folder until it presents a single-use admit token', async () => {
     const { start, folder } = await cluster()
     const [a, b] = [await start('a'), await start('b')]
     await ask(a, 'b')
@@ -67,7 +67,7 @@ describe.each(['TCP', 'a transport of the user'])('over %s', (way) => {
     expect(tokenIn(await reasonOf(start('b', { admit })))).not.toBe(admit)
   })
 
-  it('a server knows of a disk that it has never met', async () => {
+  it('detect the replaced disk of a server that they know only through a peer', async () => {
     const { start, folder } = await cluster()
     const [a, b] = [await start('a'), await start('b')]
     await ask(a, 'b')
@@ -79,7 +79,7 @@ describe.each(['TCP', 'a transport of the user'])('over %s', (way) => {
     expect(await reasonOf(start('b', { folder: folder('empty') }))).toContain('c knows b with the disk')
   })
 
-  it('the folder of another cluster is refused, and ends no server', async () => {
+  it('reject a server with the data folder of another cluster, and keep running', async () => {
     const { start, folder, logged } = await cluster()
     const others = [
       await start('a', { folder: folder('other-a') }),
@@ -99,7 +99,7 @@ describe.each(['TCP', 'a transport of the user'])('over %s', (way) => {
     await ask(a, 'b')
   })
 
-  it('an old copy of a folder is refused, also after a restart of the others, and keeps its data when it is admitted', async () => {
+  it('reject an outdated data folder even after they restart, and keep its data once it is admitted', async () => {
     const { start, folder } = await cluster()
     const [a, b] = [await start('a'), await start('b')]
     await ask(a, 'b')
@@ -114,7 +114,7 @@ describe.each(['TCP', 'a transport of the user'])('over %s', (way) => {
     expect(readdirSync(folder('copy')).filter((name) => name.startsWith('journal'))).toEqual(['journal'])
   })
 
-  it('another list of servers is refused by the folder and by other nodes', async () => {
+  it('reject a server list that differs from the stored one or from that of a peer', async () => {
     const { start, ports, logged } = await cluster((env: Env) => ({ ...counter(env), peers: env.peers }))
     const servers = { a: ports.a, b: ports.b }
     await (await start('a', { servers })).stop()
@@ -127,7 +127,7 @@ describe.each(['TCP', 'a transport of the user'])('over %s', (way) => {
     await expect(a.call('b', 0, { timeout: 200 })).rejects.toThrow('no reply')
   })
 
-  it('lists may differ if the first members are the same', async () => {
+  it('accept different server lists if firstMembers is the same', async () => {
     const { start, ports } = await cluster((env: Env) => ({ ...counter(env), firstMembers: ['a'] }))
     await (await start('a', { servers: { a: ports.a } })).stop()
     await start('a')
@@ -135,7 +135,7 @@ describe.each(['TCP', 'a transport of the user'])('over %s', (way) => {
     await ask(await start('c1', { servers: { a: ports.a } }, counter), 'a')
   })
 
-  it('clients without a folder may share a name, and one with another folder is refused', async () => {
+  it('let clients without a data folder share a name, but reject a known client with a different folder', async () => {
     const { start, folder, ports } = await cluster()
     const servers = { a: ports.a }
     await start('a', { servers }, raft({ stateMachine: kv }))
@@ -161,7 +161,7 @@ describe.each(['TCP', 'a transport of the user'])('over %s', (way) => {
     expect(readdirSync(folder('d'))).toEqual([])
   })
 
-  it('an unlisted client finds itself among the clients, so that it can choose a server', async () => {
+  it('serve a callers() client that is not in the configured client list', async () => {
     const { start } = await cluster()
     await Promise.all(['a', 'b', 'c'].map((id) => start(id)))
     const { process } = callers(['a', 'b', 'c'], { request: () => 0, timeout: 300, retries: 60 })
@@ -169,7 +169,7 @@ describe.each(['TCP', 'a transport of the user'])('over %s', (way) => {
     expect(await guest.invoke(0)).toMatchObject({ outcome: 'ok' })
   })
 
-  it('a client notices that its only server has lost its folder', async () => {
+  it('let a client detect that its only server has lost its data folder', async () => {
     const { start, folder, ports, logged } = await cluster()
     const servers = { a: ports.a }
     const [a, client] = [await start('a', { servers }), await start('web', { servers, folder: undefined })]
@@ -184,35 +184,38 @@ describe.each(['TCP', 'a transport of the user'])('over %s', (way) => {
 it.each([
   ['Raft', raft({ stateMachine: kv, membership: 'joint', members: 2 }), raftOperator],
   ['Multi-Paxos', multiPaxos({ stateMachine: kv, members: 2 }), logClient],
-])('%s grows, shrinks and recovers a disk', async (_, server, operator) => {
-  const { start, ports, root } = await localNodes()
-  const startAll = (servers: RealNodeOptions['servers'], ...ids: string[]) =>
-    Promise.all(ids.map((id) => start(id, server, { servers })))
-  const stopAll = (nodes: RealNode[]) => Promise.all(nodes.map((node) => node.stop()))
-  const client = await start('app', operator(), { servers: ports, folder: undefined })
-  const gives = (input: object, output: unknown) =>
-    vi.waitFor(async () => expect(await client.invoke(input)).toEqual({ outcome: 'ok', output }), patient)
+])(
+  '%s on real nodes keeps its data when servers are added and removed and a disk is lost',
+  async (_, server, operator) => {
+    const { start, ports, root } = await localNodes()
+    const startAll = (servers: RealNodeOptions['servers'], ...ids: string[]) =>
+      Promise.all(ids.map((id) => start(id, server, { servers })))
+    const stopAll = (nodes: RealNode[]) => Promise.all(nodes.map((node) => node.stop()))
+    const client = await start('app', operator(), { servers: ports, folder: undefined })
+    const gives = (input: object, output: unknown) =>
+      vi.waitFor(async () => expect(await client.invoke(input)).toEqual({ outcome: 'ok', output }), patient)
 
-  const two = await startAll({ a: ports.a, b: ports.b }, 'a', 'b')
-  await gives({ f: 'put', key: 'x', value: 1 }, null)
-  await vi.waitFor(
-    async () => expect((await client.invoke({ f: 'changeMembership', add: ['c'] })).outcome).toBe('fail'),
-    patient,
-  )
-  await stopAll(two)
-  const three = await startAll(ports, 'a', 'b', 'c')
-  await gives({ f: 'changeMembership', add: ['c'], remove: ['a'] }, true)
-  for (let n = 0; n < 20; n++) await gives({ f: 'put', key: 'y', value: n }, null)
-  await stopAll(three)
+    const two = await startAll({ a: ports.a, b: ports.b }, 'a', 'b')
+    await gives({ f: 'put', key: 'x', value: 1 }, null)
+    await vi.waitFor(
+      async () => expect((await client.invoke({ f: 'changeMembership', add: ['c'] })).outcome).toBe('fail'),
+      patient,
+    )
+    await stopAll(two)
+    const three = await startAll(ports, 'a', 'b', 'c')
+    await gives({ f: 'changeMembership', add: ['c'], remove: ['a'] }, true)
+    for (let n = 0; n < 20; n++) await gives({ f: 'put', key: 'y', value: n }, null)
+    await stopAll(three)
 
-  const servers = { ...ports, a: null }
-  rmSync(join(root, 'c'), { recursive: true })
-  await startAll(servers, 'b')
-  await start('c', server, { servers, admit: tokenIn(await reasonOf(start('c', server, { servers }))) })
-  await gives({ f: 'get', key: 'x' }, 1)
-})
+    const servers = { ...ports, a: null }
+    rmSync(join(root, 'c'), { recursive: true })
+    await startAll(servers, 'b')
+    await start('c', server, { servers, admit: tokenIn(await reasonOf(start('c', server, { servers }))) })
+    await gives({ f: 'get', key: 'x' }, 1)
+  },
+)
 
-it('Multi-Paxos applies the stored commands of a client that it does not know', async () => {
+it('Multi-Paxos on a real node applies stored commands from a client that is no longer configured', async () => {
   const { start, ports } = await localNodes()
   const options = { servers: { a: ports.a }, clients: [] }
   const value = { client: 'gone', serial: 1, input: { f: 'put', key: 'x', value: 1 } }

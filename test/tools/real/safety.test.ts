@@ -20,7 +20,7 @@ const patient = { timeout: 20_000 }
 const header = 'm 0123456789ab 0 0 \n'
 const frames = (...texts: string[]) => Buffer.concat(texts.map((text) => frameOf(Buffer.from(text))))
 
-it('the entry has no part of the simulator, and takes less than 57 kB', () => {
+it('the seedbed/real bundle contains no simulator code and is smaller than 57 kB', () => {
   const { outputFiles, metafile } = buildSync({
     entryPoints: ['src/tools/real/index.ts'],
     bundle: true,
@@ -62,24 +62,27 @@ describe('the network of a real node', () => {
     [frames('b>a', `${header.replace('m', 'g')}{}`), 'a frame has no valid message'],
     [frames('b>a', `${header}${'['.repeat(70)}${']'.repeat(70)}`), 'a frame has no valid message'],
     [Buffer.concat([frames('b>a'), Buffer.from([2, 1, 0, 1, 0, 0, 0, 0, 0])]), 'expected at most 16777296'],
-  ])('closes a connection with a wrong frame, and goes on (%#)', async (bytes, message) => {
-    const { start, ports, logs } = await localNodes()
-    await start('a', echo)
-    const socket = net.connect(ports.a, '127.0.0.1').resume()
-    socket.write(bytes)
-    await once(socket, 'close')
-    expect(logs.join()).toContain(message)
-    expect(await (await start('c1', echo)).call('a', 1, patient)).toBe(1)
-  })
+  ])(
+    'closes a connection that sends an invalid frame, and keeps serving (case %#)',
+    async (bytes, message) => {
+      const { start, ports, logs } = await localNodes()
+      await start('a', echo)
+      const socket = net.connect(ports.a, '127.0.0.1').resume()
+      socket.write(bytes)
+      await once(socket, 'close')
+      expect(logs.join()).toContain(message)
+      expect(await (await start('c1', echo)).call('a', 1, patient)).toBe(1)
+    },
+  )
 
-  it('loses messages beyond the limit of a queue', async () => {
+  it('drops messages when the send queue is full', async () => {
     const { start, logs } = await localNodes()
     await start('b', () => ({ receive() {} }))
     await start('a', (env: Env) => ({ start: () => [1, 2, 3].forEach(() => env.send('b', 'x'.repeat(3e6))) }))
     expect(logs).toContain('loses messages for b: its queue is full')
   })
 
-  it('connects again to a server that has restarted', async () => {
+  it('reconnects to a server that has restarted', async () => {
     const { start } = await localNodes()
     const client = await start('c1', echo)
     for (const n of [1, 2]) {
@@ -104,13 +107,13 @@ describe('the network of a real node', () => {
     [{ tls: {} }, 'tls.ca: is missing'],
     [{ tls: { ca: [] } }, 'tls.ca: is missing'],
     [{ tls: { ca: 'ca.pem' } }, 'expected the content of a PEM file'],
-  ])('refuses %j before it writes a file', async (options, message) => {
+  ])('rejects the invalid options %j before any file is written', async (options, message) => {
     const { start, root } = await localNodes()
     await expect(start('a', echo, options as never)).rejects.toThrow(message)
     expect(fs.readdirSync(root)).toEqual([])
   })
 
-  it('may be another transport', async () => {
+  it('can be replaced by a custom transport', async () => {
     const { start } = await localNodes()
     const ends: Record<string, Parameters<RealTransport['start']>[0]> = {}
     const through = (id: string) =>
@@ -128,7 +131,7 @@ describe('the network of a real node', () => {
 })
 
 describe('the disk of a real node', () => {
-  it('belongs to one node and one process', async () => {
+  it('cannot be opened by a second node, thread or live process', async () => {
     const { start, root } = await localNodes()
     const [first, folder] = [await start('a', echo), join(root, 'a')]
     await expect(start('a', echo)).rejects.toThrow('is used by another node of this process')
@@ -143,7 +146,7 @@ describe('the disk of a real node', () => {
     await start('a', echo)
   })
 
-  it('ends the node when fsync fails, even if the process catches the error', async () => {
+  it('stops the node when fsync fails, even if the process catches the error', async () => {
     const { start } = await localNodes()
     const send = vi.fn()
     const node = await start(
@@ -167,7 +170,7 @@ describe('the disk of a real node', () => {
     expect([send.mock.calls, fsync.mock.calls.length]).toEqual([[], 1])
   })
 
-  it('is not taken from a process in another container that renews its lock', async () => {
+  it('stays locked while a process in another container renews its lock', async () => {
     const { start, root } = await localNodes()
     await (await start('a', echo)).stop()
     const lock = join(root, 'a', `lock-1-1-0-${encodeURIComponent(hostname())}@other`)
@@ -178,7 +181,7 @@ describe('the disk of a real node', () => {
     await expect(start('a', echo)).rejects.toThrow('is used by the process 1 on')
   })
 
-  it('renews its own lock, and takes one that stays silent', { tags: 'long' }, async () => {
+  it('takes over a lock that is not renewed for 5 s, and renews its own', { tags: 'long' }, async () => {
     const { start, root, logs } = await localNodes()
     fs.mkdirSync(join(root, 'a'))
     fs.writeFileSync(join(root, 'a/lock-1-1-0-elsewhere@other'), '7')
@@ -197,7 +200,7 @@ describe('the disk of a real node', () => {
         fs.renameSync(join(folder, 'copy'), join(folder, 'journal'))
       ),
     ],
-  ])('acknowledges nothing after another process %s (%#)', async (message, disturb) => {
+  ])('acknowledges no write after another process %s (case %#)', async (message, disturb) => {
     const { start, root } = await localNodes()
     const node = await start('a', writer)
     disturb(join(root, 'a'))
@@ -206,7 +209,7 @@ describe('the disk of a real node', () => {
   })
 
   it.each([0, 5000])(
-    'ends when its lock is gone, and writes nothing after a pause of %i ms',
+    'stops the node without writing if its lock file is removed (after a pause of %i ms)',
     async (pause) => {
       const { start, root } = await localNodes()
       const [node, folder] = [await start('a', writer), join(root, 'a')]
@@ -225,7 +228,7 @@ describe('the disk of a real node', () => {
     },
   )
 
-  it('logs a torn tail, refuses a cut of flushed data, and starts without a copy', async () => {
+  it('removes a torn journal tail in place, but rejects a journal that lacks flushed data', async () => {
     const { start, root, logs } = await localNodes()
     const journal = join(root, 'a/journal')
     const node = await start('a', writer)
@@ -242,7 +245,7 @@ describe('the disk of a real node', () => {
     expect(fs.statSync(journal).size).toBe(size - 1)
   })
 
-  it('goes on without a compaction for which there is no room', async () => {
+  it('keeps working if compaction fails for lack of space', async () => {
     const { start, root } = await localNodes()
     const node = await start('a', writer)
     const { openSync } = fs
@@ -274,7 +277,7 @@ describe('the disk of a real node', () => {
   })
 })
 
-it('each error of a start rejects it, and releases the port and the folder', async () => {
+it('a real node that fails to start rejects with the error, and releases its port and folder', async () => {
   const { start, ports } = await localNodes()
   const other = net.createServer().listen(ports.a, '127.0.0.1')
   await once(other, 'listening')
@@ -297,7 +300,7 @@ it('each error of a start rejects it, and releases the port and the folder', asy
   await start('a', echo)
 })
 
-it('the numbers of operations grow across restarts, and a stop ends open operations', async () => {
+it("a real client's operation ids increase across restarts, and stop() settles pending operations", async () => {
   const { start } = await localNodes()
   const client = (env: ClientEnv) => ({
     start() {},

@@ -43,24 +43,28 @@ async function outcomeOf(server: object, client: object, id = 'c1'): Promise<str
 
 describe('TLS between real nodes', () => {
   it.for([
-    ['the given authority', () => [{ tls: keysOf('a') }, { tls: keysOf('c1') }], 'secret'],
     [
-      'the authority in a pfx',
+      'accepts certificates signed by the configured CA',
+      () => [{ tls: keysOf('a') }, { tls: keysOf('c1') }],
+      'secret',
+    ],
+    [
+      'accepts certificates signed by the CA in a pfx file',
       () => [{ tls: { pfx: file('a.pfx') } }, { tls: { pfx: file('a.pfx') } }],
       'secret',
     ],
     [
-      'no certificate',
+      'rejects a client without a certificate',
       () => [{ tls: { ...keysOf('a'), requestCert: undefined } }, { tls: { ca: file('ours.pem') } }],
       'refuses a TLS connection',
     ],
     [
-      'another authority',
+      'rejects a certificate signed by a different CA',
       () => [{ tls: keysOf('a') }, { tls: keysOf('stranger') }],
       'refuses a TLS connection',
     ],
     [
-      'the right names',
+      'accepts certificates that match the node names with verifyNames',
       () => [
         { tls: keysOf('a'), verifyNames: true },
         { tls: keysOf('c1'), verifyNames: true },
@@ -68,22 +72,22 @@ describe('TLS between real nodes', () => {
       'secret',
     ],
     [
-      'a client with the certificate of another node',
+      'rejects a client with the certificate of another node',
       () => [{ tls: keysOf('a'), verifyNames: true }, { tls: keysOf('b') }],
       'not for the name c1',
     ],
     [
-      'a server with the certificate of another node',
+      'rejects a server with the certificate of another node',
       () => [{ tls: keysOf('b') }, { tls: keysOf('c1'), verifyNames: true }],
       'not for the name a',
     ],
-  ] as const)('with %s', async ([, options, expected], { skip }) => {
+  ] as const)('%s', async ([, options, expected], { skip }) => {
     skip(!hasKeys, 'openssl is not installed')
     const [server, client] = options()
     expect(await outcomeOf(server, client)).toContain(expected)
   })
 
-  it('gives Node no reason to trust public authorities, or any certificate', ({ skip }) => {
+  it('trusts no public CA, and rejects options that would disable certificate verification', ({ skip }) => {
     skip(!hasKeys, 'openssl is not installed')
     const trust = (tls: object, more = {}) => trustOf({ id: 'a', servers: {}, tls, ...more }, true)
     for (const ca of [undefined, null, '', []]) {

@@ -7,10 +7,13 @@ import { campaignReport } from '../../../src/tools/report/html/campaign-report.j
 it.each([
   [false, 'fail'],
   [true, 'pass'],
-])('judges a campaign whose only cause is in an outage; accepted: %s', async (isAccepted, verdict) => {
-  const result = await campaign(raftKv, { seeds: 1, parameters: { seconds: 1 } })
-  const causes = [{ ids: ['recovers: app fails'], runs: 1, isAccepted }]
-  const reasons = getVerdictReasons(result, { outages: isAccepted ? [] : ['db is cut off'] })
-  const page = campaignReport({ result, summaries: [], parameters: {}, causes, reasons })
-  expect(/<h1>.*?class="verdict (\w+)"/.exec(page)?.[1]).toBe(verdict)
-})
+])(
+  'the HTML report of a campaign that fails only in an outage test (accepted: %s) shows the verdict %s',
+  async (isAccepted, verdict) => {
+    const result = await campaign(raftKv, { seeds: 1, parameters: { seconds: 1 } })
+    const causes = [{ ids: ['recovers: app fails'], runs: 1, isAccepted }]
+    const reasons = getVerdictReasons(result, { outages: isAccepted ? [] : ['db is cut off'] })
+    const page = campaignReport({ result, summaries: [], parameters: {}, causes, reasons })
+    expect(/<h1>.*?class="verdict (\w+)"/.exec(page)?.[1]).toBe(verdict)
+  },
+)

@@ -91,8 +91,8 @@ async function listOf(given: Case): Promise<string> {
   return lines.join('\n').replace(/ +/g, ' ')
 }
 
-describe('the event list has the faults', () => {
-  it('of a small plan, also those after the named operation and those without an effect', async () => {
+describe('the event list of a failure', () => {
+  it('shows all faults of a small plan, including late and ineffective ones', async () => {
     const faults = [
       ...[100, 200, 300, 400, 500].map((time) => at(time).loss(0.1).lasting(5)),
       at(600).crash('worker').lasting(100),
@@ -106,13 +106,13 @@ describe('the event list has the faults', () => {
     expect(list).toMatch(/800 fault: crash worker/)
   })
 
-  it('that lose and delay single messages', async () => {
+  it('shows individual lost and delayed messages', async () => {
     const plan = { delays: [{ link: 'c1>shop', n: 0, ms: 7 }], losses: [{ link: 'shop>c1', n: 0 }] }
     const list = await listOf({ plan, checks: [failsWith('the sum is wrong')] })
     expect(list).toContain('22 shop ← c1 request order-7 (sent at 10 ms) answers accepted (lost)')
   })
 
-  it('of a shrunk plan, even if it needs many', async () => {
+  it('shows all faults of a shrunk plan, even if there are many', async () => {
     const faults = Array.from({ length: 18 }, (_, i) =>
       at(100 + 20 * i)
         .loss(0.1)
@@ -121,7 +121,7 @@ describe('the event list has the faults', () => {
     expect((await listOf({ plan: { faults, duration: 500 } })).match(/fault: lose/g)).toHaveLength(18)
   })
 
-  it('of a large plan only in part', async () => {
+  it('shows only some faults of a large plan', async () => {
     const faults = Array.from({ length: 80 }, (_, i) =>
       at(100 + 10 * i)
         .loss(0.1)
@@ -131,16 +131,16 @@ describe('the event list has the faults', () => {
   })
 })
 
-describe('the event list has the last errors of a node', () => {
+describe("the event list of a failure shows a node's last logged errors", () => {
   const repeated = Object.fromEntries([100, 200, 300].map((time) => [time, ['! cannot reach the queue']]))
 
-  it('although another node is far busier', async () => {
+  it('even if another node logs far more', async () => {
     const list = await listOf({ worker: logging(repeated) })
     expect(list.match(/logs ! cannot reach the queue/g)).toHaveLength(3)
     expect(list.match(/logs busy/g)!.length).toBeLessThan(4)
   })
 
-  it('as one line for an error with its stack, and none for a warning of Node', async () => {
+  it('with each stack trace reduced to one line, and without Node warnings', async () => {
     const error = [
       '! Error: no table',
       '!     at query (node_modules/pg/client.js:5:1)',
@@ -154,7 +154,7 @@ describe('the event list has the last errors of a node', () => {
     expect(list).not.toMatch(/Warning|supported/)
   })
 
-  it('also from a JSON line that other lines follow, in a narrow terminal', async () => {
+  it('in a narrow terminal, even from a JSON log line that other lines follow', async () => {
     const line = JSON.stringify({
       level: 50,
       req: { headers: 'x'.repeat(300) },
@@ -169,7 +169,7 @@ describe('the event list has the last errors of a node', () => {
     )
   })
 
-  it('also in a trace with gaps, with the faults and the last line', async () => {
+  it('even if the trace has gaps', async () => {
     const worker = logging({ ...repeated, 400: ['gives up'] })
     const given = { worker, duration: 30_000, faults: [at(50).loss(0.1).lasting(5)], traceAround: [Infinity] }
     expect((await resultOf(given)).trace!.gaps[0].to).toBeGreaterThan(10_000)
@@ -180,15 +180,15 @@ describe('the event list has the last errors of a node', () => {
   })
 })
 
-describe('the event list shows', () => {
-  it('the last events of a silent node that the check does not name', async () => {
+describe('the event list of a failure shows', () => {
+  it('the last events of an idle node that the violation does not mention', async () => {
     const list = await listOf({ worker: logging({ 100: ['consumer stopped'] }) })
     expect(list).toContain('100 worker timer 100 logs consumer stopped')
     expect(list).toContain('worker final state: last acted at 100 ms · has no timer set')
     expect(await listOf({})).toContain('worker final state: last acted at 0 ms · has no timer set')
   })
 
-  it('the only request of a plan if the check names nothing, and no client without requests', async () => {
+  it('the only request of the run, and omits clients without requests', async () => {
     const clients = { count: 3, process: Buyer, workload: { draw: () => [], probe: () => 'last' } }
     const list = await listOf({ clients, plan: {}, checks: [failsWith('one mail is missing')] })
     expect(list).toMatch(/c1 asks: "order-7"[^]*c1 .* got ok: accepted/)
@@ -227,7 +227,7 @@ describe('the event list shows', () => {
     expect(list).toContain('150 worker stopped: the end of its grace period')
   })
 
-  it('something even if nothing has happened', async () => {
+  it('the start of the node if nothing else has happened', async () => {
     const idle = scenario({
       name: 'idle',
       servers: { count: 1, process: class {} },
@@ -238,7 +238,7 @@ describe('the event list shows', () => {
   })
 })
 
-describe('a log line', () => {
+describe('a log line in a failure report', () => {
   it.each([
     [
       '{"level":50,"time":1,"pid":2,"req":{"method":"GET","url":"/a","headers":{}},"err":{"message":"boom","code":"E1","stack":"Error: boom\\n    at f (app.js:3:1)"},"msg":"request failed"}',
@@ -251,9 +251,9 @@ describe('a log line', () => {
     ['! {"level":"ERROR","timestamp":"t","message":"Crash: gone","stack":"gone"}', '! error: Crash: gone'],
     ['\x1b[31merror\x1b[39m: gone', 'error: gone'],
     ['{"order":7}', '{"order":7}'],
-  ])('%s is shown with its error first', (line, shown) => expect(logSummary(line)).toBe(shown))
+  ])('is summarized with any error first: %s', (line, shown) => expect(logSummary(line)).toBe(shown))
 
-  it('is shortened before its error', async () => {
+  it('keeps its error message when it is truncated', async () => {
     const line = `ERROR [orders] ${'context '.repeat(40)}TypeError: cart.push is not a function`
     expect(keepingError(line, 80)).toMatch(
       /^ERROR \[orders\] context.*…TypeError: cart\.push is not a function$/,

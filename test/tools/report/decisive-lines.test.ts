@@ -53,7 +53,7 @@ const shop = scenario({
 })
 
 describe('decisiveLines', () => {
-  it('lists a short run whole, with each request and its reply on one line', async () => {
+  it('lists all steps of a short run, with each request and its response on one line', async () => {
     const operations = [{ id: 1, client: 'c1', at: 200, input: 'c1-2' }]
     const plan = { faults: [...(await run(shop, { seed: 1 })).plan.faults], operations }
     const result = await run(shop, { seed: 1, plan, trace: true })
@@ -71,7 +71,7 @@ describe('decisiveLines', () => {
     expect(decisiveLines(result, { most: 3 })).toHaveLength(1 + 3)
   })
 
-  it('reports nothing for a run in which nothing was violated, and asks for a trace', async () => {
+  it('returns no lines for a passing run, and throws for a run without a trace', async () => {
     expect(decisiveLines(await run(raftKv, { seed: 1, trace: true }))).toEqual([])
     const untraced = await run(raftKv, { seed: 1 })
     expect(() => decisiveLines(untraced)).toThrow('need its trace')

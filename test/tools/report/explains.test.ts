@@ -66,7 +66,7 @@ class Writer {
 }
 
 describe('the events that explain a violation', () => {
-  it('show the reader that skips a row, and the row that it took instead', async () => {
+  it('include the write of a row that a polling reader skipped, and the row that it read instead', async () => {
     const skips = scenario({
       name: 'skips',
       servers: services({ table: Table, reader: Reader }),
@@ -90,7 +90,7 @@ describe('the events that explain a violation', () => {
     expect(story).toMatch(/reader .* writes copies \{id: 2, row: quick\}/)
   })
 
-  it('show a damaged message as it arrived, and a write that a crash took', async () => {
+  it('show a corrupted message as sent and as received, and a write lost in a crash', async () => {
     class Sender {
       constructor(private readonly env: Env) {}
       start() {
@@ -137,7 +137,7 @@ describe('the events that explain a violation', () => {
     )
   })
 
-  it('are all events of a run that is no longer than the list', async () => {
+  it('include every event of a short run', async () => {
     class Counter {
       count = 0
       constructor(private readonly env: Env) {}
@@ -167,7 +167,7 @@ describe('the events that explain a violation', () => {
     expect(lines[0]).toMatch(/n1 timer tick count 0 → 1 · logs counted \{"count":1\}$/)
   })
 
-  it('show what a clock said that a fault had changed', async () => {
+  it("show a node's local time after a clock fault", async () => {
     class Watch {
       ticks = 0
       constructor(private readonly env: Env) {}
@@ -206,7 +206,7 @@ describe('the events that explain a violation', () => {
     for (const [, now, local] of changed) expect(local).toBe(now)
   })
 
-  it('show when a service changes its state and rejects for the first time, also among many operations', async () => {
+  it('include the opening of a circuit breaker and its first rejection, even among many operations', async () => {
     class Guarded {
       calls = 0
       constructor(private readonly env: Env) {}
@@ -252,7 +252,7 @@ describe('the events that explain a violation', () => {
     expect(story).toMatch(/435 430 guarded .*notes breaker \{event: reject, state: open\}/)
   })
 
-  it('keep the short fields in which long messages differ, and list a short shrunk run whole', async () => {
+  it('keep the fields in which long messages differ, and include all events of a short shrunk run', async () => {
     const padding = { to: 'every member of the group', note: 'is the same in each message', of: 'k17' }
     class Sender {
       constructor(private readonly env: Env) {}
@@ -292,7 +292,7 @@ describe('the events that explain a violation', () => {
     expect(story.match(/← sender hello/g)).toHaveLength(20)
   })
 
-  it('have hours and days in a run of days', async () => {
+  it('show times with days and hours in a run that lasts more than a day', async () => {
     class Daily {
       days = 0
       constructor(private readonly env: Env) {}
@@ -320,7 +320,7 @@ describe('the events that explain a violation', () => {
     expect(await storyOf(daily)).toBe('✗ 1 d 02:00:04.005 daily timer day days 0 → 1')
   })
 
-  it('show the promise that a node forgot in a crash', async () => {
+  it('include the promise message that a node sent and then forgot in a crash', async () => {
     type Ask = { type: 'ask' | 'promise'; slot: number }
     /** Promises a slot to whoever asks first, but keeps that in memory. */
     class Desk {

@@ -9,7 +9,7 @@ it.each([
   ],
   ['/* a\nb */ `c\nd`', ['comment /* a', 'comment b */', 'string `c', 'string d`']],
   ['x = /`/; return { type: a / b / c }', ['string /`/', 'keyword return']],
-])('finds the tokens of %j', (code, expected) => {
+])('the syntax highlighter classifies the tokens of %j', (code, expected) => {
   expect(
     highlight(code)
       .flat()
@@ -18,7 +18,7 @@ it.each([
 })
 
 it.each([readFileSync(new URL(import.meta.url), 'utf8'), "'open\n`open\n\n/* open 😀"])(
-  'keeps the text of every line: %#',
+  'the syntax highlighter preserves the text of every line (case %#)',
   (code) => {
     expect(highlight(code).map((tokens) => tokens.map(([text]) => text).join(''))).toEqual(code.split('\n'))
   },

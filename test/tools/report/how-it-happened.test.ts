@@ -133,9 +133,9 @@ const relay = (laps: number, faults: Fault[] = []) =>
     ],
   })
 
-describe('"How it happened"', () => {
+describe('the section "How it happened" of the HTML report', () => {
   it.each([chargesTwice, losesOrder, forgets, relay(100)])(
-    'has the rows of the terminal: $name',
+    'has the same rows as the terminal output for the scenario $name',
     async (of) => {
       const result = await traced(of)
       const rows = rowsOf(explain(result)!, result.virtualMs)
@@ -151,15 +151,18 @@ describe('"How it happened"', () => {
   it.each([
     [100, /^$/],
     [1_500, /^Long run: only 2,0\d\d steps/],
-  ])('has all steps with their senders, or says that some are missing: %i laps', async (laps, note) => {
-    const html = runReport(await traced(relay(laps)))
-    const { steps } = JSON.parse(/id="inspected">([^<]*)</.exec(html)![1]) as Inspected
-    const all = allStepsOf(html)
-    const received = steps.filter(({ sentAt }) => sentAt !== undefined)
-    expect(all.note).toMatch(note)
-    expect(all.ids).toEqual(expect.arrayContaining(received.map(({ id }) => id)))
-    expect(received.every(({ cause }) => cause !== undefined)).toBe(all.note === '')
-  })
+  ])(
+    'links each received message to its sender, or says that steps are omitted (%i round trips)',
+    async (laps, note) => {
+      const html = runReport(await traced(relay(laps)))
+      const { steps } = JSON.parse(/id="inspected">([^<]*)</.exec(html)![1]) as Inspected
+      const all = allStepsOf(html)
+      const received = steps.filter(({ sentAt }) => sentAt !== undefined)
+      expect(all.note).toMatch(note)
+      expect(all.ids).toEqual(expect.arrayContaining(received.map(({ id }) => id)))
+      expect(received.every(({ cause }) => cause !== undefined)).toBe(all.note === '')
+    },
+  )
 
   it('opens at the server step whose response reveals the violation to a client', async () => {
     const wrong = variant(shop('answers', at(500).pause('shop').until(510)), {
@@ -179,7 +182,7 @@ describe('"How it happened"', () => {
     expect(steps.find(({ id }) => id === first)).toMatchObject({ at: 25, node: 'shop' })
   })
 
-  it('marks and draws the chain from the order, through the wait for the timer, to the second charge', async () => {
+  it('highlights the causal chain from an order through a retry timer to a double charge', async () => {
     const html = runReport(await traced(chargesTwice))
     const { chain, nodes, violation, decisive, messages } = storyOf(html)
     expect(nodes).toEqual(['shop', 'payments', 'c1'])
@@ -200,7 +203,7 @@ describe('"How it happened"', () => {
     expect(sent.sort((a: number, b: number) => a - b)).toEqual([10, 15, 20, 115])
   })
 
-  it('draws the chain to the end of the operation that a check at the end names', async () => {
+  it('draws the causal chain up to the completion of the operation that an end-of-run check reports', async () => {
     const named = variant(shop('answers', at(500).pause('shop').until(510)), {
       name: 'named',
       checks: [
@@ -218,7 +221,7 @@ describe('"How it happened"', () => {
   })
 
   it(
-    'numbers few steps, and finds their messages if the page has only an excerpt of the run',
+    'numbers at most 20 steps of a long run, and links their messages although the trace is partial',
     { tags: 'long' },
     async () => {
       const result = await traced(relay(6_500))
@@ -235,7 +238,7 @@ describe('"How it happened"', () => {
   it.each([
     ['lost message', losesOrder, 10],
     ['crash', forgets, 22],
-  ])('opens a run that stalls at the last %s, and draws no chain', async (_, of, moment) => {
+  ])('opens a stalled run at the last %s, and draws no causal chain', async (_, of, moment) => {
     const result = await traced(of)
     expect(storyOf(runReport(result))).toMatchObject({
       moment,
@@ -244,7 +247,7 @@ describe('"How it happened"', () => {
     })
   })
 
-  it('opens at the last step if a check at the end names no time and no operation', async () => {
+  it('opens at the last step if an end-of-run check reports neither a time nor an operation', async () => {
     const never = scenario({
       name: 'never',
       servers: {
@@ -259,7 +262,7 @@ describe('"How it happened"', () => {
     expect(result.virtualMs).toBeGreaterThan(40)
   })
 
-  it('stays short if the plan is dense', async () => {
+  it('stays short if the run has hundreds of faults', async () => {
     const noise = Array.from({ length: 500 }, (_, i): Fault => ({
       fault: 'clog',
       from: ['n2'],

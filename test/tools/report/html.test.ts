@@ -53,8 +53,8 @@ function parts(html: string) {
   return { story: JSON.parse(data.body), programs: scripts.filter(({ kind }) => kind === '') }
 }
 
-describe('the report of a run', () => {
-  it('reports who sent what to whom, who was down, paused, cut off or led, and what went wrong', async () => {
+describe('the HTML report of a run', () => {
+  it('includes the messages, crashes, pauses, partitions, leaders and the violation', async () => {
     const result = await run(talk, { seed: 1, trace: true })
     expect(result.verdict).toBe('fail')
     const { story } = parts(runReport(result))
@@ -82,7 +82,7 @@ describe('the report of a run', () => {
     expect(story.violation).toMatchObject({ check: 'no-late-n2', node: 'n2', at: result.violations[0].at })
   })
 
-  it('shows text as text, and runs a script that parses', async () => {
+  it('escapes HTML in user text, and embeds one syntactically valid script', async () => {
     const html = runReport(await run(talk, { seed: 1, trace: true }))
     expect(html).not.toContain('<img')
     const { programs } = parts(html)
@@ -90,14 +90,14 @@ describe('the report of a run', () => {
     for (const { body } of programs) new Script(body)
   })
 
-  it('asks for a trace', async () => {
+  it('throws if the run has no trace', async () => {
     const untraced = await run(talk, { seed: 1 })
     expect(() => runReport(untraced)).toThrow(RangeError)
   })
 })
 
-describe('the report of a campaign', () => {
-  it('has a bar for each seed in the colour of its verdict, and needs no story', async () => {
+describe('the HTML report of a campaign', () => {
+  it('draws a bar for each seed in the colour of its verdict, without any script', async () => {
     const summaries: RunSummary[] = []
     const result = await campaign(talk, { seeds: 4, onRun: (summary) => summaries.push(summary) })
     const html = campaignReport({ result, summaries, parameters: {} })
@@ -107,14 +107,14 @@ describe('the report of a campaign', () => {
     expect(html).not.toContain('<script')
   })
 
-  it('says which strategy planned how many runs, where there are several', async () => {
+  it('lists the runs per search strategy only if several were used', async () => {
     const html = async (seeds: number) =>
       campaignReport({ result: await campaign(talk, { seeds }), summaries: [], parameters: {} })
     expect(await html(10)).toMatch(/<td>guided<\/td><td class="number">1<\/td><td class="number">1<\/td>/)
     expect(await html(4)).not.toContain('<h2>Strategies')
   })
 
-  it('puts many seeds into one bar, and shows the worst verdict of them', async () => {
+  it('merges many seeds into one bar that shows their worst verdict', async () => {
     const [summary] = await new Promise<RunSummary[]>((resolve) => {
       const seen: RunSummary[] = []
       void campaign(talk, { seeds: 1, onRun: (one) => seen.push(one) }).then(() => resolve(seen))

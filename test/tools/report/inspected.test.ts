@@ -29,7 +29,7 @@ class Waiter {
   }
 }
 
-it('keeps the entries of collections whose values are functions or promises', async () => {
+it("the report's state inspector shows collection entries that are functions or promises", async () => {
   const result = await traced(alone(Waiter))
   const { steps, texts } = inspectedIn(runReport(result))
   expect(Object.fromEntries(steps[1].changes.map(([path, text]) => [path, texts[text!]]))).toEqual({
@@ -42,7 +42,7 @@ it('keeps the entries of collections whose values are functions or promises', as
   expect(result.states!.changes.at(-1)!.fields.byName).toBe('{c3: {resolve: a function}}')
 })
 
-it('records without changing the digest, and leaves the source out on request', async () => {
+it('recording states does not change the run digest, and source: false omits source code from the report', async () => {
   const result = await traced(alone(Waiter))
   expect(result.digest).toBe((await run(alone(Waiter), { seed: 0 })).digest)
   const [whole, bare] = [true, false].map((source) => runReport(result, { source }))
@@ -51,7 +51,7 @@ it('records without changing the digest, and leaves the source out on request', 
   expect(inspectedIn(bare).files).toEqual([{ name: 'inspected.test.ts' }])
 })
 
-it('discards the lines of assignments if a process notices the setters', async () => {
+it("the report omits the source lines of assignments if tracing them changes the process's behaviour", async () => {
   class Curious extends Waiter {
     constructor(private readonly own: Env) {
       super(own)
@@ -66,7 +66,7 @@ it('discards the lines of assignments if a process notices the setters', async (
   expect([await assigned(Waiter), await assigned(Curious)]).toEqual([['answer'], []])
 })
 
-it('shows a committed entry that has been overwritten', async () => {
+it('the HTML report shows both values of a committed log entry that was overwritten', async () => {
   class Forgetful {
     value = 'first'
     constructor(private readonly env: Env) {}
@@ -95,7 +95,7 @@ it('shows a committed entry that has been overwritten', async () => {
   expect(text).toContain('was first ✓ now second ✓')
 })
 
-it('moves the view of long logs to their first conflict', () => {
+it('logsView shows the part of long replicated logs that has their first conflict', () => {
   const server = (id: string, second: number) => {
     const log = [1, second, 3, 3, 3, 3, 3, 3].map((term, i) => ({
       text: '',

@@ -41,17 +41,17 @@ const runFor = async (ms: number, around?: number) => {
   return run(chatter, { ...options, trace: true, traceAround: momentsOf(first, around) })
 }
 
-describe('the report of a long run', () => {
+describe('the HTML report of a long run', () => {
   let long: RunResult
   beforeAll(async () => void (long = await runFor(20_000)))
 
-  it('is as large as that of a run half as long', async () => {
+  it('is less than 10 percent larger than that of a run half as long', async () => {
     const half = runReport(await runFor(10_000))
     expect(long.events).toBeGreaterThan(60_000)
     expect(runReport(long).length).toBeLessThan(half.length * 1.1)
   })
 
-  it('says what is missing and where, and names the command that shows it', () => {
+  it('counts the omitted messages, and includes the command that shows them', () => {
     const { missing, messages, command, faults } = storyOf(runReport(long, { command: 'npx seedbed run x' }))
     const counts = missing.map(({ what }: { what: string }) =>
       Number(/^([\d,]+) messages$/.exec(what)![1].replace(',', '')),
@@ -64,7 +64,7 @@ describe('the report of a long run', () => {
     expect(faults).toHaveLength(1)
   })
 
-  it('has the messages around another moment when it is asked for', async () => {
+  it('includes the messages near the time given in the option "around"', async () => {
     const near = (html: string, moment: number) =>
       storyOf(html).messages.filter(([sent]: [number]) => Math.abs(sent - moment) < 10).length
     expect(near(runReport(long), 15_000)).toBe(0)
@@ -73,7 +73,7 @@ describe('the report of a long run', () => {
     expect(storyOf(there).moment).toBe(15_000)
   })
 
-  it('holds a message in full, and says of a very long one how much is cut', async () => {
+  it('keeps some long messages in full, and records the original length of truncated ones', async () => {
     const { texts } = storyOf(runReport(long))
     expect(texts.some((text: string) => typeof text === 'string' && text.length > 300)).toBe(true)
     expect(
@@ -81,7 +81,7 @@ describe('the report of a long run', () => {
     ).toBe(true)
   })
 
-  it('keeps the causes of the events that it has', async () => {
+  it('preserves the causal links between the events that it keeps', async () => {
     const { digest, trace } = await run(chatter, { seed: 1, parameters: { ms: 20_000 }, trace: true })
     const tuple = ({ kind, at, node, peer }: TraceEvent) => `${kind} ${at} ${node} ${peer}`
     const whole = [...trace!]

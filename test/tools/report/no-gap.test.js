@@ -1,10 +1,7 @@
-import { callers, callQuorum, Durable, ensure, run, scenario, services, Sessions } from 'seedbed'
-import { CircuitBreaker, standard } from 'seedbed/protocols/circuit-breaker'
-import { failure } from 'seedbed/protocols/service'
+import { callQuorum, ensure, run, scenario, services } from 'seedbed'
 import { rowTexts } from './table-text.js'
 import { mutants, scenarios } from 'seedbed/scenarios'
 import { describe, expect, it } from 'vitest'
-import { changesOf } from '../../../src/tools/report/causes/changes.js'
 import { explain } from '../../../src/tools/report/causes/explanation.js'
 import { rowsOf } from '../../../src/tools/report/causes/rows.js'
 import { keptFailures } from '../../families/kept-failures.js'
@@ -32,9 +29,9 @@ function gapsIn(result) {
 }
 
 // All of them take four minutes, so only the nightly workflow sets MUTANTS=all.
-describe('the failures of the mutants', { tags: ['long'] }, () => {
+describe('the failure reports of mutants', { tags: ['long'] }, () => {
   it.each([...new Set(mutants.map(({ family }) => family))])(
-    'of %s have the sender of each message among all steps, and otherwise its time',
+    'of %s show the sending step or the send time of each received message',
     async (family) => {
       const failures = keptFailures(family).filter((_, i) => process.env.MUTANTS === 'all' || i % 8 === 0)
       for (const { mutant: name, seed, parameters, plan } of failures) {
@@ -80,94 +77,22 @@ const sweep = (polls) =>
     checks: [ensure('draft-stays', ({ store }) => store.files.includes('draft'))],
   })
 
-it.each([0, 100])('the step that decides on a reply is listed after %i idle rounds', async (polls) => {
-  const result = await run(sweep(polls), options)
-  const text = textOf(result)
-  expect(text).toMatch(/sweeper ← store reply \[draft\] sends erase to store\n.*store +← sweeper erase/)
-  expect(text.split('\n').length).toBeLessThan(10)
-  expect(gapsIn(result)).toEqual([])
-  const all = textOf(result, Infinity)
-  expect([/timer sweep/g, /← sweeper list/g, /← store reply/g].map((step) => all.match(step).length)).toEqual(
-    Array(3).fill(polls + 1),
-  )
-})
+it.each([0, 100])(
+  'a report includes the step that acts on a response without changing state, after %i idle polls',
+  async (polls) => {
+    const result = await run(sweep(polls), options)
+    const text = textOf(result)
+    expect(text).toMatch(/sweeper ← store reply \[draft\] sends erase to store\n.*store +← sweeper erase/)
+    expect(text.split('\n').length).toBeLessThan(10)
+    expect(gapsIn(result)).toEqual([])
+    const all = textOf(result, Infinity)
+    expect(
+      [/timer sweep/g, /← sweeper list/g, /← store reply/g].map((step) => all.match(step).length),
+    ).toEqual(Array(3).fill(polls + 1))
+  },
+)
 
-const shop = (process) =>
-  scenario({
-    name: 'shop',
-    servers: services({ shop: process }),
-    clients: callers('shop', { count: 1, requests: 3, request: () => 'buy', keepsTimes: true }),
-    duration: 500,
-    checks: [ensure('few', ({ shop }) => shop.left() > 7)],
-  })
-
-it('a Durable shows its value and not its answers, in a field and in a closure', async () => {
-  for (const isField of [true, false]) {
-    const result = await run(
-      shop((env) => {
-        const stock = new Durable(env, 'stock', 10)
-        const serve = (request, from, id) => stock.once(id, () => stock.set(stock.value - 1))
-        return { ...(isField && { stock }), serve, left: () => stock.value }
-      }),
-      options,
-    )
-    expect(textOf(result)).toMatch(/stock 10 → 9 \(on disk\) · answers.*stock 9 → 8 \(on disk\)/s)
-    expect(textOf(result)).not.toMatch(/serial|executed|writes/)
-  }
-})
-
-it('Sessions show the last request of each client', async () => {
-  const selling = () => ({
-    sold: 0,
-    sessions: new Sessions(),
-    serve(request, from, id) {
-      this.sessions.once(id, () => ++this.sold)
-    },
-    left() {
-      return 10 - this.sold
-    },
-  })
-  expect(textOf(await run(shop(selling), options))).toMatch(
-    /sessions \+ \{c1: request 1\}.*sessions.c1 request 1 → request 2/s,
-  )
-})
-
-it.each([
-  [
-    [1, 2, 3, 4],
-    [2, 3, 4, 5],
-    ['remove 1', 'add 5'],
-  ],
-  [
-    [1, 2, 3, 4, 5],
-    [3, 4, 5, 6],
-    ['remove 1,2', 'add 6'],
-  ],
-  [[1, 2, 3, 4], [5, 6, 7, 8], ['set 5,6,7,8']],
-  [[1, 2, 3, 4], [1, 2, 3, 5], ['set 5']],
-])('a window that slides from %j to %j is no list that was replaced', (from, to, expected) => {
-  expect(changesOf(from, to, 'window').map((one) => `${one.kind} ${String(one.to ?? one.from)}`)).toEqual(
-    expected,
-  )
-})
-
-it('a breaker shows how its state changes, and not its notes for checks', async () => {
-  const guarded = (env) => {
-    const breaker = new CircuitBreaker(env, {
-      ...standard,
-      minimumCalls: 2,
-      window: { kind: 'count', size: 2 },
-    })
-    const call = breaker.policy(async () => failure('unavailable'))
-    return { breaker, serve: () => call({}), left: () => (breaker.state.name === 'open' ? 0 : 10) }
-  }
-  const text = textOf(await run(shop(guarded), options))
-  expect(text).toContain('breaker.window 0 of 0 failed → 1 of 1 failed')
-  expect(text).toContain('breaker admits a call · breaker gets a failure · breaker closed → open')
-  expect(text).not.toMatch(/era|buckets/)
-})
-
-it('a long list has each reply on which a quorum depends', async () => {
+it('the report of a long run includes each response that made up the decisive quorum', async () => {
   const member = (env) => {
     let round = 0
     return {

@@ -82,8 +82,8 @@ const shrunk: Plan = {
 
 const traced = (plan: Plan, of = copying): Promise<RunResult> => run(of, { seed: 1, plan, trace: true })
 
-describe('the steps of a protocol', () => {
-  it('say what reached a process, what changed, and what it sent', async () => {
+describe("the steps in a protocol's failure report", () => {
+  it('show what each process received, changed and sent', async () => {
     expect(rowTexts(await traced(shrunk))).toMatchInlineSnapshot(`
       [
         "10 n1 timer lead role follower → leader, term 0 → 1, log + entry of n1 · writes state · notes holds 1 · sends copy to n2 n3",
@@ -112,7 +112,7 @@ describe('the steps of a protocol', () => {
     `)
   })
 
-  it('say when a message was sent that a fault held back on its way', async () => {
+  it('show the send time of a message that a fault delayed in transit', async () => {
     const lines = rowTexts(await traced({ ...shrunk, faults: [{ ...late, underWay: true, at: 92 }] }))
     expect(lines.join(' ')).toMatch(/n3 ← n1 copy .*\(sent at 90 ms\) term 2 → 1/)
   })
@@ -128,7 +128,7 @@ describe('the steps of a protocol', () => {
     expect(lines.filter((line) => line.includes('wait'))).toEqual(['30 n1 gets wait (also n2 n3)'])
   })
 
-  it('have few of the repeated rounds, count the others, and list all of them on request', async () => {
+  it('omit most repeated rounds with a count, and include all of them on request', async () => {
     const result = await traced({ faults: [{ ...late, until: 900 }], operations: [], calm: true })
     const [lines, all] = [rowTexts(result), rowTexts(result, { most: Infinity })]
     expect(lines.filter((line) => line.includes('n2 timer copy')).length).toBeLessThan(4)
@@ -139,7 +139,7 @@ describe('the steps of a protocol', () => {
     expect(rows.length + rows.filter((line) => line.includes('(also ')).length).toBe(steps)
   })
 
-  it('are the same if all messages and fields have other names', async () => {
+  it('are selected independently of the names of messages and fields', async () => {
     const renamed = (lines: string[]) => lines.map((line) => /^[✗\d. ]+(n\d)?/.exec(line)![0])
     class Obscure implements Process<{ type: string; a: number; b: readonly string[] }> {
       private readonly inner: Copier
@@ -177,7 +177,7 @@ describe('the steps of a protocol', () => {
     `)
   })
 
-  it('end with the state of the processes if something has never happened', async () => {
+  it('end with the final state of each process if an expected event never happened', async () => {
     const never: Check = {
       name: 'n3-leads',
       monitor: () => ({ end: () => ({ verdict: 'fail', message: 'n3 has never led' }) }),
@@ -213,7 +213,7 @@ describe('the steps of a protocol', () => {
     )
   })
 
-  it('stay few if the plan is dense', async () => {
+  it('stay within 41 lines if the run has hundreds of faults', async () => {
     const noise = Array.from({ length: 500 }, (_, i): Fault => ({
       fault: 'clog',
       from: ['n3'],
@@ -226,7 +226,7 @@ describe('the steps of a protocol', () => {
     expect(lines.join('\n')).toContain('100 n2 timer lead role follower → leader, term 1 → 2')
   })
 
-  it('do not depend on a role that can only be read in a handler', async () => {
+  it("are recorded without affecting the run if a process's role getter throws", async () => {
     class Secretive {
       start(): void {}
 

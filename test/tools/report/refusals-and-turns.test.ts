@@ -1,9 +1,9 @@
-import { at, callers, ensure, type Env, run, scenario, services } from 'seedbed'
+import { at, ensure, type Env, run, scenario, services } from 'seedbed'
 import type { FaultSource } from 'seedbed/faults'
 import { rowTexts } from './table-text.js'
 import { describe, expect, it } from 'vitest'
 
-describe('an error of env that a process catches', () => {
+describe('an Env error that a process catches', () => {
   const full = [at(50).fault('disk-full', { node: 'note' })]
   const damaged = [at(50).fault('corrupt-record', { node: 'note' })]
 
@@ -16,7 +16,7 @@ describe('an error of env that a process catches', () => {
     ['writes notes (refused: only plain data', [], ({ disk }) => disk.append('notes', new Map())],
     ['sends to note (refused: only plain data', [], (env) => env.send('note', { at: new Set() })],
     ['notes seen (refused: only plain data', [], (env) => env.note('seen', new Set())],
-  ])('is part of its step: %s', async (text, faults, attempt) => {
+  ])('appears in the failure report as "%s"', async (text, faults, attempt) => {
     class Note {
       hasCaught = false
       constructor(private readonly env: Env) {}
@@ -40,45 +40,4 @@ describe('an error of env that a process catches', () => {
     expect(rowTexts(result).find((line) => line.includes('timer store'))).toContain(text)
     expect(result.digest).toBe((await run(note, options)).digest)
   })
-})
-
-describe('the recurring turn of a failure of liveness', () => {
-  /** No server ever answers. n1 stands for election at an interval, and is refused. */
-  async function turnOf(interval: number): Promise<string> {
-    class Server {
-      constructor(private readonly env: Env) {}
-      start() {
-        if (this.env.id === 'n1') this.env.setTimer('election', interval)
-      }
-      timeout() {
-        this.env.send('n2', { type: 'vote' })
-        this.start()
-      }
-      receive({ type }: { type: string }, from: string) {
-        if (type === 'vote') this.env.send(from, { type: 'refused' })
-      }
-      serve() {
-        throw new Error('no leader')
-      }
-    }
-    const stuck = scenario({
-      name: 'stuck',
-      servers: { count: 2, quorum: 2, process: Server },
-      clients: callers(['n1', 'n2'], { count: 8, requests: 1, pauseAfterError: 200, request: () => 1 }),
-      duration: 100,
-      checks: [],
-    })
-    const lines = rowTexts(await run(stuck, { seed: 1, trace: true })).join('\n')
-    return /these steps repeat[^]*/.exec(lines)![0]
-  }
-
-  it.each([90, 210, 2500])(
-    'shows what the servers repeat every %i ms, beside eight clients',
-    { tags: 'long' },
-    async (interval) => {
-      const turn = await turnOf(interval)
-      for (const step of ['n1 timer election', 'n2 ← n1 vote', 'n1 ← n2 refused', 'no leader'])
-        expect(turn).toContain(step)
-    },
-  )
 })

@@ -53,7 +53,7 @@ class Elected extends Wrappers {
   }
 }
 
-it('skips the lines that several kinds of steps reach, and finds the line of a step that only assigns', async () => {
+it('findSourceLines prefers a line specific to the step over shared helpers, including a plain assignment', async () => {
   expect(await codeByTrigger(pair(Elected))).toMatchObject({
     ping: "if (type === 'ping') this.post('pong')",
     pong: "if (type === 'pong') this.post('elect')",
@@ -61,7 +61,7 @@ it('skips the lines that several kinds of steps reach, and finds the line of a s
   })
 })
 
-it('has no line for a step without an observed effect', async () => {
+it('findSourceLines returns no line for a step without an observed effect', async () => {
   expect(await codeByTrigger(pair(Elected), false)).toHaveProperty('elect', undefined)
 })
 
@@ -72,10 +72,10 @@ class Echo extends Wrappers {
   }
 }
 
-it('skips a wrapper that only one kind of step uses', async () => {
+it('findSourceLines points to the caller of a wrapper method, even if it has only one caller', async () => {
   expect((await codeByTrigger(pair(Echo), false)).ping).toBe('this.save()')
 })
 
-it('has the lines of the last steps of a long run', async () => {
+it('findSourceLines finds the lines of the last steps of a long run', async () => {
   expect((await codeByTrigger(pair(Echo, 15_000))).ping).toBe('this.save()')
 })

@@ -37,8 +37,8 @@ const turns = scenario({
 })
 const storyIn = (html: string) => JSON.parse(/<script type="application\/json"[^>]*>([^<]*)</.exec(html)![1])
 
-describe('the states of a run', () => {
-  it('are kept within a window, and roles throughout', async () => {
+describe('recording process states', () => {
+  it('keeps fields only within the requested time window, and roles for the whole run', async () => {
     const { states } = await run(turns, { seed: 1, states: { from: 25, to: 45 } })
     expect(states!.changes.every(({ at: when }) => when >= 25 && when <= 45)).toBe(true)
     // The first change of each node has all fields.
@@ -53,14 +53,14 @@ describe('the states of a run', () => {
     ])
   })
 
-  it('make no difference to the run', async () => {
+  it('does not change the run digest', async () => {
     const plain = await run(turns, { seed: 1 })
     const kept = await run(turns, { seed: 1, states: { from: 0, to: Infinity } })
     expect(kept.digest).toBe(plain.digest)
     expect(plain.states).toBeUndefined()
   })
 
-  it('draw a leader for as long as its own state says so, whatever the protocol', async () => {
+  it("lets the report draw leadership periods from a process's own state field", async () => {
     const result = await run(turns, { seed: 1, trace: true, states: { from: 0, to: Infinity } })
     const story = storyIn(runReport(result))
     const leads = story.spans.filter(({ kind, node }: any) => kind === 'leads' && node === 0)
@@ -75,7 +75,7 @@ describe('the states of a run', () => {
 })
 
 describe('traceLines', () => {
-  it('reports messages, timers, faults and log lines in the words of the user', async () => {
+  it('lists messages, timers, faults and log lines under their user-defined names', async () => {
     const { trace } = await run(turns, { seed: 1, trace: true })
     const lines = traceLines(trace, { last: 1_000 })
     expect(lines).toContainEqual(expect.stringMatching(/^ +10\.000 ms {2}n1 +log my turn \{"count":1\}$/))

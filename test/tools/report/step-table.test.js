@@ -8,7 +8,7 @@ import { rowTexts } from './table-text.js'
 
 const options = { seed: 0, trace: true, quiet: true, outsideModel: true }
 
-it("Raft's Figure 8 fits a table of 100 columns, with one line for most steps", async () => {
+it("the report of Raft's Figure 8 bug fits 100 columns, with one line for most steps", async () => {
   const mutant = mutants.find(({ family, name }) => family === 'raft' && name === 'commits-old-terms')
   const { seed, parameters, plan } = keptFailures('raft').find((one) => one.mutant === mutant.name)
   const raft = scenarios.find(({ name }) => name === mutant.scenario)
@@ -45,13 +45,16 @@ const delivering = (message, before = {}, after = {}) =>
     checks: [ensure('nothing-arrives', ({ n2 }) => !n2.hasReceived)],
   })
 
-it.each([50, 100, 1000])('a long message keeps its type at %i columns', async (width) => {
-  const ids = Object.fromEntries([...'abcdefgh'].map((name) => [name, name.repeat(36)]))
-  const result = await run(delivering({ ...ids, body: { ...ids, kind: 'takeover' } }), options)
-  expect(decisiveLines(result, { width }).join('\n')).toMatch(/← n1 message[^]*takeover/)
-})
+it.each([50, 100, 1000])(
+  'the step table still shows the type of a long message at a width of %i columns',
+  async (width) => {
+    const ids = Object.fromEntries([...'abcdefgh'].map((name) => [name, name.repeat(36)]))
+    const result = await run(delivering({ ...ids, body: { ...ids, kind: 'takeover' } }), options)
+    expect(decisiveLines(result, { width }).join('\n')).toMatch(/← n1 message[^]*takeover/)
+  },
+)
 
-it('different values are not shown as equal, and a number is not shown as a time', async () => {
+it('the step table does not show truncated different values as equal, or a plain number as a time', async () => {
   const long = (last) => `${'x'.repeat(3000)}${last}`
   const before = { one: long(1), other: long(1), balance: 0 }
   const result = await run(delivering('go', before, { one: long(2), other: long(3), balance: 5.5 }), options)

@@ -15,6 +15,6 @@ it.each([
   ['gr\u00c3\u00bcn', undefined, 'grün'],
   ['cut in the middle of a letter: \u00c3', undefined, 'cut in the middle of a letter: \u00c3'],
   ['\x1f\x8b\x08\x00', undefined, '4 bytes'],
-])('%j is told as %s, %s', (bytes, name, content) => {
+])('the bytes %j are displayed with the HTTP start line %s and the body %s', (bytes, name, content) => {
   expect([formatStartLine(bytes), extractBodyText(bytes)]).toEqual([name, content])
 })

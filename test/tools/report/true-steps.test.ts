@@ -31,7 +31,7 @@ const options = { seed: 0, trace: true, quiet: true }
 const storyOf = async (onTick: Parameters<typeof ticking>[0]) =>
   rowTexts(await run(ticking(onTick), options)).join('\n')
 
-it('a step shows its console output, which does not change the run', async () => {
+it('a report shows the console output of a step, which does not affect the run digest', async () => {
   const talking = ({ id }: Env, tick: number) => tick === 7 && id === 'n1' && console.log('here', { tick })
   expect(await storyOf(talking)).toMatch(/70 +n1 timer tick logs here \{ tick: 7 \}/)
   expect((await run(ticking(talking), options)).digest).toBe(
@@ -44,13 +44,13 @@ it('a step shows its console output, which does not change the run', async () =>
   )
 })
 
-it('log lines with other numbers are no repetitions, and a counter shows its last lines', async () => {
+it('a report does not merge log lines that differ in a number, and shows the last ones of a long series', async () => {
   const two = await storyOf((env, tick) => (tick === 7 || tick === 8) && env.log(`reaches ${tick}`))
   expect(two).toMatch(/logs reaches 7\n.*logs reaches 8\n/s)
   expect(await storyOf((env, tick) => env.log(`round ${tick}`))).toContain('logs round 99')
 })
 
-it('a run without a fault names a message that changes no field', async () => {
+it('turningPoints names the message that arrives without a fault, even if it changes no visible state', async () => {
   const cutOff = ticking(
     (env, tick) => tick === 7 && env.id === 'n2' && env.send('n1', { type: 'hello' }),
     [at(0).partition(['n1'], ['n2'])],
@@ -90,7 +90,7 @@ const stuck = scenario({
   checks: [eventually('elected', () => false, { within: 2000 })],
 })
 
-it('steps show private fields, the state that a closure offers, and their source lines', async () => {
+it('a report shows private fields, closure state exposed by toJSON, and source lines', async () => {
   const story = rowTexts(await run(stuck, options), { places: true, most: Infinity }).join('\n')
   const line =
     readFileSync(import.meta.filename, 'utf8')
@@ -112,17 +112,20 @@ it.each([
       { within: 2000 },
     ),
   ],
-])('a failure of %s ends with one round of what repeats, and the final states', async (_, check) => {
-  const lines = rowTexts(await run(variant(stuck, { name: 'waits', checks: [check] }), options))
-  const parts = [
-    'these steps repeat every 100 ms',
-    'n1 timer ask',
-    'n2 ← n1 ask',
-    'n1 ← n2 no',
-    'n1 final state: term: ',
-    'n2 final state',
-    'steps; replay with --all-steps',
-  ]
-  expect(lines.slice(-parts.length)).toEqual(parts.map((part) => expect.stringContaining(part)))
-  expect(lines.join()).not.toContain('✗')
-})
+])(
+  'the report of a failed %s check ends with one cycle of the repeating steps and the final states',
+  async (_, check) => {
+    const lines = rowTexts(await run(variant(stuck, { name: 'waits', checks: [check] }), options))
+    const parts = [
+      'these steps repeat every 100 ms',
+      'n1 timer ask',
+      'n2 ← n1 ask',
+      'n1 ← n2 no',
+      'n1 final state: term: ',
+      'n2 final state',
+      'steps; replay with --all-steps',
+    ]
+    expect(lines.slice(-parts.length)).toEqual(parts.map((part) => expect.stringContaining(part)))
+    expect(lines.join()).not.toContain('✗')
+  },
+)

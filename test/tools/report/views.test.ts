@@ -27,7 +27,7 @@ const operations = fc
       })),
   )
 
-it('puts the moment of each operation within its bar, in an order that explains the answers', () => {
+it('the history view puts each linearization point within its operation, in an order that explains the responses', () => {
   const property = fc.property(operations, (history) => {
     const result = checkLinearizability(history, register({ initial: 0 }))
     const { bars } = historyShown(history, judgedOf(result), ({ id }) => String(id))
@@ -47,7 +47,7 @@ it('puts the moment of each operation within its bar, in an order that explains 
   fc.assert(property, { seed: 1, numRuns: 500 })
 })
 
-it('finds groups only if all of their servers reach each other', () => {
+it('groupsOf returns partition groups only if all servers within each group can reach each other', () => {
   const both = (a: string, b: string) =>
     [
       [a, b],
@@ -58,7 +58,7 @@ it('finds groups only if all of their servers reach each other', () => {
   expect(groupsOf(['a', 'b'], [['a', 'b']])).toBeUndefined()
 })
 
-it('shows the views of the servers in the report of a violation, and their text as text', async () => {
+it("the HTML report shows each server's toView() state at the violation, with HTML escaped", async () => {
   class Server {
     isLate = false
     constructor(private readonly env: Env) {}

@@ -3,7 +3,7 @@ import { applySeedEnvVariables } from '../../../src/tools/test/env-variables.js'
 
 const given = { from: 10, seeds: 100 }
 
-describe('the environment variables of a test', () => {
+describe('the SEEDBED_ environment variables of a test', () => {
   it('have no effect if they are missing or empty', () => {
     expect(applySeedEnvVariables(given, {})).toEqual(given)
     expect(
@@ -16,7 +16,7 @@ describe('the environment variables of a test', () => {
     ).toEqual(given)
   })
 
-  it('select one seed, a number of seeds, a part of them, or a replay', () => {
+  it('select one seed, a range of seeds, a shard or a replay', () => {
     expect(applySeedEnvVariables(given, { SEEDBED_SEED: '7' })).toEqual({ from: 7, seeds: 1, outages: false })
     expect(applySeedEnvVariables(given, { SEEDBED_SEEDS: '40' })).toEqual({ from: 10, seeds: 40 })
     expect(applySeedEnvVariables(given, { SEEDBED_FROM: '0', SEEDBED_SEEDS: '40' })).toEqual({
@@ -56,7 +56,7 @@ describe('the environment variables of a test', () => {
       { SEEDBED_SEED: '1', SEEDBED_SHARD: '1/3' },
       'SEEDBED_SEED: it selects one seed and cannot be used with SEEDBED_SEEDS, SEEDBED_FROM or SEEDBED_SHARD',
     ],
-  ])('is refused where it makes no sense: %j', (env, sentence) => {
+  ])('are rejected if they are invalid: %j', (env, sentence) => {
     expect(() => applySeedEnvVariables(given, env)).toThrow(sentence)
   })
 })

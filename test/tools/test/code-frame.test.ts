@@ -20,7 +20,7 @@ const alone = (timeout: (this: { role: string }) => void, checks: Check[] = []) 
   return scenario({ name: 'alone', servers: { count: 1, process }, duration: 50, checks })
 }
 
-it('begins with the line of the violating step, and goes on with the test', async () => {
+it('the stack of a failed test starts at the line that caused the violation, followed by the test', async () => {
   function lead(this: { role: string }) {
     this.role = 'leader'
   }
@@ -31,14 +31,14 @@ it('begins with the line of the violating step, and goes on with the test', asyn
   ])
 })
 
-it('begins with the line that has thrown', async () => {
+it('the stack of a failed test starts at the line where a handler threw', async () => {
   const broken = alone(() => {
     throw new Error('broken')
   })
   expect((await framesOf(broken))[0]).toBe("throw new Error('broken')")
 })
 
-it('begins with the failed assertion of a story', async () => {
+it('the stack of a failed test starts at the failed assertion of its script', async () => {
   const asserting = story(
     alone(() => {}),
     () => {
@@ -48,7 +48,7 @@ it('begins with the failed assertion of a story', async () => {
   expect((await framesOf(asserting))[0]).toBe('expect(1).toBe(2)')
 })
 
-it('begins with the check if the step has no observed line', async () => {
+it('the stack of a failed test starts at the check if the violating line is unknown', async () => {
   function hide(this: object) {
     Object.assign(this, { added: true })
   }

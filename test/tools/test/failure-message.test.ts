@@ -19,7 +19,7 @@ class Counter {
   }
 }
 
-it('an error of a handler has its line in the failure file, the message of a test and the report', async () => {
+it("the source line of a handler's error appears in the failure file, the test's message and the HTML report", async () => {
   const servers = { count: 1, process: Counter }
   const counting = scenario({ name: 'counting', servers, duration: 100, checks: [] })
   const result = await run(counting, { seed: 1, trace: true })
@@ -31,7 +31,7 @@ it('an error of a handler has its line in the failure file, the message of a tes
   expect(runReport(result)).toContain(`at Counter.timeout (${place})</pre>`)
 })
 
-it('messages have the names of their senders, and earlier log lines are included', async () => {
+it("a test's failure message names the sender of the triggering request, and includes earlier log lines", async () => {
   const { failures } = await campaign(shop, { seeds: 60 })
   const { seed } = failures.find(({ violations }) => violations[0].check === 'charged-once')!
   const result = await run(shop, { seed, trace: true, quiet: true })

@@ -72,7 +72,7 @@ async function tested(code: Parameters<typeof paying>[0]): Promise<string> {
   )
 }
 
-it('a failure has its steps in their causal order', () => {
+it('a recorded failure lists its steps in causal order', () => {
   expect(failure.situation?.steps).toEqual([
     { text: 'c1 begins an operation', after: [] },
     { text: 'bank gets a request from c1', after: [0] },
@@ -85,19 +85,23 @@ it('a failure has its steps in their causal order', () => {
 it.each([
   ['a fix that a crash undoes', { remembers: 'memory' }, 'fails'],
   [
-    'that fix if the scenario has no crashes',
+    'an in-memory fix in a scenario without crashes',
     { remembers: 'memory', faults: { only: ['loss'] } },
     'survived',
   ],
-  ['that fix if only clients crash', { remembers: 'memory', faults: { nodes: ['client'] } }, 'survived'],
-  ['a fix that another order undoes', { remembers: 'last' }, 'fails'],
+  [
+    'an in-memory fix where only clients crash',
+    { remembers: 'memory', faults: { nodes: ['client'] } },
+    'survived',
+  ],
+  ['a fix that an interleaved request defeats', { remembers: 'last' }, 'fails'],
   ['an incomplete fix with a renamed check', { remembers: 'memory', check: 'single' }, 'fails'],
-  ['a repair with a renamed check', { remembers: 'disk', check: 'single' }, 'unchecked'],
-])('similar plans judge %s', async (_, code, answer) => {
+  ['a complete fix with a renamed check', { remembers: 'disk', check: 'single' }, 'unchecked'],
+])('searchNearby evaluates %s (%j) as "%s"', async (_, code, answer) => {
   expect((await searchNearby(failure, paying(code))).answer).toBe(answer)
 })
 
-it('a test names the step that no longer occurs', async () => {
+it('a test warns once if its stored failure passes because one of its steps no longer occurs', async () => {
   keepRegression('pay.js', { test: 'paying', failure })
   expect(await tested({ retries: 0 })).toMatch(
     /^[^\n]*"bank gets a request from c1 again" no longer occurs, which may only hide the bug\. Commit its file\. [^\n]* --nearby` \[stored-failure-passes\]$/,
@@ -107,7 +111,7 @@ it('a test names the step that no longer occurs', async () => {
   expect(await tested({ retries: 0 })).toBe('')
 })
 
-it('after a deep search, a fix costs few runs and no warning, and the bug is found if it returns', async () => {
+it('a fix verified with SEEDBED_NEARBY later needs few runs and no warning, and a regression is still found', async () => {
   keepRegression('pay.js', { test: 'paying', failure })
   vi.stubEnv('SEEDBED_NEARBY', '1')
   expect(await tested({ remembers: 'disk' })).toMatch(
@@ -134,7 +138,7 @@ it('after a deep search, a fix costs few runs and no warning, and the bug is fou
   expect(await tested({ timeout: 400 })).toMatch(/violates once.*pay\.js\.seedbed\.json/s)
 })
 
-it('a further fault may strike after the accident, and later requests show its damage', async () => {
+it('searchNearby exposes an incomplete fix with a crash and further requests after the original failure', async () => {
   const counting = (stores: 'nothing' | 'memory' | 'disk') =>
     scenario({
       name: 'counting',
@@ -182,7 +186,7 @@ it('a further fault may strike after the accident, and later requests show its d
   expect(runs).toBeLessThan(10)
 })
 
-it('a typo leaves no line, and a bug in watch mode does', async () => {
+it('in watch mode, a real bug is stored as a regression, but an error that looks like a typo is not', async () => {
   vi.stubEnv('VITEST_MODE', 'WATCH')
   await expect(assertPasses(paying(), { file: 'pay.js', report: false })).rejects.toThrow('violates once')
   const lines = readRegressions('pay.js')
@@ -191,7 +195,7 @@ it('a typo leaves no line, and a bug in watch mode does', async () => {
   expect(readRegressions('pay.js')).toEqual(lines)
 })
 
-it('a failure file with sorted keys has the same run', async () => {
+it('a failure file still replays identically after its JSON keys are sorted', async () => {
   const sorted = JSON.stringify(failure, (_, value) =>
     value?.constructor === Object
       ? Object.fromEntries(

@@ -16,7 +16,7 @@ const falling = scenario({
   }),
 })
 
-it('reuses a stored failure only for the same parameters, except for shrunk ones', async () => {
+it('a stored failure applies only to a test with the same parameters, apart from those that were shrunk', async () => {
   const failure = await recordFailure(falling, { seed: 1, parameters: { servers: 2, most: 1 } })
   expect(isSameConfiguration(failure, falling, {})).toBe(true)
   expect(isSameConfiguration(failure, falling, { parameters: { most: 3 } })).toBe(false)

@@ -62,7 +62,7 @@ async function accept(tested, options) {
 
 beforeAll(() => accept(lock()))
 
-test('an accepted failure is recorded with its frequency, counted, and passes with other seeds', async () => {
+test('an accepted failure is recorded with its frequency, and is counted without failing the test on other seeds', async () => {
   expect(readFileSync(accepted, 'utf8')).toMatch(
     /^one-leader: any violation {2}# \d+ of 80 runs, only with faults$/m,
   )
@@ -73,20 +73,20 @@ test('an accepted failure is recorded with its frequency, counted, and passes wi
   )
 })
 
-test('the summary says when it has disappeared', async () => {
+test('the test summary says when an accepted failure no longer occurs', async () => {
   const log = vi.spyOn(console, 'log')
   await check(lock({ leads: () => false }))
   expect(log.mock.calls.join()).toContain('did not occur in 80 runs')
 })
 
-test('a campaign that a new failure ends does not say that the known one has disappeared', async () => {
+test('a campaign stopped by a new failure does not claim that the accepted one has disappeared', async () => {
   const log = vi.spyOn(console, 'log')
   const tested = lock({ leads: () => assert.fail('a new bug') })
   await expect(check(tested)).rejects.toThrow('a new bug')
   expect(log.mock.calls.join()).not.toContain('did not occur')
 })
 
-test('a new bug that occurs only after the known one is found, and replays without the file', async () => {
+test('a new bug that occurs only after an accepted failure is found, and replays without the accepted-causes file', async () => {
   const tested = lock({ later: (server) => server.balance-- })
   const { verdict, findings } = await judgeCampaign(tested, { seeds: 80, accepted })
   expect([verdict, findings[0].failure.plan.ignoredChecks]).toEqual(['fail', ['one-leader']])
@@ -99,15 +99,15 @@ test('a new bug that occurs only after the known one is found, and replays witho
 test.each([
   ['has become more frequent', (_id, hasRestarted) => hasRestarted],
   ['now occurs without faults', (id) => id === 'n3'],
-])('a known failure that %s fails', async (text, leads) => {
+])('an accepted failure fails the test if it %s', async (text, leads) => {
   await expect(check(lock({ leads }))).rejects.toThrow(text)
 })
 
 test.each([
-  ['of 1.3.0 ignores the seeds of blackouts', '', 5, 'pass'],
-  ['of 1.3.0 still notices more failures in other seeds', '', 1, 'fail'],
-  ['of this version includes the seeds of blackouts', '[scenario]\n', 5, 'fail'],
-])('the rate %s', async (_, heading, count, verdict) => {
+  ['1.3.0 is compared without the seeds of the newer blackouts strategy', '', 5, 'pass'],
+  ['1.3.0 still fails the test if the older strategies exceed it', '', 1, 'fail'],
+  ['this version is compared with all seeds, including the blackouts strategy', '[scenario]\n', 5, 'fail'],
+])('the accepted failure rate recorded by %s', async (_, heading, count, verdict) => {
   const file = join(folder, 'rate.txt')
   writeFileSync(file, `${heading}no-joint-restart: any violation  # 1 of 5000 runs, only with faults\n`)
   const process = (env) => ({
@@ -132,7 +132,7 @@ test.each([
   expect((await judgeCampaign(tested, { from: 20, seeds: 60, accepted: file })).verdict).toBe(verdict)
 })
 
-test('an accepted error does not accept another one', async () => {
+test('accepting one uncaught error does not suppress a different one', async () => {
   const options = { accepted: join(folder, 'errors.txt') }
   await accept(lock({ later: (server) => server.log.push(1) }), options)
   await check(lock({ later: (server) => server.log.push(2) }), options)
@@ -155,13 +155,13 @@ test('a violation of determinism cannot be accepted', async () => {
   ).rejects.toThrow('violates determinism')
 })
 
-test('an accepted violation does not excuse another one of the same event', async () => {
+test('an accepted violation does not suppress another violation at the same event', async () => {
   const checks = ['first', 'second'].map((name) => ensure(name, () => false))
   const options = { ...separate(), accepted: ['first: any violation'] }
   await expect(check(variant(lock(), { checks }), options)).rejects.toThrow('violates second')
 })
 
-test('an accepted error hides a later error of its run only if its line has no heading', async () => {
+test('an accepted error hides a later error in the same run only in the old file format without headings', async () => {
   const options = { ...separate(), accepted: join(folder, 'later.txt') }
   const failing = (...messages) => {
     const process = (env) => ({
@@ -181,7 +181,7 @@ test('an accepted error hides a later error of its run only if its line has no h
   await check(failing('known', 'later'), options)
 })
 
-test('an accepted assertion may move to another line, but does not excuse another assertion', async () => {
+test('an accepted assertion failure still matches on another line, but does not suppress a different assertion', async () => {
   const options = separate()
   await accept(
     withRivals(({ balance }) => assert.strictEqual(balance, 1)),
@@ -195,7 +195,7 @@ test('an accepted assertion may move to another line, but does not excuse anothe
   await expect(check(other, options)).rejects.toThrow('now comes from another assertion')
 })
 
-test('an accepted assertion of a story does not excuse an equal one at a second line', async () => {
+test('an accepted assertion failure in a test script does not suppress an identical assertion on a second line', async () => {
   const options = separate()
   const tell = (hasSecond) =>
     story(lock(), async (sim) => {
@@ -213,12 +213,12 @@ test.each([
   ['cannot save ./data/ab', 'cannot save C:\\data\\cd', true],
   ["ENOSPC: no space, mkdir '/a'", "ENOSPC: no space, open '/a'", false],
   ["undefined (reading 'size')", "undefined (reading 'push')", false],
-])('the errors "%s" and "%s" have one id: %s', (one, other, isSame) => {
+])('getFailureId ignores only paths: "%s" and "%s" get the same id: %s', (one, other, isSame) => {
   const idOf = (message) => getFailureId({ check: 'no-uncaught-errors', message })
   expect(idOf(one) === idOf(other)).toBe(isSame)
 })
 
-test('an id of version 1.3.0 with a path still matches', async () => {
+test('an accepted failure id from 1.3.0 that contains a path still matches', async () => {
   const tested = withRivals(() => assert.fail(new Error("cannot open '/data/log'")))
   const ids = [
     'one-leader: any violation',
@@ -227,7 +227,7 @@ test('an id of version 1.3.0 with a path still matches', async () => {
   await check(tested, { ...separate(), accepted: ids })
 })
 
-test('known failures belong to one test and its parameters', async () => {
+test('an accepted failure applies only to the test and parameters that it was accepted for', async () => {
   const options = separate()
   const { servers, checks, duration } = withRivals().options({})
   const tested = scenario({
@@ -241,7 +241,7 @@ test('known failures belong to one test and its parameters', async () => {
     await expect(check(tested, { ...options, ...other })).rejects.toThrow('violates one-leader')
 })
 
-test('accepting excuses a stored failure only if it fails at that moment', async () => {
+test('SEEDBED_ACCEPT suppresses a stored regression only if it fails at the time of acceptance', async () => {
   const options = { ...separate(), store: true, seeds: 40 }
   await expect(check(withRivals(), { ...options, shrink: 50 })).rejects.toThrow('one-leader')
   await accept(withRivals(), options)
@@ -250,7 +250,7 @@ test('accepting excuses a stored failure only if it fails at that moment', async
   await expect(check(withRivals(), options)).rejects.toThrow('it was found before')
 })
 
-test('a stored plan no longer ignores a check whose line is removed', async () => {
+test('a stored regression re-enables a check whose failure is no longer accepted', async () => {
   const options = { ...separate(), store: true }
   const tested = withRivals((server) => server.balance--)
   await expect(check(tested, { ...options, accepted: ['one-leader: any violation'] })).rejects.toThrow(
@@ -259,7 +259,7 @@ test('a stored plan no longer ignores a check whose line is removed', async () =
   await expect(check(withRivals(), options)).rejects.toThrow(/violates one-leader.*it was found before/s)
 })
 
-test('the stored plan of a renamed test counts with every check', async () => {
+test('the stored regression of a renamed test fails that test even if it now violates a different check', async () => {
   const options = { ...separate(), store: true }
   const named = (name) => ({ ...options, name, position: { id: name, tests: [name] } })
   await expect(check(withRivals(), named('old'))).rejects.toThrow('violates one-leader')
@@ -267,7 +267,7 @@ test('the stored plan of a renamed test counts with every check', async () => {
   await expect(check(changed, named('new'))).rejects.toThrow(/violates other.*found before by "old"/s)
 })
 
-test('an interrupted test accepts nothing', async () => {
+test('an interrupted test records no accepted failures', async () => {
   const options = { ...separate(), accepted: join(folder, 'interrupted.txt') }
   const signal = { aborted: false }
   const listener = { onRun: ({ seed }) => (signal.aborted = seed >= 3) }
@@ -278,7 +278,7 @@ test('an interrupted test accepts nothing', async () => {
   expect([verdict, existsSync(options.accepted)]).toEqual(['fail', false])
 })
 
-test('each owner has its own lines, and the command shares those of its tests', () => {
+test('accepted causes are kept per test, and are shared between each test and the command line', () => {
   const file = join(folder, 'owners.txt')
   const [a, b, command] = ['a "x"]', 'b', undefined].map((test) => ({ test, configuration: ', size=2' }))
   for (const [id, owner] of [
@@ -294,7 +294,7 @@ test('each owner has its own lines, and the command shares those of its tests', 
   expect(ids).toEqual(['a: 1,a: 2,all: 1', 'b: 1,all: 1', 'a: 1,a: 2,b: 1,all: 1', ''])
 })
 
-test('accepting again updates counts, and keeps comments and the lines of earlier versions', () => {
+test('accepting a failure again updates its counts, and keeps comments and entries from earlier versions', () => {
   const file = join(folder, 'old.txt')
   writeFileSync(file, '# why\r\na: old\r\nb: new  # 1 of 9 runs, only with faults\r\n')
   const frequency = { count: 2, runs: 10, occursWithoutFaults: true }
@@ -317,7 +317,7 @@ test('accepting again updates counts, and keeps comments and the lines of earlie
   })
 })
 
-test('the comparison of frequencies agrees with exact arithmetic', () => {
+test("isMoreFrequent agrees with Fisher's exact test computed with bigints", () => {
   const choose = (n, k) =>
     k < 0 || k > n ? 0n : k === 0 ? 1n : (choose(n - 1, k - 1) * BigInt(n)) / BigInt(k)
   for (let before = 0; before <= 40; before++)

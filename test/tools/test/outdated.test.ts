@@ -47,30 +47,37 @@ const uses = listCommonPlanTraits(failure, billing())
 const invoices = { request: (n: number) => ({ invoice: { id: n } }), read: (input: any) => input.invoice.id }
 
 it.each([
-  ['another form of requests', invoices, 'requests {bill, f}'],
-  ['another word in its requests', { request: (n: number) => ({ f: 'book', bill: `b${n}` }) }, 'f: "pay"'],
-  ['another type in its requests', { request: (n: number) => ({ f: 'pay', bill: n }) }, 'bill: string'],
+  ['a different request shape', invoices, 'requests {bill, f}'],
+  ['a different operation name', { request: (n: number) => ({ f: 'book', bill: `b${n}` }) }, 'f: "pay"'],
+  [
+    'a different field type in its requests',
+    { request: (n: number) => ({ f: 'pay', bill: n }) },
+    'bill: string',
+  ],
   ['no crashes', { faults: { only: ['loss'] } }, 'the fault crash'],
-  ['no losses', { faults: { only: ['crash'] } }, 'lost messages'],
+  ['no message loss', { faults: { only: ['crash'] } }, 'lost messages'],
   ['crashes only of clients', { faults: { nodes: ['client'] } }, 'faults of till'],
-  ['another node', { node: 'shop' }, '"till"'],
-])('a plan is outdated in a scenario with %s, and its renewed plan is not', async (_, change, reason) => {
-  const now = { scenario: billing(change) }
-  const outdated = await detectOutdatedRegression({ failure, uses }, now)
-  expect(outdated?.reason).toContain(reason)
-  validateFailure(outdated!.renewed, now.scenario)
-  expect(await detectOutdatedRegression({ failure: outdated!.renewed, uses }, now)).toBeUndefined()
-})
+  ['a renamed node', { node: 'shop' }, '"till"'],
+])(
+  'a stored plan is detected as outdated, and is renewed, if the scenario now has %s',
+  async (_, change, reason) => {
+    const now = { scenario: billing(change) }
+    const outdated = await detectOutdatedRegression({ failure, uses }, now)
+    expect(outdated?.reason).toContain(reason)
+    validateFailure(outdated!.renewed, now.scenario)
+    expect(await detectOutdatedRegression({ failure: outdated!.renewed, uses }, now)).toBeUndefined()
+  },
+)
 
 it.each([
   ['no change', {}],
   ['more faults', { faults: { only: ['loss', 'crash', 'pause', 'duplicate'] } }],
   ['further requests', { request: (n: number) => (n === 2 ? { f: 'pay', bill: 'x1' } : { f: 'list' }) }],
-])('a plan stays current in a scenario with %s', async (_, change) => {
+])('a stored plan stays valid in a scenario with %s', async (_, change) => {
   expect(await detectOutdatedRegression({ failure, uses }, { scenario: billing(change) })).toBeUndefined()
 })
 
-it('a line of 1.1.0 is outdated only if its requests are gone and it fails in a new way', async () => {
+it('a regression stored by 1.1.0 is outdated only if its request format is gone and it fails in a new way', async () => {
   expect((await detectOutdatedRegression({ failure }, { scenario: billing(invoices) }))?.reason).toContain(
     '{bill, f}',
   )

@@ -78,31 +78,31 @@ describe('a stored failure', () => {
   it.each([
     ['has moved', 'new/deep/till.test.ts', 'till'],
     ['has moved, and its scenario has another name', 'new/till.test.ts', 'sales'],
-  ])('fails its test after the test file %s', async (_, path, name) => {
+  ])('still fails its test after the test file %s', async (_, path, name) => {
     rmSync(await withStoredFailure('old/till.test.ts'))
     const left = join('old', 'till.test.ts.seedbed.json')
     expect(await outcome(tillOf({ name }), testFile(path))).toContain(`runs first: ${left}`)
     expect(warnings).toEqual([expect.stringContaining(`${left} belongs to no test file`)])
   })
 
-  it('fails its test after the scenario has got another name', async () => {
+  it('still fails its test after the scenario is renamed', async () => {
     const file = await withStoredFailure('till.test.ts')
     expect(await outcome(tillOf({ name: 'sales' }), file)).toContain('found before by "till"')
   })
 
-  it('does not fail another scenario of its name after a move', async () => {
+  it('does not fail a different scenario with the same name after its test file is removed', async () => {
     rmSync(await withStoredFailure('old/till.test.ts'))
     expect(await outcome(tillOf({ hasFaults: false }), testFile('calm.test.ts'))).toBe('passes')
     expect(await outcome(tillOf({ node: 'shop' }), testFile('shop.test.ts'))).toBe('passes')
   })
 
-  it('is left to its own test if another file has a test of its name', async () => {
+  it('is not replayed by a test with the same name in another file', async () => {
     await withStoredFailure('a/till.test.ts')
     expect(await outcome(tillOf(), testFile('b/till.test.ts'))).toBe('passes')
     expect(warnings).toEqual([])
   })
 
-  it('reaches only its own test of two with one name, also if one runs alone', async () => {
+  it('fails only the right one of two tests with the same name, even if one runs alone', async () => {
     const file = await withStoredFailure('till.test.ts')
     const calm = tillOf({ hasFaults: false })
     expect(await outcome(tillOf(), file)).toContain('found before')
@@ -115,7 +115,7 @@ describe('a stored failure', () => {
     expect(readRegressions(alone)).toHaveLength(1)
   })
 
-  it('keeps the layout that a formatter has given its file', async () => {
+  it('leaves its file unchanged if a formatter has reformatted it', async () => {
     const file = await withStoredFailure('till.test.ts')
     const formatted = JSON.stringify(JSON.parse(readFileSync(regressionsFile(file), 'utf8')), null, 2)
     writeFileSync(regressionsFile(file), formatted)
@@ -123,7 +123,7 @@ describe('a stored failure', () => {
     expect(readFileSync(regressionsFile(file), 'utf8')).toBe(formatted)
   })
 
-  it('of an earlier release, which names no owner, fails its test before and after a move', async () => {
+  it('from an earlier release still fails its test, before and after the test file moves', async () => {
     const released = join(import.meta.dirname, '../../released/fixtures/election')
     const { election } = await import(join(released, 'election.mjs'))
     const text = readFileSync(join(released, 'check.mjs.seedbed.json'), 'utf8')

@@ -27,7 +27,7 @@ beforeEach(() => {
 afterEach(() => rmSync(folder, { recursive: true }))
 
 describe('the stored failures of a test', () => {
-  it('are unique and sorted', () => {
+  it('are deduplicated and sorted', () => {
     expect(readRegressions(testFile)).toEqual([])
     const found = [failure(20, 'b'), failure(3, 'b'), failure(3, 'a'), failure(20, 'b')]
     for (const one of found) keepRegression(testFile, { test: 'ring', failure: one })
@@ -44,7 +44,7 @@ describe('the stored failures of a test', () => {
     expect(readdirSync(folder)).toEqual(['ring.test.ts.seedbed.json'])
   })
 
-  it('are all kept if they have the same check and seed, but other plans', () => {
+  it('are all kept if they have the same check and seed but different plans', () => {
     for (const input of ['buy', 'refund', 'buy']) {
       const plan = { operations: [{ id: 1, input, client: 'c1', at: 1 }], faults: [] }
       keepRegression(testFile, { test: 'ring', failure: { ...failure(0, 'a'), plan } })
@@ -55,21 +55,21 @@ describe('the stored failures of a test', () => {
     ])
   })
 
-  it('are reported if no test has their name', () => {
+  it('cause a warning if their test no longer exists', () => {
     for (const test of ['old ring', 'star']) keepRegression(testFile, { test, failure: failure(0, 'a') })
     expect(collectOrphanWarnings(testFile, ['new ring', 'star'])).toEqual([
       expect.stringContaining('failures of "old ring"'),
     ])
   })
 
-  it('are reported if their test file is gone', () => {
+  it('cause a warning if their test file no longer exists', () => {
     keepRegression(testFile, { test: 'ring', failure: failure(0, 'a') })
     expect(collectStrayFileWarnings([testFile])).toEqual([expect.stringContaining('belongs to no test file')])
     writeFileSync(testFile, '')
     expect(collectStrayFileWarnings([testFile])).toEqual([])
   })
 
-  it('survive a merge that keeps both sides, and an error names the line and the field', () => {
+  it('are readable after a Git merge drops a comma, while conflict markers and invalid fields are reported', () => {
     for (const seed of [1, 2]) keepRegression(testFile, { test: 'ring', failure: failure(seed, 'a') })
     const text = readFileSync(regressionsFile(testFile), 'utf8')
     const read = (from: string, to: string) => {
@@ -81,7 +81,7 @@ describe('the stored failures of a test', () => {
     expect(() => read('"seed":2', '"seed":"two"')).toThrow(/line 5: .*seed must be .*, but got "two"/)
   })
 
-  it('keep the marks of both branches if a merge leaves two lines of one failure', () => {
+  it('combine the flags of duplicate entries that a Git merge has left', () => {
     const line = { test: 'ring', failure: failure(1, 'a') }
     const fixed = { followed: 1, digests: [] }
     writeFileSync(
@@ -97,7 +97,7 @@ describe('the stored failures of a test', () => {
     expect(readRegressions(testFile)).toMatchObject([{ fixed, shared: true }, { failure: { seed: 2 } }])
   })
 
-  it('can be retired by deleting any line, in any editor', () => {
+  it('stay readable after an editor deletes any entry and adds a BOM and CRLF', () => {
     for (const seed of [1, 2]) keepRegression(testFile, { test: 'ring', failure: failure(seed, 'a') })
     const lines = readFileSync(regressionsFile(testFile), 'utf8').split('\n')
     for (const [retired, left] of [
@@ -110,7 +110,7 @@ describe('the stored failures of a test', () => {
     }
   })
 
-  it('are not lost if the file is damaged', () => {
+  it('are not overwritten if their file is corrupt', () => {
     writeFileSync(regressionsFile(testFile), '{ "regressions": [{ "test": 1')
     expect(() => readRegressions(testFile)).toThrow(/ring\.test\.ts\.seedbed\.json: line 1/)
     expect(() => keepRegression(testFile, { test: 'x', failure: failure(1, 'a') })).toThrow('line 1')

@@ -44,14 +44,14 @@ describe('a failing test', () => {
     rmSync(join(file, '..'), { recursive: true })
   })
 
-  it('prints the violation, and stores the plan and prints its replay before it shrinks', async () => {
+  it('prints the violation and the replay command, and stores the failure, before it starts shrinking', async () => {
     await fail()
     expect(printed[0]).toBe('|seedbed: "crashing": seed 0 violates stays-up: n1 went down\n')
     expect(printed[1]).toMatch(/^5,true\|.*To replay it: /)
     expect(stored()).toEqual([[1, undefined]])
   })
 
-  it('continues to shrink the plan of a run that timed out, and replaces its line', async () => {
+  it('resumes shrinking that timed out in the previous run, and replaces the stored failure', async () => {
     const limit = vi.spyOn(TimeLimit.prototype, 'aborted', 'get').mockImplementation(() => printed.length > 1)
     await fail()
     expect(stored()).toEqual([[5, true]])

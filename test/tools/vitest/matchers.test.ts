@@ -17,7 +17,7 @@ const operation = (id: number, invoked: number, input: unknown, output?: unknown
 })
 const write = operation(1, 0, { f: 'write', value: 1 })
 
-describe('matchers', () => {
+describe('the vitest matchers', () => {
   it('toBeLinearizable explains why a history is not linearizable', () => {
     expect([write, operation(2, 10, { f: 'read' }, 1)]).toBeLinearizable(register())
     const stale = [write, operation(2, 10, { f: 'read' }, null)]
@@ -26,7 +26,7 @@ describe('matchers', () => {
     expect(() => expect([write]).not.toBeLinearizable(register())).toThrow('the history is linearizable')
   })
 
-  it('toPass and toHaveReached describe the result of a run', async () => {
+  it('toPass and toHaveReached assert on a run result, and explain a mismatch', async () => {
     const result = await run(raftKv, { seed: 7 })
     expect(result).toPass()
     const [state] = result.reached

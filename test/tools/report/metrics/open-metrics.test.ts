@@ -13,13 +13,13 @@ function valuesOf(metrics: ReturnType<typeof metricsOf>, name: string, node: str
     .map(({ value }) => value)
 }
 
-describe('the metrics of a run', () => {
+describe('the OpenMetrics export of a run', () => {
   it.each([
     ['raft-kv', raftKv, [1]],
     ['shop', shop, [1, 2, 3]],
     ['resilient-calls', resilientCalls, [1]],
     ['work-queue', workQueue, [1, 2]],
-  ])('of %s count what its trace and its history have', { tags: 'long' }, async (_name, subject, seeds) => {
+  ])('has counts that match the trace and history of %s', { tags: 'long' }, async (_name, subject, seeds) => {
     for (const seed of seeds) {
       const { events, metrics } = countedTwice(
         await run(subject, { seed, trace: true, parameters: { seconds: 4 } }),
@@ -28,7 +28,7 @@ describe('the metrics of a run', () => {
     }
   })
 
-  it('have samples by virtual time, which begins with 2020', async () => {
+  it('timestamps samples in simulated time, starting on 1 January 2020', async () => {
     const text = toOpenMetrics(await run(queue({ at: [100] }), { seed: 1, trace: true }), { step: 500 })
     const sent = text.split('\n').filter((line) => /^seedbed_messages_sent_total.*"n1"/.test(line))
     expect(sent.map((line) => line.split(' ').slice(-2))).toEqual([
@@ -38,7 +38,7 @@ describe('the metrics of a run', () => {
     ])
   })
 
-  it('say how many requests a service works on, and how many wait', async () => {
+  it('reports the requests in progress and the queue length of a service', async () => {
     // They arrive at 105, 115 and 125 ms; each takes 20 ms of work, and 10 ms to ask n3.
     const result = await run(queue({ at: [100, 110, 120], duration: 250 }), { seed: 1, trace: true })
     const metrics = metricsOf(result, 10)
@@ -54,7 +54,7 @@ describe('the metrics of a run', () => {
     expect(sum('seedbed_service_response_time_seconds')).toBe(0.15)
   })
 
-  it('do not count a request as worked on that found the queue full', async () => {
+  it('records no service time for a request that a full queue rejected', async () => {
     const full = await run(queue({ at: [100, 100, 100, 100] }), { seed: 1, trace: true })
     const outcomes = metricsOf(full, 1000).get('seedbed_service_response_time_seconds')
     expect(lastBy(outcomes, 'outcome')).toMatchObject({ rejected: 1 })
@@ -64,7 +64,7 @@ describe('the metrics of a run', () => {
     })
   })
 
-  it('show a node that is down, with what it worked on gone', async () => {
+  it('shows a crashed node as down, with no requests in progress', async () => {
     const faults = [at(110).crash('n2').until(150)] as const
     const result = await run(queue({ at: [100], faults, duration: 200 }), { seed: 1, trace: true })
     const metrics = metricsOf(result, 10)
@@ -74,7 +74,7 @@ describe('the metrics of a run', () => {
     expect(inForce.map(({ labels }) => labels.fault)).toEqual(['crash', 'crash', 'crash', 'crash'])
   })
 
-  it('keep what users write as text, and no more than fifty names of messages', async () => {
+  it('escapes user text in labels, and limits message types to 50', async () => {
     const text = 'a "b"\\\r\n# EOF'
     const long = 'x'.repeat(99)
     class Talker {
@@ -96,7 +96,7 @@ describe('the metrics of a run', () => {
     expect(Object.keys(sent)).toHaveLength(51)
   })
 
-  it('need the whole trace, and a step above 0', async () => {
+  it('rejects a partial trace and a sampling step of 0', async () => {
     const excerpt = await run(queue({ at: [] }), { seed: 1, trace: true, traceAround: [10] })
     expect(() => toOpenMetrics(excerpt)).toThrow('a run must be traced as a whole')
     const traced = await run(queue({ at: [] }), { seed: 1, trace: true })

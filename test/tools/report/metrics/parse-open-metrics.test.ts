@@ -4,10 +4,10 @@ import { parseOpenMetrics } from 'seedbed/report'
 const histogram = (...buckets: string[]): string =>
   ['# TYPE h histogram', ...buckets.map((bucket) => `h_bucket${bucket}`)].join('\n')
 
-describe('OpenMetrics text is refused, with its line,', () => {
+describe('parseOpenMetrics', () => {
   it.each([
-    ['without an end', 'a 1', 'line 1: the text ends with "a 1", not with "# EOF"'],
-    ['with text after its end', '# EOF\na 1', 'line 2: the text ends with "a 1"'],
+    ['without # EOF', 'a 1', 'line 1: the text ends with "a 1", not with "# EOF"'],
+    ['with content after # EOF', '# EOF\na 1', 'line 2: the text ends with "a 1"'],
     ['with an empty line', 'a 1\n\nb 2\n# EOF', 'line 2: it is empty'],
     ['with carriage returns', 'a 1\r\n# EOF', 'line 1: it ends with a carriage return'],
     ['with comments', '# a comment\n# EOF', 'line 1: "# a comment" is not "# TYPE", "# UNIT" or "# HELP"'],
@@ -17,13 +17,13 @@ describe('OpenMetrics text is refused, with its line,', () => {
       'line 1: "counte" is not a type of metrics; did you mean "counter"?',
     ],
     [
-      'with a type that comes late',
+      'with # TYPE after the samples',
       'a 1\n# TYPE a gauge\n# EOF',
       'line 2: "# TYPE a" comes after samples of a',
     ],
     ['with two types', '# TYPE a gauge\n# TYPE a gauge\n# EOF', 'line 2: "# TYPE a" is there twice'],
     [
-      'with a unit that the name has not',
+      'with a unit that is not the suffix of the name',
       '# UNIT a seconds\n# EOF',
       'line 1: the name a does not end with its unit',
     ],
@@ -33,7 +33,7 @@ describe('OpenMetrics text is refused, with its line,', () => {
       'line 3: a belongs to the metric a, whose lines have ended',
     ],
     [
-      'with a counter of another name',
+      'with a counter sample that lacks _total',
       '# TYPE a counter\na 1\n# EOF',
       'line 2: a is a counter; its samples are called a_total, a_created',
     ],
@@ -42,12 +42,12 @@ describe('OpenMetrics text is refused, with its line,', () => {
       '# TYPE a counter\na_total -1\n# EOF',
       'line 2: a_total counts, and cannot be -1',
     ],
-    ['with a name that is none', '1a 1\n# EOF', 'line 1: "1a 1" does not begin with the name of a metric'],
+    ['with an invalid metric name', '1a 1\n# EOF', 'line 1: "1a 1" does not begin with the name of a metric'],
     ['with a hyphen in a name', 'a-b 1\n# EOF', 'line 1: "-b 1" is not a space and a value'],
     ['with a label without quotes', 'a{x=1} 1\n# EOF', 'line 1: "x=1} 1" does not begin with a label'],
     ['with a label twice', 'a{x="1",x="2"} 1\n# EOF', 'line 1: the label "x" is there twice'],
     [
-      'with a value that is none',
+      'with an invalid value',
       'a undefined\n# EOF',
       'line 1: "undefined" is not a value (allowed: a number, +Inf, -Inf, NaN)',
     ],
@@ -64,7 +64,7 @@ describe('OpenMetrics text is refused, with its line,', () => {
       'line 3: the series a{x="1"} was there before',
     ],
     [
-      'with time that goes back',
+      'with decreasing timestamps',
       'a 1 20\na 1 10\n# EOF',
       'line 2: the time of a{} is not after that of the sample before, in line 1',
     ],
@@ -84,7 +84,7 @@ describe('OpenMetrics text is refused, with its line,', () => {
       'line 3: the bucket le="1.0" comes after le="2"',
     ],
     [
-      'with a count of its own',
+      'with a histogram count that differs from the +Inf bucket',
       `${histogram('{le="+Inf"} 1')}\nh_count 2\nh_sum 1\n# EOF`,
       'line 3: h_count is 2, and the bucket le="+Inf" holds 1',
     ],
@@ -93,12 +93,12 @@ describe('OpenMetrics text is refused, with its line,', () => {
       '# TYPE a info\na_info 2\n# EOF',
       'line 2: a_info is an info, whose value is 1, not 2',
     ],
-  ])('%s', (_what, text, message) => {
+  ])('reports the line number of the error in a text %s', (_what, text, message) => {
     expect(() => parseOpenMetrics(text)).toThrow(message)
   })
 })
 
-it('OpenMetrics text of all types is read', () => {
+it('parseOpenMetrics parses gauges, histograms, state sets, summaries, counters and untyped metrics', () => {
   const text = `# TYPE up gauge
 # HELP up Whether "it" is \\"up\\".
 up{node="a\\"b\\\\c\\nd",x=""} 1 12.5

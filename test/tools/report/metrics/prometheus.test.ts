@@ -27,7 +27,7 @@ interface Dashboard {
   }[]
 }
 
-describe.skipIf(!present)('Prometheus itself (which `apt-get install prometheus` brings)', () => {
+describe.skipIf(!present)('a real Prometheus server with the exported metrics', () => {
   const folder = mkdtempSync(join(tmpdir(), 'seedbed-prometheus-'))
   const data = join(folder, 'data')
   let server: ChildProcess | undefined
@@ -89,20 +89,20 @@ describe.skipIf(!present)('Prometheus itself (which `apt-get install prometheus`
     return shown
   }
 
-  it('accepts the alert rules', () => {
+  it('accepts the generated alert rules', () => {
     const rules = join(folder, 'rules.yml')
     writeFileSync(rules, alertRules())
     expect(String(execFileSync('promtool', ['check', 'rules', rules]))).toMatch(/SUCCESS: \d+ rules found/)
   })
 
-  it('answers the queries of the dashboard', async () => {
+  it('returns data for the queries of the generated dashboard', async () => {
     const shown = await shownBy(orders)
     const empty = [...shown].filter(([, series]) => series.length === 0).map(([name]) => name)
     // Nothing of that kind has happened in this run.
     expect(empty.filter((name) => !/^(Faults|Nodes that are down|Alerts)|: lost$/.test(name))).toEqual([])
   })
 
-  it('finds exact rates and times', async () => {
+  it('computes the expected request rate and response time percentile', async () => {
     const shown = await shownBy(steady)
     /** Where the run is neither at its beginning nor at its end. */
     const middle = (name: string, node: string): Set<string> => {

@@ -4,21 +4,21 @@ import { serviceLaws } from 'seedbed/report'
 import { Context, deploy, openLoop, poisson, remote, Service } from 'seedbed/protocols/service'
 import { queue } from '../queue.js'
 
-describe('the laws of queues', () => {
-  it('hold exactly where a run begins and ends without requests', async () => {
+describe('serviceLaws (queueing theory)', () => {
+  it("matches Little's law exactly if a run starts and ends idle", async () => {
     const [shop] = serviceLaws(await run(queue({ at: [100, 110, 120, 400] }), { seed: 1, trace: true }))
     expect(shop).toMatchObject({ node: 'n2', throughput: 4, serviceTime: 30, responseTime: 45, places: 1 })
     expect(shop.working).toEqual({ law: 0.12, measured: 0.12 })
     expect(shop.present).toEqual({ law: 0.18, measured: 0.18 })
   })
 
-  it('show requests that were never answered', async () => {
+  it('shows a gap between predicted and measured load if a request is never answered', async () => {
     const faults = [at(120).crash('n2').until(200)]
     const [shop] = serviceLaws(await run(queue({ at: [100, 300], faults }), { seed: 1, trace: true }))
     expect(shop.working).toEqual({ law: 0.03, measured: 0.045 })
   })
 
-  it('expect of a queue by chance what Erlang found', async () => {
+  it('predicts the M/M/2 response time for Poisson arrivals', async () => {
     class Shop extends Service {
       constructor(env: Env) {
         super(env, { concurrency: 2, serviceTime: exponential(20) })

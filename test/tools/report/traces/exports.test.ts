@@ -63,7 +63,7 @@ const nothing = scenario({
 })
 
 describe('toMermaid', () => {
-  it('draws the part of a failure that explains it', async () => {
+  it('draws the steps that explain a Raft failure as a sequence diagram', async () => {
     const diagram = toMermaid(await raftFailure())
     await expect(diagram).toMatchFileSnapshot('raft-failure.mmd')
   })
@@ -81,7 +81,7 @@ describe('toMermaid', () => {
     expect(lines.filter((one) => !line.test(one) || /style|classDef/.test(one))).toEqual([])
   })
 
-  it('fits a page, however many nodes receive a message', async () => {
+  it('stays within 40 lines for a broadcast among 60 nodes', async () => {
     const process = (env: Env): Process => ({
       start: () => {
         if (env.id === 'n1') for (const peer of env.peers) env.send(peer, { type: 'charge' })
@@ -102,7 +102,7 @@ describe('toMermaid', () => {
     expect(lines.at(-1)).toContain('VIOLATION')
   })
 
-  it('says that nothing was violated', async () => {
+  it('draws only a "no check was violated" note for a passing run', async () => {
     expect(toMermaid(await run(nothing, { seed: 1, trace: true }))).toBe(
       'sequenceDiagram\n  participant p1 as run\n  Note over p1: nothing, seed 1: no check was violated\n',
     )
@@ -140,7 +140,7 @@ function readLog(log: string): { events: Logged[]; refused: Logged[] } {
 }
 
 describe('toShiViz', () => {
-  it('writes consistent clocks, also for the end of a run', async () => {
+  it('writes consistent vector clocks, even if only the last events are exported', async () => {
     const result = await raftFailure()
     const [whole, end] = [10_000, 200].map((last) => readLog(toShiViz(result, { last })))
     expect(whole.events[0].event).toBe('started')
@@ -153,13 +153,13 @@ describe('toShiViz', () => {
     }
   })
 
-  it('keeps one event on each line, and names that are no properties of objects', async () => {
+  it('writes one event per line, and escapes node names such as "constructor"', async () => {
     const { events, refused } = readLog(toShiViz(await run(echoes, { seed: 1, trace: true })))
     expect(refused).toEqual([])
     expect(new Set(events.map(({ host }) => host))).toEqual(new Set(['%63onstructor', 'style-x.end', 'c1']))
   })
 
-  it('accepts a run in which little happens', async () => {
+  it('exports a run with a single event', async () => {
     expect(readLog(toShiViz(await run(nothing, { seed: 1, trace: true }))).events).toHaveLength(1)
   })
 })
@@ -167,9 +167,9 @@ describe('toShiViz', () => {
 describe('toPerfetto', () => {
   it.each([
     ['a failure of Raft', raftFailure],
-    ['nasty names', () => run(echoes, { seed: 1, trace: true })],
-    ['a run in which little happens', () => run(nothing, { seed: 1, trace: true })],
-  ])('keeps the rules of the format: %s', async (_name, made) => {
+    ['names with special characters', () => run(echoes, { seed: 1, trace: true })],
+    ['a run with a single event', () => run(nothing, { seed: 1, trace: true })],
+  ])('writes valid trace events for %s', async (_name, made) => {
     const result = await made()
     const { traceEvents } = toPerfetto(result)
     const tracks = new Map<number, { pid: number; end: number; last?: number }>()

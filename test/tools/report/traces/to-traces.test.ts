@@ -28,8 +28,8 @@ function tree(spans: readonly Placed[], of?: string, depth = 0): string[] {
     })
 }
 
-describe('the traces of a run', () => {
-  it('say what came of what, also where a request had to wait for its turn', async () => {
+describe('the OpenTelemetry traces of a run', () => {
+  it('nest each span under its cause, even if a request was queued', async () => {
     const result = await run(queue({ at: [100, 110] }), { seed: 1, trace: true })
     expect(tree(spansOf(result))).toEqual([
       '100-140 n1 call sell',
@@ -43,7 +43,7 @@ describe('the traces of a run', () => {
     ])
   })
 
-  it('say what got no answer', async () => {
+  it('give an error status to calls without a response', async () => {
     const faults = [at(110).crash('n2').until(150)]
     const result = await run(queue({ at: [100], faults }), { seed: 1, trace: true })
     expect(tree(spansOf(result))).toEqual([
@@ -56,27 +56,23 @@ describe('the traces of a run', () => {
     ['raft-kv', raftKv],
     ['shop', shop],
     ['resilient-calls', resilientCalls],
-  ])(
-    'of %s keep the rules of OTLP, and count what its metrics count',
-    { tags: 'long' },
-    async (_name, subject) => {
-      const result = await run(subject, { seed: 1, trace: true, parameters: { seconds: 4 } })
-      const spans = spansOf(result)
-      const byId = new Map(spans.map((span) => [span.spanId, span]))
-      expect(byId.size).toBe(spans.length)
-      const wrong = spans.filter(
-        ({ traceId, spanId, parentSpanId, name, startTimeUnixNano, endTimeUnixNano }) =>
-          !/^[0-9a-f]{32}$/.test(traceId) ||
-          !/^(?!0+$)[0-9a-f]{16}$/.test(spanId) ||
-          name === '' ||
-          BigInt(endTimeUnixNano) < BigInt(startTimeUnixNano) ||
-          (parentSpanId !== undefined && byId.get(parentSpanId)?.traceId !== traceId),
-      )
-      expect(wrong).toEqual([])
-      const requests: Record<string, number> = {}
-      for (const { kind, node } of spans) if (kind === 2) requests[node] = (requests[node] ?? 0) + 1
-      expect(requests).toEqual(lastBy(metricsOf(result, 10_000).get('seedbed_service_requests'), 'node'))
-      expect(spans.filter(({ kind }) => kind === 1)).toHaveLength(result.history.length)
-    },
-  )
+  ])('are valid OTLP and agree with the metrics for %s', { tags: 'long' }, async (_name, subject) => {
+    const result = await run(subject, { seed: 1, trace: true, parameters: { seconds: 4 } })
+    const spans = spansOf(result)
+    const byId = new Map(spans.map((span) => [span.spanId, span]))
+    expect(byId.size).toBe(spans.length)
+    const wrong = spans.filter(
+      ({ traceId, spanId, parentSpanId, name, startTimeUnixNano, endTimeUnixNano }) =>
+        !/^[0-9a-f]{32}$/.test(traceId) ||
+        !/^(?!0+$)[0-9a-f]{16}$/.test(spanId) ||
+        name === '' ||
+        BigInt(endTimeUnixNano) < BigInt(startTimeUnixNano) ||
+        (parentSpanId !== undefined && byId.get(parentSpanId)?.traceId !== traceId),
+    )
+    expect(wrong).toEqual([])
+    const requests: Record<string, number> = {}
+    for (const { kind, node } of spans) if (kind === 2) requests[node] = (requests[node] ?? 0) + 1
+    expect(requests).toEqual(lastBy(metricsOf(result, 10_000).get('seedbed_service_requests'), 'node'))
+    expect(spans.filter(({ kind }) => kind === 1)).toHaveLength(result.history.length)
+  })
 })
