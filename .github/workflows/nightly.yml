@@ -21,7 +21,7 @@ jobs:
       - run: npm ci
       # The first seed is the date with six zeros, so no two nights share a seed.
       - run: npm run bench -- correct --from "$(date -u +%Y%m%d)000000" --seeds 200000
-      - run: MUTANTS=all npx vitest run --project unit test/tools/report/no-gap.test.js
+      - run: MUTANTS=all npx vitest run --project unit test/tools/report/causes/select-steps.test.js
       - if: failure()
         uses: actions/upload-artifact@v4
         with:

@@ -1,0 +1,271 @@
+import { describe, expect, it } from 'vitest'
+import {
+  HistoryFormatError,
+  HistoryReader,
+  readHistory,
+  type Operation,
+} from '../../../../src/checks/history/index.js'
+
+it.each<[string, (levels: number) => string]>([
+  [
+    'JSON',
+    (n) =>
+      `{"process": 0, "type": "invoke", "f": "write", "value": ${'['.repeat(n - 1)}"[{"${']'.repeat(n - 1)}}`,
+  ],
+  ['EDN', (n) => `{:process 0 :type :invoke :f :write :value ${'#{'.repeat(n - 1)}${'}'.repeat(n - 1)}}`],
+  ['tags of EDN', (n) => `{:process 0 :type :invoke :f :write :value ${'#a '.repeat(n - 1)}1}`],
+  ['a log', (n) => `0\t:invoke\t:write\t${'{:a '.repeat(n)}1${'}'.repeat(n)}`],
+])('readHistory accepts 1,000 levels of nesting in %s, and rejects more', (_format, nested) => {
+  expect(readHistory(nested(1000))).toHaveLength(1)
+  for (const levels of [1001, 50_000])
+    expect(() => readHistory(nested(levels))).toThrow(
+      'history:1: found a value that is nested too deeply; expected at most 1000 levels',
+    )
+})
+
+describe('readHistory', () => {
+  it('reads the log of a compare-and-set register', () => {
+    const history = readHistory([
+      'INFO  jepsen.util - 4\t:invoke\t:read\tnil',
+      'INFO  jepsen.util - 3   :invoke :cas    [1 2]',
+      'INFO  jepsen.util - 4\t:ok\t:read\tnil',
+      'INFO  jepsen.util - 3\t:fail\t:cas\t[1 2]',
+      'INFO  jepsen.util - 5\t:invoke\t:write\t7',
+      'INFO  jepsen.util - 5\t:info\t:write\t:timed-out',
+      'INFO  jepsen.util - 6\t:invoke\t:read\tnil',
+      'INFO  jepsen.util - 6\t:fail\t:read\t:timed-out',
+    ])
+    expect(history).toEqual([
+      { id: 0, process: 4, input: { f: 'read' }, invoked: 1, outcome: 'ok', completed: 3, output: null },
+      {
+        id: 1,
+        process: 3,
+        input: { f: 'cas', from: 1, to: 2 },
+        invoked: 2,
+        outcome: 'ok',
+        completed: 4,
+        output: false,
+      },
+      { id: 2, process: 5, input: { f: 'write', value: 7 }, invoked: 5, outcome: 'info', completed: 6 },
+      { id: 3, process: 6, input: { f: 'read' }, invoked: 7, outcome: 'fail', completed: 8 },
+    ])
+  })
+  it('reads EDN maps, records and vectors, and skips nemesis events', () => {
+    const lines = [
+      '[{:process :nemesis, :type :info, :f :start, :value nil}',
+      '{:process 0, :type :invoke, :f :append, :key "x", :value "a b", :time 12}',
+      '#jepsen.history.Op{:index 1, :process 0, :type :ok, :f :append, :key "x", :value "a b"}',
+      '{:process 0, :type :invoke, :f :get, :key "x", :value nil}',
+      '{:process 0, :type :ok, :f :get, :key "x", :value "a b"}]',
+    ]
+    expect(readHistory(lines)).toEqual([
+      {
+        id: 0,
+        process: 0,
+        input: { f: 'append', key: 'x', value: 'a b' },
+        invoked: 2,
+        outcome: 'ok',
+        completed: 3,
+      },
+      {
+        id: 1,
+        process: 0,
+        input: { f: 'get', key: 'x' },
+        invoked: 4,
+        outcome: 'ok',
+        completed: 5,
+        output: 'a b',
+      },
+    ])
+  })
+  it('reads JSON with one object per line', () => {
+    const text =
+      '{"process":0,"type":"invoke","f":"cas","value":[1,2]}\n{"process":0,"type":"ok","f":"cas","value":[1,2]}\n'
+    expect(readHistory(text)).toMatchObject([{ input: { f: 'cas', from: 1, to: 2 }, output: true }])
+  })
+  it('splits values into key and value with independent: true', () => {
+    const lines = [
+      '{:process 0, :type :invoke, :f :cas, :value [9 [1 2]]}',
+      '{:process 0, :type :ok, :f :cas, :value [9 [1 2]]}',
+    ]
+    expect(readHistory(lines, { independent: true })[0].input).toEqual({ f: 'cas', key: 9, from: 1, to: 2 })
+  })
+  it.each([
+    ['INFO  jepsen.util - 1\t:begin\t:read\tnil', 'log:1: expected "process :type :f value"'],
+    [
+      '{:process 0, :type :wrong, :f :read, :value nil}',
+      'log:1: type: expected invoke, ok, fail or info, found "wrong"',
+    ],
+    [
+      '{:process 0, :type :invoke, :f :read, :value',
+      'log:1: the operation that begins here has no closing }',
+    ],
+    ['{"process":0,"type":"ok","f":"read"}', 'log:1: process 0 completes read, but has no open operation'],
+    [
+      '{"process":0,"type":"invoke","f":"cas","value":3}',
+      'log:1: cas: expected a value of [from to], found 3',
+    ],
+    ['{"process":0', 'log:1: the operation that begins here has no closing }'],
+    ['{"process":0, "f', 'log:1: expected a closing " before the end of the line'],
+    ['hello', 'log:1: expected a history'],
+  ])('throws a HistoryFormatError with the line number for %s', (line, message) => {
+    expect(() => readHistory([line], { source: 'log' })).toThrow(HistoryFormatError)
+    expect(() => readHistory([line], { source: 'log' })).toThrow(message)
+  })
+  it('rejects an invocation by a process with a pending operation, naming both lines', () => {
+    const line = '{"process":0,"type":"invoke","f":"read"}'
+    expect(() => readHistory([line, line], { source: 'x' })).toThrow(
+      'x:2: process 0 invokes read, but the operation it invoked on line 1 is open',
+    )
+  })
+
+  const expected = [
+    { process: 0, input: { f: 'write', value: 1 }, outcome: 'ok' },
+    { process: 1, input: { f: 'read' }, outcome: 'ok', output: 1 },
+    { process: 2, input: { f: 'read' }, outcome: 'fail' },
+  ]
+  const edn = [
+    '{:process 0, :type :invoke, :f :write, :value 1}',
+    '{:process 0, :type :ok, :f :write, :value 1}',
+    '{:process :nemesis, :type :info, :f :kill, :value {"n1" #{:a ")"}}}',
+    '{:process 1, :type :invoke, :f :read, :value nil, :error #object[java.lang.Object 0x1f "{"]}',
+    '#jepsen.history.Op{:process 1, :type :ok, :f :read, :value 1, :time 1797544800000000000}',
+    '{:process 2, :type :invoke, :f :read, :value nil}',
+    '{:process 2, :type :fail, :f :read, :value nil, :error [:timeout \\{]}',
+  ]
+  const json = [
+    '{"process":0,"type":"invoke","f":"write","value":1}',
+    '{"process":0,"type":"ok","f":"write","value":1}',
+    '{"process":"nemesis","type":"info","f":"kill","value":"]}"}',
+    '{"process":1,"type":"invoke","f":"read","value":null}',
+    '{"process":1,"type":"ok","f":"read","value":1,"time":1797544800000000000}',
+    '{"process":2,"type":"invoke","f":"read","value":null}',
+    '{"process":2,"type":"fail","f":"read","value":null}',
+  ]
+  const log = [
+    '0\t:invoke\t:write\t1',
+    '0\t:ok\t:write\t1',
+    ':nemesis\t:info\t:start\t"Cut off {:n5 #{:n3}}"',
+    '1\t:invoke\t:read\tnil',
+    '1\t:ok\t:read\t1',
+    '2\t:invoke\t:read\tnil',
+    '2\t:fail\t:read\tnil\t:timeout',
+  ]
+  const old = (line: string) => `INFO  jepsen.util - ${line}`
+  const current = (line: string) =>
+    `2026-02-26 11:42:48,813{GMT}\tINFO\t[jepsen worker 1] jepsen.print: ${line}`
+  it.each([
+    ['EDN, one map a line', edn.join('\n')],
+    ['EDN as one vector on one line', `[${edn.join(' ')}]`],
+    ['EDN as a list with comments', `; run 3\n(${edn.join(' ; [ "\n\n')}\n)\n; done`],
+    ['EDN over many lines', `[${edn.join('\n').replaceAll(', ', ',\n ')}]`],
+    ['JSON, one object a line', json.join('\n')],
+    ['JSON as one array on one line', `[${json.join(',')}]`],
+    [
+      'JSON, pretty-printed',
+      JSON.stringify(
+        json.map((line): unknown => JSON.parse(line)),
+        null,
+        2,
+      ),
+    ],
+    ['history.txt', log.join('\n')],
+    [
+      'a log until 2016, with other lines',
+      ['lein test', old('Cut [off'), ...log.map(old)].join('\nINFO  jepsen.core - Worker 1 done\n'),
+    ],
+    ['jepsen.log', log.map(current).join('\n  at java.lang.Thread.run\n')],
+    [
+      'jepsen.log as JSON',
+      log.map((message) => JSON.stringify({ message, logger_name: 'jepsen.util' })).join('\n'),
+    ],
+  ])('reads %s', (_what, text) => {
+    expect(readHistory(text)).toMatchObject(expected)
+    for (const end of ['\r\n', '\r']) expect(readHistory(text.replaceAll('\n', end))).toMatchObject(expected)
+    // Pieces may end anywhere.
+    const reader = new HistoryReader()
+    for (const character of text) reader.read(character)
+    reader.end()
+    expect(reader.operations()).toEqual(readHistory(text))
+  })
+
+  it('uses line numbers as times, or event numbers if a line has several events', () => {
+    const times = (text: string) => readHistory(text).map(({ invoked, completed }) => [invoked, completed])
+    expect(times(edn.join('\n'))).toEqual([
+      [1, 2],
+      [4, 5],
+      [6, 7],
+    ])
+    expect(times(`\n\n${edn.slice(0, 5).join('\n')}${edn.slice(5).join('')}`)).toEqual([
+      [1, 2],
+      [4, 5],
+      [6, 7],
+    ])
+  })
+
+  it.each([
+    ['EDN', '{:process 0, :type :invoke, :f :write, :value X}'],
+    ['JSON', '{"process":0,"type":"invoke","f":"write","value":X}'],
+  ])('reads integers beyond 2^53 in %s as bigints', (_format, line) => {
+    const value = (number: string) =>
+      (readHistory(line.replace('X', number))[0].input as { value: unknown }).value
+    expect(value('9007199254740993')).toBe(9007199254740993n)
+    expect(value('-9007199254740993')).toBe(-9007199254740993n)
+    expect(value('[1, 9007199254740992]')).toEqual([1, 9007199254740992n])
+    expect(value('"9007199254740993"')).toBe('9007199254740993')
+    expect(value('9007199254740991')).toBe(9007199254740991)
+  })
+
+  it.each([
+    ['kv', ':read :write', 'get put'],
+    ['register', ':r :w', 'read write'],
+    ['register', ':get :put', 'read write'],
+    ['cas-register', ':read :compareAndSet', 'read cas'],
+    ['unordered-queue', ':poll :offer', 'dequeue enqueue'],
+    ['stack', ':pop :shove', 'pop shove'],
+  ])('translates operation names of other tools for the model %s: %s', (model, found, own) => {
+    const lines = found.split(' ').map((f, i) => `{:process ${i}, :type :invoke, :f ${f}, :value [1 2]}`)
+    const names = (history: readonly Operation[]) =>
+      history.map(({ input }) => (input as { f: string }).f).join(' ')
+    expect(names(readHistory(lines, { model }))).toBe(own)
+  })
+
+  it('reads transactions without process, name or invocation, as Elle does', () => {
+    const lines = [
+      '{:index 0 :type :invoke, :value [[:append 5 8] [:r 3 nil]]}',
+      '{:index 1 :type :ok,     :value [[:append 5 8] [:r 3 [1]]]}',
+    ]
+    const output = [
+      ['append', 5, 8],
+      ['r', 3, [1]],
+    ]
+    expect(readHistory(lines)).toMatchObject([{ input: { f: 'txn' }, output, completed: 2 }])
+    expect(readHistory(lines.slice(1))).toMatchObject([
+      { input: { f: 'txn' }, output, invoked: 0, completed: 1 },
+    ])
+  })
+
+  it('reads a failed compare-and-set as returning false only in old Jepsen logs whose other failures have reasons', () => {
+    const refused = [old('1 :invoke :cas [1 2]'), old('1 :fail :cas [1 2]')]
+    const failed = [old('2 :invoke :write 1'), old('2 :fail :write 1')]
+    expect(readHistory(refused)).toMatchObject([{ outcome: 'ok', output: false }])
+    expect(readHistory([...refused, ...failed])).toMatchObject([{ outcome: 'fail' }, { outcome: 'fail' }])
+    expect(readHistory(refused.map((line) => line.replace(' - ', ': ')))).toMatchObject([{ outcome: 'fail' }])
+  })
+
+  it.each([
+    ['[{:process 0, :type :invoke, :f :read}', 'history:1: the history that begins here has no closing ]'],
+    ['[{:process 0, :type :invoke, :f :read}]\n{:process 0}', 'history:2: expected nothing after the end'],
+    ['{:process 0, :type :invoke, :f :read)', 'history:1: expected }, found )'],
+    [
+      '{:type :invoke, :f :read}\n{:type :invoke, :f :read}',
+      'history:2: read is invoked while the operation of line 1 is open; expected the field process',
+    ],
+    [
+      '0 :invoke :read nil\n0 :ok :read 3\nread nil',
+      'history:3: expected "process :type :f value", found "read nil"',
+    ],
+  ])('rejects the malformed history %s', (text, message) => {
+    expect(() => readHistory(text)).toThrow(message)
+  })
+})

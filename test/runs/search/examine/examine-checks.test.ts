@@ -1,0 +1,378 @@
+import assert from 'node:assert/strict'
+import { describe, expect, it } from 'vitest'
+import {
+  always,
+  callers,
+  type Check,
+  Durable,
+  ensure,
+  type Env,
+  eventually,
+  invariant,
+  leadsTo,
+  monitor,
+  nemesis,
+  never,
+  recordInvariant,
+  scenario,
+  services,
+  settles,
+  typed,
+} from 'seedbed'
+import { judgeCampaign } from 'seedbed/campaign'
+import * as ready from 'seedbed/check'
+import { raftElections } from 'seedbed/scenarios'
+import { examineChecks } from '../../../../src/runs/search/examine/examine-checks.js'
+
+/** A correct office with four seats. */
+class Office {
+  readonly sales: Durable<{ seat: number; price: number }[]>
+  readonly buyers = new Map<number, string>()
+  readonly refused = new Set<string>()
+  readonly bySeat: Record<string, string> = {}
+  readonly errors: string[] = []
+  state = 'open'
+  isBroken = false
+  #served = 0
+  constructor(private readonly env: Env) {
+    this.sales = new Durable(env, 'sales', [])
+  }
+  get served() {
+    return this.#served
+  }
+  serve({ seat }: { seat: number }, from: string, id: unknown) {
+    this.#served++
+    if (seat > 99) {
+      this.state = 'corrupt'
+      this.env.note('alarm', {})
+      Object.assign(this, { isBroken: true })
+    }
+    if (this.sales.value.some((sale) => sale.seat === seat))
+      return (this.refused.add(`${from} late`), 'taken')
+    this.sales.set([...this.sales.value, { seat, price: 10 }])
+    this.buyers.set(seat, from)
+    this.bySeat[seat] = from
+    this.env.disk.append('receipts', { seat, id })
+    this.env.disk.append('tickets', { seat })
+    this.env.note('sold', { seat })
+    return 'booked'
+  }
+}
+
+const hall = (check: Check, more = {}) =>
+  scenario({
+    name: 'hall',
+    servers: services({ office: Office }),
+    clients: callers('office', { requests: 8, request: ({ random }) => ({ seat: random.int(1, 4) }) }),
+    faults: nemesis({ only: ['latency', 'loss'] }),
+    duration: 1000,
+    checks: [check],
+    ...more,
+  })
+
+async function warningsAbout(check: Check, more = {}) {
+  const { verdict, warnings, reasons } = await judgeCampaign(hall(check, more), { seeds: 3 })
+  expect([verdict, reasons]).toEqual(['pass', []])
+  return warnings
+}
+
+const seats = (office: any): number[] => office.sales.value.map(({ seat }: any) => seat)
+const office = (nodes: readonly any[]) => nodes.find(({ id }) => id === 'office')?.process
+const pass = { verdict: 'pass' } as const
+const fail = { verdict: 'fail', message: 'wrong' } as const
+const within = { within: 500 }
+const MOST = 500
+function demand(isTrue: boolean) {
+  if (!isTrue) throw new Error('wrong')
+}
+
+describe('a campaign warns about a check that cannot fail', { tags: ['long'] }, () => {
+  it.each<[string, Check, string]>([
+    [
+      'return in forEach',
+      ensure('c', ({ office }) => (seats(office).forEach((seat) => seat < 5), true)),
+      'sales.value[].seat: ',
+    ],
+    [
+      'deduplicating objects by identity',
+      ensure('c', ({ office }) => new Set(office.sales.value).size === office.sales.value.length),
+      'sales.value: up to 4 items',
+    ],
+    [
+      '|| instead of &&',
+      ensure('c', ({ office }) => office.served >= 0 || office.served <= 99),
+      'served: 0, 1, 2 …',
+    ],
+    [
+      'reading a Durable instead of its value',
+      ensure('c', ({ office }) => !(office.sales.length > 4)),
+      'sales.length: undefined',
+    ],
+    [
+      'a misspelt string',
+      ensure('c', ({ office }) => office.state !== 'Corrupt' || office.served < 0),
+      'state: "open"',
+    ],
+    [
+      'a key of another type',
+      ensure('c', ({ office }) => seats(office).every((seat) => office.buyers.get(`${seat}`) !== 'c9')),
+      'buyers[]: undefined',
+    ],
+    [
+      'false from an invariant',
+      invariant<any>(
+        'c',
+        () =>
+          ({ process }) =>
+            process?.served > 99 ? false : undefined,
+      ),
+      'served: ',
+    ],
+    [
+      'true from an invariant',
+      invariant<any>(
+        'c',
+        () =>
+          ({ process }) =>
+            (process?.served > 99) as false,
+      ),
+      'With altered data, it returned true',
+    ],
+    [
+      'a maximum that is reset at each event',
+      invariant<any>('c', () => ({ process }) => {
+        const most = process?.served
+        return process?.served < most && 'fewer'
+      }),
+      'served: ',
+    ],
+    [
+      'a missing return in never()',
+      never('c', ({ nodes }) => void office(nodes)?.served as never),
+      'served: ',
+    ],
+    [
+      'a predicate that is always true',
+      eventually('c', ({ nodes }) => nodes.length >= 0, within),
+      'no number or string',
+    ],
+    [
+      '|| instead of && in settles()',
+      settles('c', ({ office }) => office.served >= 0 || office.served < 0, within),
+      'served: ',
+    ],
+    [
+      'a self-comparison in a typed() check',
+      typed().never('c', ({ nodes }) => nodes.some(({ process }: any) => process.served !== process.served)),
+      'served: ',
+    ],
+    [
+      'a misspelt outcome',
+      {
+        name: 'c',
+        monitor: () => ({
+          end: ({ history }) =>
+            history.some(({ outcome }) => outcome === ('failed' as never)) ? fail : pass,
+        }),
+      },
+      'outcome: "ok"',
+    ],
+    [
+      'a contradictory condition in eachAnswer',
+      ready.eachAnswer('c', ({ output }) => (output === 'booked' && output === 'taken' ? 'both' : undefined)),
+      'output: ',
+    ],
+    [
+      'a transition that is not returned',
+      monitor('c', { start: 'a', states: { a: { on: { sold: ({ data }) => void (data.seat > 4) } } } }),
+      'seat: ',
+    ],
+  ])('because of %s', async (_, check, read) => {
+    const warnings = await warningsAbout(check)
+    expect(warnings).toEqual([expect.stringContaining('the check c may be unable to fail')])
+    expect(warnings[0]).toContain(read)
+  })
+
+  it('unless it has alteredData: false', async () => {
+    expect(await warningsAbout({ ...ensure('c', () => true), alteredData: false })).toEqual([])
+  })
+})
+
+describe('a campaign gives no "unable to fail" warning', { tags: ['long'] }, () => {
+  it.each<[string, Check]>([
+    ['a Set of numbers', ensure('c', ({ office }) => new Set(seats(office)).size === seats(office).length)],
+    ['a limit far above the actual values', ensure('c', ({ office }) => office.sales.value.length <= MOST)],
+    ['a flag that only a bug sets', ensure('c', ({ office }) => !office.isBroken)],
+    ['a list that only a bug fills', ensure('c', ({ office }) => office.errors.length === 0)],
+    ['a state that only a bug reaches', ensure('c', ({ office }) => office.state !== 'corrupt')],
+    [
+      'two conditions',
+      ensure(
+        'c',
+        ({ office }) =>
+          !(office.isBroken && office.state === 'corrupt' && office.served > 3) &&
+          office.served >= 0 === office.served >= 0,
+      ),
+    ],
+    [
+      'a Map and a Set',
+      ensure('c', ({ office }) => [...office.buyers.values()].every((one) => !office.refused.has(one))),
+    ],
+    ['the keys of an object', ensure('c', ({ office }) => Object.keys(office.bySeat).length <= 4)],
+    ['typeof', ensure('c', ({ office }) => typeof office.served === 'number')],
+    ['an assertion', ensure('c', ({ office }) => (expect(seats(office).length).toBeLessThan(5), true))],
+    [
+      'a deep comparison',
+      ensure('c', ({ office }) => (assert.deepEqual(seats(office), [...office.buyers.keys()]), true)),
+    ],
+    [
+      'a helper that throws',
+      invariant<any>(
+        'c',
+        () =>
+          ({ process }) =>
+            void (process && demand(process.served < 99)),
+      ),
+    ],
+    [
+      'the memory option',
+      ensure('c', ({ office }, seen) => office.served >= seen.most && ((seen.most = office.served), true), {
+        memory: () => ({ most: 0 }),
+      }),
+    ],
+    ['settles', settles('c', ({ office }) => office.served > 0, within)],
+    ['the running nodes', always('c', ({ nodes }) => nodes.length > 0)],
+    ['a note that only a bug writes', never('c', ({ notes }) => notes.some(({ kind }) => kind === 'alarm'))],
+    ['eventually', eventually('c', ({ nodes }) => office(nodes).served > 0, within)],
+    [
+      'leadsTo',
+      leadsTo(
+        'c',
+        ({ nodes }) => office(nodes).served > 0,
+        ({ nodes }) => office(nodes).buyers.size > 0,
+        within,
+      ),
+    ],
+    [
+      'records',
+      recordInvariant(
+        'c',
+        () =>
+          ({ readDisk }) =>
+            readDisk('receipts').length > 4 && 'too many',
+      ),
+    ],
+    [
+      'a number of messages',
+      {
+        name: 'c',
+        monitor() {
+          let count = 0
+          return {
+            sent() {
+              count++
+            },
+            end: () => (count < 2000 ? pass : fail),
+          }
+        },
+      },
+    ],
+    [
+      'times of operations',
+      {
+        name: 'c',
+        monitor: () => ({
+          end: ({ history }) =>
+            history.some(({ invoked, completed = 0 }) => completed - invoked > 60_000) ? fail : pass,
+        }),
+      },
+    ],
+    ['recordedOnce', ready.recordedOnce('receipts', ({ seat }) => seat)],
+    ['atMostOnce', ready.atMostOnce('sold', ({ seat }) => seat)],
+    [
+      'atMostOnceAnswered',
+      ready.atMostOnceAnswered('c', ({ input, output }: any) =>
+        output === 'booked' ? input.seat : undefined,
+      ),
+    ],
+    ['leadsToRecord', ready.leadsToRecord('receipts', 'tickets', { key: ({ seat }) => seat, ...within })],
+  ])('for a working check that uses %s', async (_, check) => {
+    expect(await warningsAbout(check)).toEqual([])
+  })
+})
+
+it('a campaign warns if the data that a check reads never changes', async () => {
+  const clients = callers('office', { request: () => ({ seat: 1 }) })
+  const servers = services({ office: () => ({ stock: 4, serve: () => 'unknown request' }) })
+  expect(
+    await warningsAbout(
+      ensure('c', ({ office }) => office.stock >= 0),
+      { clients, servers },
+    ),
+  ).toEqual([
+    expect.stringMatching(
+      /the check c has seen no change in 10 runs.* stock: 4\. See examine-checks\.test\.ts:\d+/,
+    ),
+  ])
+})
+
+describe('probing a check with altered data', () => {
+  it('leaves no entries in an array that the check captures', async () => {
+    const problems: number[] = []
+    await warningsAbout(
+      invariant<any>(
+        'c',
+        () =>
+          ({ process }) =>
+            void (process?.served > 99 && problems.push(1)),
+      ),
+    )
+    expect(problems).toEqual([])
+  })
+
+  it('leaves a variable that the check captures unchanged', async () => {
+    let problems = 0
+    await warningsAbout(
+      invariant<any>(
+        'c',
+        () =>
+          ({ process }) =>
+            void (process?.served > 99 && problems++),
+      ),
+    )
+    expect(problems).toBe(0)
+  })
+
+  it('does not fail the surrounding test through a soft or async assertion', async () => {
+    const soft = ensure('c', ({ office }) => (expect.soft(office.served).toBeLessThan(99), true))
+    expect(await warningsAbout(soft)).toEqual([])
+    // eslint-disable-next-line typescript/no-misused-promises -- this is the mistake
+    const late = ensure('c', (all) => Object.values(all).every(async ({ served }) => demand(served < 99)))
+    expect(await warningsAbout(late)).toEqual([expect.stringContaining('contains an async function')])
+  })
+})
+
+it('a check that reads only a captured variable gets no "unable to fail" warning', async () => {
+  const charged: number[] = []
+  const servers = services({
+    office: () => ({ start: () => void (charged.length = 0), serve: () => charged.push(1) }),
+  })
+  expect(
+    await warningsAbout(
+      ensure('c', () => charged.length < 999),
+      { servers },
+    ),
+  ).toEqual([])
+})
+
+it('examineChecks skips the checks of built-in protocols, but examines a bound user function', async () => {
+  let runs = 0
+  const parts = raftElections.options(raftElections.parameters)
+  const servers = { ...parts.servers, process: () => ({ run: ++runs }) }
+  await examineChecks({ ...raftElections, options: () => ({ ...parts, servers }) } as any, {})
+  expect(runs).toBe(0)
+  const positive = ({ office }: any) => office.served >= 0 || office.served < 0
+  expect(await warningsAbout(ensure('c', positive.bind(null)))).toEqual([
+    expect.stringContaining('unable to fail'),
+  ])
+})

@@ -1,0 +1,88 @@
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { dirname, join, relative, sep } from 'node:path'
+import type { Lab } from 'seedbed/lab'
+import { afterAll, describe, expect, it } from 'vitest'
+import { canvasTable } from '../../../../src/tools/cli/lab/formats.js'
+import { singleSubmission, submissionsIn } from '../../../../src/tools/cli/lab/submissions.js'
+
+const scratch = mkdtempSync(join(tmpdir(), 'seedbed-submissions-'))
+afterAll(() => rmSync(scratch, { recursive: true }))
+
+const lab = { name: 'breaker', file: 'shop.ts', solution: 'Shop' } as Lab
+
+function write(names: readonly string[]) {
+  const folder = mkdtempSync(join(scratch, 'class-'))
+  for (const name of names) {
+    mkdirSync(dirname(join(folder, name)), { recursive: true })
+    writeFileSync(join(folder, name), name.includes('helper') ? 'export const a = 1' : 'export class Shop {}')
+  }
+  return folder
+}
+
+function graded(...names: string[]) {
+  const folder = write(names)
+  const { found } = submissionsIn(folder, 'grades', lab)
+  return found.map(({ file, archive }) => relative(folder, (archive ?? file)!).replaceAll(sep, '/'))
+}
+
+const BLACKBOARD = 'Lab_2_j_roe_attempt_2026-03-'
+const BRIGHTSPACE = '12-34 - Mary-Ann Roe - '
+
+describe('seedbed lab --grade', () => {
+  it.each([
+    'shop (1).ts',
+    'shop(1).ts',
+    'shop-1.ts',
+    'shop.ts.txt',
+    'shop.ts (2).txt',
+    'Shop.TS',
+    'mine.js',
+    'a/b/c/d/shop.ts',
+  ])('finds a submission named %s among unrelated files', (name) => {
+    const others = ['ann/helper.ts', 'ann/._shop.ts', 'ann/__MACOSX/shop.ts', 'ann/shop.test.ts', 'ann/a.zip']
+    expect(graded(`ann/${name}`, ...others)).toEqual([`ann/${name}`])
+  })
+
+  it.each([
+    ['ann/shop (10).ts', 'ann/shop (9).ts', 'ann/old/shop (11).ts'],
+    ['ann/shop.ts', 'ann/shop (1).ts'],
+    ['ann/shop.ts', 'ann/shop.js', 'ann/final.ts'],
+    ['ann/z/breaker/shop.ts', 'ann/other/shop.ts'],
+    ['roe_LATE_12_100_shop-2.ts', 'roe_12_99_shop-1.ts', 'roe_12_101_helper.ts'],
+    ['Jo Roe_12_assignsubmission_file/shop.ts', 'Jo Roe_12_assignsubmission_onlinetext/onlinetext.html'],
+    ['Jo Roe_12_assignsubmission_file_shop (2).ts', 'Jo Roe_12_assignsubmission_file_shop (1).ts'],
+    [`${BLACKBOARD}02-08-00-00_final.ts`, `${BLACKBOARD}02-08-00-00.txt`, `${BLACKBOARD}01-23-00-00_shop.ts`],
+    [`${BLACKBOARD}02-08-00-00_all.zip`, `${BLACKBOARD}01-23-00-00_shop.ts`],
+    [`${BRIGHTSPACE}Apr 1, 2026 105 PM/shop.ts`, `${BRIGHTSPACE}Apr 1, 2026 1259 PM/shop.ts`, 'index.html'],
+    [`${BRIGHTSPACE}1 April 2026 1201 AM - shop.ts`, `${BRIGHTSPACE}31 March 2026 1159 PM - shop.ts`],
+    ['ann/shop.zip'],
+  ])('selects %s from the files of one student', (...names) => {
+    expect(graded(...names)).toEqual([names[0]])
+  })
+
+  it('keeps the students of an unpacked archive separate', () => {
+    const names = ['all/ann_1_10_shop.ts', 'all/ann_2_11_shop.ts', 'bob (1).ts', 'bob.ts']
+    expect(graded(...names)).toEqual(names)
+  })
+
+  it("falls back to a numbered copy of the requested file, but not to another student's file", () => {
+    const folder = write(['shop (1).ts', 'ann.ts'])
+    expect(singleSubmission(join(folder, 'shop.ts'), lab).file).toBe(join(folder, 'shop (1).ts'))
+    expect(singleSubmission(join(folder, 'bob.ts'), lab).file).toBe(join(folder, 'bob.ts'))
+  })
+
+  it('derives the student names in the gradebook from Canvas and Blackboard file names', () => {
+    const students = [
+      'roe_LATE_12_100_shop',
+      `${BLACKBOARD}02-08-00-00_a`,
+      'Lab_2_ann_attempt_2026-03-01-00-00-00_a',
+    ]
+    const grades = students.map((student) => ({ student, points: 1, of: 2, results: [] }))
+    expect(canvasTable('lab', 2, grades).split('\n').slice(2, -1)).toEqual([
+      'roe,12,,,,1',
+      'j_roe,,,j_roe,,1',
+      'ann,,,ann,,1',
+    ])
+  })
+})

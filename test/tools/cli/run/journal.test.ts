@@ -1,0 +1,31 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterAll, expect, it } from 'vitest'
+import { Journal } from '../../../../src/tools/cli/run/journal.js'
+import type { Reference } from '../../../../src/tools/files/reference.js'
+
+const folder = mkdtempSync(join(tmpdir(), 'seedbed-journal-'))
+afterAll(() => rmSync(folder, { recursive: true }))
+const file = join(folder, 'variants.mjs')
+writeFileSync(file, '')
+
+function open(name: string, reference: Reference): Journal {
+  const subject = { reference, parameters: {}, strategy: 'portfolio' }
+  const journal = Journal.open(join(folder, name), { scenario: { name: 'ring' }, subject } as never)
+  journal.close()
+  return journal
+}
+
+it.each<[string, Reference, Reference]>([
+  ['listed', { name: 'ring' }, { file }],
+  ['own', { file }, { name: 'ring' }],
+  ['exported', { file, member: 'one' }, { file, member: 'other' }],
+])(
+  'Journal.open rejects the journal of a different scenario with the same name (%s scenario)',
+  (name, first, second) => {
+    open(name, first)
+    expect(open(name, first).isCurrent).toBe(true)
+    expect(() => open(name, second)).toThrow(/different code|another campaign/)
+  },
+)
