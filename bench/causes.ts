@@ -5,10 +5,10 @@
 import { availableParallelism } from 'node:os'
 import { mutants } from 'seedbed/scenarios'
 import { groupFailures, type RunSummary, seedRunner } from 'seedbed/search'
-import { findCauses, type Sample } from '../src/tools/cli/causes/find-causes.js'
+import { findCauses, type RunSample } from '../src/tools/cli/causes/find-causes.js'
 import { parseReference } from '../src/tools/files/reference.js'
 import { loadScenario } from '../src/tools/load/scenario.js'
-import { table } from '../src/tools/cli/output/table.js'
+import { formatTable } from '../src/tools/cli/output/table.js'
 
 const [name = 'flash-sale', each = '300'] = process.argv.slice(2)
 const MUTANTS = 10
@@ -22,7 +22,7 @@ const mixed = mutants
   .sort((one, other) => one.difficulty.localeCompare(other.difficulty))
   .slice(0, MUTANTS)
 
-const samples: Sample[] = []
+const samples: RunSample[] = []
 for (const [i, mutant] of mixed.entries()) {
   const runSeed = seedRunner(scenario, { mutant })
   const runs: RunSummary[] = []
@@ -49,7 +49,7 @@ function mainOf(seeds: readonly number[]): readonly [string, number] {
 function printGroups(what: string, groups: readonly (readonly [string, readonly number[]])[]): void {
   const rows = groups.map(([title, seeds]) => [title, seeds.length, ...mainOf(seeds)])
   const sorted = groups.reduce((sum, [, seeds]) => sum + mainOf(seeds)[1], 0)
-  console.log(table([what, 'failures', 'main mutant', 'of these'], rows))
+  console.log(formatTable([what, 'failures', 'main mutant', 'of these'], rows))
   console.log(`${groups.length} groups; ${sorted} failures belong to the main mutant of their group\n`)
 }
 

@@ -1,7 +1,7 @@
 import type { RunResult } from 'seedbed'
 import { actingTurn } from '../../src/engine/kernel/active-turn.js'
 import { NONE } from '../../src/engine/kernel/observer.js'
-import { stepsOf } from '../../src/tools/report/causes/explanation.js'
+import { splitIntoSteps } from '../../src/tools/report/causes/explanation.js'
 import { type Failure, type Label, replay } from './failures.js'
 import { withRepairSwitch } from './repair.js'
 
@@ -31,7 +31,7 @@ async function replayRepaired(
 
 /** Groups the events that have reached the faulty code by their step. */
 function groupBySteps({ result, reached }: Replay): number[][] {
-  const { run } = stepsOf(result)
+  const { run } = splitIntoSteps(result)
   const groups = new Map<unknown, number[]>()
   for (const event of reached) {
     const step = run.stepOf(event)

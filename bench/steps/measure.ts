@@ -1,7 +1,7 @@
 import { buildExplanation } from '../../src/tools/campaign/failure-record.js'
 import { traceAssignments } from '../../src/tools/campaign/trace-assignments.js'
-import { explain } from '../../src/tools/report/causes/explanation.js'
-import { rowsOf } from '../../src/tools/report/causes/rows.js'
+import { explainRun } from '../../src/tools/report/causes/explanation.js'
+import { buildRows } from '../../src/tools/report/causes/rows.js'
 import { type Entry, loadFailure, replay } from './failures.js'
 
 export const COLUMNS = 100
@@ -27,9 +27,9 @@ export interface Measurement {
 export async function measure(entry: Entry): Promise<Measurement> {
   const failure = loadFailure(entry)
   const result = await traceAssignments(failure, await replay(failure, true))
-  const explanation = explain(result)
+  const explanation = explainRun(result)
   if (explanation === undefined) throw new Error(`the stored run of ${entry.name} does not fail`)
-  const rows = rowsOf(explanation, result.virtualMs).length
+  const rows = buildRows(explanation, result.virtualMs).length
   const lines = buildExplanation(result, COLUMNS).happened
   if (entry.digest !== undefined && entry.digest !== result.digest)
     return { entry, rows, lines, listed: 'stale', guilty: [] }

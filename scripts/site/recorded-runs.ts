@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import { readFileSync, writeFileSync } from 'node:fs'
 import type { Parameters, Plan } from 'seedbed'
-import type { Subject } from '../../src/tools/report/picture/link.js'
+import type { RunSpec } from '../../src/tools/report/picture/link.js'
 import { root } from '../entries.mjs'
 import type { Example } from './examples.js'
 
@@ -46,7 +46,7 @@ export function nameOf({ scenario, code, mutant, parameters = {}, from, seeds, s
 export const subjectOf = (
   { scenario = 'code', code, mutant }: Example,
   { seed, parameters, plan }: Pick<RecordedRun, 'seed' | 'parameters' | 'plan'>,
-): Subject => ({
+): RunSpec => ({
   scenario,
   seed,
   ...(code !== undefined && { code }),

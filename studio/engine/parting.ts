@@ -1,7 +1,7 @@
 import type { RunResult } from 'seedbed'
 import { partingOfRuns, type TraceEvent } from 'seedbed/trace'
-import { messageName } from '../../src/tools/report/messages.js'
-import { ms } from '../../src/tools/report/picture/dom.js'
+import { getMessageName } from '../../src/tools/report/messages.js'
+import { formatMs } from '../../src/tools/report/picture/dom.js'
 import type { Parting } from './requests.js'
 
 /** Compares a changed run with the original, and describes the first event that differs. */
@@ -13,8 +13,8 @@ export function compareRuns(before: RunResult, after: RunResult): Parting {
 
 function describe({ at, kind, node, peer, cause, payload }: TraceEvent, { trace }: RunResult): string {
   const message = (): string =>
-    `${peer} → ${node}: ${messageName(cause === undefined ? payload : trace!.get(cause).payload)}`
-  if (kind === 'deliver') return `${message()} arrives at ${ms(at)}`
-  if (kind === 'drop') return `${message()} is lost at ${ms(at)}`
-  return `${node === undefined ? '' : `${node}: `}${kind} at ${ms(at)}`
+    `${peer} → ${node}: ${getMessageName(cause === undefined ? payload : trace!.get(cause).payload)}`
+  if (kind === 'deliver') return `${message()} arrives at ${formatMs(at)}`
+  if (kind === 'drop') return `${message()} is lost at ${formatMs(at)}`
+  return `${node === undefined ? '' : `${node}: `}${kind} at ${formatMs(at)}`
 }

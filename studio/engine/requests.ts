@@ -1,8 +1,8 @@
 import type { Parameters } from 'seedbed'
 import type { LabFiles, LessonItem } from '../../src/tools/lab/page-data.js'
-import type { StatesShown } from '../../src/tools/report/html/states.js'
-import type { Subject } from '../../src/tools/report/picture/link.js'
-import type { Story } from '../../src/tools/report/html/story-data.js'
+import type { StateTimeline } from '../../src/tools/report/html/states.js'
+import type { RunSpec } from '../../src/tools/report/picture/link.js'
+import type { DiagramData } from '../../src/tools/report/html/story-data.js'
 import type { Change } from './changes.js'
 import type { Film, Play } from './live/film.js'
 import type { Move } from './live/moves.js'
@@ -18,7 +18,7 @@ export type Request =
       /** The nodes of the picture. */
       readonly nodes: readonly string[]
     } & RunRequest)
-  | { readonly kind: 'search'; readonly subject: Subject; readonly seeds: number }
+  | { readonly kind: 'search'; readonly subject: RunSpec; readonly seeds: number }
   | { readonly kind: 'open'; readonly text: string }
   | { readonly kind: 'lessons' }
   | { readonly kind: 'parse'; readonly lab: LabFiles }
@@ -29,7 +29,7 @@ export type Request =
   | { readonly kind: 'test'; readonly play: Play }
 
 interface RunRequest {
-  readonly subject: Subject
+  readonly subject: RunSpec
   /** What the user has changed. A run with changes is compared with the one without. */
   readonly changes: readonly Change[]
   /** For a long run, the time whose events are returned, ms. Default: those that explain the violation. */
@@ -52,10 +52,10 @@ export interface Answers {
   readonly hint: readonly Move[] | undefined
   readonly test: string
   readonly run: Ran
-  readonly states: StatesShown
+  readonly states: StateTimeline
   readonly search: Found
   /** The subject of a failure file, and the digest of its run. */
-  readonly open: { readonly subject: Subject; readonly digest: string }
+  readonly open: { readonly subject: RunSpec; readonly digest: string }
 }
 
 /** The result of one property of a lab. */
@@ -89,7 +89,7 @@ export interface Ran {
   readonly faultsEnd: number
   readonly violations: readonly { readonly check: string; readonly message: string }[]
   readonly undecided: readonly string[]
-  readonly story: Story
+  readonly story: DiagramData
   /** The indexes of changes that had no effect, because the run no longer has the message that they name. */
   readonly unused: readonly number[]
   /** Where a changed run first differs from the original. */
@@ -107,7 +107,7 @@ export interface Found {
   readonly runs: number
   /** Absent if all runs passed. */
   readonly failure?: {
-    readonly subject: Subject
+    readonly subject: RunSpec
     readonly check: string
     /** The shrunk plan, one line for each part. */
     readonly plan: readonly string[]

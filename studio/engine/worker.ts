@@ -1,11 +1,11 @@
 // The engine of the studio. It runs in a thread of its own, so that the page stays usable and a run that never ends can be stopped.
 import { configure, run, type Plan, type RunOptions, type RunResult, type Scenario } from 'seedbed'
 import { mutantNamed, mutantsOf, scenarioNamed } from '../../scenarios/by-name.js'
-import { statesOf } from '../../src/tools/report/html/states.js'
-import { storyOf } from '../../src/tools/report/html/story.js'
+import { buildStateTimeline } from '../../src/tools/report/html/states.js'
+import { buildDiagramData } from '../../src/tools/report/html/story.js'
 import { changed, type Change } from './changes.js'
 import { compareRuns } from './parting.js'
-import type { Subject } from '../../src/tools/report/picture/link.js'
+import type { RunSpec } from '../../src/tools/report/picture/link.js'
 import type { Answers, Found, Ran, Request } from './requests.js'
 
 type RequestOf<Kind extends Request['kind']> = Extract<Request, { readonly kind: Kind }>
@@ -14,7 +14,7 @@ type RequestOf<Kind extends Request['kind']> = Extract<Request, { readonly kind:
 let original: { readonly key: string; readonly result: RunResult } | undefined
 let compiled: { readonly code: string; readonly scenario: Scenario } | undefined
 
-async function scenarioOf({ scenario: name, code }: Subject): Promise<Scenario> {
+async function scenarioOf({ scenario: name, code }: RunSpec): Promise<Scenario> {
   if (code === undefined) {
     const found = await scenarioNamed(name)
     if (found !== undefined) return found
@@ -30,7 +30,7 @@ async function scenarioOf({ scenario: name, code }: Subject): Promise<Scenario> 
   return compiled!.scenario
 }
 
-async function optionsOf(scenario: Scenario, subject: Subject): Promise<RunOptions> {
+async function optionsOf(scenario: Scenario, subject: RunSpec): Promise<RunOptions> {
   const { seed, mutant: name, parameters, plan, strategy } = subject
   const mutant = name === undefined ? undefined : await mutantNamed(name, subject.scenario)
   if (name !== undefined && mutant === undefined) throw new Error(`there is no mutant "${name}"`)
@@ -50,7 +50,7 @@ const ROLES = { from: -1, to: -1 }
 
 const traced = { trace: true, decisions: true, states: ROLES }
 
-async function originalOf(scenario: Scenario, subject: Subject): Promise<RunResult> {
+async function originalOf(scenario: Scenario, subject: RunSpec): Promise<RunResult> {
   const key = JSON.stringify(subject)
   if (original?.key !== key)
     original = { key, result: await run(scenario, { ...(await optionsOf(scenario, subject)), ...traced }) }
@@ -82,7 +82,7 @@ async function draw({ subject, changes, around }: RequestOf<'run'>): Promise<Ran
   const { verdict, digest, events, violations, undecided, unused } = result
   const explaining =
     violations.length > 0 ? await import('../../src/tools/report/html/story-steps.js') : undefined
-  const { states: _, ...story } = storyOf(result, explaining?.explained(result), around)
+  const { states: _, ...story } = buildDiagramData(result, explaining?.explainForDiagram(result), around)
   const isUnused = (change: Change): boolean =>
     'link' in change &&
     [...(unused?.losses ?? []), ...(unused?.delays ?? [])].some(
@@ -114,7 +114,7 @@ async function states({
   const before = await originalOf(scenario, subject)
   const plan = changes.length === 0 ? before.plan : planOf(scenario, before, changes)
   const result = await run(scenario, { ...(await optionsOf(scenario, subject)), plan, states: { from, to } })
-  return statesOf(result.states!, nodes, result.virtualMs)
+  return buildStateTimeline(result.states!, nodes, result.virtualMs)
 }
 
 const SHRINK_FOR = 20_000

@@ -1,5 +1,5 @@
 /** Says what the page opens. Addresses of the live view begin with `#/`, and no released link does. */
-import { packedText, unpacked } from '../../src/tools/report/picture/link.js'
+import { encodeForUrl, decodeFromUrl } from '../../src/tools/report/picture/link.js'
 import { ADDRESS, type Course, itemAddress, type Page } from '../../src/tools/lab/page-data.js'
 import type { Play } from '../engine/live/film.js'
 
@@ -53,7 +53,7 @@ export const wantedPage = (): Page | undefined =>
   given.course?.pages?.find(({ address }) => address === withoutAnchor(location.hash))
 
 export const addressOf = async (kept: Kept): Promise<string> =>
-  PLAY + (await packedText({ format: FORMAT, ...kept }))
+  PLAY + (await encodeForUrl({ format: FORMAT, ...kept }))
 
 /** Opens a play in the live view. */
 export async function handOver(play: Play): Promise<void> {
@@ -70,7 +70,9 @@ export async function wantedPlay(): Promise<Kept | undefined> {
   if (hash.startsWith(PAGE) && wantedPage() === undefined)
     throw new Error(`This course has no page "${hash.slice(PAGE.length)}".`)
   if (!hash.startsWith(PLAY)) return hash.length > 1 ? undefined : given.play
-  const { format, ...kept } = await unpacked<Kept & { readonly format: unknown }>(hash.slice(PLAY.length))
+  const { format, ...kept } = await decodeFromUrl<Kept & { readonly format: unknown }>(
+    hash.slice(PLAY.length),
+  )
   if (format !== FORMAT)
     throw new Error(
       `This link has format ${String(format)}; this version of the studio reads format ${FORMAT}.`,

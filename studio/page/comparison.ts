@@ -1,6 +1,6 @@
-import { html } from '../../src/tools/report/picture/dom.js'
-import type { Subject } from '../../src/tools/report/picture/link.js'
-import type { Picked } from '../../src/tools/report/picture/picture.js'
+import { addHtml } from '../../src/tools/report/picture/dom.js'
+import type { RunSpec } from '../../src/tools/report/picture/link.js'
+import type { ClickTarget } from '../../src/tools/report/picture/picture.js'
 import { type Change, describeChange } from '../engine/changes.js'
 import type { Ran } from '../engine/requests.js'
 import { element } from './elements.js'
@@ -27,7 +27,7 @@ export interface ComparisonOptions {
 
 /** A run, and beside it the same run with the changes of the user. */
 export class Comparison {
-  subject: Subject | undefined
+  subject: RunSpec | undefined
   changes: readonly Change[] = []
   private shown: Shown = 'both'
   /** The run whose details are shown. */
@@ -54,7 +54,7 @@ export class Comparison {
   }
 
   /** Runs another subject. */
-  async begin(subject: Subject, changes: readonly Change[] = [], at?: number): Promise<void> {
+  async begin(subject: RunSpec, changes: readonly Change[] = [], at?: number): Promise<void> {
     const before = [this.subject, this.changes] as const
     this.subject = subject
     this.changes = changes
@@ -151,7 +151,7 @@ export class Comparison {
       select: () => void this.loadStates(side),
       act: (row, message) => {
         for (const { text, change } of offersForMessage(ran, message)) {
-          const button = html(row, 'button', 'act', text)
+          const button = addHtml(row, 'button', 'act', text)
           button.type = 'button'
           button.addEventListener('click', () => this.change([...this.changes, change]))
         }
@@ -160,7 +160,7 @@ export class Comparison {
     })
   }
 
-  private offer(ran: Ran, picked: Picked): void {
+  private offer(ran: Ran, picked: ClickTarget): void {
     element<HTMLSelectElement>('node').value = picked.node
     const entries = offersAt(ran, { ...picked, at: Math.round(picked.at * 1000) / 1000 }).map((entry) =>
       typeof entry === 'string'
@@ -212,7 +212,7 @@ export class Comparison {
     const chip = document.createElement('span')
     chip.className = isUnused ? 'chip unused' : 'chip'
     chip.append(text, isUnused ? ' (no effect: the run no longer has this message)' : '')
-    const undo = html(chip, 'button', '', '×')
+    const undo = addHtml(chip, 'button', '', '×')
     undo.type = 'button'
     undo.setAttribute('aria-label', `undo: ${text}`)
     undo.addEventListener('click', () => this.change(this.changes.filter((other) => other !== change)))

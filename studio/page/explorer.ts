@@ -1,14 +1,14 @@
 import example from 'studio:example'
 import version from 'studio:version'
 import names from '../../scenarios/names.json' with { type: 'json' }
-import { style } from '../../src/tools/report/html/page.js'
-import { html } from '../../src/tools/report/picture/dom.js'
+import { reportStyle } from '../../src/tools/report/html/page.js'
+import { addHtml } from '../../src/tools/report/picture/dom.js'
 import type { Change } from '../engine/changes.js'
 import { Comparison, type Shown } from './comparison.js'
 import { element } from './elements.js'
 import { EXPLORE, given, type Given, handOver } from './address.js'
 import { Engine, Stopped } from './engine.js'
-import { fromHash, toHash, type Shared, type Subject } from '../../src/tools/report/picture/link.js'
+import { fromHash, toHash, type SharedRun, type RunSpec } from '../../src/tools/report/picture/link.js'
 
 const scenarios = element<HTMLSelectElement>('scenario')
 const mistakes = element<HTMLSelectElement>('mutant')
@@ -19,7 +19,7 @@ const status = element('status')
 /** The number of seeds of a search. */
 const SEEDS = 200
 /** A run whose server has a mistake that a read reveals, because its failure takes three clicks to understand. */
-const first: Subject = { scenario: 'raft-stale-reads', mutant: 'reads-without-round', seed: 0 }
+const first: RunSpec = { scenario: 'raft-stale-reads', mutant: 'reads-without-round', seed: 0 }
 
 const engine = new Engine((text) => showStatus(text))
 const runs = new Comparison(engine, { work, showStatus, moved: share })
@@ -52,7 +52,7 @@ function parameter(text: string): [name: string, value: string] {
 }
 
 /** Returns the subject of the controls. */
-function chosen(): Subject {
+function chosen(): RunSpec {
   const number = Number(seed.value)
   if (!Number.isSafeInteger(number) || number < 0)
     throw new Error(`seed: found "${seed.value}"; expected a whole number from 0 on`)
@@ -63,7 +63,7 @@ function chosen(): Subject {
 }
 
 /** Begins with another run. */
-async function begin(next: Subject, changes: readonly Change[] = [], at?: number): Promise<void> {
+async function begin(next: RunSpec, changes: readonly Change[] = [], at?: number): Promise<void> {
   seed.value = String(next.seed)
   await runs.begin(next, changes, at)
 }
@@ -96,7 +96,7 @@ async function openFile(text: string, code?: string): Promise<void> {
 }
 
 /** Sets the controls. */
-async function choose({ scenario, mutant = '', code, parameters = {} }: Subject): Promise<void> {
+async function choose({ scenario, mutant = '', code, parameters = {} }: RunSpec): Promise<void> {
   if (code !== undefined) return
   scenarios.value = scenario
   await describe()
@@ -156,7 +156,7 @@ async function openLink({
   at,
   digest,
   version: made = 'of another version',
-}: Shared<Change>): Promise<void> {
+}: SharedRun<Change>): Promise<void> {
   const go = async (): Promise<void> => {
     await choose(linked)
     await begin(linked, edits, at)
@@ -170,13 +170,13 @@ async function openLink({
   const question = element('confirm')
   question.hidden = false
   question.replaceChildren()
-  html(
+  addHtml(
     question,
     'p',
     '',
     'This link contains code from somebody else. Read it before you run it. It cannot use the network.',
   )
-  html(question, 'button', '', 'run this code').addEventListener('click', () => {
+  addHtml(question, 'button', '', 'run this code').addEventListener('click', () => {
     question.hidden = true
     void work(go)
   })
@@ -224,7 +224,7 @@ function listen(): void {
 }
 
 async function start(): Promise<void> {
-  element('style').textContent = style
+  element('style').textContent = reportStyle
   scenarios.replaceChildren(...Object.keys(names).map((name) => new Option(name)))
   listen()
   if (location.hash.length > 1 && location.hash !== EXPLORE)

@@ -1,4 +1,4 @@
-import { html } from '../../src/tools/report/picture/dom.js'
+import { addHtml } from '../../src/tools/report/picture/dom.js'
 
 /** An entry of the menu: a heading, or a command. */
 export type Entry = string | { readonly text: string; readonly act: () => void }
@@ -27,9 +27,9 @@ export class Menu {
     this.opener = document.activeElement
     root.replaceChildren()
     for (const entry of entries)
-      if (typeof entry === 'string') html(root, 'p', '', entry)
+      if (typeof entry === 'string') addHtml(root, 'p', '', entry)
       else
-        html(root, 'button', '', entry.text).addEventListener('click', () => {
+        addHtml(root, 'button', '', entry.text).addEventListener('click', () => {
           this.close()
           entry.act()
         })

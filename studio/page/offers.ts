@@ -1,6 +1,6 @@
-import { ms } from '../../src/tools/report/picture/dom.js'
-import type { MessageLine } from '../../src/tools/report/html/story-events.js'
-import type { Picked } from '../../src/tools/report/picture/picture.js'
+import { formatMs } from '../../src/tools/report/picture/dom.js'
+import type { MessageTuple } from '../../src/tools/report/html/story-events.js'
+import type { ClickTarget } from '../../src/tools/report/picture/picture.js'
 import { type Change, LASTS } from '../engine/changes.js'
 import type { Ran } from '../engine/requests.js'
 
@@ -15,7 +15,7 @@ const LATER = 100
 const MAX_MESSAGES = 4
 
 /** Returns what can be changed about a message. Messages after the end of the faults cannot be changed. */
-export function offersForMessage({ story, faultsEnd }: Ran, message: MessageLine): readonly Offer[] {
+export function offersForMessage({ story, faultsEnd }: Ran, message: MessageTuple): readonly Offer[] {
   const [sent, from, to, , type, , lost] = message
   if (sent >= faultsEnd || lost !== undefined) return []
   const n = story.numbers![story.messages.indexOf(message)]
@@ -27,7 +27,7 @@ export function offersForMessage({ story, faultsEnd }: Ran, message: MessageLine
 }
 
 /** Returns what can be changed at a clicked place: first headings and offers for the messages there, then for the node. */
-export function offersAt(ran: Ran, { at, node, messages }: Picked): readonly (string | Offer)[] {
+export function offersAt(ran: Ran, { at, node, messages }: ClickTarget): readonly (string | Offer)[] {
   const { nodes, types } = ran.story
   const forMessages = messages.slice(0, MAX_MESSAGES).flatMap((message) => {
     const offers = offersForMessage(ran, message)
@@ -35,7 +35,7 @@ export function offersAt(ran: Ran, { at, node, messages }: Picked): readonly (st
     return offers.length === 0 ? [] : [heading, ...offers]
   })
   if (at >= ran.faultsEnd) {
-    const end = `Faults end at ${ms(ran.faultsEnd)}.`
+    const end = `Faults end at ${formatMs(ran.faultsEnd)}.`
     return [
       ...forMessages,
       `${end} What comes later shows whether the system recovers, and cannot be changed.`,
@@ -44,7 +44,7 @@ export function offersAt(ran: Ran, { at, node, messages }: Picked): readonly (st
   const kinds = ['crash', 'pause', 'cut off'] as const
   return [
     ...forMessages,
-    `${node} at ${ms(at)}, for ${LASTS} ms`,
+    `${node} at ${formatMs(at)}, for ${LASTS} ms`,
     ...kinds.map((kind) => ({ text: kind, change: { kind, node, at } })),
   ]
 }

@@ -1,9 +1,9 @@
-import type { StatesShown } from '../../src/tools/report/html/states.js'
-import type { MessageLine } from '../../src/tools/report/html/story-events.js'
-import { stepsCard } from '../../src/tools/report/html/steps-card.js'
-import { grouped, html } from '../../src/tools/report/picture/dom.js'
+import type { StateTimeline } from '../../src/tools/report/html/states.js'
+import type { MessageTuple } from '../../src/tools/report/html/story-events.js'
+import { renderStepsCard } from '../../src/tools/report/html/steps-card.js'
+import { formatInteger, addHtml } from '../../src/tools/report/picture/dom.js'
 import { SelectedTimePanel } from '../../src/tools/report/picture/moment.js'
-import { Picture, type Picked } from '../../src/tools/report/picture/picture.js'
+import { Picture, type ClickTarget } from '../../src/tools/report/picture/picture.js'
 import { onRowSelected } from '../../src/tools/report/picture/rows.js'
 import type { Ran } from '../engine/requests.js'
 
@@ -12,10 +12,10 @@ export interface RunViewOptions {
   readonly note?: string
   /** Whether another run is shown beside it. */
   readonly compact: boolean
-  readonly pick: (picked: Picked) => void
+  readonly pick: (picked: ClickTarget) => void
   readonly look: (from: number, to: number) => void
   readonly select: (at: number) => void
-  readonly act: (row: HTMLElement, message: MessageLine) => void
+  readonly act: (row: HTMLElement, message: MessageTuple) => void
   readonly load: (at: number) => void
 }
 
@@ -37,22 +37,22 @@ export class RunView {
     const { verdict, digest, events, violations, undecided, story } = ran
     root.replaceChildren()
     root.classList.toggle('compact', compact)
-    const heading = html(root, 'h2', '', title)
-    html(heading, 'span', `verdict ${verdict}`, VERDICT_TEXTS[verdict])
-    const facts = html(root, 'p', 'sub', `${grouped(events)} events · digest `)
-    html(facts, 'span', 'digest', digest)
-    if (note !== undefined) html(root, 'p', 'note', note)
+    const heading = addHtml(root, 'h2', '', title)
+    addHtml(heading, 'span', `verdict ${verdict}`, VERDICT_TEXTS[verdict])
+    const facts = addHtml(root, 'p', 'sub', `${formatInteger(events)} events · digest `)
+    addHtml(facts, 'span', 'digest', digest)
+    if (note !== undefined) addHtml(root, 'p', 'note', note)
     for (const [check, message] of [
       ...violations.map((violation) => [violation.check, violation.message]),
       ...undecided.map((reason) => ['undecided', reason]),
     ]) {
-      const card = html(root, 'div', 'card broken')
-      html(card, 'b', '', check)
-      html(card, 'p', '', message)
+      const card = addHtml(root, 'div', 'card broken')
+      addHtml(card, 'b', '', check)
+      addHtml(card, 'p', '', message)
     }
-    const explained = html(root, 'div', 'explained')
-    const card = html(explained, 'div', 'card')
-    if (!compact) explained.insertAdjacentHTML('beforeend', stepsCard(story))
+    const explained = addHtml(root, 'div', 'explained')
+    const card = addHtml(explained, 'div', 'card')
+    if (!compact) explained.insertAdjacentHTML('beforeend', renderStepsCard(story))
     explained.querySelector('.toolbar')?.insertAdjacentHTML('beforebegin', '<div class="logs"></div>')
     const isShown = (type: string): boolean => !this.picture.hidden.has(type)
     this.moment = new SelectedTimePanel(details, story, {
@@ -90,7 +90,7 @@ export class RunView {
     this.details.hidden = !isShown
   }
 
-  setStates(states: StatesShown, other?: StatesShown): void {
+  setStates(states: StateTimeline, other?: StateTimeline): void {
     this.moment.setStates(states, other)
   }
 

@@ -1,5 +1,5 @@
 /** Adds services to the command. `src/tools/cli/command.ts` loads this file if the build has it. */
-import { extend } from '../../tools/cli/extension.js'
+import { installExtension } from '../../tools/cli/extension.js'
 import { goCommand, withGoFlags } from './go/command.js'
 import { initCommand } from './init/command.js'
 import { commandFor } from './maelstrom/command-line.js'
@@ -10,7 +10,7 @@ import { findingLines, findingsJson, findingsVerdict } from './run/findings-outp
 import { outageLines } from './run/outages.js'
 import { answerLines } from './run/traffic-output.js'
 
-extend({
+installExtension({
   commands: (done) => ({
     services: [initCommand(done), racesCommand(done), nodeCommand(done), goCommand(done)],
     courses: [maelstromCommand(done)],

@@ -1,5 +1,5 @@
 /** Splits the tasks of a search into batches. Each runs in a simulation of its own, so no result depends on which thread or shard runs which batch. */
-import { grouped } from '../../tools/report/values.js'
+import { groupBy } from '../../tools/report/values.js'
 import type { Task } from './choose/tasks.js'
 import { isWriter, type Visit, writesOf } from './walk.js'
 
@@ -25,7 +25,7 @@ const pathOf = (route: string): string => route.slice(route.indexOf(' ') + 1)
 
 /** Returns batches with similar numbers of tasks. Routes with similar paths stay together, because they often share tables and the causes of findings. */
 export function batchesOf(tasks: readonly Task[], requests: number): Batch[] {
-  const byRoute = [...grouped(tasks, routeOf)].sort(
+  const byRoute = [...groupBy(tasks, routeOf)].sort(
     ([a], [b]) => Number(pathOf(a) > pathOf(b)) - Number(pathOf(a) < pathOf(b)),
   )
   const parts = Array.from({ length: countOf(tasks.length, requests) }, (): Task[] => [])

@@ -1,6 +1,6 @@
 /** Suspects as plain data, which other threads can merge and confirm. */
 import type { MessageFormat } from '../../engine/trace/message-format.js'
-import { grouped } from '../../tools/report/values.js'
+import { groupBy } from '../../tools/report/values.js'
 import { WorkExperiment } from './background/work-experiment.js'
 import type { TestInput } from './confirm.js'
 import { acceptedIdsOf, causeOf, decisiveOf, findingOf, subjectOf } from './findings.js'
@@ -47,7 +47,7 @@ export const TRIED = 2
 /** Groups candidates by their cause, worst first. */
 export function byCause<T extends Pick<Candidate, 'rank' | 'position' | 'cause'>>(all: readonly T[]): T[][] {
   const sorted = all.toSorted((a, b) => a.rank - b.rank || a.position - b.position)
-  return [...grouped(sorted, ({ cause }) => cause).values()]
+  return [...groupBy(sorted, ({ cause }) => cause).values()]
 }
 
 interface Context extends Pick<Attempt, 'recordings'> {

@@ -1,12 +1,12 @@
 import { run, type RunResult } from 'seedbed'
 import { type Failure, failureOf } from 'seedbed/search'
 import { GO_TEST, type GoTestDetails } from '../../engine/faults/kinds/settings.js'
-import { explain } from '../report/causes/explanation.js'
-import { turningPoints } from '../report/causes/turning-points.js'
-import { countSteps } from '../report/text/decisive-lines.js'
+import { explainRun } from '../report/causes/explanation.js'
+import { describeFaultRemovals } from '../report/causes/turning-points.js'
+import { describeStepCount } from '../report/text/decisive-lines.js'
 import { raceLines } from '../report/text/race-lines.js'
-import { repeatLines } from '../report/text/repeat-lines.js'
-import { stepTable } from '../report/text/step-table.js'
+import { formatDuplicateRequestHint } from '../report/text/repeat-lines.js'
+import { formatStepTable } from '../report/text/step-table.js'
 import { INDENT, TABLE_INDENT, type ExplanationLines, getTraceWidth } from './explanation-layout.js'
 
 /** A run that did not pass, as plain data that can be sent to another thread. */
@@ -35,12 +35,12 @@ export function buildExplanation(
 ): ExplanationLines {
   const log = getGoTestLog(result)
   if (log !== undefined) return { race: [], happened: most === Infinity ? log.log : log.excerpt }
-  const explanation = explain(result, { most })
-  const hint = repeatLines(result)
+  const explanation = explainRun(result, { most })
+  const hint = formatDuplicateRequestHint(result)
   return {
     race: raceLines(result, { width: width - INDENT }),
-    happened: explanation ? stepTable(explanation, result, width - TABLE_INDENT, true) : [],
-    ...(explanation && { stepCount: countSteps(explanation) }),
+    happened: explanation ? formatStepTable(explanation, result, width - TABLE_INDENT, true) : [],
+    ...(explanation && { stepCount: describeStepCount(explanation) }),
     ...(explanation?.isStuck && { isOverdue: true }),
     ...(hint.length > 0 && { hint }),
   }
@@ -50,11 +50,11 @@ export function buildExplanation(
 export async function addFaultRemovalEffects(
   story: ExplanationLines,
   result: RunResult,
-  played: Parameters<typeof turningPoints>[1],
+  played: Parameters<typeof describeFaultRemovals>[1],
   width = getTraceWidth(),
 ): Promise<ExplanationLines> {
   if (getGoTestLog(result) !== undefined) return story
-  return { ...story, without: await turningPoints(result, played, width - INDENT, run) }
+  return { ...story, without: await describeFaultRemovals(result, played, width - INDENT, run) }
 }
 
 /** Returns the log of a failed Go test. Its trace explains nothing, because it has only one node's timers. */

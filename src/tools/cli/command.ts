@@ -6,10 +6,10 @@ import type { Exit } from './exit-code.js'
 import { leftOpen } from '../load/left-open.js'
 import { superviseLoading } from '../load/supervised.js'
 import { publicMessage } from '../files/private-text.js'
-import { safeText } from '../report/text/safe-text.js'
+import { sanitizeText } from '../report/text/safe-text.js'
 import { shareHeartbeat } from '../campaign/threads/heartbeat.js'
 import { supervision } from './supervised/supervision.js'
-import { filterOutput, writeAtOnce } from './supervised/output-streams.js'
+import { filterOutput, makeOutputSynchronous } from './supervised/output-streams.js'
 
 // A supervised thread avoids top-level `await`. If it never settled, Node's warning would replace the supervisor's message.
 if (supervision === undefined) process.exitCode = await run()
@@ -19,22 +19,25 @@ async function run(): Promise<Exit> {
   if (supervision !== undefined) {
     shareHeartbeat()
     superviseLoading(supervision)
-    writeAtOnce(supervision.columns)
-    process.on('uncaughtException', (error: unknown) => supervision!.report({ thrown: thrownText(error) }))
+    makeOutputSynchronous(supervision.columns)
+    process.on('uncaughtException', (error: unknown) =>
+      supervision!.report({ thrown: formatUncaughtError(error) }),
+    )
   }
   filterOutput()
   // Imported only now, because colours depend on where the output goes.
-  const { afterOutput, handleOutputErrors: outliveReaders } = await import('./supervised/output-streams.js')
+  const { adjustExitForOutputErrors, handleOutputErrors: outliveReaders } =
+    await import('./supervised/output-streams.js')
   const services = new URL('./extension.js', import.meta.url)
   if (existsSync(services)) await import(services.href)
   const { main } = await import('./program.js')
   outliveReaders()
-  return afterOutput(await main(process.argv.slice(2)))
+  return adjustExitForOutputErrors(await main(process.argv.slice(2)))
 }
 
 /** Formats an uncaught error, such as a rejected promise in the scenario file. */
-function thrownText(error: unknown): string {
-  return safeText(
+function formatUncaughtError(error: unknown): string {
+  return sanitizeText(
     appendLocation(
       `an error was thrown outside of all runs: ${publicMessage(errorText(error))}`,
       findThrowLocation(error),

@@ -14,4 +14,4 @@ export const Exit = {
 export type Exit = (typeof Exit)[keyof typeof Exit]
 
 /** The exit code of each verdict. */
-export const EXIT_OF = { pass: Exit.passed, fail: Exit.failed, undecided: Exit.undecided } as const
+export const EXIT_BY_VERDICT = { pass: Exit.passed, fail: Exit.failed, undecided: Exit.undecided } as const

@@ -7,7 +7,7 @@ import type { SavedFailure } from '../campaign/saved-failure.js'
 import type { Exit } from './exit-code.js'
 
 /** Returns the stored example of a cause. */
-export type ExampleOf = (finding: CauseFinding) => SavedFailure | undefined
+export type FindExampleFailure = (finding: CauseFinding) => SavedFailure | undefined
 
 export interface Extension {
   /** Returns the extension's subcommands, grouped by their section in the help. */
@@ -20,16 +20,20 @@ export interface Extension {
   /** This method and the following ones format results that only hosted programs produce. */
   answerLines(traffic: Traffic | undefined): string[]
   outageLines(outages: readonly SavedOutage[]): string[]
-  findingLines(findings: CauseFindings, exampleOf: ExampleOf, full: SavedFailure | undefined): string[]
-  findingsJson(findings: CauseFindings, exampleOf: ExampleOf): object
+  findingLines(
+    findings: CauseFindings,
+    exampleOf: FindExampleFailure,
+    full: SavedFailure | undefined,
+  ): string[]
+  findingsJson(findings: CauseFindings, exampleOf: FindExampleFailure): object
   findingsVerdict(findings: CauseFindings | undefined): string[]
 }
 
-let installed: Extension | undefined
+let installedExtension: Extension | undefined
 
-export function extend(given: Extension): void {
-  installed = given
+export function installExtension(given: Extension): void {
+  installedExtension = given
 }
 
 /** Returns the extension. A build without services has none. */
-export const extension = (): Extension | undefined => installed
+export const getExtension = (): Extension | undefined => installedExtension

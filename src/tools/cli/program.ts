@@ -1,31 +1,31 @@
 import { Command, CommanderError } from 'commander'
-import { adoptCommand } from './adopt/command.js'
-import { checkCommand } from './check/command.js'
-import { compareCommand } from './compare/command.js'
-import { demoCommand } from './demo/command.js'
-import { exploreCommand } from './explore/command.js'
-import { labCommand } from './lab/command.js'
-import { listCommand } from './list/command.js'
-import { mutantsCommand } from './mutants/command.js'
-import { withoutMisplacedSecrets } from './queue/address.js'
-import { campaignsCommand, workerCommand } from './queue/command.js'
-import { realCommand } from './real/command.js'
-import { replayCommand } from './replay/command.js'
-import { runCommand } from './run/command.js'
-import { shrinkCommand } from './shrink/command.js'
-import { studioCommand } from './studio/command.js'
+import { createAdoptCommand } from './adopt/command.js'
+import { createCheckCommand } from './check/command.js'
+import { createCompareCommand } from './compare/command.js'
+import { createDemoCommand } from './demo/command.js'
+import { createExploreCommand } from './explore/command.js'
+import { createLabCommand } from './lab/command.js'
+import { createListCommand } from './list/command.js'
+import { createMutantsCommand } from './mutants/command.js'
+import { redactMisplacedUrls } from './queue/address.js'
+import { createCampaignsCommand, createWorkerCommand } from './queue/command.js'
+import { createRealCommand } from './real/command.js'
+import { createReplayCommand } from './replay/command.js'
+import { createRunCommand } from './run/command.js'
+import { createShrinkCommand } from './shrink/command.js'
+import { createStudioCommand } from './studio/command.js'
 import { Exit } from './exit-code.js'
-import { reportUnwritten } from './files/unwritten.js'
+import { reportWriteErrors } from './files/unwritten.js'
 import { forgetStarted } from '../load/left-open.js'
 import { printRaw } from './output/print.js'
-import { sentence } from './sentence.js'
-import { forgetKnown, unprintedFailure } from './supervised/known.js'
+import { formatCliError } from './sentence.js'
+import { resetInterimResult, getUnprintedFailure } from './supervised/known.js'
 import { buildName } from '../system/own-package.js'
-import { extension } from './extension.js'
+import { getExtension } from './extension.js'
 
 const HELP_WIDTH = 100
 
-const exitCodes = `
+const HELP_FOOTER = `
 Exit codes:
   0  passed
   1  a check failed
@@ -37,7 +37,7 @@ In tests, simTest of seedbed/vitest and assertPasses of seedbed/test do the work
 
 /** Runs the command with these arguments; returns its exit code. */
 export async function main(args: readonly string[]): Promise<Exit> {
-  forgetKnown()
+  resetInterimResult()
   forgetStarted()
   let exit: Exit = Exit.passed
   const done = (code: Exit): void => {
@@ -51,26 +51,26 @@ export async function main(args: readonly string[]): Promise<Exit> {
       throw new CommanderError(0, 'commander.version', '')
     })
     .helpCommand(false)
-    .addHelpText('after', exitCodes)
-  const { services = [], courses = [] } = extension()?.commands(done) ?? {}
+    .addHelpText('after', HELP_FOOTER)
+  const { services = [], courses = [] } = getExtension()?.commands(done) ?? {}
   const groups = {
-    'First steps:': [demoCommand(done), listCommand(done), studioCommand(done)],
+    'First steps:': [createDemoCommand(done), createListCommand(done), createStudioCommand(done)],
     'Any scenario:': [
-      runCommand(done),
-      replayCommand(done),
-      shrinkCommand(done),
-      adoptCommand(done),
-      compareCommand(done),
+      createRunCommand(done),
+      createReplayCommand(done),
+      createShrinkCommand(done),
+      createAdoptCommand(done),
+      createCompareCommand(done),
     ],
     'Services and programs:': services,
     'Protocols and databases:': [
-      checkCommand(done),
-      exploreCommand(done),
-      mutantsCommand(done),
-      realCommand(done),
+      createCheckCommand(done),
+      createExploreCommand(done),
+      createMutantsCommand(done),
+      createRealCommand(done),
     ],
-    'Courses:': [labCommand(done), ...courses],
-    'Campaigns on many machines:': [workerCommand(done), campaignsCommand(done)],
+    'Courses:': [createLabCommand(done), ...courses],
+    'Campaigns on many machines:': [createWorkerCommand(done), createCampaignsCommand(done)],
   }
   for (const [heading, commands] of Object.entries(groups))
     for (const command of commands) program.commandsGroup(heading).addCommand(command)
@@ -83,18 +83,18 @@ export async function main(args: readonly string[]): Promise<Exit> {
     command.helpOption('-h, --help', 'print this help')
   }
   try {
-    const safe = withoutMisplacedSecrets(args)
-    await program.parseAsync(extension()?.rewrite(safe) ?? safe, { from: 'user' })
-    return reportUnwritten(exit)
+    const safe = redactMisplacedUrls(args)
+    await program.parseAsync(getExtension()?.rewrite(safe) ?? safe, { from: 'user' })
+    return reportWriteErrors(exit)
   } catch (error) {
     // The user asked for the help or the version.
     if (error instanceof CommanderError && error.exitCode === 0) return Exit.passed
     // Without a command, commander prints the help on stderr itself.
     if (error instanceof CommanderError && error.code === 'commander.help') return Exit.badInput
     // Print the failure that was found before the error.
-    const found = unprintedFailure()
+    const found = getUnprintedFailure()
     if (found !== undefined) printRaw(found.text)
-    process.stderr.write(`seedbed: ${sentence(error)}\n`)
+    process.stderr.write(`seedbed: ${formatCliError(error)}\n`)
     return found === undefined ? Exit.badInput : found.exit
   }
 }

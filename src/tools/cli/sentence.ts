@@ -1,17 +1,17 @@
 import { CommanderError } from 'commander'
 import { isInputError } from '../files/bad-input.js'
 import { BLOCK, errorText } from '../files/error-text.js'
-import { oneLine, safeText } from '../report/text/safe-text.js'
+import { toOneLine, sanitizeText } from '../report/text/safe-text.js'
 
 /** Returns an error as one sentence on one line. `SEEDBED_STACK=1` adds the stack trace. */
-export function sentence(error: unknown): string {
+export function formatCliError(error: unknown): string {
   // Keep the line breaks in the output of a program or compiler.
-  const [first, ...output] = described(error).split(BLOCK)
-  const text = oneLine(first) + output.join('')
-  return safeText(process.env.SEEDBED_STACK && error instanceof Error ? `${text}\n${error.stack}` : text)
+  const [first, ...output] = getErrorMessage(error).split(BLOCK)
+  const text = toOneLine(first) + output.join('')
+  return sanitizeText(process.env.SEEDBED_STACK && error instanceof Error ? `${text}\n${error.stack}` : text)
 }
 
-function described(error: unknown): string {
+function getErrorMessage(error: unknown): string {
   if (error instanceof CommanderError) {
     return error.message
       .replace(/^error: /, '')

@@ -1,7 +1,7 @@
 /** The lines of a file of accepted findings. */
 import * as v from 'valibot'
 import { InputError } from '../../engine/input/index.js'
-import { visible } from '../report/text/safe-text.js'
+import { escapeUnprintable } from '../report/text/safe-text.js'
 
 /** The test or command that has accepted a failure. A heading, such as `[test "lock", servers=5]`, names it for the lines below. */
 export interface AcceptedOwner {
@@ -99,13 +99,14 @@ function parseLine(
 }
 
 export const formatHeading = ({ test, configuration }: AcceptedOwner): string =>
-  `[${test === undefined ? 'scenario' : `test ${visible(JSON.stringify(test))}`}${configuration}]`
+  `[${test === undefined ? 'scenario' : `test ${escapeUnprintable(JSON.stringify(test))}`}${configuration}]`
 
 /** Returns the line of an id. The id becomes a JSON string if it would not be read back the same. */
 export function formatEntry(id: string, frequency: Frequency | undefined): string {
-  const text = /^\w/.test(id) && id === visible(id).trim() ? id : visible(JSON.stringify(id))
+  const text =
+    /^\w/.test(id) && id === escapeUnprintable(id).trim() ? id : escapeUnprintable(JSON.stringify(id))
   if (frequency === undefined) return text
   const { count, runs, occursWithoutFaults, places, stored } = frequency
-  const json = visible(JSON.stringify({ places, stored: stored?.length ? stored : undefined }))
+  const json = escapeUnprintable(JSON.stringify({ places, stored: stored?.length ? stored : undefined }))
   return `${text}  # ${count} of ${runs} runs, ${occursWithoutFaults ? 'also without' : 'only with'} faults${json === '{}' ? '' : ` ${json}`}`
 }

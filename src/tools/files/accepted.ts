@@ -1,7 +1,7 @@
 import { readFileSync, realpathSync } from 'node:fs'
 import { basename, dirname, join, relative, resolve } from 'node:path'
 import { InputError, formatValue } from '../../engine/input/index.js'
-import { visible } from '../report/text/safe-text.js'
+import { escapeUnprintable } from '../report/text/safe-text.js'
 import {
   type AcceptedLine,
   type AcceptedOwner,
@@ -71,7 +71,10 @@ export function createAcceptedOwner(
 ): AcceptedOwner {
   const changed = Object.keys(parameters).filter((name) => parameters[name] !== scenario.parameters[name])
   const values = changed.sort().map((name) => `, ${name}=${JSON.stringify(parameters[name])}`)
-  return { test, configuration: visible(values.join('') + (mutant ? `, mutant ${mutant.name}` : '')) }
+  return {
+    test,
+    configuration: escapeUnprintable(values.join('') + (mutant ? `, mutant ${mutant.name}` : '')),
+  }
 }
 
 const readLines = (file: string, option: string): AcceptedLine[] =>

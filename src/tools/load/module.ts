@@ -8,7 +8,7 @@ import type { Jiti, JitiOptions } from 'jiti'
 import { errorText } from '../files/error-text.js'
 import { statOf } from '../files/write-whole.js'
 import { builtFile, entryNames } from '../system/own-package.js'
-import { oneLine } from '../report/text/safe-text.js'
+import { toOneLine } from '../report/text/safe-text.js'
 import { asLoading, refuseEndings } from './supervised.js'
 import { countingSteps } from './counting.js'
 import { notingWhatStarts } from './left-open.js'
@@ -174,7 +174,7 @@ function reason(error: unknown): string {
   const [what, where = ''] = error.message.split('\n')
   // The compiler writes the position of a syntax error on a separate line.
   const place = what.startsWith('ParseError') ? /([^/\\]+:\d+):\d+$/.exec(where)?.[1] : undefined
-  if (place !== undefined) return appendLocation(oneLine(`${error.name}: ${what}`), { place })
+  if (place !== undefined) return appendLocation(toOneLine(`${error.name}: ${what}`), { place })
   return appendLocation(errorText(error).replace(/^(.*)\.(?=\n|$)/, '$1'), findThrowLocation(error))
 }
 

@@ -1,9 +1,9 @@
 import type { Trace, TraceEvent } from '../../engine/trace/index.js'
 import { formatStartLine } from '../../engine/trace/http-format.js'
-import { messageName } from './messages.js'
+import { getMessageName } from './messages.js'
 
 /** An event of a trace, with its time. */
-export interface Instant {
+export interface TimedEvent {
   readonly event: number
   /** The virtual time, in ms. */
   readonly at: number
@@ -15,23 +15,23 @@ export interface Call {
   readonly callee: string
   /** The method of a service or of HTTP, or the type of the request. */
   readonly name: string
-  readonly sent: Instant
+  readonly sent: TimedEvent
   /** The longest time that the caller waits, in ms, if its request contains a limit. */
   readonly patience?: number
   /** The arrivals of its request: none if it was lost, and several if a fault has duplicated it. */
   readonly requests: ServedRequest[]
   /** The arrival of the response, even if it was too late. */
-  answered?: Instant
+  answered?: TimedEvent
 }
 
 /** A request at the node that handles it. */
 export interface ServedRequest {
   readonly node: string
-  readonly arrival: Instant
+  readonly arrival: TimedEvent
   /** The event in which processing started; absent if the request is still queued or was rejected. */
-  begun?: Instant
+  begun?: TimedEvent
   /** The time at which its response was sent, or the node went down. */
-  end?: Instant
+  end?: TimedEvent
   /** `ok`, the reason of a failure, or `NODE_DOWN`. */
   outcome?: string
 }
@@ -40,7 +40,7 @@ export interface ServedRequest {
 export const NODE_DOWN = 'node down'
 
 /** A part of the data that is sent over a connection in one direction. */
-interface Segment {
+interface TcpSegment {
   readonly type: string
   /** The id of the connection. */
   readonly id: string
@@ -71,7 +71,7 @@ class HttpCalls {
    */
   sent(event: TraceEvent, end: (request: ServedRequest, outcome: string) => void): Call | undefined {
     const { id, at, node, peer, payload } = event
-    if (!isData(payload)) return undefined
+    if (!isTcpData(payload)) return undefined
     const { up, n } = payload
     const connection = this.connectionOf(payload.id)
     const direction = up ? 'up' : 'down'
@@ -87,7 +87,7 @@ class HttpCalls {
     if (!up) {
       connection.answer = n
       const [request] = connection.call!.requests
-      if (request !== undefined) end(request, outcomeOf(name))
+      if (request !== undefined) end(request, getHttpOutcome(name))
       return undefined
     }
     const sent = { event: id, at }
@@ -98,7 +98,7 @@ class HttpCalls {
 
   /** @returns the call whose request arrives with this message for the first time, if there is one */
   delivered({ id, at, payload }: TraceEvent): Call | undefined {
-    if (!isData(payload)) return undefined
+    if (!isTcpData(payload)) return undefined
     const { call, request, answer } = this.connectionOf(payload.id)
     if (call === undefined) return undefined
     if (payload.up) return payload.n === request && call.requests.length === 0 ? call : undefined
@@ -114,13 +114,13 @@ class HttpCalls {
   }
 }
 
-function isData(payload: unknown): payload is Segment {
-  const { type, data } = (payload ?? {}) as Partial<Segment>
+function isTcpData(payload: unknown): payload is TcpSegment {
+  const { type, data } = (payload ?? {}) as Partial<TcpSegment>
   return type === 'tcp data' && typeof data === 'string'
 }
 
 /** Returns `ok` for a status below 400, and otherwise the status, such as `HTTP 404`. */
-function outcomeOf(answer: string): string {
+function getHttpOutcome(answer: string): string {
   return Number(answer.split(' ')[1]) < 400 ? 'ok' : answer
 }
 
@@ -133,7 +133,7 @@ interface CallMessage {
 }
 
 /** Returns all calls of a run, in the order in which they were made. */
-export function callsOf(trace: Trace): Call[] {
+export function extractCalls(trace: Trace): Call[] {
   return new CallReader(trace).read()
 }
 
@@ -171,7 +171,7 @@ class CallReader {
       if (request !== undefined) this.answer(request, event, payload)
       return
     }
-    const call = callOf(event, payload)
+    const call = createCall(event, payload)
     this.calls.push(call)
     this.bySending.set(event.id, call)
     this.byNumber.set(`${node} ${payload.id}`, call)
@@ -218,12 +218,12 @@ class CallReader {
   }
 }
 
-function callOf({ id, at, node, peer }: TraceEvent, { body }: CallMessage): Call {
+function createCall({ id, at, node, peer }: TraceEvent, { body }: CallMessage): Call {
   const { type, remaining } = (body ?? {}) as { type?: unknown; remaining?: unknown }
   return {
     caller: node!,
     callee: peer!,
-    name: messageName(body, 'request'),
+    name: getMessageName(body, 'request'),
     sent: { event: id, at },
     ...(type === 'service/request' && typeof remaining === 'number' && { patience: remaining }),
     requests: [],

@@ -1,6 +1,6 @@
 /** Writes results as JUnit XML, which CI services show. */
-import { escape } from './html/escape.js'
-import { visible } from './text/safe-text.js'
+import { escapeHtml } from './html/escape.js'
+import { escapeUnprintable } from './text/safe-text.js'
 
 export interface TestCase {
   readonly name: string
@@ -19,16 +19,18 @@ export interface TestSuite {
   readonly cases: readonly TestCase[]
 }
 
-export function junitXml(title: string, suites: readonly TestSuite[]): string {
+export function toJunitXml(title: string, suites: readonly TestSuite[]): string {
   return [
     '<?xml version="1.0" encoding="UTF-8"?>',
-    `<testsuites name="${xml(title)}" ${countsOf(suites.flatMap(({ cases }) => cases))}>`,
+    `<testsuites name="${escapeXml(title)}" ${formatCountAttributes(suites.flatMap(({ cases }) => cases))}>`,
     ...suites.flatMap(({ name, properties, cases }) => [
-      `  <testsuite name="${xml(name)}" ${countsOf(cases)} skipped="${count(cases, 'skipped')}">`,
+      `  <testsuite name="${escapeXml(name)}" ${formatCountAttributes(cases)} skipped="${countOutcomes(cases, 'skipped')}">`,
       '    <properties>',
-      ...properties.map(([key, value]) => `      <property name="${xml(key)}" value="${xml(value)}"/>`),
+      ...properties.map(
+        ([key, value]) => `      <property name="${escapeXml(key)}" value="${escapeXml(value)}"/>`,
+      ),
       '    </properties>',
-      ...cases.map((one) => `    ${caseXml(one, name)}`),
+      ...cases.map((one) => `    ${renderTestCase(one, name)}`),
       '  </testsuite>',
     ]),
     '</testsuites>',
@@ -36,18 +38,18 @@ export function junitXml(title: string, suites: readonly TestSuite[]): string {
   ].join('\n')
 }
 
-const count = (cases: readonly TestCase[], element: string): number =>
+const countOutcomes = (cases: readonly TestCase[], element: string): number =>
   cases.filter(({ outcome }) => outcome?.element === element).length
 
-const countsOf = (cases: readonly TestCase[]): string =>
-  `tests="${cases.length}" failures="${count(cases, 'failure')}" errors="${count(cases, 'error')}"`
+const formatCountAttributes = (cases: readonly TestCase[]): string =>
+  `tests="${cases.length}" failures="${countOutcomes(cases, 'failure')}" errors="${countOutcomes(cases, 'error')}"`
 
-function caseXml({ name, outcome }: TestCase, suite: string): string {
-  const start = `<testcase classname="${xml(suite)}" name="${xml(name)}"`
+function renderTestCase({ name, outcome }: TestCase, suite: string): string {
+  const start = `<testcase classname="${escapeXml(suite)}" name="${escapeXml(name)}"`
   if (outcome === undefined) return `${start}/>`
   const { element, message, text = '' } = outcome
-  return `${start}><${element} message="${xml(message)}">${text.split('\n').map(xml).join('\n')}</${element}></testcase>`
+  return `${start}><${element} message="${escapeXml(message)}">${text.split('\n').map(escapeXml).join('\n')}</${element}></testcase>`
 }
 
 /** XML cannot contain most control characters, not even as entities. */
-const xml = (text: string): string => escape(visible(text))
+const escapeXml = (text: string): string => escapeHtml(escapeUnprintable(text))

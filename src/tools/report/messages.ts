@@ -1,11 +1,11 @@
 import { formatStartLine, extractBodyText } from '../../engine/trace/http-format.js'
 import type { Trace, TraceEvent } from '../../engine/trace/index.js'
 import { isSameData } from '../../engine/trace/same-data.js'
-import { grouped } from './values.js'
+import { groupBy } from './values.js'
 
 export { stripHtml } from '../../engine/trace/http-format.js'
 
-interface Named {
+interface MessageFields {
   readonly type?: unknown
   readonly method?: unknown
   readonly body?: unknown
@@ -17,9 +17,9 @@ interface Named {
  * Returns the name of a message: its type, the method of a service, or the name of the content of an `env.call`. Returns `nameless` if it
  * has none.
  */
-export function messageName(message: unknown, nameless = 'message'): string {
-  const { type, method, body, error, data } = (message ?? {}) as Named
-  if (type === 'seedbed/request') return messageName(body, 'request')
+export function getMessageName(message: unknown, nameless = 'message'): string {
+  const { type, method, body, error, data } = (message ?? {}) as MessageFields
+  if (type === 'seedbed/request') return getMessageName(body, 'request')
   if (type === 'seedbed/reply' || type === 'member/reply')
     return error === undefined ? 'reply' : 'error reply'
   if ((type === 'service/request' || type === 'member/call') && typeof method === 'string') return method
@@ -29,10 +29,10 @@ export function messageName(message: unknown, nameless = 'message'): string {
 }
 
 /** Returns the content of a message without its name. */
-export function messageContent(message: unknown): unknown {
+export function getMessageContent(message: unknown): unknown {
   if (typeof message !== 'object' || message === null) return message
-  const { type, ...rest } = message as Named & Readonly<Record<string, unknown>>
-  if (type === 'seedbed/request') return messageContent(rest.body)
+  const { type, ...rest } = message as MessageFields & Readonly<Record<string, unknown>>
+  if (type === 'seedbed/request') return getMessageContent(rest.body)
   if (type === 'seedbed/reply') return rest.error ?? rest.body
   if (type === 'service/request') return rest.input
   if (type === 'member/call') {
@@ -41,26 +41,26 @@ export function messageContent(message: unknown): unknown {
   }
   if (type === 'member/reply')
     return (rest.error as Error | undefined)?.message ?? rest.refused ?? rest.result
-  if (isOfConnection(message)) return typeof rest.data === 'string' ? extractBodyText(rest.data) : undefined
+  if (isSocketMessage(message)) return typeof rest.data === 'string' ? extractBodyText(rest.data) : undefined
   return rest
 }
 
 /** Returns whether a message is a segment or a datagram of a hosted program. */
-export function isOfConnection(message: unknown): boolean {
-  const { type } = (message ?? {}) as Named
+export function isSocketMessage(message: unknown): boolean {
+  const { type } = (message ?? {}) as MessageFields
   return (typeof type === 'string' && type.startsWith('tcp ')) || isDatagram(message)
 }
 
 export function isDatagram(message: unknown): message is { readonly data: string } {
-  const { type, data } = (message ?? {}) as Named
+  const { type, data } = (message ?? {}) as MessageFields
   return type === 'udp' && typeof data === 'string'
 }
 
 /** The sends of each trace that has a `replay` fault, by link. */
-const replayable = new WeakMap<Trace, Map<string, TraceEvent[]>>()
+const replayableSendsCache = new WeakMap<Trace, Map<string, TraceEvent[]>>()
 
 /** Returns the send event for a deliver or drop event; undefined if it is missing from a partial trace. */
-export function sendingOf(
+export function findSendEvent(
   { kind, cause, payload, node, peer }: TraceEvent,
   trace: Trace,
 ): TraceEvent | undefined {
@@ -68,26 +68,27 @@ export function sendingOf(
   if (sent?.kind !== 'send') return undefined
   if (kind !== 'deliver' || isSameData(sent.payload, payload)) return sent
   // A `replay` fault delivers an old message together with a later one, which is recorded as its cause. Find the original send by its payload.
-  if (!replayable.has(trace)) {
-    const byKind = grouped(trace, (event) => event.kind)
+  if (!replayableSendsCache.has(trace)) {
+    const byKind = groupBy(trace, (event) => event.kind)
     const replays = byKind
       .get('fault')
       ?.some((event) => (event.payload as { readonly fault?: string }).fault === 'replay')
-    replayable.set(
+    replayableSendsCache.set(
       trace,
-      grouped(replays ? byKind.get('send')! : [], (event) => `${event.node} ${event.peer}`),
+      groupBy(replays ? byKind.get('send')! : [], (event) => `${event.node} ${event.peer}`),
     )
   }
-  const earlier = replayable.get(trace)!.get(`${peer} ${node}`)
+  const earlier = replayableSendsCache.get(trace)!.get(`${peer} ${node}`)
   return earlier?.findLast((event) => event.id < sent.id && isSameData(event.payload, payload)) ?? sent
 }
 
-export const sentIn = (event: TraceEvent, trace: Trace): unknown => sendingOf(event, trace)?.payload
+export const findSentPayload = (event: TraceEvent, trace: Trace): unknown =>
+  findSendEvent(event, trace)?.payload
 
 /** Returns whether a fault has corrupted the message of a deliver event. */
 export const isCorrupted = (event: TraceEvent, trace: Trace): boolean =>
-  !isSameData(sentIn(event, trace) ?? event.payload, event.payload)
+  !isSameData(findSentPayload(event, trace) ?? event.payload, event.payload)
 
 /** Returns whether an event concerns only the grader of a lab. */
-export const isOfGrader = ({ node, peer = node }: TraceEvent, grader: readonly string[]): boolean =>
+export const isGraderEvent = ({ node, peer = node }: TraceEvent, grader: readonly string[]): boolean =>
   grader.includes(node!) && grader.includes(peer!)

@@ -3,12 +3,12 @@ import type { Trace, TraceEvent } from '../../engine/trace/index.js'
 import type { RunResult } from '../../runs/run/index.js'
 
 export interface TraceReader {
-  wireOf(trace: Trace): Wire
-  raceOf(result: RunResult, trace: Trace): ShownRace | undefined
+  wireOf(trace: Trace): DecodedTraffic
+  raceOf(result: RunResult, trace: Trace): DatabaseRace | undefined
 }
 
 /** The data of TCP connections, read as messages of HTTP, databases and message brokers. */
-export interface Wire {
+export interface DecodedTraffic {
   /** Returns the messages that arrive or are lost in an event, if it belongs to a connection. */
   textOf(event: TraceEvent): string | undefined
   /** Describes the data of an event in which a program receives only the first part of a write. */
@@ -26,7 +26,7 @@ export interface Wire {
 }
 
 /** A race between two database transactions. */
-export interface ShownRace {
+export interface DatabaseRace {
   /** The name of the anomaly, and what happened. */
   readonly text: string
   readonly units: readonly { readonly title: string; readonly client: string }[]
@@ -43,7 +43,7 @@ export interface RaceStep {
   readonly side: number
 }
 
-const WITHOUT_CONNECTIONS: Wire = {
+const NO_TRAFFIC: DecodedTraffic = {
   textOf: () => undefined,
   splitIn: () => undefined,
   sentTextOf: () => undefined,
@@ -53,14 +53,15 @@ const WITHOUT_CONNECTIONS: Wire = {
   firstSendingOf: ({ cause }) => cause,
 }
 
-const readerOf = ({ reader }: Trace): TraceReader | undefined => reader as TraceReader | undefined
+const getTraceReader = ({ reader }: Trace): TraceReader | undefined => reader as TraceReader | undefined
 
-export const wireOf = (trace: Trace): Wire => readerOf(trace)?.wireOf(trace) ?? WITHOUT_CONNECTIONS
+export const decodeTraffic = (trace: Trace): DecodedTraffic =>
+  getTraceReader(trace)?.wireOf(trace) ?? NO_TRAFFIC
 
 /** Returns the race between two requests that explains the violation of a run, if there is one. @throws RangeError if the run has no trace */
-export function raceOf(result: RunResult): ShownRace | undefined {
+export function findDatabaseRace(result: RunResult): DatabaseRace | undefined {
   const { trace } = result
   if (trace === null)
     throw new RangeError('the race of a run needs its trace: run(scenario, { seed, trace: true })')
-  return readerOf(trace)?.raceOf(result, trace)
+  return getTraceReader(trace)?.raceOf(result, trace)
 }

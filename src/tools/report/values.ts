@@ -2,44 +2,44 @@ import { isMap, isSet } from '../../engine/input/any-realm.js'
 import { stringifyValue } from '../../engine/input/input-error.js'
 
 /** Formats a value on one line, and truncates long values. */
-export function brief(value: unknown, most = 60): string {
+export function abbreviate(value: unknown, most = 60): string {
   const text = typeof value === 'string' ? value : value === undefined ? 'nothing' : stringifyValue(value)
-  if (text.length > 2 * most) return `${oneLine(text.slice(0, 2 * most)).slice(0, most - 1)}…`
-  const line = oneLine(text)
+  if (text.length > 2 * most) return `${joinLines(text.slice(0, 2 * most)).slice(0, most - 1)}…`
+  const line = joinLines(text)
   return line.length > most ? `${line.slice(0, most - 1)}…` : line
 }
 
-const oneLine = (text: string): string => text.replace(/\s*[\r\n]\s*/g, ' ').trimEnd()
+const joinLines = (text: string): string => text.replace(/\s*[\r\n]\s*/g, ' ').trimEnd()
 
 /** Formats a value on one line, like JSON but without quotes around keys and simple strings. */
-export function plain(value: unknown, most = Infinity): string {
-  return cut(written(value, most), most)
+export function formatPlain(value: unknown, most = Infinity): string {
+  return truncate(formatUpTo(value, most), most)
 }
 
 /** Formats a name with its arguments: `put(k1, 3)`, `act(order: c1.7, step: 1)`. */
-export function call(name: string, given: unknown, most = 60): string {
+export function formatCall(name: string, given: unknown, most = 60): string {
   if (given === undefined || given === null) return name
   const isFields = typeof given === 'object' && !Array.isArray(given)
   const inside = isFields
     ? Object.entries(given)
         .map(([field, value]) => {
-          const text = written(value, most)
+          const text = formatUpTo(value, most)
           return field === 'key' || field === 'value' ? text : `${field}: ${text}`
         })
         .join(', ')
-    : written(given, most)
-  return inside === '' ? name : `${name}(${cut(inside, most)})`
+    : formatUpTo(given, most)
+  return inside === '' ? name : `${name}(${truncate(inside, most)})`
 }
 
-function cut(text: string, most: number): string {
+function truncate(text: string, most: number): string {
   return text.length > most ? `${text.slice(0, most - 1)}…` : text
 }
 
-const simple = /^(?![\s:])[^\p{Cc}"'{}[\](),]+$/u
+const UNQUOTED_STRING_PATTERN = /^(?![\s:])[^\p{Cc}"'{}[\](),]+$/u
 
 /** Formats a value, and stops soon after `most` characters, because a message may contain a whole database. */
-function written(value: unknown, most: number): string {
-  if (typeof value === 'string') return simple.test(value) ? value : JSON.stringify(value)
+function formatUpTo(value: unknown, most: number): string {
+  if (typeof value === 'string') return UNQUOTED_STRING_PATTERN.test(value) ? value : JSON.stringify(value)
   // Remove floating-point noise: times are whole microseconds, but their sums in ms are inexact.
   if (typeof value === 'number' && !Number.isInteger(value))
     return String(Number(value.toPrecision(Math.abs(value) < 1e9 ? 12 : 17)))
@@ -55,7 +55,7 @@ function written(value: unknown, most: number): string {
   let length = 0
   for (const [field, part] of entries) {
     if (length > most) break
-    const text = written(part, most - length)
+    const text = formatUpTo(part, most - length)
     parts.push(isList ? text : `${String(field)}: ${text}`)
     length += parts.at(-1)!.length + 2
   }
@@ -63,30 +63,30 @@ function written(value: unknown, most: number): string {
 }
 
 /** Replaces lone surrogates, which truncation may leave, by U+FFFD, so that the string can be encoded as UTF-8. */
-export function wellFormed(text: string): string {
+export function toWellFormed(text: string): string {
   return text.replace(/\p{Surrogate}/gu, '\uFFFD')
 }
 
 /** The usual names of the field that contains the kind of an operation. */
-const verbs = ['f', 'op', 'type', 'method', 'action']
+const OPERATION_NAME_FIELDS = ['f', 'op', 'type', 'method', 'action']
 
 /**
  * Returns the field of an operation's input with its kind, such as `f` in `{ f: 'put', key: 'k1', value: 3 }`; undefined if there is none.
  */
-export function verbField(input: unknown): string | undefined {
+export function findOperationNameField(input: unknown): string | undefined {
   if (typeof input !== 'object' || input === null || Array.isArray(input)) return undefined
   const fields = input as Readonly<Record<string, unknown>>
-  return verbs.find((name) => typeof fields[name] === 'string')
+  return OPERATION_NAME_FIELDS.find((name) => typeof fields[name] === 'string')
 }
 
 /** Returns the kind of an operation as one word. */
-export function verbOf(input: unknown, nameless = 'operation'): string {
-  const field = verbField(input)
+export function getOperationName(input: unknown, nameless = 'operation'): string {
+  const field = findOperationNameField(input)
   return field === undefined ? nameless : (input as Readonly<Record<string, string>>)[field]
 }
 
 /** Returns up to `most` items with the smallest distance, in their original order. */
-export function nearest<Thing>(
+export function selectNearest<Thing>(
   things: readonly Thing[],
   most: number,
   distance: (thing: Thing) => number,
@@ -98,7 +98,7 @@ export function nearest<Thing>(
 }
 
 /** Groups items by a key. */
-export function grouped<T, K>(items: Iterable<T>, keyOf: (item: T) => K): Map<K, T[]> {
+export function groupBy<T, K>(items: Iterable<T>, keyOf: (item: T) => K): Map<K, T[]> {
   const groups = new Map<K, T[]>()
   for (const item of items) {
     const key = keyOf(item)
@@ -109,7 +109,7 @@ export function grouped<T, K>(items: Iterable<T>, keyOf: (item: T) => K): Map<K,
 }
 
 /** Rounds a time to whole microseconds. */
-export const rounded = (ms: number): number => Number(ms.toFixed(3))
+export const roundMs = (ms: number): number => Number(ms.toFixed(3))
 
 /** Returns whether a string is a short identifier that could be the type of a message or record. */
 export const isTypeName = (text: string): boolean => /^[a-z][\w./:-]{0,31}$/i.test(text)

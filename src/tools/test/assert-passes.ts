@@ -235,8 +235,8 @@ async function runTest(
       return await runOutsideSandbox(subject, options, place)
     const { SEEDBED_REQUEST: request } = process.env
     if (request) {
-      const { answerRequest } = await import('../cli/runner/answer-request.js')
-      const fails = await answerRequest(request, {
+      const { handleRunnerRequest } = await import('../cli/runner/answer-request.js')
+      const fails = await handleRunnerRequest(request, {
         ...job,
         testFile,
         name: files.test,

@@ -1,7 +1,7 @@
 /** Selects the line of the user's code that a test runner shows below a failure. */
 import type { RunResult, Scenario } from 'seedbed'
 import { parseStackFrame, formatFrameLocation } from '../../engine/input/index.js'
-import { explain } from '../report/causes/explanation.js'
+import { explainRun } from '../report/causes/explanation.js'
 import { findSourceFrames } from '../report/causes/source-lines.js'
 
 /**
@@ -10,7 +10,7 @@ import { findSourceFrames } from '../report/causes/source-lines.js'
  * @param result - a run with a trace
  */
 export function findCodeFrame(result: RunResult, scenario: Scenario): string | undefined {
-  const explanation = explain(result)
+  const explanation = explainRun(result)
   if (explanation === undefined) return undefined
   const { violation, trace, run, past } = explanation
   const thrown = findFrameAt(violation.place, result.trace!.processes.errorStack)

@@ -9,10 +9,10 @@ import {
   type ExplanationLines,
 } from '../campaign/explanation-layout.js'
 import { buildExplanation } from '../campaign/failure-record.js'
-import { isOfConnection, messageContent, messageName } from '../report/messages.js'
+import { isSocketMessage, getMessageContent, getMessageName } from '../report/messages.js'
 import { describePlace } from '../report/text/violation-place.js'
 import { isZeroDelayTimer } from '../report/timer-names.js'
-import { brief } from '../report/values.js'
+import { abbreviate } from '../report/values.js'
 import { getStorageLabel } from '../../engine/kernel/storage-event.js'
 
 /** The data from which a failing test's message is built. */
@@ -116,7 +116,7 @@ function describeViolatingEvent(
   // For a socket or a queued callback, only the table of steps knows the message that has caused the event.
   const isInternal =
     event === undefined ||
-    isOfConnection(event.payload) ||
+    isSocketMessage(event.payload) ||
     (event.kind === 'timeout' && isZeroDelayTimer(event.payload))
   return isInternal ? when : `${when}: ${describeEvent(event)}`
 }
@@ -151,6 +151,8 @@ function describeEvent({ kind, peer, payload }: TraceEvent): string {
 
 /** Formats a network message as its name and contents, without the request or response wrapper that `env.call` adds. */
 function formatPayload(payload: unknown): string {
-  const content = messageContent(payload)
-  return content === undefined ? messageName(payload) : `${messageName(payload)} ${brief(content, 160)}`
+  const content = getMessageContent(payload)
+  return content === undefined
+    ? getMessageName(payload)
+    : `${getMessageName(payload)} ${abbreviate(content, 160)}`
 }

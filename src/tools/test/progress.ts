@@ -1,5 +1,5 @@
 import { performance } from 'node:perf_hooks'
-import { visible } from '../report/text/safe-text.js'
+import { escapeUnprintable } from '../report/text/safe-text.js'
 import { formatCount } from '../../engine/input/format-count.js'
 import { formatHeadline } from '../campaign/headline.js'
 import type { CampaignListener } from '../campaign/job.js'
@@ -43,7 +43,7 @@ export class TestProgress {
 
   private announce(text: string): void {
     this.lastAt = performance.now()
-    process.stderr.write(`${visible(`seedbed: "${this.test}": ${text}`)}\n`)
+    process.stderr.write(`${escapeUnprintable(`seedbed: "${this.test}": ${text}`)}\n`)
   }
 
   /** Prints a progress line, unless one was printed recently. @param interval - the time before the first line, ms */

@@ -8,8 +8,8 @@ import type { SimulatedDisk } from '../../../src/engine/storage/index.js'
 import { ProcessLog } from '../../../src/engine/trace/process-log.js'
 import type { RunComponents } from '../../../src/runs/run/recovery-phase.js'
 import { toMessageView } from '../../../src/runs/run/node-view.js'
-import { isOfGrader, messageContent, messageName } from '../../../src/tools/report/messages.js'
-import { historyShown, judgedOf } from '../../../src/tools/report/views/history.js'
+import { isGraderEvent, getMessageContent, getMessageName } from '../../../src/tools/report/messages.js'
+import { layOutHistory, getCheckerEvidence } from '../../../src/tools/report/views/history.js'
 import { Partitions } from '../../../src/tools/report/views/partitions.js'
 import { filesOf, labelOf, progressOf, stateOf, words } from './cards.js'
 import type { Card, FilmMessage, Frame } from './film.js'
@@ -85,7 +85,7 @@ export class Camera {
       const event = trace.get(this.read)
       // The time limit of an answered call is recorded, although nothing happens.
       if (events.length === 1 && events[0].kind === 'wake' && event.cause !== events[0].id) events.pop()
-      if (!isOfGrader(event, site.parts.grader ?? []) && !isNeeded) events.push(event)
+      if (!isGraderEvent(event, site.parts.grader ?? []) && !isNeeded) events.push(event)
       this.frameOfEvent[event.id] = this.count
     }
     if (events.length === 0 && !isNeeded) return
@@ -121,10 +121,10 @@ export class Camera {
     const frame = this.count
     if (kind === 'send' && node !== peer) {
       const body: unknown = toMessageView(node!, peer!, payload).body
-      const content = messageContent(payload)
+      const content = getMessageContent(payload)
       const ends = [node!, peer!].map((end) => this.site.world.nodeNamed(end).process)
       const type = typeOf(body)
-      const name = messageName(payload, type.includes(',') || type === '' ? 'message' : type)
+      const name = getMessageName(payload, type.includes(',') || type === '' ? 'message' : type)
       this.messages.set(id, {
         id,
         from: node!,
@@ -152,9 +152,9 @@ export class Camera {
       const answer = operation.outcome === undefined ? 'ok' : answerText(operation)
       return `${this.requestText(operation.input)}${answer === 'ok' ? '' : ` → ${answer}`}`
     }
-    this.history = historyShown(
+    this.history = layOutHistory(
       all,
-      judgedOf(all.length <= MAX_ORDERED ? this.linearize?.(all) : undefined),
+      getCheckerEvidence(all.length <= MAX_ORDERED ? this.linearize?.(all) : undefined),
       textOf,
     )
   }
@@ -164,7 +164,9 @@ export class Camera {
     const operation = this.operations.get(node)
     switch (kind) {
       case 'deliver':
-        return message ? `${message.name} ${message.label}`.trim() : `${node} handles ${messageName(payload)}`
+        return message
+          ? `${message.name} ${message.label}`.trim()
+          : `${node} handles ${getMessageName(payload)}`
       case 'drop':
         return message && message.sent.frame !== this.count - 1 ? `lost: ${message.name}` : undefined
       case 'timeout':

@@ -3,9 +3,9 @@ import type { Parameters } from 'seedbed'
 import type { Lesson } from 'seedbed/lab'
 import type { ViewValue } from '../../../src/engine/trace/view.js'
 import type { LabFiles, LessonFiles } from '../../../src/tools/lab/page-data.js'
-import type { Inspected } from '../../../src/tools/report/html/inspected-data.js'
-import type { HistoryShown } from '../../../src/tools/report/views/history.js'
-import type { CutLink, Progress } from '../../../src/tools/report/views/scene.js'
+import type { InspectorData } from '../../../src/tools/report/html/inspected-data.js'
+import type { HistoryLayout } from '../../../src/tools/report/views/history.js'
+import type { CutLink, ReplicationProgress } from '../../../src/tools/report/views/scene.js'
 import type { Move } from './moves.js'
 
 /** The subject of a play: a lesson or a scenario of the package, a module that exports one, or the solution of a lab. */
@@ -41,7 +41,7 @@ export interface Card {
   /** All fields, if the process declares no view. */
   readonly fields?: Readonly<Record<string, unknown>>
   /** The indexes that it keeps for its followers. They count only while it leads. */
-  readonly progress?: readonly Progress[] | undefined
+  readonly progress?: readonly ReplicationProgress[] | undefined
   /** The next timer comes first. Times are in ms. */
   readonly timers: readonly { readonly name: string; readonly set: number; readonly due: number }[]
   /** The last request of a client. */
@@ -74,7 +74,7 @@ export interface Frame {
   /** The reading of the clock of each node, ms. */
   readonly clocks: readonly number[]
   readonly cuts: readonly CutLink[]
-  readonly history: HistoryShown | undefined
+  readonly history: HistoryLayout | undefined
   /** The way to this frame: a number of the viewer's moves, and then a number of events. */
   place: { readonly moves: number; readonly events: number } | undefined
 }
@@ -122,7 +122,7 @@ export interface Film {
   /** The requests that each client can send next. */
   readonly requests: Readonly<Record<string, readonly { readonly label: string; readonly input: unknown }[]>>
   /** The steps of a lab's run with the code of the solution, and the frame of each. */
-  readonly inspected?: { readonly data: Inspected; readonly frames: readonly number[] } | undefined
+  readonly inspected?: { readonly data: InspectorData; readonly frames: readonly number[] } | undefined
   /** The usual time of a message, ms. */
   readonly latency: number
   readonly lab?:

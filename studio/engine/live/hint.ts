@@ -4,7 +4,7 @@ import { RandomStreams, type World } from '../../../src/engine/kernel/index.js'
 import { simulate } from '../../../src/runs/run/simulate.js'
 import type { Film, Play } from './film.js'
 import { checkedMoves, make, type Move } from './moves.js'
-import { NO_PLAN, withLiveChecks } from '../../../src/tools/cli/studio/live-checks.js'
+import { EMPTY_PLAN, withLiveChecks } from '../../../src/tools/cli/studio/live-checks.js'
 import { requestsOf } from './shoot.js'
 import { staged } from './staged.js'
 import { instantiateScenario } from '../../../src/runs/run/scenario-instance.js'
@@ -30,7 +30,7 @@ export async function findHint(play: Play, onProgress: (text: string) => void): 
       mutant: stage.mutant,
       parameters: play.source.parameters,
     })
-    const { violations } = await simulate(subject, NO_PLAN, stage.seed, {
+    const { violations } = await simulate(subject, EMPTY_PLAN, stage.seed, {
       quiet: true,
       guard: false,
       observe: (site) => (world = site.world),

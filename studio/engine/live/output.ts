@@ -1,7 +1,7 @@
 import { type ProcessFactory, run, type RunResult } from 'seedbed'
 import type { Judgement, Property } from 'seedbed/lab'
 import { crashingAfter } from '../../../src/tools/lab/conversation.js'
-import { logText } from '../../../src/tools/report/text/log-text.js'
+import { formatLogPayload } from '../../../src/tools/report/text/log-text.js'
 
 /** The browser stores the output with the score sheet, so it must be small. */
 const MAX_LINES = 40
@@ -13,7 +13,7 @@ export async function outputOf(judgement: Judgement, server: ProcessFactory): Pr
   const { printed, grader } = trace.processes
   const lines: string[] = []
   for (const { id, at, kind, node, payload } of trace) {
-    const logged = kind === 'log' && node !== undefined ? [{ node, text: logText(payload) }] : []
+    const logged = kind === 'log' && node !== undefined ? [{ node, text: formatLogPayload(payload) }] : []
     for (const { node: from, text } of [...logged, ...(printed.get(id + 1) ?? [])]) {
       const shown = text.length > MAX_CHARACTERS ? `${text.slice(0, MAX_CHARACTERS)}…` : text
       if (!grader.includes(from)) lines.push(`${Math.floor(at)} ms  ${from}  ${shown}`)

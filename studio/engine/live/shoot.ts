@@ -5,7 +5,7 @@ import { getMedianLatency } from '../../../src/runs/run/live-faults.js'
 import { drawPlan } from '../../../src/runs/run/plan.js'
 import { simulate } from '../../../src/runs/run/simulate.js'
 import type { SimulationOptions } from '../../../src/runs/run/simulation-options.js'
-import { NO_PLAN, withLiveChecks } from '../../../src/tools/cli/studio/live-checks.js'
+import { EMPTY_PLAN, withLiveChecks } from '../../../src/tools/cli/studio/live-checks.js'
 import { isConversation } from '../../../src/tools/lab/conversation.js'
 import { awaitNamedStep } from '../../../src/tools/lab/named-step.js'
 import { Camera } from './camera.js'
@@ -106,7 +106,7 @@ class Shooting {
     const shot = (options: SimulationOptions): Promise<RunResult> =>
       simulate(
         options.onStep ? instantiateScenario(scenario, subject) : subject,
-        isGraded ? stage.plan! : NO_PLAN,
+        isGraded ? stage.plan! : EMPTY_PLAN,
         stage.seed,
         {
           events: true,

@@ -1,15 +1,15 @@
 import type { RunResult } from 'seedbed'
 import type { LabFiles } from '../../../src/tools/lab/page-data.js'
-import { stepsOf } from '../../../src/tools/report/causes/explanation.js'
+import { splitIntoSteps } from '../../../src/tools/report/causes/explanation.js'
 import { addAssignments } from '../../../src/tools/report/html/assignments.js'
-import { inspected } from '../../../src/tools/report/html/inspected.js'
-import type { Effect, Inspected } from '../../../src/tools/report/html/inspected-data.js'
-import type { Code } from '../../../src/tools/report/html/sources.js'
+import { buildInspectorData } from '../../../src/tools/report/html/inspected.js'
+import type { Effect, InspectorData } from '../../../src/tools/report/html/inspected-data.js'
+import type { SourceReader } from '../../../src/tools/report/html/sources.js'
 import { lineIn } from '../code-errors.js'
 import type { Film } from './film.js'
 
 /** Returns the code of a solution. The stacks of all browsers end each frame with the name of its file, its line and its column. */
-function codeOf({ files, solution }: LabFiles): Code {
+function codeOf({ files, solution }: LabFiles): SourceReader {
   const own = new Set([solution])
   for (const position of own) for (const next of Object.values(files[position].imports)) own.add(next)
   const texts = new Map([...own].map((position) => [files[position].name, files[position].text]))
@@ -24,7 +24,7 @@ function codeOf({ files, solution }: LabFiles): Code {
 }
 
 /** Marks the line of an uncaught error in the last step of its node, which is the one that the page shows first. */
-function withThrowingLine(data: Inspected, { violations }: RunResult, files: LabFiles): Inspected {
+function withThrowingLine(data: InspectorData, { violations }: RunResult, files: LabFiles): InspectorData {
   const thrown = violations.find(({ check }) => check === 'no-uncaught-errors')
   const line = lineIn(thrown?.stack ?? '', files)
   const step = data.steps.findLast(({ node }) => node === thrown?.node)
@@ -47,6 +47,10 @@ export async function solutionSteps(
   frameOfEvent: readonly number[],
 ): Promise<Film['inspected']> {
   await addAssignments(result, repeat)
-  const data = withThrowingLine(inspected(stepsOf(result), result.virtualMs, codeOf(files)), result, files)
+  const data = withThrowingLine(
+    buildInspectorData(splitIntoSteps(result), result.virtualMs, codeOf(files)),
+    result,
+    files,
+  )
   return { data, frames: data.steps.map(({ id }) => frameOfEvent[id]) }
 }

@@ -1,5 +1,5 @@
 import type { SimulatedDisk } from '../../../src/engine/storage/index.js'
-import { keptOnDisk } from '../../../src/tools/report/views/scene.js'
+import { selectDurableValues } from '../../../src/tools/report/views/scene.js'
 import type { Card } from './film.js'
 
 type Viewed = Pick<Card, 'values' | 'onDisk'>
@@ -29,6 +29,6 @@ export class ViewedDisks {
   keptBy(node: string, disk: SimulatedDisk): Viewed | undefined {
     const files = disk.contents()
     const view = this.past.get(node)?.find((one) => areSameFiles(one.files, files))?.view
-    return view && { ...view, values: keptOnDisk(view.values, view.onDisk) }
+    return view && { ...view, values: selectDurableValues(view.values, view.onDisk) }
   }
 }

@@ -1,6 +1,6 @@
 import type { JSX } from 'preact'
 import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks'
-import type { Inspected } from '../../../src/tools/report/html/inspected-data.js'
+import type { InspectorData } from '../../../src/tools/report/html/inspected-data.js'
 import { Inspector } from '../../../src/tools/report/picture/inspector.js'
 import { inspectorStyle } from '../../../src/tools/report/picture/inspector-style.js'
 import type { Player } from './player.js'
@@ -56,7 +56,7 @@ export function Code({ player }: { readonly player: Player }): JSX.Element {
 }
 
 interface OutputProps {
-  readonly data: Inspected
+  readonly data: InspectorData
   /** The index of the step that is shown. */
   readonly shown: number
   readonly onSelect: (index: number) => void

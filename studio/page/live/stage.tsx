@@ -1,6 +1,6 @@
 import type { JSX } from 'preact'
 import { useRef } from 'preact/hooks'
-import { groupsOf } from '../../../src/tools/report/views/scene.js'
+import { findPartitionGroups } from '../../../src/tools/report/views/scene.js'
 import type { Film, FilmMessage } from '../../engine/live/film.js'
 import { between, centreOf, type Layout, layoutOf, type Point, spread, wallsOf, Way } from './layout.js'
 import { NodeCard } from './node-card.js'
@@ -177,7 +177,7 @@ function Cuts({ player, layout }: { readonly player: Player; readonly layout: La
   const { seats, centre } = layout
   const cuts = player.frame.cuts.filter((ends) => ends.every((id) => seats.has(id)))
   const servers = shownNodes(player.film!).flatMap(({ id, isClient }) => (isClient ? [] : id))
-  const groups = groupsOf(servers, cuts)
+  const groups = findPartitionGroups(servers, cuts)
   const walls = groups && groups.length > 1 ? wallsOf(layout, groups) : undefined
   const others = cuts.filter(
     ([a, b]) =>

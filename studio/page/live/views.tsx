@@ -3,7 +3,7 @@ import type { JSX } from 'preact'
 import { useLayoutEffect, useRef } from 'preact/hooks'
 import { CommittedEntries } from '../../../src/engine/trace/view.js'
 import { drawViews, hasView, VIEWS, type ViewName } from '../../../src/tools/report/views/draw.js'
-import { leads, type Progress, type Scene } from '../../../src/tools/report/views/scene.js'
+import { isLeaderRole, type ReplicationProgress, type Scene } from '../../../src/tools/report/views/scene.js'
 import type { Card, Film } from '../../engine/live/film.js'
 import { Diagram } from './diagram.js'
 import { termOf, timerOf } from './node-card.js'
@@ -20,12 +20,12 @@ export const timerName = (name: string): string => `${name.split('/')[0]} timer`
 /** Returns the leader with the highest term, because a deposed one may still believe that it leads. */
 const newestLeader = (cards: readonly Card[]): Card | undefined =>
   cards
-    .filter(({ role }) => leads(role))
+    .filter(({ role }) => isLeaderRole(role))
     .sort((a, b) => Number(termOf(b)?.number) - Number(termOf(a)?.number))
     .at(0)
 
 /** Marks the indexes that differ from those of an earlier card. */
-function markedProgress({ progress = [] }: Card, earlier: Card | undefined): Progress[] {
+function markedProgress({ progress = [] }: Card, earlier: Card | undefined): ReplicationProgress[] {
   return progress.map(({ name, followers }) => {
     const before = earlier?.progress?.find((one) => one.name === name)?.followers ?? []
     const isNew = (id: string, index: number): boolean =>

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest'
 import * as domain from '../../../src/checks/check/domain/index.js'
 import * as models from '../../../src/checks/check/models/index.js'
 import * as weaker from '../../../src/checks/check/weaker/index.js'
-import { domainChecks } from '../../../src/tools/cli/check/judge-domain.js'
+import { DOMAIN_CHECK_NAMES } from '../../../src/tools/cli/check/judge-domain.js'
 import { compareCheckers, rows } from './judges/compare.js'
 
 const names = [...new Set(rows.map(({ name }) => name))]
@@ -27,7 +27,7 @@ it.each(names)(
 )
 
 it('every built-in model and history checker has an independent oracle', () => {
-  expect(names).toEqual(expect.arrayContaining([...models.modelNames, ...domainChecks]))
+  expect(names).toEqual(expect.arrayContaining([...models.modelNames, ...DOMAIN_CHECK_NAMES]))
   const covered = rows.flatMap(({ covers }) => covers)
   const others = Object.keys({ ...domain, ...models, ...weaker }).filter((name) => !covered.includes(name))
   // These judge notes, records on disks or a user's own rule, or only look up a model.

@@ -26,7 +26,7 @@ import {
   shrink,
   unreached,
 } from 'seedbed/search'
-import { faultsOf } from '../../../src/tools/report/html/story-events.js'
+import { buildFaultBars } from '../../../src/tools/report/html/story-events.js'
 
 class Cache {
   keys = 10
@@ -133,7 +133,7 @@ describe('a custom fault', () => {
     const result = await traced({
       faults: [at(100).fault(steal, { node: 'n2', share: 0.5 }).until(300), evicting(400)],
     })
-    expect(faultsOf([...result.trace!], 1000).map(({ from, to, text }) => [from, to, text])).toEqual([
+    expect(buildFaultBars([...result.trace!], 1000).map(({ from, to, text }) => [from, to, text])).toEqual([
       [100, 300, 'cpu-steal at n2 (share 0.5)'],
       [100, 300, 'slow n2 by 5 ms an event'],
       [150, 300, 'pause n2'],

@@ -3,7 +3,7 @@ import { always, type Check, type Env, eventually, invariant, nemesis, run, scen
 import { defaultFaultModel } from 'seedbed/faults'
 import { campaign } from 'seedbed/search'
 import { createViolationMatcher } from '../../../src/runs/search/shrink/same-violation.js'
-import { localTimes } from '../../../src/tools/report/text/times.js'
+import { formatLocalTimes } from '../../../src/tools/report/text/times.js'
 
 const inTime = invariant(
   'in-time',
@@ -39,7 +39,7 @@ it('mostOffset caps the sum of clock jumps, in the run and in its report', async
   const { verdict, trace } = await run(withClocks({ mostOffset: 100 }), { ...jumps(80, 80), trace: true })
   expect(verdict).toBe('pass')
   const faults = [...trace!].filter(({ kind }) => kind === 'fault').map((event) => ({ ...event, node: 'n1' }))
-  expect(localTimes(trace!, faults, String, {})[1]).toContain('102')
+  expect(formatLocalTimes(trace!, faults, String, {})[1]).toContain('102')
 })
 
 it('a plan whose clock jump exceeds mostOffset is rejected unless outsideModel is set', async () => {

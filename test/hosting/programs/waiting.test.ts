@@ -10,7 +10,7 @@ import { campaign, failureOf, parseFailure } from 'seedbed/search'
 import { describe, expect, it } from 'vitest'
 import { installation as ofMysql } from '../../../servers/mysql/test/installation.js'
 import { installation } from '../../../servers/postgres/test/installation.js'
-import { violationLines } from '../../../src/tools/cli/output/describe.js'
+import { formatViolation } from '../../../src/tools/cli/output/describe.js'
 import { formatFailureMessage } from '../../../src/tools/test/failure-message.js'
 
 const FILE = 'test/hosting/node/programs/hangs.mjs'
@@ -121,7 +121,7 @@ it('shows the lines once in each report, stores them, and leaves the run as it i
   expect(plain.violations[0].waiting).toBeUndefined()
   const failure = parseFailure(JSON.stringify(failureOf(result, 'hanging')))
   for (const text of [
-    violationLines(failure.violation).join('\n'),
+    formatViolation(failure.violation).join('\n'),
     formatFailureMessage({ failure, result, command: '' }),
     runReport(result),
   ])

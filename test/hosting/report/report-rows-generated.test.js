@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { explain } from '../../../src/tools/report/causes/explanation.js'
-import { rowsOf } from '../../../src/tools/report/causes/rows.js'
+import { explainRun } from '../../../src/tools/report/causes/explanation.js'
+import { buildRows } from '../../../src/tools/report/causes/rows.js'
 import { ACTIONS, NODES, runLogged, tokensIn } from './logged-programs.js'
 
 const node = fc.constantFrom(...NODES)
@@ -88,7 +88,9 @@ describe('the rows of a failure report', () => {
       const agrees = async (program) => {
         const { result, log, recovered } = await runLogged({ ...program, memberCount, hasSockets })
         expect(result.violations.map(({ message }) => message)).toEqual(['always'])
-        const rows = rowsOf(explain(result, { most: Infinity }), result.virtualMs).filter(({ step }) => step)
+        const rows = buildRows(explainRun(result, { most: Infinity }), result.virtualMs).filter(
+          ({ step }) => step,
+        )
         const problems = [
           ...compareEffects(rows, log),
           ...compareArrivals(rows),

@@ -3,7 +3,7 @@ import { programs } from 'seedbed/node'
 import { runOutages } from 'seedbed/search'
 import { defineServer, giveUp, InstalledServer, ServerPool, serverProgram, waitUntil } from 'seedbed/server'
 import { afterAll, expect, test } from 'vitest'
-import { faultsTable } from '../../../src/tools/cli/output/describe.js'
+import { formatFaultsTable } from '../../../src/tools/cli/output/describe.js'
 import { lacksUnix } from '../../host.js'
 
 const it = test.skipIf(lacksUnix('signals'))
@@ -104,7 +104,7 @@ it.each(['torn-write', 'partial-write', 'corrupt-record', 'lost-record', 'lying-
       { seed: 1, plan, outsideModel: true },
     )
     expect(faults).toEqual({ [kind]: { injected: 1, effective: 0, notApplied: 1 } })
-    expect(faultsTable(faults)).toContain('not applied')
+    expect(formatFaultsTable(faults)).toContain('not applied')
   },
 )
 

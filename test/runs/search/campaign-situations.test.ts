@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
 import { type Env, nemesis, scenario } from 'seedbed'
 import { campaign } from 'seedbed/search'
-import { depthLines } from '../../../src/tools/cli/run/depth-output.js'
-import type { Job } from '../../../src/tools/cli/run/prepare.js'
+import { formatSearchDepth } from '../../../src/tools/cli/run/depth-output.js'
+import type { RunJob } from '../../../src/tools/cli/run/prepare.js'
 
 /** Takes one of `words` words at each tick. Its counter, its ids and its getter must not count as situations. */
 const ticking = (words: number, faults: unknown = nemesis({ only: ['latency'] })) =>
@@ -34,8 +34,8 @@ const ticking = (words: number, faults: unknown = nemesis({ only: ['latency'] })
 async function linesOf(of: ReturnType<typeof ticking>, seeds: number) {
   const result = await campaign(of, { seeds, strategy: 'swarm' })
   expect(result.passed).toBe(seeds)
-  const lines = depthLines(
-    { scenario: of, subject: { parameters: {}, reference: {} } } as unknown as Job,
+  const lines = formatSearchDepth(
+    { scenario: of, subject: { parameters: {}, reference: {} } } as unknown as RunJob,
     result,
   )
   return { ...result.situations, text: lines.join('\n') }

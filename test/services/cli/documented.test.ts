@@ -1,45 +1,45 @@
 import { readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
 import { root } from '../../../scripts/entries.mjs'
-import { adoptCommand } from '../../../src/tools/cli/adopt/command.js'
-import { checkCommand } from '../../../src/tools/cli/check/command.js'
-import { compareCommand } from '../../../src/tools/cli/compare/command.js'
-import { demoCommand } from '../../../src/tools/cli/demo/command.js'
-import { exploreCommand } from '../../../src/tools/cli/explore/command.js'
+import { createAdoptCommand } from '../../../src/tools/cli/adopt/command.js'
+import { createCheckCommand } from '../../../src/tools/cli/check/command.js'
+import { createCompareCommand } from '../../../src/tools/cli/compare/command.js'
+import { createDemoCommand } from '../../../src/tools/cli/demo/command.js'
+import { createExploreCommand } from '../../../src/tools/cli/explore/command.js'
 import { goCommand } from '../../../src/services/cli/go/command.js'
 import { initCommand } from '../../../src/services/cli/init/command.js'
-import { labCommand } from '../../../src/tools/cli/lab/command.js'
-import { listCommand } from '../../../src/tools/cli/list/command.js'
+import { createLabCommand } from '../../../src/tools/cli/lab/command.js'
+import { createListCommand } from '../../../src/tools/cli/list/command.js'
 import { maelstromCommand } from '../../../src/services/cli/maelstrom/command.js'
-import { mutantsCommand } from '../../../src/tools/cli/mutants/command.js'
+import { createMutantsCommand } from '../../../src/tools/cli/mutants/command.js'
 import { nodeCommand } from '../../../src/services/cli/node/command.js'
-import { campaignsCommand, workerCommand } from '../../../src/tools/cli/queue/command.js'
+import { createCampaignsCommand, createWorkerCommand } from '../../../src/tools/cli/queue/command.js'
 import { racesCommand } from '../../../src/services/cli/races/command.js'
-import { replayCommand } from '../../../src/tools/cli/replay/command.js'
-import { runCommand } from '../../../src/tools/cli/run/command.js'
-import { shrinkCommand } from '../../../src/tools/cli/shrink/command.js'
-import { studioCommand } from '../../../src/tools/cli/studio/command.js'
+import { createReplayCommand } from '../../../src/tools/cli/replay/command.js'
+import { createRunCommand } from '../../../src/tools/cli/run/command.js'
+import { createShrinkCommand } from '../../../src/tools/cli/shrink/command.js'
+import { createStudioCommand } from '../../../src/tools/cli/studio/command.js'
 
 const page = readFileSync(`${root}/docs/reference/command.md`, 'utf8')
 const commands = [
-  adoptCommand,
-  campaignsCommand,
-  checkCommand,
-  compareCommand,
-  demoCommand,
-  exploreCommand,
+  createAdoptCommand,
+  createCampaignsCommand,
+  createCheckCommand,
+  createCompareCommand,
+  createDemoCommand,
+  createExploreCommand,
   initCommand,
-  labCommand,
-  listCommand,
+  createLabCommand,
+  createListCommand,
   maelstromCommand,
-  mutantsCommand,
+  createMutantsCommand,
   nodeCommand,
   racesCommand,
-  replayCommand,
-  runCommand,
-  shrinkCommand,
-  studioCommand,
-  workerCommand,
+  createReplayCommand,
+  createRunCommand,
+  createShrinkCommand,
+  createStudioCommand,
+  createWorkerCommand,
 ].map((command) => command(() => undefined))
 
 it.each(commands.map((command) => [command.name(), command] as const))(

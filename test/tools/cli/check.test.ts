@@ -2,18 +2,18 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
-import { chooseJudge, judgeFile } from '../../../src/tools/cli/check/check-files.js'
+import { selectHistoryChecker, checkHistoryFile } from '../../../src/tools/cli/check/check-files.js'
 import { modelNames } from '../../../src/checks/check/index.js'
-import { domainChecks } from '../../../src/tools/cli/check/judge-domain.js'
+import { DOMAIN_CHECK_NAMES } from '../../../src/tools/cli/check/judge-domain.js'
 import { transactionModels } from '../../../src/tools/cli/check/judge-transactions.js'
-import type { CheckArguments, Judged } from '../../../src/tools/cli/check/judged.js'
+import type { CheckArguments, HistoryResult } from '../../../src/tools/cli/check/judged.js'
 
 const folder = mkdtempSync(join(tmpdir(), 'seedbed-histories-'))
 afterAll(() => rmSync(folder, { recursive: true, force: true }))
 
 /** What `seedbed check` makes of a file. */
-async function check(path: string, options: CheckArguments): Promise<Judged> {
-  return judgeFile(chooseJudge(options), path, options)
+async function check(path: string, options: CheckArguments): Promise<HistoryResult> {
+  return checkHistoryFile(selectHistoryChecker(options), path, options)
 }
 
 let files = 0
@@ -140,7 +140,7 @@ const violations: Record<string, [violation: string, wrong: string, right: strin
   'unique-ids': [sequence(['generate', 'nil', '7'], ['generate', 'nil', '7']), '1, :type :ok, :f :generate, :value 7', '1, :type :ok, :f :generate, :value 8'],
 } // prettier-ignore
 
-it.each([...modelNames, ...transactionModels, ...domainChecks])(
+it.each([...modelNames, ...transactionModels, ...DOMAIN_CHECK_NAMES])(
   'seedbed check --model %s reports a violation, and accepts the corrected history',
   async (model) => {
     const [violation, wrong, right] = violations[model]

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest'
 import { InputError } from '../../../src/engine/input/index.js'
 import { refused } from '../../../src/tools/files/bad-input.js'
-import { sentence } from '../../../src/tools/cli/sentence.js'
+import { formatCliError } from '../../../src/tools/cli/sentence.js'
 
 const printed = (error: unknown): string =>
-  sentence(refused(error, 'a.ts cannot be loaded')).replace(/ at error-text\.test\.ts:\d+/, '')
+  formatCliError(refused(error, 'a.ts cannot be loaded')).replace(/ at error-text\.test\.ts:\d+/, '')
 
 it.each([
   [new Error('bad settings:\n- PORT\n\n- HOST'), 'Error: bad settings:\ndetails:\n  - PORT\n  - HOST'],

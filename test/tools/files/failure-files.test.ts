@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
 import { parseFailure, type Failure } from 'seedbed/search'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { keepFailure } from '../../../src/tools/cli/files/keep-failures.js'
+import { saveFailure } from '../../../src/tools/cli/files/keep-failures.js'
 import { failurePath } from '../../../src/tools/files/failure-files.js'
 
 const failure: Failure = {
@@ -23,7 +23,7 @@ beforeEach(() => void (folder = mkdtempSync(join(tmpdir(), 'seedbed-files-'))))
 afterEach(() => rmSync(folder, { recursive: true }))
 
 const file = (name: string) => ({ file: join(folder, name) })
-const keep = (found: Failure, name = 'orders.ts') => basename(keepFailure(found, file(name), folder)!)
+const keep = (found: Failure, name = 'orders.ts') => basename(saveFailure(found, file(name), folder)!)
 
 describe('the name of a failure file', () => {
   it('is reused when the same failure is found again', () => {
@@ -63,7 +63,7 @@ describe('the name of a failure file', () => {
   it('gets a number if the existing file belongs to a different test', () => {
     const byName = { name: 'orders' }
     const [a, b] = ['a', 'b'].map((name) => ({ ...failure, test: { file: '../orders.test.ts', name } }))
-    keepFailure(a, byName, folder)
+    saveFailure(a, byName, folder)
     expect(basename(failurePath(a, byName, folder))).toBe('orders-seed-3.json')
     expect(basename(failurePath(b, byName, folder))).toBe('orders-2-seed-3.json')
   })

@@ -15,7 +15,7 @@ import shards from '../../../labs/shards/lab.js'
 import commit from '../../../labs/two-phase-commit/lab.js'
 import { paxosRules } from '../../../labs/paxos/grader/rules.js'
 import { Raft as Snapshots } from '../../../labs/raft-snapshots/staff/raft.js'
-import { seedsOf } from '../../../src/tools/cli/lab/seeds.js'
+import { createSeedSource } from '../../../src/tools/cli/lab/seeds.js'
 import { Server as OneByOne } from './fixtures/correct-one-by-one.js'
 import { Server as PresumedAbort } from './fixtures/correct-presumed-abort.js'
 import { Raft as Resends } from './fixtures/correct-resends.js'
@@ -48,7 +48,7 @@ it.each([
     const property = propertiesOf(lab).find(({ name }) => name === loses)!
     for (let n = 0; n < 10; n++)
       expect(
-        (await judge(property, server, { seedOf: seedsOf(`secret ${n}`), explain: false })).message,
+        (await judge(property, server, { seedOf: createSeedSource(`secret ${n}`), explain: false })).message,
       ).toContain(why)
   },
 )

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { expect, it, vi } from 'vitest'
 import type { Env, ProcessFactory } from 'seedbed'
 import type { RealNode, RealNodeOptions } from 'seedbed/real'
-import { freePorts } from '../../../src/tools/cli/real/server-process.js'
+import { findFreePorts } from '../../../src/tools/cli/real/server-process.js'
 import { localNodes } from './nodes.js'
 
 const patient = { timeout: 30_000 }
@@ -33,7 +33,7 @@ async function cluster(process: ProcessFactory = recovering) {
   }
   /** Copies all folders, and lets the copies run on other ports. */
   async function testBackup(writes: number) {
-    const [a, b, c] = await freePorts(3)
+    const [a, b, c] = await findFreePorts(3)
     const trial: Record<string, RealNode> = {}
     for (const id in ports) copy(id, `backup-${id}`)
     for (const id in ports)
@@ -137,7 +137,7 @@ it.each([0, 3])(
     const { startOne, copy, write, ports, root, logs } = await cluster()
     copy('b', 'clone')
     await write('b', 'new', writes)
-    const [listen] = await freePorts(1)
+    const [listen] = await findFreePorts(1)
     const clone = startOne('b', recovering, { servers: ports, listen, folder: join(root, 'clone') })
     expect(await reasonOf(clone)).toContain('another process with its name answers at its address')
     await write('b', 'later')

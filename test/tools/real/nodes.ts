@@ -4,12 +4,12 @@ import { join } from 'node:path'
 import { onTestFinished } from 'vitest'
 import type { ProcessFactory } from 'seedbed'
 import { type RealNode, type RealNodeOptions, startNode } from 'seedbed/real'
-import { freePorts } from '../../../src/tools/cli/real/server-process.js'
+import { findFreePorts } from '../../../src/tools/cli/real/server-process.js'
 
 /** Returns the means to start the nodes a, b and c1 on loopback. They stop at the end of the test. */
 export async function localNodes() {
   const root = mkdtempSync(join(tmpdir(), 'real-'))
-  const [a, b, c] = await freePorts(3)
+  const [a, b, c] = await findFreePorts(3)
   const [nodes, logs]: [RealNode[], string[]] = [[], []]
   onTestFinished(async () => {
     await Promise.allSettled(nodes.map((node) => node.stop()))

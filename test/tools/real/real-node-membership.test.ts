@@ -9,7 +9,7 @@ import { checkLinearizability, kv } from 'seedbed/check'
 import { HistoryRecorder } from 'seedbed/history'
 import { raftOperator } from 'seedbed/protocols/raft'
 import type { RealNode } from 'seedbed/real'
-import { freePorts } from '../../../src/tools/cli/real/server-process.js'
+import { findFreePorts } from '../../../src/tools/cli/real/server-process.js'
 import { localNodes } from './nodes.js'
 
 const MEGABYTES = Number(process.env.REAL_MB ?? 3)
@@ -21,7 +21,7 @@ it(
   { timeout: 600_000 },
   async () => {
     const { start, root } = await localNodes()
-    const five = Object.fromEntries((await freePorts(5)).map((port, i) => [`n${i + 1}`, port]))
+    const five = Object.fromEntries((await findFreePorts(5)).map((port, i) => [`n${i + 1}`, port]))
     const children = new Map<string, { child: ChildProcess; said: any[] }>()
     let servers: Record<string, number | null> = { n1: five.n1, n2: five.n2, n3: five.n3 }
     let kills = 0

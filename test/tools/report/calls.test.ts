@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { Trace } from 'seedbed'
 import { EventKind, NONE } from 'seedbed/kernel'
-import { callsOf } from '../../../src/tools/report/calls.js'
+import { extractCalls } from '../../../src/tools/report/calls.js'
 
 const [client, server] = [0, 1]
 
@@ -22,7 +22,7 @@ it('callsOf pairs HTTP requests with responses, even if they are fragmented or r
   say(false, 0, 'HTTP/1.1 404 Not Found\r\n\r\n')
   say(true, 2, 'GET / HTTP/1.1\r\n\r\n')
   trace.add(EventKind.crash, 9000, server, NONE, NONE, null)
-  const told = callsOf(trace).map(({ name, sent, answered, requests }) => ({
+  const told = extractCalls(trace).map(({ name, sent, answered, requests }) => ({
     name,
     sent: sent.at,
     answered: answered?.at,

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs'
 import { type Env, run, scenario, type Scenario } from 'seedbed'
 import { expect, it } from 'vitest'
 import { traceAssignments } from '../../../src/tools/campaign/trace-assignments.js'
-import { stepsOf } from '../../../src/tools/report/causes/explanation.js'
+import { splitIntoSteps } from '../../../src/tools/report/causes/explanation.js'
 import { findSourceLines } from '../../../src/tools/report/causes/source-lines.js'
 
 const source = readFileSync(import.meta.filename, 'utf8').split('\n')
@@ -14,7 +14,7 @@ async function codeByTrigger(
 ): Promise<Record<string, string | undefined>> {
   const result = await run(of, { seed: 0, trace: true })
   if (hasAssignments) await traceAssignments({ scenario: of }, result)
-  const { trace, run: steps } = stepsOf(result)
+  const { trace, run: steps } = splitIntoSteps(result)
   const lineOf = findSourceLines(trace, steps)
   const last = new Map(steps.all.map((step) => [step.received?.name ?? step.event.kind, step]))
   return Object.fromEntries(

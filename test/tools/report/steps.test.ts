@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
 import { at, type Env, ensure, eventually, leadsTo, run, scenario, settles, variant } from 'seedbed'
 import { rowTexts } from './table-text.js'
-import { turningPoints } from '../../../src/tools/report/causes/turning-points.js'
+import { describeFaultRemovals } from '../../../src/tools/report/causes/turning-points.js'
 
 /** Its servers have no visible state until n1 fails at its hundredth tick, unless it has got a message. */
 const ticking = (onTick: (env: Env, tick: number) => void, faults: any = []) =>
@@ -55,7 +55,7 @@ it('turningPoints names the message that arrives without a fault, even if it cha
     (env, tick) => tick === 7 && env.id === 'n2' && env.send('n1', { type: 'hello' }),
     [at(0).partition(['n1'], ['n2'])],
   )
-  const [line] = await turningPoints(await run(cutOff, options), { scenario: cutOff }, 200, run)
+  const [line] = await describeFaultRemovals(await run(cutOff, options), { scenario: cutOff }, 200, run)
   expect(line).toContain('the run passes; n1 gets hello from n2')
 })
 

@@ -1,4 +1,4 @@
-import type { Story } from '../../../src/tools/report/html/story-data.js'
+import type { DiagramData } from '../../../src/tools/report/html/story-data.js'
 
 /** The data of the picture in a report. */
 export function storyOf(html: string) {
@@ -6,7 +6,7 @@ export function storyOf(html: string) {
 }
 
 /** The rows with which the table of steps opens. */
-export const stepsOf = (html: string): Story['steps'] => storyOf(html).steps
+export const stepsOf = (html: string): DiagramData['steps'] => storyOf(html).steps
 
 /** The event ids of the rows of the switch "all steps", and the note above them. */
 export function allStepsOf(html: string): { ids: number[]; note: string } {

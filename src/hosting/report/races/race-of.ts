@@ -1,21 +1,21 @@
 import type { Violation } from '../../../checks/check/index.js'
 import type { RunResult } from '../../../runs/run/index.js'
-import { namedOperations } from '../../../tools/report/operations.js'
-import { plain, nearest } from '../../../tools/report/values.js'
+import { findCitedOperations } from '../../../tools/report/operations.js'
+import { formatPlain, selectNearest } from '../../../tools/report/values.js'
 import { Wire } from '../wire/wire.js'
 import { raceIn } from './anomaly.js'
 import { Requests } from './requests.js'
 import { ERROR, type Unit, Units } from './units.js'
-import type { RaceStep, ShownRace } from '../../../tools/report/trace-reader.js'
+import type { RaceStep, DatabaseRace } from '../../../tools/report/trace-reader.js'
 import type { Trace } from '../../../engine/trace/index.js'
 
 /** Returns the race between two requests that explains the violation of a run with a trace, if there is one. */
-export function raceOf({ history, violations }: RunResult, trace: Trace): ShownRace | undefined {
+export function raceOf({ history, violations }: RunResult, trace: Trace): DatabaseRace | undefined {
   const [violation] = violations
   if (violation === undefined) return undefined
   const units = Units.in(trace, () => new Requests(trace, new Wire(trace)))
   if (units.length < 2 || isOtherError(violation, units)) return undefined
-  const operations = namedOperations(history, violation).map(({ input }) => plain(input, LONGEST))
+  const operations = findCitedOperations(history, violation).map(({ input }) => formatPlain(input, LONGEST))
   const names = new Set(identifiersIn([violation.message.slice(0, LONGEST), ...operations].join(' ')))
   const race = raceIn(units, (text) => identifiersIn(text).some((name) => names.has(name)), violation.message)
   return race && { ...race, steps: stepsOfRace(race.units) }
@@ -46,7 +46,7 @@ function stepsOfRace(units: readonly Unit[]): readonly RaceStep[] {
   const first = changes[0].n
   const last = changes.at(-1)!.n
   const all = units.flatMap(({ statements }, side) => statements.map((statement) => ({ statement, side })))
-  return [...nearest(all, MOST, ({ statement: { n } }) => Math.max(0, first - n, n - last))]
+  return [...selectNearest(all, MOST, ({ statement: { n } }) => Math.max(0, first - n, n - last))]
     .sort((a, b) => a.statement.n - b.statement.n)
     .map(({ statement: { at, sql, result, waited }, side }) => {
       const wait = waited === undefined ? '' : `waited ${waited.toFixed(1)} ms for a lock`

@@ -1,6 +1,6 @@
 import type { Trace, TraceEvent } from '../../../engine/trace/index.js'
 import type { Requests } from './requests.js'
-import { brief } from '../../../tools/report/values.js'
+import { abbreviate } from '../../../tools/report/values.js'
 import { type Access, footprintOf, type NotedStatement, sqlOf } from '../../server/checks/sql/footprint.js'
 
 /** A statement, in the order in which the database answered. */
@@ -122,7 +122,7 @@ function titleOf({ node, payload }: TraceEvent): string {
   }
   const path = typeof url === 'string' ? url.replace(/^https?:\/\/[^/]*/, '') : undefined
   const asked = path === undefined ? payload : `${String(method)} ${path}`
-  return `${node}: ${brief(asked, LONGEST_TITLE)}`
+  return `${node}: ${abbreviate(asked, LONGEST_TITLE)}`
 }
 
 function resultOf({ rows = [], done = '', error }: NotedStatement): string {

@@ -1,7 +1,7 @@
 /** Finds JSON and MessagePack in traffic of unknown format. A frame may begin with any short header, such as a length, a type or a checksum. */
 import { asText, type DecodedMessage } from '../../../engine/trace/message-format.js'
 import { isPlain } from '../../../engine/trace/process-log.js'
-import { plain } from '../../../tools/report/values.js'
+import { formatPlain } from '../../../tools/report/values.js'
 import { MessagePack } from './message-pack.js'
 
 const LONGEST_HEADER = 16
@@ -13,7 +13,8 @@ const MAX_UNREAD = 0.1
 const KIND_FIELDS = ['type', 'kind', 'cmd', 'command', 'op', 'method', 'action', 'event', 'f']
 
 /** Formats a decoded message with its kind first, so that truncation keeps the kind. */
-export const formatFrame = (value: unknown): string => plain(withKindFirst(value, 2) ?? value, LONGEST_TEXT)
+export const formatFrame = (value: unknown): string =>
+  formatPlain(withKindFirst(value, 2) ?? value, LONGEST_TEXT)
 
 /** Moves the field with the kind to the front. It may be inside an envelope, such as `{ to, body }`. Returns undefined if there is none. */
 function withKindFirst(value: unknown, depth: number): ReadonlyMap<string, unknown> | undefined {

@@ -8,8 +8,8 @@ import {
 } from '../../../engine/trace/message-format.js'
 import { isHttpRequestStart, extractBodyText } from '../../../engine/trace/http-format.js'
 import { readHttpOrWebSocket } from './websocket-format.js'
-import { isCorrupted, isDatagram, sentIn } from '../../../tools/report/messages.js'
-import { grouped } from '../../../tools/report/values.js'
+import { isCorrupted, isDatagram, findSentPayload } from '../../../tools/report/messages.js'
+import { groupBy } from '../../../tools/report/values.js'
 import { formatFrame, readFrames } from './frames.js'
 
 /** A numbered part of the data that is sent in one direction of a connection. */
@@ -88,7 +88,7 @@ export class Wire {
       if (kind === 'send' && isSegment(payload)) this.sent(payload, id, payload.up ? peer : node)
     for (const event of trace) {
       if (event.kind !== 'deliver' && event.kind !== 'drop') continue
-      const sent = sentIn(event, trace) ?? event.payload
+      const sent = findSentPayload(event, trace) ?? event.payload
       if (isDatagram(sent))
         this.texts.set(
           event.id,
@@ -132,7 +132,7 @@ export class Wire {
     if (payload.type !== 'tcp data') return CONTROL_TEXTS[payload.type]
     const stream = this.streams.get(`${payload.id} ${payload.up}`)
     if (stream === undefined) return undefined
-    const ending = (stream.endings ??= grouped(this.messagesOf(payload), ({ last }) => last)).get(payload.n!)
+    const ending = (stream.endings ??= groupBy(this.messagesOf(payload), ({ last }) => last)).get(payload.n!)
     return ending && joined(ending.map(({ message }) => message.text))
   }
 

@@ -4,9 +4,9 @@ import { PARALLEL, TEST_DEFAULTS } from '../../../hosting/go/tests/parameters.js
 import { MAX_WORKERS } from '../../../tools/campaign/threads/engine-settings.js'
 import { FAILURES } from '../../../tools/files/reference.js'
 import type { Exit } from '../../../tools/cli/exit-code.js'
-import { budget, pair, wholeNumber } from '../../../tools/cli/options.js'
+import { durationParser, keyValueParser, integerParser } from '../../../tools/cli/options.js'
 import type { GoTestArguments } from './test-packages.js'
-import { campaignOption } from '../../../tools/cli/campaign-options.js'
+import { createCampaignOption } from '../../../tools/cli/campaign-options.js'
 
 const SEEDS = 20
 
@@ -106,44 +106,52 @@ export function goCommand(done: (exit: Exit) => void): Command {
     .option(
       '--parallel <n>',
       `the most tests with t.Parallel that run at a time (default: ${PARALLEL})`,
-      wholeNumber('-parallel', 1, 1_000),
+      integerParser('-parallel', 1, 1_000),
     )
     .option('--tags <list>', 'build tags, as in go test')
     .option('--timeout <time>', 'the limit of virtual time for each run (default: 10m)', timeout)
     .option('--failfast', 'start no further runs after a test has failed')
-    .option('--count <n>', 'above 1, the same as --seeds', wholeNumber('-count', 1, 1e9))
+    .option('--count <n>', 'above 1, the same as --seeds', integerParser('-count', 1, 1e9))
     .option('--args <flags>', 'pass the rest of the command line to the tests')
-    .option('--env <name=value>', 'a variable for the tests; may be given several times', pair('--env'))
+    .option(
+      '--env <name=value>',
+      'a variable for the tests; may be given several times',
+      keyValueParser('--env'),
+    )
     .option(
       '--seeds <n>',
       `number of seeds for each test (default: as many as --budget allows, else ${SEEDS})`,
-      wholeNumber('--seeds', 1, 1e9),
+      integerParser('--seeds', 1, 1e9),
     )
-    .option('--seed <n>', 'run only this seed', wholeNumber('--seed', 0, 1e15))
-    .option('--from <n>', 'the first seed (default: 0)', wholeNumber('--from', 0, 1e15))
+    .option('--seed <n>', 'run only this seed', integerParser('--seed', 0, 1e15))
+    .option('--from <n>', 'the first seed (default: 0)', integerParser('--from', 0, 1e15))
     .option('--shard <i/n>', 'run only one of n parts of the seeds, such as 2/5')
-    .option('--workers <n>', 'number of threads (default: up to 4)', wholeNumber('--workers', 1, MAX_WORKERS))
+    .option(
+      '--workers <n>',
+      'number of threads (default: up to 4)',
+      integerParser('--workers', 1, MAX_WORKERS),
+    )
     .option(
       '--budget <time>',
       'start no seed after this time, such as 5m; the tests take turns',
-      budget('--budget'),
+      durationParser('--budget'),
     )
     .option('--no-bail', "continue after a test's first seed that does not pass")
     .option(
       '--steps <billions>',
       `the work after which a run is undecided (default: ${TEST_DEFAULTS.steps})`,
-      wholeNumber('--steps', 1, 10_000),
+      integerParser('--steps', 1, 10_000),
     )
     .option(
       '--longest-delay <ms>',
       "the longest delay of a goroutine (default: six periods of the program's timers)",
-      wholeNumber('--longest-delay', 0, 60_000),
+      integerParser('--longest-delay', 0, 60_000),
     )
     .option('--spare <regexp>', 'further files without delays')
     .option('--delay-in <regexp>', 'further files with delays, such as those of a tester')
-    .addOption(campaignOption('shrink'))
+    .addOption(createCampaignOption('shrink'))
     .addOption(
-      campaignOption(
+      createCampaignOption(
         'shrinkFor',
         'time limit for shrinking each failure, such as 30s (default: a limit of work)',
       ),

@@ -4,9 +4,9 @@ import type { Parameters } from 'seedbed'
 import { PARALLEL, TEST_DEFAULTS } from '../../../hosting/go/tests/parameters.js'
 import type { SavedFailure } from '../../../tools/campaign/saved-failure.js'
 import type { FailureRecord } from '../../../tools/campaign/failure-record.js'
-import { keepFailureAs, keepShrunk } from '../../../tools/cli/files/keep-failures.js'
+import { saveFailureAs, saveShrunkFailure } from '../../../tools/cli/files/keep-failures.js'
 import { failurePath } from '../../../tools/files/failure-files.js'
-import { startThreads, type Threads } from '../../../tools/cli/threads/pool.js'
+import { startThreads, type ThreadPool } from '../../../tools/cli/threads/pool.js'
 import type { Selected } from './select-tests.js'
 import { MAX_TRIES, type NeedsSpeed, SpeedExperiment } from './speed-experiment.js'
 import { Turns } from './turns.js'
@@ -74,7 +74,7 @@ export function decisive({ runs, open }: Outcome): JudgedSeed | undefined {
 }
 
 export class TestCampaign {
-  private readonly threads: Threads<ServiceTasks>
+  private readonly threads: ThreadPool<ServiceTasks>
   private readonly turns: Turns
   /** The runs with seed 0. */
   private readonly trials = new Map<GoTest, Promise<TestedSeed | undefined>>()
@@ -212,7 +212,7 @@ export class TestCampaign {
     const reference = { goPackage: folder }
     const path = failurePath(failure, reference, this.options.out)
     if (!existsSync(path)) this.created.add(path)
-    return { ...recorded, failure, file: keepFailureAs(path, failure, reference) }
+    return { ...recorded, failure, file: saveFailureAs(path, failure, reference) }
   }
 
   private async shrink(outcome: Outcome, trial: TestedSeed): Promise<void> {
@@ -228,7 +228,7 @@ export class TestCampaign {
     const shrunk = await this.turns.take([-1, 0], () =>
       this.threads.ask('shrink', task, { onNews: (news) => this.onProgress(outcome, news.runs) }),
     )
-    if (shrunk !== null) outcome.kept = { ...kept, shrunk: keepShrunk(shrunk, kept, reference) }
+    if (shrunk !== null) outcome.kept = { ...kept, shrunk: saveShrunkFailure(shrunk, kept, reference) }
   }
 
   dismiss(): Promise<void> {

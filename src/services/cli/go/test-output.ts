@@ -3,11 +3,11 @@ import { stripVTControlCharacters } from 'node:util'
 import { getDelayLocation, getMaxTolerableDelay } from '../../../engine/faults/kinds/settings.js'
 import type { SavedFailure } from '../../../tools/campaign/saved-failure.js'
 import { replayCommand } from '../../../tools/files/quoted.js'
-import { junitXml, type TestCase } from '../../../tools/report/junit.js'
-import { keptJson } from '../../../tools/cli/files/keep-failures.js'
+import { toJunitXml, type TestCase } from '../../../tools/report/junit.js'
+import { savedFailureToJson } from '../../../tools/cli/files/keep-failures.js'
 import { colour } from '../../../tools/cli/output/print.js'
-import { amount, count } from '../../../tools/cli/output/table.js'
-import { continueCommand } from '../../../tools/cli/shrink/shrunk-line.js'
+import { formatCount, formatThousands } from '../../../tools/cli/output/table.js'
+import { formatResumeCommand } from '../../../tools/cli/shrink/shrunk-line.js'
 import type { NeedsSpeed } from './speed-experiment.js'
 import { decisive, type JudgedSeed, type Outcome } from './test-campaign.js'
 
@@ -46,12 +46,12 @@ function delayLines(kept: SavedFailure): string[] {
   if (lines.length === 0) return ['The test fails without any delay.']
   if (shrunk === undefined)
     return [
-      `Goroutines could be delayed at ${amount(lines.length, 'line')}. Shrinking finds those that matter.`,
+      `Goroutines could be delayed at ${formatCount(lines.length, 'line')}. Shrinking finds those that matter.`,
     ]
   const short = getMaxTolerableDelay(Number(failure.parameters.period))
   const more = lines.length - MAX_NAMED
   return [
-    `The test fails when goroutines are delayed at ${amount(lines.length, 'line')} (of ${shrunk.before.faults}; shrunk in ${amount(shrunk.runs, 'run')}):`,
+    `The test fails when goroutines are delayed at ${formatCount(lines.length, 'line')} (of ${shrunk.before.faults}; shrunk in ${formatCount(shrunk.runs, 'run')}):`,
     ...lines.slice(0, MAX_NAMED).map(({ place, ms }) => `    ${colour.bold(place)}, by up to ${ms} ms`),
     ...(more > 0 ? [`    and ${more} more`] : []),
     ...(isLong
@@ -97,10 +97,12 @@ function failureLines(kept: SavedFailure, outcome: Outcome): string[] {
     ...reasonLines(kept, first),
     ...(smallest === undefined ? [] : [`Replay: ${replayCommand(smallest)}`]),
     ...(smallest !== undefined && (needsSpeed || shrunk?.exhausted)
-      ? [`${needsSpeed ? 'Find its lines' : 'Shrink further'}: ${continueCommand(smallest)}`]
+      ? [`${needsSpeed ? 'Find its lines' : 'Shrink further'}: ${formatResumeCommand(smallest)}`]
       : []),
     ...named,
-    ...(others.length > named.length ? [`and ${amount(others.length - named.length, 'more seed')}`] : []),
+    ...(others.length > named.length
+      ? [`and ${formatCount(others.length - named.length, 'more seed')}`]
+      : []),
   ]
 }
 
@@ -125,12 +127,12 @@ function tally(outcome: Outcome): string {
   const { end, seed } = decisive(outcome) ?? {}
   const counts = (['passed', 'failed', 'undecided', 'skipped'] as const).flatMap((word) => {
     const { length } = runs.filter((one) => one.end === word)
-    return length === 0 ? [] : `${count(length)} ${word}`
+    return length === 0 ? [] : `${formatThousands(length)} ${word}`
   })
   if (end === 'failed' || end === 'undecided')
     return runs.length > 1 ? `seed ${seed}; ${counts.join(', ')}` : `seed ${seed}`
   const delays = runs.reduce((sum, one) => sum + one.delays, 0)
-  return `${counts.length > 1 ? counts.join(', ') : amount(runs.length, 'seed')}, ${amount(delays, 'delay')}`
+  return `${counts.length > 1 ? counts.join(', ') : formatCount(runs.length, 'seed')}, ${formatCount(delays, 'delay')}`
 }
 
 /** Describes a test as `go test -v` does. @param isVerbose - whether the whole log of the decisive run comes first */
@@ -166,7 +168,7 @@ export function packageLine(name: string, outcomes: readonly Outcome[], seconds:
     skipped: 'SKIP',
   }).flatMap(([word, verdict]) => {
     const { length } = outcomes.filter((one) => verdictOf(one) === verdict)
-    return length === 0 ? [] : `${count(length)} ${word}`
+    return length === 0 ? [] : `${formatThousands(length)} ${word}`
   })
   return `${worst === 'PASS' ? 'ok  ' : worst}\t${name}\t${seconds.toFixed(1)}s\t${counts.join(', ')}`
 }
@@ -185,7 +187,9 @@ export function testJson(outcome: Outcome): object {
     others: runs.flatMap(({ end, seed, message, needsSpeed }) =>
       end === 'passed' ? [] : { seed, end, message, needsSpeed },
     ),
-    ...(delays && { failure: { ...keptJson(kept), lines: delays.lines, needsLongDelays: delays.isLong } }),
+    ...(delays && {
+      failure: { ...savedFailureToJson(kept), lines: delays.lines, needsLongDelays: delays.isLong },
+    }),
   }
 }
 
@@ -205,5 +209,5 @@ export function testsJunit(outcomes: readonly Outcome[], seeds: string): string 
     properties: [['seeds', seeds]],
     cases: outcomes.filter(({ test }) => test.package === name).map(caseOf),
   }))
-  return junitXml('seedbed go test', suites)
+  return toJunitXml('seedbed go test', suites)
 }

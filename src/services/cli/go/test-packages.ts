@@ -5,15 +5,15 @@ import { InputError, formatValue } from '../../../engine/input/index.js'
 import { getDefaultWorkerCount } from '../../../tools/campaign/executor.js'
 import { assertWritableFile, assertWritableFolder, writeWhole } from '../../../tools/files/write-whole.js'
 import { Exit } from '../../../tools/cli/exit-code.js'
-import { attempt } from '../../../tools/cli/files/unwritten.js'
-import { exclude } from '../../../tools/cli/options.js'
-import { jsonText, print, printable } from '../../../tools/cli/output/print.js'
+import { tryWrite } from '../../../tools/cli/files/unwritten.js'
+import { rejectCombination } from '../../../tools/cli/options.js'
+import { toJsonLine, print, toPrintable } from '../../../tools/cli/output/print.js'
 import { Progress } from '../../../tools/cli/output/progress.js'
 import { printResult, saveInterimResult } from '../../../tools/cli/supervised/known.js'
 import { selectTests } from './select-tests.js'
 import { type CampaignOptions, type GoTest, type Outcome, TestCampaign } from './test-campaign.js'
 import { packageLine, testJson, testsJunit, testText, verdictOf, worstOf } from './test-output.js'
-import { refuseIdleLimit } from '../../../tools/cli/campaign-options.js'
+import { rejectConflictingShrinkOptions } from '../../../tools/cli/campaign-options.js'
 
 /** The options of `seedbed go test`. Times are in ms. */
 export interface GoTestArguments
@@ -71,9 +71,9 @@ export async function testPackages(
   const { shown: outcomes } = output
   if (outcomes.length === 0) throw noTests(packages, given)
   const seeds = `${options.from} to ${Math.max(...outcomes.map(({ runs }) => runs.at(-1)?.seed ?? 0))}`
-  if (junit !== undefined) attempt('--junit', junit, () => writeWhole(junit, testsJunit(outcomes, seeds)))
+  if (junit !== undefined) tryWrite('--junit', junit, () => writeWhole(junit, testsJunit(outcomes, seeds)))
   const exit = EXITS[worstOf(outcomes)]
-  if (given.json) printResult(jsonText(jsonOf(outcomes)), exit)
+  if (given.json) printResult(toJsonLine(jsonOf(outcomes)), exit)
   else saveInterimResult('', exit)
   return exit
 }
@@ -86,7 +86,7 @@ const jsonOf = (outcomes: readonly Outcome[]): object => ({
 function listTests(tests: readonly GoTest[], { json }: GoTestArguments): Exit {
   print(
     json
-      ? jsonText({ tests: tests.map((one) => ({ package: one.package, test: one.name })) })
+      ? toJsonLine({ tests: tests.map((one) => ({ package: one.package, test: one.name })) })
       : tests.map(({ name }) => name).join('\n'),
   )
   return Exit.passed
@@ -140,9 +140,15 @@ function campaignOptions(given: GoTestArguments, usualSeeds: number): CampaignOp
   } = given
   // Users give -count=1 to avoid Go's cache of results.
   const count = given.count === 1 ? undefined : given.count
-  exclude(seed, '--seed, which runs one seed', { seeds: given.seeds, count, from: given.from, shard, budget })
-  exclude(given.seeds, '--seeds', { count })
-  refuseIdleLimit(given)
+  rejectCombination(seed, '--seed, which runs one seed', {
+    seeds: given.seeds,
+    count,
+    from: given.from,
+    shard,
+    budget,
+  })
+  rejectCombination(given.seeds, '--seeds', { count })
+  rejectConflictingShrinkOptions(given)
   const seeds = seed === undefined ? (given.seeds ?? count ?? (budget === undefined ? usualSeeds : 1e9)) : 1
   const all = { from: seed ?? given.from ?? 0, seeds }
   const own = shard === undefined ? all : seedsOfShard(parseShard(shard, '--shard'), all)
@@ -242,7 +248,7 @@ class Output {
     if (failed.length === 0) return
     const texts = failed.filter((one) => !this.printed.has(one)).map((one) => testText(one, false))
     saveInterimResult(
-      this.given.json ? jsonText({ ...jsonOf(failed), interrupted: true }) : printable(texts.join('\n')),
+      this.given.json ? toJsonLine({ ...jsonOf(failed), interrupted: true }) : toPrintable(texts.join('\n')),
       worstOf(failed) === 'FAIL' ? Exit.failed : Exit.interrupted,
     )
   }

@@ -21,10 +21,10 @@ import { isFlow, jsonIn, textOf, textOrNothing } from '../../requests/index.js'
 import { Exit } from '../../../tools/cli/exit-code.js'
 import { requestedIn, serversOfPackage } from '../node/companions.js'
 import { fileFor, fromFolder, named } from '../node/run-programs.js'
-import { label } from '../../../tools/cli/output/layout.js'
+import { formatLabel } from '../../../tools/cli/output/layout.js'
 import { print, printJson } from '../../../tools/cli/output/print.js'
-import { examinationOf } from '../../../tools/cli/run/examination.js'
-import { prepare } from '../../../tools/cli/run/prepare.js'
+import { createCampaignContext } from '../../../tools/cli/run/examination.js'
+import { prepareRunJob } from '../../../tools/cli/run/prepare.js'
 import { type Draft, guessedVisits, tried } from './tried.js'
 import { flowOf, labelled, verdictOn } from './verdict.js'
 
@@ -61,7 +61,7 @@ async function initFirst(given: readonly string[], options: InitArguments): Prom
   )
   show([
     ...serverLines(added),
-    `${label('scenario')}${file}`,
+    `${formatLabel('scenario')}${file}`,
     ...draft.notes.flatMap((note) => labelled('note', note.split('\n'))),
   ])
   const tested = run ? await verdictOn(file, draft.found, lacksStep(draft)) : undefined
@@ -119,12 +119,12 @@ async function initAgain(file: string, { json, run, ...others }: InitArguments):
   const [option] = [...Object.keys(others), ...(run ? [] : ['no-run'])]
   if (option !== undefined)
     throw new InputError(`--${option.replace('File', '-file')}`, 'cannot be used with an existing scenario')
-  const job = await prepare(resolve(file), {
+  const job = await prepareRunJob(resolve(file), {
     strategy: 'portfolio',
     out: FAILURES,
     shrink: false,
   })
-  const { scenario, parameters } = examinationOf(job).code
+  const { scenario, parameters } = createCampaignContext(job).code
   const found = await flowOf(scenario, { folder: dirname(resolve(file)) })
   if (found !== undefined) save(found.file, found, found.text)
   // Node loads the scenario only once, and its visitors have read the shorter flow.

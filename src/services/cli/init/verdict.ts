@@ -9,18 +9,18 @@ import { FAILURES } from '../../../tools/files/reference.js'
 import { withRelativePaths } from '../../../tools/files/relative-paths.js'
 import { nameOf } from '../../init/index.js'
 import type { FoundFlow } from '../../races/flow/find-flow.js'
-import { visible } from '../../../tools/report/text/safe-text.js'
-import { folded } from '../../../tools/report/text/width.js'
+import { escapeUnprintable } from '../../../tools/report/text/safe-text.js'
+import { wrapLine } from '../../../tools/report/text/width.js'
 import { filesIn, isRecordingFile } from '../../requests/index.js'
 import { Exit } from '../../../tools/cli/exit-code.js'
-import { fileLines } from '../../../tools/cli/output/describe.js'
-import { label } from '../../../tools/cli/output/layout.js'
+import { formatFailureFiles } from '../../../tools/cli/output/describe.js'
+import { formatLabel } from '../../../tools/cli/output/layout.js'
 import { colour } from '../../../tools/cli/output/print.js'
 import { ShownSearch } from '../races/progress.js'
-import { examinationOf } from '../../../tools/cli/run/examination.js'
-import { prepare } from '../../../tools/cli/run/prepare.js'
-import { smokeFailureLines, smokeJson } from '../../../tools/cli/run/smoke-test.js'
-import { trafficLines } from '../../../tools/cli/run/warning-lines.js'
+import { createCampaignContext } from '../../../tools/cli/run/examination.js'
+import { prepareRunJob } from '../../../tools/cli/run/prepare.js'
+import { formatSmokeFailure, smokeTestToJson } from '../../../tools/cli/run/smoke-test.js'
+import { formatTraffic } from '../../../tools/cli/run/warning-lines.js'
 
 const WIDTH = 86
 const MAX_NOTES = 5
@@ -29,9 +29,10 @@ const STEP_FIRST =
   'Remove the cause in the note about `setUp`, and then the // before that step in the scenario'
 
 export const labelled = (heading: string, lines: readonly string[]): string[] =>
-  lines.map((line, i) => `${label(i === 0 ? heading : '')}${line}`)
+  lines.map((line, i) => `${formatLabel(i === 0 ? heading : '')}${line}`)
 
-const paragraph = (heading: string, text: string): string[] => labelled(heading, folded(visible(text), WIDTH))
+const paragraph = (heading: string, text: string): string[] =>
+  labelled(heading, wrapLine(escapeUnprintable(text), WIDTH))
 
 /** Returns undefined if the programs do not start. The smoke test then shows why. */
 export async function flowOf(
@@ -87,7 +88,10 @@ function causeLines(found: FoundFlow): string[] {
     ...(line === undefined ? [] : labelled('request', [`${nameOf(file)}:${line}`])),
     ...(remedy === undefined
       ? []
-      : [...paragraph('change', `${remedy.advice}:`), `${label('')}→ ${visible(remedy.line)}`]),
+      : [
+          ...paragraph('change', `${remedy.advice}:`),
+          `${formatLabel('')}→ ${escapeUnprintable(remedy.line)}`,
+        ]),
     ...(untested.length > 1
       ? paragraph(
           'also',
@@ -126,8 +130,8 @@ export async function verdictOn(
   found: FoundFlow | undefined,
   lacksStep = false,
 ): Promise<{ lines: string[]; json: object; exit: Exit }> {
-  const job = await prepare(resolve(file), { strategy: 'portfolio', out: FAILURES, shrink: false })
-  const result = (await runAndSaveSmokeTest(examinationOf(job)))!
+  const job = await prepareRunJob(resolve(file), { strategy: 'portfolio', out: FAILURES, shrink: false })
+  const result = (await runAndSaveSmokeTest(createCampaignContext(job)))!
   const success = wordsOf(result, found)
   const works = success !== undefined && !lacksStep
   const causes = lacksStep ? paragraph('change', STEP_FIRST) : found === undefined ? [] : causeLines(found)
@@ -146,7 +150,7 @@ export async function verdictOn(
   const exit = works ? Exit.passed : result.verdict === 'fail' ? Exit.failed : Exit.undecided
   return {
     lines,
-    json: { flow: flowJson(found), smokeTest: smokeJson(result), traffic: result.traffic },
+    json: { flow: flowJson(found), smokeTest: smokeTestToJson(result), traffic: result.traffic },
     exit,
   }
 }
@@ -158,7 +162,7 @@ function nextCommands(
   found: FoundFlow | undefined,
 ): string[] {
   const command = (heading: string, name: string): string =>
-    `${label(heading)}npx seedbed ${name} ${quotedPath(file)}`
+    `${formatLabel(heading)}npx seedbed ${name} ${quotedPath(file)}`
   return [
     ...(!works || hasCause ? [command('again', 'init')] : []),
     ...(works ? [command('faults', 'run'), ...(found?.writing ? [command('races', 'races')] : [])] : []),
@@ -175,9 +179,9 @@ const flowJson = (found: FoundFlow | undefined): object | undefined =>
 
 function smokeLines(result: SavedSmokeTest, isBrief: boolean): string[] {
   if (result.failsAtStart) return ['', ...startLines(result)]
-  const failure = isBrief ? briefLines(result) : smokeFailureLines(result)
+  const failure = isBrief ? briefLines(result) : formatSmokeFailure(result)
   return [
-    ...trafficLines(result.traffic, collectSmokeWarnings(result)),
+    ...formatTraffic(result.traffic, collectSmokeWarnings(result)),
     ...(['pass', 'skipped'].includes(result.verdict) ? [] : ['', ...failure]),
   ]
 }
@@ -187,13 +191,13 @@ const startLines = ({ message = '', kept }: SavedSmokeTest): string[] => [
     'cause',
     withRelativePaths(message)
       .split('\n')
-      .flatMap((line) => folded(visible(line), WIDTH)),
+      .flatMap((line) => wrapLine(escapeUnprintable(line), WIDTH)),
   ),
   ...paragraph('change', 'Which variable or file does it lack? Add it to `env` or `files` in the scenario'),
-  ...(kept?.file === undefined ? [] : fileLines(kept.file)),
+  ...(kept?.file === undefined ? [] : formatFailureFiles(kept.file)),
 ]
 
 const briefLines = ({ message = '', kept }: SavedSmokeTest): string[] => [
   ...paragraph('smoke', message.split('\nlast output')[0].replaceAll('\n', '; ')),
-  ...(kept?.file === undefined ? [] : fileLines(kept.file)),
+  ...(kept?.file === undefined ? [] : formatFailureFiles(kept.file)),
 ]

@@ -2,9 +2,9 @@ import { resolve } from 'node:path'
 import { Command, Option } from 'commander'
 import { InputError, formatValue } from '../../../engine/input/index.js'
 import type { Exit } from '../../../tools/cli/exit-code.js'
-import { type GivenToRun, runCommand, runScenario } from '../../../tools/cli/run/command.js'
+import { type ParsedRunOptions, createRunCommand, runScenario } from '../../../tools/cli/run/command.js'
 import { DEFAULTS, FAULTS, type Given } from '../../../hosting/maelstrom/parameters.js'
-import { isSetting } from '../../../tools/cli/campaign-options.js'
+import { isSettingFlag } from '../../../tools/cli/campaign-options.js'
 
 const help = `
 The program is a JavaScript or TypeScript file, the folder of a Go package, or a .wasm file. The services lin-kv, seq-kv,
@@ -70,7 +70,7 @@ export function maelstromCommand(done: (exit: Exit) => void): Command {
     const byDefault = name === 'node-count' ? '' : DEFAULTS[name as keyof Given]
     command.option(`--${name} <${value}>`, byDefault === '' ? text : `${text} (default: ${byDefault})`)
   }
-  const ofRun = runCommand(done).options
+  const ofRun = createRunCommand(done).options
   command
     .option(
       '--seeds <n>',
@@ -79,7 +79,7 @@ export function maelstromCommand(done: (exit: Exit) => void): Command {
     )
     .option('--no-bail', 'continue after the first seed that does not pass')
   for (const option of ofRun)
-    if (SHARED.test(option.long!) || isSetting(option.long!)) command.addOption(option)
+    if (SHARED.test(option.long!) || isSettingFlag(option.long!)) command.addOption(option)
   for (const [name, advice] of Object.entries(REFUSED))
     command.addOption(new Option(name).hideHelp()).on(`option:${name.slice(2)}`, () => {
       throw new InputError(name, `seedbed does not have this option of Maelstrom; ${advice}`)
@@ -89,7 +89,7 @@ export function maelstromCommand(done: (exit: Exit) => void): Command {
   })
 }
 
-type Arguments = Omit<GivenToRun, 'strategy'> & {
+type Arguments = Omit<ParsedRunOptions, 'strategy'> & {
   readonly workload: string
   readonly bin?: string
 } & Readonly<Record<string, unknown>>
@@ -139,7 +139,7 @@ async function runProgram(words: readonly string[], options: Arguments): Promise
   const { seed, budget, verify, from = 0 } = options
   const nodes = parameters.nodes === '' ? parameters['node-count'] : parameters.nodes.split(',').length
   const seeds = Math.min(SEEDS, Math.ceil((5 * SEEDS) / nodes))
-  const given: GivenToRun = {
+  const given: ParsedRunOptions = {
     ...(seed === undefined && budget === undefined && { seeds }),
     ...others,
     ...(bail && seed === undefined && !verify && { bail }),

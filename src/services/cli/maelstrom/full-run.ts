@@ -5,15 +5,15 @@ import type { Asked } from '../../../hosting/maelstrom/client.js'
 import { allRequests, type Given, SETTLE } from '../../../hosting/maelstrom/parameters.js'
 import { cannotRun } from '../../../tools/files/bad-input.js'
 import type { Exit } from '../../../tools/cli/exit-code.js'
-import { label } from '../../../tools/cli/output/layout.js'
+import { formatLabel } from '../../../tools/cli/output/layout.js'
 import { Progress } from '../../../tools/cli/output/progress.js'
-import { count } from '../../../tools/cli/output/table.js'
-import type { Addition } from '../../../tools/cli/run/campaign-output.js'
-import { runOne } from '../../../tools/cli/run/one.js'
-import type { Job } from '../../../tools/cli/run/prepare.js'
+import { formatThousands } from '../../../tools/cli/output/table.js'
+import type { ExtraOutput } from '../../../tools/cli/run/campaign-output.js'
+import { runOneSeed } from '../../../tools/cli/run/one.js'
+import type { RunJob } from '../../../tools/cli/run/prepare.js'
 
 /** Returns the figures of the run. If it does not pass, prints it and returns the exit code. */
-export async function fullRun(job: Job, seed: number): Promise<Addition | Exit> {
+export async function fullRun(job: RunJob, seed: number): Promise<ExtraOutput | Exit> {
   const given = job.subject.parameters as Given
   const requests = allRequests(given)
   const parameters = { ...given, 'max-requests': Math.max(requests, given['max-requests']) }
@@ -40,21 +40,21 @@ export async function fullRun(job: Job, seed: number): Promise<Addition | Exit> 
     },
   }
   const progress = new Progress()
-  progress.show(() => `one run with all ${count(requests)} requests`)
+  progress.show(() => `one run with all ${formatThousands(requests)} requests`)
   const { verdict, history, faults } = await run(counted, { seed, parameters, quiet: true })
     .catch(cannotRun(seed))
     .finally(() => progress.clear())
-  if (verdict !== 'pass') return runOne({ ...job, subject: { ...job.subject, parameters } }, seed)
+  if (verdict !== 'pass') return runOneSeed({ ...job, subject: { ...job.subject, parameters } }, seed)
   const perOperation = Math.round((100 * messages) / history.length) / 100
   const latencies = /^(broadcast|g-set)$/.test(given.workload)
     ? quantiles(stableLatencies(history as Operation<Asked>[]))
     : undefined
   const lines = [
-    `${label('full run')}seed ${seed} passed with ${count(history.length)} requests${withFaults(faults)}`,
-    `${label('messages')}${perOperation} between servers for each operation (msgs-per-op)`,
+    `${formatLabel('full run')}seed ${seed} passed with ${formatThousands(history.length)} requests${withFaults(faults)}`,
+    `${formatLabel('messages')}${perOperation} between servers for each operation (msgs-per-op)`,
     ...(latencies
       ? [
-          `${label('latency')}median ${latencies.median} ms, maximum ${latencies.max} ms until all reads show a value (stable-latencies)`,
+          `${formatLabel('latency')}median ${latencies.median} ms, maximum ${latencies.max} ms until all reads show a value (stable-latencies)`,
         ]
       : []),
   ]

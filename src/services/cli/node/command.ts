@@ -2,13 +2,18 @@ import { Command } from 'commander'
 import { entriesByWord } from '../../../../servers/by-word.js'
 import { FAILURES } from '../../../tools/files/reference.js'
 import {
-  junitOption,
-  statsOption,
-  campaignOption,
-  withSettings,
+  createJunitOption,
+  createStatsOption,
+  createCampaignOption,
+  addSettingOptions,
 } from '../../../tools/cli/campaign-options.js'
 import type { Exit } from '../../../tools/cli/exit-code.js'
-import { budget, NODE_SEEDS, pair, wholeNumber } from '../../../tools/cli/options.js'
+import {
+  durationParser,
+  DEFAULT_NODE_SEEDS,
+  keyValueParser,
+  integerParser,
+} from '../../../tools/cli/options.js'
 import type { NodeArguments } from './run-programs.js'
 
 const help = `
@@ -41,7 +46,7 @@ export function nodeCommand(done: (exit: Exit) => void): Command {
     .option(
       '--env <key=value>',
       'set an environment variable for all programs; may be given several times',
-      pair('--env'),
+      keyValueParser('--env'),
     )
     .option(
       '--ask <request>',
@@ -67,23 +72,23 @@ export function nodeCommand(done: (exit: Exit) => void): Command {
     .option(
       '--duration <time>',
       'the time during which faults strike, such as 30s or 2m (default: 10s after the start)',
-      budget('--duration'),
+      durationParser('--duration'),
     )
-    .option('--seeds <n>', 'number of seeds', wholeNumber('--seeds', 1, 1e9), NODE_SEEDS)
-    .option('--from <n>', 'the first seed', wholeNumber('--from', 0, 1e9), 0)
-    .addOption(campaignOption('workers'))
+    .option('--seeds <n>', 'number of seeds', integerParser('--seeds', 1, 1e9), DEFAULT_NODE_SEEDS)
+    .option('--from <n>', 'the first seed', integerParser('--from', 0, 1e9), 0)
+    .addOption(createCampaignOption('workers'))
     .option('--out <dir>', 'the folder for the scenario and failure files', FAILURES)
     .option('--report <file>', 'write a report as one HTML file')
-    .addOption(junitOption())
-    .addOption(statsOption())
+    .addOption(createJunitOption())
+    .addOption(createStatsOption())
     .addOption(
-      campaignOption(
+      createCampaignOption(
         'accepted',
         'the file with accepted causes (default: <first program>.accepted-causes.txt in this folder)',
       ),
     )
     .option('--accept', 'add the causes of this campaign to that file')
-  return withSettings(command)
+  return addSettingOptions(command)
     .option('--json', 'print one JSON object')
     .addHelpText('after', help)
     .action(async (programs: string[], options: NodeArguments) => {

@@ -6,13 +6,13 @@ import { basename, dirname, join, relative, resolve, sep } from 'node:path'
 import { forwardTo, scenarioText, serversOf, survey, unvisited, type Visits } from '../../init/index.js'
 import type { Exit } from '../../../tools/cli/exit-code.js'
 import { assertWritableFolder, writeWhole } from '../../../tools/files/write-whole.js'
-import { NODE_SEEDS, headerIn } from '../../../tools/cli/options.js'
+import { DEFAULT_NODE_SEEDS, parseHeader } from '../../../tools/cli/options.js'
 import { print, printNote } from '../../../tools/cli/output/print.js'
-import { runMany } from '../../../tools/cli/run/many.js'
-import { prepare } from '../../../tools/cli/run/prepare.js'
+import { runManySeeds } from '../../../tools/cli/run/many.js'
+import { prepareRunJob } from '../../../tools/cli/run/prepare.js'
 import { companionsIn } from './companions.js'
 import { type CampaignSettings, pickSettings } from '../../../tools/campaign/declared-options.js'
-import { refuseIdleLimit } from '../../../tools/cli/campaign-options.js'
+import { rejectConflictingShrinkOptions } from '../../../tools/cli/campaign-options.js'
 
 /** The time during which faults strike after the programs have started, s. */
 export const DURATION = 10
@@ -78,10 +78,10 @@ function parsed(body: string): unknown {
 /** Writes a scenario for these programs and runs it. */
 export async function runPrograms(given: readonly string[], options: NodeArguments): Promise<Exit> {
   const { ask, out, seeds, from, workers, report, shrink, json = false } = options
-  refuseIdleLimit(options)
+  rejectConflictingShrinkOptions(options)
   const files = named(given)
   const expected = expectedBy(options)
-  const headers = options.header && Object.fromEntries(options.header.map(headerIn))
+  const headers = options.header && Object.fromEntries(options.header.map(parseHeader))
   const companions = await companionsIn(options.with ?? [], (file) => fromFolder(out, file))
   const taken = companions.find(({ name }) => name in files)
   if (taken !== undefined)
@@ -117,11 +117,11 @@ export async function runPrograms(given: readonly string[], options: NodeArgumen
     ...(report !== undefined && { report }),
     ...pickSettings(options),
   }
-  const job = await prepare(resolve(file), settings)
-  return runMany(job, {
+  const job = await prepareRunJob(resolve(file), settings)
+  return runManySeeds(job, {
     seeds,
     from,
-    outages: from === 0 && seeds >= NODE_SEEDS,
+    outages: from === 0 && seeds >= DEFAULT_NODE_SEEDS,
     ...(workers !== undefined && { workers }),
   })
 }

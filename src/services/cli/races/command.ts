@@ -2,7 +2,7 @@ import { Command } from 'commander'
 import { MAX_WORKERS } from '../../../tools/campaign/threads/engine-settings.js'
 import { FAILURES } from '../../../tools/files/reference.js'
 import type { Exit } from '../../../tools/cli/exit-code.js'
-import { pair, wholeNumber } from '../../../tools/cli/options.js'
+import { keyValueParser, integerParser } from '../../../tools/cli/options.js'
 import type { RacesArguments } from './search-races.js'
 
 const help = `
@@ -46,9 +46,13 @@ export function racesCommand(done: (exit: Exit) => void): Command {
     .option(
       '--value <name=value>',
       'the value of the fields and parameters with this name; may be given several times',
-      pair('--value'),
+      keyValueParser('--value'),
     )
-    .option('--set <key=value>', 'a parameter of the scenario; may be given several times', pair('--set'))
+    .option(
+      '--set <key=value>',
+      'a parameter of the scenario; may be given several times',
+      keyValueParser('--set'),
+    )
     .option(
       '--only <text>',
       'race only the routes that contain this text; may be given several times',
@@ -57,19 +61,19 @@ export function racesCommand(done: (exit: Exit) => void): Command {
     .option(
       '--pairs <n>',
       'the largest number of other requests that race with each request (default: 3)',
-      wholeNumber('--pairs', 0, 1_000),
+      integerParser('--pairs', 0, 1_000),
     )
     .option('--no-interrupt', 'do not reset connections')
     .option('--all', 'also confirm and show minor findings, and fail for them')
     .option(
       '--seed <n>',
       'the seed of the simulation (default: 0)',
-      wholeNumber('--seed', 0, Number.MAX_SAFE_INTEGER),
+      integerParser('--seed', 0, Number.MAX_SAFE_INTEGER),
     )
     .option(
       '--workers <n>',
       'number of threads (default: up to 4 for a large service)',
-      wholeNumber('--workers', 1, MAX_WORKERS),
+      integerParser('--workers', 1, MAX_WORKERS),
     )
     .option('--shard <i/n>', 'race only one of n parts of the routes, such as 2/4')
     .option(

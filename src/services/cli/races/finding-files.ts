@@ -7,8 +7,8 @@ import { writeWhole } from '../../../tools/files/write-whole.js'
 import type { Commands } from '../../races/report/parts.js'
 import { originsOf, raceScript } from '../../races/report/script.js'
 import type { RaceFinding } from '../../races/result.js'
-import { keepFailureAs } from '../../../tools/cli/files/keep-failures.js'
-import { attempt } from '../../../tools/cli/files/unwritten.js'
+import { saveFailureAs } from '../../../tools/cli/files/keep-failures.js'
+import { tryWrite } from '../../../tools/cli/files/unwritten.js'
 
 /** The files of a finding that could be written, and the commands that use them. */
 export interface KeptFinding extends Commands {
@@ -28,10 +28,10 @@ export function keepFinding(
   const words = `${kind} ${requests[0].route.replace(/\{[^}]*\}/g, '')}`.toLowerCase().match(/[a-z\d]+/g)!
   const hash = createHash('sha256').update(identity).digest('hex').slice(0, 6)
   const path = join(folder, `${words.join('-').slice(0, 32).replace(/-$/, '')}-${hash}`)
-  const file = failure && keepFailureAs(`${path}.json`, failure, { ...reference, isRaces: true })
+  const file = failure && saveFailureAs(`${path}.json`, failure, { ...reference, isRaces: true })
   const text = raceScript(finding)
   const scriptFile = `${path}.mjs`
-  const hasScript = text !== undefined && attempt('--out', scriptFile, () => writeWhole(scriptFile, text))
+  const hasScript = text !== undefined && tryWrite('--out', scriptFile, () => writeWhole(scriptFile, text))
   const addresses = originsOf(finding).map((origin) => `http://localhost${/:\d+$/.exec(origin)?.[0] ?? ''}`)
   return {
     ...(file !== undefined && { file, replay: replayCommand(file) }),

@@ -1,9 +1,9 @@
 import type { RacesProgress } from '../../races/result.js'
-import { visible } from '../../../tools/report/text/safe-text.js'
+import { escapeUnprintable } from '../../../tools/report/text/safe-text.js'
 import { printNote } from '../../../tools/cli/output/print.js'
 import { Progress } from '../../../tools/cli/output/progress.js'
 import { supervision } from '../../../tools/cli/supervised/supervision.js'
-import { overdueAfter } from '../../../tools/cli/threads/watch.js'
+import { readOverdueMs } from '../../../tools/cli/threads/watch.js'
 
 const PHASES: Readonly<Record<RacesProgress['phase'], string>> = {
   starting: 'starting the service',
@@ -19,12 +19,12 @@ const LOG_EVERY = 10_000
 const GRACE = 20_000
 
 export const stepOf = ({ phase, subject }: RacesProgress): string =>
-  visible(`${PHASES[phase]} ${subject}`.trim()).slice(0, 200)
+  escapeUnprintable(`${PHASES[phase]} ${subject}`.trim()).slice(0, 200)
 
 /** Shows the progress of a search, and tells the main thread which step it has to watch. */
 export class ShownSearch {
   private readonly line = new Progress()
-  private readonly patience = overdueAfter()
+  private readonly patience = readOverdueMs()
   private loggedAt = performance.now()
 
   /** @param isHere - whether the step runs in this thread. Other threads are watched where they are started */
@@ -36,7 +36,11 @@ export class ShownSearch {
       ...(suspects > 0 && { grace: GRACE }),
     })
     const count = total > 0 ? ` ${done}/${total}` : done > 0 ? ` ${done}` : ''
-    const parts = [PHASES[phase] + count, suspects > 0 ? `${suspects} suspected` : '', visible(subject)]
+    const parts = [
+      PHASES[phase] + count,
+      suspects > 0 ? `${suspects} suspected` : '',
+      escapeUnprintable(subject),
+    ]
     const text = parts.filter(Boolean).join(' · ')
     this.line.show(() => text)
     if (process.stderr.isTTY || performance.now() - this.loggedAt < LOG_EVERY) return

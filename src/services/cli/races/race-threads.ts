@@ -3,9 +3,9 @@ import type { Attempt } from '../../races/candidates.js'
 import type { RacesProgress } from '../../races/result.js'
 import type { Confirmed, Runners, Searched } from '../../races/runner.js'
 import type { Watch } from '../../races/search.js'
-import { overdue } from '../../../tools/cli/supervised/supervision.js'
-import { startThreads, type Threads } from '../../../tools/cli/threads/pool.js'
-import { overdueAfter } from '../../../tools/cli/threads/watch.js'
+import { formatOverdueMessage } from '../../../tools/cli/supervised/supervision.js'
+import { startThreads, type ThreadPool } from '../../../tools/cli/threads/pool.js'
+import { readOverdueMs } from '../../../tools/cli/threads/watch.js'
 import { stepOf } from './progress.js'
 import type { BatchTask, ConfirmTask, RacesSubject } from './worker-tasks.js'
 import type { ServiceTasks } from '../worker.js'
@@ -14,9 +14,9 @@ const WHERE = '`--workers 1` shows its position'
 
 /** Runs the simulations of a search in worker threads. */
 export class RaceThreads implements Runners {
-  private readonly threads: Threads<ServiceTasks>
+  private readonly threads: ThreadPool<ServiceTasks>
   private readonly aborted = new Int32Array(new SharedArrayBuffer(4))
-  private readonly patience = overdueAfter()
+  private readonly patience = readOverdueMs()
 
   constructor(
     readonly size: number,
@@ -55,6 +55,9 @@ export class RaceThreads implements Runners {
 
   /** Reports a step that does not end. */
   private watch(step: string): NodeJS.Timeout {
-    return setTimeout(() => process.stderr.write(overdue(step, this.patience, WHERE)), this.patience).unref()
+    return setTimeout(
+      () => process.stderr.write(formatOverdueMessage(step, this.patience, WHERE)),
+      this.patience,
+    ).unref()
   }
 }

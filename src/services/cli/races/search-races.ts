@@ -21,12 +21,12 @@ import { racesJunit } from '../../races/report/junit.js'
 import { newFindings } from '../../races/report/parts.js'
 import { RacesText } from '../../races/report/text.js'
 import { routesToAccept, withAccepted } from '../../races/verdict.js'
-import { counted } from '../../../tools/report/html/page.js'
-import { safeText } from '../../../tools/report/text/safe-text.js'
+import { formatCount } from '../../../tools/report/html/page.js'
+import { sanitizeText } from '../../../tools/report/text/safe-text.js'
 import { Exit } from '../../../tools/cli/exit-code.js'
-import { attempt } from '../../../tools/cli/files/unwritten.js'
-import { headerIn } from '../../../tools/cli/options.js'
-import { colour, jsonText } from '../../../tools/cli/output/print.js'
+import { tryWrite } from '../../../tools/cli/files/unwritten.js'
+import { parseHeader } from '../../../tools/cli/options.js'
+import { colour, toJsonLine } from '../../../tools/cli/output/print.js'
 import { printResult } from '../../../tools/cli/supervised/known.js'
 import { Interrupt } from '../../../tools/cli/supervised/supervision.js'
 import { keepFinding, type KeptFinding } from './finding-files.js'
@@ -64,7 +64,7 @@ export async function searchRaces(named: string | undefined, given: RacesArgumen
   if (out !== FAILURES) assertWritableFolder(out, '--out')
   const options = {
     ...passed,
-    ...(header && { headers: Object.fromEntries(header.map(headerIn)) }),
+    ...(header && { headers: Object.fromEntries(header.map(parseHeader)) }),
     ...(value && { values: value }),
     accepted: readAccepted(acceptedFile),
     folder: dirname(reference.file ?? resolve('scenario')),
@@ -83,25 +83,25 @@ export async function searchRaces(named: string | undefined, given: RacesArgumen
   const isAdded =
     accept === true &&
     ids.length > 0 &&
-    attempt('--accept', acceptedFile, () => addAccepted(acceptedFile, ids))
+    tryWrite('--accept', acceptedFile, () => addAccepted(acceptedFile, ids))
   const result = isAdded ? withAccepted(found, ids) : found
   const written = Object.entries({
     report: [report, racesPage],
     junit: [junit, racesJunit],
   } as const).flatMap(([name, [path, format]]) =>
-    path !== undefined && attempt(`--${name}`, path, () => writeWhole(path, format(result, kept)))
+    path !== undefined && tryWrite(`--${name}`, path, () => writeWhole(path, format(result, kept)))
       ? [`${name}: ${path}`]
       : [],
   )
   const exit = exitOf(result, isInterrupted)
   if (json)
-    printResult(jsonText({ ...asJson(result, kept), ...(isInterrupted && { interrupted: true }) }), exit)
+    printResult(toJsonLine({ ...asJson(result, kept), ...(isInterrupted && { interrupted: true }) }), exit)
   else {
     const closing = [
       ...(isInterrupted ? ['Interrupted: the search is incomplete.'] : []),
       ...(isAdded
         ? [
-            `Added ${counted(ids.length, lacking.length > 0 ? 'line' : 'finding')} to ${acceptedFile}:`,
+            `Added ${formatCount(ids.length, lacking.length > 0 ? 'line' : 'finding')} to ${acceptedFile}:`,
             ...ids.map((id) => `  ${id.replaceAll('\n', ' ')}`),
           ]
         : []),
@@ -111,7 +111,7 @@ export async function searchRaces(named: string | undefined, given: RacesArgumen
       ...written,
     ]
     const text = new RacesText(kept, colour).of(result)
-    printResult(closing.length === 0 ? text : `${text}\n\n${safeText(closing.join('\n'))}`, exit)
+    printResult(closing.length === 0 ? text : `${text}\n\n${sanitizeText(closing.join('\n'))}`, exit)
   }
   return exit
 }

@@ -2,19 +2,19 @@ import { BY_SPLIT } from '../../../hosting/campaign/findings/causes-in.js'
 import type { SavedFailure } from '../../../tools/campaign/saved-failure.js'
 import { INDENT, getTraceWidth } from '../../../tools/campaign/explanation-layout.js'
 import { replayCommand } from '../../../tools/files/quoted.js'
-import { oneLine } from '../../../tools/report/text/safe-text.js'
-import { keptJson } from '../../../tools/cli/files/keep-failures.js'
-import { label } from '../../../tools/cli/output/layout.js'
+import { toOneLine } from '../../../tools/report/text/safe-text.js'
+import { savedFailureToJson } from '../../../tools/cli/files/keep-failures.js'
+import { formatLabel } from '../../../tools/cli/output/layout.js'
 import { colour } from '../../../tools/cli/output/print.js'
-import { count } from '../../../tools/cli/output/table.js'
-import { sizeText } from '../../../tools/cli/shrink/shrunk-line.js'
+import { formatThousands } from '../../../tools/cli/output/table.js'
+import { formatPlanSize } from '../../../tools/cli/shrink/shrunk-line.js'
 import {
   type CauseFinding,
   type CauseFindings,
   countFailedRuns,
   listNewFindings,
 } from '../../../tools/campaign/findings.js'
-import type { ExampleOf } from '../../../tools/cli/extension.js'
+import type { FindExampleFailure } from '../../../tools/cli/extension.js'
 
 /** The most causes that are printed, and the most seeds, outages and ids for each. */
 const MOST = { causes: 20, seeds: 10, outages: 2, ids: 5 }
@@ -24,18 +24,18 @@ const width = (): number => Math.max(60, Math.min(getTraceWidth(), 160) - INDENT
 const ENDS_RUNS =
   '  An accepted uncaught error hides later ones in its run. With mayFail, the program only restarts'
 
-const counted = (n: number, noun: string): string => `${count(n)} ${noun}${n === 1 ? '' : 's'}`
+const counted = (n: number, noun: string): string => `${formatThousands(n)} ${noun}${n === 1 ? '' : 's'}`
 
 const cut = (text: string): string => (text.length > width() ? `${text.slice(0, width() - 1)}…` : text)
 
 function some(items: readonly (string | number)[], most: number, separator: string): string {
   const left = items.length - most
-  return `${items.slice(0, most).join(separator)}${left > 0 ? ` and ${count(left)} more` : ''}`
+  return `${items.slice(0, most).join(separator)}${left > 0 ? ` and ${formatThousands(left)} more` : ''}`
 }
 
 /** Breaks a text into lines at its spaces. */
 const broken = (text: string): string[] =>
-  oneLine(text).match(new RegExp(`\\S.{0,${width() - 1}}(?= |$)|\\S+`, 'g')) ?? []
+  toOneLine(text).match(new RegExp(`\\S.{0,${width() - 1}}(?= |$)|\\S+`, 'g')) ?? []
 
 /** Returns an id without the words with which another one begins too. */
 function differing(id: string, other: string): string {
@@ -54,7 +54,7 @@ function entry(finding: CauseFinding, kept: SavedFailure | undefined, isInFull: 
   const also = others.slice(0, MOST.ids - 1).flatMap((other) => broken(`or ${differing(other, id)}`))
   const left = finding.ids.size - MOST.ids
   const file = kept?.shrunk?.file ?? kept?.file
-  const size = kept?.shrunk === undefined ? '' : `${sizeText(kept.shrunk.after)}: `
+  const size = kept?.shrunk === undefined ? '' : `${formatPlanSize(kept.shrunk.after)}: `
   const [message] = (kept?.shrunk?.failure.violation ?? violation).message.split('\n', 1)
   // The id of an error has its message, and the evidence of a leak ends with its line.
   const evidence = detail ?? (violation.check === 'no-uncaught-errors' ? '' : message)
@@ -67,24 +67,24 @@ function entry(finding: CauseFinding, kept: SavedFailure | undefined, isInFull: 
   const lines = [
     ...more,
     ...also,
-    ...(left > 0 ? [`or ${count(left)} more, which --json lists`] : []),
+    ...(left > 0 ? [`or ${formatThousands(left)} more, which --json lists`] : []),
     ...(isInFull && detail !== BY_SPLIT ? ['described below'] : text),
     ...runs.map((line) => colour.dim(cut(line))),
     ...(file === undefined ? [] : [`${size}${replayCommand(file)}`]),
   ]
   return [
-    `${count(countFailedRuns(finding)).padStart(8)} ×  ${title}`,
-    ...lines.map((line) => label('') + line),
+    `${formatThousands(countFailedRuns(finding)).padStart(8)} ×  ${title}`,
+    ...lines.map((line) => formatLabel('') + line),
   ]
 }
 
 function listed(heading: string, texts: readonly string[]): string[] {
   const more = texts.length - MOST.causes
   const lines = [
-    ...texts.slice(0, MOST.causes).map((text) => cut(oneLine(text))),
-    ...(more > 0 ? [`and ${count(more)} more`] : []),
+    ...texts.slice(0, MOST.causes).map((text) => cut(toOneLine(text))),
+    ...(more > 0 ? [`and ${formatThousands(more)} more`] : []),
   ]
-  return lines.map((line, i) => `${label(i === 0 ? heading : '')}${line}`)
+  return lines.map((line, i) => `${formatLabel(i === 0 ? heading : '')}${line}`)
 }
 
 /**
@@ -94,7 +94,7 @@ function listed(heading: string, texts: readonly string[]): string[] {
  */
 export function findingLines(
   findings: CauseFindings,
-  exampleOf: ExampleOf,
+  exampleOf: FindExampleFailure,
   full: SavedFailure | undefined,
 ): string[] {
   const { all, unseen, file, added } = findings
@@ -108,14 +108,14 @@ export function findingLines(
         const kept = exampleOf(one)
         return entry(one, kept, kept !== undefined && kept === full)
       }),
-      ...(more > 0 ? [`  and ${count(more)} more, which --json lists`] : []),
+      ...(more > 0 ? [`  and ${formatThousands(more)} more, which --json lists`] : []),
       `  --accept adds ${fresh.length === 1 ? 'it' : 'them'} to ${file}; then only other causes fail`,
     ],
     known.length + unseen.length > 0 && [
       `  ${added === undefined ? 'accepted in' : `added ${counted(added, 'id')} to`} ${file}`,
       ...listed(
         'accepted',
-        known.map((one) => `${count(countFailedRuns(one))} × ${[...one.ids][0]}`),
+        known.map((one) => `${formatThousands(countFailedRuns(one))} × ${[...one.ids][0]}`),
       ),
       ...listed('not seen', unseen),
       ...(known.some(({ violation }) => violation.check === 'no-uncaught-errors') ? [ENDS_RUNS] : []),
@@ -125,13 +125,16 @@ export function findingLines(
 }
 
 /** Returns the fields of `--json` about causes. */
-export function findingsJson({ all, acceptedRuns, unseen }: CauseFindings, exampleOf: ExampleOf): object {
+export function findingsJson(
+  { all, acceptedRuns, unseen }: CauseFindings,
+  exampleOf: FindExampleFailure,
+): object {
   return {
     accepted: acceptedRuns,
     findings: all.map((finding) => {
       const { ids, isAccepted, violation, seeds, outages } = finding
       const { check, message, place } = violation
-      const files = keptJson(isAccepted ? undefined : exampleOf(finding))
+      const files = savedFailureToJson(isAccepted ? undefined : exampleOf(finding))
       return {
         ids: [...ids],
         check,
@@ -153,6 +156,8 @@ export function findingsVerdict(findings: CauseFindings | undefined): string[] {
   const outages = new Set(listNewFindings(findings).flatMap(({ outages }) => [...outages])).size
   return [
     ...(outages > 0 ? [`${counted(outages, 'standard outage')} failed`] : []),
-    ...(findings?.acceptedRuns ? [`${count(findings.acceptedRuns)} with accepted causes only`] : []),
+    ...(findings?.acceptedRuns
+      ? [`${formatThousands(findings.acceptedRuns)} with accepted causes only`]
+      : []),
   ]
 }

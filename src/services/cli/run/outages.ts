@@ -1,7 +1,7 @@
 import { replayCommand } from '../../../tools/files/quoted.js'
-import { label } from '../../../tools/cli/output/layout.js'
+import { formatLabel } from '../../../tools/cli/output/layout.js'
 import { colour } from '../../../tools/cli/output/print.js'
-import { table } from '../../../tools/cli/output/table.js'
+import { formatTable } from '../../../tools/cli/output/table.js'
 import type { SavedOutage } from '../../../tools/campaign/findings.js'
 
 const UNCOUNTED =
@@ -24,6 +24,10 @@ export function outageLines(results: readonly SavedOutage[]): string[] {
     }),
   ])
   const others = results.flatMap(({ failed, file }) => (failed === undefined && file ? file : []))
-  const replays = others.map((file, i) => `${label(i === 0 ? 'replay' : '')}${replayCommand(file)}`)
-  return [table(['a server', ...nodes], rows), ...(others.length === 0 ? [] : [UNCOUNTED, ...replays]), '']
+  const replays = others.map((file, i) => `${formatLabel(i === 0 ? 'replay' : '')}${replayCommand(file)}`)
+  return [
+    formatTable(['a server', ...nodes], rows),
+    ...(others.length === 0 ? [] : [UNCOUNTED, ...replays]),
+    '',
+  ]
 }

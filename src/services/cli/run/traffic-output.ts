@@ -1,6 +1,6 @@
 import type { RouteAnswers, Traffic } from 'seedbed/search'
-import { visible } from '../../../tools/report/text/safe-text.js'
-import { count, table } from '../../../tools/cli/output/table.js'
+import { escapeUnprintable } from '../../../tools/report/text/safe-text.js'
+import { formatThousands, formatTable } from '../../../tools/cli/output/table.js'
 
 const MAX_ROWS = 12
 /** The longest route, and the largest number of statuses in a row. With them a row fits into 100 columns. */
@@ -14,7 +14,7 @@ export function answerLines(traffic: Traffic | undefined): string[] {
   const rows = answers.slice(0, MAX_ROWS).map(rowOf)
   const more = answers.length - rows.length
   return [
-    ...(rows.length > 0 ? ['', table(['server', 'route', 'from', 'answers'], rows)] : []),
+    ...(rows.length > 0 ? ['', formatTable(['server', 'route', 'from', 'answers'], rows)] : []),
     ...(more > 0 ? [`  and ${more} more ${more === 1 ? 'route' : 'routes'}; --json lists all`] : []),
     ...reasonLines(reasons),
   ]
@@ -24,18 +24,22 @@ function reasonLines(reasons: NonNullable<Traffic['reasons']>): string[] {
   if (reasons.length === 0) return []
   const rows = reasons
     .slice(0, MAX_REASONS)
-    .map(({ server, status, times, body }) => [server, `${status} ×${count(times)}`, bodyCell(body)])
+    .map(({ server, status, times, body }) => [
+      server,
+      `${status} ×${formatThousands(times)}`,
+      bodyCell(body),
+    ])
   const more = reasons.length - rows.length
   return [
     '',
-    table(['server', 'answers', 'reason'], rows),
+    formatTable(['server', 'answers', 'reason'], rows),
     ...(more > 0 ? [`  and ${more} more ${more === 1 ? 'reason' : 'reasons'} in --json`] : []),
   ]
 }
 
 /** Returns a body in lines of at most 70 characters. The message of a JSON body often comes last, so none is cut. */
 function bodyCell(body: string): string {
-  const lines = visible(body).match(/\S.{0,69}(?= |$)|\S{1,70}/gu)
+  const lines = escapeUnprintable(body).match(/\S.{0,69}(?= |$)|\S{1,70}/gu)
   return lines?.join('\n') ?? '(no body)'
 }
 
@@ -44,7 +48,7 @@ function rowOf({ server, route, from, statuses }: RouteAnswers): string[] {
   const frequent = [...all].sort(([, a], [, b]) => b - a).slice(0, MAX_STATUSES)
   const texts = all
     .filter((one) => frequent.includes(one))
-    .map(([status, times]) => `${status} ×${count(times)}`)
+    .map(([status, times]) => `${status} ×${formatThousands(times)}`)
   const shown = route.length > LONGEST ? `${route.slice(0, LONGEST - 1)}…` : route
   return [server, shown, from, [...texts, ...(all.length > texts.length ? ['…'] : [])].join(', ')]
 }

@@ -1,4 +1,4 @@
-import { grouped } from '../../../tools/report/values.js'
+import { groupBy } from '../../../tools/report/values.js'
 import { identifiersIn } from '../judge/normalise.js'
 import { conflictsOf, meet } from '../judge/schedules.js'
 import type { HttpRequest } from '../../requests/index.js'
@@ -38,7 +38,7 @@ const CAUSES = 2
  */
 export function writersIn(visits: readonly Visit[]): { first: Visit[]; later: Visit[] } {
   const wayOf = (visit: Visit): string => `${visit.request.route} ${writesOf(visit).sort().join()}`
-  const all = [...grouped(visits.filter(isWriter), wayOf).values()]
+  const all = [...groupBy(visits.filter(isWriter), wayOf).values()]
   const first = all.map(([visit, ...others]) => {
     const variants = [...(visit.variants ?? []), ...others.map(({ request }) => request)].slice(0, VARIANTS)
     return others.length === 0 ? visit : { ...visit, variants }

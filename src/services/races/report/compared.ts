@@ -1,4 +1,4 @@
-import { grouped } from '../../../tools/report/values.js'
+import { groupBy } from '../../../tools/report/values.js'
 import { errorText } from '../../requests/index.js'
 import { isRequest, statusText } from '../trials/http.js'
 import type { RaceFinding, RaceOutcome, RaceRow, ShownAnswer } from '../result.js'
@@ -39,13 +39,13 @@ export function compared({ outcome, serial, requests, isInterrupted, leak }: Rac
   const all = aligned(outcomes)
   const different = all.filter(isDifferent)
   // Many rows of one table must not hide the other tables.
-  const firsts = [...grouped(different, tableOf).values()].map(([row]) => row)
+  const firsts = [...groupBy(different, tableOf).values()].map(([row]) => row)
   const differing = [...new Set([...firsts, ...different])].slice(0, MAX_ROWS)
   const tables = new Set(differing.map(tableOf))
   // An equal row of the same table often explains the difference, such as the first of two accounts.
   const equal = all.filter((row) => !isDifferent(row) && (tables.size === 0 || tables.has(tableOf(row))))
   const shown = [...equal.slice(0, Math.min(2, MAX_ROWS - differing.length)), ...differing]
-  const byTable = [...grouped(shown, tableOf).values()].flat()
+  const byTable = [...groupBy(shown, tableOf).values()].flat()
   const answers = requests.flatMap((request, by) =>
     isRequest(request)
       ? [answerLine(outcomes, by, isInterrupted, leak?.by === by ? leak.value : undefined)]
@@ -128,7 +128,7 @@ const fingerprintOf = ({ table, change, row }: RaceRow): string => jsonOf([table
 function aligned(outcomes: readonly RaceOutcome[]): Versions[] {
   const all: Versions[] = []
   for (const [column, { rows }] of outcomes.entries()) {
-    const byKey = grouped(all.toReversed(), (versions) => fingerprintOf(versions.findLast(Boolean)!))
+    const byKey = groupBy(all.toReversed(), (versions) => fingerprintOf(versions.findLast(Boolean)!))
     const unmatched = rows.filter((row) => {
       const versions = byKey.get(fingerprintOf(row))?.pop()
       if (versions !== undefined) versions[column] = row

@@ -1,6 +1,6 @@
-import { escape } from '../../../tools/report/html/escape.js'
-import { counted, page, tile, verdictBadge } from '../../../tools/report/html/page.js'
-import { visible } from '../../../tools/report/text/safe-text.js'
+import { escapeHtml } from '../../../tools/report/html/escape.js'
+import { formatCount, renderPage, renderTile, renderVerdictBadge } from '../../../tools/report/html/page.js'
+import { escapeUnprintable } from '../../../tools/report/text/safe-text.js'
 import type { RaceFinding, RacesResult } from '../result.js'
 import { compared, nameOfRequest } from './compared.js'
 import {
@@ -49,12 +49,12 @@ export function racesPage(result: RacesResult, commands: CommandsById = new Map(
   const notTested = untested(result)
   const list = findings.map(({ summary }, i) => `<li><a href="#finding-${i + 1}">${text(summary)}</a></li>`)
   const body = [
-    `<h1>Races in ${text(scenario)}${verdictBadge(verdict)}</h1><p class="sub">${text(headline(result).join(' · '))}</p>`,
+    `<h1>Races in ${text(scenario)}${renderVerdictBadge(verdict)}</h1><p class="sub">${text(headline(result).join(' · '))}</p>`,
     '<div class="tiles">',
-    tile(share.raced, `of ${counted(share.writing, 'writing route')} raced`),
-    tile(notTested.length, 'routes not tested'),
-    tile(counts.concurrent, 'concurrent trials'),
-    tile(counts.interrupted, 'interrupted trials'),
+    renderTile(share.raced, `of ${formatCount(share.writing, 'writing route')} raced`),
+    renderTile(notTested.length, 'routes not tested'),
+    renderTile(counts.concurrent, 'concurrent trials'),
+    renderTile(counts.interrupted, 'interrupted trials'),
     '</div>',
     findings.length > 1 ? `<ol class="list">${list.join('')}</ol>` : '',
     ...findings.map((finding, i) => findingCard(finding, i + 1, commands.get(finding.id) ?? {})),
@@ -77,7 +77,7 @@ export function racesPage(result: RacesResult, commands: CommandsById = new Map(
       accepted.map(({ id, summary }) => [id, summary]),
     ),
   ]
-  return page(`Races in ${visible(scenario)}`, body.join('\n'), '', style)
+  return renderPage(`Races in ${escapeUnprintable(scenario)}`, body.join('\n'), '', style)
 }
 
 function findingCard(finding: RaceFinding, number: number, { replay, script }: Commands): string {
@@ -109,7 +109,7 @@ function stepsTable(finding: RaceFinding): string {
   const names = [0, 1].map((by) => nameOfRequest(by, finding.isInterrupted))
   const rows = shownSteps(finding, MAX_STEPS).map((step) => {
     if (typeof step === 'number')
-      return `<tr><td class="gap" colspan="2">${counted(step, 'more statement')}</td></tr>`
+      return `<tr><td class="gap" colspan="2">${formatCount(step, 'more statement')}</td></tr>`
     const { by, isDecisive, place } = step
     const outcome = outcomeOf(step, finding)
     const classes = [by > 0 && 'second', isDecisive && 'decisive'].filter(Boolean).join(' ')
@@ -143,7 +143,7 @@ function resultTable(finding: RaceFinding): string {
     return `<tr class="${kind}${differs ? ' differs' : ''}"><td>${differs ? '≠ ' : ''}${text(name)}</td>${values.join('')}</tr>`
   })
   const head = labels.map((label) => `<th>${text(label)}</th>`).join('')
-  const more = moreRows > 0 ? `<p class="sub">${counted(moreRows, 'more row')}</p>` : ''
+  const more = moreRows > 0 ? `<p class="sub">${formatCount(moreRows, 'more row')}</p>` : ''
   return `<h3>The result, beside the correct results</h3><table class="compared"><tr><th></th>${head}</tr>${rows.join('')}</table>${more}`
 }
 
@@ -161,7 +161,7 @@ function section(title: string, rows: readonly (readonly string[])[]): string {
 
 function text(given: string): string {
   const short = given.length > LONGEST_TEXT ? `${given.slice(0, LONGEST_TEXT)}…` : given
-  return escape(visible(short.replace(/\r?\n/g, ' ')))
+  return escapeHtml(escapeUnprintable(short.replace(/\r?\n/g, ' ')))
 }
 
 const code = (given: string): string => `<code>${text(given)}</code>`

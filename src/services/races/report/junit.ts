@@ -1,4 +1,4 @@
-import { junitXml, type TestCase } from '../../../tools/report/junit.js'
+import { toJunitXml, type TestCase } from '../../../tools/report/junit.js'
 import type { RaceFinding, RacesResult } from '../result.js'
 import { type CommandsById, headline, untested } from './parts.js'
 import { RacesText } from './text.js'
@@ -39,5 +39,5 @@ export function racesJunit(result: RacesResult, commands: CommandsById = new Map
     ['writing routes raced', String(share.raced)],
     ...Object.entries(servers).map(([node, product]) => [`server ${node}`, product]),
   ]
-  return junitXml('seedbed races', [{ name: `races in ${scenario}`, properties, cases }])
+  return toJunitXml('seedbed races', [{ name: `races in ${scenario}`, properties, cases }])
 }

@@ -1,7 +1,7 @@
 /** The parts that the text and the page of a result have in common. */
 import { isAbsolute, relative } from 'node:path'
-import { counted } from '../../../tools/report/html/page.js'
-import { brief } from '../../../tools/report/values.js'
+import { formatCount } from '../../../tools/report/html/page.js'
+import { abbreviate } from '../../../tools/report/values.js'
 import type { HttpRequest } from '../../requests/index.js'
 import { linesIn } from '../../../hosting/node/waits/source-maps.js'
 import type { RaceFinding, RaceKind, RaceStep, RacesResult, Remedy, RouteResult } from '../result.js'
@@ -50,9 +50,9 @@ export function headline(result: RacesResult): string[] {
   const noun = length < result.findings.length ? 'new finding' : 'finding'
   const { raced, writing, notRaced, isSelection, shard } = result.share
   const accepted = notRaced.filter(({ isAccepted }) => isAccepted).length
-  const routes = counted(writing, isSelection ? 'selected writing route' : 'writing route')
+  const routes = formatCount(writing, isSelection ? 'selected writing route' : 'writing route')
   return [
-    length > 0 ? counted(length, noun) : `no ${noun}s`,
+    length > 0 ? formatCount(length, noun) : `no ${noun}s`,
     `${raced} of ${routes} raced${accepted > 0 ? `, ${accepted} accepted as not raced` : ''}`,
     ...(shard ? [`shard ${shard.index}/${shard.count} leaves ${shard.leftToOthers} to the others`] : []),
     ...new Set(Object.values(result.servers)),
@@ -71,11 +71,11 @@ export function overview(result: RacesResult, mostBranches = Infinity): [heading
   const accepted = findings.filter(({ isAccepted }) => isAccepted)
   const reached = `${routes.length - having('failed')} of ${routes.length} reached, ${having('raced')} raced`
   const leftOut =
-    counts.skippedPairs > 0 ? `; --pairs allows ${counted(counts.skippedPairs, 'more pair')}` : ''
+    counts.skippedPairs > 0 ? `; --pairs allows ${formatCount(counts.skippedPairs, 'more pair')}` : ''
   const lines: [string, string | false][] = [
     ...undecided.map((reason): [string, string] => ['undecided', reason]),
     ['minor', minor.length > 0 && `${kinds.join(', ')}; --all confirms and shows them`],
-    ['accepted', accepted.length > 0 && counted(accepted.length, 'finding')],
+    ['accepted', accepted.length > 0 && formatCount(accepted.length, 'finding')],
     ...unusedAccepted.map((id, i): [string, string] => [i === 0 ? 'not found' : '', `${id} (accepted)`]),
     ['routes', sources.length > 0 ? `${reached}; from ${sources.join(', ')}` : reached],
     [
@@ -87,7 +87,7 @@ export function overview(result: RacesResult, mostBranches = Infinity): [heading
       .slice(0, mostBranches)
       .map(({ place, code, holds }, i): [string, string] => [
         i === 0 ? 'never ran' : '',
-        brief(`${place}${holds ? '' : ' the else of'} ${code}`, 84),
+        abbreviate(`${place}${holds ? '' : ' the else of'} ${code}`, 84),
       ]),
     [
       '',
@@ -110,10 +110,11 @@ export function untested({ routes }: Pick<RacesResult, 'routes'>): {
       // The page of an error mostly repeats the observed cause.
       const length = reason && Number(answer?.status) >= 500 ? 100 : 600
       const last =
-        answer && (answer.status === 0 ? 'no answer' : withStatus(answer, brief(answerText(answer), length)))
+        answer &&
+        (answer.status === 0 ? 'no answer' : withStatus(answer, abbreviate(answerText(answer), length)))
       return {
         route,
-        why: [reason && brief(reason, 600), last].filter(Boolean).join(': ') || 'never sent',
+        why: [reason && abbreviate(reason, 600), last].filter(Boolean).join(': ') || 'never sent',
         remedy,
       }
     })
@@ -150,7 +151,7 @@ export function requestsOf({
     return {
       name,
       line: lineOf(request),
-      ...(body && { body: isBinary ? counted(body.length, 'byte') : abbreviated(body) }),
+      ...(body && { body: isBinary ? formatCount(body.length, 'byte') : abbreviated(body) }),
     }
   })
 }
@@ -266,5 +267,5 @@ const localPlace = (place: string): string => (isAbsolute(place) ? relative(proc
 export function breaksText({ route, status, text }: NonNullable<RaceFinding['breaks']>): string {
   return status === 0
     ? `${route} gets no answer`
-    : `${route} answers ${status} ${brief(bodyText(text), 160)}`.trim()
+    : `${route} answers ${status} ${abbreviate(bodyText(text), 160)}`.trim()
 }

@@ -1,4 +1,4 @@
-import { visible } from '../../../tools/report/text/safe-text.js'
+import { escapeUnprintable } from '../../../tools/report/text/safe-text.js'
 import { OF_ISSUER } from '../../requests/index.js'
 import { identifiersIn } from '../judge/normalise.js'
 import { LINK } from '../links.js'
@@ -83,7 +83,7 @@ export function raceScript(finding: RaceFinding): string | undefined {
     pool: pool ?? null,
   }
   // Text of the service occurs only within this JSON, which is also valid JavaScript.
-  const data = JSON.stringify(race, null, 2).split('\n').map(visible).join('\n')
+  const data = JSON.stringify(race, null, 2).split('\n').map(escapeUnprintable).join('\n')
   const constants = `const race = ${data}\n\nconst LINK = ${String(LINK)}\nconst ORIGIN = ${String(ORIGIN)}\n`
   return RACE_PROGRAM.replace(TYPES, '').replace(CONSTANTS, () => `\n${constants}`)
 }

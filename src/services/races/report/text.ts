@@ -1,9 +1,9 @@
 import pc from 'picocolors'
-import { grouped } from '../../../tools/report/values.js'
-import { counted } from '../../../tools/report/html/page.js'
-import { safeText, visible } from '../../../tools/report/text/safe-text.js'
-import { folded, widthOf } from '../../../tools/report/text/width.js'
-import { brief } from '../../../tools/report/values.js'
+import { groupBy } from '../../../tools/report/values.js'
+import { formatCount } from '../../../tools/report/html/page.js'
+import { sanitizeText, escapeUnprintable } from '../../../tools/report/text/safe-text.js'
+import { wrapLine, measureWidth } from '../../../tools/report/text/width.js'
+import { abbreviate } from '../../../tools/report/values.js'
 import type { RaceFinding, RacesResult, Remedy } from '../result.js'
 import { compared, nameOfRequest } from './compared.js'
 import {
@@ -26,7 +26,7 @@ import {
 type Colours = ReturnType<typeof pc.createColors>
 type Paint = (text: string) => string
 
-/** One column is left for the backslash that `safeText` may add. */
+/** One column is left for the backslash that `sanitizeText` may add. */
 const WIDTH = 99
 /** The column at which the text after a heading begins. */
 const INDENT = 14
@@ -64,7 +64,7 @@ export class RacesText {
     const more = routes.length - MAX_UNTESTED
     return this.joined([
       ...newFindings(result).flatMap((finding, i) => [...this.findingLines(finding, `${i + 1}. `), '']),
-      [bold(fitted(result.scenario, 40, 1)[0]), word, ...headline(result).map(visible)].join(' · '),
+      [bold(fitted(result.scenario, 40, 1)[0]), word, ...headline(result).map(escapeUnprintable)].join(' · '),
       '',
       ...overview(result, MAX_BRANCHES).flatMap(([heading, text]) => this.paragraph(heading, text)),
       ...this.labelled('not tested', [
@@ -72,10 +72,12 @@ export class RacesText {
           const isRepeated = routes.slice(0, i).some((one) => one.remedy?.line === remedy?.line)
           const advice =
             remedy === undefined || isRepeated ? [] : fitted(`${remedy.advice}:`, WIDTH - INDENT - 2, 3)
-          const help = remedy === undefined ? [] : [...advice, `→ ${visible(remedy.line)}`]
+          const help = remedy === undefined ? [] : [...advice, `→ ${escapeUnprintable(remedy.line)}`]
           return [...hanging(text, MAX_REFUSAL), ...help.map((line) => `  ${this.colour.dim(line)}`)]
         }),
-        ...(more > 0 ? [`and ${counted(more, 'other reason')}; --report and --json list all routes`] : []),
+        ...(more > 0
+          ? [`and ${formatCount(more, 'other reason')}; --report and --json list all routes`]
+          : []),
       ]),
       ...result.notes.flatMap((note) => this.paragraph('note', note)),
       ...this.paragraph('limits', BLIND_SPOTS),
@@ -87,7 +89,7 @@ export class RacesText {
   }
 
   private joined(lines: readonly string[]): string {
-    return safeText(lines.map((line) => line.trimEnd()).join('\n'), this.colour.isColorSupported)
+    return sanitizeText(lines.map((line) => line.trimEnd()).join('\n'), this.colour.isColorSupported)
   }
 
   private findingLines(finding: RaceFinding, number: string): string[] {
@@ -118,7 +120,7 @@ export class RacesText {
         ),
         ...(also.length === 0 ? [] : this.paragraph('also', also.join('; '), 4)),
         ...Object.entries({ replay, 'try it': script, id }).flatMap(([heading, text]) =>
-          text === undefined ? [] : this.labelled(heading, [visible(text)]),
+          text === undefined ? [] : this.labelled(heading, [escapeUnprintable(text)]),
         ),
       ],
     ]
@@ -135,7 +137,7 @@ export class RacesText {
     return [
       placed(0, ' ', dim(names.join(' '.repeat(2 * GAP)))),
       ...shownSteps(finding, MAX_STEPS).flatMap((step) => {
-        if (typeof step === 'number') return [placed(0, ' ', dim(`… ${counted(step, 'more statement')}`))]
+        if (typeof step === 'number') return [placed(0, ' ', dim(`… ${formatCount(step, 'more statement')}`))]
         const { by, isDecisive = false, reset } = step
         const outcome = outcomeOf(step, finding)
         const paint: Paint = isDecisive ? red : String
@@ -170,7 +172,7 @@ export class RacesText {
     const { dim, red } = this.colour
     const { labels, lines, moreRows } = compared(finding)
     const names = lines.map(({ kind, name }) => (kind === 'field' ? `  ${name}` : name))
-    const first = Math.min(26, Math.max(...names.map((name) => widthOf(visible(name))), 10))
+    const first = Math.min(26, Math.max(...names.map((name) => measureWidth(escapeUnprintable(name))), 10))
     const column = Math.floor((WIDTH - 4 - first) / labels.length) - GAP
     const row = (
       mark: string,
@@ -182,7 +184,7 @@ export class RacesText {
       return Array.from({ length: Math.max(...texts.map(({ length }) => length)) }, (_, n) => {
         const padded = texts.map(
           ({ [n]: text = '' }, i) =>
-            (paints[i] ?? String)(text) + ' '.repeat((i === 0 ? first : column) - widthOf(text)),
+            (paints[i] ?? String)(text) + ' '.repeat((i === 0 ? first : column) - measureWidth(text)),
         )
         return `  ${n === 0 ? mark : ' '} ${padded.join(' '.repeat(GAP))}`
       })
@@ -193,7 +195,7 @@ export class RacesText {
       ...lines.flatMap(({ cells, differs }, i) =>
         row(differs ? red('≠') : ' ', names[i], cells, differs ? [red, red] : []),
       ),
-      ...(moreRows > 0 ? [`    ${dim(`… ${counted(moreRows, 'more row')}`)}`] : []),
+      ...(moreRows > 0 ? [`    ${dim(`… ${formatCount(moreRows, 'more row')}`)}`] : []),
     ]
   }
 
@@ -208,7 +210,7 @@ export class RacesText {
 
 /** Returns a text for each reason, with its routes. */
 function byReason(routes: ReturnType<typeof untested>): { text: string; remedy: Remedy | undefined }[] {
-  return [...grouped(routes, ({ why }) => why)].map(([why, same]) => {
+  return [...groupBy(routes, ({ why }) => why)].map(([why, same]) => {
     const named = same.slice(0, MAX_NAMED).map(({ route }) => route)
     const more = same.length > MAX_NAMED ? ` and ${same.length - MAX_NAMED} more` : ''
     return { text: `${named.join(', ')}${more}: ${why}`, remedy: same[0].remedy }
@@ -217,16 +219,19 @@ function byReason(routes: ReturnType<typeof untested>): { text: string; remedy: 
 
 /** Returns a text without control characters, in at most `most` lines. */
 function fitted(text: string, width: number, most: number): string[] {
-  const lines = folded(visible(brief(text.replace(/[ \t]+/g, ' '), 2 * width * most)), width)
+  const lines = wrapLine(escapeUnprintable(abbreviate(text.replace(/[ \t]+/g, ' '), 2 * width * most)), width)
   if (lines.length <= most) return lines
   return [...lines.slice(0, most - 1), clipped(`${lines[most - 1]} ${lines[most]}…`, width)]
 }
 
 /** Returns one line that keeps its indentation. */
 function clipped(text: string, width: number): string {
-  const characters = Array.from(visible(text.slice(0, 4 * width).replaceAll('\t', '  '))).slice(0, width + 1)
-  if (widthOf(characters.join('')) <= width && characters.length <= width) return characters.join('')
-  while (widthOf(characters.join('')) >= width) characters.pop()
+  const characters = Array.from(escapeUnprintable(text.slice(0, 4 * width).replaceAll('\t', '  '))).slice(
+    0,
+    width + 1,
+  )
+  if (measureWidth(characters.join('')) <= width && characters.length <= width) return characters.join('')
+  while (measureWidth(characters.join('')) >= width) characters.pop()
   return `${characters.join('')}…`
 }
 

@@ -16,9 +16,9 @@ import { readFailureFile, type StoredFailure } from '../../files/stored-failures
 import { assertWritableFile, statOf } from '../../files/write-whole.js'
 import { loadScenario } from '../../load/scenario.js'
 import { Exit } from '../exit-code.js'
-import { label } from '../output/layout.js'
+import { formatLabel } from '../output/layout.js'
 import { print } from '../output/print.js'
-import { Answers } from '../runner/ask-runner.js'
+import { RunnerSession } from '../runner/ask-runner.js'
 import type { ListedTest } from '../runner/request.js'
 
 /** The options of `seedbed adopt`. */
@@ -27,15 +27,15 @@ export interface AdoptArguments {
   readonly test?: string
 }
 
-interface Adoption extends Regression {
+interface RegressionToAdopt extends Regression {
   readonly testFile: string
 }
 
 /** Adds failure files to the stored failures of their tests. It checks all files before it writes any. */
 export async function adoptFiles(files: readonly string[], options: AdoptArguments): Promise<Exit> {
-  const checked: (Adoption & { readonly isNew: boolean })[] = []
-  for (const stored of files.flatMap(expanded).map((file) => readFailureFile(file))) {
-    const one = await adoptionOf(stored, options).catch((error: unknown) => {
+  const checked: (RegressionToAdopt & { readonly isNew: boolean })[] = []
+  for (const stored of files.flatMap(expandWildcard).map((file) => readFailureFile(file))) {
+    const one = await prepareAdoption(stored, options).catch((error: unknown) => {
       throw refused(error, `${stored.file} cannot be adopted`, stored.file)
     })
     assertWritableFile(regressionsFile(one.testFile), '--into')
@@ -48,14 +48,14 @@ export async function adoptFiles(files: readonly string[], options: AdoptArgumen
     print(
       `the test "${test}" ${isNew ? 'now' : 'already'} begins with this failure of ${failure.violation.check}`,
     )
-    print(`${label('commit')}${file}`)
-    print(`${label('replay')}${replayCommand(`${file}#${idOf(failure)}`)}`)
+    print(`${formatLabel('commit')}${file}`)
+    print(`${formatLabel('replay')}${replayCommand(`${file}#${idOf(failure)}`)}`)
   }
   return Exit.passed
 }
 
 /** Expands a pattern such as `downloads/*.json`, which cmd.exe and PowerShell pass on unchanged. */
-function expanded(pattern: string): string[] {
+function expandWildcard(pattern: string): string[] {
   const folder = dirname(pattern)
   const parts = basename(pattern).split('*')
   if (parts.length !== 2 || !statOf(folder)?.isDirectory()) return [pattern]
@@ -63,7 +63,10 @@ function expanded(pattern: string): string[] {
   return names.length === 0 ? [pattern] : names.sort().map((name) => join(folder, name))
 }
 
-async function adoptionOf(stored: StoredFailure, { into, test: wanted }: AdoptArguments): Promise<Adoption> {
+async function prepareAdoption(
+  stored: StoredFailure,
+  { into, test: wanted }: AdoptArguments,
+): Promise<RegressionToAdopt> {
   const { failure, test, reference } = stored
   if (reference.isRaces || (reference.program ?? reference.goPackage) !== undefined || failure.plan.smoke)
     throw new InputError(
@@ -80,7 +83,11 @@ async function adoptionOf(stored: StoredFailure, { into, test: wanted }: AdoptAr
   try {
     return {
       testFile,
-      ...(await askedLine(stored, testFile, wanted ?? (into === undefined ? test?.name : undefined))),
+      ...(await requestRegressionFromTest(
+        stored,
+        testFile,
+        wanted ?? (into === undefined ? test?.name : undefined),
+      )),
     }
   } catch (error) {
     // Failure files of 1.1.0 and earlier lack the test metadata, and their runner may not start on this machine.
@@ -90,7 +97,7 @@ async function adoptionOf(stored: StoredFailure, { into, test: wanted }: AdoptAr
 }
 
 /** Starts the test runner, and returns the regression entry that the matching test would store for this failure. */
-async function askedLine(
+async function requestRegressionFromTest(
   stored: StoredFailure,
   testFile: string,
   wanted: string | undefined,
@@ -98,14 +105,14 @@ async function askedLine(
   const known =
     testFile === stored.test?.file ? stored.test : readRegressions(testFile).find((line) => line.runner)
   const runner = known?.runner && { ...known.runner, title: undefined }
-  const answers = await Answers.find({ file: stored.file, testFile }, runner)
+  const answers = await RunnerSession.find({ file: stored.file, testFile }, runner)
   if (answers.tests.length === 0 || answers.isInterrupted) throw answers.silence(testFile)
-  const { name, scenario, marks, misfit } = await testFor(stored, answers.tests, wanted)
+  const { name, scenario, marks, misfit } = await findMatchingTest(stored, answers.tests, wanted)
   if (misfit !== undefined) throw new InputError('', misfit)
   return lineOf(stored.failure, { ...marks, runner, file: testFile, name, scenario })
 }
 
-async function testFor(
+async function findMatchingTest(
   { failure, reference, test }: StoredFailure,
   tests: readonly ListedTest[],
   given: string | undefined,

@@ -11,7 +11,7 @@ export interface Branch {
 }
 
 /** Lists the branches that some runs executed and others did not. Branches executed by the same set of runs are listed once. */
-export function branchesOf(batches: readonly BranchCoverage[]): Branch[] {
+export function listDistinctBranches(batches: readonly BranchCoverage[]): Branch[] {
   const runs = batches.flatMap((batch) => batch.runs)
   const functions: BranchCoverage['places'] = {}
   for (const { places } of batches)

@@ -4,24 +4,24 @@ import { type Check, run, type Scenario } from 'seedbed'
 import { seedPlanner } from 'seedbed/search'
 import { cannotRun } from '../../files/bad-input.js'
 import { loaded, type Subject } from '../../load/subject.js'
-import { Script } from './scripts.js'
+import { ScriptUnderTest } from './scripts.js'
 
 /** A run to repeat. */
-export interface Repeated {
+export interface RunToRepeat {
   readonly seed: number
   /** The time of the run's violation, in ms. Code that runs later cannot have caused it. */
   readonly until?: number | undefined
 }
 
 export interface CoverageTask extends Subject {
-  readonly runs: readonly Repeated[]
+  readonly runs: readonly RunToRepeat[]
 }
 
 /** Maps each function that a run called to the start and end offsets of its unexecuted ranges. */
-export type Calls = Record<string, readonly (readonly [number, number])[]>
+export type CoveredFunctions = Record<string, readonly (readonly [number, number])[]>
 
 export interface BranchCoverage {
-  readonly runs: readonly Calls[]
+  readonly runs: readonly CoveredFunctions[]
   /** For each function, maps the offsets of its start and of its unexecuted ranges to source locations. */
   readonly places: Record<string, Record<number, string>>
 }
@@ -34,12 +34,12 @@ export async function recordCoverage({ runs, ...subject }: CoverageTask): Promis
   const recorder = await CoverageRecorder.start()
   const { scenario, strategy, ...options } = await loaded(subject)
   const planOf = seedPlanner(scenario, { ...options, strategy })
-  const all: Calls[] = []
+  const all: CoveredFunctions[] = []
   // The first run is repeated, because it also loads modules.
   for (const { seed, until } of [runs[0], ...runs]) {
     const plan = await planOf(seed).catch(cannotRun(seed))
     await recorder.take()
-    await run(unchecked(scenario, until), { ...options, seed, plan, quiet: true }).catch(cannotRun(seed))
+    await run(disableChecks(scenario, until), { ...options, seed, plan, quiet: true }).catch(cannotRun(seed))
     all.push(await recorder.take())
   }
   return { runs: all.slice(1), places: await recorder.places() }
@@ -49,7 +49,7 @@ export async function recordCoverage({ runs, ...subject }: CoverageTask): Promis
  * Replaces the checks by stubs that only stop the run at `until`. Otherwise the code that reports a violation would be the top
  * suspect, because it runs in every failure.
  */
-function unchecked(scenario: Scenario, until = Infinity): Scenario {
+function disableChecks(scenario: Scenario, until = Infinity): Scenario {
   const idle = ({ name, fairPhase }: Check): Check => ({
     name,
     ...(fairPhase !== undefined && { fairPhase }),
@@ -67,8 +67,8 @@ function unchecked(scenario: Scenario, until = Infinity): Scenario {
   }
 }
 
-interface Seen {
-  readonly script: Script
+interface RecordedFunction {
+  readonly script: ScriptUnderTest
   readonly scriptId: string
   readonly name: string
   readonly offsets: Set<number>
@@ -76,8 +76,8 @@ interface Seen {
 
 /** Reads the counters that V8 keeps for each function and branch. */
 class CoverageRecorder {
-  private readonly scripts = new Map<string, Script | undefined>()
-  private readonly functions = new Map<string, Seen>()
+  private readonly scripts = new Map<string, ScriptUnderTest | undefined>()
+  private readonly functions = new Map<string, RecordedFunction>()
 
   private constructor(private readonly session: Session) {}
 
@@ -91,15 +91,15 @@ class CoverageRecorder {
   }
 
   /** Returns the coverage collected since the previous call. */
-  async take(): Promise<Calls> {
+  async take(): Promise<CoveredFunctions> {
     const { result } = await this.session.post('Profiler.takePreciseCoverage')
     return Object.fromEntries(result.flatMap((coverage) => Object.entries(this.callsIn(coverage))))
   }
 
-  private callsIn({ url, scriptId, functions }: Profiler.ScriptCoverage): Calls {
-    if (!this.scripts.has(url)) this.scripts.set(url, Script.at(url))
+  private callsIn({ url, scriptId, functions }: Profiler.ScriptCoverage): CoveredFunctions {
+    if (!this.scripts.has(url)) this.scripts.set(url, ScriptUnderTest.at(url))
     const script = this.scripts.get(url)
-    const calls: Calls = {}
+    const calls: CoveredFunctions = {}
     if (script === undefined) return calls
     for (const { functionName: name, ranges } of functions) {
       const [{ startOffset: start, count: called }] = ranges

@@ -4,7 +4,7 @@ import { Tinypool } from 'tinypool'
 import { InputError } from '../../../engine/input/index.js'
 import { builtFile } from '../../system/own-package.js'
 import type { Subject } from '../../load/subject.js'
-import { type Branch, branchesOf } from './branches.js'
+import { type Branch, listDistinctBranches } from './branches.js'
 import type { BranchCoverage, CoverageTask } from './coverage.js'
 import { groupByCause } from './group-by-cause.js'
 import { conditionFlags } from '../../system/conditions.js'
@@ -22,22 +22,22 @@ export interface Cause {
 }
 
 /** The failed and passed runs of one scenario configuration. */
-export interface Sample {
+export interface RunSample {
   readonly subject: Subject
   readonly runs: readonly RunSummary[]
 }
 
-export interface Examination {
+export interface FindCausesOptions {
   readonly processes: number
   readonly signal: Signal
   readonly onProgress?: (done: number, all: number) => void
 }
 
 /** The number of runs of one process. It is fixed, because the code that a run executes can depend on the caches of the runs before it. */
-const BATCH = 100
+const RUNS_PER_PROCESS = 100
 /** A branch is not a suspect if more than this share of the passing runs executes it too. */
-const HARMLESS = 0.75
-const SIGNAL_EVERY_MS = 100
+const MAX_PASSING_SHARE = 0.75
+const ABORT_POLL_MS = 100
 
 /**
  * Repeats runs to see which code they execute, and groups the failures by it.
@@ -46,16 +46,18 @@ const SIGNAL_EVERY_MS = 100
  * @throws InputError when a seed cannot be run
  */
 export async function findCauses(
-  samples: readonly Sample[],
-  examination: Examination,
+  samples: readonly RunSample[],
+  examination: FindCausesOptions,
 ): Promise<Cause[] | undefined> {
-  const coverage = await inNewProcesses(samples.flatMap(batchesOf), examination)
+  const coverage = await recordCoverageInChildProcesses(samples.flatMap(splitIntoBatches), examination)
   if (coverage === undefined) return undefined
   const runs = samples.flatMap((sample) => sample.runs)
   const passed = runs.flatMap(({ verdict }, i) => (verdict === 'pass' ? [i] : []))
   const kinds = groupFailures(runs.map((run, i) => ({ ...run, seed: i }))).map(({ seeds }) => seeds)
   const passing = ({ ran }: Branch): number => passed.filter((i) => ran[i]).length
-  const branches = branchesOf(coverage).filter((branch) => passing(branch) <= HARMLESS * passed.length)
+  const branches = listDistinctBranches(coverage).filter(
+    (branch) => passing(branch) <= MAX_PASSING_SHARE * passed.length,
+  )
   const causes = groupByCause(kinds, branches, runs.length).map((group): Cause => {
     const failures = group.runs.map((i) => runs[i]).sort((one, other) => one.seed - other.seed)
     if (group.suspect === undefined) return { failures }
@@ -66,17 +68,17 @@ export async function findCauses(
   return causes.sort((one, other) => other.failures.length - one.failures.length)
 }
 
-function batchesOf({ subject, runs }: Sample): CoverageTask[] {
+function splitIntoBatches({ subject, runs }: RunSample): CoverageTask[] {
   const all = runs.map(({ seed, violations }) => ({ seed, until: violations.at(0)?.at }))
-  return Array.from({ length: Math.ceil(all.length / BATCH) }, (_, i) => ({
+  return Array.from({ length: Math.ceil(all.length / RUNS_PER_PROCESS) }, (_, i) => ({
     ...subject,
-    runs: all.slice(i * BATCH, (i + 1) * BATCH),
+    runs: all.slice(i * RUNS_PER_PROCESS, (i + 1) * RUNS_PER_PROCESS),
   }))
 }
 
-async function inNewProcesses(
+async function recordCoverageInChildProcesses(
   tasks: readonly CoverageTask[],
-  { processes, signal, onProgress }: Examination,
+  { processes, signal, onProgress }: FindCausesOptions,
 ): Promise<BranchCoverage[] | undefined> {
   const pool = new Tinypool({
     filename: builtFile('cli/worker.js'),
@@ -98,13 +100,13 @@ async function inNewProcesses(
   try {
     while (!signal.aborted) {
       onProgress?.(done, all)
-      const coverage = await Promise.race([work, setTimeout(SIGNAL_EVERY_MS)])
+      const coverage = await Promise.race([work, setTimeout(ABORT_POLL_MS)])
       if (coverage !== undefined) return coverage
     }
     return undefined
   } catch (error) {
     // Ctrl-C in a terminal also ends the processes.
-    await setTimeout(SIGNAL_EVERY_MS)
+    await setTimeout(ABORT_POLL_MS)
     if (signal.aborted) return undefined
     throw new InputError('--causes', (error as Error).message)
   } finally {

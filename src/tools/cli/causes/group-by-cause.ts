@@ -6,36 +6,36 @@
 import type { Branch } from './branches.js'
 
 /** Runs, by their index in `Branch.ran`. */
-type Runs = readonly number[]
+type RunIndexes = readonly number[]
 
-export interface Group {
+export interface FailureGroup {
   /** Absent if no branch explains these failures. They are then of one kind. */
   readonly suspect?: Branch
-  readonly runs: Runs
+  readonly runs: RunIndexes
 }
 
 /** For one kind of failure, the expected failures per run that each branch causes. */
-type Rates = ReadonlyMap<Branch, number>
+type FailureRates = ReadonlyMap<Branch, number>
 
 interface CauseModel {
   readonly suspects: readonly Branch[]
   /** The fitted rates for each kind of failure. */
-  readonly rates: readonly Rates[]
+  readonly rates: readonly FailureRates[]
   /** The log-likelihood of the failures, minus the penalties for suspects and rates. */
   readonly score: number
 }
 
 /** The log-likelihood penalty for each rate. It favours models in which a bug has few symptoms. */
-const PRICE_OF_RATE = 2
+const PENALTY_PER_RATE = 2
 /** A rate that explains fewer failures than this is dropped. */
-const FEWEST_FAILURES = 0.3
+const MIN_EXPLAINED_FAILURES = 0.3
 /** The number of promising branches that are fitted exactly in each step. */
-const TRIED = 4
+const CANDIDATES_PER_STEP = 4
 /** A suspect is a sufficient cause if at least this share of the runs that execute it fails. */
-const SUFFICIENT = 0.9
+const SUFFICIENT_FAILURE_SHARE = 0.9
 const FITTING_ROUNDS = 25
 /** The fractions of a kind's failures that a candidate branch is assumed to cause when its gain is estimated. */
-const SHARES = [0.1, 0.3, 0.6, 0.9, 0.99]
+const CANDIDATE_SHARES = [0.1, 0.3, 0.6, 0.9, 0.99]
 
 /**
  * Groups failures by their most likely cause.
@@ -43,82 +43,97 @@ const SHARES = [0.1, 0.3, 0.6, 0.9, 0.99]
  * @param kinds - the failed runs of each kind
  * @param runs - the number of runs, including those that passed
  */
-export function groupByCause(kinds: readonly Runs[], branches: readonly Branch[], runs: number): Group[] {
+export function groupByCause(
+  kinds: readonly RunIndexes[],
+  branches: readonly Branch[],
+  runs: number,
+): FailureGroup[] {
   /** A pseudo-branch that represents bugs in code that every run executes. */
   const common: Branch = { place: '', ran: new Uint8Array(runs).fill(1), runs }
   // The more branches there are, the more likely one correlates with the failures by chance.
   const penaltyPerSuspect = Math.log(branches.length + 1)
   const modelOf = (suspects: readonly Branch[]): CauseModel => {
-    const rates = kinds.map((kind) => fitted(kind, common, suspects))
-    const score = sum(kinds, (kind, i) => scoreOf(kind, rates[i])) - penaltyPerSuspect * suspects.length
+    const rates = kinds.map((kind) => fitRates(kind, common, suspects))
+    const score = sum(kinds, (kind, i) => scoreRates(kind, rates[i])) - penaltyPerSuspect * suspects.length
     return { suspects, rates, score }
   }
   /** Adds a suspect, and removes those that it makes unnecessary. */
   const extended = ({ suspects }: CauseModel, added: Branch): CauseModel =>
     suspects.reduce(
-      (model, old) => better(model, modelOf(model.suspects.filter((suspect) => suspect !== old))),
+      (model, old) => pickBetterModel(model, modelOf(model.suspects.filter((suspect) => suspect !== old))),
       modelOf([...suspects, added]),
     )
   for (let model = modelOf([]); ;) {
-    const tried = promising(kinds, branches, model).map((branch) => extended(model, branch))
-    const next = tried.reduce(better, model)
-    if (next === model) return groupsOf(kinds, model, common)
+    const tried = findCandidateBranches(kinds, branches, model).map((branch) => extended(model, branch))
+    const next = tried.reduce(pickBetterModel, model)
+    if (next === model) return assignFailuresToSuspects(kinds, model, common)
     model = next
   }
 }
 
-function better(one: CauseModel, other: CauseModel): CauseModel {
+function pickBetterModel(one: CauseModel, other: CauseModel): CauseModel {
   return other.score > one.score + 1e-6 ? other : one
 }
 
 /** Returns the rate at which a run with these branches fails. */
-function rateOf(run: number, rates: Rates): number {
+function sumFailureRates(run: number, rates: FailureRates): number {
   let total = 1e-9
   for (const [{ ran }, rate] of rates) total += rate * ran[run]
   return total
 }
 
 /** Finds the most likely rates for a kind, by expectation maximization. */
-function fitted(kind: Runs, common: Branch, suspects: readonly Branch[]): Rates {
+function fitRates(kind: RunIndexes, common: Branch, suspects: readonly Branch[]): FailureRates {
   const all = [common, ...suspects.filter(({ ran }) => kind.some((run) => ran[run]))]
-  let rates: Rates = new Map(all.map((branch) => [branch, kind.length / all.length / branch.runs]))
+  let rates: FailureRates = new Map(all.map((branch) => [branch, kind.length / all.length / branch.runs]))
   for (let round = 0; round < FITTING_ROUNDS; round++) {
-    const totals = kind.map((run) => rateOf(run, rates))
+    const totals = kind.map((run) => sumFailureRates(run, rates))
     const factor = ({ ran, runs }: Branch): number => sum(kind, (run, i) => ran[run] / totals[i]) / runs
     rates = new Map([...rates].map(([branch, rate]) => [branch, rate * factor(branch)]))
   }
-  const kept = suspects.filter((branch) => (rates.get(branch) ?? 0) * branch.runs > FEWEST_FAILURES)
-  return kept.length === all.length - 1 ? rates : fitted(kind, common, kept)
+  const kept = suspects.filter((branch) => (rates.get(branch) ?? 0) * branch.runs > MIN_EXPLAINED_FAILURES)
+  return kept.length === all.length - 1 ? rates : fitRates(kind, common, kept)
 }
 
-function scoreOf(kind: Runs, rates: Rates): number {
+function scoreRates(kind: RunIndexes, rates: FailureRates): number {
   const expected = [...rates].map(([{ runs }, rate]) => rate * runs)
-  const cost = sum(expected, (failures) => failures + (failures > FEWEST_FAILURES ? PRICE_OF_RATE : 0))
-  return sum(kind, (run) => Math.log(rateOf(run, rates))) - cost
+  const cost = sum(
+    expected,
+    (failures) => failures + (failures > MIN_EXPLAINED_FAILURES ? PENALTY_PER_RATE : 0),
+  )
+  return sum(kind, (run) => Math.log(sumFailureRates(run, rates))) - cost
 }
 
 /** Returns the branches that would improve a model most if the other rates kept their proportions. */
-function promising(kinds: readonly Runs[], branches: readonly Branch[], model: CauseModel): Branch[] {
-  const totals = kinds.map((kind, i) => kind.map((run) => rateOf(run, model.rates[i])))
+function findCandidateBranches(
+  kinds: readonly RunIndexes[],
+  branches: readonly Branch[],
+  model: CauseModel,
+): Branch[] {
+  const totals = kinds.map((kind, i) => kind.map((run) => sumFailureRates(run, model.rates[i])))
   const gainOf = ({ ran, runs }: Branch): number =>
     sum(kinds, (kind, k) => {
-      const gains = SHARES.map((share) =>
+      const gains = CANDIDATE_SHARES.map((share) =>
         sum(kind, (run, i) => Math.log(1 - share + (share * kind.length * ran[run]) / runs / totals[k][i])),
       )
-      return Math.max(0, Math.max(...gains) - PRICE_OF_RATE)
+      return Math.max(0, Math.max(...gains) - PENALTY_PER_RATE)
     })
   return branches
     .filter((branch) => !model.suspects.includes(branch))
     .map((branch) => ({ branch, gain: gainOf(branch) }))
     .sort((one, other) => other.gain - one.gain)
-    .slice(0, TRIED)
+    .slice(0, CANDIDATES_PER_STEP)
     .map(({ branch }) => branch)
 }
 
 /** Assigns each failure to the executed branch with the highest rate for its kind. */
-function groupsOf(kinds: readonly Runs[], { suspects, rates }: CauseModel, common: Branch): Group[] {
-  const roots = rootsOf(suspects, kinds.flat())
-  const groups = new Map<Branch | Runs, { suspect?: Branch; runs: number[] }>()
+function assignFailuresToSuspects(
+  kinds: readonly RunIndexes[],
+  { suspects, rates }: CauseModel,
+  common: Branch,
+): FailureGroup[] {
+  const roots = findRootSuspects(suspects, kinds.flat())
+  const groups = new Map<Branch | RunIndexes, { suspect?: Branch; runs: number[] }>()
   for (const [i, kind] of kinds.entries()) {
     const likely = [...rates[i]].sort(([, one], [, other]) => other - one)
     for (const run of kind) {
@@ -134,9 +149,12 @@ function groupsOf(kinds: readonly Runs[], { suspects, rates }: CauseModel, commo
 }
 
 /** Maps each suspect that only runs together with a sufficient cause to that cause. Such a suspect affects the symptom, but is not a separate bug. */
-function rootsOf(suspects: readonly Branch[], failed: Runs): ReadonlyMap<Branch, Branch | undefined> {
+function findRootSuspects(
+  suspects: readonly Branch[],
+  failed: RunIndexes,
+): ReadonlyMap<Branch, Branch | undefined> {
   const sufficient = suspects
-    .filter(({ ran, runs }) => sum(failed, (run) => ran[run]) >= SUFFICIENT * runs)
+    .filter(({ ran, runs }) => sum(failed, (run) => ran[run]) >= SUFFICIENT_FAILURE_SHARE * runs)
     .sort((one, other) => other.runs - one.runs)
   const rootOf = (suspect: Branch): Branch | undefined =>
     sufficient.find(({ ran }) => suspect.ran.every((executed, run) => executed <= ran[run]))

@@ -6,24 +6,24 @@ import { STEP } from '../../system/loops.js'
 import { builtFile } from '../../system/own-package.js'
 
 /** Matches the source-map paths of the built-in protocols and scenarios, which count as code under test. */
-const PROTOCOL = /^(?:\.\.\/)+((?:protocols|scenarios)\/.+)/
+const PROTOCOL_SOURCE_PATH = /^(?:\.\.\/)+((?:protocols|scenarios)\/.+)/
 
 /** A file of the code under test. */
-export class Script {
+export class ScriptUnderTest {
   private constructor(
     private readonly path: string,
     private readonly map?: SourceMap,
   ) {}
 
   /** Returns undefined for the code of Node, of installed packages, and of the simulator. */
-  static at(url: string): Script | undefined {
+  static at(url: string): ScriptUnderTest | undefined {
     const path = url.startsWith('file:') ? fileURLToPath(url) : url
     if (!path.startsWith(builtFile('')))
-      return isAbsolute(path) && !path.includes('node_modules') ? new Script(path) : undefined
+      return isAbsolute(path) && !path.includes('node_modules') ? new ScriptUnderTest(path) : undefined
     if (!existsSync(`${path}.map`)) return undefined
     const map = JSON.parse(readFileSync(`${path}.map`, 'utf8')) as SourceMapPayload
-    return map.sources.some((source) => PROTOCOL.test(source))
-      ? new Script(path, new SourceMap(map))
+    return map.sources.some((source) => PROTOCOL_SOURCE_PATH.test(source))
+      ? new ScriptUnderTest(path, new SourceMap(map))
       : undefined
   }
 
@@ -39,6 +39,6 @@ export class Script {
     const entry = this.map?.findEntry(lines.length - 1, lines.at(-1)!.length)
     if (entry === undefined || !('originalSource' in entry)) return `${basename(this.path)}:${lines.length}`
     const { originalSource, originalLine } = entry
-    return `${PROTOCOL.exec(originalSource)?.[1] ?? basename(originalSource)}:${originalLine + 1}`
+    return `${PROTOCOL_SOURCE_PATH.exec(originalSource)?.[1] ?? basename(originalSource)}:${originalLine + 1}`
   }
 }

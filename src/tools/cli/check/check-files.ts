@@ -1,76 +1,94 @@
 import { type ConsistencyLevel, consistencyLevels, type Counterexample, modelNames } from 'seedbed/check'
 import { InputError, unknownWord } from '../../../engine/input/index.js'
-import { type CheckArguments, type HistoryJudge, type Judged, noted, type Refused } from './judged.js'
-import { domainChecks, domainJudge } from './judge-domain.js'
-import { judgeApart, mayExceedHeap } from './judge-apart.js'
-import { judgeInOrder } from './judge-in-order.js'
-import { linearizabilityJudge } from './judge-linearizability.js'
-import { transactionJudge, transactionModels } from './judge-transactions.js'
-import { assertAnswers, assertValues } from './answer-forms.js'
-import { aboutFailedWrites, aboutInitialValue, aboutTypes } from './hints.js'
-import { forKeys, stockModel, withInitial } from './stock-model.js'
+import {
+  type CheckArguments,
+  type HistoryChecker,
+  type HistoryResult,
+  addNote,
+  type RejectedHistory,
+} from './judged.js'
+import { DOMAIN_CHECK_NAMES, createDomainChecker } from './judge-domain.js'
+import { checkInChildProcess, mayExceedHeap } from './judge-apart.js'
+import { checkInEventOrder } from './judge-in-order.js'
+import { createLinearizabilityChecker } from './judge-linearizability.js'
+import { createTransactionChecker, transactionModels } from './judge-transactions.js'
+import { assertResponseFormats, assertWritesHaveValues } from './answer-forms.js'
+import { describeVisibleFailedWrites, suggestInitialValue, describeTypeMismatch } from './hints.js'
+import { partitionByKey, createBuiltInModel, MODELS_WITH_INITIAL_VALUE } from './stock-model.js'
 import { colour, print, printJson } from '../output/print.js'
-import { table } from '../output/table.js'
+import { formatTable } from '../output/table.js'
 import { isInputError } from '../../files/bad-input.js'
 import { Exit } from '../exit-code.js'
 import { Progress } from '../output/progress.js'
 import { delayV8Optimisation } from '../../campaign/threads/engine-settings.js'
-import { assertHistoryFiles, readHistoryFile, sourceOf } from './read-history-file.js'
+import { assertHistoryFiles, readHistoryFile, getDisplayName } from './read-history-file.js'
 
-const ORDERS: readonly string[] = ['lines', 'time']
+const EVENT_ORDERS: readonly string[] = ['lines', 'time']
 
 /**
  * Returns the function that checks a history against the selected model.
  *
  * @throws InputError when the model does not exist or does not support an option
  */
-export function chooseJudge(options: CheckArguments): HistoryJudge {
+export function selectHistoryChecker(options: CheckArguments): HistoryChecker {
   const { model, initial, level, every, verify, steps } = options
-  if (options.order !== undefined && !ORDERS.includes(options.order))
-    throw unknownWord('--order', options.order, ORDERS, 'an order')
-  const domain = domainJudge(options)
+  if (options.order !== undefined && !EVENT_ORDERS.includes(options.order))
+    throw unknownWord('--order', options.order, EVENT_ORDERS, 'an order')
+  const domain = createDomainChecker(options)
   if (domain !== undefined) return domain
   const transactions = transactionModels.includes(model)
   if (!transactions && !modelNames.includes(model))
-    throw unknownWord('--model', model, [...modelNames, ...transactionModels, ...domainChecks], 'a model')
+    throw unknownWord(
+      '--model',
+      model,
+      [...modelNames, ...transactionModels, ...DOMAIN_CHECK_NAMES],
+      'a model',
+    )
   const useless = transactions ? { initial, every, steps } : { level }
   for (const [name, value] of Object.entries(useless))
     if (value !== undefined) throw new InputError(`--${name}`, `it has no effect on the model ${model}`)
-  if (transactions) return transactionJudge(model, levelOf(level), verify ?? false)
-  const stock = stockModel(model, initial)
+  if (transactions) return createTransactionChecker(model, parseConsistencyLevel(level), verify ?? false)
+  const stock = createBuiltInModel(model, initial)
   const asked = { every: every ?? false, verify: verify ?? false, ...(steps !== undefined && { steps }) }
   return (source, history) => {
-    const judged = linearizabilityJudge(forKeys(stock, history, source), asked)(source, history)
+    const judged = createLinearizabilityChecker(partitionByKey(stock, history, source), asked)(
+      source,
+      history,
+    )
     if (judged.verdict !== 'violation') return judged
     const { blocked } = (judged.counterexample ?? {}) as Partial<Counterexample>
-    const failed = blocked && aboutFailedWrites(history, blocked, model)
-    if (failed !== undefined) return noted(judged, source, failed)
-    if (!withInitial.includes(model)) return judged
-    const hint = aboutTypes(history) ?? (initial === undefined ? aboutInitialValue(history) : undefined)
-    return hint === undefined ? judged : noted(judged, source, hint)
+    const failed = blocked && describeVisibleFailedWrites(history, blocked, model)
+    if (failed !== undefined) return addNote(judged, source, failed)
+    if (!MODELS_WITH_INITIAL_VALUE.includes(model)) return judged
+    const hint =
+      describeTypeMismatch(history) ?? (initial === undefined ? suggestInitialValue(history) : undefined)
+    return hint === undefined ? judged : addNote(judged, source, hint)
   }
 }
 
-function levelOf(name = 'strict-serializable'): ConsistencyLevel {
+function parseConsistencyLevel(name = 'strict-serializable'): ConsistencyLevel {
   const found = consistencyLevels.find((level) => level === name)
   if (found === undefined) throw unknownWord('--level', name, consistencyLevels, 'a level')
   return found
 }
 
-const paint = { ok: colour.green, violation: colour.red, unknown: colour.yellow, error: colour.red }
+const VERDICT_COLOURS = { ok: colour.green, violation: colour.red, unknown: colour.yellow, error: colour.red }
 
 /** Prints the verdicts as a table, then the details of those that are not ok, and a summary. */
-export function printJudged(sources: readonly string[], judged: readonly (Judged | Refused)[]): void {
+export function printHistoryResults(
+  sources: readonly string[],
+  judged: readonly (HistoryResult | RejectedHistory)[],
+): void {
   const times = judged.map((one) => (one.verdict === 'error' ? '' : one.ms.toFixed(1)))
   const width = Math.max(...times.map((text) => text.length))
   const rows = judged.map((one, i) => [
     sources[i],
     one.verdict === 'error' ? '' : one.operations,
-    paint[one.verdict](one.verdict),
+    VERDICT_COLOURS[one.verdict](one.verdict),
     one.verdict === 'error' ? '' : one.algorithm,
     times[i].padStart(width),
   ])
-  print(table(['file', 'operations', 'verdict', 'algorithm', 'ms'], rows))
+  print(formatTable(['file', 'operations', 'verdict', 'algorithm', 'ms'], rows))
   for (const one of judged) {
     if (one.verdict === 'error') {
       print(`\n${colour.bold(one.error)}`)
@@ -81,11 +99,11 @@ export function printJudged(sources: readonly string[], judged: readonly (Judged
     print(`\n${colour.bold(story.heading)}`)
     for (const line of story.lines) print(`  ${line}`.trimEnd())
   }
-  print(`\n${sum(judged)}`)
+  print(`\n${summarizeVerdicts(judged)}`)
 }
 
-function sum(judged: readonly (Judged | Refused)[]): string {
-  const of = (verdict: (Judged | Refused)['verdict']): number =>
+function summarizeVerdicts(judged: readonly (HistoryResult | RejectedHistory)[]): string {
+  const of = (verdict: (HistoryResult | RejectedHistory)['verdict']): number =>
     judged.filter((one) => one.verdict === verdict).length
   const parts = [
     judged.length === 1 ? '1 history' : `${judged.length} histories`,
@@ -102,16 +120,18 @@ function sum(judged: readonly (Judged | Refused)[]): string {
 
 /** Checks the histories in turn and prints the verdicts. An unreadable file is reported as an error, and the others are still checked. */
 export async function checkFiles(files: readonly string[], options: CheckArguments): Promise<Exit> {
-  const judge = chooseJudge(options)
+  const judge = selectHistoryChecker(options)
   assertHistoryFiles(files)
   delayV8Optimisation()
   const progress = new Progress()
-  const judged: (Judged | Refused)[] = []
+  const judged: (HistoryResult | RejectedHistory)[] = []
   try {
     for (const file of files) {
       progress.show(() => `${judged.length}/${files.length} histories · ${file}`)
-      const judging = mayExceedHeap(file) ? judgeApart(file, options) : judgeFile(judge, file, options)
-      const one = await judging.catch((error: unknown): Refused => {
+      const judging = mayExceedHeap(file)
+        ? checkInChildProcess(file, options)
+        : checkHistoryFile(judge, file, options)
+      const one = await judging.catch((error: unknown): RejectedHistory => {
         // For a single file, the command prints only the error.
         if (!isInputError(error) || (files.length === 1 && !options.json)) throw error
         return { verdict: 'error', error: error.message }
@@ -119,13 +139,13 @@ export async function checkFiles(files: readonly string[], options: CheckArgumen
       judged.push(one)
       if (!options.json) continue
       progress.clear()
-      printJson(asJson(file, options.model, one))
+      printJson(historyResultToJson(file, options.model, one))
     }
   } finally {
     progress.clear()
   }
-  if (!options.json) printJudged(files.map(sourceOf), judged)
-  const any = (verdict: (Judged | Refused)['verdict']): boolean =>
+  if (!options.json) printHistoryResults(files.map(getDisplayName), judged)
+  const any = (verdict: (HistoryResult | RejectedHistory)['verdict']): boolean =>
     judged.some((one) => one.verdict === verdict)
   if (any('error')) return Exit.badInput
   if (any('violation')) return Exit.failed
@@ -133,12 +153,12 @@ export async function checkFiles(files: readonly string[], options: CheckArgumen
 }
 
 /** @throws InputError when the file cannot be read, or the model cannot check it */
-export async function judgeFile(
-  judge: HistoryJudge,
+export async function checkHistoryFile(
+  judge: HistoryChecker,
   file: string,
   options: CheckArguments,
-  source = sourceOf(file),
-): Promise<Judged> {
+  source = getDisplayName(file),
+): Promise<HistoryResult> {
   const { model, independent = 'auto' } = options
   const order = options.order === 'lines' && { order: 'lines' as const }
   const read = await readHistoryFile(file, { model, independent, ...order }, source)
@@ -148,26 +168,26 @@ export async function judgeFile(
       source,
       `expected invocations, without which the model ${model} cannot tell what overlapped`,
     )
-  assertValues(model, history, source)
-  assertAnswers(model, history, source)
+  assertWritesHaveValues(model, history, source)
+  assertResponseFormats(model, history, source)
   try {
-    const judged = judgeInOrder((ordered) => judge(source, ordered), read, source, options.order)
+    const judged = checkInEventOrder((ordered) => judge(source, ordered), read, source, options.order)
     if (judged.verdict === 'ok' && history.every(({ outcome }) => outcome !== 'ok'))
-      return noted(
+      return addNote(
         { ...judged, verdict: 'unknown', ...(judged.verified && { verified: null }) },
         source,
         'No operation completed with ok, so there is nothing to check.',
       )
     if (read.ignoredTime !== undefined)
-      return noted(
+      return addNote(
         judged,
         source,
         `The time in line ${read.ignoredTime} is neither a number nor a date, so the order of the lines decides.`,
       )
     if (judged.verdict === 'ok' && read.lacksAnswers)
-      return noted(judged, source, 'No read has the field value, so each counts as having found null.')
+      return addNote(judged, source, 'No read has the field value, so each counts as having found null.')
     if (judged.verdict === 'ok' || !countsEvents) return judged
-    return noted(
+    return addNote(
       judged,
       source,
       'Some lines have several events, so the numbers below and after the file name count events, not lines.',
@@ -188,7 +208,7 @@ function isAboutFile(error: unknown, source: string): boolean {
   return isInputError(error) && `${(error as InputError).field}:`.startsWith(`${source}:`)
 }
 
-function asJson(file: string, model: string, judged: Judged | Refused): object {
+function historyResultToJson(file: string, model: string, judged: HistoryResult | RejectedHistory): object {
   if (judged.verdict === 'error') return { file, model, ...judged }
   const { operations, verdict, ms, algorithm, counterexample, verified, notes, more } = judged
   return {

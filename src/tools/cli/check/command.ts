@@ -1,9 +1,9 @@
 import { Command } from 'commander'
 import type { Exit } from '../exit-code.js'
-import { wholeNumber } from '../options.js'
+import { integerParser } from '../options.js'
 import type { CheckArguments } from './judged.js'
 
-const help = `
+const HELP_FOOTER = `
 Examples:
   seedbed check etcd.log --model cas-register
   seedbed check runs/*.edn --model kv --initial '' --json
@@ -25,7 +25,7 @@ Exit codes:
   2  wrong usage, or a file cannot be read; the other files are still checked
   3  undecided: no history violates the model, but a search reached its limit of steps`
 
-export function checkCommand(done: (exit: Exit) => void): Command {
+export function createCheckCommand(done: (exit: Exit) => void): Command {
   return new Command('check')
     .description('check histories that were recorded elsewhere')
     .argument('<history...>', "files: Jepsen's log or history.txt, EDN or JSON; - is stdin")
@@ -43,10 +43,10 @@ export function checkCommand(done: (exit: Exit) => void): Command {
     .option(
       '--steps <n>',
       'maximum number of search steps for each history (default: 20000000)',
-      wholeNumber('--steps', 1, Number.MAX_SAFE_INTEGER),
+      integerParser('--steps', 1, Number.MAX_SAFE_INTEGER),
     )
     .option('--json', 'print one line with a JSON object for each history')
-    .addHelpText('after', help)
+    .addHelpText('after', HELP_FOOTER)
     .action(async (files: string[], options: CheckArguments) => {
       const { checkFiles } = await import('./check-files.js')
       done(await checkFiles(files, options))

@@ -21,12 +21,12 @@ interface Read extends Write {
  * Returns a hint to use `--initial` if a history reads a value that nothing has written, and always the same one. It was
  * probably there from the beginning. There is no hint if the value may come from a failed write, a later one, or another key.
  */
-export function aboutInitialValue(history: readonly Operation[]): string | undefined {
+export function suggestInitialValue(history: readonly Operation[]): string | undefined {
   const reads: Read[] = []
   /** The writes to each key, in order of invocation. */
   const writes = new Map<unknown, Write[]>()
   for (const operation of history) {
-    for (const { key, reads: isRead, value } of accessesOf(operation)) {
+    for (const { key, reads: isRead, value } of listAccesses(operation)) {
       const { invoked, completed = Infinity, outcome } = operation
       const access = { key, value, invoked, completed: outcome === 'ok' ? completed : Infinity }
       if (isRead) reads.push(access)
@@ -46,40 +46,42 @@ export function aboutInitialValue(history: readonly Operation[]): string | undef
     return undefined
   // Workloads often write 0, "" or false too, so such a write does not rule out an initial value.
   const isUsual = value === 0 || value === '' || value === false
-  if (!isUsual && history.flatMap(effectsOf).some((effect) => effect.value === value)) return undefined
-  return `${formatValue(value)} is read before anything writes it. That is a bug, unless the test began with this value: then add --initial ${typed(value)}`
+  if (!isUsual && history.flatMap(listWrittenValues).some((effect) => effect.value === value))
+    return undefined
+  return `${formatValue(value)} is read before anything writes it. That is a bug, unless the test began with this value: then add --initial ${formatAsArgument(value)}`
 }
 
 const hasFailed = ({ input, outcome, output }: Operation<{ f: string }>): boolean =>
   outcome === 'fail' || (input.f === 'cas' && output === false)
 
 /** The maximum number of failed operations that a hint names. */
-const MAX_NAMED = 3
+const MAX_LISTED_FAILED_WRITES = 3
 
 /**
  * Names the failed writes whose values appear in a response. A counterexample omits them, because they must have no effect.
  *
  * @param blocked - the operation whose response no order explains
  */
-export function aboutFailedWrites(
+export function describeVisibleFailedWrites(
   history: readonly Operation[],
   blocked: Operation,
   model: string,
 ): string | undefined {
-  const effects = history.filter(({ invoked }) => invoked <= blocked.completed!).flatMap(effectsOf)
-  for (const { key, value } of observationsOf(blocked)) {
+  const effects = history.filter(({ invoked }) => invoked <= blocked.completed!).flatMap(listWrittenValues)
+  for (const { key, value } of listObservedValues(blocked)) {
     const own = effects.filter((effect) => effect.key === key)
     const [failed, others] = [true, false].map((wanted) =>
       own.filter(({ operation }) => hasFailed(operation) === wanted),
     )
-    const sumOf = (some: readonly Effect[]): number => some.reduce((sum, one) => sum + Number(one.value), 0)
+    const sumOf = (some: readonly WrittenValue[]): number =>
+      some.reduce((sum, one) => sum + Number(one.value), 0)
     const surplus = Number(value) - sumOf(others)
     const all = sumOf(failed)
-    const isSource = (effect: Effect): boolean =>
+    const isSource = (effect: WrittenValue): boolean =>
       model === 'counter'
         ? effect.value === surplus || all === surplus
-        : appearsIn(value, effect) && !others.some((other) => sameValue(other.value, effect.value))
-    const named = failed.filter(isSource).slice(-MAX_NAMED).map(describeEffect)
+        : appearsInResponse(value, effect) && !others.some((other) => sameValue(other.value, effect.value))
+    const named = failed.filter(isSource).slice(-MAX_LISTED_FAILED_WRITES).map(describeWrittenValue)
     if (named.length > 0)
       return `The response in line ${blocked.completed} shows the effect of an operation that was reported as failed: ${named.join(', ')}. A failed operation must have no effect.`
   }
@@ -87,16 +89,16 @@ export function aboutFailedWrites(
 }
 
 /** A value that an operation writes or adds. */
-interface Effect {
+interface WrittenValue {
   readonly operation: Operation<{ f: string }>
   readonly key: unknown
   readonly value: unknown
 }
 
-function effectsOf(operation: Operation): Effect[] {
+function listWrittenValues(operation: Operation): WrittenValue[] {
   const { f, value } = operation.input as { f: string; value?: unknown }
   if (f === 'remove' || (hasResponseValue(f) && f !== 'txn' && f !== 'add-and-get')) return []
-  return accessesOf(operation)
+  return listAccesses(operation)
     .filter(({ reads }) => !reads)
     .map((access) => ({
       operation,
@@ -107,26 +109,26 @@ function effectsOf(operation: Operation): Effect[] {
 }
 
 /** Returns the values that an operation has read. */
-function observationsOf(operation: Operation<any, unknown>): { key: unknown; value: unknown }[] {
+function listObservedValues(operation: Operation<any, unknown>): { key: unknown; value: unknown }[] {
   const { f, key, value, from } = operation.input as Readonly<Record<string, unknown>>
-  if (f === 'txn') return accessesOf(operation).filter(({ reads }) => reads)
+  if (f === 'txn') return listAccesses(operation).filter(({ reads }) => reads)
   if (f !== 'cas' && f !== 'contains') return [{ key, value: operation.output }]
   return operation.output === true ? [{ key, value: f === 'cas' ? from : value }] : []
 }
 
-function appearsIn(answer: unknown, { operation, value }: Effect): boolean {
+function appearsInResponse(answer: unknown, { operation, value }: WrittenValue): boolean {
   if (sameValue(answer, value)) return true
   if (isCollection(answer)) return [...answer].some((element) => sameValue(element, value))
   return operation.input.f === 'append' && typeof answer === 'string' && answer.includes(String(value))
 }
 
-function describeEffect({ operation: { input, invoked, completed }, value }: Effect): string {
+function describeWrittenValue({ operation: { input, invoked, completed }, value }: WrittenValue): string {
   return `${input.f} of ${formatValue(value)} (lines ${invoked} and ${completed})`
 }
 
 /** Returns a hint if a value was written as a number and read as text, or vice versa. */
-export function aboutTypes(history: readonly Operation[]): string | undefined {
-  const accesses = history.flatMap(accessesOf)
+export function describeTypeMismatch(history: readonly Operation[]): string | undefined {
+  const accesses = history.flatMap(listAccesses)
   const written = new Set(accesses.filter(({ reads }) => !reads).map(({ value }) => value))
   const names: Readonly<Record<string, string>> = { number: 'a number', bigint: 'a number', string: 'text' }
   for (const { reads, value } of accesses) {
@@ -138,7 +140,7 @@ export function aboutTypes(history: readonly Operation[]): string | undefined {
   return undefined
 }
 
-function accessesOf({ input, output, outcome }: Operation<any, unknown>): {
+function listAccesses({ input, output, outcome }: Operation<any, unknown>): {
   key: unknown
   reads: boolean
   value: unknown
@@ -153,7 +155,7 @@ function accessesOf({ input, output, outcome }: Operation<any, unknown>): {
 }
 
 /** Returns a value as it must be typed after `--initial`. */
-function typed(value: unknown): string {
+function formatAsArgument(value: unknown): string {
   if (typeof value !== 'string') return formatValue(value)
   try {
     JSON.parse(value)

@@ -6,41 +6,42 @@ import { getHeapStatistics } from 'node:v8'
 import { InputError } from '../../../engine/input/index.js'
 import { statOf } from '../../files/write-whole.js'
 import { builtFile } from '../../system/own-package.js'
-import type { CheckArguments, Judged, Refused } from './judged.js'
-import { sourceOf, STDIN } from './read-history-file.js'
+import type { CheckArguments, HistoryResult, RejectedHistory } from './judged.js'
+import { getDisplayName, STDIN } from './read-history-file.js'
 
 /** Files smaller than this fraction of the heap are checked in this process. A history needs up to about 30 times its file size. */
-const SMALL_SHARE = 1 / 500
+const MAX_IN_PROCESS_HEAP_SHARE = 1 / 500
 
-const heapBytes = (): number => getHeapStatistics().heap_size_limit
+const getHeapLimit = (): number => getHeapStatistics().heap_size_limit
 
 /** Returns whether a history may exceed the heap. The size of a pipe is unknown. */
 export function mayExceedHeap(file: string): boolean {
   const stat = file === STDIN ? undefined : statOf(file)
-  return stat?.isFile() !== true || stat.size > SMALL_SHARE * heapBytes()
+  return stat?.isFile() !== true || stat.size > MAX_IN_PROCESS_HEAP_SHARE * getHeapLimit()
 }
 
-/** @throws InputError as `judgeFile` does, and if the history does not fit the heap */
-export async function judgeApart(file: string, options: CheckArguments): Promise<Judged> {
-  const source = sourceOf(file)
-  const input = file === STDIN ? 0 : opened(file)
+/** @throws InputError as `checkHistoryFile` does, and if the history does not fit the heap */
+export async function checkInChildProcess(file: string, options: CheckArguments): Promise<HistoryResult> {
+  const source = getDisplayName(file)
+  const input = file === STDIN ? 0 : openForReading(file)
   const child = fork(builtFile('cli/check-process.js'), [JSON.stringify([source, options])], {
     // The child prints nothing. It inherits stdout only to detect colour support.
     stdio: [input, 'inherit', 'pipe', 'ipc'],
     serialization: 'advanced',
   })
   if (file !== STDIN) closeSync(input)
-  let answer: Judged | Refused | undefined
+  let answer: HistoryResult | RejectedHistory | undefined
   let stderr = ''
-  child.on('message', (message: Judged | Refused) => (answer = message))
+  child.on('message', (message: HistoryResult | RejectedHistory) => (answer = message))
   child.stderr!.on('data', (bytes: Buffer) => (stderr += bytes.toString()))
   const [code, signal] = (await once(child, 'close')) as [number | null, string | null]
-  if (answer === undefined) throw new InputError(source, describeEnd(stderr, signal ?? `exit code ${code}`))
+  if (answer === undefined)
+    throw new InputError(source, describeProcessExit(stderr, signal ?? `exit code ${code}`))
   if (answer.verdict === 'error') throw new InputError('', answer.error)
   return answer
 }
 
-function opened(file: string): number {
+function openForReading(file: string): number {
   try {
     return openSync(file, 'r')
   } catch (error) {
@@ -49,9 +50,9 @@ function opened(file: string): number {
 }
 
 /** Explains why the child process exited without a result. Running out of memory shows only in V8's output on stderr. */
-function describeEnd(stderr: string, end: string): string {
+function describeProcessExit(stderr: string, end: string): string {
   if (!/out of memory/i.test(stderr))
     return `the checker process ended with ${end}: ${stderr.trim().slice(0, 300) || 'the machine may lack memory'}`
-  const mb = Math.round(heapBytes() / 2 ** 20)
+  const mb = Math.round(getHeapLimit() / 2 ** 20)
   return `the history and its check need more than Node's heap of ${mb} MB. Split the history, or set NODE_OPTIONS=--max-old-space-size=${2 * mb}`
 }

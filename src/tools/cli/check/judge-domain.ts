@@ -13,14 +13,20 @@ import {
 import type { Operation } from 'seedbed/history'
 import { LOG_OPERATION_NAMES } from '../../../checks/check/domain/log-offsets.js'
 import { InputError, invalidValue, unknownWord } from '../../../engine/input/index.js'
-import { type CheckArguments, type HistoryJudge, type Judged, noted, since } from './judged.js'
+import {
+  type CheckArguments,
+  type HistoryChecker,
+  type HistoryResult,
+  addNote,
+  getElapsedMs,
+} from './judged.js'
 import { haveKeys } from './stock-model.js'
-import { count } from '../output/table.js'
+import { formatThousands } from '../output/table.js'
 
 type History = readonly Operation[]
 
 /** Checks of one property each, by the names that scenarios use. They need no search. */
-const judges: Readonly<Record<string, (history: History, initial?: number) => DomainResult>> = {
+const DOMAIN_CHECKERS: Readonly<Record<string, (history: History, initial?: number) => DomainResult>> = {
   bank: (history, total) => checkBank(history as never, total === undefined ? {} : { total }),
   'counter-bounds': (history, initial) =>
     checkCounterBounds(history as never, initial === undefined ? {} : { initial }),
@@ -32,10 +38,10 @@ const judges: Readonly<Record<string, (history: History, initial?: number) => Do
   'total-queue': (history) => checkTotalQueue(history as never),
   'unique-ids': (history) => checkUniqueIds(history),
 }
-const withInitial: readonly string[] = ['bank', 'counter-bounds']
+const CHECKS_WITH_INITIAL_VALUE: readonly string[] = ['bank', 'counter-bounds']
 
 /** The operations that each of these checks reads. It would ignore all others, even if one of them is misspelt. */
-const known: Readonly<Record<string, readonly string[]>> = {
+const KNOWN_OPERATIONS: Readonly<Record<string, readonly string[]>> = {
   'counter-bounds': ['add', 'read'],
   'log-offsets': LOG_OPERATION_NAMES,
   'long-fork': ['read', 'write', 'txn'],
@@ -44,19 +50,22 @@ const known: Readonly<Record<string, readonly string[]>> = {
 }
 
 /** @throws InputError naming the line of an operation that the check does not know */
-function assertKnown(model: string, history: History, source: string): void {
-  const names = known[model]
+function assertKnownOperations(model: string, history: History, source: string): void {
+  const names = KNOWN_OPERATIONS[model]
   const strange = names && history.find(({ input }) => !names.includes((input as { f: string }).f))
   if (strange === undefined) return
   const { f } = strange.input as { f: string }
   throw unknownWord(`${source}:${strange.invoked}`, f, names, `an operation of the check ${model}`)
 }
 
-type Recorded = Operation<{ f: string; key?: unknown; token?: unknown }>
+type RecordedOperation = Operation<{ f: string; key?: unknown; token?: unknown }>
 
 /** For checks that accept any operation name: a description of what they check, and a filter for the relevant-looking operations that they skip. */
-const skips: Readonly<
-  Record<string, readonly [needs: string, (answered: readonly Recorded[]) => Recorded[]] | undefined>
+const SKIPPED_OPERATION_RULES: Readonly<
+  Record<
+    string,
+    readonly [needs: string, (answered: readonly RecordedOperation[]) => RecordedOperation[]] | undefined
+  >
 > = {
   bank: [
     'operations named read',
@@ -73,32 +82,47 @@ const skips: Readonly<
 }
 
 /** Adds a note about answered operations that the check has skipped, and that may be misspelt. */
-function withSkipped(judged: Judged, model: string, history: readonly Recorded[], source: string): Judged {
-  const [needs, among] = skips[model] ?? []
+function noteSkippedOperations(
+  judged: HistoryResult,
+  model: string,
+  history: readonly RecordedOperation[],
+  source: string,
+): HistoryResult {
+  const [needs, among] = SKIPPED_OPERATION_RULES[model] ?? []
   const skipped = among?.(history.filter(({ outcome }) => outcome === 'ok')) ?? []
   if (skipped.length === 0) return judged
   const [{ input, invoked }] = skipped
-  const more = skipped.length === 1 ? '' : ` and ${count(skipped.length - 1)} more`
-  return noted(judged, source, `Not checked: ${input.f} in line ${invoked}${more}. ${model} checks ${needs}.`)
+  const more = skipped.length === 1 ? '' : ` and ${formatThousands(skipped.length - 1)} more`
+  return addNote(
+    judged,
+    source,
+    `Not checked: ${input.f} in line ${invoked}${more}. ${model} checks ${needs}.`,
+  )
 }
 
 /** The checks that model a single object. If a history has keys, each key is checked separately. */
-const ofOneObject: readonly string[] = ['bank', 'counter-bounds', 'no-stale-read', 'set-full', 'total-queue']
+const SINGLE_OBJECT_CHECKS: readonly string[] = [
+  'bank',
+  'counter-bounds',
+  'no-stale-read',
+  'set-full',
+  'total-queue',
+]
 
-function judgeKeys(
+function checkEachKey(
   model: string,
-  history: readonly Recorded[],
+  history: readonly RecordedOperation[],
   source: string,
   initial?: number,
 ): DomainResult {
   // The key of a transfer may name an account.
   const isMixed = model === 'bank' && history.some(({ input }) => input.key === undefined)
-  if (!ofOneObject.includes(model) || isMixed || !haveKeys(history, source))
-    return judges[model](history, initial)
-  const parts = new Map<unknown, Recorded[]>()
+  if (!SINGLE_OBJECT_CHECKS.includes(model) || isMixed || !haveKeys(history, source))
+    return DOMAIN_CHECKERS[model](history, initial)
+  const parts = new Map<unknown, RecordedOperation[]>()
   for (const operation of history)
     if (!parts.get(operation.input.key)?.push(operation)) parts.set(operation.input.key, [operation])
-  const results = [...parts.values()].map((part) => judges[model](part, initial))
+  const results = [...parts.values()].map((part) => DOMAIN_CHECKERS[model](part, initial))
   const problems = results.flatMap((result) => result.problems)
   if (problems.length > 0) return { verdict: 'violation', problems }
   return (
@@ -108,41 +132,47 @@ function judgeKeys(
   )
 }
 
-export const domainChecks: readonly string[] = Object.keys(judges)
+export const DOMAIN_CHECK_NAMES: readonly string[] = Object.keys(DOMAIN_CHECKERS)
 
-const MAX_LISTED = 10
+const MAX_LISTED_PROBLEMS = 10
 
 /**
  * Returns the checker for a domain check such as `bank`; undefined if the name is that of a model.
  *
  * @throws InputError when the check does not support an option
  */
-export function domainJudge({
+export function createDomainChecker({
   model,
   initial,
   level,
   every,
   verify,
   steps,
-}: CheckArguments): HistoryJudge | undefined {
-  if (!domainChecks.includes(model)) return undefined
-  const useless = { level, every, verify, steps, ...(!withInitial.includes(model) && { initial }) }
+}: CheckArguments): HistoryChecker | undefined {
+  if (!DOMAIN_CHECK_NAMES.includes(model)) return undefined
+  const useless = {
+    level,
+    every,
+    verify,
+    steps,
+    ...(!CHECKS_WITH_INITIAL_VALUE.includes(model) && { initial }),
+  }
   for (const [name, value] of Object.entries(useless))
     if (value !== undefined) throw new InputError(`--${name}`, `it has no effect on the check ${model}`)
   const begin = initial === undefined ? undefined : Number(initial)
   if (initial?.trim() === '' || !Number.isFinite(begin ?? 0))
     throw invalidValue('--initial', `a number for ${model}`, initial)
   return (source, operations) => {
-    const history = operations as readonly Recorded[]
-    assertKnown(model, history, source)
+    const history = operations as readonly RecordedOperation[]
+    assertKnownOperations(model, history, source)
     const begun = performance.now()
-    const result = judgeKeys(model, history, source, begin)
+    const result = checkEachKey(model, history, source, begin)
     const { verdict, problems } = result
-    const story = storyOf(source, model, result)
-    const judged: Judged = {
+    const story = describeResult(source, model, result)
+    const judged: HistoryResult = {
       operations: history.length,
       verdict,
-      ms: since(begun),
+      ms: getElapsedMs(begun),
       algorithm: model,
       counterexample:
         problems.length === 0
@@ -151,15 +181,15 @@ export function domainJudge({
       more: { problems: problems.map(({ kind, description }) => ({ kind, description })) },
       ...(story && { story }),
     }
-    return withSkipped(judged, model, history, source)
+    return noteSkippedOperations(judged, model, history, source)
   }
 }
 
-function storyOf(
+function describeResult(
   source: string,
   model: string,
   { verdict, problems, undecided }: DomainResult,
-): Judged['story'] {
+): HistoryResult['story'] {
   if (verdict === 'ok') return undefined
   if (verdict === 'unknown')
     return {
@@ -169,11 +199,11 @@ function storyOf(
   const line = ({ operations }: (typeof problems)[number]): number =>
     Math.max(...operations.map(({ invoked, completed = invoked }) => completed))
   const described = problems
-    .slice(0, MAX_LISTED)
+    .slice(0, MAX_LISTED_PROBLEMS)
     .map((problem) => `line ${line(problem)}: ${problem.description}`)
   const more = problems.length - described.length
   return {
     heading: `${source}:${line(problems[0])} · ${model} does not hold`,
-    lines: more > 0 ? [...described, `and ${count(more)} more`] : described,
+    lines: more > 0 ? [...described, `and ${formatThousands(more)} more`] : described,
   }
 }

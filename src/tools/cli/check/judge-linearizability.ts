@@ -9,8 +9,8 @@ import {
 import type { Operation } from 'seedbed/history'
 import { TOO_MANY_TO_VERIFY } from '../../../checks/check/linearizability/verify.js'
 import { InputError, formatValue } from '../../../engine/input/index.js'
-import { count, wrapped } from '../output/table.js'
-import { since, type HistoryJudge, type Judged } from './judged.js'
+import { formatThousands, wrapWords } from '../output/table.js'
+import { getElapsedMs, type HistoryChecker, type HistoryResult } from './judged.js'
 import { assertInputs } from './stock-model.js'
 
 /** The options of the linearizability checker. */
@@ -21,37 +21,37 @@ export interface HistoryCheckSettings {
 }
 
 /** Returns a function that checks whether a history is linearizable. */
-export function linearizabilityJudge(
+export function createLinearizabilityChecker(
   model: Model,
   { every, verify, steps }: HistoryCheckSettings,
-): HistoryJudge {
+): HistoryChecker {
   return (source, history) => {
     assertInputs(model, history, source)
     const begun = performance.now()
     const result = checkLinearizability(history, model, { every, ...(steps !== undefined && { steps }) })
-    const ms = since(begun)
+    const ms = getElapsedMs(begun)
     const { verdict, algorithm, operations } = result
     const wrong = verify ? verifyResult(history, model, result) : undefined
     const isTooMuch = wrong === TOO_MANY_TO_VERIFY
     if (wrong !== undefined && !isTooMuch)
       throw new InputError(source, `internal error in seedbed: the certificate does not verify: ${wrong}`)
-    const counterexample = explained(result)
-    const story = storyOf(source, result, counterexample, model)
+    const counterexample = tryGetCounterexample(result)
+    const story = describeResult(source, result, counterexample, model)
     return {
       operations,
       verdict,
       ms,
       algorithm,
-      counterexample: forPrograms(result, counterexample),
+      counterexample: counterexampleToJson(result, counterexample),
       ...(verify && { verified: verdict === 'unknown' || isTooMuch ? null : true }),
-      more: every ? { partitions: partitionsOf(result) } : {},
+      more: every ? { partitions: partitionsToJson(result) } : {},
       ...(story && { story }),
     }
   }
 }
 
 /** Returns the explanation of a violation. Returns undefined if it would take too many steps. */
-function explained(result: LinearizabilityResult): Counterexample | undefined {
+function tryGetCounterexample(result: LinearizabilityResult): Counterexample | undefined {
   try {
     return result.counterexample
   } catch {
@@ -59,7 +59,7 @@ function explained(result: LinearizabilityResult): Counterexample | undefined {
   }
 }
 
-function forPrograms(
+function counterexampleToJson(
   { partition }: LinearizabilityResult,
   counterexample: Counterexample | undefined,
 ): object | null {
@@ -78,7 +78,7 @@ function forPrograms(
   }
 }
 
-function partitionsOf({ partitions }: LinearizabilityResult): object[] {
+function partitionsToJson({ partitions }: LinearizabilityResult): object[] {
   return partitions.map(({ partition = null, operations, verdict, algorithm, steps }) => ({
     partition,
     operations,
@@ -88,18 +88,18 @@ function partitionsOf({ partitions }: LinearizabilityResult): object[] {
   }))
 }
 
-function storyOf(
+function describeResult(
   source: string,
   { verdict, partition, steps, partitions }: LinearizabilityResult,
   counterexample: Counterexample | undefined,
   model: Model,
-): Judged['story'] {
+): HistoryResult['story'] {
   if (verdict === 'ok') return undefined
   const of =
     partition === undefined ? '' : ` · ${model.name === 'kv' ? 'key' : 'partition'} ${formatValue(partition)}`
-  const others = linesByVerdict(partitions)
+  const others = listPartitionsByVerdict(partitions)
   if (verdict === 'unknown') {
-    const spent = `undecided after ${count(steps)} steps; --steps allows more`
+    const spent = `undecided after ${formatThousands(steps)} steps; --steps allows more`
     return { heading: `${source} · unknown${of}`, lines: [spent, ...others] }
   }
   if (counterexample === undefined) {
@@ -111,15 +111,15 @@ function storyOf(
     heading: `${source}:${line} · not linearizable${of}`,
     lines: [
       ...others,
-      ...wrapped(counterexample.description!.split(' '), 100),
+      ...wrapWords(counterexample.description!.split(' '), 100),
       '',
-      ...drawn(counterexample, model),
+      ...drawCounterexample(counterexample, model),
     ],
   }
 }
 
 /** Lists the partitions by verdict, if there are several and not all are ok. */
-function linesByVerdict(partitions: LinearizabilityResult['partitions']): string[] {
+function listPartitionsByVerdict(partitions: LinearizabilityResult['partitions']): string[] {
   if (partitions.length < 2) return []
   return (['violation', 'unknown', 'ok'] as const).flatMap((verdict) => {
     const names = partitions
@@ -132,19 +132,22 @@ function linesByVerdict(partitions: LinearizabilityResult['partitions']): string
 }
 
 /** The maximum number of operations to draw. If there are more, only the last ones with contradictory responses are drawn. */
-const MAX_DRAWN = 24
+const MAX_DRAWN_OPERATIONS = 24
 
 /** Returns a picture of the operations that cause the violation, each with its lines in the file. */
-function drawn({ operations, essential, blocked, minimal }: Counterexample, model: Model): string[] {
-  const all = operations.length <= MAX_DRAWN
+function drawCounterexample(
+  { operations, essential, blocked, minimal }: Counterexample,
+  model: Model,
+): string[] {
+  const all = operations.length <= MAX_DRAWN_OPERATIONS
   // The blocked operation completes last.
   const answered = essential.map(({ operation }) => operation).sort((a, b) => a.completed! - b.completed!)
-  const some = all ? [...operations] : answered.slice(-MAX_DRAWN)
+  const some = all ? [...operations] : answered.slice(-MAX_DRAWN_OPERATIONS)
   some.sort((a, b) => a.invoked - b.invoked || a.id - b.id)
   const rows = drawHistory(some, { model, blocked }).split('\n')
-  const others = count(operations.length - some.length)
+  const others = formatThousands(operations.length - some.length)
   return [
-    ...rows.map((row, i) => `${shortened(row)}  ${linesOf(some[i])}`),
+    ...rows.map((row, i) => `${truncateRow(row)}  ${formatLineNumbers(some[i])}`),
     ...(all
       ? []
       : ['', `these depend on ${others} other operations, such as those that added what was read`]),
@@ -154,11 +157,11 @@ function drawn({ operations, essential, blocked, minimal }: Counterexample, mode
   ]
 }
 
-function linesOf({ invoked, completed, outcome }: Operation): string {
+function formatLineNumbers({ invoked, completed, outcome }: Operation): string {
   return outcome === 'ok' ? `(lines ${invoked} and ${completed})` : `(line ${invoked})`
 }
 
 /** Shortens a row, so that each operation takes one line even if it read much data. */
-function shortened(row: string): string {
+function truncateRow(row: string): string {
   return row.length <= 120 ? row : `${row.slice(0, 100)} … ${row.slice(-17)}`
 }

@@ -14,8 +14,8 @@ import {
 } from 'seedbed/check'
 import type { Operation } from 'seedbed/history'
 import { InputError, formatValue } from '../../../engine/input/index.js'
-import { wrapped } from '../output/table.js'
-import { since, type HistoryJudge, type Judged } from './judged.js'
+import { wrapWords } from '../output/table.js'
+import { getElapsedMs, type HistoryChecker, type HistoryResult } from './judged.js'
 
 const checkers = {
   'list-append': { check: checkListAppend, writes: 'append' },
@@ -26,21 +26,28 @@ const checkers = {
 export const transactionModels: readonly string[] = Object.keys(checkers)
 
 /** Returns a function that checks a history of transactions against a consistency level. */
-export function transactionJudge(name: string, level: ConsistencyLevel, verify: boolean): HistoryJudge {
+export function createTransactionChecker(
+  name: string,
+  level: ConsistencyLevel,
+  verify: boolean,
+): HistoryChecker {
   const model = name as TransactionModel
   const { check, writes } = checkers[model]
   return (source, history) => {
     assertTransactions(history, writes, source)
     const recorded = history as readonly Operation<TransactionInput, readonly Step[]>[]
     const begun = performance.now()
-    const result = placed(source, () => check(recorded, { level }))
-    const ms = since(begun)
+    const result = runWithErrorLocation(source, () => check(recorded, { level }))
+    const ms = getElapsedMs(begun)
     const wrong = verify ? verifyTransactions(recorded, model, result) : undefined
     if (wrong !== undefined)
       throw new InputError(source, `internal error in seedbed: the certificate does not verify: ${wrong}`)
     const { verdict, transactions, strongest, broken, undecided } = result
-    const kinds = firstOfEach(result.anomalies)
-    const story = verdict === 'ok' ? uncertified(source, result, verify) : storyOf(source, result, kinds)
+    const kinds = groupAnomalies(result.anomalies)
+    const story =
+      verdict === 'ok'
+        ? describeMissingCertificate(source, result, verify)
+        : describeResult(source, result, kinds)
     const [first] = kinds.filter(({ anomaly }) => verdict === 'violation' && anomaly.transactions.length > 0)
     return {
       operations: transactions,
@@ -60,7 +67,7 @@ export function transactionJudge(name: string, level: ConsistencyLevel, verify: 
         level,
         strongest,
         broken,
-        anomalies: kinds.map(forPrograms),
+        anomalies: kinds.map(anomalyToJson),
         undecided,
         ...(result.missing !== undefined && { missing: result.missing }),
         ...(verify && { certified: result.certificate()?.level ?? null }),
@@ -77,20 +84,24 @@ function isCertified(result: TransactionResult): boolean {
 }
 
 /** Returns the note that a verdict could not be verified, because there is no order of the transactions that proves it. */
-function uncertified(source: string, result: TransactionResult, verify: boolean): Judged['story'] {
+function describeMissingCertificate(
+  source: string,
+  result: TransactionResult,
+  verify: boolean,
+): HistoryResult['story'] {
   if (!verify || isCertified(result)) return undefined
   const why = 'no anomaly was found, but there is no order of the transactions that proves the level'
-  return { heading: `${source} · ${result.level} is not certified`, lines: wrapped(why.split(' '), 100) }
+  return { heading: `${source} · ${result.level} is not certified`, lines: wrapWords(why.split(' '), 100) }
 }
 
-interface Kind {
+interface AnomalyGroup {
   /** The first anomaly of this kind. */
   readonly anomaly: Anomaly
   readonly times: number
 }
 
-function firstOfEach(anomalies: readonly Anomaly[]): Kind[] {
-  const kinds = new Map<string, Kind>()
+function groupAnomalies(anomalies: readonly Anomaly[]): AnomalyGroup[] {
+  const kinds = new Map<string, AnomalyGroup>()
   for (const anomaly of anomalies) {
     const known = kinds.get(anomaly.kind)
     kinds.set(anomaly.kind, { anomaly: known?.anomaly ?? anomaly, times: (known?.times ?? 0) + 1 })
@@ -98,7 +109,7 @@ function firstOfEach(anomalies: readonly Anomaly[]): Kind[] {
   return [...kinds.values()]
 }
 
-function forPrograms({ anomaly, times }: Kind): object {
+function anomalyToJson({ anomaly, times }: AnomalyGroup): object {
   const { kind, description, transactions, cycle, key, values } = anomaly
   return {
     kind,
@@ -128,21 +139,21 @@ function forPrograms({ anomaly, times }: Kind): object {
   }
 }
 
-function storyOf(
+function describeResult(
   source: string,
   { verdict, level, strongest, certain, missing = '' }: TransactionResult,
-  kinds: readonly Kind[],
-): Judged['story'] {
+  kinds: readonly AnomalyGroup[],
+): HistoryResult['story'] {
   const uncertain = strongest.filter((name) => !certain.includes(name))
   const levelLines = [
     certain.length === 0 ? 'no level holds for certain' : `levels that still hold: ${certain.join(', ')}`,
     ...(uncertain.length === 0 ? [] : [`neither proved nor violated: ${uncertain.join(', ')}`]),
   ]
-  const found = kinds.flatMap(({ anomaly, times }) => ['', ...describe(anomaly, times)])
+  const found = kinds.flatMap(({ anomaly, times }) => ['', ...describeAnomaly(anomaly, times)])
   if (verdict === 'unknown')
     return {
       heading: `${source} · unknown whether ${level}`,
-      lines: [...wrapped(missing.split(' '), 100), levelLines[0], ...found],
+      lines: [...wrapWords(missing.split(' '), 100), levelLines[0], ...found],
     }
   return {
     heading: `${source} · not ${level}`,
@@ -151,10 +162,10 @@ function storyOf(
 }
 
 /** Describes an anomaly and lists the transactions that the description mentions. */
-function describe(anomaly: Anomaly, times: number): string[] {
+function describeAnomaly(anomaly: Anomaly, times: number): string[] {
   const { kind, description } = anomaly
   const countText = times === 1 ? '' : ` (the first of ${times})`
-  const named = involved(anomaly).map(({ operation, steps }) => {
+  const named = listInvolvedTransactions(anomaly).map(({ operation, steps }) => {
     const words = steps
       .map(
         ([f, key, value]) => `${f} ${typeof key === 'string' ? key : formatValue(key)} ${formatValue(value)}`,
@@ -162,19 +173,20 @@ function describe(anomaly: Anomaly, times: number): string[] {
       .join(', ')
     return `  T${operation.id}, line ${operation.invoked}: ${words}`
   })
-  const more = named.length > MAX_LISTED ? [`  and ${named.length - MAX_LISTED} more`] : []
+  const more =
+    named.length > MAX_LISTED_TRANSACTIONS ? [`  and ${named.length - MAX_LISTED_TRANSACTIONS} more`] : []
   return [
     `${meaningOf(kind)}:`,
-    ...wrapped(`${description}${countText}`.split(' '), 100),
-    ...named.slice(0, MAX_LISTED),
+    ...wrapWords(`${description}${countText}`.split(' '), 100),
+    ...named.slice(0, MAX_LISTED_TRANSACTIONS),
     ...more,
   ]
 }
 
-const MAX_LISTED = 12
+const MAX_LISTED_TRANSACTIONS = 12
 
 /** Returns the transactions of an anomaly and of its explanation. */
-function involved({ transactions, shownBy, cycle = [] }: Anomaly): Transaction[] {
+function listInvolvedTransactions({ transactions, shownBy, cycle = [] }: Anomaly): Transaction[] {
   const others = cycle.flatMap(({ evidence }) => [
     ...(evidence?.order ?? []).flatMap(({ from, to }) => [from, to]),
     ...(evidence?.order && evidence.shownBy ? [evidence.shownBy] : []),
@@ -183,7 +195,7 @@ function involved({ transactions, shownBy, cycle = [] }: Anomaly): Transaction[]
 }
 
 /** Runs `work`, and converts a `TransactionError` to an `InputError` with the file and line. */
-function placed<T>(source: string, work: () => T): T {
+function runWithErrorLocation<T>(source: string, work: () => T): T {
   try {
     return work()
   } catch (error) {

@@ -1,8 +1,8 @@
 import type { Operation } from 'seedbed/history'
-import { wrapped } from '../output/table.js'
+import { wrapWords } from '../output/table.js'
 
 /** The result for one history, from which both output formats are made. It does not keep the history in memory. */
-export interface Judged {
+export interface HistoryResult {
   readonly operations: number
   readonly verdict: 'ok' | 'violation' | 'unknown'
   /** The duration of the check in ms, excluding reading the file and explaining the result. */
@@ -13,34 +13,34 @@ export interface Judged {
   readonly verified?: boolean | null
   /** Additional fields of the JSON output. */
   readonly more: object
-  /** The notes added by `noted`, for the JSON output. */
+  /** The notes added by `addNote`, for the JSON output. */
   readonly notes?: readonly string[]
   /** The human-readable details: a heading and the lines below it. */
   readonly story?: { readonly heading: string; readonly lines: readonly string[] }
 }
 
 /** A history that could not be read or checked. */
-export interface Refused {
+export interface RejectedHistory {
   readonly verdict: 'error'
   /** The message: file, line, what was found and what is allowed. */
   readonly error: string
 }
 
 /** Returns a copy of the result with an additional note. */
-export function noted(judged: Judged, source: string, note: string): Judged {
+export function addNote(judged: HistoryResult, source: string, note: string): HistoryResult {
   const { heading, lines } = judged.story ?? { heading: source, lines: [] }
   return {
     ...judged,
     notes: [note, ...(judged.notes ?? [])],
-    story: { heading, lines: [...wrapped(note.split(' '), 100), ...lines] },
+    story: { heading, lines: [...wrapWords(note.split(' '), 100), ...lines] },
   }
 }
 
 /** Checks a history. `source` is its file name. */
-export type HistoryJudge = (source: string, history: readonly Operation[]) => Judged
+export type HistoryChecker = (source: string, history: readonly Operation[]) => HistoryResult
 
 /** Returns the time since `begun`, in ms, rounded to microseconds. */
-export function since(begun: number): number {
+export function getElapsedMs(begun: number): number {
   return Math.round((performance.now() - begun) * 1000) / 1000
 }
 

@@ -8,7 +8,7 @@ import { statOf } from '../../files/write-whole.js'
 export const STDIN = '-'
 
 /** Returns the name of a file for messages. */
-export function sourceOf(file: string): string {
+export function getDisplayName(file: string): string {
   return file === STDIN ? 'stdin' : file
 }
 
@@ -57,7 +57,7 @@ export async function readHistoryFile(
   const reader = new HistoryReader({ ...options, source })
   try {
     let blank = true
-    for await (const text of textOf(file, source)) {
+    for await (const text of readTextChunks(file, source)) {
       blank &&= text.trim() === ''
       reader.read(text)
     }
@@ -86,34 +86,34 @@ export async function readHistoryFile(
 }
 
 /** Yields the text of a file in pieces. */
-async function* textOf(file: string, source: string): AsyncGenerator<string> {
+async function* readTextChunks(file: string, source: string): AsyncGenerator<string> {
   let decoder: TextDecoder | undefined
   let begun = Buffer.alloc(0)
-  for await (const bytes of bytesOf(file)) {
+  for await (const bytes of readByteChunks(file)) {
     let piece = bytes
     if (decoder === undefined) {
       begun = piece = Buffer.concat([begun, bytes])
       // The first bytes determine the encoding.
       if (begun.length < 4) continue
-      decoder = decoderFor(begun, source)
+      decoder = createDecoder(begun, source)
     }
-    yield decoded(decoder, piece, source)
+    yield decodeStrictly(decoder, piece, source)
   }
-  if (decoder === undefined) yield decoded(decoderFor(begun, source), begun, source)
-  else yield decoded(decoder, undefined, source)
+  if (decoder === undefined) yield decodeStrictly(createDecoder(begun, source), begun, source)
+  else yield decodeStrictly(decoder, undefined, source)
 }
 
 /** The size up to which a file is read at once, bytes. For such a file, a stream costs more than the reading. */
-const SMALL = 65_536
+const MAX_UNSTREAMED_BYTES = 65_536
 
-function bytesOf(file: string): Iterable<Buffer> | AsyncIterable<Buffer> {
+function readByteChunks(file: string): Iterable<Buffer> | AsyncIterable<Buffer> {
   if (file === STDIN) return createReadStream(file, { fd: 0 })
   const stat = statOf(file)
-  return stat?.isFile() && stat.size <= SMALL ? [readFileSync(file)] : createReadStream(file)
+  return stat?.isFile() && stat.size <= MAX_UNSTREAMED_BYTES ? [readFileSync(file)] : createReadStream(file)
 }
 
 /** Returns the decoder for a file, by its byte order mark. Without one, UTF-16 is recognized by the zero bytes in ASCII text. */
-function decoderFor([first, second, third]: Buffer, source: string): TextDecoder {
+function createDecoder([first, second, third]: Buffer, source: string): TextDecoder {
   if (first === 0x1f && second === 0x8b)
     throw new InputError(source, 'the file is compressed; try: zcat FILE | seedbed check -')
   const little = (first === 0xff && second === 0xfe) || (first > 0 && second === 0 && third > 0)
@@ -122,7 +122,7 @@ function decoderFor([first, second, third]: Buffer, source: string): TextDecoder
 }
 
 /** Decodes bytes. Invalid ones are an error, because replacing them could make different values equal. */
-function decoded(decoder: TextDecoder, bytes: Buffer | undefined, source: string): string {
+function decodeStrictly(decoder: TextDecoder, bytes: Buffer | undefined, source: string): string {
   try {
     return decoder.decode(bytes, { stream: bytes !== undefined })
   } catch {

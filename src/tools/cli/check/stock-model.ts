@@ -4,16 +4,22 @@ import { isUnknownOperation } from '../../../checks/check/model.js'
 import { InputError, invalidValue, formatValue } from '../../../engine/input/index.js'
 
 /** The models that accept `--initial`. */
-export const withInitial: readonly string[] = ['register', 'cas-register', 'multi-register', 'kv', 'counter']
+export const MODELS_WITH_INITIAL_VALUE: readonly string[] = [
+  'register',
+  'cas-register',
+  'multi-register',
+  'kv',
+  'counter',
+]
 
 /** Returns the model with this name and the initial value of `--initial`. */
-export function stockModel(name: string, initial: string | undefined): Model {
+export function createBuiltInModel(name: string, initial: string | undefined): Model {
   if (initial === undefined) return modelByName(name)
-  if (!withInitial.includes(name)) {
-    const others = withInitial.join(', ')
+  if (!MODELS_WITH_INITIAL_VALUE.includes(name)) {
+    const others = MODELS_WITH_INITIAL_VALUE.join(', ')
     throw new InputError('--initial', `the model ${name} has no initial value (allowed for: ${others})`)
   }
-  const value = parsed(initial)
+  const value = parseJsonOrString(initial)
   if (name === 'counter' && typeof value !== 'number')
     throw invalidValue('--initial', 'a number for the model counter', initial)
   return modelByName(name, { initial: value })
@@ -24,7 +30,7 @@ export function stockModel(name: string, initial: string | undefined): Model {
  *
  * @throws InputError that names an operation without a key, if others have one
  */
-export function forKeys(model: Model, history: readonly Operation[], source: string): Model {
+export function partitionByKey(model: Model, history: readonly Operation[], source: string): Model {
   if (model.name === 'kv' || !haveKeys(history as readonly Operation<object>[], source)) return model
   return { ...model, partition: ({ key }: { key: string | number }) => key }
 }
@@ -45,7 +51,7 @@ export function haveKeys(history: readonly Operation<{ key?: unknown }>[], sourc
 }
 
 /** Parses a value as JSON, which allows numbers and null. Other text is used as it is. */
-function parsed(text: string): unknown {
+function parseJsonOrString(text: string): unknown {
   try {
     return JSON.parse(text)
   } catch {
@@ -65,12 +71,12 @@ export function assertInputs(model: Model, history: readonly Operation[], source
       const found = formatValue(input)
       throw new InputError(`${source}:${invoked}`, `expected a field key for the model kv, found ${found}`)
     }
-    attempt(model, input, undefined, `${source}:${invoked}`)
-    if (output !== undefined) attempt(model, input, output, `${source}:${completed}`)
+    assertModelAccepts(model, input, undefined, `${source}:${invoked}`)
+    if (output !== undefined) assertModelAccepts(model, input, output, `${source}:${completed}`)
   }
 }
 
-function attempt(model: Model, input: unknown, output: unknown, place: string): void {
+function assertModelAccepts(model: Model, input: unknown, output: unknown, place: string): void {
   try {
     // A generator runs only when its values are read.
     if (model.steps) Array.from(model.steps(model.init(), input, output))

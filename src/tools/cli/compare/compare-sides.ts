@@ -1,11 +1,11 @@
 import { cutIn, givenUp, lanesOf, measuresOf, type Met } from 'seedbed/report'
 import { compare, type Comparison, strategyNamed } from 'seedbed/search'
 import { colour, print, printJson } from '../output/print.js'
-import { table, wrapped } from '../output/table.js'
+import { formatTable, wrapWords } from '../output/table.js'
 import type { Scenario } from 'seedbed'
 import { InputError, unknownWord } from '../../../engine/input/index.js'
 import { Exit } from '../exit-code.js'
-import { attempt } from '../files/unwritten.js'
+import { tryWrite } from '../files/unwritten.js'
 import { assertWritableFile, writeWhole } from '../../files/write-whole.js'
 import { Interrupt } from '../supervised/supervision.js'
 import { parseRunnable } from '../../files/reference.js'
@@ -14,13 +14,13 @@ import { Progress } from '../output/progress.js'
 import { refused } from '../../files/bad-input.js'
 
 /** The width of the timeline of a run, in characters. */
-const STRETCHES = 60
+const TIMELINE_WIDTH = 60
 /** The maximum number of pictures in the terminal. The HTML report has all. */
-const MAX_PICTURES = 3
+const MAX_TIMELINES = 3
 /** The preferred width of a column's heading. */
-const HEAD = 9
+const HEADING_WIDTH = 9
 
-const signs: Readonly<Record<Met, string>> = {
+const OUTCOME_SYMBOLS: Readonly<Record<Met, string>> = {
   nothing: ' ',
   answered: colour.green('·'),
   unanswered: colour.yellow('x'),
@@ -28,61 +28,61 @@ const signs: Readonly<Record<Met, string>> = {
 }
 
 /** Returns the text of a comparison: the table, a picture of one seed, and the disadvantages of each value. */
-export function comparisonLines(found: Comparison): string[] {
+export function formatComparison(found: Comparison): string[] {
   const { scenario, by, sides, seeds } = found
   const names = sides.map(({ value }) => String(value))
   const widest = Math.max(...names.map((name) => name.length))
   return [
     `${colour.bold(scenario)} by ${by} · ${seeds} ${seeds === 1 ? 'seed' : 'seeds'} each`,
     '',
-    measuresTable(found, names),
+    formatMeasuresTable(found, names),
     '',
-    ...(sides.length > MAX_PICTURES ? [] : [...pictures(found), '']),
-    ...givenUp(found).flatMap((words, i) => paragraph(names[i].padEnd(widest), words)),
+    ...(sides.length > MAX_TIMELINES ? [] : [...drawTimelines(found), '']),
+    ...givenUp(found).flatMap((words, i) => formatParagraph(names[i].padEnd(widest), words)),
   ]
 }
 
 /** Returns a table with one line for each value. If there were partitions, it omits the column for times without one. */
-function measuresTable(found: Comparison, names: readonly string[]): string {
+function formatMeasuresTable(found: Comparison, names: readonly string[]): string {
   const all = measuresOf(found)
   const partitions = found.sides.some(({ answered }) => answered.minority ?? answered.majority)
   const shown = partitions ? all.slice(1) : all
-  const head = shown.map(({ name }) => wrapped(name.split(' '), HEAD).join('\n'))
-  return table(
+  const head = shown.map(({ name }) => wrapWords(name.split(' '), HEADING_WIDTH).join('\n'))
+  return formatTable(
     ['', ...head],
     names.map((name, side) => [name, ...shown.map(({ cells }) => cells[side])]),
   )
 }
 
-function paragraph(name: string, words: string): string[] {
+function formatParagraph(name: string, words: string): string[] {
   const width = (process.stdout.columns ?? 100) - name.length - 4
-  return wrapped(words.split(' '), width).map(
+  return wrapWords(words.split(' '), width).map(
     (line, i) => `  ${i === 0 ? colour.bold(name) : ' '.repeat(name.length)}  ${line}`,
   )
 }
 
-function pictures({ sides }: Comparison): string[] {
+function drawTimelines({ sides }: Comparison): string[] {
   const [{ shown }] = sides
-  const cut = cutIn(shown, STRETCHES).map((is) => (is ? '▔' : ' '))
+  const cut = cutIn(shown, TIMELINE_WIDTH).map((is) => (is ? '▔' : ' '))
   return [
     `  what clients saw in seed ${shown.seed}, ${shown.duration / 1000} s from left to right`,
-    `  ${signs.answered} answered   ${signs.unanswered} timed out   ${signs.stale} stale read   ▔ partition`,
+    `  ${OUTCOME_SYMBOLS.answered} answered   ${OUTCOME_SYMBOLS.unanswered} timed out   ${OUTCOME_SYMBOLS.stale} stale read   ▔ partition`,
     ...sides.flatMap(({ value, shown: run }) => [
       '',
       `  ${colour.bold(String(value))}`,
       `${' '.repeat(6)}${cut.join('').trimEnd()}`,
-      ...lanesOf(run, STRETCHES).map(
-        ({ client, met }) => `  ${client.padEnd(4)}${met.map((one) => signs[one]).join('')}`,
+      ...lanesOf(run, TIMELINE_WIDTH).map(
+        ({ client, met }) => `  ${client.padEnd(4)}${met.map((one) => OUTCOME_SYMBOLS[one]).join('')}`,
       ),
     ]),
   ]
 }
 
 /** Runs the scenario with each value and prints the comparison. */
-export async function compareSides(named: string, options: CompareArguments): Promise<Exit> {
+export async function runComparison(named: string, options: CompareArguments): Promise<Exit> {
   const { seeds, from, within, set = {}, report, json = false } = options
   const scenario = await loadScenario(parseRunnable(named), 'scenario')
-  const { name: by, values } = sidesOf(scenario, options.by)
+  const { name: by, values } = resolveComparedParameter(scenario, options.by)
   if (Object.hasOwn(set, by)) throw new InputError('--set', `${by} is the parameter to compare`)
   const parameters = settings(scenario, set)
   const strategy = strategyNamed(options.strategy, '--strategy').name
@@ -109,10 +109,10 @@ export async function compareSides(named: string, options: CompareArguments): Pr
     })
     progress.clear()
     const written = report !== undefined && (await writeComparison(report, found))
-    if (json) printJson(asJson(found))
-    else for (const line of comparisonLines(found)) print(line)
+    if (json) printJson(comparisonToJson(found))
+    else for (const line of formatComparison(found)) print(line)
     if (!json && written) print(`\nreport to open: ${report}`)
-    return exitOf(found)
+    return getExitCode(found)
   } finally {
     progress.clear()
     interrupt.release()
@@ -120,12 +120,15 @@ export async function compareSides(named: string, options: CompareArguments): Pr
 }
 
 /** Returns the parameter and its values from `--by`, or the choices of the scenario. */
-function sidesOf({ name, parameters, choices = {} }: Scenario, by?: By): Required<By> {
+function resolveComparedParameter(
+  { name, parameters, choices = {} }: Scenario,
+  by?: ComparedParameter,
+): Required<ComparedParameter> {
   const chosen = by?.name ?? Object.keys(choices)[0]
   if (chosen === undefined)
     throw new InputError(
       '--by',
-      `"${name}" has no parameter with choices: name one and its values, such as ${example(parameters)}`,
+      `"${name}" has no parameter with choices: name one and its values, such as ${formatExampleOption(parameters)}`,
     )
   if (!Object.hasOwn(parameters, chosen))
     throw unknownWord('--by', chosen, Object.keys(parameters), `a parameter of "${name}"`)
@@ -133,34 +136,34 @@ function sidesOf({ name, parameters, choices = {} }: Scenario, by?: By): Require
   if (values === undefined || new Set(values).size < Math.max(2, values.length))
     throw new InputError(
       '--by',
-      `give two different values or more, such as ${example({ [chosen]: parameters[chosen] })}`,
+      `give two different values or more, such as ${formatExampleOption({ [chosen]: parameters[chosen] })}`,
     )
   return { name: chosen, values }
 }
 
-function example(parameters: Scenario['parameters']): string {
+function formatExampleOption(parameters: Scenario['parameters']): string {
   const [[name, value] = ['name', 'a']] = Object.entries(parameters)
   return `--by ${name}=${value},${typeof value === 'number' ? value + 1 : '…'}`
 }
 
 async function writeComparison(path: string, found: Comparison): Promise<boolean> {
   const { comparisonReport } = await import('seedbed/report')
-  return attempt('--report', path, () => writeWhole(path, comparisonReport(found)))
+  return tryWrite('--report', path, () => writeWhole(path, comparisonReport(found)))
 }
 
-function exitOf({ sides, seeds }: Comparison): Exit {
+function getExitCode({ sides, seeds }: Comparison): Exit {
   if (sides.some(({ runs }) => runs < seeds)) return Exit.interrupted
   if (sides.every(({ runs, passed }) => passed === runs)) return Exit.passed
   return sides.some(({ failed }) => failed > 0) ? Exit.failed : Exit.undecided
 }
 
-function asJson({ sides, ...rest }: Comparison): object {
+function comparisonToJson({ sides, ...rest }: Comparison): object {
   return { ...rest, sides: sides.map(({ shown: _, ...side }) => side) }
 }
 
 /** The options of `seedbed compare`. */
 export interface CompareArguments {
-  readonly by?: By
+  readonly by?: ComparedParameter
   readonly seeds: number
   readonly from: number
   /** The response timeout, in ms. */
@@ -172,7 +175,7 @@ export interface CompareArguments {
 }
 
 /** The parameter to compare, and its values if they are given. */
-export interface By {
+export interface ComparedParameter {
   readonly name: string
   readonly values?: readonly string[]
 }

@@ -8,19 +8,19 @@ import { replayCommand } from '../../files/quoted.js'
 import { assertWritableFile, assertWritableFolder } from '../../files/write-whole.js'
 import { packedFile } from '../../system/own-package.js'
 import { Exit } from '../exit-code.js'
-import { keepFailure } from '../files/keep-failures.js'
-import { label, storyLines } from '../output/layout.js'
+import { saveFailure } from '../files/keep-failures.js'
+import { formatLabel, formatLabelledExplanation } from '../output/layout.js'
 import { colour, print } from '../output/print.js'
 import { Progress } from '../output/progress.js'
-import { wrapped } from '../output/table.js'
+import { wrapWords } from '../output/table.js'
 import { writeRunReport } from '../run/write-report.js'
-import { progressLine, shrunkLine } from '../shrink/shrunk-line.js'
+import { formatShrinkProgress, formatShrinkSummary } from '../shrink/shrunk-line.js'
 import { openPage } from './open-page.js'
 
 const WIDTH = 100
 const CORRECT_RUNS = 25
 /** The maximum number of listed steps, so that the output fits on one screen. */
-const STEPS = 8
+const MAX_STEPS = 8
 
 /** The options of `seedbed demo`. */
 export interface DemoArguments {
@@ -31,7 +31,7 @@ export interface DemoArguments {
 }
 
 /** Shows seedbed in one screen: a correct protocol passes, then a known mistake is found, shrunk and drawn. */
-export async function demonstrate({ report, out, open }: DemoArguments): Promise<Exit> {
+export async function runDemo({ report, out, open }: DemoArguments): Promise<Exit> {
   assertWritableFolder(out, '--out')
   assertWritableFile(report, '--report')
   const scenario = (await scenarioNamed('raft-stale-reads'))!
@@ -49,43 +49,45 @@ export async function demonstrate({ report, out, open }: DemoArguments): Promise
     if (verdict !== 'pass') throw new Error(`the correct protocol does not pass with seed ${seed}`)
   }
   progress.clear()
-  section('passed', [colour.green(`no violation in ${CORRECT_RUNS} runs`)])
+  printSection('passed', [colour.green(`no violation in ${CORRECT_RUNS} runs`)])
 
   print(
     `\n${colour.bold('Now one line is wrong: a leader answers reads without asking whether it still leads.')}`,
   )
-  section('change', ['isConfirmed() { return true }'])
+  printSection('change', ['isConfirmed() { return true }'])
   const { caught, runs } = await hunt(scenario, mutant, { runs: 200, from: 0 })
   if (caught === undefined) throw new Error('no run found the mistake')
   const { seed, parameters } = caught
   const found = await recordFailure(scenario, { seed, parameters, mutant })
-  section('failed', [colour.red(`run ${runs}, with seed ${seed}, violates ${found.violation.check}`)])
+  printSection('failed', [colour.red(`run ${runs}, with seed ${seed}, violates ${found.violation.check}`)])
   const small = await shrink(found, scenario, {
     mutant,
-    onRun: (state) => progress.show(() => progressLine(state)),
+    onRun: (state) => progress.show(() => formatShrinkProgress(state)),
   })
   progress.clear()
   if (small === null) throw new Error(`the failure of seed ${seed} cannot be reproduced`)
   const { failure } = small
   const traced = ({ seed, parameters, plan }: Failure): Promise<RunResult> =>
     run(scenario, { seed, parameters, plan, mutant, trace: true })
-  section('', inLines(failure.violation.message))
-  section('plan', inLines(shrunkLine(small).replace(/;.*/, '')))
-  print(storyLines(buildExplanation(await traced(failure), WIDTH, STEPS)).join('\n'))
-  section('in short', ['The old leader is cut off, misses the write, and answers with the old value.'])
+  printSection('', wrapText(failure.violation.message))
+  printSection('plan', wrapText(formatShrinkSummary(small).replace(/;.*/, '')))
+  print(formatLabelledExplanation(buildExplanation(await traced(failure), WIDTH, MAX_STEPS)).join('\n'))
+  printSection('in short', ['The old leader is cut off, misses the write, and answers with the old value.'])
 
   const isDrawn = await writeRunReport(report, { scenario, mutant }, failure)
-  const file = keepFailure(failure, { name: scenario.name }, out)
+  const file = saveFailure(failure, { name: scenario.name }, out)
   print()
-  if (isDrawn) section('picture', [report])
-  if (file !== undefined) section('replay', [replayCommand(file)])
-  section('next', [`test a protocol of your own: ${relative('', packedFile('docs/tutorials/protocol.md'))}`])
+  if (isDrawn) printSection('picture', [report])
+  if (file !== undefined) printSection('replay', [replayCommand(file)])
+  printSection('next', [
+    `test a protocol of your own: ${relative('', packedFile('docs/tutorials/protocol.md'))}`,
+  ])
   if (isDrawn && open && process.stdout.isTTY && process.env.CI === undefined) openPage(resolve(report))
   return Exit.passed
 }
 
-const inLines = (text: string): string[] => wrapped(text.split(' '), WIDTH - INDENT)
+const wrapText = (text: string): string[] => wrapWords(text.split(' '), WIDTH - INDENT)
 
-function section(heading: string, lines: readonly string[]): void {
-  for (const [i, line] of lines.entries()) print(label(i === 0 ? heading : '') + line)
+function printSection(heading: string, lines: readonly string[]): void {
+  for (const [i, line] of lines.entries()) print(formatLabel(i === 0 ? heading : '') + line)
 }

@@ -8,9 +8,9 @@ import {
   type Model,
 } from 'seedbed/explore'
 import { colour, print, printJson } from '../output/print.js'
-import { verdictWord } from '../output/describe.js'
-import { label } from '../output/layout.js'
-import { count } from '../output/table.js'
+import { formatVerdict } from '../output/describe.js'
+import { formatLabel } from '../output/layout.js'
+import { formatThousands } from '../output/table.js'
 import { setImmediate } from 'node:timers/promises'
 import { InputError } from '../../../engine/input/index.js'
 import { isInputError } from '../../files/bad-input.js'
@@ -19,10 +19,10 @@ import { Interrupt } from '../supervised/supervision.js'
 import { builtModel, loadExplorable } from '../../load/explorable.js'
 import { parseReference } from '../../files/reference.js'
 import { Progress } from '../output/progress.js'
-import { oneLine } from '../../report/text/safe-text.js'
+import { toOneLine } from '../../report/text/safe-text.js'
 
 /** An exploration with everything that is printed about it. */
-export interface Explored {
+export interface ExplorationReport {
   readonly name: string
   readonly built: BuiltModel
   readonly given: ExploreArguments
@@ -33,18 +33,18 @@ export interface Explored {
 }
 
 /** Returns the violations. The property that the variant must violate comes first. */
-export function violationsOf({ built, exploration }: Explored): Counterexample[] {
+export function sortViolations({ built, exploration }: ExplorationReport): Counterexample[] {
   const { violations } = exploration
   const own = violations.filter(({ property }) => property === built.variant?.violates)
   return [...own, ...violations.filter((one) => !own.includes(one))]
 }
 
-export function perSecond(amount: number, ms: number): number {
+export function toRatePerSecond(amount: number, ms: number): number {
   return Math.round((1000 * amount) / Math.max(ms, 1))
 }
 
 /** Returns the JSON output of an exploration. */
-export function asJson(explored: Explored): object {
+export function explorationToJson(explored: ExplorationReport): object {
   const { name, built, given, exploration, ms, peakMegabytes } = explored
   const { model, parameters, variant } = built
   const { order, symmetry = false, reduction = false } = given
@@ -64,10 +64,10 @@ export function asJson(explored: Explored): object {
     complete,
     endedBy,
     ms: Math.round(ms),
-    generatedPerSecond: perSecond(generated, ms),
+    generatedPerSecond: toRatePerSecond(generated, ms),
     bytesPerState,
     peakMegabytes: Math.round(peakMegabytes),
-    violations: violationsOf(explored).map(({ property, initial, path }) => ({
+    violations: sortViolations(explored).map(({ property, initial, path }) => ({
       property,
       steps: path.length,
       initial: model.describeState(initial),
@@ -81,7 +81,7 @@ export function asJson(explored: Explored): object {
   }
 }
 
-const endings: Record<EndedBy, string> = {
+const END_REASONS: Record<EndedBy, string> = {
   exhausted: 'completion: every reachable state was explored',
   depth: 'the limit of --depth',
   states: 'the limit of --states',
@@ -91,13 +91,13 @@ const endings: Record<EndedBy, string> = {
 }
 
 /** Prints an exploration as text. */
-export function printExplored(explored: Explored): void {
+export function printExploration(explored: ExplorationReport): void {
   const { name, built, given, exploration, ms } = explored
   const { states, generated, depth, endedBy, bytesPerState, verdict, reached, unreached } = exploration
   const set = Object.entries(built.parameters).map(([key, value]) => `${key}=${value}`)
   const variant = built.variant === undefined ? '' : ` with the variant ${built.variant.name}`
   const title = [`${colour.bold(`${name}${variant}`)}`, ...(set.length > 0 ? [set.join(' ')] : [])]
-  print(`${title.join(' · ')} · ${verdictWord(verdict)}`)
+  print(`${title.join(' · ')} · ${formatVerdict(verdict)}`)
   print()
   const how = [
     ...(given.order === 'depth' ? ['depth-first'] : []),
@@ -105,35 +105,35 @@ export function printExplored(explored: Explored): void {
     ...(given.reduction ? ['equivalent orders of independent actions skipped'] : []),
   ]
   const lines: [string, string][] = [
-    ['states', `${count(states)} distinct`],
-    ['generated', count(generated)],
-    ['depth', count(depth)],
-    ['ended by', endings[endedBy]],
+    ['states', `${formatThousands(states)} distinct`],
+    ['generated', formatThousands(generated)],
+    ['depth', formatThousands(depth)],
+    ['ended by', END_REASONS[endedBy]],
     ...how.map((text, i): [string, string] => [i === 0 ? 'how' : '', text]),
-    ['speed', `${count(perSecond(generated, ms))} generated/s, ${(ms / 1000).toFixed(1)} s`],
+    ['speed', `${formatThousands(toRatePerSecond(generated, ms))} generated/s, ${(ms / 1000).toFixed(1)} s`],
     [
       'memory',
-      `${count(bytesPerState)} bytes per state, ${count(Math.round(explored.peakMegabytes))} MB in total`,
+      `${formatThousands(bytesPerState)} bytes per state, ${formatThousands(Math.round(explored.peakMegabytes))} MB in total`,
     ],
   ]
-  for (const [what, value] of lines) print(`${label(what)}${value}`)
+  for (const [what, value] of lines) print(`${formatLabel(what)}${value}`)
   if (reached.length + unreached.length > 0) print()
   for (const property of reached) print(`  ${colour.green('✓')} reached ${property}`)
   for (const property of unreached) {
     const never = exploration.complete ? colour.red('✗ never reached') : colour.dim('· not reached')
     print(`  ${never} ${property}`)
   }
-  const [first, ...others] = violationsOf(explored)
+  const [first, ...others] = sortViolations(explored)
   if (first === undefined) return
   printCounterexample(built.model, first)
   for (const other of others)
     if (given.every) printCounterexample(built.model, other)
-    else print(`\n  ${other.property} was already violated after ${steps(other)}`)
+    else print(`\n  ${other.property} was already violated after ${formatStepCount(other)}`)
 }
 
 function printCounterexample(model: Model<unknown>, counterexample: Counterexample): void {
   const { property, initial, path } = counterexample
-  print(`\n${label('violated')}${colour.bold(property)} after ${steps(counterexample)}`)
+  print(`\n${formatLabel('violated')}${colour.bold(property)} after ${formatStepCount(counterexample)}`)
   let before = model.describeState(initial)
   print(`\n  ${colour.dim('  0')}  initial state`)
   for (const line of before) print(`       ${line}`)
@@ -145,26 +145,33 @@ function printCounterexample(model: Model<unknown>, counterexample: Counterexamp
   })
 }
 
-function steps({ path }: Counterexample): string {
+function formatStepCount({ path }: Counterexample): string {
   return path.length === 1 ? '1 step' : `${path.length} steps`
 }
 
 /** The interval at which the exploration checks for Ctrl-C, in ms of real time. */
-const LISTEN_EVERY_MS = 50
+const INTERRUPT_POLL_MS = 50
 
 /** Explores a model and prints the result. */
 export async function exploreModel(named: string, given: ExploreArguments): Promise<Exit> {
   const explorable = await loadExplorable(parseReference(named, process.cwd()), 'model')
   const built = builtModel(explorable, given.set ?? {}, given.variant)
   const interrupt = new Interrupt()
-  const options = optionsOf(given, built.variant?.violates, interrupt)
+  const options = toExploreOptions(given, built.variant?.violates, interrupt)
   const begun = performance.now()
-  const exploration = await explored(built.model, options).finally(() => interrupt.release())
+  const exploration = await exploreWithProgress(built.model, options).finally(() => interrupt.release())
   const ms = performance.now() - begun
   const { maxRSS } = process.resourceUsage()
-  const all: Explored = { name: explorable.name, built, given, exploration, ms, peakMegabytes: maxRSS / 1024 }
-  if (given.json) printJson(asJson(all))
-  else printExplored(all)
+  const all: ExplorationReport = {
+    name: explorable.name,
+    built,
+    given,
+    exploration,
+    ms,
+    peakMegabytes: maxRSS / 1024,
+  }
+  if (given.json) printJson(explorationToJson(all))
+  else printExploration(all)
   const { verdict, endedBy } = exploration
   if (verdict === 'fail') return Exit.failed
   if (verdict === 'pass') return Exit.passed
@@ -172,7 +179,7 @@ export async function exploreModel(named: string, given: ExploreArguments): Prom
 }
 
 /** Returns the options of an exploration. A variant is explored until it violates its own property, even if it violates others before. */
-function optionsOf(
+function toExploreOptions(
   given: ExploreArguments,
   violates: string | undefined,
   signal: { readonly aborted: boolean },
@@ -183,7 +190,7 @@ function optionsOf(
   return { order, ...bounds, symmetry, reduction, stopAt, signal }
 }
 
-async function explored(model: Model<unknown>, options: ExploreOptions): Promise<Exploration> {
+async function exploreWithProgress(model: Model<unknown>, options: ExploreOptions): Promise<Exploration> {
   const progress = new Progress()
   try {
     const exploration = exploring(model, options)
@@ -193,27 +200,27 @@ async function explored(model: Model<unknown>, options: ExploreOptions): Promise
       const { done, value } = exploration.next()
       if (done) return value
       const now = performance.now()
-      if (now - lastYield < LISTEN_EVERY_MS) continue
+      if (now - lastYield < INTERRUPT_POLL_MS) continue
       const { states, generated, depth, waiting } = value
       const speed = Math.round((1000 * generated) / (now - begun))
       progress.show(
         () =>
-          `${count(states)} states, depth ${depth}, ${count(waiting)} waiting, ${count(generated)} generated, ${count(speed)}/s`,
+          `${formatThousands(states)} states, depth ${depth}, ${formatThousands(waiting)} waiting, ${formatThousands(generated)} generated, ${formatThousands(speed)}/s`,
       )
       await setImmediate()
       lastYield = performance.now()
     }
   } catch (error) {
-    if (isInputError(error)) throw option(error as InputError)
+    if (isInputError(error)) throw toOptionError(error as InputError)
     const { name, message } = error as Error
-    throw new InputError('model', `"${model.name}" cannot be explored: ${oneLine(`${name}: ${message}`)}`)
+    throw new InputError('model', `"${model.name}" cannot be explored: ${toOneLine(`${name}: ${message}`)}`)
   } finally {
     progress.clear()
   }
 }
 
 /** Adds the dashes of the command line to the name of an option. */
-function option(error: InputError): InputError {
+function toOptionError(error: InputError): InputError {
   return ['symmetry', 'reduction'].includes(error.field)
     ? new InputError(`--${error.field}`, `--${error.message}`, '')
     : error

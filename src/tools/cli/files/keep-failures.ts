@@ -5,47 +5,47 @@ import type { LimitedShrinkResult } from '../../campaign/shrink-within.js'
 import { failurePath, shrunkPath, writeFailure } from '../../files/failure-files.js'
 import { replayCommand } from '../../files/quoted.js'
 import type { Reference } from '../../files/reference.js'
-import { attempt } from './unwritten.js'
+import { tryWrite } from './unwritten.js'
 
 /** Writes a failure to a file in a folder and returns its path. Returns undefined if that fails: the command reports it at the end. */
-export function keepFailure(failure: Failure, reference: Reference, folder: string): string | undefined {
-  return keepFailureAs(failurePath(failure, reference, folder), failure, reference)
+export function saveFailure(failure: Failure, reference: Reference, folder: string): string | undefined {
+  return saveFailureAs(failurePath(failure, reference, folder), failure, reference)
 }
 
 /** Writes a failure to this file and returns its path. Returns undefined if that fails: the command reports it at the end. */
-export function keepFailureAs(path: string, failure: Failure, reference: Reference): string | undefined {
-  return attempt('--out', path, () => writeFailure(path, failure, reference)) ? path : undefined
+export function saveFailureAs(path: string, failure: Failure, reference: Reference): string | undefined {
+  return tryWrite('--out', path, () => writeFailure(path, failure, reference)) ? path : undefined
 }
 
 /** Returns the writer of a campaign's failures into a folder. */
-export function filesIn(folder: string, reference: Reference): FailureFiles {
+export function createFailureWriter(folder: string, reference: Reference): FailureFiles {
   return {
     keep: (failure, name) =>
       name === undefined
-        ? keepFailure(failure, reference, folder)
-        : keepFailureAs(join(folder, `${failure.scenario}-${name}.json`), failure, reference),
-    keepAs: (path, failure) => keepFailureAs(path, failure, reference),
+        ? saveFailure(failure, reference, folder)
+        : saveFailureAs(join(folder, `${failure.scenario}-${name}.json`), failure, reference),
+    keepAs: (path, failure) => saveFailureAs(path, failure, reference),
   }
 }
 
 /** Writes a shrunk failure next to the original file, which is not changed. */
-export function keepShrunk(
+export function saveShrunkFailure(
   shrunk: LimitedShrinkResult,
   kept: { readonly failure: Failure; readonly file?: string | undefined },
   reference: Reference,
 ): SavedShrunkFailure {
-  const file = kept.file && keepFailureAs(shrunkPath(kept.file), shrunk.failure, reference)
+  const file = kept.file && saveFailureAs(shrunkPath(kept.file), shrunk.failure, reference)
   return { ...shrunk, ...(file !== undefined && { file }) }
 }
 
 /** Returns the fields that `--json` prints about the files and the events of a failure. */
-export function keptJson(kept: SavedFailure | undefined): object {
+export function savedFailureToJson(kept: SavedFailure | undefined): object {
   if (kept === undefined) return { file: null }
   const { file, shrunk } = kept
   const { waiting } = (shrunk ?? kept).failure.violation
   return {
     file: file ?? null,
-    ...(shrunk && { shrunk: shrunkJson(shrunk) }),
+    ...(shrunk && { shrunk: shrunkFailureToJson(shrunk) }),
     ...(waiting && { waiting }),
     happened: (shrunk ?? kept).story?.happened ?? [],
     ...(file !== undefined && { replay: replayCommand(shrunk?.file ?? file) }),
@@ -53,7 +53,7 @@ export function keptJson(kept: SavedFailure | undefined): object {
 }
 
 /** Returns the fields that `--json` prints for a shrunk failure. */
-export function shrunkJson(shrunk: SavedShrunkFailure): object {
+export function shrunkFailureToJson(shrunk: SavedShrunkFailure): object {
   const { file, before, after, minimal, keptOnPurpose, mayBeAnotherBug, exhausted, runs, stop } = shrunk
   const ending = { minimal, keptOnPurpose, mayBeAnotherBug, exhausted, runs, stopped: stop?.by }
   return { file: file ?? null, before, after, ...ending }

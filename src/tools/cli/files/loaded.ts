@@ -11,7 +11,7 @@ import { loadMutant } from '../../load/mutant.js'
 import { loadScenario } from '../../load/scenario.js'
 
 /** The scenario and mutant of a stored failure, loaded by this command or by the test runner. */
-export interface Loaded extends ScenarioAndMutant {
+export interface LoadedFailureCode extends ScenarioAndMutant {
   readonly accepted: () => Promise<AcceptedFailures | undefined>
   /** Runs a plan in isolation from earlier runs. Returns undefined if that is not possible. */
   readonly runFirst: (task: IsolatedRunTask) => Promise<IsolatedRun | undefined>
@@ -27,7 +27,7 @@ export interface Loaded extends ScenarioAndMutant {
 export async function loadFailure(
   { failure, file, reference }: StoredFailure,
   withoutMutant = false,
-): Promise<Loaded> {
+): Promise<LoadedFailureCode> {
   const { parameters } = failure
   try {
     const scenario = await loadScenario(reference, 'scenario')
@@ -50,7 +50,7 @@ export async function loadFailure(
       },
       runFirst: async (task) =>
         (await new ModuleSource({ reference, parameters, strategy: '', mutant: wanted }).runFirst([task]))[0],
-      studio: async (report) => (await import('../studio/studio-page.js')).studioFor(scenario, report),
+      studio: async (report) => (await import('../studio/studio-page.js')).findStudioLink(scenario, report),
     }
   } catch (error) {
     throw refused(error, `${file} cannot be run`, file)

@@ -1,9 +1,9 @@
 import { InputError } from '../../../engine/input/index.js'
 import { Exit } from '../exit-code.js'
-import { oneLine, safeText } from '../../report/text/safe-text.js'
+import { toOneLine, sanitizeText } from '../../report/text/safe-text.js'
 
 /** The reasons why files could not be written, by option. */
-const reasons = new Map<string, string[]>()
+const writeErrorsByOption = new Map<string, string[]>()
 
 /**
  * Writes a file with results. If that fails, the results are still printed, and the reason is reported at the end of the command.
@@ -11,18 +11,18 @@ const reasons = new Map<string, string[]>()
  * @param option - the option that requested the file, such as `--report`
  * @returns whether the file was written
  */
-export function attempt(option: string, path: string, write: () => void): boolean {
+export function tryWrite(option: string, path: string, write: () => void): boolean {
   try {
     write()
     return true
   } catch (error) {
-    keepReason(option, path, error)
+    recordWriteError(option, path, error)
     return false
   }
 }
 
-/** Does the same as `attempt` for asynchronous work. */
-export async function attemptLater(
+/** Does the same as `tryWrite` for asynchronous work. */
+export async function tryWriteAsync(
   option: string,
   path: string,
   write: () => Promise<void>,
@@ -31,21 +31,26 @@ export async function attemptLater(
     await write()
     return true
   } catch (error) {
-    keepReason(option, path, error)
+    recordWriteError(option, path, error)
     return false
   }
 }
 
-function keepReason(option: string, path: string, error: unknown): void {
+function recordWriteError(option: string, path: string, error: unknown): void {
   const reason = error instanceof Error ? error.message : String(error)
-  reasons.set(option, [...(reasons.get(option) ?? []), `${path} cannot be written: ${reason}`])
+  writeErrorsByOption.set(option, [
+    ...(writeErrorsByOption.get(option) ?? []),
+    `${path} cannot be written: ${reason}`,
+  ])
 }
 
 /** Prints the recorded write errors on stderr. If there are any, `Exit.passed` becomes `Exit.badInput`; other exit codes are unchanged. */
-export function reportUnwritten(exit: Exit): Exit {
-  for (const [option, [first, ...others]] of reasons) {
+export function reportWriteErrors(exit: Exit): Exit {
+  for (const [option, [first, ...others]] of writeErrorsByOption) {
     const more = others.length === 0 ? '' : `; ${others.length} more cannot be written either`
-    process.stderr.write(`seedbed: ${safeText(oneLine(new InputError(option, first + more).message))}\n`)
+    process.stderr.write(
+      `seedbed: ${sanitizeText(toOneLine(new InputError(option, first + more).message))}\n`,
+    )
   }
-  return reasons.size > 0 && exit === Exit.passed ? Exit.badInput : exit
+  return writeErrorsByOption.size > 0 && exit === Exit.passed ? Exit.badInput : exit
 }

@@ -1,9 +1,9 @@
 import { Command } from 'commander'
 import type { Exit } from '../exit-code.js'
-import { wholeNumber } from '../options.js'
+import { integerParser } from '../options.js'
 import type { LabArguments } from './arguments.js'
 
-const help = `
+const HELP_FOOTER = `
 Examples:
   seedbed lab                                  list the labs
   seedbed lab init raft-elections              create a folder with the task and a first solution
@@ -21,7 +21,7 @@ Exit codes:
   2  wrong usage or input
   3  something could not be judged`
 
-export function labCommand(done: (exit: Exit) => void): Command {
+export function createLabCommand(done: (exit: Exit) => void): Command {
   return new Command('lab')
     .description('exercises for courses, with a rubric that names the broken rule')
     .argument('[lab]', 'the name of a lab, or the path of its folder; `init` creates the files for a student')
@@ -36,17 +36,17 @@ export function labCommand(done: (exit: Exit) => void): Command {
     .option(
       '--workers <n>',
       'the number of submissions that are graded at once (default: one for each core)',
-      wholeNumber('--workers', 1, 256),
+      integerParser('--workers', 1, 256),
     )
     .option('--self-test', 'test the lab with its reference solution and its known wrong solutions')
     .option(
       '--secrets <n>',
       'the number of secrets for --self-test (default: 3)',
-      wholeNumber('--secrets', 1, 1000),
+      integerParser('--secrets', 1, 1000),
     )
     .option('--reveal', 'print the private seeds and the command that uses them')
     .option('--json', 'print one JSON object')
-    .addHelpText('after', help)
+    .addHelpText('after', HELP_FOOTER)
     .action(
       async (
         lab: string | undefined,

@@ -8,7 +8,7 @@ import { cacheFolder, version } from '../../system/own-package.js'
 const compiler = createJiti(import.meta.url, { fsCache: join(cacheFolder(), `solutions-${version()}`) })
 
 /** Returns the text of a file in UTF-8, or in UTF-16 as some editors on Windows save it. */
-export function sourceOf(path: string): string {
+export function readSourceText(path: string): string {
   const bytes = readFileSync(path)
   if (bytes[0] === 0xfe && bytes[1] === 0xff && bytes.length % 2 === 0) bytes.swap16()
   return new TextDecoder(bytes[0] === 0xff && bytes[1] === 0xfe ? 'utf-16le' : 'utf-8').decode(bytes)
@@ -22,7 +22,7 @@ export function sourceOf(path: string): string {
  */
 export function compile(path: string, name: string): string {
   const options = { filename: path, ts: true, retainLines: true }
-  const code = compiler.transform({ ...options, source: sourceOf(path) })
+  const code = compiler.transform({ ...options, source: readSourceText(path) })
   // On a syntax error, jiti does not throw, but emits a module that exports the error.
   const error = /^exports\.__JITI_ERROR__ = (.*)$/.exec(code)?.[1]
   if (error === undefined) return code

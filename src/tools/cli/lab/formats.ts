@@ -1,7 +1,7 @@
 import { stripVTControlCharacters } from 'node:util'
-import type { Result } from './judging.js'
-import { blackboardLogin, platformName } from './platform-names.js'
-import { failureLines } from './show.js'
+import type { PropertyResult } from './judging.js'
+import { extractBlackboardLogin, parseSubmissionName } from './platform-names.js'
+import { formatFailedProperty } from './show.js'
 
 /** The results of one submission. */
 export interface Grade {
@@ -9,7 +9,7 @@ export interface Grade {
   readonly points: number
   /** The maximum score. */
   readonly of: number
-  readonly results: readonly Result[]
+  readonly results: readonly PropertyResult[]
   /** The reason why the submission could not be loaded. */
   readonly problem?: string
   /** The graded file, and the other files that could be the solution. */
@@ -19,15 +19,15 @@ export interface Grade {
   readonly inBrowser?: { readonly points: number; readonly of: number }
 }
 
-export const isJudged = ({ results }: Grade): boolean => !results.some(({ isUnjudged }) => isUnjudged)
+export const isFullyGraded = ({ results }: Grade): boolean => !results.some(({ isUnjudged }) => isUnjudged)
 
-function outputOf(result: Result): string {
+function formatTestOutput(result: PropertyResult): string {
   if (result.verdict === 'pass') return ''
-  return stripVTControlCharacters(failureLines(result).slice(1).join('\n'))
+  return stripVTControlCharacters(formatFailedProperty(result).slice(1).join('\n'))
 }
 
 /** Returns the content of Gradescope's `results.json`. */
-export function gradescopeResults({ points, of, results, problem }: Grade): object {
+export function toGradescopeResults({ points, of, results, problem }: Grade): object {
   return {
     score: points,
     output: problem ?? `${points} of ${of} points`,
@@ -36,13 +36,13 @@ export function gradescopeResults({ points, of, results, problem }: Grade): obje
       score: result.points,
       max_score: result.of,
       status: result.verdict === 'pass' ? 'passed' : 'failed',
-      output: outputOf(result),
+      output: formatTestOutput(result),
     })),
   }
 }
 
 /** Returns the content of Classroom 50's `result.json`. Its runner describes the submission in the environment, and adds the owner and the date. */
-export function classroomResult({ points, of, results }: Grade, env = process.env): object {
+export function toClassroomResult({ points, of, results }: Grade, env = process.env): object {
   const { CLASSROOM, ASSIGNMENT, SUBMISSION_TAG, COMMIT_URL, RELEASE_URL, REVIEW_URL } = env
   return {
     schema: 'classroom50/result/v1',
@@ -59,34 +59,36 @@ export function classroomResult({ points, of, results }: Grade, env = process.en
       passed: result.verdict === 'pass',
       score: result.points,
       'max-score': result.of,
-      output: outputOf(result),
+      output: formatTestOutput(result),
     })),
   }
 }
 
 /** Returns a table for the gradebook of Canvas, which finds students by their number or login. A student without a grade has no row. */
-export function canvasTable(title: string, most: number, grades: readonly Grade[]): string {
+export function toCanvasCsv(title: string, most: number, grades: readonly Grade[]): string {
   const people = grades
-    .map(({ student }) => platformName(student))
+    .map(({ student }) => parseSubmissionName(student))
     .flatMap((name) => (name?.platform === 'blackboard' ? name.person : []))
   const rows = [
     ['Student', 'ID', 'SIS User ID', 'SIS Login ID', 'Section', title],
     ['    Points Possible', '', '', '', '', most],
-    ...grades.filter(isJudged).map(({ student, points }) => [...canvasNames(student, people), '', points]),
+    ...grades
+      .filter(isFullyGraded)
+      .map(({ student, points }) => [...getCanvasIdentity(student, people), '', points]),
   ]
-  return `${rows.map((row) => row.map(cell).join(',')).join('\n')}\n`
+  return `${rows.map((row) => row.map(escapeCsvCell).join(',')).join('\n')}\n`
 }
 
 /** Returns the student's name, Canvas ID, SIS user ID and login. @param people - the names from Blackboard */
-function canvasNames(student: string, people: readonly string[]): string[] {
-  const { platform, person = student, id = '' } = platformName(student) ?? {}
+function getCanvasIdentity(student: string, people: readonly string[]): string[] {
+  const { platform, person = student, id = '' } = parseSubmissionName(student) ?? {}
   if (platform === 'canvas') return [person, id, '', '']
-  const login = platform === 'blackboard' ? blackboardLogin(person, people) : undefined
+  const login = platform === 'blackboard' ? extractBlackboardLogin(person, people) : undefined
   return [login ?? person, '', '', login ?? student]
 }
 
 /** Escapes a CSV cell. A value that a spreadsheet would evaluate as a formula gets a leading apostrophe. */
-function cell(value: string | number): string {
+function escapeCsvCell(value: string | number): string {
   const text = typeof value === 'string' && /^[=+\-@]/.test(value) ? `'${value}` : String(value)
   return /[",\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text
 }

@@ -2,11 +2,11 @@ import { fork } from 'node:child_process'
 import type { Property } from 'seedbed/lab'
 import { InputError } from '../../../engine/input/index.js'
 import { builtFile } from '../../system/own-package.js'
-import { overdueAfter } from '../threads/watch.js'
+import { readOverdueMs } from '../threads/watch.js'
 import { conditionFlags } from '../../system/conditions.js'
 
 /** The input of one grader process. */
-export interface JudgeTask {
+export interface GradingTask {
   /** The `lab.ts` of the lab. */
   readonly lab: string
   /** The file of the solution. */
@@ -24,7 +24,7 @@ export interface JudgeTask {
 }
 
 /** The result of a property, as plain data. */
-export interface Result {
+export interface PropertyResult {
   readonly name: string
   readonly points: number
   readonly of: number
@@ -45,10 +45,10 @@ export interface Result {
 }
 
 /** A message from the grader process to the command. */
-export type Message =
+export type GraderMessage =
   | { readonly loading: true }
   | { readonly begun: string }
-  | { readonly judged: Result }
+  | { readonly judged: PropertyResult }
   /** The reason why the solution cannot continue. */
   | { readonly stopped: string }
   /** The reason why the grader cannot continue, for which no student may lose points. */
@@ -57,14 +57,14 @@ export type Message =
   | { readonly error: string }
 
 /** Thrown for a solution that cannot be loaded. */
-export class Unloadable extends InputError {
+export class SolutionLoadError extends InputError {
   constructor(reason: string) {
     super('', reason)
   }
 }
 
 /** Returns a zero-point result for a property that failed through the solution's fault. */
-export const lost = ({ name, points, rule }: Property, message: string): Result => ({
+export const createFailedResult = ({ name, points, rule }: Property, message: string): PropertyResult => ({
   name,
   points: 0,
   of: points,
@@ -73,14 +73,14 @@ export const lost = ({ name, points, rule }: Property, message: string): Result 
   message,
 })
 
-export const unjudged = (property: Property, reason: string): Result => ({
-  ...lost(property, `not judged: ${reason}`),
+export const createUngradedResult = (property: Property, reason: string): PropertyResult => ({
+  ...createFailedResult(property, `not judged: ${reason}`),
   verdict: 'undecided',
   isUnjudged: true,
 })
 
 /** The reason why a grader process stopped before its last property. */
-type End = Extract<Message, { stopped: string } | { unjudged: string }>
+type GraderStopReason = Extract<GraderMessage, { stopped: string } | { unjudged: string }>
 
 /**
  * Grades properties in a child process. If it dies, the current property fails or stays ungraded, and a new process grades the
@@ -89,34 +89,41 @@ type End = Extract<Message, { stopped: string } | { unjudged: string }>
  * @param onResult - called with each result
  * @throws Unloadable when the solution cannot be loaded
  */
-export async function judgeAll(
-  task: Omit<JudgeTask, 'properties'>,
+export async function gradeProperties(
+  task: Omit<GradingTask, 'properties'>,
   properties: readonly Property[],
-  onResult: (result: Result) => void = () => undefined,
-): Promise<Result[]> {
+  onResult: (result: PropertyResult) => void = () => undefined,
+): Promise<PropertyResult[]> {
   // Validate SEEDBED_PATIENCE now, so that an invalid value is not blamed on the solution.
-  overdueAfter()
-  const results: Result[] = []
-  const keep = (result: Result): void => {
+  readOverdueMs()
+  const results: PropertyResult[] = []
+  const keep = (result: PropertyResult): void => {
     results.push(result)
     onResult(result)
   }
   while (results.length < properties.length) {
     const open = properties.slice(results.length).map(({ name }) => name)
     const report = results.some((result) => result.report !== undefined) ? undefined : task.report
-    const end = await judgeInProcess({ ...task, report, properties: open }, keep)
+    const end = await gradeInChildProcess({ ...task, report, properties: open }, keep)
     if (end === undefined) break
     const property = properties[results.length]
-    keep('stopped' in end ? lost(property, end.stopped) : unjudged(property, end.unjudged))
+    keep(
+      'stopped' in end
+        ? createFailedResult(property, end.stopped)
+        : createUngradedResult(property, end.unjudged),
+    )
   }
   return results
 }
 
 /** The messages with which V8 ends a process at its own limits. A machine without free memory causes other messages. */
-const TOO_LARGE = /heap limit|invalid (size|array length|table size)/i
+const V8_MEMORY_ERROR = /heap limit|invalid (size|array length|table size)/i
 
 /** Runs one grader process. Returns why it stopped early; undefined if it graded all properties. */
-async function judgeInProcess(task: JudgeTask, keep: (result: Result) => void): Promise<End | undefined> {
+async function gradeInChildProcess(
+  task: GradingTask,
+  keep: (result: PropertyResult) => void,
+): Promise<GraderStopReason | undefined> {
   const child = fork(builtFile('cli/lab-worker.js'), {
     // Code run by `eval` would bypass the step limit, and could access the real `process`.
     execArgv: ['--disallow-code-generation-from-strings', ...conditionFlags()],
@@ -131,12 +138,15 @@ async function judgeInProcess(task: JudgeTask, keep: (result: Result) => void): 
   let phase: 'starting' | 'loading' | 'judging' = 'starting'
   try {
     return await new Promise((resolve, reject) => {
-      const stop = (end: End): void => {
+      const stop = (end: GraderStopReason): void => {
         child.removeAllListeners('message')
         if (phase === 'judging' || 'unjudged' in end) resolve(end)
-        else reject(phase === 'loading' ? new Unloadable(end.stopped) : new InputError('lab', end.stopped))
+        else
+          reject(
+            phase === 'loading' ? new SolutionLoadError(end.stopped) : new InputError('lab', end.stopped),
+          )
       }
-      child.on('message', (message: Message) => {
+      child.on('message', (message: GraderMessage) => {
         if ('loading' in message) phase = 'loading'
         else if ('begun' in message) phase = 'judging'
         else if ('error' in message) reject(new InputError('lab', message.error))
@@ -151,7 +161,7 @@ async function judgeInProcess(task: JudgeTask, keep: (result: Result) => void): 
       )
       child.on('close', (code, signal) =>
         stop(
-          TOO_LARGE.test(lastOutput)
+          V8_MEMORY_ERROR.test(lastOutput)
             ? { stopped: 'the solution needs too much memory' }
             : { unjudged: `the process of the grader was ended (${signal ?? code})` },
         ),

@@ -6,9 +6,9 @@ import { builtFile } from '../../system/own-package.js'
 import { statOf } from '../../files/write-whole.js'
 import { exported, loadModule } from '../../load/module.js'
 
-const own = resolve(builtFile(''), '..', 'labs')
+const BUILT_IN_LABS_FOLDER = resolve(builtFile(''), '..', 'labs')
 
-const wanted = {
+const EXPECTED_LAB_EXPORT = {
   what: 'lab',
   made: 'a lab is made by lab({ … }) and exported, best as the default',
   is: (value: unknown): value is Lab =>
@@ -17,31 +17,34 @@ const wanted = {
 }
 
 /** Returns the names of the labs in this package. */
-export function labNames(): string[] {
-  const isLab = (name: string): boolean => statOf(join(own, name, 'lab.ts')) !== undefined
-  return readdirSync(own).filter(isLab).sort()
+export function listLabNames(): string[] {
+  const isLab = (name: string): boolean => statOf(join(BUILT_IN_LABS_FOLDER, name, 'lab.ts')) !== undefined
+  return readdirSync(BUILT_IN_LABS_FOLDER).filter(isLab).sort()
 }
 
 /** Returns the `lab.ts` of a lab: one of this package, or the folder or file of another one. @throws InputError */
-export function labFile(reference: string, field = 'lab'): string {
-  if (labNames().includes(reference)) return join(own, reference, 'lab.ts')
+export function resolveLabFile(reference: string, field = 'lab'): string {
+  if (listLabNames().includes(reference)) return join(BUILT_IN_LABS_FOLDER, reference, 'lab.ts')
   const stat = statOf(reference)
   if (statOf(join(reference, 'lab.ts')) !== undefined) return join(reference, 'lab.ts')
   if (stat?.isFile() === true) return reference
-  throw unknownWord(field, reference, labNames(), 'a lab, nor the path of one')
+  throw unknownWord(field, reference, listLabNames(), 'a lab, nor the path of one')
 }
 
 export async function loadLab(file: string): Promise<Lab> {
-  return exported(wanted, await loadModule(resolve(file), 'lab'), file, undefined, 'lab')
+  return exported(EXPECTED_LAB_EXPORT, await loadModule(resolve(file), 'lab'), file, undefined, 'lab')
 }
 
-const GUIDE = 'GUIDE.md'
+const GUIDE_FILE = 'GUIDE.md'
 
 /** The paths of the built-in lab guide and course outline. */
-export const [OWN_GUIDE, OWN_COURSE] = [join(own, GUIDE), join(own, 'course.md')]
+export const [BUILT_IN_GUIDE, BUILT_IN_COURSE] = [
+  join(BUILT_IN_LABS_FOLDER, GUIDE_FILE),
+  join(BUILT_IN_LABS_FOLDER, 'course.md'),
+]
 
 /** Returns the files for students, by name: all in the folder of the lab except for the rubric and subfolders. Labs of this package share a guide. */
-export function studentFiles(file: string): Map<string, Buffer | string> {
+export function readStudentFiles(file: string): Map<string, Buffer | string> {
   const folder = dirname(file)
   const names = readdirSync(folder).filter(
     (name) => name !== basename(file) && statOf(join(folder, name))?.isFile(),
@@ -50,7 +53,7 @@ export function studentFiles(file: string): Map<string, Buffer | string> {
   const files = new Map<string, Buffer | string>(
     names.map((name) => [name, readFileSync(join(folder, name))]),
   )
-  if (dirname(resolve(folder)) !== own) return files
-  const task = String(files.get('README.md')).replaceAll(`../${GUIDE}`, GUIDE)
-  return files.set('README.md', task).set(GUIDE, readFileSync(OWN_GUIDE))
+  if (dirname(resolve(folder)) !== BUILT_IN_LABS_FOLDER) return files
+  const task = String(files.get('README.md')).replaceAll(`../${GUIDE_FILE}`, GUIDE_FILE)
+  return files.set('README.md', task).set(GUIDE_FILE, readFileSync(BUILT_IN_GUIDE))
 }

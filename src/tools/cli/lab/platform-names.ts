@@ -1,11 +1,11 @@
 /** Reads the names that course platforms give to downloaded submissions. */
 
-export interface PlatformName {
+export interface SubmissionName {
   /** The part that all files and folders of one student share. */
   readonly owner: string
   /** The student's name. For Blackboard, it is the title of the assignment and then the login. */
   readonly person: string
-  readonly platform: keyof typeof PATTERNS
+  readonly platform: keyof typeof PLATFORM_PATTERNS
   /** The student's number on the platform. */
   readonly id: string
   /** A number that is larger for a later attempt. It is 0 if the name has no date. */
@@ -16,7 +16,7 @@ export interface PlatformName {
   readonly file: string
 }
 
-const PATTERNS = {
+const PLATFORM_PATTERNS = {
   // Example: "Jane Roe_123_assignsubmission_file_", optionally followed by a file name.
   moodle: /^(?<person>.+?)(?:_+(?<id>\d+))?_+assignsubmission_[a-z]+_?(?<file>.*)$/,
   // Example: "Lab 2_jroe_attempt_2026-03-01-23-59-00_shop.ts".
@@ -30,7 +30,7 @@ const PATTERNS = {
 const MONTHS = 'jan feb mar apr may jun jul aug sep oct nov dec'.split(' ')
 
 /** Returns a date of Blackboard or an English one of Brightspace as a number of the form YYYYMMDDhhmmss; otherwise 0. */
-function attemptOf(date: string): number {
+function parseAttemptDate(date: string): number {
   if (/^[\d-]+$/.test(date)) return Number(date.replaceAll('-', ''))
   const month = MONTHS.findIndex((name) => date.toLowerCase().includes(name)) + 1
   const parts = /\b(\d\d?)\b\D+(\d{4})\D+(\d\d?)[:_.]?(\d\d)\s*([ap])?/i.exec(date)
@@ -42,9 +42,9 @@ function attemptOf(date: string): number {
 }
 
 /** Parses the name of a downloaded submission. Returns undefined if it matches no platform's pattern. */
-export function platformName(name: string): PlatformName | undefined {
-  for (const platform of Object.keys(PATTERNS) as PlatformName['platform'][]) {
-    const groups: Partial<Record<string, string>> | undefined = PATTERNS[platform].exec(name)?.groups
+export function parseSubmissionName(name: string): SubmissionName | undefined {
+  for (const platform of Object.keys(PLATFORM_PATTERNS) as SubmissionName['platform'][]) {
+    const groups: Partial<Record<string, string>> | undefined = PLATFORM_PATTERNS[platform].exec(name)?.groups
     if (groups === undefined) continue
     const { person = '', id = '', date = '', upload = '0', file = '' } = groups
     return {
@@ -52,7 +52,7 @@ export function platformName(name: string): PlatformName | undefined {
       person,
       platform,
       id,
-      attempt: attemptOf(date),
+      attempt: parseAttemptDate(date),
       upload: Number(upload),
       file,
     }
@@ -61,7 +61,7 @@ export function platformName(name: string): PlatformName | undefined {
 }
 
 /** Extracts the login from Blackboard's `TITLE_LOGIN`. Both parts may contain `_`, so the title is taken to be the common prefix of all names. */
-export function blackboardLogin(person: string, all: readonly string[]): string {
+export function extractBlackboardLogin(person: string, all: readonly string[]): string {
   let end = person.lastIndexOf('_')
   while (end > 0 && !all.every((other) => other.startsWith(person.slice(0, end + 1))))
     end = person.lastIndexOf('_', end - 1)

@@ -6,14 +6,14 @@ import { Exit } from '../exit-code.js'
 import { assertWritableFile, statOf } from '../../files/write-whole.js'
 import { colour, print, printJson } from '../output/print.js'
 import { quoted, quotedPath } from '../../files/quoted.js'
-import { judgeAll, Unloadable, type Result } from './judging.js'
+import { gradeProperties, SolutionLoadError, type PropertyResult } from './judging.js'
 import type { LabArguments } from './arguments.js'
 import { loadLab } from './labs.js'
-import { failureLines, resultLine, scoreOf, scoreText } from './show.js'
-import { filesIn, isSource } from './solution-file.js'
-import { solutionFile } from './submissions.js'
+import { formatFailedProperty, formatResultLine, sumScore, formatScore } from './show.js'
+import { listUploads, isSource } from './solution-file.js'
+import { findSolutionFile } from './submissions.js'
 
-interface Given {
+interface PracticeTarget {
   /** The lab as the user has named it, and its `lab.ts`. */
   readonly name: string
   readonly file: string
@@ -21,14 +21,17 @@ interface Given {
 }
 
 /** The polling interval for changed files. */
-const PAUSE = 200
+const WATCH_POLL_MS = 200
 
 /** Grades a student's solution once, or after each change with `--watch`. */
-export async function practise({ name, file, solution }: Given, options: LabArguments): Promise<Exit> {
+export async function gradeOwnSolution(
+  { name, file, solution }: PracticeTarget,
+  options: LabArguments,
+): Promise<Exit> {
   const { only, report, seedsFrom: secret, json } = options
   const lab = await loadLab(file)
-  const properties = chosen(lab, only)
-  const path = solutionFile(solution, lab)
+  const properties = selectProperties(lab, only)
+  const path = findSolutionFile(solution, lab)
   if (statOf(path) === undefined)
     throw new InputError(
       '',
@@ -38,10 +41,10 @@ export async function practise({ name, file, solution }: Given, options: LabArgu
   const seeds = secret === undefined ? '' : ` --seeds-from ${quoted(secret)}`
   const once = async (): Promise<Exit> => {
     const task = { lab: file, file: path, secret, report, output: only !== undefined }
-    const results = await judgeAll(task, properties, (result) => {
+    const results = await gradeProperties(task, properties, (result) => {
       if (json !== true) printResult(result, only === undefined ? lab.stages : [])
     })
-    const { points, of } = scoreOf(results)
+    const { points, of } = sumScore(results)
     if (json === true) printJson({ lab: lab.name, points, of, properties: results })
     else printSummary(results, `npx seedbed lab ${quotedPath(name)} ${quotedPath(path)}${seeds}`, options)
     if (results.some((result) => result.points < result.of && !result.isUnjudged)) return Exit.failed
@@ -50,7 +53,7 @@ export async function practise({ name, file, solution }: Given, options: LabArgu
   return options.watch === true ? watch(dirname(path), once) : once()
 }
 
-function chosen(lab: Lab, only: string | undefined): Property[] {
+function selectProperties(lab: Lab, only: string | undefined): Property[] {
   const all = propertiesOf(lab)
   const found = all.filter(({ name }) => only === undefined || name === only)
   if (found.length > 0) return found
@@ -58,19 +61,23 @@ function chosen(lab: Lab, only: string | undefined): Property[] {
   throw unknownWord('--only', only!, names, 'a property of this lab')
 }
 
-function printResult(result: Result, stages: Lab['stages']): void {
+function printResult(result: PropertyResult, stages: Lab['stages']): void {
   const stage = stages.find(({ properties }) => properties[0]?.name === result.name)
   if (stage !== undefined) print(colour.dim(`  ${stage.name}`))
-  print(resultLine(result))
+  print(formatResultLine(result))
 }
 
 /** Prints the score, and details of only the first failed property, because later ones often have the same cause. */
-function printSummary(results: readonly Result[], command: string, { only, report }: LabArguments): void {
+function printSummary(
+  results: readonly PropertyResult[],
+  command: string,
+  { only, report }: LabArguments,
+): void {
   const first = results.find(({ verdict, isUnjudged }) => verdict !== 'pass' && !isUnjudged)
-  print(`\n  ${colour.bold(scoreText(results))}`)
+  print(`\n  ${colour.bold(formatScore(results))}`)
   for (const message of new Set(results.flatMap((one) => (one.isUnjudged ? one.message! : []))))
     print(`  ${message}`)
-  if (first !== undefined) print(`\n${failureLines(first).join('\n')}`)
+  if (first !== undefined) print(`\n${formatFailedProperty(first).join('\n')}`)
   const reported = results.find((result) => result.report !== undefined)
   if (reported !== undefined)
     print(`  report    ${reported.report}${reported === first ? '' : `, of "${reported.name}"`}`)
@@ -82,19 +89,19 @@ function printSummary(results: readonly Result[], command: string, { only, repor
 /** Grades again after each change, until the user ends the command. It polls modification times, because container mounts emit no file events. */
 async function watch(folder: string, once: () => Promise<Exit>): Promise<never> {
   const versions = (): string =>
-    filesIn(folder, 2)
+    listUploads(folder, 2)
       .filter(({ name }) => isSource(name))
       .map(({ path }) => `${path} ${statOf(path)?.mtimeMs}`)
       .join('\n')
   for (;;) {
     const judged = versions()
     await once().catch((error: unknown) => {
-      if (!(error instanceof Unloadable)) throw error
+      if (!(error instanceof SolutionLoadError)) throw error
       print(`  ${error.message}`)
     })
     print(colour.dim('\n  waiting for changes; Ctrl-C ends\n'))
-    while (versions() === judged) await sleep(PAUSE)
+    while (versions() === judged) await sleep(WATCH_POLL_MS)
     // An editor may save a file in several steps.
-    await sleep(PAUSE / 2)
+    await sleep(WATCH_POLL_MS / 2)
   }
 }

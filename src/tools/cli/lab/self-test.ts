@@ -6,20 +6,20 @@ import { colour, print, printJson } from '../output/print.js'
 import { Progress } from '../output/progress.js'
 import type { LabArguments } from './arguments.js'
 import { loadLab } from './labs.js'
-import { seedsOf } from './seeds.js'
+import { createSeedSource } from './seeds.js'
 
-const DEFAULT_SECRETS = 3
+const DEFAULT_SECRET_COUNT = 3
 
 /** Checks with several secrets that the reference solution gets all points, and that each wrong solution fails exactly the intended properties. */
-export async function selfTest(file: string, options: LabArguments): Promise<Exit> {
+export async function runSelfTest(file: string, options: LabArguments): Promise<Exit> {
   alignBuiltIns()
   const lab = await loadLab(file)
   if (lab.staff === undefined)
     throw new InputError('--self-test', `the lab "${lab.name}" has no solution of the staff`)
   const { solution, mistakes } = await lab.staff()
   const properties = propertiesOf(lab)
-  for (const [name, mistake] of Object.entries(mistakes)) assertKnown(name, mistake, properties)
-  const { secrets: count = DEFAULT_SECRETS, seedsFrom, json } = options
+  for (const [name, mistake] of Object.entries(mistakes)) assertKnownProperties(name, mistake, properties)
+  const { secrets: count = DEFAULT_SECRET_COUNT, seedsFrom, json } = options
   const secrets = Array.from({ length: count }, (_, index) => `secret ${index + 1}`)
   if (seedsFrom !== undefined) secrets[0] = seedsFrom
   const all: [string, Mistake][] = [
@@ -32,11 +32,11 @@ export async function selfTest(file: string, options: LabArguments): Promise<Exi
     const differences: string[] = []
     for (const secret of secrets) {
       progress.show(() => `  ${name}, ${secret}`)
-      differences.push(...(await differencesOf(mistake, properties, secret)))
+      differences.push(...(await findUnexpectedVerdicts(mistake, properties, secret)))
     }
     progress.clear()
     subjects.push({ name, loses: mistake.loses, differences })
-    if (json !== true) printSubject(name, mistake.loses, differences)
+    if (json !== true) printSolutionResult(name, mistake.loses, differences)
   }
   const right = subjects.filter(({ differences }) => differences.length === 0).length
   if (json === true) printJson({ lab: lab.name, secrets: count, subjects })
@@ -45,14 +45,18 @@ export async function selfTest(file: string, options: LabArguments): Promise<Exi
   return right === subjects.length ? Exit.passed : Exit.failed
 }
 
-function assertKnown(name: string, { loses, mayLose = [] }: Mistake, properties: readonly Property[]): void {
+function assertKnownProperties(
+  name: string,
+  { loses, mayLose = [] }: Mistake,
+  properties: readonly Property[],
+): void {
   const names = properties.map((property) => property.name)
   const unknown = [...loses, ...mayLose].find((one) => !names.includes(one))
   if (unknown !== undefined)
     throw unknownWord(`the mistake "${name}"`, unknown, names, 'a property of this lab')
 }
 
-async function differencesOf(
+async function findUnexpectedVerdicts(
   { server, loses, mayLose = [] }: Mistake,
   properties: readonly Property[],
   secret: string,
@@ -60,7 +64,10 @@ async function differencesOf(
   const differences: string[] = []
   for (const property of properties.filter(({ name }) => !mayLose.includes(name))) {
     const { name } = property
-    const { verdict, message } = await judge(property, server, { seedOf: seedsOf(secret), explain: false })
+    const { verdict, message } = await judge(property, server, {
+      seedOf: createSeedSource(secret),
+      explain: false,
+    })
     if (verdict === 'pass' && loses.includes(name)) differences.push(`${secret}: it keeps "${name}"`)
     if (verdict !== 'pass' && !loses.includes(name))
       differences.push(`${secret}: it loses "${name}": ${message}`)
@@ -68,7 +75,7 @@ async function differencesOf(
   return differences
 }
 
-function printSubject(name: string, loses: readonly string[], differences: readonly string[]): void {
+function printSolutionResult(name: string, loses: readonly string[], differences: readonly string[]): void {
   const mark = differences.length === 0 ? colour.green('✓') : colour.red('✗')
   print(`  ${mark} ${name.padEnd(48)}${loses.length === 0 ? 'all points' : `loses ${loses.join(', ')}`}`)
   for (const difference of differences) print(`      ${difference}`)

@@ -1,37 +1,44 @@
 import { stripVTControlCharacters } from 'node:util'
 import { colour } from '../output/print.js'
-import { wrapped } from '../output/table.js'
-import type { Result } from './judging.js'
+import { wrapWords } from '../output/table.js'
+import type { PropertyResult } from './judging.js'
 
 const WIDTH = 100
 const INDENT = 12
 
-export function scoreOf(results: readonly Result[]): { points: number; of: number } {
+export function sumScore(results: readonly PropertyResult[]): { points: number; of: number } {
   const sum = (field: 'points' | 'of'): number => results.reduce((total, result) => total + result[field], 0)
   return { points: sum('points'), of: sum('of') }
 }
 
 /** Returns the score, and how many points are unknown. */
-export function scoreText(results: readonly Result[]): string {
-  const { points, of } = scoreOf(results)
-  const unknown = scoreOf(results.filter(({ isUnjudged }) => isUnjudged)).of
+export function formatScore(results: readonly PropertyResult[]): string {
+  const { points, of } = sumScore(results)
+  const unknown = sumScore(results.filter(({ isUnjudged }) => isUnjudged)).of
   return `${points} of ${of} points${unknown > 0 ? `; ${unknown} more could not be judged` : ''}`
 }
 
 /** Returns one line for a property. */
-export function resultLine({ name, points, of, verdict, isUnjudged, message = '' }: Result): string {
+export function formatResultLine({
+  name,
+  points,
+  of,
+  verdict,
+  isUnjudged,
+  message = '',
+}: PropertyResult): string {
   const mark = { pass: colour.green('✓'), fail: colour.red('✗'), undecided: colour.yellow('?') }[verdict]
   const score = `${isUnjudged ? '?' : points}/${of}`.padStart(6)
   const line = `  ${mark} ${name.padEnd(46)}${score}`
-  return verdict === 'pass' ? line : `${line}  ${short(message.split('\n')[0])}`
+  return verdict === 'pass' ? line : `${line}  ${truncateMiddle(message.split('\n')[0])}`
 }
 
 /** Shortens a message in the middle, because its end often has the wrong value. */
-const short = (message: string): string =>
+const truncateMiddle = (message: string): string =>
   message.length > WIDTH ? `${message.slice(0, WIDTH / 2 - 1)}…${message.slice(-WIDTH / 2)}` : message
 
 /** Explains why a property has no points: what happened, the broken rule, and the responsible method. */
-export function failureLines({
+export function formatFailedProperty({
   name,
   message = '',
   rule,
@@ -41,23 +48,23 @@ export function failureLines({
   change,
   seed,
   happened = [],
-}: Result): string[] {
+}: PropertyResult): string[] {
   return [
     `  ${colour.bold(name)}`,
-    ...labelled('wrong', message),
-    ...labelled('rule', rule),
-    ...(method === undefined ? [] : labelled('method', method)),
-    ...(helpers.length === 0 || thrown.length > 0 ? [] : labelled('also ran', helpers.join(', '))),
-    ...thrown.map((line, i) => label(i === 0 ? 'thrown' : '') + line),
-    ...(change === undefined ? [] : labelled('changed', change)),
-    ...(seed === undefined ? [] : labelled('seed', String(seed))),
+    ...formatSection('wrong', message),
+    ...formatSection('rule', rule),
+    ...(method === undefined ? [] : formatSection('method', method)),
+    ...(helpers.length === 0 || thrown.length > 0 ? [] : formatSection('also ran', helpers.join(', '))),
+    ...thrown.map((line, i) => formatLabel(i === 0 ? 'thrown' : '') + line),
+    ...(change === undefined ? [] : formatSection('changed', change)),
+    ...(seed === undefined ? [] : formatSection('seed', String(seed))),
     ...(/^\s*(race|happened) /.test(stripVTControlCharacters(happened[0] ?? ''))
       ? happened
-      : happened.map((line, i) => label(i === 0 ? 'happened' : '') + line)),
+      : happened.map((line, i) => formatLabel(i === 0 ? 'happened' : '') + line)),
   ]
 }
 
-const label = (text: string): string => `  ${colour.dim(text.padEnd(INDENT - 2))}`
+const formatLabel = (text: string): string => `  ${colour.dim(text.padEnd(INDENT - 2))}`
 
-const labelled = (name: string, text: string): string[] =>
-  wrapped(text.split(/\s+/), WIDTH).map((line, i) => label(i === 0 ? name : '') + line)
+const formatSection = (name: string, text: string): string[] =>
+  wrapWords(text.split(/\s+/), WIDTH).map((line, i) => formatLabel(i === 0 ? name : '') + line)

@@ -3,25 +3,25 @@ import { readdirSync } from 'node:fs'
 import { basename, dirname, join, parse } from 'node:path'
 import type { Lab } from 'seedbed/lab'
 import { statOf } from '../../files/write-whole.js'
-import { sourceOf } from './compile.js'
+import { readSourceText } from './compile.js'
 
 /** Matches a source file extension. Browsers and mail clients may append a copy number and `.txt`. */
-const ENDING = /\.[cm]?[jt]s(?:(?: ?\(\d+\)|-\d+)?\.txt)?$/i
+const SOURCE_EXTENSION = /\.[cm]?[jt]s(?:(?: ?\(\d+\)|-\d+)?\.txt)?$/i
 
 /** The number of levels of folders in which a solution may be. */
-const DEPTH = 6
+const MAX_FOLDER_DEPTH = 6
 
-export const CHOICE =
+export const FILE_PRECEDENCE_TEXT =
   "the latest attempt, then the lab's file name, then the nearest folder, then the exact name or the highest number of a copy"
 
-export const isSource = (name: string): boolean => ENDING.test(name)
+export const isSource = (name: string): boolean => SOURCE_EXTENSION.test(name)
 
-export const stemOf = (name: string): string => name.replace(ENDING, '')
+export const stripExtension = (name: string): string => name.replace(SOURCE_EXTENSION, '')
 
 export const isFolder = (path: string): boolean => statOf(path)?.isDirectory() === true
 
 /** Lists a folder, skipping dotfiles, `node_modules` and `__MACOSX`. */
-export const namesIn = (folder: string): string[] =>
+export const listFolder = (folder: string): string[] =>
   readdirSync(folder)
     .filter((name) => !name.startsWith('.') && name !== 'node_modules' && name !== '__MACOSX')
     .sort()
@@ -33,39 +33,41 @@ export interface Upload {
   readonly name: string
   /** The number of folders between the student's folder and the file. */
   readonly depth: number
-  /** As in `PlatformName`. */
+  /** As in `SubmissionName`. */
   readonly attempt?: number
   readonly upload?: number
 }
 
 /** Returns the files of a folder and of `levels` levels of folders below it. */
-export function filesIn(folder: string, levels = DEPTH, depth = 0): Upload[] {
-  return namesIn(folder).flatMap((name) => {
+export function listUploads(folder: string, levels = MAX_FOLDER_DEPTH, depth = 0): Upload[] {
+  return listFolder(folder).flatMap((name) => {
     const path = join(folder, name)
     if (!isFolder(path)) return [{ path, name, depth }]
-    return depth < levels ? filesIn(path, levels, depth + 1) : []
+    return depth < levels ? listUploads(path, levels, depth + 1) : []
   })
 }
 
 /** Returns the number of a copy such as `shop (2).ts`, 0 for the file itself, and undefined for another file. */
-export function copyOf(name: string, file: string): number | undefined {
+export function parseCopyNumber(name: string, file: string): number | undefined {
   const stem = parse(file).name.toLowerCase()
   if (!isSource(name) || !name.toLowerCase().startsWith(stem)) return undefined
-  if (!/^(?:[ _(-]+\d+[)_]?)*$/.test(stemOf(name).slice(stem.length))) return undefined
+  if (!/^(?:[ _(-]+\d+[)_]?)*$/.test(stripExtension(name).slice(stem.length))) return undefined
   return Math.max(0, ...(name.slice(stem.length).match(/\d+/g) ?? []).map(Number))
 }
 
-/** Returns the files that may be the solution, in the order of `CHOICE`. The times of files do not count, because archives and copies change them. */
-export function candidatesOf(files: readonly Upload[], lab: Lab): Upload[] {
-  const sources = files.filter(({ name }) => isSource(name) && !/\.(d|test|spec|config)$/i.test(stemOf(name)))
+/** Returns the files that may be the solution, in the order of `FILE_PRECEDENCE_TEXT`. The times of files do not count, because archives and copies change them. */
+export function rankSolutionFiles(files: readonly Upload[], lab: Lab): Upload[] {
+  const sources = files.filter(
+    ({ name }) => isSource(name) && !/\.(d|test|spec|config)$/i.test(stripExtension(name)),
+  )
   if (sources.length <= 1) return sources
   const exported = new RegExp(
     `\\bexport default\\b|\\bmodule\\.exports\\b|\\bexports?\\b.*\\b${lab.solution}\\b`,
   )
   const ranked = sources.flatMap((file) => {
     const { path, name, depth, attempt = 0, upload = 0 } = file
-    const copy = copyOf(name, lab.file)
-    const hasClass = statOf(path)?.isFile() === true && exported.test(sourceOf(path))
+    const copy = parseCopyNumber(name, lab.file)
+    const hasClass = statOf(path)?.isFile() === true && exported.test(readSourceText(path))
     const isNamed = copy !== undefined
     const isInPlace = depth === 0 ? 2 : basename(dirname(path)) === lab.name
     // A file with the expected name is a candidate even if the pattern finds no export in it.

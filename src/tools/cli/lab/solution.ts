@@ -7,18 +7,18 @@ import { dirname, relative, resolve, sep } from 'node:path'
 import { compileFunction } from 'node:vm'
 import { errorText } from '../../files/error-text.js'
 import { statOf } from '../../files/write-whole.js'
-import { compile, sourceOf } from './compile.js'
+import { compile, readSourceText } from './compile.js'
 import { IMPORTS } from '../../lab/advice.js'
 import { alignBuiltIns } from '../../lab/newer-built-ins.js'
 import { newGlobals, type RunModule, solutionModule } from '../../lab/solution-module.js'
 import { isAsyncCode, Steps } from '../../lab/steps.js'
-import { copyOf } from './solution-file.js'
+import { parseCopyNumber } from './solution-file.js'
 
-const ENDINGS = ['', '.ts', '.mts', '.js', '.mjs', '.cjs', '/index.ts', '/index.js']
+const IMPORT_SUFFIXES = ['', '.ts', '.mts', '.js', '.mjs', '.cjs', '/index.ts', '/index.js']
 
 /** Resolves an import path to a file by trying the usual extensions. */
-export function importedFile(path: string): string | undefined {
-  return [...ENDINGS.map((ending) => path + ending), path.replace(/\.js$/, '.ts')].find((one) =>
+export function resolveImport(path: string): string | undefined {
+  return [...IMPORT_SUFFIXES.map((ending) => path + ending), path.replace(/\.js$/, '.ts')].find((one) =>
     statOf(one)?.isFile(),
   )
 }
@@ -74,7 +74,7 @@ export class Solution {
       `^\\s*(?:(?:async|private|protected|public|override|readonly)\\s+)*${name}\\s*[(<=]`,
     )
     for (const path of this.compiled.keys()) {
-      const lines = sourceOf(path).split(/\r\n?|\n/)
+      const lines = readSourceText(path).split(/\r\n?|\n/)
       const line = lines.findIndex((text) => declared.test(text))
       if (line >= 0) return `${this.nameOf(path)}:${line + 1}`
     }
@@ -115,7 +115,7 @@ export class Solution {
       if (this.siblings) {
         const file = `${name.slice(2).replace(/\.[cm]?[jt]s$/, '')}.ts`
         const isMeant = (uploaded: string): boolean =>
-          !file.includes('/') && copyOf(uploaded, file) !== undefined
+          !file.includes('/') && parseCopyNumber(uploaded, file) !== undefined
         const own = Object.entries(this.siblings).findLast(([uploaded]) => isMeant(uploaded))?.[1]
         return this.instance(
           realpathSync(own ?? refuse('; a submission with several files must be a folder')),
@@ -133,7 +133,7 @@ export class Solution {
   }
 
   private fileOf(path: string): string | undefined {
-    const file = importedFile(path)
+    const file = resolveImport(path)
     const real = file === undefined ? undefined : realpathSync(file)
     return real?.startsWith(this.folder + sep) === true ? real : undefined
   }

@@ -3,9 +3,17 @@ import { basename, dirname, join, relative } from 'node:path'
 import type { Lab } from 'seedbed/lab'
 import { InputError } from '../../../engine/input/index.js'
 import { statOf } from '../../files/write-whole.js'
-import { Unloadable } from './judging.js'
-import { platformName } from './platform-names.js'
-import { candidatesOf, copyOf, filesIn, isFolder, isSource, namesIn, stemOf } from './solution-file.js'
+import { SolutionLoadError } from './judging.js'
+import { parseSubmissionName } from './platform-names.js'
+import {
+  rankSolutionFiles,
+  parseCopyNumber,
+  listUploads,
+  isFolder,
+  isSource,
+  listFolder,
+  stripExtension,
+} from './solution-file.js'
 import type { Upload } from './solution-file.js'
 
 const isArchive = (name: string): boolean => /\.(zip|7z|rar|tar|t?gz|bz2|xz)$/i.test(name)
@@ -25,7 +33,7 @@ export interface Submission {
 }
 
 /** A student's file, with the name of the top-level entry of the submissions folder that contains it. */
-type Owned = Upload & { readonly entry: string; readonly isLoose: boolean }
+type StudentUpload = Upload & { readonly entry: string; readonly isLoose: boolean }
 
 /**
  * Returns the file on which a student works.
@@ -33,56 +41,56 @@ type Owned = Upload & { readonly entry: string; readonly isLoose: boolean }
  * @param given - a file or a folder. Default: the file in this folder, or in the one that `lab init` creates
  * @throws Unloadable when a folder has no such file
  */
-export function solutionFile(given: string | undefined, lab: Lab): string {
+export function findSolutionFile(given: string | undefined, lab: Lab): string {
   const { name, file } = lab
   if (given === undefined) return [file, join(name, file)].find((path) => statOf(path)?.isFile()) ?? file
   if (!isFolder(given)) return given
   if (statOf(join(given, file))?.isFile() === true) return join(given, file)
-  const found = candidatesOf(filesIn(given), lab).at(0)
-  if (found === undefined) throw new Unloadable(`there is no file ${file} in ${given}`)
+  const found = rankSolutionFiles(listUploads(given), lab).at(0)
+  if (found === undefined) throw new SolutionLoadError(`there is no file ${file} in ${given}`)
   return found.path
 }
 
 /** Finds the submission on a platform that grades one student at a time. The file may have a name such as `raft (1).ts`. */
-export function singleSubmission(path: string, lab: Lab): Submission {
+export function findSingleSubmission(path: string, lab: Lab): Submission {
   const isRenamed = statOf(path) === undefined && basename(path) === lab.file && isFolder(dirname(path))
   const copies = isRenamed
-    ? filesIn(dirname(path)).filter(({ name }) => copyOf(name, lab.file) !== undefined)
+    ? listUploads(dirname(path)).filter(({ name }) => parseCopyNumber(name, lab.file) !== undefined)
     : []
-  const [file = path, ...passedOver] = candidatesOf(copies, lab).map((one) => one.path)
-  return { student: stemOf(basename(path)), file, passedOver }
+  const [file = path, ...passedOver] = rankSolutionFiles(copies, lab).map((one) => one.path)
+  return { student: stripExtension(basename(path)), file, passedOver }
 }
 
 /** Returns the entries of a folder. A folder with the downloads of several students, such as an unpacked archive, is replaced by its entries. */
-function entriesOf(folder: string, out: string): string[] {
-  return namesIn(folder).flatMap((name) => {
+function listSubmissionEntries(folder: string, out: string): string[] {
+  return listFolder(folder).flatMap((name) => {
     const path = join(folder, name)
     if (relative(path, out) === '') return []
-    if (!isFolder(path) || platformName(name)) return [path]
-    const owners = new Set(namesIn(path).flatMap((one) => platformName(one)?.owner ?? []))
-    return owners.size > 1 ? entriesOf(path, out) : [path]
+    if (!isFolder(path) || parseSubmissionName(name)) return [path]
+    const owners = new Set(listFolder(path).flatMap((one) => parseSubmissionName(one)?.owner ?? []))
+    return owners.size > 1 ? listSubmissionEntries(path, out) : [path]
   })
 }
 
-function filesOf(path: string): Owned[] {
+function listStudentUploads(path: string): StudentUpload[] {
   const entry = basename(path)
-  const { attempt = 0, upload = 0, file = entry } = platformName(entry) ?? {}
+  const { attempt = 0, upload = 0, file = entry } = parseSubmissionName(entry) ?? {}
   if (!isFolder(path)) return [{ path, name: file, depth: 0, attempt, upload, entry, isLoose: true }]
-  return filesIn(path).map((one) => {
-    const { file: name = one.name, ...inner } = platformName(one.name) ?? {}
+  return listUploads(path).map((one) => {
+    const { file: name = one.name, ...inner } = parseSubmissionName(one.name) ?? {}
     return { attempt, upload, ...inner, ...one, name, entry, isLoose: false }
   })
 }
 
-function submissionOf(entries: readonly string[], lab: Lab): Submission {
-  const files = entries.flatMap(filesOf)
-  const candidates = candidatesOf(files, lab) as Owned[]
+function buildSubmission(entries: readonly string[], lab: Lab): Submission {
+  const files = entries.flatMap(listStudentUploads)
+  const candidates = rankSolutionFiles(files, lab) as StudentUpload[]
   const chosen = candidates.at(0)
   const archive = files.find(({ name, attempt = 0 }) => isArchive(name) && attempt > (chosen?.attempt ?? -1))
   const loose = files.filter(({ isLoose, attempt }) => isLoose && attempt === chosen?.attempt)
   const entry = chosen?.entry ?? basename(entries[0])
   return {
-    student: chosen?.isLoose ? stemOf(entry) : entry,
+    student: chosen?.isLoose ? stripExtension(entry) : entry,
     file: chosen?.path,
     passedOver: candidates.slice(1).map(({ path }) => path),
     archive: archive?.path,
@@ -96,7 +104,7 @@ function submissionOf(entries: readonly string[], lab: Lab): Submission {
  * @param out - the folder for grades, which is not a submission
  * @throws InputError when the folder has no submissions, or two of one student that no platform has named
  */
-export function submissionsIn(
+export function findSubmissions(
   folder: string,
   out: string,
   lab: Lab,
@@ -104,17 +112,17 @@ export function submissionsIn(
   if (!isFolder(folder)) throw new InputError('--grade', `there is no folder ${folder}`)
   const students = new Map<string, string[]>()
   const others: string[] = []
-  for (const path of entriesOf(folder, out)) {
+  for (const path of listSubmissionEntries(folder, out)) {
     const name = basename(path)
-    const owner = platformName(name)?.owner
-    const key = owner ?? (isFolder(path) ? name : stemOf(name))
+    const owner = parseSubmissionName(name)?.owner
+    const key = owner ?? (isFolder(path) ? name : stripExtension(name))
     if (owner === undefined && !isFolder(path) && !isSource(name)) others.push(relative(folder, path))
     else if (owner === undefined && students.has(key))
       throw new InputError('--grade', `${folder} has two submissions of ${key}`)
     else students.set(key, [...(students.get(key) ?? []), path])
   }
   if (students.size > 0)
-    return { found: [...students.values()].map((paths) => submissionOf(paths, lab)), others }
+    return { found: [...students.values()].map((paths) => buildSubmission(paths, lab)), others }
   throw new InputError(
     '--grade',
     `${folder} has no submissions: neither files such as ann.ts, nor folders such as ann/`,

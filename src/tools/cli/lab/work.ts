@@ -3,30 +3,30 @@ import { InputError } from '../../../engine/input/index.js'
 import { withAdvice } from '../../lab/advice.js'
 import { isInputError } from '../../files/bad-input.js'
 import { formatTime } from '../../report/text/times.js'
-import { plain } from '../../report/values.js'
+import { formatPlain } from '../../report/values.js'
 import { ownEntries } from '../../load/module.js'
-import { storyLines } from '../output/layout.js'
+import { formatLabelledExplanation } from '../output/layout.js'
 import { buildExplanation } from '../../campaign/failure-record.js'
-import { sentence } from '../sentence.js'
-import type { JudgeTask, Message, Result } from './judging.js'
+import { formatCliError } from '../sentence.js'
+import type { GradingTask, GraderMessage, PropertyResult } from './judging.js'
 import { loadLab } from './labs.js'
-import { seedsOf } from './seeds.js'
+import { createSeedSource } from './seeds.js'
 import { Solution } from './solution.js'
 
 const MAX_LINES = 14
 
-type Send = (message: Message) => void
+type SendMessage = (message: GraderMessage) => void
 
 /** Grades the properties of a task in this thread, and sends each result. */
-export async function work(task: JudgeTask, send: Send): Promise<void> {
+export async function runGradingTask(task: GradingTask, send: SendMessage): Promise<void> {
   try {
-    await judgeEach(task, send)
+    await gradeEachProperty(task, send)
   } catch (error) {
-    send(isInputError(error) ? { error: sentence(error) } : { unjudged: sentence(error) })
+    send(isInputError(error) ? { error: formatCliError(error) } : { unjudged: formatCliError(error) })
   }
 }
 
-async function judgeEach(task: JudgeTask, send: Send): Promise<void> {
+async function gradeEachProperty(task: GradingTask, send: SendMessage): Promise<void> {
   const lab = { ...(await loadLab(task.lab)), path: task.lab, entries: await ownEntries() }
   let solution: Solution
   send({ loading: true })
@@ -34,9 +34,9 @@ async function judgeEach(task: JudgeTask, send: Send): Promise<void> {
     solution = new Solution(task.file, lab, task.siblings ?? false)
   } catch (error) {
     if (!(error instanceof InputError)) throw error
-    return send({ stopped: sentence(error) })
+    return send({ stopped: formatCliError(error) })
   }
-  const options = { seedOf: seedsOf(task.secret), output: task.output === true }
+  const options = { seedOf: createSeedSource(task.secret), output: task.output === true }
   let { report } = task
   let isFirst = true
   for (const property of propertiesOf(lab).filter(({ name }) => task.properties.includes(name))) {
@@ -50,7 +50,7 @@ async function judgeEach(task: JudgeTask, send: Send): Promise<void> {
     if (options.output) await new Promise((written) => process.stderr.write('', written))
     send({
       judged: {
-        ...asResult(withAdvice(judgement, lab), solution),
+        ...toPropertyResult(withAdvice(judgement, lab), solution),
         ...(isReported && { report: report! }),
       },
     })
@@ -65,7 +65,7 @@ async function writeReport(path: string, { property, scenario, result }: Judgeme
   return writeRunReport(path, { scenario: { ...scenario, name: property.name } }, result, {})
 }
 
-function asResult(judgement: Judgement, solution: Solution): Result {
+function toPropertyResult(judgement: Judgement, solution: Solution): PropertyResult {
   const { property, verdict, message, seed, method, helpers = [], thrown, change, heard, result } = judgement
   const { name, points, rule } = property
   const placed = (one: string): string => {
@@ -75,9 +75,9 @@ function asResult(judgement: Judgement, solution: Solution): Result {
   const happened =
     heard === undefined
       ? result?.trace
-        ? storyLines(buildExplanation(result))
+        ? formatLabelledExplanation(buildExplanation(result))
         : []
-      : conversationLines(heard, judgement.tested)
+      : formatConversation(heard, judgement.tested)
   return {
     name,
     points: verdict === 'pass' ? points : 0,
@@ -95,13 +95,15 @@ function asResult(judgement: Judgement, solution: Solution): Result {
 }
 
 /** Formats the last messages between the grader and the server. Repeats without new input, such as heartbeats, are collapsed into a count. */
-function conversationLines(lines: readonly Line[], tested = 'n1'): string[] {
+function formatConversation(lines: readonly Line[], tested = 'n1'): string[] {
   if (lines.length === 0) return [`${tested} hears nothing and says nothing`]
   const shown: { at: number; text: string; times: number }[] = []
   let recent = new Map<string, (typeof shown)[number]>()
   for (const { at, from, to, body } of lines) {
     const text =
-      to === undefined ? `${from} crashes; only its disk survives` : `${from} → ${to}  ${plain(body, 130)}`
+      to === undefined
+        ? `${from} crashes; only its disk survives`
+        : `${from} → ${to}  ${formatPlain(body, 130)}`
     if (!recent.has(text)) {
       if (to === undefined || to === tested) recent = new Map()
       shown.push({ at, text, times: 0 })

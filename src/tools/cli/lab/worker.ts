@@ -3,25 +3,25 @@
  * time depends on the machine, so exceeding it leaves a property ungraded.
  */
 import { isMainThread, parentPort, Worker, workerData } from 'node:worker_threads'
-import { overdueAfter } from '../threads/watch.js'
-import type { JudgeTask, Message } from './judging.js'
+import { readOverdueMs } from '../threads/watch.js'
+import type { GradingTask, GraderMessage } from './judging.js'
 
 /** The limit of the heap. The whole process may use twice as much, for example in typed arrays. */
-const MEMORY_MB = 512
+const MAX_HEAP_MB = 512
 
 /** The interval at which memory and CPU usage are measured. */
-const PAUSE = 50
+const USAGE_POLL_MS = 50
 
-const TOO_BIG = `the solution needs more than ${MEMORY_MB} MB of memory`
+const OUT_OF_MEMORY_MESSAGE = `the solution needs more than ${MAX_HEAP_MB} MB of memory`
 
-function supervise(task: JudgeTask): void {
-  const send = (message: Message): void => void process.send!(message)
+function supervise(task: GradingTask): void {
+  const send = (message: GraderMessage): void => void process.send!(message)
   const worker = new Worker(new URL(import.meta.url), {
     workerData: task,
-    resourceLimits: { maxOldGenerationSizeMb: MEMORY_MB },
+    resourceLimits: { maxOldGenerationSizeMb: MAX_HEAP_MB },
   })
   let since = process.cpuUsage()
-  worker.on('message', (message: Message) => {
+  worker.on('message', (message: GraderMessage) => {
     since = process.cpuUsage()
     send(message)
   })
@@ -29,26 +29,26 @@ function supervise(task: JudgeTask): void {
   worker.on('error', (error: NodeJS.ErrnoException | null) =>
     send(
       error?.code === 'ERR_WORKER_OUT_OF_MEMORY'
-        ? { stopped: TOO_BIG }
+        ? { stopped: OUT_OF_MEMORY_MESSAGE }
         : { unjudged: `the grader has failed: ${String(error)}` },
     ),
   )
   worker.on('exit', () => send({ stopped: 'the solution waits for something that can never happen' }))
-  const most = overdueAfter()
+  const most = readOverdueMs()
   setInterval(() => {
     const { user, system } = process.cpuUsage(since)
-    if (process.memoryUsage.rss() > 2 * MEMORY_MB * 2 ** 20) send({ stopped: TOO_BIG })
+    if (process.memoryUsage.rss() > 2 * MAX_HEAP_MB * 2 ** 20) send({ stopped: OUT_OF_MEMORY_MESSAGE })
     else if (user + system > most * 1000)
       send({
         unjudged: `it needs more than ${most / 1000} s of CPU time on this machine; SEEDBED_PATIENCE sets this limit in ms`,
       })
-  }, PAUSE)
+  }, USAGE_POLL_MS)
   // `process.exit` would wait for a thread that may never return.
   process.on('disconnect', () => process.kill(process.pid, 'SIGKILL'))
 }
 
 if (isMainThread) process.once('message', supervise)
 else {
-  const { work } = await import('./work.js')
-  await work(workerData as JudgeTask, (message) => parentPort!.postMessage(message))
+  const { runGradingTask } = await import('./work.js')
+  await runGradingTask(workerData as GradingTask, (message) => parentPort!.postMessage(message))
 }

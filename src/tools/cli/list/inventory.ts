@@ -3,8 +3,8 @@ import { buildModel } from 'seedbed/explore'
 import { explorables, mutants, scenarios } from 'seedbed/scenarios'
 import { unknownWord } from '../../../engine/input/index.js'
 import { colour, print, printJson } from '../output/print.js'
-import { label } from '../output/layout.js'
-import { wrapped } from '../output/table.js'
+import { formatLabel } from '../output/layout.js'
+import { wrapWords } from '../output/table.js'
 
 /** A scenario in the list. */
 export interface ListedScenario {
@@ -31,7 +31,7 @@ export interface ListedModel {
 }
 
 /** The mutants of a protocol. */
-export interface Family {
+export interface MutantFamily {
   readonly family: string
   readonly mutants: readonly Mutant[]
 }
@@ -40,7 +40,7 @@ export interface Family {
 export interface Inventory {
   readonly scenarios: readonly ListedScenario[]
   readonly models: readonly ListedModel[]
-  readonly families: readonly Family[]
+  readonly families: readonly MutantFamily[]
 }
 
 /**
@@ -48,7 +48,7 @@ export interface Inventory {
  *
  * @throws InputError for an unknown name
  */
-export function inventory(names: readonly string[]): Inventory {
+export function collectInventory(names: readonly string[]): Inventory {
   const all: Inventory = {
     scenarios: scenarios.map((scenario) => {
       const { name, summary, parameters, choices = {} } = scenario
@@ -59,9 +59,9 @@ export function inventory(names: readonly string[]): Inventory {
         summary,
         parameters,
         choices,
-        checks: named(checks),
-        conformanceRules: named(checks.filter(({ kind }) => kind === 'conformance')),
-        sometimes: named(sometimes),
+        checks: getNames(checks),
+        conformanceRules: getNames(checks.filter(({ kind }) => kind === 'conformance')),
+        sometimes: getNames(sometimes),
         reliesOn: [...messages.map((type) => `messages of type ${type}`), ...also],
       }
     }),
@@ -72,8 +72,8 @@ export function inventory(names: readonly string[]): Inventory {
         model: name,
         summary,
         parameters,
-        properties: named(model.properties),
-        variants: named(variants),
+        properties: getNames(model.properties),
+        variants: getNames(variants),
       }
     }),
     families: [...new Set(mutants.map(({ family }) => family))].map((family) => ({
@@ -81,10 +81,10 @@ export function inventory(names: readonly string[]): Inventory {
       mutants: mutants.filter((mutant) => mutant.family === family),
     })),
   }
-  return names.length === 0 ? all : chosen(all, names)
+  return names.length === 0 ? all : filterInventory(all, names)
 }
 
-function chosen(all: Inventory, names: readonly string[]): Inventory {
+function filterInventory(all: Inventory, names: readonly string[]): Inventory {
   const known = [
     ...all.scenarios.map(({ scenario }) => scenario),
     ...all.models.map(({ model }) => model),
@@ -100,7 +100,7 @@ function chosen(all: Inventory, names: readonly string[]): Inventory {
   }
 }
 
-function named(those: readonly { readonly name: string }[]): string[] {
+function getNames(those: readonly { readonly name: string }[]): string[] {
   return those.map(({ name }) => name)
 }
 
@@ -118,7 +118,7 @@ export function printDetails({ scenarios, models, families }: Inventory): void {
     sometimes,
     reliesOn,
   } of scenarios)
-    printOne(scenario, summary, parameters, {
+    printItem(scenario, summary, parameters, {
       choices: Object.entries(choices).map(([name, values]) => `${name}=${values.join('|')}`),
       checks: checks.filter((name) => !conformanceRules.includes(name)),
       rules: conformanceRules,
@@ -126,20 +126,20 @@ export function printDetails({ scenarios, models, families }: Inventory): void {
       'relies on': reliesOn,
     })
   for (const { model, summary, parameters, properties, variants } of models)
-    printOne(`${model} (explore)`, summary, parameters, { checks: properties, variants })
+    printItem(`${model} (explore)`, summary, parameters, { checks: properties, variants })
   for (const { family, mutants } of families) {
     print(colour.bold(`${family} (mutants)`))
     print()
     for (const { name, difficulty, scenario, summary, caughtBy, source } of mutants) {
       print(`  ${colour.bold(name)} · ${difficulty} · ${scenario} · ${caughtBy}`)
-      for (const line of wrapped([...summary.split(' '), ...`(${source})`.split(' ')], WIDTH - 4))
+      for (const line of wrapWords([...summary.split(' '), ...`(${source})`.split(' ')], WIDTH - 4))
         print(`    ${line}`)
     }
     print()
   }
 }
 
-function printOne(
+function printItem(
   name: string,
   summary: string,
   parameters: Parameters,
@@ -147,18 +147,18 @@ function printOne(
 ): void {
   const defaults = Object.entries(parameters).map(([key, value]) => `${key}=${value}`)
   print(colour.bold(name))
-  for (const line of wrapped(summary.split(' '), WIDTH - 4)) print(`  ${line}`)
-  printPart('set', defaults)
+  for (const line of wrapWords(summary.split(' '), WIDTH - 4)) print(`  ${line}`)
+  printLabelledList('set', defaults)
   for (const [part, names] of Object.entries(parts))
-    printPart(
+    printLabelledList(
       part,
       names.map((one, i) => (i < names.length - 1 ? `${one},` : one)),
     )
   print()
 }
 
-function printPart(part: string, words: readonly string[]): void {
-  wrapped(words, WIDTH - 14).forEach((line, i) => print(`${label(i === 0 ? part : '')}${line}`))
+function printLabelledList(part: string, words: readonly string[]): void {
+  wrapWords(words, WIDTH - 14).forEach((line, i) => print(`${formatLabel(i === 0 ? part : '')}${line}`))
 }
 
 /**
@@ -166,8 +166,8 @@ function printPart(part: string, words: readonly string[]): void {
  *
  * @throws InputError for an unknown name
  */
-export function list(names: readonly string[], json: boolean): void {
-  const found = inventory(names)
+export function printInventory(names: readonly string[], json: boolean): void {
+  const found = collectInventory(names)
   if (!json) return printDetails(found)
   found.scenarios.forEach(printJson)
   found.models.forEach(printJson)

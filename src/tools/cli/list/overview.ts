@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { listScenariosByFamily } from '../../load/scenario-names.js'
 import { colour, print } from '../output/print.js'
-import { wrapped } from '../output/table.js'
+import { wrapWords } from '../output/table.js'
 
 /** A summary of the built-in scenarios and models. */
 export interface Overview {
@@ -11,7 +11,7 @@ export interface Overview {
 }
 
 /** The overview that the build has stored, because loading all scenarios takes several times longer than the rest of the command. */
-const stored = new URL('overview.json', import.meta.url)
+const PREBUILT_OVERVIEW_URL = new URL('overview.json', import.meta.url)
 
 /** Loads all scenarios, models and mutants, and returns their overview. */
 export async function collectOverview(): Promise<Overview> {
@@ -26,37 +26,37 @@ export async function collectOverview(): Promise<Overview> {
   }
 }
 
-const FIRST = ['paxos', 'raft', 'two-phase-commit', 'circuit-breaker']
+const FEATURED_FAMILIES = ['paxos', 'raft', 'two-phase-commit', 'circuit-breaker']
 const WIDTH = 100
-const NAMES = 26
+const NAME_COLUMN_WIDTH = 26
 
 /** Prints the names of all scenarios by their protocols, the four best known first. */
 export async function printOverview(): Promise<void> {
-  const { families, models } = existsSync(stored)
-    ? (JSON.parse(readFileSync(stored, 'utf8')) as Overview)
+  const { families, models } = existsSync(PREBUILT_OVERVIEW_URL)
+    ? (JSON.parse(readFileSync(PREBUILT_OVERVIEW_URL, 'utf8')) as Overview)
     : await collectOverview()
   const rows = families.map(([name, scenarios, mutants]) => ({
     name,
     head: `${name} (${mutants})`,
     scenarios,
   }))
-  const first = FIRST.flatMap((wanted) => rows.filter(({ name }) => name === wanted))
-  heading('Begin with these', 'seedbed run SCENARIO', '')
-  for (const { head, scenarios } of first) row(head, scenarios)
-  heading('More protocols and systems', 'seedbed run SCENARIO')
-  for (const one of rows) if (!first.includes(one)) row(one.head, one.scenarios)
-  heading('Small models', 'seedbed explore MODEL')
-  row('every state', models)
+  const first = FEATURED_FAMILIES.flatMap((wanted) => rows.filter(({ name }) => name === wanted))
+  printHeading('Begin with these', 'seedbed run SCENARIO', '')
+  for (const { head, scenarios } of first) printRow(head, scenarios)
+  printHeading('More protocols and systems', 'seedbed run SCENARIO')
+  for (const one of rows) if (!first.includes(one)) printRow(one.head, one.scenarios)
+  printHeading('Small models', 'seedbed explore MODEL')
+  printRow('every state', models)
   print('\nIn brackets: the number of known bugs (mutants). seedbed mutants --family raft runs them.')
   print('seedbed list raft-kv describes a scenario, and seedbed list raft the mutants of a protocol.')
 }
 
-function heading(title: string, command: string, before = '\n'): void {
+function printHeading(title: string, command: string, before = '\n'): void {
   print(`${before}${colour.bold(title)} · ${command}`)
 }
 
-function row(head: string, names: readonly string[]): void {
-  const lines = wrapped(names, WIDTH - 2 - NAMES)
+function printRow(head: string, names: readonly string[]): void {
+  const lines = wrapWords(names, WIDTH - 2 - NAME_COLUMN_WIDTH)
   for (const [i, line] of (lines.length > 0 ? lines : ['']).entries())
-    print(`  ${(i === 0 ? head : '').padEnd(NAMES)}${line}`.trimEnd())
+    print(`  ${(i === 0 ? head : '').padEnd(NAME_COLUMN_WIDTH)}${line}`.trimEnd())
 }

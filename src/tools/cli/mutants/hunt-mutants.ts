@@ -7,16 +7,16 @@ import { assertWritableFolder } from '../../files/write-whole.js'
 import { kindOfCatcher, loadMutants, type Target } from '../../load/mutant.js'
 import { loadScenario } from '../../load/scenario.js'
 import { Exit } from '../exit-code.js'
-import { keepFailure, keepShrunk } from '../files/keep-failures.js'
+import { saveFailure, saveShrunkFailure } from '../files/keep-failures.js'
 import { colour, print, printJson } from '../output/print.js'
 import { Progress } from '../output/progress.js'
-import { count, table } from '../output/table.js'
+import { formatThousands, formatTable } from '../output/table.js'
 import { Interrupt } from '../supervised/supervision.js'
-import { startThreads, thisThread, type Threads } from '../threads/pool.js'
+import { startThreads, currentThreadPool, type ThreadPool } from '../threads/pool.js'
 import type { HuntOutcome } from '../threads/tasks.js'
 
 /** A mutant, the results of its campaigns, and the stored failure of the first one that caught it. */
-export interface Hunted extends KeptHunt {
+export interface MutantResult extends SavedMutantFailure {
   readonly mutant: Mutant
   /** The kind of the check that must catch it. */
   readonly kind: NonNullable<Check['kind']>
@@ -24,12 +24,12 @@ export interface Hunted extends KeptHunt {
 }
 
 /** Returns the number of faults, operations and decisions in a plan. */
-export function eventsOf({ faults, operations, decisions }: PlanSize): number {
+export function countPlanEvents({ faults, operations, decisions }: PlanSize): number {
   return faults + operations + decisions
 }
 
 /** Returns the median number of runs until the mutant was caught. Returns null if at least half of the campaigns did not catch it. */
-export function medianRuns(outcomes: readonly HuntOutcome[]): number | null {
+export function getMedianRuns(outcomes: readonly HuntOutcome[]): number | null {
   const runs = outcomes
     .map(({ seed, runs: needed }) => (seed === undefined ? Infinity : needed))
     .sort((a, b) => a - b)
@@ -39,7 +39,7 @@ export function medianRuns(outcomes: readonly HuntOutcome[]): number | null {
 }
 
 /** Returns how many runs were ended by other checks, by check. */
-export function othersFirst(outcomes: readonly HuntOutcome[]): Record<string, number> {
+export function countOtherViolations(outcomes: readonly HuntOutcome[]): Record<string, number> {
   const sum: Record<string, number> = {}
   for (const { others } of outcomes)
     for (const [check, runs] of Object.entries(others)) sum[check] = (sum[check] ?? 0) + runs
@@ -47,7 +47,12 @@ export function othersFirst(outcomes: readonly HuntOutcome[]): Record<string, nu
 }
 
 /** Prints the results as a table, and how many mutants were caught. */
-export function printHunts(hunted: readonly Hunted[], asked: number, runs: number, campaigns: number): void {
+export function printMutantResults(
+  hunted: readonly MutantResult[],
+  asked: number,
+  runs: number,
+  campaigns: number,
+): void {
   const rows = hunted.map(({ mutant, kind, outcomes, shrunk }) => {
     const { name, caughtBy } = mutant
     const { difficulty = '-' } = mutant as Partial<Mutant>
@@ -60,12 +65,12 @@ export function printHunts(hunted: readonly Hunted[], asked: number, runs: numbe
           : 'no check'
     const paint = caught.length === outcomes.length ? colour.green : colour.red
     const plan = caught[0]?.planEvents ?? '-'
-    const small = shrunk === undefined ? '-' : eventsOf(shrunk.after)
-    return [name, difficulty, caughtBy, paint(by), medianRuns(outcomes) ?? '-', plan, small, kind]
+    const small = shrunk === undefined ? '-' : countPlanEvents(shrunk.after)
+    return [name, difficulty, caughtBy, paint(by), getMedianRuns(outcomes) ?? '-', plan, small, kind]
   })
-  print(table(['mutant', 'level', 'expected', 'caught by', 'runs', 'plan', 'shrunk', 'kind'], rows))
+  print(formatTable(['mutant', 'level', 'expected', 'caught by', 'runs', 'plan', 'shrunk', 'kind'], rows))
   for (const { mutant, outcomes } of hunted) {
-    const others = Object.entries(othersFirst(outcomes))
+    const others = Object.entries(countOtherViolations(outcomes))
     if (outcomes.every(({ seed }) => seed !== undefined) || others.length === 0) continue
     print(
       `\n  ${mutant.name} was caught by other checks: ${others.map(([check, times]) => `${check} (${times} runs)`).join(', ')}`,
@@ -75,46 +80,46 @@ export function printHunts(hunted: readonly Hunted[], asked: number, runs: numbe
   const byRules = good.filter(({ kind }) => kind === 'conformance').length
   const how = campaigns === 1 ? '' : `, median of ${campaigns} campaigns`
   print(
-    `\n${colour.bold(`${good.length} of ${hunted.length} mutants`)} caught by the expected check within ${count(runs)} runs${how}`,
+    `\n${colour.bold(`${good.length} of ${hunted.length} mutants`)} caught by the expected check within ${formatThousands(runs)} runs${how}`,
   )
   print(`${good.length - byRules} by guarantees, ${byRules} by conformance rules`)
   if (hunted.length < asked) print(`interrupted: ${asked - hunted.length} more were not tested`)
 }
 
 /** The stored failure of the first run that caught a mutant. */
-export interface KeptHunt {
+export interface SavedMutantFailure {
   /** Its failure file, if `--out` is given. */
   readonly file?: string
   readonly shrunk?: LimitedShrinkResult
 }
 
 /** The first run that caught a mutant. */
-interface Catch extends Target {
+interface CaughtMutant extends Target {
   readonly strategy: string
   readonly seed: number
 }
 
 /** Runs the seed that caught a mutant again, shrinks the failure if `shrink` is true, and writes both to `out` if it is given. */
-export async function keepHunt(
-  threads: Threads,
-  { mutant, reference, strategy, seed }: Catch,
+export async function saveMutantFailure(
+  threads: ThreadPool,
+  { mutant, reference, strategy, seed }: CaughtMutant,
   { out, shrink, signal }: { readonly out?: string; readonly shrink: boolean; readonly signal: Signal },
-): Promise<KeptHunt> {
+): Promise<SavedMutantFailure> {
   if (out === undefined && !shrink) return {}
   const { name: scenario, parameters } = await loadScenario(reference, 'scenario')
   const recorded = await threads.ask('record', { reference, parameters, mutant: mutant.name, strategy, seed })
   if (recorded === undefined) return {}
   const failure: Failure = { ...recorded.failure, scenario }
-  const file = out === undefined ? undefined : keepFailure(failure, reference, out)
+  const file = out === undefined ? undefined : saveFailure(failure, reference, out)
   if (!shrink || signal.aborted) return { ...(file !== undefined && { file }) }
-  const task = { reference, mutant: mutant.name, failure: caughtBy(mutant, failure) }
+  const task = { reference, mutant: mutant.name, failure: withExpectedCheck(mutant, failure) }
   const shrunk = await threads.ask('shrink', task, { signal })
-  if (file !== undefined && shrunk !== null) keepShrunk(shrunk, { failure, file }, reference)
+  if (file !== undefined && shrunk !== null) saveShrunkFailure(shrunk, { failure, file }, reference)
   return { ...(file !== undefined && { file }), ...(shrunk && { shrunk }) }
 }
 
 /** Returns the failure with the check that must catch the mutant, even if the run violated another check first. */
-function caughtBy({ caughtBy: check }: Mutant, failure: Failure): Failure {
+function withExpectedCheck({ caughtBy: check }: Mutant, failure: Failure): Failure {
   return failure.violation.check === check ? failure : { ...failure, violation: { check, message: '' } }
 }
 
@@ -123,20 +128,20 @@ const MAX_WORKERS_BY_DEFAULT = 4
 /** Runs the mutants of a file or of the package until they are caught, and prints the results. */
 export async function huntMutants(file: string | undefined, options: MutantsArguments): Promise<Exit> {
   const { runs, campaigns, out, shrink, json = false } = options
-  const chosen = choose(await loadMutants(file), options)
+  const chosen = selectMutants(await loadMutants(file), options)
   const strategy = strategyNamed(options.strategy, '--strategy').name
   if (out !== undefined) assertWritableFolder(out, '--out')
   const size =
     options.workers ?? Math.min(availableParallelism(), MAX_WORKERS_BY_DEFAULT, chosen.length * campaigns)
-  const threads = size === 1 ? thisThread : startThreads(size)
+  const threads = size === 1 ? currentThreadPool : startThreads(size)
   const interrupt = new Interrupt()
   const progress = new Progress()
-  const hunted: Hunted[] = []
+  const hunted: MutantResult[] = []
   let done = 0
   const progressText = (): string =>
     `${done}/${chosen.length * campaigns} campaigns · ${hunted.length} mutants finished`
   try {
-    const hunts = new Lanes(threads.size, interrupt)
+    const hunts = new ConcurrencyLimiter(threads.size, interrupt)
     const work = chosen.map(async ({ mutant, reference }) => {
       const outcomes = await Promise.all(
         Array.from({ length: campaigns }, (_, k) =>
@@ -159,18 +164,20 @@ export async function huntMutants(file: string | undefined, options: MutantsArgu
       const seed = complete.find((outcome) => outcome.seed !== undefined)?.seed
       const keeping = { shrink, signal: interrupt, ...(out !== undefined && { out }) }
       const kept =
-        seed === undefined ? {} : await keepHunt(threads, { mutant, reference, strategy, seed }, keeping)
+        seed === undefined
+          ? {}
+          : await saveMutantFailure(threads, { mutant, reference, strategy, seed }, keeping)
       const kind = await kindOfCatcher({ mutant, reference })
-      const one: Hunted = { mutant, kind, outcomes: complete, ...kept }
+      const one: MutantResult = { mutant, kind, outcomes: complete, ...kept }
       hunted.push(one)
       if (!json) return
       progress.clear()
-      printJson(asJson(one))
+      printJson(mutantResultToJson(one))
     })
     await Promise.all(work)
     progress.clear()
     const inOrder = chosen.flatMap(({ mutant }) => hunted.filter((one) => one.mutant === mutant))
-    if (!json) printHunts(inOrder, chosen.length, runs, campaigns)
+    if (!json) printMutantResults(inOrder, chosen.length, runs, campaigns)
     if (inOrder.some((one) => !wasCaught(one))) return Exit.failed
     return inOrder.length < chosen.length ? Exit.interrupted : Exit.passed
   } finally {
@@ -180,7 +187,7 @@ export async function huntMutants(file: string | undefined, options: MutantsArgu
   }
 }
 
-function choose(all: readonly Target[], { family, only }: MutantsArguments): readonly Target[] {
+function selectMutants(all: readonly Target[], { family, only }: MutantsArguments): readonly Target[] {
   const families = [...new Set(all.map(({ mutant }) => mutant.family))]
   if (family !== undefined && !families.includes(family)) {
     throw unknownWord('--family', family, families, 'a protocol with mutants')
@@ -196,7 +203,7 @@ function choose(all: readonly Target[], { family, only }: MutantsArguments): rea
 }
 
 /** Limits how many tasks run at the same time. Tasks start in order, and none after an interruption. */
-class Lanes {
+class ConcurrencyLimiter {
   private busy = 0
   private readonly waiting: (() => void)[] = []
 
@@ -221,11 +228,11 @@ class Lanes {
   }
 }
 
-function wasCaught({ outcomes }: Hunted): boolean {
+function wasCaught({ outcomes }: MutantResult): boolean {
   return outcomes.every(({ seed }) => seed !== undefined)
 }
 
-function asJson(hunted: Hunted): object {
+function mutantResultToJson(hunted: MutantResult): object {
   const { mutant, kind, outcomes, file, shrunk } = hunted
   const first = outcomes.find(({ seed }) => seed !== undefined)
   return {
@@ -236,15 +243,15 @@ function asJson(hunted: Hunted): object {
     expected: mutant.caughtBy,
     kind,
     caughtBy: wasCaught(hunted) ? mutant.caughtBy : null,
-    medianRuns: medianRuns(outcomes),
+    medianRuns: getMedianRuns(outcomes),
     runs: outcomes.map(({ seed, runs }) => (seed === undefined ? null : runs)),
     planEvents: first?.planEvents ?? null,
-    shrunkEvents: shrunk === undefined ? null : eventsOf(shrunk.after),
+    shrunkEvents: shrunk === undefined ? null : countPlanEvents(shrunk.after),
     ...(shrunk && {
       shrunk: { ...shrunk.after, minimal: shrunk.minimal, exhausted: shrunk.exhausted, runs: shrunk.runs },
     }),
     seed: first?.seed ?? null,
-    others: othersFirst(outcomes),
+    others: countOtherViolations(outcomes),
     file: file ?? null,
   }
 }

@@ -10,9 +10,9 @@ import { Exit } from '../exit-code.js'
 import { print, printJson, printNote } from '../output/print.js'
 import { Progress } from '../output/progress.js'
 import { Interrupt } from '../supervised/supervision.js'
-import { plantingLines } from './planting-text.js'
+import { formatMutationReport } from './planting-text.js'
 
-export interface PlantArguments {
+export interface MutateFilesArguments {
   /** The files to mutate; true if `--plant` has no value. */
   readonly plant: true | readonly string[]
   readonly runs?: number | undefined
@@ -23,7 +23,7 @@ export interface PlantArguments {
 }
 
 /** Mutates the code that a scenario runs, and prints the mutations that its checks miss. */
-export async function plantFiles(file: string | undefined, options: PlantArguments): Promise<Exit> {
+export async function mutateFiles(file: string | undefined, options: MutateFilesArguments): Promise<Exit> {
   const reference = file === undefined ? undefined : parseRunnable(file)
   if (reference?.file === undefined)
     throw new InputError(
@@ -52,7 +52,7 @@ export async function plantFiles(file: string | undefined, options: PlantArgumen
     const planting = await runMutationTests({ ...task, workers, signal, onProgress })
     progress.clear()
     if (options.json) printJson({ scenario: scenario.name, seeds, ...planting })
-    else print(plantingLines(planting, scenario.name, seeds).join('\n'))
+    else print(formatMutationReport(planting, scenario.name, seeds).join('\n'))
     return planting.skipped > 0 ? Exit.interrupted : Exit.passed
   } finally {
     progress.clear()

@@ -6,15 +6,15 @@ import { formatDifferentBugNote, type ExplanationLines } from '../../campaign/ex
 import { describePlace } from '../../report/text/violation-place.js'
 import { replayCommand } from '../../files/quoted.js'
 import { formatTime } from '../../report/text/times.js'
-import { type Exit, EXIT_OF } from '../exit-code.js'
-import { continueCommand, shrunkLine } from '../shrink/shrunk-line.js'
-import { label, storyLines } from './layout.js'
+import { type Exit, EXIT_BY_VERDICT } from '../exit-code.js'
+import { formatResumeCommand, formatShrinkSummary } from '../shrink/shrunk-line.js'
+import { formatLabel, formatLabelledExplanation } from './layout.js'
 import { colour } from './print.js'
-import { count, table } from './table.js'
+import { formatThousands, formatTable } from './table.js'
 import { withRelativePaths } from '../../files/relative-paths.js'
 
 /** Returns a table of faults: how often each was injected, and how often it had an effect. */
-export function faultsTable(faults: FaultCounts): string {
+export function formatFaultsTable(faults: FaultCounts): string {
   const names = Object.keys(faults).sort()
   if (names.length === 0) return '  no faults'
   const columns = names.some((name) => faults[name].notApplied !== undefined) ? 4 : 3
@@ -22,30 +22,30 @@ export function faultsTable(faults: FaultCounts): string {
     const { injected, effective, notApplied = 0 } = faults[name]
     return [name, injected, effective, notApplied].slice(0, columns)
   })
-  const text = table(['fault', 'injected', 'effective', 'not applied'].slice(0, columns), rows)
+  const text = formatTable(['fault', 'injected', 'effective', 'not applied'].slice(0, columns), rows)
   return columns === 3
     ? text
     : `${text}\n  Faults that damage data do not reach the files of an installed server.`
 }
 
 /** Returns a table of the errors that service methods threw and their callers received. */
-export function thrownTable(thrown: readonly ThrownError[], isSample = false): string {
+export function formatThrownErrors(thrown: readonly ThrownError[], isSample = false): string {
   const rows = thrown
-    .slice(0, MAX_THROWN)
+    .slice(0, MAX_THROWN_ERRORS)
     .map(({ error, place = '', times }) => [error.slice(0, 80), place, times])
   const more = thrown.length - rows.length
-  return table(
+  return formatTable(
     ['services threw', 'at', isSample ? 'times in a sample' : 'times'],
     more > 0 ? [...rows, [`and ${more} others`, '', '']] : rows,
   )
 }
 
 /** Formats the operation counts by outcome. Adds a note if they differ from the counts in the table of HTTP responses. */
-export function operationsLines(
+export function formatOperationCounts(
   { ok, fail, info, open }: { ok: number; fail: number; info: number; open: number },
   traffic: RunResult['traffic'],
 ): string[] {
-  const line = `${label('asked')}ok ${ok} · failed ${fail} · outcome unknown ${info} · not answered ${open}`
+  const line = `${formatLabel('asked')}ok ${ok} · failed ${fail} · outcome unknown ${info} · not answered ${open}`
   const sent = (traffic?.answers ?? []).flatMap(({ from, statuses }) =>
     from === 'clients' ? Object.values(statuses) : [],
   )
@@ -53,30 +53,32 @@ export function operationsLines(
   if (all === 0 || (all === ok && fail + info + open === 0)) return [line]
   const reason =
     'these are operations as their clients saw them; the table counts HTTP answers as they were sent, also lost and late ones'
-  return [line, `${label('')}${colour.dim(reason)}`]
+  return [line, `${formatLabel('')}${colour.dim(reason)}`]
 }
 
 /** Returns a line with the installed programs that nodes used; none if there are none. */
-export function softwareLines(software: Readonly<Record<string, string>> = {}): string[] {
+export function formatSoftware(software: Readonly<Record<string, string>> = {}): string[] {
   const nodesOf = (name: string): string[] => Object.keys(software).filter((node) => software[node] === name)
   const all = [...new Set(Object.values(software))].map((name) => `${nodesOf(name).join(' ')} ${name}`)
-  return all.length === 0 ? [] : [`${label('programs')}${all.join(', ')}`]
+  return all.length === 0 ? [] : [`${formatLabel('programs')}${all.join(', ')}`]
 }
 
 /** Returns a hint for each long timer that never fired, because a campaign without it may not test what it should. */
-export function timerLines(longTimers: Readonly<Record<string, boolean>> = {}): string[] {
+export function formatUnfiredTimers(longTimers: Readonly<Record<string, boolean>> = {}): string[] {
   const missing = Object.keys(longTimers).filter((timer) => !longTimers[timer])
-  return missing.map((timer) => `${label('hint')}${timer} never fired: a longer \`duration\` would test it`)
+  return missing.map(
+    (timer) => `${formatLabel('hint')}${timer} never fired: a longer \`duration\` would test it`,
+  )
 }
 
 /** Returns a hint that names the parts of a plan that had no effect, if there are any. */
-export function unusedLines(unused: RunResult['unused']): string[] {
+export function formatUnusedPlanEntries(unused: RunResult['unused']): string[] {
   if (unused === undefined) return []
   const [, ...entries] = describePlan({ faults: [], operations: [], ...unused })
-  return [`${label('hint')}the plan has entries without effect: ${entries.join('; ')}`]
+  return [`${formatLabel('hint')}the plan has entries without effect: ${entries.join('; ')}`]
 }
 
-const MAX_THROWN = 10
+const MAX_THROWN_ERRORS = 10
 
 /** The parts of a failure that are printed. */
 interface PrintedFailure {
@@ -88,7 +90,7 @@ interface PrintedFailure {
   readonly mayBeAnotherBug?: true | undefined
 }
 
-const NOT_YET: ExplanationLines = {
+const MISSING_EXPLANATION: ExplanationLines = {
   race: [],
   happened: ['the command was ended before it listed the steps; a replay lists them'],
 }
@@ -98,79 +100,83 @@ const NOT_YET: ExplanationLines = {
  *
  * @param shrunk - the shrunk failure, which is described instead
  */
-export function failureLines(failure: PrintedFailure, shrunk?: SavedShrunkFailure): string[] {
+export function formatFailure(failure: PrintedFailure, shrunk?: SavedShrunkFailure): string[] {
   const { seed, file } = failure
   const { violation, plan } = shrunk?.failure ?? failure
   const { at: until = Infinity } = violation
   const [first = 'nothing happens', ...rest] = [
-    ...(shrunk === undefined ? [] : [shrunkLine(shrunk)]),
+    ...(shrunk === undefined ? [] : [formatShrinkSummary(shrunk)]),
     ...describePlan(plan, { until }),
   ]
   const doubt = (shrunk ?? failure).mayBeAnotherBug ? formatDifferentBugNote(violation.check) : []
   return [
-    ...violationLines(violation, (shrunk ?? failure).story?.isOverdue),
-    `${label('seed')}${seed}`,
-    `${label('plan')}${first}`,
-    ...rest.map((line) => `${label('')}${line}`),
-    ...doubt.map((line, i) => `${label(i === 0 ? 'note' : '')}${line}`),
-    ...storyLines((shrunk ?? failure).story ?? NOT_YET),
-    ...(file === undefined ? [] : fileLines(file, shrunk?.file)),
-    ...(file === undefined || shrunk?.stop === undefined ? [] : [continueLine(shrunk.file ?? file)]),
+    ...formatViolation(violation, (shrunk ?? failure).story?.isOverdue),
+    `${formatLabel('seed')}${seed}`,
+    `${formatLabel('plan')}${first}`,
+    ...rest.map((line) => `${formatLabel('')}${line}`),
+    ...doubt.map((line, i) => `${formatLabel(i === 0 ? 'note' : '')}${line}`),
+    ...formatLabelledExplanation((shrunk ?? failure).story ?? MISSING_EXPLANATION),
+    ...(file === undefined ? [] : formatFailureFiles(file, shrunk?.file)),
+    ...(file === undefined || shrunk?.stop === undefined ? [] : [formatResumeHint(shrunk.file ?? file)]),
   ]
 }
 
 /** Describes a stored failure, and the reason if it could not be shrunk. */
-export function keptLines({ failure, file, shrunk, unshrunk, story }: SavedFailure): string[] {
-  const lines = failureLines({ ...failure, file, story }, shrunk)
-  return unshrunk === undefined ? lines : [...lines, `${label('not shrunk')}${withRelativePaths(unshrunk)}`]
+export function formatSavedFailure({ failure, file, shrunk, unshrunk, story }: SavedFailure): string[] {
+  const lines = formatFailure({ ...failure, file, story }, shrunk)
+  return unshrunk === undefined
+    ? lines
+    : [...lines, `${formatLabel('not shrunk')}${withRelativePaths(unshrunk)}`]
 }
 
 /** Returns the files of a failure and the command that replays it. */
-export function fileLines(file: string, shrunk?: string): string[] {
+export function formatFailureFiles(file: string, shrunk?: string): string[] {
   return [
-    `${label('file')}${file}`,
-    ...(shrunk === undefined ? [] : [`${label('shrunk')}${shrunk}`]),
-    `${label('replay')}${replayCommand(shrunk ?? file)}`,
+    `${formatLabel('file')}${file}`,
+    ...(shrunk === undefined ? [] : [`${formatLabel('shrunk')}${shrunk}`]),
+    `${formatLabel('replay')}${replayCommand(shrunk ?? file)}`,
   ]
 }
 
 /** Returns the command that continues interrupted shrinking. */
-export function continueLine(file: string): string {
-  return `${label('go on')}${continueCommand(file)}`
+export function formatResumeHint(file: string): string {
+  return `${formatLabel('go on')}${formatResumeCommand(file)}`
 }
 
 /** Describes a violation: the check, the message, the time and the node. */
-export function violationLines(
+export function formatViolation(
   { check, kind, message, at, node, stack, waiting = [] }: Violation,
   isOverdue = false,
 ): string[] {
   const when =
     at === undefined ? 'found at the end of the run' : `at ${formatTime(at)}${describePlace(node, isOverdue)}`
   return [
-    `${label('violated')}${colour.bold(check.replaceAll('\n', '\\n'))}${kind === 'conformance' ? ' (a conformance rule, not a guarantee)' : ''}`,
-    ...messageLines(message),
-    ...(stack === undefined ? [] : stack.split('\n').map((line) => `${label('')}  ${colour.dim(line)}`)),
-    `${label('when')}${when}`,
-    ...waiting.map((line, index) => `${label(index === 0 ? 'waiting' : '')}${line}`),
+    `${formatLabel('violated')}${colour.bold(check.replaceAll('\n', '\\n'))}${kind === 'conformance' ? ' (a conformance rule, not a guarantee)' : ''}`,
+    ...formatMessage(message),
+    ...(stack === undefined
+      ? []
+      : stack.split('\n').map((line) => `${formatLabel('')}  ${colour.dim(line)}`)),
+    `${formatLabel('when')}${when}`,
+    ...waiting.map((line, index) => `${formatLabel(index === 0 ? 'waiting' : '')}${line}`),
   ]
 }
 
 const MAX_LINES = 50
 
-function messageLines(message: string): string[] {
+function formatMessage(message: string): string[] {
   const lines = message.split('\n')
   const more = lines.length - MAX_LINES
-  const shown = more > 0 ? [...lines.slice(0, MAX_LINES), `and ${count(more)} more lines`] : lines
-  return shown.map((line) => `${label('')}${line}`)
+  const shown = more > 0 ? [...lines.slice(0, MAX_LINES), `and ${formatThousands(more)} more lines`] : lines
+  return shown.map((line) => `${formatLabel('')}${line}`)
 }
 
 /** Returns a verdict as one word. */
-export function verdictWord(verdict: RunVerdict): string {
+export function formatVerdict(verdict: RunVerdict): string {
   if (verdict === 'pass') return colour.green('passed')
   return verdict === 'fail' ? colour.red('failed') : colour.yellow('undecided')
 }
 
 /** Returns the exit code for the verdict of one run. */
-export function exitOfRun({ verdict }: RunResult): Exit {
-  return EXIT_OF[verdict]
+export function getRunExitCode({ verdict }: RunResult): Exit {
+  return EXIT_BY_VERDICT[verdict]
 }

@@ -2,8 +2,9 @@ import { formatExplanation, INDENT, type ExplanationLines } from '../../campaign
 import { colour } from './print.js'
 
 /** Returns a heading for the left column. */
-export function label(text: string): string {
+export function formatLabel(text: string): string {
   return `  ${colour.dim(text.padEnd(INDENT - 2))}`
 }
 
-export const storyLines = (story: ExplanationLines): string[] => formatExplanation(story, label)
+export const formatLabelledExplanation = (story: ExplanationLines): string[] =>
+  formatExplanation(story, formatLabel)

@@ -1,6 +1,6 @@
 import { clearLine, cursorTo } from 'node:readline'
 
-const EVERY_MS = 100
+const REFRESH_INTERVAL_MS = 100
 
 /** A progress line on stderr. It is shown only on a terminal. */
 export class Progress {
@@ -11,7 +11,7 @@ export class Progress {
   show(line: () => string): void {
     if (!this.stream.isTTY) return
     const now = performance.now()
-    if (now - this.last < EVERY_MS) return
+    if (now - this.last < REFRESH_INTERVAL_MS) return
     this.last = now
     this.clear()
     this.stream.write(line().slice(0, this.stream.columns - 1))

@@ -9,21 +9,21 @@ export const QUEUE_VARIABLE = 'SEEDBED_QUEUE'
  * @param given - the value of `--queue`; true or undefined if the option has none
  * @throws InputError without the password, if the address is missing or invalid
  */
-export function queueAddress(given: string | true | undefined, env = process.env): string {
+export function resolveQueueAddress(given: string | true | undefined, env = process.env): string {
   const [field, text] = typeof given === 'string' ? ['--queue', given] : [QUEUE_VARIABLE, env[QUEUE_VARIABLE]]
   if (!text) throw new InputError('--queue', `give the address of a Redis server, or set ${QUEUE_VARIABLE}`)
   const url = URL.canParse(text) ? new URL(text) : undefined
-  if (url !== undefined && isRedis(url)) return url.href
+  if (url !== undefined && isRedisUrl(url)) return url.href
   const hint = text.includes('@') ? 'Write / ? # % in a password as %2F %3F %23 %25.' : undefined
   throw invalidValue(
     field,
     'a URL such as redis://localhost:6379 or rediss://user:password@host:6380/1',
-    withoutSecrets(text),
+    redactUrl(text),
     hint,
   )
 }
 
-function isRedis({ protocol, host, pathname, hash, password, searchParams }: URL): boolean {
+function isRedisUrl({ protocol, host, pathname, hash, password, searchParams }: URL): boolean {
   // A password with `#` or `?` would end the host early, and its beginning would become the port.
   const isCut = hash !== '' || [...searchParams.keys()].some((key) => key.includes('@'))
   const isEncoded = !/%(?![0-9a-f]{2})/i.test(password)
@@ -31,7 +31,7 @@ function isRedis({ protocol, host, pathname, hash, password, searchParams }: URL
 }
 
 /** Redacts a possibly malformed URL, keeping only its scheme, host, port and path. */
-function withoutSecrets(text: string): string {
+function redactUrl(text: string): string {
   const [, scheme = '', rest] = /^(\s*[a-z][\w+.-]*:\/+)?(.*)$/is.exec(text)!
   // A query may contain `@` too, so nothing after `password=` is kept.
   const [beforeQuery, query] = rest.split(/([?&;,]\w*(?:pass|pwd|auth|token)\w*=)/i)
@@ -42,17 +42,17 @@ function withoutSecrets(text: string): string {
   return `${scheme}${place}${query === undefined ? '' : `${query}…`}`
 }
 
-const REDIS = /^(-[\w-]+=?)?(\s*(?:redis|valkey)[\w+]*:\/.*)$/is
-const QUEUE_LIKE = /^(--q[\w-]*=)(.*)$/is
+const REDIS_URL_ARGUMENT = /^(-[\w-]+=?)?(\s*(?:redis|valkey)[\w+]*:\/.*)$/is
+const MISSPELT_QUEUE_OPTION = /^(--q[\w-]*=)(.*)$/is
 
 /**
  * Removes passwords from addresses in the wrong place: after a misspelt option, or in place of a scenario. Such arguments are invalid, and errors
  * repeat them.
  */
-export function withoutMisplacedSecrets(args: readonly string[]): string[] {
+export function redactMisplacedUrls(args: readonly string[]): string[] {
   return args.map((text, i) => {
     if (args[i - 1] === '--queue' || text.startsWith('--queue=')) return text
-    const [, option = '', address] = REDIS.exec(text) ?? QUEUE_LIKE.exec(text) ?? []
-    return address === undefined ? text : `${option}${withoutSecrets(address)}`
+    const [, option = '', address] = REDIS_URL_ARGUMENT.exec(text) ?? MISSPELT_QUEUE_OPTION.exec(text) ?? []
+    return address === undefined ? text : `${option}${redactUrl(address)}`
   })
 }

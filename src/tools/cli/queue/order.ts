@@ -15,7 +15,7 @@ import type { Subject } from '../../load/subject.js'
 import { startThreads } from '../threads/pool.js'
 
 /** A run that each worker must repeat with the same files and the same result. */
-export interface Sample {
+export interface ReferenceRun {
   readonly seed: number
   /** The digest of the run. It reveals differences outside the files, such as environment variables. */
   readonly digest: string
@@ -25,7 +25,7 @@ export interface Sample {
 }
 
 /** A campaign in a queue: its scenario and seeds, and the code and versions that each worker must have. */
-export interface Order extends Omit<Subject, 'reference'> {
+export interface QueuedCampaign extends Omit<Subject, 'reference'> {
   /** A hash of everything that determines the results, so that the same command finds its campaign again. */
   readonly id: string
   /** A name, or a path that is relative to the working directory. */
@@ -36,18 +36,22 @@ export interface Order extends Omit<Subject, 'reference'> {
   /** The version of seedbed, and a hash of its code. */
   readonly seedbed: string
   /** The first seed, and each seed for which a worker has used other files. */
-  readonly samples: readonly Sample[]
+  readonly samples: readonly ReferenceRun[]
 }
 
 /** Describes a campaign with the code in the working directory. @throws InputError when its first seed cannot be run */
-export async function orderOf(subject: Subject, from: number, seeds: number): Promise<Order> {
+export async function createQueuedCampaign(
+  subject: Subject,
+  from: number,
+  seeds: number,
+): Promise<QueuedCampaign> {
   const { reference, ...settings } = subject
   if (reference.file !== undefined && !isInWorkingDirectory(reference.file))
     throw new InputError(
       '--queue',
       `${reference.file} is outside of the working directory; start this command and the workers in the folder of the project`,
     )
-  const first = await sampleOf(subject, from)
+  const first = await recordReferenceRun(subject, from)
   const scenario = writeReference(reference, process.cwd())
   const campaign = { scenario, ...settings, from, seeds, seedbed: buildName() }
   // Missing modules are excluded from the id, because their names may contain a machine-specific path.
@@ -57,24 +61,24 @@ export async function orderOf(subject: Subject, from: number, seeds: number): Pr
 }
 
 /** Runs a seed in a new thread. @throws InputError when it cannot be run */
-export async function sampleOf(subject: Subject, seed: number): Promise<Sample> {
-  const { digest, files = [], software = {} } = await probeOf({ ...subject, seed })
+export async function recordReferenceRun(subject: Subject, seed: number): Promise<ReferenceRun> {
+  const { digest, files = [], software = {} } = await runSeedInNewThread({ ...subject, seed })
   return { seed, digest, files, software: [...new Set(Object.values(software))].sort().join(', ') }
 }
 
 /** Returns the scenario configuration of a queued campaign, with paths resolved on this machine. */
-export function subjectOf({ scenario, parameters, strategy, mutant }: Order): Subject {
+export function resolveSubject({ scenario, parameters, strategy, mutant }: QueuedCampaign): Subject {
   const reference = parseReference(scenario, process.cwd())
   return { reference, parameters, strategy, ...(mutant !== undefined && { mutant }) }
 }
 
 /** Returns why the code of this machine does not fit a campaign; undefined if it fits. It loads none of this code. */
-export function otherCode(order: Order): string | undefined {
+export function findCodeMismatch(order: QueuedCampaign): string | undefined {
   const { node } = process.versions
   if (order.node !== node) return `the campaign needs Node ${order.node}, and this is Node ${node}`
   if (order.seedbed !== buildName())
     return `the campaign needs seedbed ${order.seedbed}, and this is seedbed ${buildName()}`
-  const { file } = subjectOf(order).reference
+  const { file } = resolveSubject(order).reference
   const files = order.samples.flatMap((sample) => sample.files).filter(({ kind }) => kind === 'project')
   if (
     file !== undefined &&
@@ -88,9 +92,9 @@ export function otherCode(order: Order): string | undefined {
 }
 
 /** Repeats the reference runs of a campaign, and describes the first mismatch. Returns undefined if all match. */
-export async function otherResult(order: Order): Promise<string | undefined> {
+export async function findResultMismatch(order: QueuedCampaign): Promise<string | undefined> {
   for (const { seed, digest, files, software } of order.samples) {
-    const own = await sampleOf(subjectOf(order), seed)
+    const own = await recordReferenceRun(resolveSubject(order), seed)
     if (own.software !== software) return `the campaign needs ${software}, and this is ${own.software}`
     const ownKeys = new Set(own.files.map(keyOf))
     // A run may load two versions of a package. The second comparison finds the one that is missing here.
@@ -113,7 +117,7 @@ function isInWorkingDirectory(path: string): boolean {
 }
 
 /** Runs a seed in a new thread, and returns its result and the files that it has used. @throws InputError when it cannot be run */
-async function probeOf({
+async function runSeedInNewThread({
   seed,
   ...subject
 }: Subject & { readonly seed: number }): Promise<AnnotatedRunSummary> {

@@ -1,10 +1,10 @@
-import { count } from '../output/table.js'
+import { formatThousands } from '../output/table.js'
 
 /** The rate is measured over the last minute, so that it adapts when workers join or leave. */
 const WINDOW_MS = 60_000
 
 /** Estimates the rate of a campaign and the time that it still needs. */
-export class Pace {
+export class ProgressEstimator {
   private samples: { readonly done: number; readonly at: number }[] = []
 
   /** Adds a sample at a time in ms. Returns the rate and the remaining time as texts; none while no run ends. */
@@ -15,12 +15,12 @@ export class Pace {
     const [first] = this.samples
     if (first.done === done) return []
     const perSecond = (1_000 * (done - first.done)) / (at - first.at)
-    const rate = perSecond < 10 ? perSecond.toFixed(1) : count(Math.round(perSecond))
-    return [`${rate} runs/s`, `${duration((all - done) / perSecond)} left`]
+    const rate = perSecond < 10 ? perSecond.toFixed(1) : formatThousands(Math.round(perSecond))
+    return [`${rate} runs/s`, `${formatDuration((all - done) / perSecond)} left`]
   }
 }
 
-function duration(seconds: number): string {
+function formatDuration(seconds: number): string {
   if (seconds < 100) return `${Math.ceil(seconds)} s`
   return seconds < 6_000 ? `${Math.round(seconds / 60)} min` : `${(seconds / 3_600).toFixed(1)} h`
 }

@@ -5,16 +5,16 @@ import type { Executor, ShrinkTask } from '../../campaign/executor.js'
 import type { AnnotatedRunSummary, SeedsTask } from '../../campaign/runs.js'
 import type { LimitedShrinkResult, ShrinkCallbacks } from '../../campaign/shrink-within.js'
 import { printNote } from '../output/print.js'
-import { Audit } from './audit.js'
-import { batchesFrom, batchOf, idOf, unpacked, type Work } from './jobs.js'
-import type { Order } from './order.js'
+import { WorkerFileAudit } from './audit.js'
+import { listBatchesFrom, findBatch, getJobId, decompressResult, type QueueJob } from './jobs.js'
+import type { QueuedCampaign } from './order.js'
 import type { QueueStore } from './queue-store.js'
 
 const POLL_MS = 200
 /** The number of jobs that are added with one request. */
-const BULK = 1_000
+const JOBS_PER_REQUEST = 1_000
 /** The time that workers need to notice a new reference run. */
-const NOTICE_MS = 2_000
+const PROPAGATION_DELAY_MS = 2_000
 /** How often the results of one job may be rejected. */
 const MAX_REJECTIONS = 5
 
@@ -27,17 +27,17 @@ export class RemoteExecutor implements Executor {
   readonly remote = true
   /** The results of the batch that was read last, by seed. */
   private results = new Map<number, RunSummary>()
-  private readonly audit: Audit
+  private readonly audit: WorkerFileAudit
 
   constructor(
     private readonly store: QueueStore,
-    private order: Order,
+    private order: QueuedCampaign,
   ) {
-    this.audit = new Audit(order)
+    this.audit = new WorkerFileAudit(order)
   }
 
   /** Adds the jobs that the queue does not have yet. Returns whether the campaign is new. */
-  async submit(works: readonly Work[] = batchesFrom(this.order, this.order.from)): Promise<boolean> {
+  async submit(works: readonly QueueJob[] = listBatchesFrom(this.order, this.order.from)): Promise<boolean> {
     const isNew = await this.store.announce(this.order)
     // The files of later seeds may have changed since the campaign was listed.
     if (!isNew) await this.store.revise(this.order)
@@ -47,11 +47,11 @@ export class RemoteExecutor implements Executor {
       return {
         name: shrinks ? 'shrink' : 'seeds',
         data,
-        opts: { jobId: idOf(data), lifo: shrinks, attempts: 2 },
+        opts: { jobId: getJobId(data), lifo: shrinks, attempts: 2 },
       }
     })
-    for (let i = 0; i < jobs.length; i += BULK)
-      await this.store.queueOf(this.order).addBulk(jobs.slice(i, i + BULK))
+    for (let i = 0; i < jobs.length; i += JOBS_PER_REQUEST)
+      await this.store.queueOf(this.order).addBulk(jobs.slice(i, i + JOBS_PER_REQUEST))
     return isNew
   }
 
@@ -80,9 +80,9 @@ export class RemoteExecutor implements Executor {
    * @throws InputError when this happens again and again
    */
   private async auditedRuns(seed: number, signal: Signal): Promise<AnnotatedRunSummary[] | undefined> {
-    const rest = (): Work[] => batchesFrom(this.order, seed)
+    const rest = (): QueueJob[] => listBatchesFrom(this.order, seed)
     for (let rejections = 1; ; rejections++) {
-      const runs = await this.resultOf<AnnotatedRunSummary[]>(batchOf(this.order, seed), rest, signal)
+      const runs = await this.resultOf<AnnotatedRunSummary[]>(findBatch(this.order, seed), rest, signal)
       const found = runs && (await this.audit.examine(runs))
       if (found === undefined) return runs
       const { sample, reason } = found
@@ -90,17 +90,18 @@ export class RemoteExecutor implements Executor {
       printNote(`${reason}; these results are discarded, and their seeds run again`)
       this.order = { ...this.order, samples: [...this.order.samples, sample] }
       await this.store.revise(this.order)
-      await sleep(NOTICE_MS)
+      await sleep(PROPAGATION_DELAY_MS)
       await this.repeatRejected(rest())
     }
   }
 
   /** Adds the jobs again whose results come from files that are known to differ. */
-  private async repeatRejected(works: readonly Work[]): Promise<void> {
-    const rejected: Work[] = []
+  private async repeatRejected(works: readonly QueueJob[]): Promise<void> {
+    const rejected: QueueJob[] = []
     for (const work of works) {
-      const job = await this.store.queueOf(this.order).getJob(idOf(work))
-      if (typeof job?.returnvalue !== 'string' || !this.audit.rejects(unpacked(job.returnvalue))) continue
+      const job = await this.store.queueOf(this.order).getJob(getJobId(work))
+      if (typeof job?.returnvalue !== 'string' || !this.audit.rejects(decompressResult(job.returnvalue)))
+        continue
       await job.remove()
       rejected.push(work)
     }
@@ -113,12 +114,16 @@ export class RemoteExecutor implements Executor {
    * @param missing - returns the jobs to add if the queue does not have this one, such as after a restart of Redis
    * @throws InputError when workers cannot do the job
    */
-  private async resultOf<T>(work: Work, missing: () => Work[], signal?: Signal): Promise<T | undefined> {
+  private async resultOf<T>(
+    work: QueueJob,
+    missing: () => QueueJob[],
+    signal?: Signal,
+  ): Promise<T | undefined> {
     const queue = this.store.queueOf(this.order)
     while (signal?.aborted !== true) {
-      const job = await queue.getJob(idOf(work))
+      const job = await queue.getJob(getJobId(work))
       if (job === undefined) await this.submit(missing())
-      else if (typeof job.returnvalue === 'string') return unpacked<T>(job.returnvalue)
+      else if (typeof job.returnvalue === 'string') return decompressResult<T>(job.returnvalue)
       else if (job.failedReason !== undefined && (await job.isFailed())) {
         // Remove the failed job, so that rerunning the command retries it.
         await job.remove()

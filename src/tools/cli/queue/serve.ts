@@ -4,13 +4,13 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { isDeepStrictEqual } from 'node:util'
 import { Exit } from '../exit-code.js'
 import { printNote } from '../output/print.js'
-import { count } from '../output/table.js'
-import { sentence } from '../sentence.js'
+import { formatThousands } from '../output/table.js'
+import { formatCliError } from '../sentence.js'
 import { Interrupt } from '../supervised/supervision.js'
-import { overdueAfter } from '../threads/watch.js'
+import { readOverdueMs } from '../threads/watch.js'
 import { QueueStore } from './queue-store.js'
-import { type Order, otherCode, otherResult } from './order.js'
-import { Assignment } from './assignment.js'
+import { type QueuedCampaign, findCodeMismatch, findResultMismatch } from './order.js'
+import { CampaignWorker } from './assignment.js'
 
 /** The options of `seedbed worker`. */
 export interface WorkerArguments {
@@ -20,20 +20,20 @@ export interface WorkerArguments {
   readonly idle?: number
 }
 
-const ROUND_MS = 1_000
+const QUEUE_POLL_MS = 1_000
 /** The delay before a worker repeats the reference runs of a campaign that it has rejected. */
-const AGAIN_MS = 15_000
+const RECHECK_DELAY_MS = 15_000
 /** The interval at which the worker looks for an interrupt. It has less than a second to return its jobs. */
 const INTERRUPT_POLL_MS = 50
 
 /** Works on the campaigns of a queue until it is interrupted or has been idle for too long. */
-export async function serve({
+export async function serveQueue({
   queue,
   workers = availableParallelism(),
   idle = Infinity,
 }: WorkerArguments): Promise<Exit> {
   // An invalid SEEDBED_PATIENCE is reported now, not with the first job.
-  overdueAfter()
+  readOverdueMs()
   const store = await QueueStore.connect(queue)
   const interrupt = new Interrupt()
   const machine = new QueueWorkerHost(store, workers)
@@ -43,7 +43,7 @@ export async function serve({
     while (!interrupt.aborted) {
       if (await machine.round()) lastWork = performance.now()
       else if (performance.now() - lastWork >= idle) break
-      for (let ms = 0; ms < ROUND_MS && !interrupt.aborted; ms += INTERRUPT_POLL_MS)
+      for (let ms = 0; ms < QUEUE_POLL_MS && !interrupt.aborted; ms += INTERRUPT_POLL_MS)
         await sleep(INTERRUPT_POLL_MS)
     }
     return Exit.passed
@@ -58,10 +58,13 @@ export async function serve({
 class QueueWorkerHost {
   /** Containers may have the same host name and process id. */
   readonly name = `${hostname()}-${randomUUID().slice(0, 4)}`
-  private readonly assignments = new Map<string, Assignment>()
+  private readonly assignments = new Map<string, CampaignWorker>()
   private readonly refusals = new Map<string, string>()
-  /** The cached result or error of `otherResult` for each campaign, with its expiry time. */
-  private readonly probes = new Map<string, { order: Order; reason: string | undefined; until: number }>()
+  /** The cached result or error of `findResultMismatch` for each campaign, with its expiry time. */
+  private readonly probes = new Map<
+    string,
+    { order: QueuedCampaign; reason: string | undefined; until: number }
+  >()
 
   constructor(
     private readonly store: QueueStore,
@@ -74,7 +77,7 @@ class QueueWorkerHost {
     const listed = new Set(orders.map(({ id }) => id))
     for (const known of [this.refusals, this.probes])
       for (const id of known.keys()) if (!listed.has(id)) known.delete(id)
-    const wanted: Order[] = []
+    const wanted: QueuedCampaign[] = []
     for (const order of orders)
       if ((await this.store.progressOf(order)).open > 0 && (await this.accepts(order))) wanted.push(order)
     // A campaign with a new sample needs new threads, because the old ones may hold outdated code.
@@ -82,7 +85,7 @@ class QueueWorkerHost {
       if (!wanted.some((order) => isDeepStrictEqual(order, assignment.order))) await this.endAssignment(id)
     for (const order of wanted.filter(({ id }) => !this.assignments.has(id))) {
       printNote(`campaign ${order.id}: working on ${order.scenario}`)
-      this.assignments.set(order.id, await Assignment.begin(this.store, order, this.threads))
+      this.assignments.set(order.id, await CampaignWorker.begin(this.store, order, this.threads))
     }
     const { name, threads } = this
     await this.store.appear({ name, threads, refuses: Object.fromEntries(this.refusals) })
@@ -96,9 +99,9 @@ class QueueWorkerHost {
     ])
   }
 
-  private async accepts(order: Order): Promise<boolean> {
+  private async accepts(order: QueuedCampaign): Promise<boolean> {
     const { id } = order
-    const reason = otherCode(order) ?? (await this.probe(order))
+    const reason = findCodeMismatch(order) ?? (await this.probe(order))
     if (reason === undefined) this.refusals.delete(id)
     else if (this.refusals.get(id) !== reason) {
       this.refusals.set(id, reason)
@@ -107,15 +110,15 @@ class QueueWorkerHost {
     return reason === undefined
   }
 
-  private async probe(order: Order): Promise<string | undefined> {
+  private async probe(order: QueuedCampaign): Promise<string | undefined> {
     const last = this.probes.get(order.id)
     if (last !== undefined && performance.now() < last.until && isDeepStrictEqual(order, last.order))
       return last.reason
-    const reason = await otherResult(order).catch(sentence)
+    const reason = await findResultMismatch(order).catch(formatCliError)
     this.probes.set(order.id, {
       order,
       reason,
-      until: reason === undefined ? Infinity : performance.now() + AGAIN_MS,
+      until: reason === undefined ? Infinity : performance.now() + RECHECK_DELAY_MS,
     })
     return reason
   }
@@ -125,7 +128,7 @@ class QueueWorkerHost {
     this.assignments.delete(id)
     await assignment.end()
     printNote(
-      `campaign ${id}: ${assignment.runs === 0 ? 'stopped working' : `ran ${count(assignment.runs)} seeds`}`,
+      `campaign ${id}: ${assignment.runs === 0 ? 'stopped working' : `ran ${formatThousands(assignment.runs)} seeds`}`,
     )
   }
 }

@@ -1,7 +1,7 @@
 import { InputError, unknownWord } from '../../../engine/input/index.js'
 import { Exit } from '../exit-code.js'
 import { print, printJson } from '../output/print.js'
-import { table } from '../output/table.js'
+import { formatTable } from '../output/table.js'
 import { QueueStore } from './queue-store.js'
 
 /** The options of `seedbed campaigns`. */
@@ -32,11 +32,13 @@ export async function showQueue({ queue, remove, json }: CampaignsArguments): Pr
       return [id, mutant === undefined ? scenario : `${scenario} with ${mutant}`, seeds, done, node]
     })
     print(
-      rows.length === 0 ? '  no campaigns' : table(['campaign', 'scenario', 'seeds', 'done', 'Node'], rows),
+      rows.length === 0
+        ? '  no campaigns'
+        : formatTable(['campaign', 'scenario', 'seeds', 'done', 'Node'], rows),
     )
     print()
     const present = workers.map(({ name, threads }) => [name, threads])
-    print(present.length === 0 ? '  no workers' : table(['worker', 'threads'], present))
+    print(present.length === 0 ? '  no workers' : formatTable(['worker', 'threads'], present))
     for (const { name, refuses } of workers)
       for (const [id, reason] of Object.entries(refuses)) print(`  ${name} refuses ${id}: ${reason}`)
     return Exit.passed

@@ -2,36 +2,36 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import type { Exit } from '../exit-code.js'
 import { printNote } from '../output/print.js'
 import { Progress } from '../output/progress.js'
-import { count } from '../output/table.js'
-import { runMany, type Seeds } from '../run/many.js'
-import type { Job } from '../run/prepare.js'
+import { formatThousands } from '../output/table.js'
+import { runManySeeds, type SeedOptions } from '../run/many.js'
+import type { RunJob } from '../run/prepare.js'
 import { Interrupt } from '../supervised/supervision.js'
 import { QueueStore } from './queue-store.js'
-import { type Order, orderOf } from './order.js'
-import { Pace } from './pace.js'
+import { type QueuedCampaign, createQueuedCampaign } from './order.js'
+import { ProgressEstimator } from './pace.js'
 import { RemoteExecutor } from './remote-executor.js'
 
-const EVERY_MS = 1_000
+const PROGRESS_POLL_MS = 1_000
 /** The interval between progress lines if stderr is not a terminal, in ms. */
-const IN_LOGS_EVERY_MS = 10_000
+const LOG_INTERVAL_MS = 10_000
 
 /** Puts a campaign into a queue, or finds it there, and waits for its results. It is removed when they have been printed. */
 export async function runOnQueue(
-  job: Job,
+  job: RunJob,
   url: string,
-  asked: Seeds & { readonly seeds: number },
+  asked: SeedOptions & { readonly seeds: number },
 ): Promise<Exit> {
   const store = await QueueStore.connect(url)
   const interrupt = new Interrupt()
   const end = new AbortController()
   try {
-    const order = await orderOf(job.subject, asked.from, asked.seeds)
+    const order = await createQueuedCampaign(job.subject, asked.from, asked.seeds)
     const executor = new RemoteExecutor(store, order)
     const state = (await executor.submit()) ? 'has started' : 'is in the queue already'
     printNote(`campaign ${order.id} ${state}. It goes on after Ctrl-C, and the same command shows it again`)
     // Errors of Redis also reach the campaign, which reports them.
     showProgress(store, order, end.signal).catch(() => undefined)
-    const exit = await runMany(job, { ...asked, executor, onAllDone: () => end.abort() })
+    const exit = await runManySeeds(job, { ...asked, executor, onAllDone: () => end.abort() })
     if (!interrupt.aborted) await store.remove(order)
     return exit
   } finally {
@@ -42,14 +42,14 @@ export async function runOnQueue(
 }
 
 /** Shows progress, rate and remaining time, and the reasons of workers that reject the campaign. */
-async function showProgress(store: QueueStore, order: Order, signal: AbortSignal): Promise<void> {
+async function showProgress(store: QueueStore, order: QueuedCampaign, signal: AbortSignal): Promise<void> {
   const progress = new Progress()
   signal.addEventListener('abort', () => progress.clear())
-  const pace = new Pace()
+  const pace = new ProgressEstimator()
   const reported = new Set<string>()
   let lastLine = performance.now()
   for (;;) {
-    await sleep(EVERY_MS, undefined, { signal })
+    await sleep(PROGRESS_POLL_MS, undefined, { signal })
     const [{ done }, workers] = await Promise.all([store.progressOf(order), store.workers()])
     if (signal.aborted) return
     for (const { name, refuses } of workers) {
@@ -60,14 +60,14 @@ async function showProgress(store: QueueStore, order: Order, signal: AbortSignal
     const willing = workers.filter(({ refuses }) => !(order.id in refuses)).length
     const now = performance.now()
     const line = [
-      `${count(done)}/${count(order.seeds)} runs`,
+      `${formatThousands(done)}/${formatThousands(order.seeds)} runs`,
       ...(done === order.seeds ? ['examining failures'] : pace.describe(done, order.seeds, now)),
       willing === 0
         ? 'waiting for `seedbed worker`'
-        : `${count(willing)} ${willing === 1 ? 'worker' : 'workers'}`,
+        : `${formatThousands(willing)} ${willing === 1 ? 'worker' : 'workers'}`,
     ].join(' · ')
     progress.show(() => line)
-    if (process.stderr.isTTY || now - lastLine < IN_LOGS_EVERY_MS) continue
+    if (process.stderr.isTTY || now - lastLine < LOG_INTERVAL_MS) continue
     lastLine = now
     process.stderr.write(`${line}\n`)
   }

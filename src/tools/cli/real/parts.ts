@@ -7,7 +7,7 @@ import { loadMutant } from '../../load/mutant.js'
 import { loadScenario, settings } from '../../load/scenario.js'
 
 /** The arguments from which each process loads the same scenario. */
-export interface Source {
+export interface ScenarioArguments {
   readonly set?: Readonly<Record<string, string>>
   readonly mutant?: string
   readonly lab?: string
@@ -15,11 +15,11 @@ export interface Source {
 }
 
 /** @throws InputError */
-export async function loadParts(
+export async function loadScenarioOptions(
   name: string,
-  { set = {}, mutant, lab, only }: Source,
+  { set = {}, mutant, lab, only }: ScenarioArguments,
 ): Promise<ScenarioOptions> {
-  if (lab !== undefined) return partsOfLab(name, lab, only)
+  if (lab !== undefined) return loadLabScenarioOptions(name, lab, only)
   const reference = parseReference(name, process.cwd())
   const scenario = await loadScenario(reference, 'scenario')
   const parts = scenario.options(settings(scenario, set))
@@ -34,14 +34,18 @@ export async function loadParts(
 }
 
 /** Returns the scenario of a property that has clients. By default it is the last one, because later properties test more of a solution. */
-async function partsOfLab(given: string, name: string, only: string | undefined): Promise<ScenarioOptions> {
+async function loadLabScenarioOptions(
+  given: string,
+  name: string,
+  only: string | undefined,
+): Promise<ScenarioOptions> {
   const { propertiesOf } = await import('seedbed/lab')
-  const { labFile, loadLab } = await import('../lab/labs.js')
+  const { resolveLabFile, loadLab } = await import('../lab/labs.js')
   const { Solution } = await import('../lab/solution.js')
-  const { solutionFile } = await import('../lab/submissions.js')
-  const path = labFile(name)
+  const { findSolutionFile } = await import('../lab/submissions.js')
+  const path = resolveLabFile(name)
   const lab = { ...(await loadLab(path)), path, entries: await ownEntries() }
-  const { server } = new Solution(solutionFile(given, lab), lab, false)
+  const { server } = new Solution(findSolutionFile(given, lab), lab, false)
   const partsOf = ({ test }: Part): ScenarioOptions[] =>
     typeof test === 'function'
       ? [test(server)].map((one) => one.options(one.parameters))

@@ -13,14 +13,14 @@ import { errorText } from '../../files/error-text.js'
 import { quoted, quotedPath } from '../../files/quoted.js'
 import { assertWritableFile, writeWhole } from '../../files/write-whole.js'
 import { Exit } from '../exit-code.js'
-import { exclude } from '../options.js'
+import { rejectCombination } from '../options.js'
 import { print, printNote } from '../output/print.js'
-import { loadParts, type Source } from './parts.js'
-import { freePorts, ServerProcess } from './server-process.js'
+import { loadScenarioOptions, type ScenarioArguments } from './parts.js'
+import { findFreePorts, ServerProcess } from './server-process.js'
 import { isHosting } from '../../../engine/kernel/index.js'
 import { prepareInput } from '../../../engine/kernel/process.js'
 
-export interface RealArguments extends Source {
+export interface RealCommandArguments extends ScenarioArguments {
   readonly seed: number
   readonly kills: number
   readonly history: string
@@ -28,17 +28,17 @@ export interface RealArguments extends Source {
 
 const MAX_SERVERS = 30
 /** The time for which the last operations may go on after the duration of the scenario, in ms. */
-const PATIENCE = 10_000
+const DRAIN_TIMEOUT_MS = 10_000
 /** Every n-th round kills all servers at once. Only that forces them to recover the data from disk. */
-const ALL_AT_ONCE = 5
+const KILL_ALL_PERIOD = 5
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
 
 /** Runs the workload of a scenario against real processes, and writes its history. */
-export async function runWorkload(name: string, options: RealArguments): Promise<Exit> {
-  exclude(options.lab, '--lab', { '--set': options.set, '--mutant': options.mutant })
+export async function runWorkload(name: string, options: RealCommandArguments): Promise<Exit> {
+  rejectCombination(options.lab, '--lab', { '--set': options.set, '--mutant': options.mutant })
   if (options.only !== undefined && options.lab === undefined) throw new InputError('--only', 'needs --lab')
   assertWritableFile(options.history, '--history')
-  const parts = await loadParts(name, options)
+  const parts = await loadScenarioOptions(name, options)
   if ([parts.servers.process, parts.clients?.process].some(isHosting) || parts.clients === undefined)
     throw new InputError(
       'scenario',
@@ -46,7 +46,7 @@ export async function runWorkload(name: string, options: RealArguments): Promise
     )
   if (parts.servers.count > MAX_SERVERS)
     throw new InputError('scenario', `found ${parts.servers.count} servers; expected at most ${MAX_SERVERS}`)
-  const run = new RealRun(name, parts, options)
+  const run = new RealProcessRun(name, parts, options)
   const exit = await run.play()
   const history = run.history.operations()
   if (history.length > 0) writeWhole(options.history, [...historyLines(history, 'json'), ''].join('\n'))
@@ -64,7 +64,7 @@ export async function runWorkload(name: string, options: RealArguments): Promise
 }
 
 /** The servers have their own processes. The clients share this one, so that their history has one clock. */
-class RealRun {
+class RealProcessRun {
   readonly history = new HistoryRecorder()
   private readonly folder = mkdtempSync(join(tmpdir(), 'seedbed-real-'))
   private readonly servers: ServerProcess[] = []
@@ -75,7 +75,7 @@ class RealRun {
   constructor(
     private readonly name: string,
     private readonly parts: ScenarioOptions,
-    private readonly options: RealArguments,
+    private readonly options: RealCommandArguments,
   ) {}
 
   get kills(): number {
@@ -109,7 +109,7 @@ class RealRun {
     const { name, parts, options } = this
     const ids = serverIds(parts)
     const clients = clientIds(parts)
-    const ports = await freePorts(parts.servers.count)
+    const ports = await findFreePorts(parts.servers.count)
     const { operations } = drawPlan({ ...parts, faults: [] }, options.seed)
     const servers = Object.fromEntries(ids.map((id, i) => [id, ports[i]]))
     const optionsOf = (id: string): Parameters<typeof startNode>[1] => ({
@@ -144,7 +144,7 @@ class RealRun {
     )
     await Promise.race([
       Promise.all(asking),
-      this.until(parts.duration + PATIENCE),
+      this.until(parts.duration + DRAIN_TIMEOUT_MS),
       ...nodes.map(({ stopped }) => stopped),
     ])
     // A client may have ended with an error in its last operation.
@@ -171,7 +171,7 @@ class RealRun {
     const random = new RandomStreams(seed).get('kills')
     for (let round = 1; this.kills < kills; round++) {
       await this.until((0.8 * this.parts.duration * (this.kills + 1)) / (kills + 1))
-      const strikesAll = round % ALL_AT_ONCE === 2 && this.kills + servers.length <= kills
+      const strikesAll = round % KILL_ALL_PERIOD === 2 && this.kills + servers.length <= kills
       for (const server of strikesAll ? servers : [random.pick(servers)]) server.kill()
       await this.allStarted()
     }

@@ -6,13 +6,13 @@ import { builtFile } from '../../system/own-package.js'
 import { conditionFlags } from '../../system/conditions.js'
 
 /** A range below the ephemeral ports, so that no outgoing connection takes a server's port while it is down. */
-const [FIRST_PORT, PORTS] = [20_000, 12_000]
+const [FIRST_PORT, PORT_COUNT] = [20_000, 12_000]
 
-export async function freePorts(count: number): Promise<number[]> {
+export async function findFreePorts(count: number): Promise<number[]> {
   const ports: number[] = []
-  const first = randomInt(PORTS)
-  for (let i = 0; i < PORTS && ports.length < count; i++) {
-    const port = FIRST_PORT + ((first + i) % PORTS)
+  const first = randomInt(PORT_COUNT)
+  for (let i = 0; i < PORT_COUNT && ports.length < count; i++) {
+    const port = FIRST_PORT + ((first + i) % PORT_COUNT)
     const server = createServer().listen(port, '127.0.0.1')
     if (await once(server, 'listening').catch(() => false)) ports.push(port)
     await new Promise((resolve) => server.close(resolve))

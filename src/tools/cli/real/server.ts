@@ -1,13 +1,13 @@
 /** The process of one server of `seedbed real`. */
 import { type RealNodeOptions, startNode } from 'seedbed/real'
-import { loadParts, type Source } from './parts.js'
+import { loadScenarioOptions, type ScenarioArguments } from './parts.js'
 
 // Exit if the parent is killed before it can stop its servers.
 process.on('disconnect', () => process.exit())
 if (!process.connected) process.exit()
 
-const [name, source, options] = JSON.parse(process.argv[2]) as [string, Source, RealNodeOptions]
-const { servers } = await loadParts(name, source)
+const [name, source, options] = JSON.parse(process.argv[2]) as [string, ScenarioArguments, RealNodeOptions]
+const { servers } = await loadScenarioOptions(name, source)
 const log = (text: string, data: unknown = ''): unknown =>
   text.startsWith('cannot reach') || console.error('%s', `${options.id}: ${text}`, data)
 const node = await startNode(servers.process, { ...options, log })

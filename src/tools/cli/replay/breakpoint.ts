@@ -9,7 +9,7 @@ const { debugPort, stderr } = process
 
 export const isDebugged = (): boolean => url() !== undefined
 
-const nameOf = ({ node, at }: TraceEvent): string => `${node}@${at}`
+const formatStepId = ({ node, at }: TraceEvent): string => `${node}@${at}`
 
 /** Stops in the debugger just before one step of a run. */
 export class Breakpoint {
@@ -35,7 +35,7 @@ export class Breakpoint {
     this.hasStopped = true
     if (!isDebugged()) {
       stderr.write(
-        `seedbed: stopped before ${nameOf(event)}. Attach your editor's debugger, or open chrome://inspect\n`,
+        `seedbed: stopped before ${formatStepId(event)}. Attach your editor's debugger, or open chrome://inspect\n`,
       )
       open(debugPort, '127.0.0.1', true)
     }
@@ -47,7 +47,7 @@ export class Breakpoint {
     if (!this.hasStopped)
       throw new InputError(
         '--break',
-        `the run has no step ${formatValue(this.text)}; the nearest one is ${nameOf(this.nearest!)}`,
+        `the run has no step ${formatValue(this.text)}; the nearest one is ${formatStepId(this.nearest!)}`,
       )
   }
 }

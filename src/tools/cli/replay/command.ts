@@ -1,16 +1,16 @@
 import { Command } from 'commander'
 import type { Exit } from '../exit-code.js'
-import { exportFile, wholeNumber } from '../options.js'
+import { exportFileParser, integerParser } from '../options.js'
 import type { ReplayArguments } from './replay-loaded.js'
 
 /** The option `--trace`, with or without a number. */
-interface Traced {
+interface TraceOption {
   readonly trace?: number | true
 }
 
-const listed = wholeNumber('--trace', 1, 1_000_000)
+const parseTraceLength = integerParser('--trace', 1, 1_000_000)
 
-const help = `
+const HELP_FOOTER = `
 Examples:
   seedbed replay seedbed-failures/raft-kv-seed-7.json
   seedbed replay failure.json --report failure.html
@@ -29,7 +29,7 @@ Exit codes:
   2  the file cannot be used
   3  undecided, or the stored plan of a test is outdated`
 
-export function replayCommand(done: (exit: Exit) => void): Command {
+export function createReplayCommand(done: (exit: Exit) => void): Command {
   return new Command('replay')
     .description('run a failure again and compare the result')
     .argument('<failure>', 'a failure file, or the failures that tests have stored: NAME.seedbed.json[#id]')
@@ -44,7 +44,7 @@ export function replayCommand(done: (exit: Exit) => void): Command {
     .option(
       '--around <ms>',
       'time in a long run that the report shows (default: the time of the violation)',
-      wholeNumber('--around', 0, Number.MAX_SAFE_INTEGER),
+      integerParser('--around', 0, Number.MAX_SAFE_INTEGER),
     )
     .option(
       '--metrics <file>',
@@ -54,13 +54,13 @@ export function replayCommand(done: (exit: Exit) => void): Command {
     .option(
       '--export <file>',
       'write the run for another tool: .mmd for Mermaid, .log for ShiViz, .json for Perfetto; may be given several times',
-      exportFile('--export'),
+      exportFileParser('--export'),
     )
     .option('--all-steps', 'list every step that leads to the violation')
-    .option('--trace [n]', 'list the last events of the run (default: 60)', listed)
+    .option('--trace [n]', 'list the last events of the run (default: 60)', parseTraceLength)
     .option('--json', 'print one JSON object')
-    .addHelpText('after', help)
-    .action(async (file: string, { trace, ...options }: Omit<ReplayArguments, 'trace'> & Traced) => {
+    .addHelpText('after', HELP_FOOTER)
+    .action(async (file: string, { trace, ...options }: Omit<ReplayArguments, 'trace'> & TraceOption) => {
       const { replayFile } = await import('./replay-file.js')
       const last = trace === true ? 60 : trace
       done(await replayFile(file, { ...options, ...(last !== undefined && { trace: last }) }))

@@ -5,8 +5,13 @@ import { formatValue } from '../../../engine/input/index.js'
 import { describeSkipped } from '../../../runs/scenario/index.js'
 import { isOverdue } from '../../report/html/stall.js'
 import { version } from '../../system/own-package.js'
-import { softwareLines, unusedLines, verdictWord, violationLines } from '../output/describe.js'
-import { label } from '../output/layout.js'
+import {
+  formatSoftware,
+  formatUnusedPlanEntries,
+  formatVerdict,
+  formatViolation,
+} from '../output/describe.js'
+import { formatLabel } from '../output/layout.js'
 import { colour, print } from '../output/print.js'
 
 /** Nodes that run another Go module, or another version of an installed program, than in the failure. */
@@ -19,7 +24,7 @@ interface ChangedSoftware {
 /** The hash of a Go module. It also covers seedbed's changes to Go's library, so it counts only if the run differs too. */
 const MODULE_HASH = /\(module \w+\)/g
 
-function changedSoftware({ plan, digest }: Failure, result: RunResult): ChangedSoftware[] {
+function findChangedSoftware({ plan, digest }: Failure, result: RunResult): ChangedSoftware[] {
   const compared = (name: string): string => (digest === result.digest ? name.replace(MODULE_HASH, '') : name)
   const changes: ChangedSoftware[] = []
   for (const [node, before] of Object.entries(plan.software ?? {})) {
@@ -42,24 +47,24 @@ export const mayDifferByVersion = (
   result.verdict === 'pass' &&
   !result.skippedRules?.includes(violation.check)
 
-function versionLines({ writtenBy }: Failure): string[] {
+function formatVersionWarning({ writtenBy }: Failure): string[] {
   const writer = writtenBy === undefined ? 'an earlier seedbed' : `seedbed ${writtenBy}`
   return [
-    `${label('version')}${writer} wrote this file, and this is ${version()}.`,
-    `${label('')}The run differs from the stored run, so its pass proves no fix`,
+    `${formatLabel('version')}${writer} wrote this file, and this is ${version()}.`,
+    `${formatLabel('')}The run differs from the stored run, so its pass proves no fix`,
   ]
 }
 
-const UNPRINTED = { details: undefined, openCalls: undefined, origin: undefined }
+const OMITTED_VIOLATION_FIELDS = { details: undefined, openCalls: undefined, origin: undefined }
 
-export function asJson(
+export function replayToJson(
   file: string,
   failure: Failure,
   { result, reproduced, sameDigest, divergence, later }: Replay,
 ): object {
   const { scenario, seed, mutant, verdict, digest, violations, undecided, unused } = result
   const [violation] = violations
-  const changed = changedSoftware(failure, result)
+  const changed = findChangedSoftware(failure, result)
   return {
     file,
     scenario,
@@ -69,8 +74,8 @@ export function asJson(
     reproduced,
     sameDigest,
     digest,
-    violation: violation ? { ...violation, ...UNPRINTED } : null,
-    ...(later && { later: { ...later, ...UNPRINTED } }),
+    violation: violation ? { ...violation, ...OMITTED_VIOLATION_FIELDS } : null,
+    ...(later && { later: { ...later, ...OMITTED_VIOLATION_FIELDS } }),
     expected: { digest: failure.digest, violation: failure.violation, writtenBy: failure.writtenBy },
     divergence: divergence ?? null,
     ...(changed.length > 0 && { changedSoftware: changed }),
@@ -84,45 +89,48 @@ export function asJson(
 export function printReplay(failure: Failure, again: Replay, withoutMutant: boolean, goesOn: boolean): void {
   const { result, divergence } = again
   const mutant = result.mutant === undefined ? '' : ` with the mutant ${result.mutant}`
-  const title = goesOn ? 'the stored plan and similar ones' : verdictWord(result.verdict)
+  const title = goesOn ? 'the stored plan and similar ones' : formatVerdict(result.verdict)
   print(`${colour.bold(`${result.scenario}${mutant}`)} · seed ${result.seed} · ${title}`)
-  print(`  ${goesOn ? beforeSearch(failure) : outcome(failure, again, withoutMutant)}`)
+  print(`  ${goesOn ? describeFixCheck(failure) : describeOutcome(failure, again, withoutMutant)}`)
   print()
-  print(`${label('digest')}${result.digest}${again.sameDigest ? '' : ` (was ${failure.digest})`}`)
-  if (!withoutMutant && mayDifferByVersion(failure, again)) print(versionLines(failure).join('\n'))
-  for (const line of softwareLines(result.plan.software)) print(line)
-  for (const { nodes, before } of changedSoftware(failure, result))
-    print(`${label('changed')}${nodes.join(' ')} ran ${before} when the failure was found`)
-  if (result.skippedRules) print(`${label('skipped')}${describeSkipped(result.skippedRules)}`)
+  print(`${formatLabel('digest')}${result.digest}${again.sameDigest ? '' : ` (was ${failure.digest})`}`)
+  if (!withoutMutant && mayDifferByVersion(failure, again)) print(formatVersionWarning(failure).join('\n'))
+  for (const line of formatSoftware(result.plan.software)) print(line)
+  for (const { nodes, before } of findChangedSoftware(failure, result))
+    print(`${formatLabel('changed')}${nodes.join(' ')} ran ${before} when the failure was found`)
+  if (result.skippedRules) print(`${formatLabel('skipped')}${describeSkipped(result.skippedRules)}`)
   if (divergence !== undefined) {
     const { index, event } = divergence
     print(
-      `${label('differs')}from event ${index}${event === undefined ? ', where this run ended' : `, at ${event.at} ms`}`,
+      `${formatLabel('differs')}from event ${index}${event === undefined ? ', where this run ended' : `, at ${event.at} ms`}`,
     )
     if (event !== undefined) {
       const { kind, node, peer, payload } = event
       const where = [node, peer].filter((id) => id !== undefined).join(' ')
-      print(`${label('')}now ${kind}${where === '' ? '' : ` ${where}`} ${formatValue(payload)}`)
+      print(`${formatLabel('')}now ${kind}${where === '' ? '' : ` ${where}`} ${formatValue(payload)}`)
     }
   }
   for (const violation of result.violations)
-    for (const line of violationLines(violation, result.trace !== null && isOverdue(violation, result.trace)))
+    for (const line of formatViolation(
+      violation,
+      result.trace !== null && isOverdue(violation, result.trace),
+    ))
       print(line)
-  for (const reason of result.undecided) print(`${label('undecided')}${reason}`)
+  for (const reason of result.undecided) print(`${formatLabel('undecided')}${reason}`)
   // Without the mutant, other messages are sent, so entries without effect are not a mistake in the file.
-  if (!withoutMutant) for (const line of unusedLines(result.unused)) print(line)
+  if (!withoutMutant) for (const line of formatUnusedPlanEntries(result.unused)) print(line)
 }
 
-const beforeSearch = ({ violation }: Failure): string =>
+const describeFixCheck = ({ violation }: Failure): string =>
   `this tests the fix of "${violation.check}"; the verdict comes last`
 
-function outcome(
+function describeOutcome(
   failure: Failure,
   { result, reproduced, sameDigest, later }: Replay,
   withoutMutant: boolean,
 ): string {
   const { check } = failure.violation
-  if (failure.verdict === 'undecided') return undecidedOutcome(result.verdict, sameDigest)
+  if (failure.verdict === 'undecided') return describeUndecidedOutcome(result.verdict, sameDigest)
   const then = `"${check}" failed`
   if (result.skippedRules?.includes(check)) return `${then} before; now this conformance rule is skipped`
   if (result.verdict === 'pass') {
@@ -138,7 +146,7 @@ function outcome(
   return `${then} before; now it fails differently`
 }
 
-function undecidedOutcome(verdict: RunVerdict, sameDigest: boolean): string {
+function describeUndecidedOutcome(verdict: RunVerdict, sameDigest: boolean): string {
   if (verdict === 'undecided')
     return sameDigest ? 'undecided again: same digest' : 'undecided again, but after different events'
   return `the run was undecided then; now ${verdict === 'pass' ? 'all checks pass' : 'it fails'}`

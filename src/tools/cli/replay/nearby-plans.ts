@@ -22,19 +22,19 @@ import {
 } from '../../files/regressions.js'
 import type { StoredFailure } from '../../files/stored-failures.js'
 import { Exit } from '../exit-code.js'
-import { filesIn, keepFailureAs, keptJson } from '../files/keep-failures.js'
-import type { Loaded } from '../files/loaded.js'
-import { attempt } from '../files/unwritten.js'
-import { exitOfRun, keptLines } from '../output/describe.js'
-import { label } from '../output/layout.js'
-import { jsonText, print, printJson } from '../output/print.js'
+import { createFailureWriter, saveFailureAs, savedFailureToJson } from '../files/keep-failures.js'
+import type { LoadedFailureCode } from '../files/loaded.js'
+import { tryWrite } from '../files/unwritten.js'
+import { getRunExitCode, formatSavedFailure } from '../output/describe.js'
+import { formatLabel } from '../output/layout.js'
+import { toJsonLine, print, printJson } from '../output/print.js'
 import { Progress } from '../output/progress.js'
-import { amount, wrapped } from '../output/table.js'
-import { warningLines } from '../run/warning-lines.js'
+import { formatCount, wrapWords } from '../output/table.js'
+import { formatWarnings } from '../run/warning-lines.js'
 import { saveInterimResult } from '../supervised/known.js'
 
 /** The result of `replay --nearby`, as text and for `--json`. */
-export interface Searched {
+export interface NearbySearchOutput {
   readonly exit: Exit
   readonly lines: readonly string[]
   readonly json: object
@@ -54,19 +54,21 @@ interface SearchOptions {
 /** Reports that a stored plan is outdated. With `--nearby`, searches for the bug with the current workload and faults, and retires the plan. */
 export async function replayOutdated(
   stored: StoredFailure,
-  loaded: Loaded,
+  loaded: LoadedFailureCode,
   { reason, renewed }: OutdatedFailure,
   options: { readonly nearby?: boolean; readonly json?: boolean },
 ): Promise<Exit> {
   const { file, failure, retired = false } = stored
   const { json } = options
   const nearby =
-    options.nearby && !retired ? await tryNearby(stored, loaded, { records: true, renewed, json }) : undefined
+    options.nearby && !retired
+      ? await tryNearbyPlans(stored, loaded, { records: true, renewed, json })
+      : undefined
   const hint = retired
     ? []
     : [
-        `${label('hint')}to find its bug again, or to retire it:`,
-        `${label('')}${replayCommand(file)} --nearby`,
+        `${formatLabel('hint')}to find its bug again, or to retire it:`,
+        `${formatLabel('')}${replayCommand(file)} --nearby`,
       ]
   const title = `${loaded.scenario.name} · seed ${failure.seed} · ${retired ? 'retired' : 'outdated'}`
   if (json) printJson({ file, outdated: reason, retired, nearby: nearby?.json })
@@ -75,18 +77,19 @@ export async function replayOutdated(
 }
 
 /** Tries plans similar to that of a failure whose own plan now passes or is outdated. */
-export async function tryNearby(
+export async function tryNearbyPlans(
   stored: StoredFailure,
-  loaded: Loaded,
+  loaded: LoadedFailureCode,
   { records, renewed, json = false }: SearchOptions,
-): Promise<Searched> {
+): Promise<NearbySearchOutput> {
   const { failure } = stored
-  saveInterimResult(json ? interruptedJson(stored) : '', Exit.interrupted)
-  const nearby = await search(renewed ?? failure, stored, loaded)
+  saveInterimResult(json ? formatInterruptedJson(stored) : '', Exit.interrupted)
+  const nearby = await searchWithProgress(renewed ?? failure, stored, loaded)
   const { runs, tried, answer, failed, fix, missing = -1 } = nearby
-  const kept = failed?.trace ? await keep(failed, stored, loaded, json) : undefined
+  const kept = failed?.trace ? await saveNearbyFailure(failed, stored, loaded, json) : undefined
   const mark = renewed ? { retired: true as const } : { fixed: fix }
-  const recorded = records && (kept ?? fix) ? record(stored, loaded, mark, kept?.failure) : undefined
+  const recorded =
+    records && (kept ?? fix) ? updateRegressionsFile(stored, loaded, mark, kept?.failure) : undefined
   const effect = kept
     ? 'its test now begins with this plan'
     : renewed
@@ -94,16 +97,16 @@ export async function tryNearby(
       : 'its test now needs only a few runs for this failure'
   const lines = [
     ...(kept
-      ? ['', ...keptLines(kept), '']
-      : (failed?.undecided ?? []).map((text) => label('undecided') + text)),
-    ...warningLines(nearby.warnings),
-    ...(recorded ? [`${label('commit')}${recorded}: ${effect}`] : []),
-    ...wrapped(describeNearbyResult(nearby, failure).split(' '), WIDTH).map(
-      (line, i) => label(i === 0 ? 'nearby' : '') + line,
+      ? ['', ...formatSavedFailure(kept), '']
+      : (failed?.undecided ?? []).map((text) => formatLabel('undecided') + text)),
+    ...formatWarnings(nearby.warnings),
+    ...(recorded ? [`${formatLabel('commit')}${recorded}: ${effect}`] : []),
+    ...wrapWords(describeNearbyResult(nearby, failure).split(' '), WIDTH).map(
+      (line, i) => formatLabel(i === 0 ? 'nearby' : '') + line,
     ),
   ]
   return {
-    exit: failed ? exitOfRun(failed) : answer === 'unchecked' ? Exit.undecided : Exit.passed,
+    exit: failed ? getRunExitCode(failed) : answer === 'unchecked' ? Exit.undecided : Exit.passed,
     lines,
     json: {
       runs,
@@ -112,36 +115,39 @@ export async function tryNearby(
       missing: failure.situation?.steps[missing]?.text,
       recorded,
       ...(nearby.warnings.length > 0 && { warnings: nearby.warnings }),
-      failure: kept ? foundJson(kept) : null,
+      failure: kept ? failureToJson(kept) : null,
     },
   }
 }
 
-const foundJson = (kept: SavedFailure): object => ({ ...kept.failure.violation, ...keptJson(kept) })
+const failureToJson = (kept: SavedFailure): object => ({
+  ...kept.failure.violation,
+  ...savedFailureToJson(kept),
+})
 
 /** Returns what `--json` prints if the command is ended during the search, or while a new failure is shrunk. */
-function interruptedJson(
+function formatInterruptedJson(
   { file, failure: { scenario, seed, violation } }: StoredFailure,
   kept?: SavedFailure,
 ): string {
-  const nearby = kept && { answer: 'fails', failure: foundJson(kept) }
-  return jsonText({ file, scenario, seed, interrupted: true, expected: { violation }, nearby })
+  const nearby = kept && { answer: 'fails', failure: failureToJson(kept) }
+  return toJsonLine({ file, scenario, seed, interrupted: true, expected: { violation }, nearby })
 }
 
-async function search(
+async function searchWithProgress(
   failure: Failure,
   { reference, test }: StoredFailure,
-  { scenario, mutant, accepted, cwd = '' }: Loaded,
+  { scenario, mutant, accepted, cwd = '' }: LoadedFailureCode,
 ): Promise<Nearby & Review> {
   const code = { scenario, mutant, parameters: failure.parameters, strategy: 'portfolio' }
   const reviewer = new RunReviewer(
     { code, accepted: await accepted(), signal: { aborted: false } },
-    (found, name) => filesIn(join(cwd, FAILURES), reference).keep({ ...found, test }, name),
+    (found, name) => createFailureWriter(join(cwd, FAILURES), reference).keep({ ...found, test }, name),
   )
   const progress = new Progress()
   const onRun = (runs: number, part: number): void =>
     progress.show(
-      () => `further faults and similar plans · ${amount(runs, 'run')} · ${Math.floor(100 * part)} %`,
+      () => `further faults and similar plans · ${formatCount(runs, 'run')} · ${Math.floor(100 * part)} %`,
     )
   try {
     return await checkFix(failure, reviewer, { isDeep: true, onRun })
@@ -151,10 +157,10 @@ async function search(
 }
 
 /** Writes a new failure as `NAME.nearby.json`: at once, so that Ctrl-C cannot lose it, and again after shrinking. */
-async function keep(
+async function saveNearbyFailure(
   failed: RunResult,
   stored: StoredFailure,
-  { scenario, mutant, marksOf, cwd = '' }: Loaded,
+  { scenario, mutant, marksOf, cwd = '' }: LoadedFailureCode,
   json: boolean,
 ): Promise<SavedFailure> {
   const { file, reference, test, isLine } = stored
@@ -164,11 +170,11 @@ async function keep(
   const write = (found: Omit<Failure, 'scenario'>): SavedFailure => {
     const own = withVersion({ ...found, scenario: scenario.name })
     const failure = { ...own, test: test && { ...test, ...marksOf?.(own), scenario: scenario.name } }
-    return { failure, file: keepFailureAs(`${stem}.nearby.json`, failure, reference) }
+    return { failure, file: saveFailureAs(`${stem}.nearby.json`, failure, reference) }
   }
   const whole = recordWithoutExplanation(failed).failure
   const early = write(whole)
-  saveInterimResult(json ? interruptedJson(stored, early) : '', Exit.failed)
+  saveInterimResult(json ? formatInterruptedJson(stored, early) : '', Exit.failed)
   const small =
     (failed.verdict === 'fail' && (await shrinkWithinLimits(whole, scenario, mutant, {}, {}))) ||
     createFailureRecord(failed)
@@ -176,9 +182,9 @@ async function keep(
 }
 
 /** Marks a test's stored failure as fixed or retired, and adds any new failure. Returns the path of the updated file. */
-function record(
+function updateRegressionsFile(
   { test, failure }: StoredFailure,
-  { mutant, marksOf, cwd }: Loaded,
+  { mutant, marksOf, cwd }: LoadedFailureCode,
   mark: Parameters<typeof markRegression>[2],
   found: Failure | undefined,
 ): string | undefined {
@@ -190,5 +196,5 @@ function record(
     if (found !== undefined) keepRegression(test.file, lineOf(found, found.test!))
     markRegression(test.file, line, mark)
   }
-  return attempt('--nearby', file, write) ? file : undefined
+  return tryWrite('--nearby', file, write) ? file : undefined
 }

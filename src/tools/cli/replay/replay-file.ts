@@ -4,9 +4,9 @@ import { readStored, type StoredFailure } from '../../files/stored-failures.js'
 import { Exit } from '../exit-code.js'
 import { loadFailure } from '../files/loaded.js'
 import { print } from '../output/print.js'
-import { throughRunner } from '../runner/through-runner.js'
-import { sentence } from '../sentence.js'
-import { type ReplayArguments, replayLoaded } from './replay-loaded.js'
+import { runInTestRunner } from '../runner/through-runner.js'
+import { formatCliError } from '../sentence.js'
+import { type ReplayArguments, replayFailure } from './replay-loaded.js'
 
 /** Runs a failure file, or the stored failures of a test file. Returns the worst exit code. */
 export async function replayFile(file: string, options: ReplayArguments): Promise<Exit> {
@@ -25,7 +25,7 @@ export async function replayFile(file: string, options: ReplayArguments): Promis
   const exits: Exit[] = []
   for (const one of all) {
     if (!options.json) print(`${exits.length > 0 ? '\n' : ''}${one.file} · ${one.test!.name}`)
-    exits.push(await replayOne(one, options).catch(reportUnusable))
+    exits.push(await replayOne(one, options).catch(reportReplayError))
     if (exits.includes(Exit.interrupted)) break
   }
   // End with a summary, so that a pass of the last failure is not mistaken for a pass of all.
@@ -38,12 +38,12 @@ export async function replayFile(file: string, options: ReplayArguments): Promis
   )
 }
 
-function reportUnusable(error: unknown): Exit {
-  process.stderr.write(`seedbed: ${sentence(error)}\n`)
+function reportReplayError(error: unknown): Exit {
+  process.stderr.write(`seedbed: ${formatCliError(error)}\n`)
   return Exit.badInput
 }
 
 async function replayOne(stored: StoredFailure, options: ReplayArguments): Promise<Exit> {
-  const exit = await throughRunner(stored, { command: 'replay', options })
-  return exit ?? replayLoaded(stored, () => loadFailure(stored, options.withoutMutant), options)
+  const exit = await runInTestRunner(stored, { command: 'replay', options })
+  return exit ?? replayFailure(stored, () => loadFailure(stored, options.withoutMutant), options)
 }

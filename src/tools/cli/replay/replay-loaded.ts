@@ -10,38 +10,38 @@ import { quoted, quotedPath, replayCommand } from '../../files/quoted.js'
 import { writeReference } from '../../files/reference.js'
 import type { StoredFailure } from '../../files/stored-failures.js'
 import { assertWritableFile, writeWhole } from '../../files/write-whole.js'
-import type { Loaded } from '../files/loaded.js'
-import { attemptLater } from '../files/unwritten.js'
+import type { LoadedFailureCode } from '../files/loaded.js'
+import { tryWriteAsync } from '../files/unwritten.js'
 import { Exit } from '../exit-code.js'
-import { exitOfRun, fileLines, verdictWord, violationLines } from '../output/describe.js'
-import { label, storyLines } from '../output/layout.js'
-import { colour, jsonText, print, printable, printJson } from '../output/print.js'
-import { exportFiles, observationFiles } from '../run/output-files.js'
+import { getRunExitCode, formatFailureFiles, formatVerdict, formatViolation } from '../output/describe.js'
+import { formatLabel, formatLabelledExplanation } from '../output/layout.js'
+import { colour, toJsonLine, print, toPrintable, printJson } from '../output/print.js'
+import { validateExportFiles, validateTelemetryFiles } from '../run/output-files.js'
 import { saveInterimResult } from '../supervised/known.js'
 import { watchThisThread } from '../threads/watch.js'
 import { Breakpoint, isDebugged } from './breakpoint.js'
-import { asJson, mayDifferByVersion, printReplay } from './describe-replay.js'
+import { replayToJson, mayDifferByVersion, printReplay } from './describe-replay.js'
 
 /** Runs a failure again and compares the result with the stored one. */
-export async function replayLoaded(
+export async function replayFailure(
   stored: StoredFailure,
-  load: () => Promise<Loaded>,
+  load: () => Promise<LoadedFailureCode>,
   options: ReplayArguments,
 ): Promise<Exit> {
   const { report, around, source, withoutMutant = false, trace, json = false } = options
   const { file, failure } = stored
   const breakpoint = options.break === undefined ? undefined : new Breakpoint(options.break)
   const hasSecrets = usesRecording(failure)
-  if (hasSecrets) refuseTraces(options)
-  const search = searchOfGoTest(stored)
+  if (hasSecrets) rejectTraceOptions(options)
+  const search = suggestGoTestSearch(stored)
   if (search !== undefined && options.nearby)
     throw new InputError(
       '--nearby',
       `the plan of a Go test names lines, which a change may have moved; ${search}`,
     )
   if (report !== undefined) assertWritableFile(report, '--report')
-  const observations = observationFiles(options)
-  const exports = exportFiles(options)
+  const observations = validateTelemetryFiles(options)
+  const exports = validateExportFiles(options)
   const played = await load()
   // A stored plan may no longer fit its test. In a failure file, which users edit, such a mismatch is invalid input instead.
   const outdated = stored.isLine && (await detectOutdatedRegression({ ...stored.test, failure }, played))
@@ -57,7 +57,7 @@ export async function replayLoaded(
   if (report !== undefined) {
     const { runReport } = await import('seedbed/report')
     const command = `${replayCommand(file)}${withoutMutant ? ' --without-mutant' : ''} --report ${quotedPath(report)}${source === false ? ' --no-source' : ''}`
-    const isWritten = await attemptLater('--report', report, async () => {
+    const isWritten = await tryWriteAsync('--report', report, async () => {
       const studio = await played.studio?.(report)
       writeWhole(
         report,
@@ -67,8 +67,8 @@ export async function replayLoaded(
     if (isWritten) observed.push(`report to open: ${report}`)
   }
   if (observations !== undefined) {
-    const { writeObservations } = await import('../run/write-observations.js')
-    observed.push(...writeObservations(observations, result))
+    const { writeTelemetry } = await import('../run/write-observations.js')
+    observed.push(...writeTelemetry(observations, result))
   }
   if (exports.length > 0) {
     const { writeExports } = await import('../run/write-exports.js')
@@ -80,11 +80,11 @@ export async function replayLoaded(
   const isAsked = options.nearby === true
   const searches = (isAsked || isDoubtful) && result.verdict === 'pass' && failure.verdict === undefined
   const nearby = searches
-    ? await (await import('./nearby-plans.js')).tryNearby(stored, played, { records: isAsked, json })
+    ? await (await import('./nearby-plans.js')).tryNearbyPlans(stored, played, { records: isAsked, json })
     : undefined
-  const exit = nearby?.exit ?? exitOfRun(result)
+  const exit = nearby?.exit ?? getRunExitCode(result)
   saveInterimResult('', exit)
-  if (json) printJson({ ...asJson(file, failure, again), ...(nearby && { nearby: nearby.json }) })
+  if (json) printJson({ ...replayToJson(file, failure, again), ...(nearby && { nearby: nearby.json }) })
   else {
     if (trace !== undefined) {
       const { traceLines } = await import('seedbed/report')
@@ -97,16 +97,16 @@ export async function replayLoaded(
       // Further runs would hit each breakpoint again.
       if (!isDebugged() && result.verdict === 'fail') await traceAssignments(played, result)
       const story = buildExplanation(result, undefined, options.allSteps === true ? Infinity : undefined)
-      for (const line of storyLines(
+      for (const line of formatLabelledExplanation(
         isDebugged() ? story : await addFaultRemovalEffects(story, result, played),
       ))
         print(line)
     }
     if (isOpen && search !== undefined)
-      print(`${label('hint')}this is another run, so the bug may still be there; ${search}`)
+      print(`${formatLabel('hint')}this is another run, so the bug may still be there; ${search}`)
     else if (isOpen && !withoutMutant && nearby === undefined) {
-      print(`${label('hint')}the run has changed, which may only hide the bug; to try similar plans:`)
-      print(`${label('')}${replayCommand(file)} --nearby`)
+      print(`${formatLabel('hint')}the run has changed, which may only hide the bug; to try similar plans:`)
+      print(`${formatLabel('')}${replayCommand(file)} --nearby`)
     }
     if (observed.length > 0) print(`\n${observed.join('\n')}`)
     if (nearby !== undefined) print(nearby.lines.join('\n'))
@@ -115,7 +115,7 @@ export async function replayLoaded(
 }
 
 /** Returns the advice to search again, if the failure is that of a Go test. */
-function searchOfGoTest({
+function suggestGoTestSearch({
   failure: { parameters, seed },
   reference: { goPackage },
 }: StoredFailure): string | undefined {
@@ -127,7 +127,7 @@ function searchOfGoTest({
 }
 
 /** Rejects the options that print messages. A replayed race contains the real secrets, where its failure file has placeholders. */
-function refuseTraces(options: ReplayArguments): void {
+function rejectTraceOptions(options: ReplayArguments): void {
   const option = (['report', 'trace', 'traces', 'export', 'nearby'] as const).find(
     (name) => options[name] !== undefined,
   )
@@ -147,16 +147,16 @@ function saveInterimOutput(
   exit: Exit,
 ): void {
   const replayed = exit === Exit.failed
-  const title = `${colour.bold(scenario)} · seed ${seed} · ${replayed ? verdictWord('fail') : 'not replayed to its end; it had failed'}`
+  const title = `${colour.bold(scenario)} · seed ${seed} · ${replayed ? formatVerdict('fail') : 'not replayed to its end; it had failed'}`
   const text = json
-    ? jsonText({
+    ? toJsonLine({
         file,
         scenario,
         seed,
         interrupted: true,
         ...(replayed ? { violation } : { expected: { violation } }),
       })
-    : printable([title, '', ...violationLines(violation), ...fileLines(file)].join('\n'))
+    : toPrintable([title, '', ...formatViolation(violation), ...formatFailureFiles(file)].join('\n'))
   saveInterimResult(text, exit)
 }
 
@@ -170,14 +170,14 @@ async function rerun(
     const again = await (onStep
       ? replayOnce(failure, scenario, mutant, onStep)
       : replay(failure, scenario, mutant))
-    return usesRecording(failure) ? withoutMessages(again) : again
+    return usesRecording(failure) ? redactReplay(again) : again
   } catch (error) {
     throw refused(error, `${file} cannot be run`, file)
   }
 }
 
 /** Redacts the parts of a replay that may contain secrets from a recording. */
-function withoutMessages({ divergence, result, ...rest }: Replay): Replay {
+function redactReplay({ divergence, result, ...rest }: Replay): Replay {
   const violations = result.violations.map((one) => ({ ...one, message: publicMessage(one.message) }))
   const event = divergence?.event && { ...divergence.event, payload: 'not shown' }
   return {

@@ -6,72 +6,76 @@ import type { CampaignOutcome } from '../../campaign/judge.js'
 import type { SavedFailure } from '../../campaign/saved-failure.js'
 import { SHARED_STATE_CHECK } from '../../../runs/search/verify/sharing.js'
 import type { Cause } from '../causes/find-causes.js'
-import { EXIT_OF, Exit } from '../exit-code.js'
+import { EXIT_BY_VERDICT, Exit } from '../exit-code.js'
 import { MIN_SEED_WITHOUT_STACK_TRACES } from '../../../runs/run/stack-sampling.js'
-import { keptJson } from '../files/keep-failures.js'
+import { savedFailureToJson } from '../files/keep-failures.js'
 import {
-  verdictWord,
-  faultsTable,
-  keptLines,
-  operationsLines,
-  softwareLines,
-  thrownTable,
-  timerLines,
-  violationLines,
+  formatVerdict,
+  formatFaultsTable,
+  formatSavedFailure,
+  formatOperationCounts,
+  formatSoftware,
+  formatThrownErrors,
+  formatUnfiredTimers,
+  formatViolation,
 } from '../output/describe.js'
-import { label } from '../output/layout.js'
-import { colour, jsonText } from '../output/print.js'
-import { amount, count, table, wrapped } from '../output/table.js'
-import { depthLines } from './depth-output.js'
-import { causeLines, causesJson, kindLines, kindsJson } from './kinds-output.js'
-import type { Job } from './prepare.js'
-import { reasonLines, smokeFailureLines, smokeJson } from './smoke-test.js'
+import { formatLabel } from '../output/layout.js'
+import { colour, toJsonLine } from '../output/print.js'
+import { formatCount, formatThousands, formatTable, wrapWords } from '../output/table.js'
+import { formatSearchDepth } from './depth-output.js'
+import { formatCauses, causesToJson, formatFailureKinds, failureKindsToJson } from './kinds-output.js'
+import type { RunJob } from './prepare.js'
+import { formatUndecidedReason, formatSmokeFailure, smokeTestToJson } from './smoke-test.js'
 import { collectCampaignWarnings } from '../../../runs/search/campaign-warnings.js'
 import { withRelativePaths } from '../../files/relative-paths.js'
-import { trafficLines, warningLines } from './warning-lines.js'
-import { extension } from '../extension.js'
+import { formatTraffic, formatWarnings } from './warning-lines.js'
+import { getExtension } from '../extension.js'
 import type { SavedOutage } from '../../campaign/findings.js'
 import { describeKnownFailures } from '../../campaign/known-failures.js'
 import { countKeptRuns } from '../../../runs/search/campaign-result.js'
 
 /** The outcome of a campaign, with the results of extra analyses such as `--causes`. */
-export interface Shown extends CampaignOutcome {
+export interface CampaignOutput extends CampaignOutcome {
   readonly causes?: readonly Cause[] | undefined
-  readonly addition?: Addition | undefined
+  readonly addition?: ExtraOutput | undefined
 }
 
 /** Further results of a campaign, as text and as fields for `--json`. */
-export interface Addition {
+export interface ExtraOutput {
   readonly lines: readonly string[]
   readonly json: object
 }
 
-export const exitOf = ({ verdict, ended }: CampaignOutcome): Exit =>
-  verdict === 'undecided' && ended === 'interrupt' ? Exit.interrupted : EXIT_OF[verdict]
+export const getCampaignExitCode = ({ verdict, ended }: CampaignOutcome): Exit =>
+  verdict === 'undecided' && ended === 'interrupt' ? Exit.interrupted : EXIT_BY_VERDICT[verdict]
 
-const ofKind = ({ reasons }: CampaignOutcome, kind: Reason['kind']): Reason[] =>
+const filterReasons = ({ reasons }: CampaignOutcome, kind: Reason['kind']): Reason[] =>
   reasons.filter((one) => one.kind === kind)
 
 /** Returns the progress of a campaign as a line that fits a terminal. */
-export function progressLine(partial: CampaignResult, seeds: number | undefined, elapsedMs: number): string {
+export function formatCampaignProgress(
+  partial: CampaignResult,
+  seeds: number | undefined,
+  elapsedMs: number,
+): string {
   const { runs, events, virtualMs, failed, faults } = partial
-  const perSecond = (amount: number): string => short((amount * 1000) / elapsedMs)
+  const perSecond = (amount: number): string => abbreviateNumber((amount * 1000) / elapsedMs)
   const effective = Object.values(faults).reduce((sum, fault) => sum + fault.effective, 0)
   return (
-    `${count(runs)}${seeds === undefined ? '' : `/${count(seeds)}`} runs · ${failed} failed · ${perSecond(runs)} runs/s · ${perSecond(events)} events/s · ` +
-    `${short(virtualMs / 1000)} s virtual · ${short(effective)} faults`
+    `${formatThousands(runs)}${seeds === undefined ? '' : `/${formatThousands(seeds)}`} runs · ${failed} failed · ${perSecond(runs)} runs/s · ${perSecond(events)} events/s · ` +
+    `${abbreviateNumber(virtualMs / 1000)} s virtual · ${abbreviateNumber(effective)} faults`
   )
 }
 
 /** Returns a number in at most five characters: 940, 12k, 3.4M. */
-function short(value: number): string {
+function abbreviateNumber(value: number): string {
   if (value < 1000) return String(Math.round(value))
   const [scaled, unit] = value < 1e6 ? [value / 1000, 'k'] : [value / 1e6, 'M']
   return `${scaled < 10 ? scaled.toFixed(1) : Math.round(scaled)}${unit}`
 }
 
 /** Returns the campaign as a JSON object on one line. */
-export function campaignJson(job: Job, shown: Shown): string {
+export function formatCampaignJson(job: RunJob, shown: CampaignOutput): string {
   const { result, verdict, causes, smoke, known, ended, wallMs } = shown
   const { scenario, from, runs, passed, failed, undecided, events, virtualMs, digests } = result
   const { faults, reached, operations, strategies, thrown } = result
@@ -81,7 +85,7 @@ export function campaignJson(job: Job, shown: Shown): string {
     digest === smoke?.run?.digest ? smoke.kept : ofSeeds.get(seed)
   const fails = result.failures.filter(({ verdict }) => verdict === 'fail')
   const open = result.failures.filter(({ verdict }) => verdict === 'undecided')
-  return jsonText({
+  return toJsonLine({
     scenario,
     ...(mutant !== undefined && { mutant }),
     verdict,
@@ -113,7 +117,7 @@ export function campaignJson(job: Job, shown: Shown): string {
     thrown,
     software: result.software,
     ...(result.traffic && { traffic: result.traffic }),
-    ...(result.smokeTest && { smokeTest: smokeJson(result.smokeTest) }),
+    ...(result.smokeTest && { smokeTest: smokeTestToJson(result.smokeTest) }),
     ...(shown.outages.length > 0 && {
       outages: shown.outages.map(({ outage, node, verdict, file }) => ({ outage, node, verdict, file })),
     }),
@@ -123,12 +127,12 @@ export function campaignJson(job: Job, shown: Shown): string {
     interrupted: ended === 'interrupt',
     failures: fails.map(({ seed, digest, violations }) => {
       const { check, kind, message, at, node, place, stack } = violations[0]
-      return { seed, check, kind, message, at, node, place, stack, ...keptJson(kept(seed, digest)) }
+      return { seed, check, kind, message, at, node, place, stack, ...savedFailureToJson(kept(seed, digest)) }
     }),
-    kinds: kindsJson(result),
+    kinds: failureKindsToJson(result),
     knownFailures: shown.acceptedCounts,
-    ...(shown.findings && extension()?.findingsJson(shown.findings, exampleOf)),
-    ...(causes && { causes: causesJson(causes) }),
+    ...(shown.findings && getExtension()?.findingsJson(shown.findings, exampleOf)),
+    ...(causes && { causes: causesToJson(causes) }),
     ...(open.length > 0 && {
       reasons: open.map(({ seed, digest, undecided: [reason] }) => ({
         seed,
@@ -142,61 +146,62 @@ export function campaignJson(job: Job, shown: Shown): string {
 const MAX_LISTED = 20
 
 /** Formats the human-readable summary. A violation comes first, and the verdict last, directly above the prompt. */
-export function campaignText(job: Job, shown: Shown): string {
+export function formatCampaignText(job: RunJob, shown: CampaignOutput): string {
   const { result, smoke, ended, verdict } = shown
-  const hasViolation = result.failed > 0 || ofKind(shown, 'outage').length > 0
+  const hasViolation = result.failed > 0 || filterReasons(shown, 'outage').length > 0
   // For hosted programs, the table of responses by route shows whether the requests work at all.
   const hasStatistics = job.stats || (job.hasPrograms && !hasViolation)
   const lines =
     ended === 'smoke-test'
       ? [
-          ...trafficLines(result.traffic),
+          ...formatTraffic(result.traffic),
           '',
-          ...smokeFailureLines(smoke!),
+          ...formatSmokeFailure(smoke!),
           '',
-          `${colour.bold(result.scenario)} · ${verdictWord(verdict)} · the smoke test without faults did not pass, so no seed was run`,
+          `${colour.bold(result.scenario)} · ${formatVerdict(verdict)} · the smoke test without faults did not pass, so no seed was run`,
         ]
       : [
-          ...(hasStatistics ? tableLines(job, shown) : []),
-          ...(hasStatistics || !hasViolation ? summaryLines(job, shown) : []),
-          ...violationsOf(job, shown),
+          ...(hasStatistics ? formatStatistics(job, shown) : []),
+          ...(hasStatistics || !hasViolation ? formatSummary(job, shown) : []),
+          ...formatFailures(job, shown),
           '',
-          ...(hasStatistics ? [] : outageLines(shown.outages.filter((one) => one.verdict !== 'pass'))),
-          ...noticeLines(job, shown),
-          ...endLines(job, shown),
+          ...(hasStatistics ? [] : formatOutages(shown.outages.filter((one) => one.verdict !== 'pass'))),
+          ...formatNotices(job, shown),
+          ...formatClosingNotes(job, shown),
           '',
-          verdictLine(job, shown),
+          formatVerdictLine(job, shown),
         ]
   return lines.filter((line, i) => line !== '' || lines[i - 1]).join('\n')
 }
 
-const outageLines = (outages: readonly SavedOutage[]): string[] => extension()?.outageLines(outages) ?? []
+const formatOutages = (outages: readonly SavedOutage[]): string[] =>
+  getExtension()?.outageLines(outages) ?? []
 
-function tableLines(job: Job, { result, outages }: Shown): string[] {
+function formatStatistics(job: RunJob, { result, outages }: CampaignOutput): string[] {
   const states = Object.entries(result.reached)
   const isSample = !job.hasPrograms && result.from + result.runs > MIN_SEED_WITHOUT_STACK_TRACES
   return [
-    ...outageLines(outages),
-    faultsTable(result.faults),
-    ...(result.thrown.length > 0 ? ['', thrownTable(result.thrown, isSample)] : []),
-    ...(states.length > 0 ? ['', table(['state reached', 'in runs'], states)] : []),
-    ...strategyLines(result),
-    ...(extension()?.answerLines(result.traffic) ?? []),
+    ...formatOutages(outages),
+    formatFaultsTable(result.faults),
+    ...(result.thrown.length > 0 ? ['', formatThrownErrors(result.thrown, isSample)] : []),
+    ...(states.length > 0 ? ['', formatTable(['state reached', 'in runs'], states)] : []),
+    ...formatStrategyTable(result),
+    ...(getExtension()?.answerLines(result.traffic) ?? []),
     '',
   ]
 }
 
-function summaryLines(job: Job, { result, verdict, addition }: Shown): string[] {
+function formatSummary(job: RunJob, { result, verdict, addition }: CampaignOutput): string[] {
   return [
-    ...operationsLines(result.operations, result.traffic),
-    `${label('digests')}${result.digests}`,
-    ...(verdict === 'pass' ? depthLines(job, result) : []),
+    ...formatOperationCounts(result.operations, result.traffic),
+    `${formatLabel('digests')}${result.digests}`,
+    ...(verdict === 'pass' ? formatSearchDepth(job, result) : []),
     ...(addition?.lines ?? []),
-    ...softwareLines(result.software),
+    ...formatSoftware(result.software),
   ]
 }
 
-function violationsOf(job: Job, shown: Shown): string[] {
+function formatFailures(job: RunJob, shown: CampaignOutput): string[] {
   const { result, findings, found, worst, smoke } = shown
   const ofSeeds = {
     ...result,
@@ -204,86 +209,86 @@ function violationsOf(job: Job, shown: Shown): string[] {
   }
   return [
     ...(findings
-      ? extension()!.findingLines(findings, found.exampleOf, worst)
-      : kindLines(job, ofSeeds, found, worst)),
-    ...causeLines(result, shown.causes, found),
-    ...(worst === undefined ? firstFailure(ofSeeds) : ['', ...keptLines(worst)]),
-    ...(smoke === undefined ? [] : ['', ...smokeFailureLines(smoke)]),
+      ? getExtension()!.findingLines(findings, found.exampleOf, worst)
+      : formatFailureKinds(job, ofSeeds, found, worst)),
+    ...formatCauses(result, shown.causes, found),
+    ...(worst === undefined ? formatFirstFailure(ofSeeds) : ['', ...formatSavedFailure(worst)]),
+    ...(smoke === undefined ? [] : ['', ...formatSmokeFailure(smoke)]),
     '',
-    ...undecidedLines(ofSeeds, found),
+    ...formatUndecidedSeeds(ofSeeds, found),
   ]
 }
 
 /** Returns the warnings, and what the campaign has left untested. */
-function noticeLines(job: Job, shown: Shown): string[] {
+function formatNotices(job: RunJob, shown: CampaignOutput): string[] {
   const { result } = shown
   const isMaelstrom = job.subject.reference.program !== undefined
   return [
-    ...warningLines(collectCampaignWarnings(result, isMaelstrom)),
-    ...(result.failed > 0 ? [] : timerLines(result.longTimers)),
-    ...(result.offer === undefined ? [] : [`${label('new')}${result.offer}`]),
+    ...formatWarnings(collectCampaignWarnings(result, isMaelstrom)),
+    ...(result.failed > 0 ? [] : formatUnfiredTimers(result.longTimers)),
+    ...(result.offer === undefined ? [] : [`${formatLabel('new')}${result.offer}`]),
     ...(result.replacesRecovers
       ? [
-          `${label('skipped')}recovers, because ${result.replacesRecovers} has a recovery phase. To keep it, list it in the checks`,
+          `${formatLabel('skipped')}recovers, because ${result.replacesRecovers} has a recovery phase. To keep it, list it in the checks`,
         ]
       : []),
-    ...(result.skippedRules ? [`${label('skipped')}${describeSkipped(result.skippedRules)}`] : []),
+    ...(result.skippedRules ? [`${formatLabel('skipped')}${describeSkipped(result.skippedRules)}`] : []),
     ...[
-      ...ofKind(shown, 'unreached-database'),
-      ...ofKind(shown, 'unknown-field'),
-      ...ofKind(shown, 'idle-story'),
-    ].flatMap(({ message }) => reasonLines(wrapped(message.split(' '), 88).join('\n'))),
-    ...stateLines(shown),
-    ...knownFailureLines(job, shown),
+      ...filterReasons(shown, 'unreached-database'),
+      ...filterReasons(shown, 'unknown-field'),
+      ...filterReasons(shown, 'idle-story'),
+    ].flatMap(({ message }) => formatUndecidedReason(wrapWords(message.split(' '), 88).join('\n'))),
+    ...formatUnreachedStates(shown),
+    ...formatKnownFailures(job, shown),
   ]
 }
 
-function knownFailureLines(
-  { accepted }: Job,
-  { acceptedCounts = {}, regressions = [], result }: Shown,
+function formatKnownFailures(
+  { accepted }: RunJob,
+  { acceptedCounts = {}, regressions = [], result }: CampaignOutput,
 ): string[] {
   const known = describeKnownFailures(acceptedCounts, result.runs).flatMap((text) =>
-    text.split('\n').map((line, i) => label(i === 0 ? 'known' : '') + line),
+    text.split('\n').map((line, i) => formatLabel(i === 0 ? 'known' : '') + line),
   )
   return [
     ...known,
-    ...(known.length > 0 ? [`${label('')}accepted in ${accepted!.file}`] : []),
+    ...(known.length > 0 ? [`${formatLabel('')}accepted in ${accepted!.file}`] : []),
     ...regressions.flatMap(({ message }) =>
-      wrapped(message.replace('\n', '. ').split(' '), 88).map(
-        (line, i) => label(i === 0 ? 'worse' : '') + line,
+      wrapWords(message.replace('\n', '. ').split(' '), 88).map(
+        (line, i) => formatLabel(i === 0 ? 'worse' : '') + line,
       ),
     ),
   ]
 }
 
 /** Describes the first failure while its failure file does not exist yet. */
-function firstFailure({ failures }: CampaignResult): string[] {
+function formatFirstFailure({ failures }: CampaignResult): string[] {
   const failure = failures.find(({ verdict }) => verdict === 'fail')
   if (failure === undefined) return []
-  return ['', ...violationLines(failure.violations[0]), `${label('seed')}${failure.seed}`]
+  return ['', ...formatViolation(failure.violations[0]), `${formatLabel('seed')}${failure.seed}`]
 }
 
 /** Lists why seeds are undecided, each reason once with its seeds and the file of the first one. */
-function undecidedLines({ failures }: CampaignResult, { kept }: CampaignOutcome['found']): string[] {
+function formatUndecidedSeeds({ failures }: CampaignResult, { kept }: CampaignOutcome['found']): string[] {
   const reasons = new Map<string, number[]>()
   for (const { seed, verdict, undecided } of failures) {
     if (verdict !== 'undecided') continue
     reasons.set(undecided[0], [...(reasons.get(undecided[0]) ?? []), seed])
   }
   return [...reasons].slice(0, MAX_LISTED).map(([reason, seeds]) => {
-    const more = seeds.length > MAX_LISTED ? ` and ${count(seeds.length - MAX_LISTED)} more` : ''
+    const more = seeds.length > MAX_LISTED ? ` and ${formatThousands(seeds.length - MAX_LISTED)} more` : ''
     const which = `${seeds.length === 1 ? 'seed' : 'seeds'} ${seeds.slice(0, MAX_LISTED).join(', ')}${more}`
     const file = kept.get(seeds[0])?.file
-    return `${label('undecided')}${which}: ${withRelativePaths(reason)}${file === undefined ? '' : ` · ${file}`}`
+    return `${formatLabel('undecided')}${which}: ${withRelativePaths(reason)}${file === undefined ? '' : ` · ${file}`}`
   })
 }
 
-function endLines({ bail }: Job, { result, known, ended, seeds }: Shown): string[] {
+function formatClosingNotes({ bail }: RunJob, { result, known, ended, seeds }: CampaignOutput): string[] {
   const { runs, from, failed, silenced } = result
-  const after = `after ${count(runs)}${seeds === undefined ? '' : ` of ${count(seeds)}`} runs`
+  const after = `after ${formatThousands(runs)}${seeds === undefined ? '' : ` of ${formatThousands(seeds)}`} runs`
   const lines = [
     silenced > 0 && failed === 0 && `use --seed ${from} to see the console output of handlers`,
-    known.length > 0 && `${count(known.length)} of these runs were already in the journal`,
+    known.length > 0 && `${formatThousands(known.length)} of these runs were already in the journal`,
     ended === 'interrupt' && `interrupted ${after}; these are the results so far`,
     ended === 'bail' && bail && `ended by --bail ${after}`,
     ended === 'budget' && `the time limit of --budget was reached ${after}`,
@@ -292,12 +297,12 @@ function endLines({ bail }: Job, { result, known, ended, seeds }: Shown): string
 }
 
 /** Returns a table of strategies with their failures, if there were several. */
-function strategyLines({ strategies }: CampaignResult): string[] {
+function formatStrategyTable({ strategies }: CampaignResult): string[] {
   const rows = Object.entries(strategies).map(([name, { runs, failures }]) => [name, runs, failures])
-  return rows.length < 2 ? [] : ['', table(['strategy', 'runs', 'failures'], rows)]
+  return rows.length < 2 ? [] : ['', formatTable(['strategy', 'runs', 'failures'], rows)]
 }
 
-function stateLines(shown: Shown): string[] {
+function formatUnreachedStates(shown: CampaignOutput): string[] {
   const { result } = shown
   const lines: string[] = []
   const { optionalStates = [] } = result
@@ -312,9 +317,9 @@ function stateLines(shown: Shown): string[] {
   // A short campaign need not reach every state, so this advice would only distract from its failure.
   if (missing.length === 0 || (result.failed > 0 && result.runs < ENOUGH_RUNS)) return lines
   const verdict =
-    ofKind(shown, 'unreached-state').length > 0
+    filterReasons(shown, 'unreached-state').length > 0
       ? `the campaign did not test what it claims to. If your own servers cannot reach a state, list the others: variant(scenario, { sometimes })`
-      : ofKind(shown, 'idle-check').length > 0
+      : filterReasons(shown, 'idle-check').length > 0
         ? 'a check had nothing to judge: compare its options with what the programs do, or run more seeds'
         : `a whole campaign of ${ENOUGH_RUNS} runs or more must reach every state`
   const defaults = missing.filter((name) => DEFAULT_COVERAGE_GOALS.includes(name))
@@ -328,29 +333,32 @@ function stateLines(shown: Shown): string[] {
   ]
 }
 
-function verdictLine(job: Job, shown: Shown): string {
+function formatVerdictLine(job: RunJob, shown: CampaignOutput): string {
   const { result } = shown
   const { runs, failed, undecided, events, virtualMs, passed } = result
-  const missing = ofKind(shown, 'unreached-state').length
-  const idle = ofKind(shown, 'idle-check').length + ofKind(shown, 'unknown-field').length
-  const databases = ofKind(shown, 'unreached-database').length
-  const word = exitOf(shown) === Exit.interrupted ? colour.yellow('interrupted') : verdictWord(shown.verdict)
+  const missing = filterReasons(shown, 'unreached-state').length
+  const idle = filterReasons(shown, 'idle-check').length + filterReasons(shown, 'unknown-field').length
+  const databases = filterReasons(shown, 'unreached-database').length
+  const word =
+    getCampaignExitCode(shown) === Exit.interrupted
+      ? colour.yellow('interrupted')
+      : formatVerdict(shown.verdict)
   const mutant = job.mutant === undefined ? '' : ` with the mutant ${job.mutant.name}`
   const known = shown.acceptedCounts ? countKeptRuns(result) - passed - failed - undecided : 0
   const parts = [
-    `${count(passed)} of ${count(runs)} runs passed`,
-    ...(failed > 0 ? [`${count(failed)} failed`] : []),
-    ...(known > 0 ? [`${count(known)} with known failures only`] : []),
-    ...(extension()?.findingsVerdict(shown.findings) ?? []),
-    ...(undecided > 0 ? [`${count(undecided)} undecided`] : []),
-    ...(result.discarded ? [`${count(result.discarded)} discarded`] : []),
+    `${formatThousands(passed)} of ${formatThousands(runs)} runs passed`,
+    ...(failed > 0 ? [`${formatThousands(failed)} failed`] : []),
+    ...(known > 0 ? [`${formatThousands(known)} with known failures only`] : []),
+    ...(getExtension()?.findingsVerdict(shown.findings) ?? []),
+    ...(undecided > 0 ? [`${formatThousands(undecided)} undecided`] : []),
+    ...(result.discarded ? [`${formatThousands(result.discarded)} discarded`] : []),
     ...(missing > 0 ? [`${missing} ${missing === 1 ? 'state' : 'states'} never reached`] : []),
     ...(idle > 0 ? [`${idle} ${idle === 1 ? 'check' : 'checks'} had nothing to judge`] : []),
-    ...(databases > 0 ? [`${amount(databases, 'database')} never reached`] : []),
+    ...(databases > 0 ? [`${formatCount(databases, 'database')} never reached`] : []),
   ]
   const seconds = Math.round(virtualMs / 1000)
   return (
     `${colour.bold(`${result.scenario}${mutant}`)} · ${word} · ${parts.join(', ')}\n` +
-    `${count(events)} events, ${count(seconds)} s of virtual time in ${(shown.wallMs / 1000).toFixed(1)} s`
+    `${formatThousands(events)} events, ${formatThousands(seconds)} s of virtual time in ${(shown.wallMs / 1000).toFixed(1)} s`
   )
 }

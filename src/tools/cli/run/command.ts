@@ -5,27 +5,33 @@ import { hasOutagesByDefault } from '../../campaign/job.js'
 import { delayV8Optimisation, reduceV8BackgroundWork } from '../../campaign/threads/engine-settings.js'
 import { type Reference, FAILURES } from '../../files/reference.js'
 import {
-  junitOption,
-  statsOption,
-  campaignOption,
-  refuseIdleLimit,
-  settingsByFlag,
-  withSettings,
+  createJunitOption,
+  createStatsOption,
+  createCampaignOption,
+  rejectConflictingShrinkOptions,
+  getSettingsByFlag,
+  addSettingOptions,
 } from '../campaign-options.js'
 import type { Exit } from '../exit-code.js'
-import { budget, exclude, exportFile, pair, wholeNumber } from '../options.js'
-import { QUEUE_VARIABLE, queueAddress } from '../queue/address.js'
-import type { Seeds } from './many.js'
-import type { Job, RunArguments } from './prepare.js'
+import {
+  durationParser,
+  rejectCombination,
+  exportFileParser,
+  keyValueParser,
+  integerParser,
+} from '../options.js'
+import { QUEUE_VARIABLE, resolveQueueAddress } from '../queue/address.js'
+import type { SeedOptions } from './many.js'
+import type { RunJob, RunArguments } from './prepare.js'
 import { DEFAULT_SEEDS, getDefaultSeedCount } from '../../campaign/declared-options.js'
 
 /** The default number of events to list. Most runs have fewer. */
-const LISTED = 1000
+const DEFAULT_TRACE_LENGTH = 1000
 /** The maximum number of seeds in a queued campaign. Redis holds all jobs and results in memory. */
-const MAX_QUEUED = 10_000_000
-const LARGEST_SEED = Number.MAX_SAFE_INTEGER
+const MAX_QUEUED_SEEDS = 10_000_000
+const MAX_SEED = Number.MAX_SAFE_INTEGER
 
-const help = `
+const HELP_FOOTER = `
 Examples:
   seedbed run raft-kv                        as many seeds as a fixed amount of work allows
   seedbed run raft-kv --seed 7               one seed, with full details
@@ -41,33 +47,37 @@ Examples:
 Each failure is written to a file as soon as it is found. \`seedbed replay <file>\` runs it again.
 The first failure of each kind is also shrunk, into a second file.`
 
-export function runCommand(done: (exit: Exit) => void): Command {
+export function createRunCommand(done: (exit: Exit) => void): Command {
   const command = new Command('run')
     .description('run a scenario with one or many seeds')
     .argument('<scenario>', 'the name of a scenario, or the path of a .ts or .js file that exports one')
     .optionsGroup('Which runs:')
-    .option('--seed <n>', 'run only this seed', wholeNumber('--seed', 0, LARGEST_SEED))
-    .addOption(campaignOption('seeds'))
-    .addOption(campaignOption('from').argParser(wholeNumber('--from', 0, LARGEST_SEED - 1e9)))
-    .option('--set <key=value>', 'set a parameter of the scenario; may be given several times', pair('--set'))
+    .option('--seed <n>', 'run only this seed', integerParser('--seed', 0, MAX_SEED))
+    .addOption(createCampaignOption('seeds'))
+    .addOption(createCampaignOption('from').argParser(integerParser('--from', 0, MAX_SEED - 1e9)))
+    .option(
+      '--set <key=value>',
+      'set a parameter of the scenario; may be given several times',
+      keyValueParser('--set'),
+    )
     .option('--mutant <name>', 'run a mutant instead of the correct protocol')
     .option('--strategy <name>', 'strategy that generates faults and message order', 'portfolio')
     .option('--bail', 'stop after the first seed that does not pass')
     .optionsGroup('Output:')
-    .addOption(statsOption())
+    .addOption(createStatsOption())
     .option(
       '--lines',
       'after a pass, repeat the runs and list the lines of your processes that no run reached',
     )
     .option(
       '--trace [n]',
-      `list the last n events of one run as text (default: ${LISTED})`,
-      wholeNumber('--trace', 1, 10_000_000),
+      `list the last n events of one run as text (default: ${DEFAULT_TRACE_LENGTH})`,
+      integerParser('--trace', 1, 10_000_000),
     )
     .option('--report <file>', 'write a report as one HTML file')
     .option('--no-source', 'leave your source code out of the report')
     .option('--out <dir>', 'the folder for failure files', FAILURES)
-    .addOption(junitOption())
+    .addOption(createJunitOption())
     .option('--json', 'print one JSON object')
     .optionsGroup('Files for other tools:')
     .option(
@@ -82,16 +92,16 @@ export function runCommand(done: (exit: Exit) => void): Command {
     .option(
       '--export <file>',
       'write that run for another tool, shrunk if it failed: .mmd for Mermaid, .log for ShiViz, .json for Perfetto; may be given several times',
-      exportFile('--export'),
+      exportFileParser('--export'),
     )
     .option(
       '--around <ms>',
       'time in a long run that the report of one seed shows (default: the time of the violation)',
-      wholeNumber('--around', 0, LARGEST_SEED),
+      integerParser('--around', 0, MAX_SEED),
     )
     .optionsGroup('Long campaigns:')
-    .addOption(campaignOption('workers'))
-    .option('--budget <time>', 'time limit, such as 30s or 5m', budget('--budget'))
+    .addOption(createCampaignOption('workers'))
+    .option('--budget <time>', 'time limit, such as 30s or 5m', durationParser('--budget'))
     .option('--shard <i/n>', 'run only one of n parts of the seeds and outages, such as 2/5')
     .option('--resume <path>', 'keep a journal in this file or folder, and skip the runs that it already has')
     .option(
@@ -99,42 +109,42 @@ export function runCommand(done: (exit: Exit) => void): Command {
       `let \`seedbed worker\` run the seeds on other machines, through this Redis server (without a value: ${QUEUE_VARIABLE})`,
     )
     .optionsGroup('Programs:')
-    .addOption(campaignOption('outages'))
+    .addOption(createCampaignOption('outages'))
     .optionsGroup('Failures:')
-    .addOption(campaignOption('accepted'))
+    .addOption(createCampaignOption('accepted'))
     .option(
       '--accept',
       'record the failures of this campaign as known, so that they do not fail later campaigns',
     )
     .option('--causes', 'repeat the runs to group the failures by the code that probably causes them')
     .option('--verify', 'run each seed twice and report differences')
-  return withSettings(command)
+  return addSettingOptions(command)
     .optionsGroup('Help:')
-    .addHelpText('after', help)
-    .action(async (scenario: string, given: GivenToRun) => done(await runScenario(scenario, given)))
+    .addHelpText('after', HELP_FOOTER)
+    .action(async (scenario: string, given: ParsedRunOptions) => done(await runScenario(scenario, given)))
 }
 
 /** The options as they are parsed: `--trace` may have no value. */
-export type GivenToRun = Omit<RunArguments, 'trace'> & { readonly trace?: number | true }
+export type ParsedRunOptions = Omit<RunArguments, 'trace'> & { readonly trace?: number | true }
 
 /** Checks that the options fit together, and runs one seed or many. */
 export async function runScenario(
   scenario: string | Reference,
-  given: GivenToRun,
-  afterPass?: Seeds['afterPass'],
+  given: ParsedRunOptions,
+  afterPass?: SeedOptions['afterPass'],
 ): Promise<Exit> {
   const { trace, ...others } = given
   const options: RunArguments = {
     ...others,
-    ...(trace !== undefined && { trace: trace === true ? LISTED : trace }),
+    ...(trace !== undefined && { trace: trace === true ? DEFAULT_TRACE_LENGTH : trace }),
   }
   const { seed, shard } = options
-  const queue = options.queue === undefined ? undefined : queueAddress(options.queue)
-  refuseConflicts(options)
+  const queue = options.queue === undefined ? undefined : resolveQueueAddress(options.queue)
+  rejectConflictingOptions(options)
   const part = shard === undefined ? undefined : await readShard(shard)
-  const { prepare } = await import('./prepare.js')
-  const job = await prepare(scenario, options)
-  const many = seedsOf(options, job)
+  const { prepareRunJob } = await import('./prepare.js')
+  const job = await prepareRunJob(scenario, options)
+  const many = toSeedOptions(options, job)
   if (options.lines && (job.hasPrograms || job.subject.reference.file === undefined))
     throw new InputError(
       '--lines',
@@ -146,12 +156,12 @@ export async function runScenario(
     const { verifySeeds } = await import('./verify.js')
     return seed === undefined ? verifySeeds(job, many.from, Number(many.seeds)) : verifySeeds(job, seed, 1)
   }
-  if (seed !== undefined) return (await import('./one.js')).runOne(job, seed)
+  if (seed !== undefined) return (await import('./one.js')).runOneSeed(job, seed)
   if (queue === undefined)
-    return (await import('./many.js')).runMany(job, {
+    return (await import('./many.js')).runManySeeds(job, {
       ...many,
       shard: part,
-      afterPass: options.lines ? listLines : afterPass,
+      afterPass: options.lines ? listUnreachedLines : afterPass,
     })
   return (await import('../queue/watch-campaign.js')).runOnQueue(job, queue, {
     ...many,
@@ -159,10 +169,10 @@ export async function runScenario(
   })
 }
 
-const listLines: Seeds['afterPass'] = async (job, result) =>
-  (await import('./depth-output.js')).linesAddition(job, result)
+const listUnreachedLines: SeedOptions['afterPass'] = async (job, result) =>
+  (await import('./depth-output.js')).reportLineCoverage(job, result)
 
-function seedsOf(options: RunArguments, { hasPrograms, scenario, subject }: Job): Seeds {
+function toSeedOptions(options: RunArguments, { hasPrograms, scenario, subject }: RunJob): SeedOptions {
   const { seed, shard, queue, verify, from = 0, workers, budget, resume, causes } = options
   const usual = (): number => getDefaultSeedCount(scenario.options(subject.parameters))
   const isFixed = hasPrograms || [seed, shard, queue, verify].some((one) => one !== undefined)
@@ -178,16 +188,16 @@ function seedsOf(options: RunArguments, { hasPrograms, scenario, subject }: Job)
   }
 }
 
-function refuseConflicts(options: RunArguments): void {
+function rejectConflictingOptions(options: RunArguments): void {
   const { seed, seeds, from, workers, shard, budget, resume, bail, verify, causes, queue, trace, around } =
     options
   const { accept, accepted } = options
-  exclude(seeds === 'auto', '--seeds auto', { queue, verify })
-  exclude(queue, '--queue', { seed, workers, shard, budget, resume, bail, verify })
-  if (queue !== undefined && typeof seeds === 'number' && seeds > MAX_QUEUED)
+  rejectCombination(seeds === 'auto', '--seeds auto', { queue, verify })
+  rejectCombination(queue, '--queue', { seed, workers, shard, budget, resume, bail, verify })
+  if (queue !== undefined && typeof seeds === 'number' && seeds > MAX_QUEUED_SEEDS)
     throw invalidValue(
       '--seeds',
-      `at most ${MAX_QUEUED} with --queue`,
+      `at most ${MAX_QUEUED_SEEDS} with --queue`,
       seeds,
       'Split the campaign with --from.',
     )
@@ -202,12 +212,12 @@ function refuseConflicts(options: RunArguments): void {
     accept,
     accepted,
   }
-  exclude(seed, '--seed, which runs one seed', { seeds, from, ...ofCampaigns })
+  rejectCombination(seed, '--seed, which runs one seed', { seeds, from, ...ofCampaigns })
   if (around !== undefined && seed === undefined)
     throw new InputError('--around', 'it selects a time in one run; give --seed as well')
   if (trace !== undefined && seed === undefined)
     throw new InputError('--trace', 'it lists the events of one run; give --seed as well')
-  exclude(options.json, '--json, which prints one object', { trace })
+  rejectCombination(options.json, '--json, which prints one object', { trace })
   const { report, history, metrics, traces } = options
   const outputs = {
     report,
@@ -219,10 +229,10 @@ function refuseConflicts(options: RunArguments): void {
     export: options.export,
     trace,
   }
-  exclude(verify, '--verify', { ...ofCampaigns, ...outputs, ...settingsByFlag(options) })
-  exclude(options.lines, '--lines, which repeats a whole campaign', { seed, shard, queue, verify })
-  exclude(bail, '--bail, which stops at the first failure', { causes, accept })
-  refuseIdleLimit(options)
+  rejectCombination(verify, '--verify', { ...ofCampaigns, ...outputs, ...getSettingsByFlag(options) })
+  rejectCombination(options.lines, '--lines, which repeats a whole campaign', { seed, shard, queue, verify })
+  rejectCombination(bail, '--bail, which stops at the first failure', { causes, accept })
+  rejectConflictingShrinkOptions(options)
 }
 
 async function readShard(text: string): Promise<Shard> {

@@ -4,12 +4,12 @@ import { getDeferrableNemeses } from '../../../runs/run/live-faults.js'
 import { PORTFOLIO_CYCLE_SEEDS } from '../../../runs/search/check-warnings.js'
 import { describeSearchDepth } from '../../campaign/pass-line.js'
 import { formatUnreachedLines } from '../../campaign/plant/lines-text.js'
-import { label } from '../output/layout.js'
-import type { Job } from './prepare.js'
+import { formatLabel } from '../output/layout.js'
+import type { RunJob } from './prepare.js'
 
 /** Describes how thorough a passing campaign was: whether its last seeds still reached new behaviour, and how to search deeper. */
-export function depthLines(job: Job, result: CampaignResult): string[] {
-  if (result.tried) return [`${label('depth')}${describeTriedFaults(result.tried)}`]
+export function formatSearchDepth(job: RunJob, result: CampaignResult): string[] {
+  if (result.tried) return [`${formatLabel('depth')}${describeTriedFaults(result.tried)}`]
   const parts = job.scenario.options(job.subject.parameters)
   // Without a nemesis, seeds differ only in latencies and operations.
   if (typeof parts.faults !== 'function') return []
@@ -20,18 +20,20 @@ export function depthLines(job: Job, result: CampaignResult): string[] {
     isOpen || job.subject.reference.program !== undefined
       ? `${more}; rare bugs take thousands of seeds`
       : `${more}, or a plain nemesis() for more faults`
-  return [`${label('depth')}${describeSearchDepth(result)}`, `${label('deeper')}${advice}`]
+  return [`${formatLabel('depth')}${describeSearchDepth(result)}`, `${formatLabel('deeper')}${advice}`]
 }
 
 /** Returns the output of `--lines`. */
-export async function linesAddition(
-  { subject }: Job,
+export async function reportLineCoverage(
+  { subject }: RunJob,
   result: CampaignResult,
 ): Promise<{ lines: string[]; json: object }> {
   const { findUnreachedLines } = await import('../../campaign/plant/plant.js')
   const unreached = await findUnreachedLines(subject, result)
   return {
-    lines: formatUnreachedLines(unreached).map((line, i) => label(i === 0 ? 'lines' : '') + line.trim()),
+    lines: formatUnreachedLines(unreached).map(
+      (line, i) => formatLabel(i === 0 ? 'lines' : '') + line.trim(),
+    ),
     json: { unreachedLines: unreached },
   }
 }

@@ -3,10 +3,10 @@ import { LocalExecutor } from '../../campaign/executor.js'
 import type { CampaignContext, CampaignListener } from '../../campaign/job.js'
 import { ModuleSource } from '../../campaign/source.js'
 import { sharing } from '../../campaign/threads/tasks.js'
-import { filesIn } from '../files/keep-failures.js'
+import { createFailureWriter } from '../files/keep-failures.js'
 import { announceFailure } from '../supervised/known.js'
-import { watched, watchThisThread } from '../threads/watch.js'
-import type { Job } from './prepare.js'
+import { withSeedWatchdog, watchThisThread } from '../threads/watch.js'
+import type { RunJob } from './prepare.js'
 import { pickSettings } from '../../campaign/declared-options.js'
 
 class CommandSource extends ModuleSource {
@@ -17,8 +17,8 @@ class CommandSource extends ModuleSource {
 }
 
 /** Creates the context in which the command runs a scenario. The caller must close its `source` if any seed has run. */
-export function examinationOf(
-  job: Job,
+export function createCampaignContext(
+  job: RunJob,
   signal: Signal = { aborted: false },
   listener: CampaignListener = {},
   workers = 1,
@@ -33,9 +33,11 @@ export function examinationOf(
   const source = new CommandSource(subject)
   return {
     ...{ ...pickSettings(job), code, source, accepted, signal },
-    executor: new LocalExecutor(code, source, workers, (work, isHere) => watched(subject, work, isHere)),
+    executor: new LocalExecutor(code, source, workers, (work, isHere) =>
+      withSeedWatchdog(subject, work, isHere),
+    ),
     isListed: subject.reference.name !== undefined,
-    files: filesIn(job.out, subject.reference),
+    files: createFailureWriter(job.out, subject.reference),
     explainsAll: job.json,
     shrink: job.shrink ? undefined : 0,
     listener: { onSmokeTest: watchThisThread(scenario.name), onFound: announceFailure, ...listener },

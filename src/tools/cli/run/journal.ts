@@ -3,15 +3,15 @@ import { join, sep } from 'node:path'
 import type { RunSummary } from 'seedbed/search'
 import { InputError, formatValue } from '../../../engine/input/index.js'
 import { assertWritableFile, openToAppend, statOf } from '../../files/write-whole.js'
-import { attempt } from '../files/unwritten.js'
+import { tryWrite } from '../files/unwritten.js'
 import { codeOf } from '../../load/module.js'
 import { version } from '../../system/own-package.js'
-import type { Job } from './prepare.js'
+import type { RunJob } from './prepare.js'
 
 const VERSION = 1
 
 /** The current version of the `portfolio` strategy, stored in the journal's header. A header without one means `portfolio-1`. */
-const PORTFOLIO = 6
+const PORTFOLIO_VERSION = 6
 
 /** The journal of a campaign. It has one line for each run, so that an interrupted campaign can continue. */
 export class Journal {
@@ -20,7 +20,7 @@ export class Journal {
   private constructor(
     readonly path: string,
     /** The campaign to continue. It keeps the portfolio with which it began. */
-    readonly job: Job,
+    readonly job: RunJob,
     /** The runs that the journal already had, each seed once. */
     readonly known: readonly RunSummary[],
     /** Whether the journal was created by this version of seedbed. */
@@ -34,18 +34,18 @@ export class Journal {
    * @param path - a file, or a folder. In a folder, the file is named after the campaign
    * @throws InputError when the file is not a journal or belongs to another campaign
    */
-  static open(path: string, given: Job): Journal {
-    const file = fileOf(path, given)
+  static open(path: string, given: RunJob): Journal {
+    const file = resolveJournalPath(path, given)
     assertWritableFile(file, '--resume')
-    const { lines, length } = statOf(file) === undefined ? { lines: [], length: 0 } : read(file)
-    const found = lines.length === 0 ? undefined : upgraded(lines[0])
+    const { lines, length } = statOf(file) === undefined ? { lines: [], length: 0 } : readJournal(file)
+    const found = lines.length === 0 ? undefined : upgradeHeader(lines[0])
     const strategy = String(found?.strategy)
     const keepsPortfolio = /^portfolio-[1-5]$/.test(strategy) && given.subject.strategy === 'portfolio'
     const job = keepsPortfolio ? { ...given, subject: { ...given.subject, strategy } } : given
-    const header = headerOf(job)
-    if (found !== undefined) refuseOther(found, header, file)
+    const header = createHeader(job)
+    if (found !== undefined) assertSameCampaign(found, header, file)
     // Earlier releases stored failures of programs without their causes. These seeds run again.
-    const known = runsOf(lines, file).filter(
+    const known = parseRuns(lines, file).filter(
       (run) => !job.accepted || run.verdict !== 'fail' || 'causes' in run,
     )
     try {
@@ -54,15 +54,15 @@ export class Journal {
       if (length === 0) writeFileSync(opened, `${JSON.stringify(header)}\n`)
       return new Journal(file, job, known, found?.release === version() && 'export' in found, opened)
     } catch (error) {
-      throw unwritable(file, error)
+      throw createWriteError(file, error)
     }
   }
 
   /** Writes a run to the journal immediately. */
   add(summary: RunSummary): void {
-    const line = `${JSON.stringify(storable(summary))}\n`
+    const line = `${JSON.stringify(toStorableSummary(summary))}\n`
     // A journal must not have gaps, so it ends at the first run that cannot be written.
-    this.whole &&= attempt('--resume', this.path, () => writeFileSync(this.file, line))
+    this.whole &&= tryWrite('--resume', this.path, () => writeFileSync(this.file, line))
   }
 
   close(): void {
@@ -70,14 +70,14 @@ export class Journal {
   }
 }
 
-function fileOf(path: string, { scenario, mutant }: Job): string {
+function resolveJournalPath(path: string, { scenario, mutant }: RunJob): string {
   const name = [scenario.name, ...(mutant ? [mutant.name] : [])].join('-')
   const isFolder = statOf(path)?.isDirectory() === true || path.endsWith('/') || path.endsWith(sep)
   return isFolder ? join(path, `${name}.journal`) : path
 }
 
 /** Returns a run without the details of its violations, which may be large and need not be JSON. */
-export function storable(summary: RunSummary): RunSummary {
+export function toStorableSummary(summary: RunSummary): RunSummary {
   const violations = summary.violations.map(({ check, message, at, node, place, stack, waiting }) => ({
     check,
     message,
@@ -91,7 +91,7 @@ export function storable(summary: RunSummary): RunSummary {
 }
 
 /** Returns the first line: everything that determines the results of the runs. */
-function headerOf({ scenario, subject }: Job): object {
+function createHeader({ scenario, subject }: RunJob): object {
   const { parameters, mutant, strategy, reference } = subject
   return {
     seedbed: 'journal',
@@ -101,7 +101,7 @@ function headerOf({ scenario, subject }: Job): object {
     parameters,
     mutant: mutant ?? null,
     strategy,
-    ...(strategy === 'portfolio' && { portfolio: PORTFOLIO }),
+    ...(strategy === 'portfolio' && { portfolio: PORTFOLIO_VERSION }),
     // Variants share their scenario's name, so the code hash and the export name must distinguish them.
     code: reference.file === undefined ? undefined : codeOf(reference.file),
     export: reference.member ?? null,
@@ -109,25 +109,25 @@ function headerOf({ scenario, subject }: Job): object {
 }
 
 /** Returns the complete lines of a journal, and their length in bytes. */
-function read(file: string): { lines: object[]; length: number } {
+function readJournal(file: string): { lines: object[]; length: number } {
   if (!statOf(file)!.isFile()) throw new InputError('--resume', `${file} is not a file`)
   const bytes = readFileSync(file)
   const length = bytes.lastIndexOf(10) + 1
-  if (length === 0 && bytes.length > 0) throw noJournal(file)
+  if (length === 0 && bytes.length > 0) throw createNotAJournalError(file)
   const lines = bytes.subarray(0, length).toString('utf8').split('\n').slice(0, -1)
-  return { lines: lines.map((line, index) => parsed(line, file, index + 1)), length }
+  return { lines: lines.map((line, index) => parseLine(line, file, index + 1)), length }
 }
 
 /** Renames the strategy in an older header from `portfolio` to its versioned name, such as `portfolio-3`. */
-function upgraded(header: object): Readonly<Record<string, unknown>> {
+function upgradeHeader(header: object): Readonly<Record<string, unknown>> {
   const fields = header as Readonly<Record<string, unknown>>
   const { strategy, portfolio = 1 } = fields
-  return strategy === 'portfolio' && Number(portfolio) < PORTFOLIO
+  return strategy === 'portfolio' && Number(portfolio) < PORTFOLIO_VERSION
     ? { ...fields, strategy: `portfolio-${Number(portfolio)}` }
     : fields
 }
 
-function runsOf(lines: readonly object[], file: string): RunSummary[] {
+function parseRuns(lines: readonly object[], file: string): RunSummary[] {
   const bySeed = new Map<number, RunSummary>()
   lines.slice(1).forEach((run, index) => {
     const { seed, verdict, digest } = run as Partial<RunSummary>
@@ -138,22 +138,22 @@ function runsOf(lines: readonly object[], file: string): RunSummary[] {
   return [...bySeed.values()]
 }
 
-function parsed(line: string, file: string, number: number): object {
+function parseLine(line: string, file: string, number: number): object {
   try {
     const value: unknown = JSON.parse(line)
     if (typeof value === 'object' && value !== null) return value
   } catch {
     // The error is thrown below, with the line number.
   }
-  if (number === 1) throw noJournal(file)
+  if (number === 1) throw createNotAJournalError(file)
   throw new InputError('--resume', `${file}:${number}: ${formatValue(line)} is not valid JSON`)
 }
 
-function refuseOther(has: Readonly<Record<string, unknown>>, wanted: object, file: string): void {
-  if (has.seedbed !== 'journal') throw noJournal(file)
+function assertSameCampaign(has: Readonly<Record<string, unknown>>, wanted: object, file: string): void {
+  if (has.seedbed !== 'journal') throw createNotAJournalError(file)
   for (const [key, value] of Object.entries(wanted)) {
     if (JSON.stringify(has[key]) === JSON.stringify(value)) continue
-    if (key === 'release' || isMissingSince(has, key)) continue
+    if (key === 'release' || predatesField(has, key)) continue
     if (key === 'code')
       throw new InputError(
         '--resume',
@@ -167,13 +167,13 @@ function refuseOther(has: Readonly<Record<string, unknown>>, wanted: object, fil
 }
 
 /** Returns whether a journal predates a header field. For example, the first release wrote no code hash. */
-const isMissingSince = (has: Readonly<Record<string, unknown>>, key: string): boolean =>
+const predatesField = (has: Readonly<Record<string, unknown>>, key: string): boolean =>
   has[key] === undefined && (key === 'export' || (key === 'code' && has.release === '0.0.0'))
 
-function noJournal(file: string): InputError {
+function createNotAJournalError(file: string): InputError {
   return new InputError('--resume', `${file} is not the journal of a campaign`)
 }
 
-function unwritable(file: string, error: unknown): InputError {
+function createWriteError(file: string, error: unknown): InputError {
   return new InputError('--resume', `${file} cannot be written: ${(error as Error).message}`)
 }

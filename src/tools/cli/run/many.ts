@@ -10,27 +10,27 @@ import { CampaignRunner, type CampaignOutcome } from '../../campaign/judge.js'
 import type { SavedFailure } from '../../campaign/saved-failure.js'
 import { addAccepted } from '../../files/accepted.js'
 import type { Exit } from '../exit-code.js'
-import { attempt } from '../files/unwritten.js'
-import { print, printable } from '../output/print.js'
+import { tryWrite } from '../files/unwritten.js'
+import { print, toPrintable } from '../output/print.js'
 import { Progress } from '../output/progress.js'
-import { count } from '../output/table.js'
-import { ShownShrinking } from '../shrink/shrunk-line.js'
+import { formatThousands } from '../output/table.js'
+import { ShrinkProgressDisplay } from '../shrink/shrunk-line.js'
 import { printResult, saveEmptyResult, saveInterimResult } from '../supervised/known.js'
 import { Interrupt } from '../supervised/supervision.js'
 import {
-  type Shown,
-  type Addition,
-  campaignJson,
-  campaignText,
-  exitOf,
-  progressLine,
+  type CampaignOutput,
+  type ExtraOutput,
+  formatCampaignJson,
+  formatCampaignText,
+  getCampaignExitCode,
+  formatCampaignProgress,
 } from './campaign-output.js'
-import { examinationOf } from './examination.js'
+import { createCampaignContext } from './examination.js'
 import { Journal } from './journal.js'
-import type { Job } from './prepare.js'
+import type { RunJob } from './prepare.js'
 import { writeJunit } from './write-junit.js'
 
-export interface Seeds extends Pick<CampaignJob, 'seeds' | 'from' | 'shard' | 'budget' | 'outages'> {
+export interface SeedOptions extends Pick<CampaignJob, 'seeds' | 'from' | 'shard' | 'budget' | 'outages'> {
   readonly workers?: number
   /** The path of a journal. */
   readonly resume?: string
@@ -41,27 +41,28 @@ export interface Seeds extends Pick<CampaignJob, 'seeds' | 'from' | 'shard' | 'b
   /** Called when runs and shrinking have ended, before the results are printed. */
   readonly onAllDone?: () => void
   /** An extra step after all seeds have passed. It returns additional output, or prints its own result and returns an exit code. */
-  readonly afterPass?: (job: Job, result: CampaignOutcome['result']) => Promise<Addition | Exit>
+  readonly afterPass?: (job: RunJob, result: CampaignOutcome['result']) => Promise<ExtraOutput | Exit>
 }
 
 /** The minimum number of runs for which several threads are faster than one. */
-const WORTH_THREADS = 50
+const MIN_RUNS_FOR_THREADS = 50
 const REPORT_EVERY_MS = 300
 
 /** Runs a campaign, shows its progress, and prints its outcome. */
-export async function runMany(given: Job, asked: Seeds): Promise<Exit> {
+export async function runManySeeds(given: RunJob, asked: SeedOptions): Promise<Exit> {
   const journal = asked.resume === undefined ? undefined : Journal.open(asked.resume, given)
   const job = journal?.job ?? given
   const { seeds, from, shard, budget, outages } = asked
   const isSmall =
-    typeof seeds === 'number' && seeds / (shard?.count ?? 1) - (journal?.known.length ?? 0) < WORTH_THREADS
+    typeof seeds === 'number' &&
+    seeds / (shard?.count ?? 1) - (journal?.known.length ?? 0) < MIN_RUNS_FOR_THREADS
   const workers = asked.workers ?? (isSmall ? 1 : getDefaultWorkerCount())
   const interrupt = new Interrupt()
   const progress = new Progress()
-  const shrinking = new ShownShrinking()
+  const shrinking = new ShrinkProgressDisplay()
   const summaries: RunSummary[] = []
   let judge: CampaignRunner
-  let causes: Shown['causes']
+  let causes: CampaignOutput['causes']
   let allRun = false
   let nextReport = 0
   /** Gives the main thread the text to print if the command is ended in the middle of a run. */
@@ -70,7 +71,10 @@ export async function runMany(given: Job, asked: Seeds): Promise<Exit> {
     const sofar = judge.getInterimOutcome()
     if (sofar === undefined) return
     const { timeLeft: within, isUnexplained } = judge.found
-    saveInterimResult(textOf(job, { ...sofar, causes }), exitOf(sofar), { within, isUnexplained })
+    saveInterimResult(formatOutput(job, { ...sofar, causes }), getCampaignExitCode(sofar), {
+      within,
+      isUnexplained,
+    })
     // Formatting a large campaign is slow, so limit it to 2 % of the time.
     nextReport = now + Math.max(REPORT_EVERY_MS, 50 * (judge.elapsed - now))
   }
@@ -81,7 +85,8 @@ export async function runMany(given: Job, asked: Seeds): Promise<Exit> {
       journal?.add(summary)
       if (job.report !== undefined) summaries.push(summary)
       // A queue shows its own progress.
-      if (!asked.executor?.remote) progress.show(() => progressLine(all, judge.requested, judge.elapsed))
+      if (!asked.executor?.remote)
+        progress.show(() => formatCampaignProgress(all, judge.requested, judge.elapsed))
     },
     onKept: saveProgress,
     onShrinking(partial) {
@@ -89,23 +94,23 @@ export async function runMany(given: Job, asked: Seeds): Promise<Exit> {
       if (allRun || !process.stderr.isTTY) shrinking.show(partial)
     },
     async afterRuns() {
-      if (asked.causes) causes = await likelyCauses(job, judge.found, workers, interrupt)
+      if (asked.causes) causes = await findLikelyCauses(job, judge.found, workers, interrupt)
       allRun = true
       progress.clear()
       progress.show(() => 'writing and shrinking the failures')
     },
   }
-  const examination = examinationOf(job, interrupt, listener, workers)
+  const examination = createCampaignContext(job, interrupt, listener, workers)
   try {
     judge = await CampaignRunner.of({
       ...{ ...examination, seeds, from, shard, budget, outages },
       executor: asked.executor ?? examination.executor,
       known: journal?.known,
       knownAreCurrent: journal?.isCurrent,
-      stopsAt: stopOf(job, asked),
-      accept: job.accept ? acceptInto(job.accepted!) : undefined,
+      stopsAt: getStopCondition(job, asked),
+      accept: job.accept ? createAcceptedWriter(job.accepted!) : undefined,
     })
-    if (job.json) saveEmptyResult(campaignJson(job, withoutRuns(job, asked, judge)))
+    if (job.json) saveEmptyResult(formatCampaignJson(job, createEmptyOutcome(job, asked, judge)))
     const judgement = await judge.run()
     asked.onAllDone?.()
     progress.clear()
@@ -116,9 +121,9 @@ export async function runMany(given: Job, asked: Seeds): Promise<Exit> {
     // Grouping by cause is meaningless if runs depend on each other.
     const shown = { ...judgement, addition, causes: judge.found.areDependent ? undefined : causes }
     const name = shard === undefined ? 'campaign' : `shard ${shard.index}/${shard.count}`
-    writeJunit(job, name, shown.reasons, () => campaignText(job, shown))
+    writeJunit(job, name, shown.reasons, () => formatCampaignText(job, shown))
     await printResults(job, shown, summaries)
-    return exitOf(shown)
+    return getCampaignExitCode(shown)
   } finally {
     progress.clear()
     interrupt.release()
@@ -128,9 +133,9 @@ export async function runMany(given: Job, asked: Seeds): Promise<Exit> {
 }
 
 /** Returns the outcome of a campaign that is interrupted before its first run has ended. */
-function withoutRuns(
-  { scenario }: Job,
-  { from, seeds, shard }: Seeds,
+function createEmptyOutcome(
+  { scenario }: RunJob,
+  { from, seeds, shard }: SeedOptions,
   { found, requested, elapsed }: CampaignRunner,
 ): CampaignOutcome {
   const first = shard && typeof seeds === 'number' ? seedsOfShard(shard, { from, seeds }).from : from
@@ -146,55 +151,64 @@ function withoutRuns(
 }
 
 /** A default campaign stops at its first failure, unless it is to list all causes. */
-function stopOf({ bail, hasPrograms }: Job, { seeds, causes }: Seeds): CampaignJob['stopsAt'] {
+function getStopCondition(
+  { bail, hasPrograms }: RunJob,
+  { seeds, causes }: SeedOptions,
+): CampaignJob['stopsAt'] {
   if (bail) return 'any'
   return seeds === 'auto' && !hasPrograms && !causes ? 'failure' : undefined
 }
 
-const acceptInto =
+const createAcceptedWriter =
   ({ file, owner }: AcceptedFailures): CampaignJob['accept'] =>
   (ids, frequencies) =>
-    attempt('--accept', file, () => addAccepted(file, ids, 'seedbed', frequencies, owner))
+    tryWrite('--accept', file, () => addAccepted(file, ids, 'seedbed', frequencies, owner))
 
 /** Groups the failures by the code that probably causes them, and stores an example of each group. */
-async function likelyCauses(
-  { subject }: Job,
+async function findLikelyCauses(
+  { subject }: RunJob,
   found: FoundFailures,
   processes: number,
   signal: Interrupt,
-): Promise<Shown['causes']> {
+): Promise<CampaignOutput['causes']> {
   const runs = await found.sampled()
   if (runs.every(({ verdict }) => verdict === 'pass')) return undefined
   const { findCauses } = await import('../causes/find-causes.js')
   const progress = new Progress()
   const onProgress = (done: number, all: number): void =>
-    progress.show(() => `looking for causes: ${count(done)} of ${count(all)} runs repeated`)
+    progress.show(
+      () => `looking for causes: ${formatThousands(done)} of ${formatThousands(all)} runs repeated`,
+    )
   const causes = await findCauses([{ subject, runs }], { processes, signal, onProgress })
   for (const { failures } of causes?.slice(0, MAX_FAILURE_KINDS) ?? []) found.keepOneOf(failures)
   return causes
 }
 
-const textOf = (job: Job, shown: Shown): string =>
-  job.json ? campaignJson(job, shown) : printable(campaignText(job, shown))
+const formatOutput = (job: RunJob, shown: CampaignOutput): string =>
+  job.json ? formatCampaignJson(job, shown) : toPrintable(formatCampaignText(job, shown))
 
-async function printResults(job: Job, shown: Shown, summaries: readonly RunSummary[]): Promise<void> {
+async function printResults(
+  job: RunJob,
+  shown: CampaignOutput,
+  summaries: readonly RunSummary[],
+): Promise<void> {
   const { result, worst, ended } = shown
-  const text = textOf(job, shown)
+  const text = formatOutput(job, shown)
   // This also ends the time limit for shrinking, which does not apply to writing files.
-  saveInterimResult(text, exitOf(shown))
+  saveInterimResult(text, getCampaignExitCode(shown))
   const reported =
     job.report !== undefined &&
     (await (await import('./write-report.js')).writeCampaignReport(job.report, job, shown, summaries))
-  const files = result.runs > 0 && ended !== 'smoke-test' ? await writeFilesOfOne(job, shown) : []
+  const files = result.runs > 0 && ended !== 'smoke-test' ? await writeSingleRunFiles(job, shown) : []
   if (!job.json && worst !== undefined) await printConsoleOutput(job, worst)
-  printResult(text, exitOf(shown))
+  printResult(text, getCampaignExitCode(shown))
   if (job.json) return
   if (reported) print(`report to open: ${job.report}`)
   for (const line of files) print(line)
 }
 
 /** Repeats the run of the printed failure if its handlers write to the console. Other runs of a campaign print nothing. */
-async function printConsoleOutput({ scenario, mutant }: Job, kept: SavedFailure): Promise<void> {
+async function printConsoleOutput({ scenario, mutant }: RunJob, kept: SavedFailure): Promise<void> {
   const { failure, silenced } = kept.shrunk ?? kept
   const { seed, parameters, plan } = failure
   if (silenced) await run(scenario, { seed, parameters, plan, outsideModel: true, ...(mutant && { mutant }) })
@@ -205,10 +219,13 @@ async function printConsoleOutput({ scenario, mutant }: Job, kept: SavedFailure)
  *
  * @returns lines that name the files
  */
-async function writeFilesOfOne(job: Job, { result, found: { kept } }: Shown): Promise<string[]> {
+async function writeSingleRunFiles(
+  job: RunJob,
+  { result, found: { kept } }: CampaignOutput,
+): Promise<string[]> {
   const { history, observations, exports } = job
   if (history === undefined && observations === undefined && exports.length === 0) return []
-  const one = await oneOfMany(job, result, observations !== undefined)
+  const one = await rerunRepresentativeSeed(job, result, observations !== undefined)
   const lines: string[] = []
   if (history !== undefined) {
     const { writeHistory } = await import('./write-history.js')
@@ -216,8 +233,8 @@ async function writeFilesOfOne(job: Job, { result, found: { kept } }: Shown): Pr
   }
   const written: string[] = []
   if (observations !== undefined) {
-    const { writeObservations } = await import('./write-observations.js')
-    written.push(...writeObservations(observations, one))
+    const { writeTelemetry } = await import('./write-observations.js')
+    written.push(...writeTelemetry(observations, one))
   }
   if (exports.length > 0) {
     const { writeExports } = await import('./write-exports.js')
@@ -233,7 +250,11 @@ async function writeFilesOfOne(job: Job, { result, found: { kept } }: Shown): Pr
  *
  * @param trace - whether all events are needed
  */
-function oneOfMany(job: Job, { failures, from }: CampaignResult, trace: boolean): Promise<RunResult> {
+function rerunRepresentativeSeed(
+  job: RunJob,
+  { failures, from }: CampaignResult,
+  trace: boolean,
+): Promise<RunResult> {
   const { seed } = failures.find(({ verdict }) => verdict === 'fail') ?? failures[0] ?? { seed: from }
   const { parameters, strategy } = job.subject
   const mutant = job.mutant && { mutant: job.mutant }

@@ -8,35 +8,35 @@ import type { SavedFailure } from '../../campaign/saved-failure.js'
 import { getTraceWidth } from '../../campaign/explanation-layout.js'
 import { cannotRun } from '../../files/bad-input.js'
 import { Exit } from '../exit-code.js'
-import { keptJson } from '../files/keep-failures.js'
+import { savedFailureToJson } from '../files/keep-failures.js'
 import {
-  exitOfRun,
-  faultsTable,
-  fileLines,
-  keptLines,
-  operationsLines,
-  softwareLines,
-  thrownTable,
-  timerLines,
-  verdictWord,
-  violationLines,
+  getRunExitCode,
+  formatFaultsTable,
+  formatFailureFiles,
+  formatSavedFailure,
+  formatOperationCounts,
+  formatSoftware,
+  formatThrownErrors,
+  formatUnfiredTimers,
+  formatVerdict,
+  formatViolation,
 } from '../output/describe.js'
-import { label } from '../output/layout.js'
-import { colour, jsonText, print, printable } from '../output/print.js'
-import { count } from '../output/table.js'
-import { ShownShrinking } from '../shrink/shrunk-line.js'
+import { formatLabel } from '../output/layout.js'
+import { colour, toJsonLine, print, toPrintable } from '../output/print.js'
+import { formatThousands } from '../output/table.js'
+import { ShrinkProgressDisplay } from '../shrink/shrunk-line.js'
 import { printResult, announceFailure, saveInterimResult } from '../supervised/known.js'
 import { Interrupt } from '../supervised/supervision.js'
-import { printCostly, watchThisThread } from '../threads/watch.js'
-import { examinationOf } from './examination.js'
-import type { Job } from './prepare.js'
-import { reasonLines } from './smoke-test.js'
+import { printSlowPackageHint, watchThisThread } from '../threads/watch.js'
+import { createCampaignContext } from './examination.js'
+import type { RunJob } from './prepare.js'
+import { formatUndecidedReason } from './smoke-test.js'
 import { writeJunit } from './write-junit.js'
-import { trafficLines, warningLines } from './warning-lines.js'
+import { formatTraffic, formatWarnings } from './warning-lines.js'
 import { getCampaignHooks } from '../../campaign/hooks.js'
 
 /** Runs one seed and prints all details. */
-export async function runOne(job: Job, seed: number): Promise<Exit> {
+export async function runOneSeed(job: RunJob, seed: number): Promise<Exit> {
   const { scenario, subject, mutant } = job
   const begun = performance.now()
   const { parameters, strategy } = subject
@@ -58,17 +58,17 @@ export async function runOne(job: Job, seed: number): Promise<Exit> {
   const [found, costly] = (await getCampaignHooks({ scenario, parameters })?.sampled(runIt)) ?? [
     await runIt(),
   ]
-  if (found.verdict !== 'fail') printCostly(costly, seed)
+  if (found.verdict !== 'fail') printSlowPackageHint(costly, seed)
   if (job.trace !== undefined) await printTrace(found, job.trace)
   const wallMs = Math.round(performance.now() - begun)
   const textOf = (result: RunResult, kept?: SavedFailure): string =>
-    job.json ? jsonText(asJson(result, wallMs, kept)) : printable(runText(job, result, kept))
-  const { result, kept } = await judged(job, found, textOf)
-  const exit = exitOfRun(result)
+    job.json ? toJsonLine(runToJson(result, wallMs, kept)) : toPrintable(formatRun(job, result, kept))
+  const { result, kept } = await evaluateWithProgress(job, found, textOf)
+  const exit = getRunExitCode(result)
   saveInterimResult(textOf(result, kept), exit)
-  const described = kept && (await withWholeStory(job, found, kept))
+  const described = kept && (await explainWithFullTrace(job, found, kept))
   const files = await writeFiles(job, result, kept)
-  writeJunit(job, `seed ${seed}`, getRunReasons([result]), () => runText(job, result, described))
+  writeJunit(job, `seed ${seed}`, getRunReasons([result]), () => formatRun(job, result, described))
   printResult(textOf(result, described), exit)
   if (!job.json) for (const line of files) print(`\n${line}`)
   return exit
@@ -88,13 +88,13 @@ async function printTrace({ trace }: RunResult, most: number): Promise<void> {
  *
  * @returns lines that name the files
  */
-async function writeFiles(job: Job, result: RunResult, kept: SavedFailure | undefined): Promise<string[]> {
+async function writeFiles(job: RunJob, result: RunResult, kept: SavedFailure | undefined): Promise<string[]> {
   const { scenario, mutant, report, history, observations, exports, around } = job
   const lines: string[] = []
   if (report !== undefined) {
     const { writeRunReport } = await import('./write-report.js')
-    const { reportCommand } = await import('./write-report.js')
-    const command = reportCommand(job, result.seed, kept)
+    const { formatReportCommand } = await import('./write-report.js')
+    const command = formatReportCommand(job, result.seed, kept)
     const options = { command, source: job.hasSource, ...(around !== undefined && { around }) }
     if (await writeRunReport(report, { scenario, mutant }, kept?.shrunk?.failure ?? result, options))
       lines.push(`report to open: ${report}`)
@@ -104,8 +104,8 @@ async function writeFiles(job: Job, result: RunResult, kept: SavedFailure | unde
     if (writeHistory(history, result)) lines.push(`history: ${history}`)
   }
   if (observations !== undefined) {
-    const { tracedAgain, writeObservations } = await import('./write-observations.js')
-    const observed = writeObservations(observations, await tracedAgain({ scenario, mutant }, result))
+    const { rerunWithTrace, writeTelemetry } = await import('./write-observations.js')
+    const observed = writeTelemetry(observations, await rerunWithTrace({ scenario, mutant }, result))
     if (observed.length > 0) lines.push(observed.join('\n'))
   }
   if (exports.length > 0) {
@@ -117,8 +117,8 @@ async function writeFiles(job: Job, result: RunResult, kept: SavedFailure | unde
 }
 
 /** Explains a failure again from a full trace, if the original trace has gaps. A shrunk failure already has its own explanation. */
-async function withWholeStory(
-  { scenario, mutant }: Job,
+async function explainWithFullTrace(
+  { scenario, mutant }: RunJob,
   found: RunResult,
   kept: SavedFailure,
 ): Promise<SavedFailure> {
@@ -133,16 +133,16 @@ async function withWholeStory(
 }
 
 /** Evaluates a run, and shows the progress of shrinking. */
-async function judged(
-  job: Job,
+async function evaluateWithProgress(
+  job: RunJob,
   found: RunResult,
   textOf: (result: RunResult, kept?: SavedFailure) => string,
 ): Promise<EvaluatedRun> {
   const interrupt = new Interrupt()
-  const progress = new ShownShrinking()
+  const progress = new ShrinkProgressDisplay()
   const end = job.shrinkFor && performance.now() + job.shrinkFor
   let isAnnounced = false
-  const examination = examinationOf(job, interrupt, {
+  const examination = createCampaignContext(job, interrupt, {
     onFound: undefined,
     onKept(kept) {
       if (kept === undefined || found.verdict !== 'fail') return
@@ -165,7 +165,7 @@ async function judged(
   }
 }
 
-function asJson(result: RunResult, wallMs: number, kept: SavedFailure | undefined): object {
+function runToJson(result: RunResult, wallMs: number, kept: SavedFailure | undefined): object {
   const { scenario, seed, parameters, mutant, verdict, digest, events, virtualMs, violations, undecided } =
     result
   const { operations, reached, faults, thrown = [] } = summarize(result)
@@ -200,7 +200,7 @@ function asJson(result: RunResult, wallMs: number, kept: SavedFailure | undefine
       node,
       place,
       stack,
-      ...keptJson(kept),
+      ...savedFailureToJson(kept),
     })),
     ...(undecided.length > 0 && {
       reasons: undecided,
@@ -209,37 +209,43 @@ function asJson(result: RunResult, wallMs: number, kept: SavedFailure | undefine
   }
 }
 
-function runText(job: Job, result: RunResult, kept: SavedFailure | undefined): string {
+function formatRun(job: RunJob, result: RunResult, kept: SavedFailure | undefined): string {
   const lines: string[] = []
   const print = (line = ''): void => void lines.push(line)
   const { scenario, seed, verdict, digest, events, virtualMs, mutant, undecided, outsideModel } = result
   const { operations, reached, faults, thrown = [] } = summarize(result)
   const states = (job.scenario.options(job.subject.parameters).sometimes ?? []).map(({ name }) => name)
   const title = `${scenario}${mutant === undefined ? '' : ` with the mutant ${mutant}`}`
-  print(`${colour.bold(title)} · seed ${seed} · ${verdictWord(verdict)}`)
+  print(`${colour.bold(title)} · seed ${seed} · ${formatVerdict(verdict)}`)
   print()
-  print(`${label('digest')}${digest}`)
-  if (result.strategy !== undefined) print(`${label('strategy')}${result.strategy}`)
-  print(`${label('events')}${count(events)} in ${Math.round(virtualMs) / 1000} s of virtual time`)
-  for (const line of operationsLines(operations, result.traffic)) print(line)
-  for (const line of softwareLines(result.plan.software)) print(line)
-  if (verdict !== 'fail') for (const line of timerLines(result.longTimers)) print(line)
-  if (result.skippedRules) print(`${label('skipped')}${describeSkipped(result.skippedRules)}`)
-  const hasStatistics = verdict !== 'fail' || job.stats
-  if (hasStatistics) print(`\n${faultsTable(faults)}`)
-  lines.push(
-    ...(hasStatistics ? trafficLines(result.traffic) : warningLines(collectTrafficWarnings(result.traffic))),
-    ...warningLines(collectRunWarnings(result)),
+  print(`${formatLabel('digest')}${digest}`)
+  if (result.strategy !== undefined) print(`${formatLabel('strategy')}${result.strategy}`)
+  print(
+    `${formatLabel('events')}${formatThousands(events)} in ${Math.round(virtualMs) / 1000} s of virtual time`,
   )
-  if (hasStatistics && thrown.length > 0) print(`\n${thrownTable(thrown)}`)
+  for (const line of formatOperationCounts(operations, result.traffic)) print(line)
+  for (const line of formatSoftware(result.plan.software)) print(line)
+  if (verdict !== 'fail') for (const line of formatUnfiredTimers(result.longTimers)) print(line)
+  if (result.skippedRules) print(`${formatLabel('skipped')}${describeSkipped(result.skippedRules)}`)
+  const hasStatistics = verdict !== 'fail' || job.stats
+  if (hasStatistics) print(`\n${formatFaultsTable(faults)}`)
+  lines.push(
+    ...(hasStatistics
+      ? formatTraffic(result.traffic)
+      : formatWarnings(collectTrafficWarnings(result.traffic))),
+    ...formatWarnings(collectRunWarnings(result)),
+  )
+  if (hasStatistics && thrown.length > 0) print(`\n${formatThrownErrors(thrown)}`)
   if (hasStatistics && states.length > 0) print(`\n  states reached: ${reached.length} of ${states.length}`)
   for (const name of hasStatistics ? states : [])
     print(reached.includes(name) ? `  ${colour.green('✓')} ${name}` : `  ${colour.dim(`· ${name}`)}`)
   if (outsideModel.length > 0)
     print(`\n  beyond what the protocol claims to survive: ${outsideModel.join(', ')}`)
-  for (const reason of undecided) print(`\n${reasonLines(reason).join('\n')}`)
+  for (const reason of undecided) print(`\n${formatUndecidedReason(reason).join('\n')}`)
   if (verdict === 'undecided' && kept?.file !== undefined)
-    for (const line of fileLines(kept.file)) print(line)
+    for (const line of formatFailureFiles(kept.file)) print(line)
   if (verdict !== 'fail') return lines.join('\n')
-  return [...lines, '', ...(kept ? keptLines(kept) : violationLines(result.violations[0]))].join('\n')
+  return [...lines, '', ...(kept ? formatSavedFailure(kept) : formatViolation(result.violations[0]))].join(
+    '\n',
+  )
 }

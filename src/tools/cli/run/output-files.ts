@@ -2,7 +2,7 @@ import { InputError } from '../../../engine/input/index.js'
 import { assertWritableFile } from '../../files/write-whole.js'
 
 /** The output paths of `--metrics` and `--traces`. */
-export interface ObservationFiles {
+export interface TelemetryFiles {
   readonly metrics?: string | undefined
   readonly traces?: string | undefined
 }
@@ -13,7 +13,7 @@ export interface ObservationFiles {
  * @returns undefined if no file is requested
  * @throws InputError when a file cannot be written
  */
-export function observationFiles({ metrics, traces }: ObservationFiles): ObservationFiles | undefined {
+export function validateTelemetryFiles({ metrics, traces }: TelemetryFiles): TelemetryFiles | undefined {
   if (metrics !== undefined) assertWritableFile(metrics, '--metrics')
   if (traces !== undefined) assertWritableFile(traces, '--traces')
   if (metrics !== undefined && metrics === traces)
@@ -26,11 +26,11 @@ export function observationFiles({ metrics, traces }: ObservationFiles): Observa
  *
  * @throws InputError when a file cannot be written, or is requested twice
  */
-export function exportFiles({
+export function validateExportFiles({
   export: paths = [],
   metrics,
   traces,
-}: ObservationFiles & { readonly export?: readonly string[] }): readonly string[] {
+}: TelemetryFiles & { readonly export?: readonly string[] }): readonly string[] {
   const taken = new Set([metrics, traces])
   for (const path of paths) {
     assertWritableFile(path, '--export')

@@ -17,10 +17,10 @@ import type { Subject } from '../../load/subject.js'
 import { getHosting } from '../../../runs/run/hosting.js'
 import type { AcceptedFailures } from '../../campaign/findings.js'
 import { type CampaignSettings, pickSettings } from '../../campaign/declared-options.js'
-import { exportFiles, type ObservationFiles, observationFiles } from './output-files.js'
+import { validateExportFiles, type TelemetryFiles, validateTelemetryFiles } from './output-files.js'
 
 /** @throws InputError when the file of `--junit` cannot be written, or would replace another one */
-function junitFile(
+function validateJunitFile(
   { junit, report, history, metrics, traces, resume, export: exports = [] }: RunArguments,
   { file }: Reference,
 ): string | undefined {
@@ -36,7 +36,7 @@ function junitFile(
 }
 
 /** A run or a campaign whose input has been checked. */
-export interface Job extends CampaignSettings {
+export interface RunJob extends CampaignSettings {
   readonly hasPrograms: boolean
   readonly scenario: Scenario
   readonly subject: Subject
@@ -56,7 +56,7 @@ export interface Job extends CampaignSettings {
   /** The number of events to list. */
   readonly trace?: number
   /** The files for the metrics and the traces of one run. */
-  readonly observations?: ObservationFiles
+  readonly observations?: TelemetryFiles
   /** The files of one run for other tools. Their names determine the formats. */
   readonly exports: readonly string[]
   /** Whether to shrink the first failure of each kind. */
@@ -71,12 +71,12 @@ export interface Job extends CampaignSettings {
 }
 
 /** Reads the accepted failures. @throws InputError */
-function acceptedOf(
+function loadAcceptedFailures(
   reference: Reference,
   hasPrograms: boolean,
   options: RunArguments,
   owner: AcceptedOwner,
-): Pick<Job, 'accepted' | 'accept'> {
+): Pick<RunJob, 'accepted' | 'accept'> {
   const { accept = false, accepted, report, history, resume } = options
   // Maelstrom workloads report results in their own format, which has no accepted failures.
   if (reference.program !== undefined) {
@@ -101,7 +101,7 @@ function acceptedOf(
  *
  * @throws InputError
  */
-export async function prepare(named: string | Reference, options: RunArguments): Promise<Job> {
+export async function prepareRunJob(named: string | Reference, options: RunArguments): Promise<RunJob> {
   const {
     out,
     report,
@@ -128,13 +128,13 @@ export async function prepare(named: string | Reference, options: RunArguments):
   if (report !== undefined) assertWritableFile(report, '--report')
   if (history !== undefined) assertWritableFile(history, '--history')
   const hasPrograms = getHosting(scenario.options(parameters)).isCostly
-  const observations = observationFiles({ metrics, traces })
+  const observations = validateTelemetryFiles({ metrics, traces })
   return {
     scenario,
     subject: { reference, parameters, strategy, ...(mutant && { mutant: mutant.name }) },
     ...(mutant && { mutant }),
     hasPrograms,
-    junit: junitFile(options, reference),
+    junit: validateJunitFile(options, reference),
     stats: options.stats === true,
     out,
     ...(report !== undefined && { report }),
@@ -142,13 +142,18 @@ export async function prepare(named: string | Reference, options: RunArguments):
     ...(around !== undefined && { around }),
     ...(history !== undefined && { history }),
     ...(observations && { observations }),
-    exports: exportFiles(options),
+    exports: validateExportFiles(options),
     ...(trace !== undefined && { trace }),
     shrink: shrink && options.accept !== true,
     ...pickSettings(options),
     bail,
     json,
-    ...acceptedOf(reference, hasPrograms, options, createAcceptedOwner({ scenario, parameters, mutant })),
+    ...loadAcceptedFailures(
+      reference,
+      hasPrograms,
+      options,
+      createAcceptedOwner({ scenario, parameters, mutant }),
+    ),
   }
 }
 

@@ -1,7 +1,7 @@
 import type { Traffic } from 'seedbed/search'
 import { collectTrafficWarnings } from '../../../runs/search/campaign-warnings.js'
-import { extension } from '../extension.js'
-import { label } from '../output/layout.js'
+import { getExtension } from '../extension.js'
+import { formatLabel } from '../output/layout.js'
 import { colour } from '../output/print.js'
 
 /**
@@ -9,14 +9,14 @@ import { colour } from '../output/print.js'
  *
  * @param others - additional warnings
  */
-export function trafficLines(traffic: Traffic | undefined, others: readonly string[] = []): string[] {
+export function formatTraffic(traffic: Traffic | undefined, others: readonly string[] = []): string[] {
   return [
-    ...(extension()?.answerLines(traffic) ?? []),
-    ...warningLines([...collectTrafficWarnings(traffic), ...others]),
+    ...(getExtension()?.answerLines(traffic) ?? []),
+    ...formatWarnings([...collectTrafficWarnings(traffic), ...others]),
   ]
 }
 
-export function warningLines(warnings: readonly string[]): string[] {
-  const lines = warnings.map((text) => `${label('warning')}${colour.yellow(text)}`)
+export function formatWarnings(warnings: readonly string[]): string[] {
+  const lines = warnings.map((text) => `${formatLabel('warning')}${colour.yellow(text)}`)
   return lines.length === 0 ? [] : ['', ...lines]
 }

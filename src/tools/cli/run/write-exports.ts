@@ -2,8 +2,8 @@ import { run, type RunResult } from 'seedbed'
 import { toMermaid, toPerfetto, toShiViz } from 'seedbed/report'
 import type { ScenarioAndMutant, RunInput } from '../../campaign/rerun-with-states.js'
 import { writeWhole } from '../../files/write-whole.js'
-import { attempt } from '../files/unwritten.js'
-import { exportFormat } from '../options.js'
+import { tryWrite } from '../files/unwritten.js'
+import { getExportFormat } from '../options.js'
 
 const formats = {
   Mermaid: { what: 'sequence diagram for Mermaid', text: toMermaid },
@@ -29,7 +29,7 @@ export async function writeExports(
   const options = { seed, parameters, plan, outsideModel: true, quiet: true, trace: true, states }
   const result = await run(scenario, { ...options, ...(mutant && { mutant }) })
   return paths.flatMap((path) => {
-    const { what, text } = formats[exportFormat(path)!]
-    return attempt('--export', path, () => writeWhole(path, text(result))) ? [`${what}: ${path}`] : []
+    const { what, text } = formats[getExportFormat(path)!]
+    return tryWrite('--export', path, () => writeWhole(path, text(result))) ? [`${what}: ${path}`] : []
   })
 }

@@ -1,7 +1,7 @@
 import { extname } from 'node:path'
 import type { RunResult } from 'seedbed'
 import { historyLines, type Operation } from 'seedbed/history'
-import { attempt } from '../files/unwritten.js'
+import { tryWrite } from '../files/unwritten.js'
 import { writeWhole } from '../../files/write-whole.js'
 
 /**
@@ -10,14 +10,14 @@ import { writeWhole } from '../../files/write-whole.js'
  * @returns false if the file cannot be written. The command reports this at the end
  */
 export function writeHistory(path: string, { history }: RunResult): boolean {
-  return attempt('--history', path, () =>
-    writeWhole(path, `${textOf(history, extname(path).toLowerCase())}\n`),
+  return tryWrite('--history', path, () =>
+    writeWhole(path, `${serializeHistory(history, extname(path).toLowerCase())}\n`),
   )
 }
 
-function textOf(history: readonly Operation[], ending: string): string {
+function serializeHistory(history: readonly Operation[], ending: string): string {
   const json = ['.json', '.jsonl', '.ndjson'].includes(ending)
-  const lines = [...historyLines(asJepsenHas(history), json ? 'json' : 'edn')]
+  const lines = [...historyLines(toJepsenHistory(history), json ? 'json' : 'edn')]
   return ending === '.json' ? `[\n${lines.join(',\n')}\n]` : lines.join('\n')
 }
 
@@ -25,12 +25,12 @@ function textOf(history: readonly Operation[], ending: string): string {
  * Converts a history to Jepsen's format. Clients are numbers, and a client gets a new number after an operation with an unknown
  * outcome. Times are in nanoseconds. A compare-and-set that changed nothing has failed.
  */
-function asJepsenHas(history: readonly Operation[]): Operation[] {
+function toJepsenHistory(history: readonly Operation[]): Operation[] {
   const inOrder = [...history].sort((a, b) => a.invoked - b.invoked || a.id - b.id)
   const numbers = new Map<string | number, number>()
   for (const { process } of inOrder) if (!numbers.has(process)) numbers.set(process, numbers.size)
   const clients = numbers.size
-  const atOnce = backToBackClients(inOrder)
+  const atOnce = findBackToBackClients(inOrder)
   return inOrder.map((operation: Operation<{ f?: string } | undefined, unknown>) => {
     const { process, input, invoked, completed, outcome, output } = operation
     // If several clients end one operation and start the next at the same instant, line order cannot express the overlaps. Give them new numbers.
@@ -41,15 +41,15 @@ function asJepsenHas(history: readonly Operation[]): Operation[] {
     return {
       ...operation,
       process: number,
-      invoked: nanoseconds(invoked),
-      ...(completed !== undefined && { completed: nanoseconds(completed) }),
+      invoked: toNanoseconds(invoked),
+      ...(completed !== undefined && { completed: toNanoseconds(completed) }),
       ...(input?.f === 'cas' && outcome === 'ok' && output === false && { outcome: 'fail' as const }),
     }
   })
 }
 
 /** Returns, by time, the clients that start an operation at the same instant at which their last one ends. */
-function backToBackClients(history: readonly Operation[]): Map<number, Set<string | number>> {
+function findBackToBackClients(history: readonly Operation[]): Map<number, Set<string | number>> {
   const latest = new Map<string | number, number | undefined>()
   const found = new Map<number, Set<string | number>>()
   for (const { process, invoked, completed } of history) {
@@ -59,6 +59,6 @@ function backToBackClients(history: readonly Operation[]): Map<number, Set<strin
   return found
 }
 
-function nanoseconds(ms: number): number {
+function toNanoseconds(ms: number): number {
   return Math.round(ms * 1e6)
 }

@@ -1,9 +1,9 @@
 import { stripVTControlCharacters } from 'node:util'
 import type { Reason } from '../../../runs/search/verdict.js'
 import { writeWhole } from '../../files/write-whole.js'
-import { junitXml, type TestCase } from '../../report/junit.js'
-import { attempt } from '../files/unwritten.js'
-import type { Job } from './prepare.js'
+import { toJunitXml, type TestCase } from '../../report/junit.js'
+import { tryWrite } from '../files/unwritten.js'
+import type { RunJob } from './prepare.js'
 
 /**
  * Writes the file of `--junit`, if it is requested. It has one test case, whose name does not depend on the result, so that CI services can follow it.
@@ -11,7 +11,7 @@ import type { Job } from './prepare.js'
  * @param text - the output for people
  */
 export function writeJunit(
-  { junit, scenario, subject }: Job,
+  { junit, scenario, subject }: RunJob,
   name: string,
   reasons: readonly Reason[],
   text: () => string,
@@ -28,6 +28,6 @@ export function writeJunit(
     key,
     String(value),
   ])
-  const xml = junitXml('seedbed', [{ name: scenario.name, properties, cases: [{ name, outcome }] }])
-  attempt('--junit', junit, () => writeWhole(junit, xml))
+  const xml = toJunitXml('seedbed', [{ name: scenario.name, properties, cases: [{ name, outcome }] }])
+  tryWrite('--junit', junit, () => writeWhole(junit, xml))
 }

@@ -10,13 +10,13 @@ import {
 } from 'seedbed/report'
 import type { ScenarioAndMutant } from '../../campaign/rerun-with-states.js'
 import { isDevice, writeWhole } from '../../files/write-whole.js'
-import { attempt } from '../files/unwritten.js'
+import { tryWrite } from '../files/unwritten.js'
 import { colour } from '../output/print.js'
-import { table } from '../output/table.js'
-import type { ObservationFiles } from './output-files.js'
+import { formatTable } from '../output/table.js'
+import type { TelemetryFiles } from './output-files.js'
 
 /** Runs the plan of a result again with a full trace. */
-export function tracedAgain(
+export function rerunWithTrace(
   { scenario, mutant }: ScenarioAndMutant,
   { seed, parameters, plan }: RunResult,
 ): Promise<RunResult> {
@@ -29,52 +29,56 @@ export function tracedAgain(
  *
  * @returns lines that name the files. If a file cannot be written, the command reports this at the end
  */
-export function writeObservations({ metrics, traces }: ObservationFiles, result: RunResult): string[] {
+export function writeTelemetry({ metrics, traces }: TelemetryFiles, result: RunResult): string[] {
   const lines: string[] = []
   const write = (option: string, path: string, what: string, text: () => string): void => {
-    if (attempt(option, path, () => writeWhole(path, text()))) lines.push(`${what}: ${path}`)
+    if (tryWrite(option, path, () => writeWhole(path, text()))) lines.push(`${what}: ${path}`)
   }
   if (metrics !== undefined) {
-    attempt('--metrics', metrics, () => {
+    tryWrite('--metrics', metrics, () => {
       const laws = serviceLaws(result).filter(({ responseTime }) => responseTime > 0)
-      if (laws.length > 0) lines.push(lawsTable(laws), '')
+      if (laws.length > 0) lines.push(formatQueueingTable(laws), '')
     })
     write('--metrics', metrics, 'metrics', () => toOpenMetrics(result))
     if (!isDevice(metrics)) {
       const stem = metrics.slice(0, metrics.length - extname(metrics).length)
-      write('--metrics', `${stem}.dashboard.json`, 'dashboard for Grafana', () => json(toDashboard(result)))
+      write('--metrics', `${stem}.dashboard.json`, 'dashboard for Grafana', () =>
+        formatJson(toDashboard(result)),
+      )
       write('--metrics', `${stem}.rules.yml`, 'alert rules', alertRules)
     }
   }
-  if (traces !== undefined) write('--traces', traces, 'traces', () => json(toTraces(result)))
+  if (traces !== undefined) write('--traces', traces, 'traces', () => formatJson(toTraces(result)))
   return lines
 }
 
-const json = (value: object): string => `${JSON.stringify(value, null, 1)}\n`
+const formatJson = (value: object): string => `${JSON.stringify(value, null, 1)}\n`
 
 /** Returns a table of the busiest services, with measured values and those predicted by queueing theory. */
-function lawsTable(laws: readonly ServiceLaws[]): string {
-  const busiest = [...laws].sort((a, b) => b.present.measured - a.present.measured).slice(0, MAX_LISTED)
+function formatQueueingTable(laws: readonly ServiceLaws[]): string {
+  const busiest = [...laws]
+    .sort((a, b) => b.present.measured - a.present.measured)
+    .slice(0, MAX_LISTED_SERVICES)
   const rows = busiest.map(({ node, throughput, serviceTime, responseTime, expected, working, present }) => [
     node,
-    short(throughput),
-    short(serviceTime),
-    short(responseTime),
-    expected === undefined ? '' : expected === Infinity ? 'no end' : short(expected),
-    short(working.measured),
-    short(working.law),
-    short(present.measured),
-    short(present.law),
+    formatThreeDigits(throughput),
+    formatThreeDigits(serviceTime),
+    formatThreeDigits(responseTime),
+    expected === undefined ? '' : expected === Infinity ? 'no end' : formatThreeDigits(expected),
+    formatThreeDigits(working.measured),
+    formatThreeDigits(working.law),
+    formatThreeDigits(present.measured),
+    formatThreeDigits(present.law),
   ])
   const head = ['service', 'X /s', 'S ms', 'R ms', 'M/M/c', 'at work', 'X·S', 'present', 'X·R']
   const legend = [
     'X throughput · S service time · R response time',
     'M/M/c R for Poisson arrivals · X·S and X·R predict the column to their left',
   ]
-  return [table(head, rows), ...legend.map((line) => `  ${colour.dim(line)}`)].join('\n')
+  return [formatTable(head, rows), ...legend.map((line) => `  ${colour.dim(line)}`)].join('\n')
 }
 
-const MAX_LISTED = 10
+const MAX_LISTED_SERVICES = 10
 
 /** Returns a number with three significant digits. */
-const short = (value: number): string => String(Number(value.toPrecision(3)))
+const formatThreeDigits = (value: number): string => String(Number(value.toPrecision(3)))

@@ -7,20 +7,20 @@ import { type ScenarioAndMutant, type RunInput, rerunWithStates } from '../../ca
 import { quoted, quotedPath } from '../../files/quoted.js'
 import { writeReference } from '../../files/reference.js'
 import { writeWhole } from '../../files/write-whole.js'
-import { attemptLater } from '../files/unwritten.js'
-import { studioFor } from '../studio/studio-page.js'
-import type { Job } from './prepare.js'
+import { tryWriteAsync } from '../files/unwritten.js'
+import { findStudioLink } from '../studio/studio-page.js'
+import type { RunJob } from './prepare.js'
 import { countFailedRuns } from '../../campaign/findings.js'
-import { extension } from '../extension.js'
+import { getExtension } from '../extension.js'
 
 /** Returns the command that writes the report of one run again, from its failure file if there is one. */
-export function reportCommand(job: Job, seed: number, kept: SavedFailure | undefined): string {
+export function formatReportCommand(job: RunJob, seed: number, kept: SavedFailure | undefined): string {
   const report = `--report ${quotedPath(job.report!)}${job.hasSource === false ? ' --no-source' : ''}`
   const file = kept?.shrunk?.file ?? kept?.file
   if (file !== undefined) return `npx seedbed replay ${quotedPath(file)} ${report}`
   const { reference, parameters, mutant, strategy } = job.subject
   if (reference.program !== undefined)
-    return extension()!.commandFor(
+    return getExtension()!.commandFor(
       writeReference({ file: reference.program }, process.cwd()),
       parameters,
       `--seed ${seed} ${report}`,
@@ -47,19 +47,19 @@ export async function writeRunReport(
   input: RunInput | RunResult,
   options: RunReportOptions = {},
 ): Promise<boolean> {
-  return attemptLater('--report', path, async () =>
+  return tryWriteAsync('--report', path, async () =>
     writeWhole(
       path,
-      runReport(asJudged(await rerunWithStates(played, input, options.around), input), {
+      runReport(withFinalVerdict(await rerunWithStates(played, input, options.around), input), {
         ...options,
-        ...(await studioFor(played.scenario, path)),
+        ...(await findStudioLink(played.scenario, path)),
       }),
     ),
   )
 }
 
 /** Copies the final verdict to a repeated run. Later checks, such as the test for shared state, may have changed it. */
-function asJudged(
+function withFinalVerdict(
   repeated: RunResult,
   {
     verdict,
@@ -79,7 +79,7 @@ function asJudged(
  */
 export async function writeCampaignReport(
   path: string,
-  job: Job,
+  job: RunJob,
   judgement: CampaignOutcome,
   ran: readonly RunSummary[],
 ): Promise<boolean> {
@@ -91,24 +91,25 @@ export async function writeCampaignReport(
     ({ seed }) => ended !== 'bail' || seed < result.from + result.runs,
   )
   const summaries = counted.map((run) => judged.get(run.seed) ?? run)
-  return attemptLater('--report', path, async () =>
-    writeWhole(path, await campaignPage(job, judgement, summaries, path)),
+  return tryWriteAsync('--report', path, async () =>
+    writeWhole(path, await renderCampaignPage(job, judgement, summaries, path)),
   )
 }
 
-async function campaignPage(
-  job: Job,
+async function renderCampaignPage(
+  job: RunJob,
   { result, reasons, findings, found, worst }: CampaignOutcome,
   summaries: readonly RunSummary[],
   path: string,
 ): Promise<string> {
   const { scenario, mutant, subject } = job
   const { parameters } = subject
-  const example = mostEventful(summaries)
+  const example = selectExampleRun(summaries)
   const kept = worst ?? (example && found.kept.get(example.seed))
   const shrunk = kept?.shrunk?.failure
-  const plan = shrunk ?? kept?.failure ?? (example && (await planned(job, example.seed)))
-  const story = plan && asJudged(await rerunWithStates({ scenario, mutant }, plan), kept ? {} : example!)
+  const plan = shrunk ?? kept?.failure ?? (example && (await runToGetPlan(job, example.seed)))
+  const story =
+    plan && withFinalVerdict(await rerunWithStates({ scenario, mutant }, plan), kept ? {} : example!)
   return campaignReport({
     result,
     reasons,
@@ -123,29 +124,29 @@ async function campaignPage(
       story,
       shrunk: shrunk !== undefined,
       source: job.hasSource,
-      command: reportCommand(job, story.seed, kept),
-      ...(await studioFor(scenario, path)),
+      command: formatReportCommand(job, story.seed, kept),
+      ...(await findStudioLink(scenario, path)),
     }),
     ...(mutant && { mutant: mutant.name }),
   })
 }
 
 /** Runs a seed to get the plan that the strategy generates for it. */
-function planned({ scenario, mutant, subject }: Job, seed: number): Promise<RunResult> {
+function runToGetPlan({ scenario, mutant, subject }: RunJob, seed: number): Promise<RunResult> {
   const { parameters, strategy } = subject
   return run(scenario, { seed, parameters, strategy, quiet: true, ...(mutant && { mutant }) })
 }
 
 /** Returns the run to describe: the first failure, or else the run with the most kinds of effective faults and reached states. */
-function mostEventful(summaries: readonly RunSummary[]): RunSummary | undefined {
+function selectExampleRun(summaries: readonly RunSummary[]): RunSummary | undefined {
   const inOrder = [...summaries].sort((a, b) => a.seed - b.seed)
   const failed =
     inOrder.find(({ verdict }) => verdict === 'fail') ??
     inOrder.find(({ verdict }) => verdict === 'undecided')
   if (failed !== undefined || inOrder.length === 0) return failed
-  return inOrder.reduce((best, next) => (activityScore(next) > activityScore(best) ? next : best))
+  return inOrder.reduce((best, next) => (scoreActivity(next) > scoreActivity(best) ? next : best))
 }
 
-function activityScore({ faults, reached }: RunSummary): number {
+function scoreActivity({ faults, reached }: RunSummary): number {
   return Object.values(faults).filter(({ effective }) => effective > 0).length + 2 * reached.length
 }

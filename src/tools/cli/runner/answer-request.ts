@@ -12,10 +12,17 @@ import { isInputError } from '../../files/bad-input.js'
 import { errorText } from '../../files/error-text.js'
 import { readStored, type StoredFailure } from '../../files/stored-failures.js'
 import { Exit } from '../exit-code.js'
-import type { Loaded } from '../files/loaded.js'
-import { type Answer, ANSWERS, type ListedTest, REQUEST, type Request, type Work } from './request.js'
+import type { LoadedFailureCode } from '../files/loaded.js'
+import {
+  type RunnerResponse,
+  RESPONSES_FILE,
+  type ListedTest,
+  REQUEST_FILE,
+  type RunnerRequest,
+  type RequestedCommand,
+} from './request.js'
 
-export interface AskedTest extends Pick<CampaignContext, 'code' | 'accepted'> {
+export interface RunningTest extends Pick<CampaignContext, 'code' | 'accepted'> {
   readonly testFile: string
   readonly name: string
   readonly marksOf: (failure: Failure) => StoredTestMetadata
@@ -23,34 +30,35 @@ export interface AskedTest extends Pick<CampaignContext, 'code' | 'accepted'> {
   readonly watch: () => void
 }
 
-const real = (path: string): string => (existsSync(path) ? realpathSync(path) : path)
+const toRealPath = (path: string): string => (existsSync(path) ? realpathSync(path) : path)
 
 /**
  * Handles the command's request inside a test. Returns whether the test must fail, so that the code after it does not run.
  *
  * @param folder - the value of `SEEDBED_REQUEST`
  */
-export async function answerRequest(folder: string, test: AskedTest): Promise<boolean> {
-  const request = JSON.parse(readFileSync(join(folder, REQUEST), 'utf8')) as Request
-  const send = (answer: Answer): void => appendFileSync(join(folder, ANSWERS), `${JSON.stringify(answer)}\n`)
-  if (relative(real(request.testFile), real(test.testFile)) !== '') return false
+export async function handleRunnerRequest(folder: string, test: RunningTest): Promise<boolean> {
+  const request = JSON.parse(readFileSync(join(folder, REQUEST_FILE), 'utf8')) as RunnerRequest
+  const send = (answer: RunnerResponse): void =>
+    appendFileSync(join(folder, RESPONSES_FILE), `${JSON.stringify(answer)}\n`)
+  if (relative(toRealPath(request.testFile), toRealPath(test.testFile)) !== '') return false
   const { work } = request
   // No watchdog with `--break`, because a debugger may pause a handler indefinitely.
   if (work === undefined || !('break' in work.options)) test.watch()
   try {
     send({ pid: process.pid })
-    const all = readStored(located(request.file, request), request.cwd)
+    const all = readStored(resolveCommandPath(request.file, request), request.cwd)
     const stored = all.find((one) => one.test?.name === test.name) ?? all[0]
     const isWanted = test.name === request.test && test.code.mutant?.name === stored.failure.mutant
-    const number = isWanted ? nextNumber(folder) : undefined
+    const number = isWanted ? claimTestNumber(folder) : undefined
     const facts =
       work === undefined &&
       (isWanted || request.test === undefined) &&
-      (await factsOf(stored, test, isWanted))
+      (await matchFailureToTest(stored, test, isWanted))
     send({ test: { name: test.name, scenario: test.code.scenario.name, number, ...facts } })
     if (work === undefined || work.by !== number)
       return facts !== false && facts.run?.digest === stored.failure.digest && facts.run.verdict !== 'pass'
-    const exit = await doWork(work, stored, test, request, send)
+    const exit = await runRequestedCommand(work, stored, test, request, send)
     send({ exit })
     return work.command !== 'replay' || exit !== Exit.passed
   } catch (error) {
@@ -62,19 +70,19 @@ export async function answerRequest(folder: string, test: AskedTest): Promise<bo
 }
 
 /** Makes a path from the command line absolute if the runner has a different working directory. */
-const located = (path: string, { cwd }: Request): string =>
+const resolveCommandPath = (path: string, { cwd }: RunnerRequest): string =>
   relative(cwd, '.') === '' ? path : resolve(cwd, path)
 
 /** Claims the next free number by creating a folder, because a runner's projects share no memory. */
-function nextNumber(folder: string): number {
+function claimTestNumber(folder: string): number {
   let number = 0
   while (mkdirSync(join(folder, String(number)), { recursive: true }) === undefined) number++
   return number
 }
 
-async function factsOf(
+async function matchFailureToTest(
   { failure }: StoredFailure,
-  { code, marksOf }: AskedTest,
+  { code, marksOf }: RunningTest,
   runs: boolean,
 ): Promise<Partial<ListedTest>> {
   const { scenario, mutant } = code
@@ -90,12 +98,12 @@ async function factsOf(
   }
 }
 
-async function doWork(
-  work: Work,
+async function runRequestedCommand(
+  work: RequestedCommand,
   stored: StoredFailure,
-  { code, accepted, marksOf }: AskedTest,
-  request: Request,
-  send: (answer: Answer) => void,
+  { code, accepted, marksOf }: RunningTest,
+  request: RunnerRequest,
+  send: (answer: RunnerResponse) => void,
 ): Promise<Exit> {
   const wasDebugged = inspector.url() !== undefined
   const restore = redirectOutput(request, send)
@@ -106,28 +114,30 @@ async function doWork(
       ([name, path]: [string, string | string[]]) =>
         [
           name,
-          Array.isArray(path) ? path.map((one) => located(one, request)) : located(path, request),
+          Array.isArray(path)
+            ? path.map((one) => resolveCommandPath(one, request))
+            : resolveCommandPath(path, request),
         ] as const,
     )
   const options = { ...work.options, ...Object.fromEntries(paths) }
-  const loaded: Loaded = {
+  const loaded: LoadedFailureCode = {
     scenario: code.scenario,
     mutant: 'withoutMutant' in options ? undefined : code.mutant,
     accepted: () => Promise.resolve(accepted),
     runFirst: (task) => runIsolatedTask(code, task),
     marksOf,
-    cwd: located('', request),
+    cwd: resolveCommandPath('', request),
   }
   try {
     // These are imported only now, because colours depend on where the output goes.
     const { forwardKnown } = await import('../supervised/known.js')
-    const { reportUnwritten } = await import('../files/unwritten.js')
+    const { reportWriteErrors } = await import('../files/unwritten.js')
     const command =
       work.command === 'replay'
-        ? (await import('../replay/replay-loaded.js')).replayLoaded
-        : (await import('../shrink/shrink-loaded.js')).shrinkLoaded
+        ? (await import('../replay/replay-loaded.js')).replayFailure
+        : (await import('../shrink/shrink-loaded.js')).shrinkStoredFailure
     forwardKnown((known) => send({ known }))
-    return reportUnwritten(await command(stored, () => Promise.resolve(loaded), options))
+    return reportWriteErrors(await command(stored, () => Promise.resolve(loaded), options))
   } finally {
     restore()
     if (!wasDebugged && inspector.url() !== undefined) inspector.close?.()
@@ -135,7 +145,7 @@ async function doWork(
 }
 
 /** Redirects stdout, stderr and the console to the command. Returns a function that restores them. */
-function redirectOutput({ columns }: Request, send: (answer: Answer) => void): () => void {
+function redirectOutput({ columns }: RunnerRequest, send: (answer: RunnerResponse) => void): () => void {
   const streamOf = (name: string): object => ({
     isTTY: columns !== undefined,
     columns,

@@ -10,22 +10,28 @@ import type { TestRunner } from '../../../runs/search/failing-test.js'
 import { Exit } from '../exit-code.js'
 import { printNote } from '../output/print.js'
 import { saveInterimResult } from '../supervised/known.js'
-import { Interrupt, type Known } from '../supervised/supervision.js'
-import { endRunner, EXIT_WHEN_DONE, HAS_PROCESS_GROUPS } from './end-runner.js'
-import { HOLD_TIMERS } from './hold-timers.js'
-import { type Launch, launchOf, likelyRunners, type Runner } from './launch.js'
-import { type Answer, ANSWERS, type ListedTest, REQUEST, type Request } from './request.js'
+import { Interrupt, type InterimResult } from '../supervised/supervision.js'
+import { endRunner, EXIT_WHEN_DONE_SCRIPT, HAS_PROCESS_GROUPS } from './end-runner.js'
+import { HOLD_TIMERS_SCRIPT } from './hold-timers.js'
+import { type LaunchCommand, buildLaunchCommand, guessRunners, type Runner } from './launch.js'
+import {
+  type RunnerResponse,
+  RESPONSES_FILE,
+  type ListedTest,
+  REQUEST_FILE,
+  type RunnerRequest,
+} from './request.js'
 
-export type Question = Omit<Request, 'cwd' | 'columns' | 'debugPort'>
+export type RunnerQuery = Omit<RunnerRequest, 'cwd' | 'columns' | 'debugPort'>
 
 const POLL_MS = 20
 /** The idle timeouts for hooks, other tests and shutdown: after the result, after the requested test has responded, and before either. */
 const MAX_IDLE_MS = { result: 10_000, wantedTest: 30_000, nothing: 300_000 }
 /** How many trailing characters of the runner's output are kept, and how many lines an error shows. */
-const LOG = { characters: 20_000, lines: 25 }
+const LOG_LIMITS = { characters: 20_000, lines: 25 }
 
 /** One execution of a test runner, with the responses of its tests. */
-export class Answers {
+export class RunnerSession {
   readonly tests: ListedTest[] = []
   /** The output of the replay or shrink command inside the test. */
   stdout = ''
@@ -36,31 +42,33 @@ export class Answers {
   /** The process ids of the tests that are currently handling the request. */
   private readonly pids: number[] = []
   private idleMs = 0
-  private known: Known | undefined
+  private known: InterimResult | undefined
   private bytesRead = 0
 
   private constructor(
     readonly runner: Runner,
-    private readonly launch: Launch,
+    private readonly launch: LaunchCommand,
   ) {}
 
   /** Sends the query to the stored runner, or else to the likely ones. It filters by test title first, and runs the whole file if that finds nothing. */
-  static async find(question: Question, stored: TestRunner | undefined): Promise<Answers> {
+  static async find(question: RunnerQuery, stored: TestRunner | undefined): Promise<RunnerSession> {
     const { testFile, test } = question
-    let first: Answers | undefined
-    for (const runner of stored ? [stored] : likelyRunners(testFile))
+    let first: RunnerSession | undefined
+    for (const runner of stored ? [stored] : guessRunners(testFile))
       for (const title of new Set([runner.title ?? test, undefined])) {
-        const answers = await new Answers(runner, launchOf(runner, testFile, title)).collect(question)
+        const answers = await new RunnerSession(runner, buildLaunchCommand(runner, testFile, title)).collect(
+          question,
+        )
         if (answers.isInterrupted || (title === undefined ? answers.tests : answers.wanted).length > 0)
           return answers
         if (title === undefined) first ??= answers
       }
-    return first ?? Answers.find(question, { name: 'vitest' })
+    return first ?? RunnerSession.find(question, { name: 'vitest' })
   }
 
   /** Starts the same runner again. */
-  again(question: Question): Promise<Answers> {
-    return new Answers(this.runner, this.launch).collect(question)
+  again(question: RunnerQuery): Promise<RunnerSession> {
+    return new RunnerSession(this.runner, this.launch).collect(question)
   }
 
   /** The tests with the wanted name and mutant. */
@@ -73,7 +81,7 @@ export class Answers {
     const lines = stripVTControlCharacters(this.log)
       .split('\n')
       .filter((line) => line.trim() !== '')
-      .slice(-LOG.lines)
+      .slice(-LOG_LIMITS.lines)
     const what = `${this.runner.name} has ended without a result from the tests of ${relative('', testFile)}`
     return new InputError(
       '',
@@ -81,7 +89,7 @@ export class Answers {
     )
   }
 
-  private async collect(question: Question): Promise<this> {
+  private async collect(question: RunnerQuery): Promise<this> {
     const folder = mkdtempSync(join(tmpdir(), 'seedbed-runner-'))
     const interrupt = new Interrupt()
     try {
@@ -92,7 +100,7 @@ export class Answers {
         isLast = hasEnded || child.pid === undefined || interrupt.aborted || this.isOverdue(question)
         await sleep(POLL_MS)
         if (this.pids.length === 0) this.idleMs += POLL_MS
-        this.read(join(folder, ANSWERS))
+        this.read(join(folder, RESPONSES_FILE))
       }
       if (this.isOverdue(question))
         printNote(
@@ -109,24 +117,24 @@ export class Answers {
     }
   }
 
-  private isOverdue({ work }: Question): boolean {
+  private isOverdue({ work }: RunnerQuery): boolean {
     if (this.exit !== undefined) return this.idleMs > MAX_IDLE_MS.result
     return this.idleMs > (this.wanted.length > (work?.by ?? 0) ? MAX_IDLE_MS.wantedTest : MAX_IDLE_MS.nothing)
   }
 
-  private start(question: Question, folder: string) {
+  private start(question: RunnerQuery, folder: string) {
     const { cwd, args, inherited } = this.launch
     const { debugPort, stdout } = process
-    const request: Request = {
+    const request: RunnerRequest = {
       ...question,
       cwd: process.cwd(),
       debugPort,
       columns: stdout.isTTY ? stdout.columns : undefined,
     }
     const preload = join(folder, 'hold-timers.cjs')
-    writeFileSync(join(folder, REQUEST), JSON.stringify(request))
-    writeFileSync(join(folder, ANSWERS), '')
-    writeFileSync(preload, HOLD_TIMERS + EXIT_WHEN_DONE)
+    writeFileSync(join(folder, REQUEST_FILE), JSON.stringify(request))
+    writeFileSync(join(folder, RESPONSES_FILE), '')
+    writeFileSync(preload, HOLD_TIMERS_SCRIPT + EXIT_WHEN_DONE_SCRIPT)
     // Remove the variables of an outer test runner, whose test may have started this command.
     const env = Object.fromEntries(
       Object.entries(process.env).filter(
@@ -142,7 +150,7 @@ export class Answers {
     })
     for (const stream of [child.stdout, child.stderr])
       stream.setEncoding('utf8').on('data', (text: string) => {
-        this.log = (this.log + text).slice(-LOG.characters)
+        this.log = (this.log + text).slice(-LOG_LIMITS.characters)
         for (const line of text.match(
           /^(Debugger listening|Starting inspector|Waiting for the debugger).*/gm,
         ) ?? [])
@@ -155,7 +163,7 @@ export class Answers {
     const bytes = readFileSync(file)
     const end = bytes.lastIndexOf('\n') + 1
     for (const line of bytes.toString('utf8', this.bytesRead, end).split('\n').slice(0, -1)) {
-      const { test, pid, stdout = '', stderr, ...state } = JSON.parse(line) as Answer
+      const { test, pid, stdout = '', stderr, ...state } = JSON.parse(line) as RunnerResponse
       this.idleMs = 0
       if (pid === 0) this.pids.pop()
       else if (pid !== undefined) this.pids.push(pid)

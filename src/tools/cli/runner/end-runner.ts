@@ -9,10 +9,10 @@ const POLL_MS = 20
 const SIGTERM_GRACE_MS = 300
 
 /**
- * Code that follows `HOLD_TIMERS` in the preloaded module. It ends the runner if the command is killed, or if only open handles keep
+ * Code that follows `HOLD_TIMERS_SCRIPT` in the preloaded module. It ends the runner if the command is killed, or if only open handles keep
  * `node:test` running. `--test-force-exit` would skip the tests that follow a top-level `await`.
  */
-export const EXIT_WHEN_DONE = `
+export const EXIT_WHEN_DONE_SCRIPT = `
 if (process.ppid === ${process.pid} && require('node:worker_threads').isMainThread) {
   let loading, isLoaded, idlePolls = 0
   const exit = process.exit.bind(process)

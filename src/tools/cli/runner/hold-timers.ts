@@ -1,10 +1,10 @@
 /** Keeps a test from timing out while it replays or shrinks a failure. No runner option overrides a per-test timeout. */
 import { runInThisContext } from 'node:vm'
 
-const KEY = 'seedbed/hold-timers'
+const GLOBAL_SYMBOL_KEY = 'seedbed/hold-timers'
 
 /** The module that Node loads before the runner. It offers a function that postpones all pending timers until some work is done. */
-export const HOLD_TIMERS = `
+export const HOLD_TIMERS_SCRIPT = `
 const timers = []
 let rootTest, working = 0
 const hook = require('node:async_hooks').createHook({
@@ -13,7 +13,7 @@ const hook = require('node:async_hooks').createHook({
     if (type === 'Test') rootTest ??= resource
   },
 }).enable()
-globalThis[Symbol.for('${KEY}')] = async (work) => {
+globalThis[Symbol.for('${GLOBAL_SYMBOL_KEY}')] = async (work) => {
   await undefined
   hook.disable()
   working++
@@ -27,6 +27,8 @@ globalThis[Symbol.for('${KEY}')] = async (work) => {
 }`
 
 export function withoutTimeouts<T>(work: () => Promise<T>): Promise<T> {
-  const hold = runInThisContext(`globalThis[Symbol.for('${KEY}')]`) as typeof withoutTimeouts | undefined
+  const hold = runInThisContext(`globalThis[Symbol.for('${GLOBAL_SYMBOL_KEY}')]`) as
+    | typeof withoutTimeouts
+    | undefined
   return hold?.(work) ?? work()
 }

@@ -13,7 +13,7 @@ export interface Runner extends Omit<TestRunner, 'name'> {
   readonly name: TestRunner['name'] | 'mocha'
 }
 
-export interface Launch {
+export interface LaunchCommand {
   readonly cwd: string
   /** The arguments of Node. */
   readonly args: readonly string[]
@@ -22,7 +22,7 @@ export interface Launch {
 }
 
 /** Returns the main file of the command of an installed package. */
-function programOf(name: string, from: string): string | undefined {
+function findPackageBin(name: string, from: string): string | undefined {
   const folders = createRequire(from).resolve.paths(name) ?? []
   const manifest = folders.map((folder) => join(folder, name, 'package.json')).find(existsSync)
   if (manifest === undefined) return undefined
@@ -31,7 +31,7 @@ function programOf(name: string, from: string): string | undefined {
 }
 
 /** Returns the runners to try if a failure file names none. The first in which the test responds is used. */
-export function likelyRunners(testFile: string): Runner[] {
+export function guessRunners(testFile: string): Runner[] {
   const text = textOf(testFile)
   const home = packageOf(testFile)
   const isHere = !relative('', testFile).startsWith('..') && !relative(home, '.').startsWith('..')
@@ -41,9 +41,11 @@ export function likelyRunners(testFile: string): Runner[] {
     : text.includes('node:test') || !/\b(test|it|describe)[(.]/.test(text)
       ? ['node', 'vitest', 'jest']
       : ['jest', 'vitest', 'mocha', 'node']
-  const compiler = /\.[cm]?tsx?$/.test(testFile) ? [programOf('tsx', testFile) ? 'tsx' : OWN_COMPILER] : []
+  const compiler = /\.[cm]?tsx?$/.test(testFile)
+    ? [findPackageBin('tsx', testFile) ? 'tsx' : FALLBACK_COMPILER]
+    : []
   return names
-    .filter((name) => name === 'node' || programOf(name, testFile) !== undefined)
+    .filter((name) => name === 'node' || findPackageBin(name, testFile) !== undefined)
     .map((name) => ({
       name,
       folder,
@@ -51,7 +53,7 @@ export function likelyRunners(testFile: string): Runner[] {
     }))
 }
 
-const OWN_COMPILER = 'jiti/register'
+const FALLBACK_COMPILER = 'jiti/register'
 
 /**
  * Builds the command line that starts a test runner.
@@ -59,7 +61,11 @@ const OWN_COMPILER = 'jiti/register'
  * @param title - the only test to run. Default: all tests of the file
  * @throws InputError if the runner is not installed, or a path is missing or outside the project
  */
-export function launchOf(runner: Runner, testFile: string, title: string | undefined): Launch {
+export function buildLaunchCommand(
+  runner: Runner,
+  testFile: string,
+  title: string | undefined,
+): LaunchCommand {
   const pathOf = (field: string, given: string): string => {
     const path = resolve(packageOf(testFile), given)
     if (existsSync(path) && isInProject(path, testFile)) return path
@@ -70,13 +76,14 @@ export function launchOf(runner: Runner, testFile: string, title: string | undef
     )
   }
   const moduleOf = (field: string, given: string): string => {
-    if (given === OWN_COMPILER) return import.meta.resolve(given)
+    if (given === FALLBACK_COMPILER) return import.meta.resolve(given)
     if (!given.startsWith('.')) return given
     return field === 'require' ? pathOf(field, given) : pathToFileURL(pathOf(field, given)).href
   }
   const { name, folder = '.', conditions = [], features = [] } = runner
   const cwd = pathOf('folder', folder)
-  const program = name === 'node' ? [] : (programOf(name, join(cwd, 'x')) ?? programOf(name, testFile))
+  const program =
+    name === 'node' ? [] : (findPackageBin(name, join(cwd, 'x')) ?? findPackageBin(name, testFile))
   if (program === undefined)
     throw new InputError('runner.name', `the test needs ${name}, which is not installed in ${cwd}`)
   const [root, config, file = testFile] = (['root', 'config', 'file'] as const).map(
@@ -85,7 +92,7 @@ export function launchOf(runner: Runner, testFile: string, title: string | undef
   const switches = features.map((one) => `--experimental-${one}`)
   return {
     cwd,
-    args: [...switches, program, ...optionsOf({ ...runner, root, config, title }), file].flat(),
+    args: [...switches, program, ...buildRunnerArguments({ ...runner, root, config, title }), file].flat(),
     inherited: [
       ...conditions.map((one) => `--conditions=${one}`),
       ...(['require', 'import', 'loader'] as const).flatMap((field) =>
@@ -95,11 +102,11 @@ export function launchOf(runner: Runner, testFile: string, title: string | undef
   }
 }
 
-const flags = (values: Readonly<Record<string, string | undefined>>): string[] =>
+const toFlags = (values: Readonly<Record<string, string | undefined>>): string[] =>
   Object.entries(values).flatMap(([name, value]) => (value === undefined ? [] : `--${name}=${value}`))
 
 /** Builds the runner's arguments. Coverage and configured reporters are disabled, because they would overwrite the files of the last real test run. */
-function optionsOf({ name, root, config, project, mode, title }: Runner): string[] {
+function buildRunnerArguments({ name, root, config, project, mode, title }: Runner): string[] {
   const pattern = title && `${title.replace(/[\\^$.*+?()[\]{}|/]/g, '\\$&').replaceAll(' ', ' (> )?')}$`
   switch (name) {
     case 'vitest':
@@ -110,7 +117,7 @@ function optionsOf({ name, root, config, project, mode, title }: Runner): string
         '--bail=0',
         '--retry=0',
         '--no-file-parallelism',
-        ...flags({ root, config, project, mode, testNamePattern: pattern }),
+        ...toFlags({ root, config, project, mode, testNamePattern: pattern }),
       ]
     case 'jest':
       return [
@@ -119,12 +126,12 @@ function optionsOf({ name, root, config, project, mode, title }: Runner): string
         '--ci',
         '--runInBand',
         '--forceExit',
-        ...flags({ rootDir: root, config, testNamePattern: pattern }),
+        ...toFlags({ rootDir: root, config, testNamePattern: pattern }),
         '--runTestsByPath',
       ]
     case 'mocha':
-      return ['--exit', ...flags({ grep: pattern })]
+      return ['--exit', ...toFlags({ grep: pattern })]
     default:
-      return ['--test-reporter=spec', ...flags({ 'test-name-pattern': pattern })]
+      return ['--test-reporter=spec', ...toFlags({ 'test-name-pattern': pattern })]
   }
 }

@@ -3,16 +3,16 @@ import type { StoredTestMetadata } from '../../../runs/search/failing-test.js'
 import type { Exit } from '../exit-code.js'
 import type { ReplayArguments } from '../replay/replay-loaded.js'
 import type { ShrinkArguments } from '../shrink/shrink-loaded.js'
-import type { Known } from '../supervised/supervision.js'
+import type { InterimResult } from '../supervised/supervision.js'
 
-export const REQUEST = 'request.json'
-export const ANSWERS = 'answers.jsonl'
+export const REQUEST_FILE = 'request.json'
+export const RESPONSES_FILE = 'answers.jsonl'
 
-export type Work =
+export type RequestedCommand =
   | { readonly command: 'replay'; readonly options: ReplayArguments }
   | { readonly command: 'shrink'; readonly options: ShrinkArguments }
 
-export interface Request {
+export interface RunnerRequest {
   /** The argument that names the failure. */
   readonly file: string
   /** The working directory of the command. */
@@ -21,7 +21,7 @@ export interface Request {
   /** The name of the wanted test. Without it, each test only describes itself. */
   readonly test?: string
   /** The command to run. `by` is the index of the test that runs it, among those with that name. If absent, each of them replays the plan. */
-  readonly work?: Work & { readonly by: number }
+  readonly work?: RequestedCommand & { readonly by: number }
   /** The width of the command's terminal, if it has one. */
   readonly columns?: number
   readonly debugPort: number
@@ -41,13 +41,13 @@ export interface ListedTest {
   readonly misfit?: string
 }
 
-export interface Answer {
+export interface RunnerResponse {
   readonly test?: ListedTest
   /** The process that does the work; 0 when it has finished. */
   readonly pid?: number
   readonly stdout?: string
   readonly stderr?: string
-  readonly known?: Known
+  readonly known?: InterimResult
   readonly exit?: Exit
   readonly error?: string
 }

@@ -8,8 +8,8 @@ import type { StoredFailure } from '../../files/stored-failures.js'
 import { Exit } from '../exit-code.js'
 import { printNote } from '../output/print.js'
 import { saveInterimResult } from '../supervised/known.js'
-import { Answers, type Question } from './ask-runner.js'
-import type { ListedTest, Work } from './request.js'
+import { RunnerSession, type RunnerQuery } from './ask-runner.js'
+import type { ListedTest, RequestedCommand } from './request.js'
 
 /**
  * Runs the command inside the failure's test. Returns undefined if no test is available, and the caller must load the scenario
@@ -17,37 +17,40 @@ import type { ListedTest, Work } from './request.js'
  *
  * @throws InputError
  */
-export async function throughRunner(stored: StoredFailure, work: Work): Promise<Exit | undefined> {
+export async function runInTestRunner(
+  stored: StoredFailure,
+  work: RequestedCommand,
+): Promise<Exit | undefined> {
   const { file, test, reference } = stored
   if (test === undefined) return undefined
-  const question: Question = { file, testFile: test.file, test: test.name }
+  const question: RunnerQuery = { file, testFile: test.file, test: test.name }
   // Usually the test name is unique, so the command can run at once. `--nearby` modifies the stored failures, so it must verify that first.
   const isEager = !('nearby' in work.options) && !test.shared && !test.runner?.partial
   const first = existsSync(test.file)
-    ? await Answers.find({ ...question, ...(isEager && { work: { ...work, by: 0 } }) }, test.runner)
+    ? await RunnerSession.find({ ...question, ...(isEager && { work: { ...work, by: 0 } }) }, test.runner)
     : undefined
-  if (first?.isInterrupted) return printed(first, test)
+  if (first?.isInterrupted) return printRunnerOutput(first, test)
   if (!first?.wanted.length) {
-    if (reference.test !== undefined) throw missing(first, stored, test)
+    if (reference.test !== undefined) throw createMissingTestError(first, stored, test)
     printNote(
       `the test "${test.name}" cannot be started. Its scenario is loaded without the aliases and mocks of its runner`,
     )
     return undefined
   }
-  if (isEager && first.wanted.length === 1) return printed(first, test)
+  if (isEager && first.wanted.length === 1) return printRunnerOutput(first, test)
   const tried = isEager ? await first.again(question) : first
-  if (tried.isInterrupted) return printed(tried, test)
-  const { number, run } = chosen(tried.wanted, stored, test)
+  if (tried.isInterrupted) return printRunnerOutput(tried, test)
+  const { number, run } = selectTest(tried.wanted, stored, test)
   if (test.runner?.partial && run?.verdict === 'pass') {
     printNote(
       `the plan passes, but ${test.runner.name} may have had options or variables that the file cannot store, so this replay may have loaded different code. Run the test as usual, with SEEDBED_REPLAY=${quotedPath(file)} or SEEDBED_NEARBY=1`,
     )
     return Exit.undecided
   }
-  return printed(await first.again({ ...question, work: { ...work, by: number! } }), test)
+  return printRunnerOutput(await first.again({ ...question, work: { ...work, by: number! } }), test)
 }
 
-function printed(answers: Answers, { file, runner }: FailingTestInfo): Exit {
+function printRunnerOutput(answers: RunnerSession, { file, runner }: FailingTestInfo): Exit {
   const { exit, stdout } = answers
   saveInterimResult('', exit ?? Exit.badInput)
   if (exit === undefined) throw answers.silence(file)
@@ -59,8 +62,8 @@ function printed(answers: Answers, { file, runner }: FailingTestInfo): Exit {
   return exit
 }
 
-function missing(
-  answers: Answers | undefined,
+function createMissingTestError(
+  answers: RunnerSession | undefined,
   { failure }: StoredFailure,
   { file, name }: FailingTestInfo,
 ): InputError {
@@ -76,7 +79,7 @@ function missing(
 }
 
 /** Returns the test that reproduces the failure, or any test if all give the same result. @throws InputError otherwise */
-function chosen(
+function selectTest(
   tests: readonly ListedTest[],
   { failure }: StoredFailure,
   { file, name }: FailingTestInfo,

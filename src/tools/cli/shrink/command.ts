@@ -1,10 +1,10 @@
 import { Command, Option } from 'commander'
 import type { Exit } from '../exit-code.js'
-import { budget, wholeNumber } from '../options.js'
+import { durationParser, integerParser } from '../options.js'
 import type { ShrinkArguments } from './shrink-loaded.js'
-import { campaignOption } from '../campaign-options.js'
+import { createCampaignOption } from '../campaign-options.js'
 
-const help = `
+const HELP_FOOTER = `
 Examples:
   seedbed shrink seedbed-failures/raft-kv-seed-7.json
   seedbed shrink failure.json --out small.json --runs 20000
@@ -16,7 +16,7 @@ Exit codes:
   1  the failure does not occur any more; nothing was written
   2  the file cannot be used`
 
-export function shrinkCommand(done: (exit: Exit) => void): Command {
+export function createShrinkCommand(done: (exit: Exit) => void): Command {
   return new Command('shrink')
     .description('reduce a failure to a small plan')
     .argument('<failure>', 'a failure file written by `run`, `mutants` or a test')
@@ -27,18 +27,20 @@ export function shrinkCommand(done: (exit: Exit) => void): Command {
     .option(
       '--runs <n>',
       'maximum number of runs (default: 3000, and without --shrink-for fewer if runs are long)',
-      wholeNumber('--runs', 1, 1e9),
+      integerParser('--runs', 1, 1e9),
     )
-    .addOption(campaignOption('shrinkFor', 'time limit, such as 30s or 5m (default: none)'))
-    .addOption(new Option('--budget <time>').argParser(budget('--budget')).conflicts('shrinkFor').hideHelp())
+    .addOption(createCampaignOption('shrinkFor', 'time limit, such as 30s or 5m (default: none)'))
+    .addOption(
+      new Option('--budget <time>').argParser(durationParser('--budget')).conflicts('shrinkFor').hideHelp(),
+    )
     .option('--json', 'print one JSON object')
-    .addHelpText('after', help)
+    .addHelpText('after', HELP_FOOTER)
     .action(async (file: string, options: ShrinkArguments) => {
       const stored = (await import('../../files/stored-failures.js')).readFailureFile(file)
-      const { throughRunner } = await import('../runner/through-runner.js')
+      const { runInTestRunner } = await import('../runner/through-runner.js')
       const { loadFailure } = await import('../files/loaded.js')
-      const { shrinkLoaded } = await import('./shrink-loaded.js')
-      const exit = await throughRunner(stored, { command: 'shrink', options })
-      done(exit ?? (await shrinkLoaded(stored, () => loadFailure(stored), options)))
+      const { shrinkStoredFailure } = await import('./shrink-loaded.js')
+      const exit = await runInTestRunner(stored, { command: 'shrink', options })
+      done(exit ?? (await shrinkStoredFailure(stored, () => loadFailure(stored), options)))
     })
 }

@@ -16,24 +16,24 @@ import { shrunkPath } from '../../files/failure-files.js'
 import { usesRecording } from '../../files/private-text.js'
 import type { StoredFailure } from '../../files/stored-failures.js'
 import { assertWritableFile, isDevice, statOf } from '../../files/write-whole.js'
-import type { Loaded } from '../files/loaded.js'
+import type { LoadedFailureCode } from '../files/loaded.js'
 import { Exit } from '../exit-code.js'
-import { keepFailureAs } from '../files/keep-failures.js'
-import { failureLines, continueLine } from '../output/describe.js'
-import { colour, jsonText, printable } from '../output/print.js'
+import { saveFailureAs } from '../files/keep-failures.js'
+import { formatFailure, formatResumeHint } from '../output/describe.js'
+import { colour, toJsonLine, toPrintable } from '../output/print.js'
 import { printResult, saveInterimResult } from '../supervised/known.js'
 import { Interrupt } from '../supervised/supervision.js'
-import { ShownShrinking, shrunkLine } from './shrunk-line.js'
+import { ShrinkProgressDisplay, formatShrinkSummary } from './shrunk-line.js'
 
-const NO_STORY: ExplanationLines = { race: [], happened: [] }
+const EMPTY_EXPLANATION: ExplanationLines = { race: [], happened: [] }
 
 /** Shrinks a failure file and writes the result to another file. */
-export async function shrinkLoaded(
+export async function shrinkStoredFailure(
   { file, failure, reference, test }: StoredFailure,
-  load: () => Promise<Loaded>,
+  load: () => Promise<LoadedFailureCode>,
   options: ShrinkArguments,
 ): Promise<Exit> {
-  const { runs, shrinkFor = options.budget, json = false, out = defaultOut(file) } = options
+  const { runs, shrinkFor = options.budget, json = false, out = getDefaultOutputPath(file) } = options
   if (failure.verdict === 'undecided')
     throw new InputError('', `${file} contains an undecided run: there is no violation to shrink`)
   if (options.out !== undefined && resolve(out) === resolve(file))
@@ -42,25 +42,28 @@ export async function shrinkLoaded(
   const begun = performance.now()
   const textOf = (shrunk: LimitedShrinkResult | null, kept?: string): string =>
     json
-      ? jsonText(asJson(file, failure, shrunk, kept, Math.round(performance.now() - begun)))
-      : printable(shrunkText(failure, shrunk, kept))
+      ? toJsonLine(shrinkResultToJson(file, failure, shrunk, kept, Math.round(performance.now() - begun)))
+      : toPrintable(formatShrinkResult(failure, shrunk, kept))
   const restore = backUp(out)
   let written = false
   const keep = (shrunk: LimitedShrinkResult): string | undefined => {
     written = true
-    const kept = keepFailureAs(out, { ...shrunk.failure, test }, reference)
+    const kept = saveFailureAs(out, { ...shrunk.failure, test }, reference)
     saveInterimResult(textOf(shrunk, kept), Exit.passed, { isUnexplained: shrunk.story === undefined })
     return kept
   }
   const interrupt = new Interrupt()
-  const progress = new ShownShrinking()
+  const progress = new ShrinkProgressDisplay()
   const watch: ShrinkCallbacks = {
     interrupt,
     onRun: (partial) => progress.show(partial),
     ...(!isDevice(out) && { onSmaller: keep }),
   }
   try {
-    saveInterimResult(textOf(createUnshrunkResult({ failure, story: NO_STORY }), file), Exit.interrupted)
+    saveInterimResult(
+      textOf(createUnshrunkResult({ failure, story: EMPTY_EXPLANATION }), file),
+      Exit.interrupted,
+    )
     const loaded = await load()
     const limits = {
       ...(runs !== undefined && { runs }),
@@ -95,7 +98,7 @@ function backUp(path: string): () => void {
 }
 
 /** Returns the default file for the result. A file that is already shrunk is replaced, so that the same command can be repeated. */
-function defaultOut(file: string): string {
+function getDefaultOutputPath(file: string): string {
   return file.endsWith('.min.json') ? file : shrunkPath(file)
 }
 
@@ -104,14 +107,18 @@ function defaultOut(file: string): string {
  *
  * @throws InputError when it fails only because of state that other runs left
  */
-async function assertFailsAlone(small: Failure, { runFirst }: Loaded, file: string): Promise<void> {
+async function assertFailsAlone(
+  small: Failure,
+  { runFirst }: LoadedFailureCode,
+  file: string,
+): Promise<void> {
   const alone = await runFirst(createRerunTask(small))
   if (alone === undefined || isSameFailure(small, alone)) return
   const why = outlives(alone.outliving)
   throw new InputError('', `${file} cannot be shrunk, as runs depend on those before them: ${why}`)
 }
 
-function asJson(
+function shrinkResultToJson(
   file: string,
   failure: Failure,
   shrunk: LimitedShrinkResult | null,
@@ -137,7 +144,11 @@ function asJson(
   }
 }
 
-function shrunkText(failure: Failure, shrunk: LimitedShrinkResult | null, file: string | undefined): string {
+function formatShrinkResult(
+  failure: Failure,
+  shrunk: LimitedShrinkResult | null,
+  file: string | undefined,
+): string {
   const { mutant, seed, violation } = failure
   const scenario = failure.test?.scenario ?? failure.scenario
   const title = colour.bold(
@@ -146,18 +157,19 @@ function shrunkText(failure: Failure, shrunk: LimitedShrinkResult | null, file: 
   if (shrunk === null)
     return `${title} · not shrunk\n  the violation of "${violation.check}" does not occur any more`
   const lines = [
-    `${title} · ${shrunkLine(shrunk)}`,
+    `${title} · ${formatShrinkSummary(shrunk)}`,
     '',
-    ...failureLines({
+    ...formatFailure({
       ...shrunk.failure,
-      story: usesRecording(failure) ? NO_STORY : shrunk.story,
+      story: usesRecording(failure) ? EMPTY_EXPLANATION : shrunk.story,
       mayBeAnotherBug: shrunk.mayBeAnotherBug,
       file,
     }),
   ]
-  return [...lines, ...(shrunk.stop === undefined || file === undefined ? [] : [continueLine(file)])].join(
-    '\n',
-  )
+  return [
+    ...lines,
+    ...(shrunk.stop === undefined || file === undefined ? [] : [formatResumeHint(file)]),
+  ].join('\n')
 }
 
 /** The options of `seedbed shrink`. */

@@ -1,18 +1,18 @@
 import { performance } from 'node:perf_hooks'
 import type { PlanSize, ShrinkProgress } from 'seedbed/search'
 import { quotedPath } from '../../files/quoted.js'
-import { amount, count } from '../output/table.js'
+import { formatCount, formatThousands } from '../output/table.js'
 import type { ShrinkStopReason } from '../../campaign/shrink-within.js'
 import { describeUnneededParts } from '../../campaign/explanation-layout.js'
 import { Progress } from '../output/progress.js'
 
 /** Returns the progress of shrinking as a line that fits a terminal. */
-export function progressLine({ runs, size }: ShrinkProgress): string {
-  return `shrinking · ${amount(runs, 'run')} · ${sizeText(size)}`
+export function formatShrinkProgress({ runs, size }: ShrinkProgress): string {
+  return `shrinking · ${formatCount(runs, 'run')} · ${formatPlanSize(size)}`
 }
 
 /** Returns the result of shrinking as one line. */
-export function shrunkLine(shrunk: {
+export function formatShrinkSummary(shrunk: {
   readonly before: PlanSize
   readonly after: PlanSize
   readonly minimal: boolean
@@ -22,18 +22,23 @@ export function shrunkLine(shrunk: {
   readonly stop?: ShrinkStopReason
 }): string {
   const { before, after, runs } = shrunk
-  return `shrunk from ${sizeText(before)} to ${sizeText(after)} in ${amount(runs, 'run')}; ${endText(shrunk)}`
+  return `shrunk from ${formatPlanSize(before)} to ${formatPlanSize(after)} in ${formatCount(runs, 'run')}; ${describeStopReason(shrunk)}`
 }
 
 /** Returns the command that continues interrupted shrinking. */
-export function continueCommand(file: string): string {
+export function formatResumeCommand(file: string): string {
   return `npx seedbed shrink ${quotedPath(file)}`
 }
 
-function endText({ minimal, keptOnPurpose, exhausted, stop }: Parameters<typeof shrunkLine>[0]): string {
+function describeStopReason({
+  minimal,
+  keptOnPurpose,
+  exhausted,
+  stop,
+}: Parameters<typeof formatShrinkSummary>[0]): string {
   if (stop !== undefined) {
     const seconds = Math.round(stop.afterMs / 100) / 10
-    return `${stop.by === 'interrupt' ? 'interrupted' : 'stopped'} after ${count(seconds)} s`
+    return `${stop.by === 'interrupt' ? 'interrupted' : 'stopped'} after ${formatThousands(seconds)} s`
   }
   const more = '`seedbed shrink --runs 10000` may make it smaller'
   if (keptOnPurpose !== undefined) return describeUnneededParts(keptOnPurpose)
@@ -42,25 +47,25 @@ function endText({ minimal, keptOnPurpose, exhausted, stop }: Parameters<typeof 
 }
 
 /** Returns the size of a plan as text. */
-export function sizeText({ faults, operations, decisions }: PlanSize): string {
-  const parts = [amount(faults, 'fault'), amount(operations, 'operation')]
-  return [...parts, ...(decisions > 0 ? [amount(decisions, 'decision')] : [])].join(', ')
+export function formatPlanSize({ faults, operations, decisions }: PlanSize): string {
+  const parts = [formatCount(faults, 'fault'), formatCount(operations, 'operation')]
+  return [...parts, ...(decisions > 0 ? [formatCount(decisions, 'decision')] : [])].join(', ')
 }
 
 /** The interval between progress lines if stderr is not a terminal, in ms. */
-const EVERY_MS = 10_000
+const LOG_INTERVAL_MS = 10_000
 
 /** Shows the progress of shrinking: on a terminal as one line that is updated, elsewhere as a new line at intervals. */
-export class ShownShrinking {
+export class ShrinkProgressDisplay {
   private readonly terminal = new Progress()
   private last = performance.now()
 
   show(progress: ShrinkProgress): void {
-    this.terminal.show(() => progressLine(progress))
+    this.terminal.show(() => formatShrinkProgress(progress))
     const now = performance.now()
-    if (process.stderr.isTTY || now - this.last < EVERY_MS) return
+    if (process.stderr.isTTY || now - this.last < LOG_INTERVAL_MS) return
     this.last = now
-    process.stderr.write(`${progressLine(progress)}\n`)
+    process.stderr.write(`${formatShrinkProgress(progress)}\n`)
   }
 
   /** Removes the line. Call this before anything else is printed. */

@@ -2,7 +2,7 @@ import { Command } from 'commander'
 import type { Exit } from '../exit-code.js'
 import type { StudioArguments } from './open-studio.js'
 
-const help = `
+const HELP_FOOTER = `
 Examples:
   seedbed studio                              the course
   seedbed studio raft-election                one of its lessons
@@ -20,7 +20,7 @@ Exit codes:
   0  the page is written
   2  a caption is untrue, or a file cannot be used or written`
 
-export function studioCommand(done: (exit: Exit) => void): Command {
+export function createStudioCommand(done: (exit: Exit) => void): Command {
   return new Command('studio')
     .description('take or publish a course, or explore a run in the browser')
     .argument('[file]', 'a course, a failure file, or a module with lessons, a scenario or a solution')
@@ -28,7 +28,7 @@ export function studioCommand(done: (exit: Exit) => void): Command {
     .option('--only <property>', 'with --lab: the property to show first')
     .option('--out <file>', 'write the page to this file (default: a temporary file)')
     .option('--no-open', 'do not open the browser')
-    .addHelpText('after', help)
+    .addHelpText('after', HELP_FOOTER)
     .action(async (file: string | undefined, options: StudioArguments) => {
       const { openStudio } = await import('./open-studio.js')
       done(await openStudio(file, options))

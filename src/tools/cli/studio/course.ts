@@ -8,24 +8,24 @@ import { statOf } from '../../files/write-whole.js'
 import { ADDRESS, type Course, itemAddress } from '../../lab/page-data.js'
 import type { LabItem, SourceFile, Week } from '../../lab/page-data.js'
 import { loadModule } from '../../load/module.js'
-import { counted } from '../../report/html/page.js'
-import { sourceOf } from '../lab/compile.js'
-import { labFile, labNames, loadLab } from '../lab/labs.js'
-import { plainText } from './html-writer.js'
-import { lessonsIn, mayHaveLessons, readyLesson, readyLessons } from './lessons.js'
+import { formatCount } from '../../report/html/page.js'
+import { readSourceText } from '../lab/compile.js'
+import { resolveLabFile, listLabNames, loadLab } from '../lab/labs.js'
+import { toPlainText } from './html-writer.js'
+import { loadLessons, mayHaveLessons, loadBuiltInLesson, loadBuiltInLessons } from './lessons.js'
 import { MarkdownFile } from './markdown-file.js'
-import { type Entry, frontField, isEntry, isPath, Outline, type Section } from './outline.js'
-import { filesOf, labFiles } from './source-files.js'
-import { forBrowser, type Text, Texts, titled } from './texts.js'
+import { type OutlineEntry, readFrontMatterField, isEntry, isPath, Outline, type Section } from './outline.js'
+import { collectSourceFiles, joinLabFiles } from './source-files.js'
+import { dropTerminalSection, type CourseText, CourseTexts, splitTitle } from './texts.js'
 
-type Item = Week['items'][number]
+type CourseItem = Week['items'][number]
 
 /** Removes `readonly`, so that an item's HTML can be filled in once all link targets are known. */
-type Unfinished<T> = { -readonly [Field in keyof T]: T[Field] }
+type Mutable<T> = { -readonly [Field in keyof T]: T[Field] }
 
-const MODULE = /(?<!\.(test|config|d))\.[cm]?[jt]s$/
+const MODULE_FILE_PATTERN = /(?<!\.(test|config|d))\.[cm]?[jt]s$/
 
-export interface Published {
+export interface PublishedCourse {
   readonly course: Course
   /** The numbers of pages, pictures and downloads, such as "2 pictures". */
   readonly contents: readonly string[]
@@ -39,10 +39,10 @@ export interface Published {
  * @param path - an outline, or a folder. A folder without `course.md` is one list in the order of the names
  * @throws InputError if a caption is untrue, or if the page would contain a reference solution
  */
-export async function readCourse(path: string): Promise<Published> {
+export async function readCourse(path: string): Promise<PublishedCourse> {
   const outline = statOf(path)?.isDirectory() ? join(path, 'course.md') : path
   if (statOf(path) === undefined) throw new InputError('', `there is no file ${path}`)
-  const reader = new Reader(dirname(outline), Object.keys(await readyLessons()))
+  const reader = new CourseReader(dirname(outline), Object.keys(await loadBuiltInLessons()))
   const course = statOf(outline) ? await reader.outlined(outline) : await reader.listed()
   const items = course.weeks.flatMap((week) => week.items)
   if (items.length === 0) {
@@ -63,35 +63,35 @@ export async function readCourse(path: string): Promise<Published> {
   const counts = { page: pages.length - (address ? 1 : 0), picture: pictures.size, download: downloads.size }
   return {
     course: { ...course, ...(guide !== undefined && { guide }), ...(pages.length > 0 && { pages }) },
-    contents: Object.entries(counts).flatMap(([what, count]) => (count > 0 ? counted(count, what) : [])),
+    contents: Object.entries(counts).flatMap(([what, count]) => (count > 0 ? formatCount(count, what) : [])),
     notes: [...reader.notes],
   }
 }
 
-class Reader {
+class CourseReader {
   readonly notes = new Set<string>()
-  readonly texts: Texts
+  readonly texts: CourseTexts
   /** The paths of the source files that are embedded in the page. */
   private readonly published = new Set<string>()
   /** Maps the source text of each reference solution's class to its lab. */
   private readonly solutions = new Map<string, LabItem>()
-  private readonly tasks: { item: Unfinished<LabItem>; text: Text; tokens: readonly Token[] }[] = []
+  private readonly tasks: { item: Mutable<LabItem>; text: CourseText; tokens: readonly Token[] }[] = []
 
   /** @param ready - the names of the lessons of this package */
   constructor(
     private readonly folder: string,
     private readonly ready: readonly string[],
   ) {
-    this.texts = new Texts(folder, ready, this.notes)
+    this.texts = new CourseTexts(folder, ready, this.notes)
   }
 
   async outlined(path: string): Promise<Course> {
     const file = new MarkdownFile(path, this.notes)
-    const id = frontField(file, 'id')
-    const names = [...this.ready, ...labNames()]
+    const id = readFrontMatterField(file, 'id')
+    const names = [...this.ready, ...listLabNames()]
     const { sections } = new Outline(file, (name) => names.includes(name) || isPath(name))
     const text = this.texts.add(file, ADDRESS.index)
-    const listed = new Map<Entry, Item[]>()
+    const listed = new Map<OutlineEntry, CourseItem[]>()
     for (const entry of sections.flatMap(({ parts }) => parts.filter(isEntry)))
       listed.set(entry, await this.item(entry))
     const all: Week[] = []
@@ -103,17 +103,22 @@ class Reader {
     const [{ title, ...introduction }, ...weeks] = all
     return {
       ...(id !== undefined && { id }),
-      title: title || (frontField(file, 'title') ?? basename(resolve(this.folder))),
+      title: title || (readFrontMatterField(file, 'title') ?? basename(resolve(this.folder))),
       text: introduction.text,
       weeks: [...(introduction.items.length > 0 ? [{ ...introduction, title: '', text: '' }] : []), ...weeks],
     }
   }
 
   /** @param first - the number of items in earlier weeks */
-  private week({ heading, parts }: Section, text: Text, listed: Map<Entry, Item[]>, first: number): Week {
+  private week(
+    { heading, parts }: Section,
+    text: CourseText,
+    listed: Map<OutlineEntry, CourseItem[]>,
+    first: number,
+  ): Week {
     const anchor = heading && text.writer.anchorOf(heading)
     const back = ADDRESS.index + (anchor ? ADDRESS.anchor + encodeURIComponent(anchor) : '')
-    const items: Item[] = []
+    const items: CourseItem[] = []
     // The tokens before the first item, and those after each item.
     const runs: Token[][] = [[]]
     for (const part of parts) {
@@ -125,7 +130,7 @@ class Reader {
       return this.texts.htmlOf(text, tokens ?? [], { next: first + i, back, isInWeek })
     })
     return {
-      title: heading ? plainText(heading) : '',
+      title: heading ? toPlainText(heading) : '',
       ...(anchor && { anchor }),
       text: before,
       items,
@@ -133,36 +138,39 @@ class Reader {
     }
   }
 
-  writeTasks(items: readonly Item[]): void {
+  writeTasks(items: readonly CourseItem[]): void {
     for (const { item, text, tokens } of this.tasks)
       item.task = this.texts.htmlOf(text, tokens, { next: items.indexOf(item), back: ADDRESS.index })
   }
 
   async listed(): Promise<Course> {
-    const items: Item[] = []
+    const items: CourseItem[] = []
     const order = new Intl.Collator('en', { numeric: true })
     for (const name of readdirSync(this.folder).sort(order.compare)) {
       const path = join(this.folder, name)
       if (name.startsWith('.')) continue
       if (statOf(join(path, 'lab.ts'))) items.push(await this.lab(join(path, 'lab.ts')))
-      else if (MODULE.test(name) && mayHaveLessons([{ name, text: sourceOf(path), imports: {} }]))
+      else if (
+        MODULE_FILE_PATTERN.test(name) &&
+        mayHaveLessons([{ name, text: readSourceText(path), imports: {} }])
+      )
         items.push(...(await this.lessons(path)))
     }
     return { title: basename(resolve(this.folder)), text: '', weeks: [{ title: '', text: '', items }] }
   }
 
-  private async item({ kind, name, place }: Entry): Promise<Item[]> {
+  private async item({ kind, name, place }: OutlineEntry): Promise<CourseItem[]> {
     const path = isPath(name) ? join(this.folder, name.replaceAll('\\', '/')) : undefined
     if (path !== undefined && statOf(path) === undefined) throw new InputError(place, `there is no ${path}`)
-    if (kind === 'lab') return [await this.lab(labFile(path ?? name, place))]
-    if (path === undefined) return [await readyLesson(name, place)]
+    if (kind === 'lab') return [await this.lab(resolveLabFile(path ?? name, place))]
+    if (path === undefined) return [await loadBuiltInLesson(name, place)]
     const items = await this.lessons(path)
     if (items.length === 0) throw new InputError(place, `${path} exports no lesson`)
     return items
   }
 
-  private async lessons(path: string): Promise<Item[]> {
-    const items = await lessonsIn(path, this.filesOf(path, this.folder))
+  private async lessons(path: string): Promise<CourseItem[]> {
+    const items = await loadLessons(path, this.filesOf(path, this.folder))
     for (const item of items) this.texts.addItem(item, path)
     return items
   }
@@ -178,12 +186,12 @@ class Reader {
     const { files, lab: end } = earlier?.files ?? {}
     const solution = files?.slice(0, end) ?? this.filesOf(first, folder)
     const file = new MarkdownFile(readme, this.notes)
-    const { heading, body } = titled(file)
-    const title = (heading && plainText(heading).replace(/^Lab:\s*/, '')) || lab.summary
+    const { heading, body } = splitTitle(file)
+    const title = (heading && toPlainText(heading).replace(/^Lab:\s*/, '')) || lab.summary
     const item: LabItem = {
       ...{ kind: 'lab', name: lab.name, title: title[0].toUpperCase() + title.slice(1), task: '' },
       ...(earlier && { continues: earlier.name }),
-      files: labFiles(solution, this.filesOf(path, folder)),
+      files: joinLabFiles(solution, this.filesOf(path, folder)),
       stages: lab.stages.map(({ name, properties }) => ({
         name,
         properties: properties.map((one) => ({ name: one.name, points: one.points })),
@@ -191,16 +199,16 @@ class Reader {
     }
     const text = this.texts.add(file, itemAddress(item))
     if (heading) text.writer.anchorOf(heading)
-    const task = forBrowser(body)
-    this.tasks.push({ item, text, tokens: earlier ? continuing(file, task, earlier, first) : task })
+    const task = dropTerminalSection(body)
+    this.tasks.push({ item, text, tokens: earlier ? buildFollowUpTask(file, task, earlier, first) : task })
     this.texts.addItem(item, folder, path, first)
-    const code = await solutionOf(lab, path)
+    const code = await loadStaffSolutionCode(lab, path)
     if (code !== undefined) this.solutions.set(code, item)
     return item
   }
 
   private filesOf(first: string, folder: string): SourceFile[] {
-    return filesOf(first, (path) => {
+    return collectSourceFiles(first, (path) => {
       if (relative(folder, path).split(sep).includes('staff'))
         throw new InputError(
           first,
@@ -231,7 +239,7 @@ class Reader {
 }
 
 /** Returns the code of the class that solves a lab. @throws InputError if `lab.ts` or its imports contain it */
-async function solutionOf({ staff }: Lab, path: string): Promise<string | undefined> {
+async function loadStaffSolutionCode({ staff }: Lab, path: string): Promise<string | undefined> {
   if (staff === undefined) return undefined
   if (/import\w*\(/i.test(String(staff))) return String((await staff()).solution)
   throw new InputError(
@@ -241,9 +249,14 @@ async function solutionOf({ staff }: Lab, path: string): Promise<string | undefi
 }
 
 /** Returns the task of a lab whose starter code must stay secret, because it solves an earlier lab. Only its type declarations are shown. */
-function continuing(file: MarkdownFile, task: readonly Token[], earlier: LabItem, first: string): Token[] {
+function buildFollowUpTask(
+  file: MarkdownFile,
+  task: readonly Token[],
+  earlier: LabItem,
+  first: string,
+): Token[] {
   const types =
-    sourceOf(first).match(
+    readSourceText(first).match(
       /^(?:\/\*\*(?:(?!\*\/)[^])*\*\/\r?\n)?(?:export )?(?:type|interface) .*(?:\r?\n[ }].*)*/gm,
     ) ?? []
   const note = `**The editor begins with your own solution of the lab "${earlier.title}".** Finish that lab first, and then add the fields and messages that are new here.`

@@ -3,13 +3,13 @@ import { readFileSync } from 'node:fs'
 import { basename, extname } from 'node:path'
 import { InputError } from '../../../engine/input/index.js'
 import { statOf } from '../../files/write-whole.js'
-import type { Target } from './html-writer.js'
+import type { LinkTarget } from './html-writer.js'
 
 /** The size limits of embedded files. Opening any lesson loads the whole page. */
-const MOST = { picture: 5, download: 1, all: 20 }
+const MAX_SIZE_MB = { picture: 5, download: 1, all: 20 }
 const MB = 1_000_000
 
-const PICTURES: Readonly<Partial<Record<string, string>>> = {
+const IMAGE_MIME_SUBTYPES: Readonly<Partial<Record<string, string>>> = {
   '.svg': 'svg+xml',
   '.png': 'png',
   '.jpg': 'jpeg',
@@ -20,7 +20,7 @@ const PICTURES: Readonly<Partial<Record<string, string>>> = {
 }
 
 /** The file types that can be embedded as downloads. Code and archives are excluded, because they may contain a solution. */
-const DOCUMENT = /(?<!\.[cm]?[jt]s)\.(pdf|txt|csv|tsv|tex|bib|rtf|epub|docx?|pptx?|xlsx?|od[tps])$/i
+const DOCUMENT_EXTENSION = /(?<!\.[cm]?[jt]s)\.(pdf|txt|csv|tsv|tex|bib|rtf|epub|docx?|pptx?|xlsx?|od[tps])$/i
 
 export class EmbeddedFiles {
   readonly pictures = new Set<string>()
@@ -28,10 +28,11 @@ export class EmbeddedFiles {
   private bytes = 0
 
   /** Embeds an image. SVG is safe here: inside an `img` element, it runs no scripts and loads no resources. */
-  picture(path: string): Target {
-    const type = PICTURES[extname(path).toLowerCase()]
-    if (type === undefined) return `a picture must end in ${Object.keys(PICTURES).join(', ')}`
-    if (statOf(path)!.size > MOST.picture * MB) return `a picture may have at most ${MOST.picture} MB`
+  picture(path: string): LinkTarget {
+    const type = IMAGE_MIME_SUBTYPES[extname(path).toLowerCase()]
+    if (type === undefined) return `a picture must end in ${Object.keys(IMAGE_MIME_SUBTYPES).join(', ')}`
+    if (statOf(path)!.size > MAX_SIZE_MB.picture * MB)
+      return `a picture may have at most ${MAX_SIZE_MB.picture} MB`
     const bytes = this.read(path)
     const svg = type === 'svg+xml' ? bytes.toString().replaceAll('\0', '') : undefined
     if (svg?.includes('http://www.w3.org/2000/svg') === false)
@@ -46,9 +47,9 @@ export class EmbeddedFiles {
   }
 
   /** Embeds a file as a download. Returns undefined if it must be published next to the page instead. */
-  download(path: string): Target | undefined {
-    const isKnown = DOCUMENT.test(path) || extname(path).toLowerCase() in PICTURES
-    if (!isKnown || statOf(path)!.size > MOST.download * MB) return undefined
+  download(path: string): LinkTarget | undefined {
+    const isKnown = DOCUMENT_EXTENSION.test(path) || extname(path).toLowerCase() in IMAGE_MIME_SUBTYPES
+    if (!isKnown || statOf(path)!.size > MAX_SIZE_MB.download * MB) return undefined
     this.downloads.add(path)
     const href = `data:application/octet-stream;base64,${this.read(path).toString('base64')}`
     return { href, download: basename(path) }
@@ -57,10 +58,10 @@ export class EmbeddedFiles {
   /** Adds a file to the size of the page, once for each use. @throws InputError beyond the limit */
   count(path: string): void {
     this.bytes += statOf(path)!.size
-    if (this.bytes > MOST.all * MB)
+    if (this.bytes > MAX_SIZE_MB.all * MB)
       throw new InputError(
         path,
-        `with this file, the linked pages, pictures and downloads exceed ${MOST.all} MB`,
+        `with this file, the linked pages, pictures and downloads exceed ${MAX_SIZE_MB.all} MB`,
       )
   }
 

@@ -1,32 +1,32 @@
 /** Turns the tokens of one Markdown file into HTML. */
 import { Marked, Renderer, type Token, type Tokens } from 'marked'
-import { escape } from '../../report/html/escape.js'
-import { childrenOf, type MarkdownFile } from './markdown-file.js'
+import { escapeHtml } from '../../report/html/escape.js'
+import { getChildTokens, type MarkdownFile } from './markdown-file.js'
 
 type Attributes = Readonly<Record<string, string>>
 
 /** The HTML attributes of a link or image, or the reason why it is rendered as plain text. An empty reason gives no warning. */
-export type Target = Attributes | string
+export type LinkTarget = Attributes | string
 
-export type Resolve = (token: Tokens.Link | Tokens.Image) => Target
+export type LinkResolver = (token: Tokens.Link | Tokens.Image) => LinkTarget
 
-export const webLink = (href: string): Attributes => ({ href, target: '_blank', rel: 'noreferrer' })
+export const createWebLink = (href: string): Attributes => ({ href, target: '_blank', rel: 'noreferrer' })
 
 const ENTITIES: Readonly<Record<string, string>> = { amp: '&', lt: '<', gt: '>', quot: '"', nbsp: '\u00A0' }
 
 /** Returns the words of a token, without Markdown. */
-export function plainText(token: Token): string {
-  const children = childrenOf(token)
-  if (children.length > 0) return children.map(plainText).join('')
+export function toPlainText(token: Token): string {
+  const children = getChildTokens(token)
+  if (children.length > 0) return children.map(toPlainText).join('')
   const text = ((token as Tokens.Text).text as string | undefined) ?? ' '
   return token.type === 'text'
     ? text.replaceAll(/&(\w+);/g, (all, name: string) => ENTITIES[name] ?? all)
     : text
 }
 
-const attributesOf = (values: Attributes): string =>
+const formatAttributes = (values: Attributes): string =>
   Object.entries(values)
-    .map(([name, value]) => ` ${name}="${escape(value)}"`)
+    .map(([name, value]) => ` ${name}="${escapeHtml(value)}"`)
     .join('')
 
 export class HtmlWriter {
@@ -37,7 +37,7 @@ export class HtmlWriter {
 
   /** Adds the anchor that GitHub gives to a heading, and returns it. */
   anchorOf(heading: Token): string {
-    const base = plainText(heading)
+    const base = toPlainText(heading)
       .toLowerCase()
       .replaceAll(/[^\p{L}\p{M}\p{N} _-]/gu, '')
       .replaceAll(' ', '-')
@@ -47,7 +47,7 @@ export class HtmlWriter {
     return anchor
   }
 
-  htmlOf(tokens: readonly Token[], resolve: Resolve): string {
+  htmlOf(tokens: readonly Token[], resolve: LinkResolver): string {
     const renderer = new Renderer()
     const plain = renderer.text.bind(renderer)
     const inline = (inner: Token[]): string => renderer.parser.parseInline(inner)
@@ -60,23 +60,23 @@ export class HtmlWriter {
     renderer.heading = (token) => {
       // Demote `h1` to `h2`, because the page has its own title.
       const level = Math.max(2, token.depth)
-      return `<h${level} data-anchor="${escape(this.anchorOf(token))}">${inline(token.tokens)}</h${level}>\n`
+      return `<h${level} data-anchor="${escapeHtml(this.anchorOf(token))}">${inline(token.tokens)}</h${level}>\n`
     }
     renderer.link = (token) => {
       const target = targetOf(token)
-      return target ? `<a${attributesOf(target)}>${inline(token.tokens)}</a>` : inline(token.tokens)
+      return target ? `<a${formatAttributes(target)}>${inline(token.tokens)}</a>` : inline(token.tokens)
     }
     renderer.image = (token) => {
-      const alt = token.text && plainText(token)
+      const alt = token.text && toPlainText(token)
       if (/^https?:\/\//i.test(token.href)) {
         this.note(
           token.raw,
           `the page loads nothing from the web, so the picture ${token.href} becomes a link`,
         )
-        return `<a${attributesOf(webLink(token.href))}>${escape(alt || token.href)}</a>`
+        return `<a${formatAttributes(createWebLink(token.href))}>${escapeHtml(alt || token.href)}</a>`
       }
       const target = targetOf(token)
-      return target ? `<img${attributesOf({ ...target, alt })}>` : escape(alt)
+      return target ? `<img${formatAttributes({ ...target, alt })}>` : escapeHtml(alt)
     }
     renderer.checkbox = ({ checked }) => (checked ? '☑ ' : '☐ ')
     renderer.text = (token) => {

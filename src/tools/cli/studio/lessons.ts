@@ -5,14 +5,14 @@ import type { Lesson } from 'seedbed/lab'
 import { InputError, unknownWord } from '../../../engine/input/index.js'
 import type { LessonItem, SourceFile } from '../../lab/page-data.js'
 import { loadModule } from '../../load/module.js'
-import { NO_PLAN, withLiveChecks } from './live-checks.js'
+import { EMPTY_PLAN, withLiveChecks } from './live-checks.js'
 
-export const readyLessons = async (): Promise<Readonly<Record<string, Lesson>>> =>
+export const loadBuiltInLessons = async (): Promise<Readonly<Record<string, Lesson>>> =>
   (await import('seedbed/scenarios/lessons')).lessons
 
 /** @throws InputError if the package has no such lesson */
-export async function readyLesson(name: string, field: string): Promise<LessonItem> {
-  const lessons = await readyLessons()
+export async function loadBuiltInLesson(name: string, field: string): Promise<LessonItem> {
+  const lessons = await loadBuiltInLessons()
   if (!Object.hasOwn(lessons, name))
     throw unknownWord(
       field,
@@ -20,7 +20,7 @@ export async function readyLesson(name: string, field: string): Promise<LessonIt
       Object.keys(lessons),
       'a lesson of seedbed, nor a path that begins with ./',
     )
-  return tested(lessons[name], name, name)
+  return verifyLesson(lessons[name], name, name)
 }
 
 /** Returns whether a module or one of its imports uses lessons. Other modules are not run. */
@@ -28,7 +28,7 @@ export const mayHaveLessons = (files: readonly SourceFile[]): boolean =>
   files.some(({ text }) => /['"]seedbed\/(lab|scenarios\/lessons)['"]/.test(text))
 
 /** Returns the lessons that a file exports, in the order of its text. @throws InputError if a caption is untrue */
-export async function lessonsIn(path: string, files: readonly SourceFile[]): Promise<LessonItem[]> {
+export async function loadLessons(path: string, files: readonly SourceFile[]): Promise<LessonItem[]> {
   const exports = await loadModule(resolve(path), 'lesson')
   const position = (name: string): number =>
     files[0].text.search(new RegExp(`\\bexport\\b[^=;(]*?\\b${name.replaceAll('$', '\\$')}\\b`))
@@ -42,13 +42,13 @@ export async function lessonsIn(path: string, files: readonly SourceFile[]): Pro
   const items: LessonItem[] = []
   for (const [exported, lesson] of found) {
     const name = parse(path).name + (exported === 'default' ? '' : `-${exported}`)
-    items.push({ ...(await tested(lesson, name, path)), module: { files, exported } })
+    items.push({ ...(await verifyLesson(lesson, name, path)), module: { files, exported } })
   }
   return items
 }
 
 /** Plays a lesson as the studio does. It may violate checks on purpose, so they are left out. */
-async function tested(lesson: Lesson, name: string, field: string): Promise<LessonItem> {
+async function verifyLesson(lesson: Lesson, name: string, field: string): Promise<LessonItem> {
   const { title, scenario, mutant, isChallenge } = lesson
   const progress = { steps: 0, hasEnded: false }
   const unchecked = withLiveChecks(scenario, (check) => ({ name: check.name, monitor: () => ({}) }))
@@ -59,7 +59,7 @@ async function tested(lesson: Lesson, name: string, field: string): Promise<Less
   })
   const { violations, undecided } = await run(played, {
     seed: 0,
-    plan: NO_PLAN,
+    plan: EMPTY_PLAN,
     quiet: true,
     outsideModel: true,
     ...(mutant && { mutant }),

@@ -1,7 +1,7 @@
 /** Adapts a scenario for interactive use in the studio. */
 import { type Check, type Scenario, variant } from 'seedbed'
 
-export const NO_PLAN = { faults: [], operations: [] }
+export const EMPTY_PLAN = { faults: [], operations: [] }
 
 /** Keeps only the checks that can be evaluated during a run. Liveness checks are removed, because the user may delay anything indefinitely. */
 export function withLiveChecks(

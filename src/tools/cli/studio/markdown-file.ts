@@ -3,15 +3,15 @@ import { relative } from 'node:path'
 import { getDefaults, Lexer, type Token, Tokenizer, type Tokens } from 'marked'
 import { InputError } from '../../../engine/input/index.js'
 import { statOf } from '../../files/write-whole.js'
-import { sourceOf } from '../lab/compile.js'
+import { readSourceText } from '../lab/compile.js'
 
 /** The parser recurses for each level, and its time can grow with the square of a paragraph's length. */
-const MOST = { bytes: 1_000_000, levels: 20, paragraph: 10_000 }
+const PARSER_LIMITS = { bytes: 1_000_000, levels: 20, paragraph: 10_000 }
 
 const FRONT_MATTER = /^\s*---[ \t]*\n(?=(?:#.*\n|\n)*["']?[\w-]+["']?[ \t]*:)([^]*?\n)(?:---|\.\.\.)[ \t]*$/my
 
 /** Treats HTML as plain text, so that a tag does not hide the Markdown after it. */
-class WithoutHtml extends Tokenizer {
+class NoHtmlTokenizer extends Tokenizer {
   override html = (): undefined => undefined
   override tag = (): undefined => undefined
 }
@@ -20,7 +20,7 @@ class LimitedLexer extends Lexer {
   private level = 0
 
   constructor(private readonly refuse: (text: string, problem: string) => never) {
-    super({ ...getDefaults(), tokenizer: new WithoutHtml() })
+    super({ ...getDefaults(), tokenizer: new NoHtmlTokenizer() })
   }
 
   override blockTokens(text: string, tokens?: Token[], isClipped?: boolean): Lexer['tokens'] {
@@ -29,14 +29,17 @@ class LimitedLexer extends Lexer {
 
   override inlineTokens(text: string, tokens?: Token[]): Token[] {
     const { length } = text.replaceAll(/data:image\/[\w+;,/=]+/g, '')
-    if (length > MOST.paragraph)
-      this.refuse(text, `this paragraph has ${length} characters; at most ${MOST.paragraph} are allowed`)
+    if (length > PARSER_LIMITS.paragraph)
+      this.refuse(
+        text,
+        `this paragraph has ${length} characters; at most ${PARSER_LIMITS.paragraph} are allowed`,
+      )
     return this.nested(text, () => super.inlineTokens(text, tokens))
   }
 
   private nested<T>(text: string, read: () => T): T {
-    if (this.level++ > MOST.levels)
-      this.refuse(text, `quotes, lists or emphasis are nested more than ${MOST.levels} levels deep`)
+    if (this.level++ > PARSER_LIMITS.levels)
+      this.refuse(text, `quotes, lists or emphasis are nested more than ${PARSER_LIMITS.levels} levels deep`)
     const result = read()
     this.level--
     return result
@@ -44,7 +47,7 @@ class LimitedLexer extends Lexer {
 }
 
 /** Returns the tokens directly within a token. */
-export function childrenOf(token: Token): Token[] {
+export function getChildTokens(token: Token): Token[] {
   if (token.type === 'list') return (token as Tokens.List).items
   if (token.type !== 'table') return (token as Tokens.Generic).tokens ?? []
   const { header, rows } = token as Tokens.Table
@@ -70,9 +73,9 @@ export class MarkdownFile {
     private readonly notes: Set<string>,
   ) {
     const size = statOf(path)?.size ?? 0
-    if (size > MOST.bytes)
-      throw new InputError(this.name, `it has ${size} bytes; at most ${MOST.bytes} are allowed`)
-    this.text = sourceOf(path).replaceAll(/\r\n?/g, '\n')
+    if (size > PARSER_LIMITS.bytes)
+      throw new InputError(this.name, `it has ${size} bytes; at most ${PARSER_LIMITS.bytes} are allowed`)
+    this.text = readSourceText(path).replaceAll(/\r\n?/g, '\n')
     this.lines = this.text.split('\n').map((_, i) => i + 1)
     if (this.text.includes('\0'))
       throw new InputError(this.name, 'it is not text in UTF-8, or in UTF-16 with a byte order mark')
@@ -119,7 +122,7 @@ export class MarkdownFile {
   /** Removes HTML comments up to `-->`, as a browser does. Markdown would end an inline comment at the next list or empty line, and publish the rest. */
   private removeComments(): void {
     // An unclosed code fence inside a comment makes later comments look like code, so repeat until none is left.
-    for (let round = 0; round <= MOST.levels; round++) {
+    for (let round = 0; round <= PARSER_LIMITS.levels; round++) {
       const comments: [number, number][] = []
       for (const start of this.commentStarts()) {
         if (start < (comments.at(-1)?.[1] ?? 0)) continue
@@ -130,7 +133,10 @@ export class MarkdownFile {
       if (comments.length === 0) return
       this.remove(comments)
     }
-    throw new InputError(this.name, `more than ${MOST.levels} comments contain a code block without an end`)
+    throw new InputError(
+      this.name,
+      `more than ${PARSER_LIMITS.levels} comments contain a code block without an end`,
+    )
   }
 
   /** Returns the offsets of each `<!--` that is neither code nor escaped. */
@@ -143,7 +149,7 @@ export class MarkdownFile {
     if (starts.size === 0) return []
     const numbers = /\0(\d+)\0/g
     const visit = (token: Token): void => {
-      if (token.type !== 'code' && token.type !== 'codespan') return childrenOf(token).forEach(visit)
+      if (token.type !== 'code' && token.type !== 'codespan') return getChildTokens(token).forEach(visit)
       for (const [, offset] of token.raw.matchAll(numbers)) starts.delete(Number(offset))
     }
     this.lexer(numbers).lex(numbered).forEach(visit)

@@ -8,16 +8,16 @@ import { InputError, unknownWord } from '../../../engine/input/index.js'
 import { readFailureFile } from '../../files/stored-failures.js'
 import { assertWritableFile, statOf, writeWhole } from '../../files/write-whole.js'
 import type { Course, LabFiles, LessonFiles } from '../../lab/page-data.js'
-import { counted } from '../../report/html/page.js'
+import { formatCount } from '../../report/html/page.js'
 import { openPage } from '../demo/open-page.js'
 import { Exit } from '../exit-code.js'
-import { labFile, loadLab, OWN_COURSE } from '../lab/labs.js'
-import { solutionFile } from '../lab/submissions.js'
+import { resolveLabFile, loadLab, BUILT_IN_COURSE } from '../lab/labs.js'
+import { findSolutionFile } from '../lab/submissions.js'
 import { print, printNote } from '../output/print.js'
-import { type Published, readCourse } from './course.js'
-import { lessonsIn, mayHaveLessons, readyLessons } from './lessons.js'
-import { filesOf, importsIn, labFiles, runsInBrowser } from './source-files.js'
-import { studioPage } from './studio-page.js'
+import { type PublishedCourse, readCourse } from './course.js'
+import { loadLessons, mayHaveLessons, loadBuiltInLessons } from './lessons.js'
+import { collectSourceFiles, listImports, joinLabFiles, runsInBrowser } from './source-files.js'
+import { getStudioPath } from './studio-page.js'
 
 /** The options of `seedbed studio`. */
 export interface StudioArguments {
@@ -29,7 +29,7 @@ export interface StudioArguments {
 }
 
 /** The data with which the page opens. `studio/page/address.ts` reads it. */
-interface Given {
+interface PageData {
   readonly failure?: string
   readonly code?: string
   readonly course?: Course
@@ -38,12 +38,12 @@ interface Given {
 }
 
 /** The data of the page, and a function that rereads the watched files. */
-interface Opened extends Given, Partial<Omit<Published, 'course'>> {
+interface StudioContent extends PageData, Partial<Omit<PublishedCourse, 'course'>> {
   readonly reread?: () => LabFiles | Pick<LessonFiles, 'files'>
 }
 
 /** The polling interval for changed files. */
-const PAUSE = 200
+const WATCH_POLL_MS = 200
 
 /** Writes the studio with a course, a lesson, a solution, a failure or a scenario in it, and opens it in the browser. */
 export async function openStudio(
@@ -52,30 +52,30 @@ export async function openStudio(
 ): Promise<Exit> {
   if (out !== undefined) assertWritableFile(out, '--out')
   if (only !== undefined && lab === undefined) throw new InputError('--only', 'it needs --lab')
-  const opened = lab === undefined ? await contentOf(file) : await solutionOf(lab, file, only)
+  const opened = lab === undefined ? await loadContent(file) : await loadSolutionContent(lab, file, only)
   const { reread, contents = [], notes = [], ...given } = opened
   const watch = reread && out === undefined ? { script: 'source.js', nonce: randomUUID() } : undefined
   const path = resolve(out ?? join(mkdtempSync(join(tmpdir(), 'seedbed-')), 'studio.html'))
-  writeWhole(path, pageWith({ ...given, watch }))
+  writeWhole(path, renderStudioPage({ ...given, watch }))
   if (given.course)
-    print(`${summaryOf(given.course)}${given.play && !reread ? `; the page opens with ${file}` : ''}`)
+    print(`${summarizeCourse(given.course)}${given.play && !reread ? `; the page opens with ${file}` : ''}`)
   if (contents.length > 0) print(`linked and included: ${contents.join(', ')}`)
   for (const note of notes) printNote(note)
   print(`page to open: ${path}`)
   if (open && process.stdout.isTTY && process.env.CI === undefined) openPage(path)
-  return watch === undefined ? Exit.passed : keepCurrent(join(dirname(path), watch.script), reread!)
+  return watch === undefined ? Exit.passed : rewriteOnChange(join(dirname(path), watch.script), reread!)
 }
 
-function summaryOf({ weeks }: Course): string {
+function summarizeCourse({ weeks }: Course): string {
   const kinds = weeks.flatMap(({ items }) => items.map(({ kind }) => kind))
   const counts = (['lesson', 'challenge', 'lab'] as const).flatMap((kind) =>
-    kinds.includes(kind) ? counted(kinds.filter((one) => one === kind).length, kind) : [],
+    kinds.includes(kind) ? formatCount(kinds.filter((one) => one === kind).length, kind) : [],
   )
   return `${counts.join(', ')}${kinds.every((kind) => kind === 'lab') ? '' : '; every caption is true'}`
 }
 
-function pageWith(given: Given): string {
-  const page = readFileSync(studioPage(), 'utf8')
+function renderStudioPage(given: PageData): string {
+  const page = readFileSync(getStudioPath(), 'utf8')
   const { nonce } = given.watch ?? {}
   // The CSP nonce lets the page load the script with the updated files, and blocks all other scripts.
   const allowed =
@@ -84,13 +84,13 @@ function pageWith(given: Given): string {
       : page
           .replace("script-src 'unsafe-inline'", `script-src 'nonce-${nonce}'`)
           .replace('<script>', `<script nonce="${nonce}">`)
-  return allowed.replace('<main>', () => `${embeddedGiven(given)}\n<main>`)
+  return allowed.replace('<main>', () => `${embedPageData(given)}\n<main>`)
 }
 
 /** Rewrites a script whenever the files have changed, until the user ends the command. */
-async function keepCurrent(script: string, reread: () => object): Promise<never> {
+async function rewriteOnChange(script: string, reread: () => object): Promise<never> {
   print('the page follows your changes; Ctrl-C ends')
-  for (let known = ''; ; await sleep(PAUSE)) {
+  for (let known = ''; ; await sleep(WATCH_POLL_MS)) {
     let text: string | undefined
     try {
       text = `seedbedSource(${JSON.stringify(reread())})`
@@ -101,46 +101,46 @@ async function keepCurrent(script: string, reread: () => object): Promise<never>
   }
 }
 
-async function solutionOf(
+async function loadSolutionContent(
   name: string,
   given: string | undefined,
   property: string | undefined,
-): Promise<Opened> {
-  const file = labFile(name)
+): Promise<StudioContent> {
+  const file = resolveLabFile(name)
   const lab = await loadLab(file)
   const names = propertiesOf(lab).map((one) => one.name)
   if (property !== undefined && !names.includes(property))
     throw unknownWord('--only', property, names, 'a property of this lab')
-  const solution = solutionFile(given, lab)
+  const solution = findSolutionFile(given, lab)
   if (statOf(solution) === undefined)
     throw new InputError(
       '',
       `there is no file ${solution}; "npx seedbed lab init ${name}" creates a first solution`,
     )
-  const reread = (): LabFiles => labFiles(filesOf(solution), filesOf(file))
+  const reread = (): LabFiles => joinLabFiles(collectSourceFiles(solution), collectSourceFiles(file))
   return { play: { source: { lab: reread(), property } }, reread }
 }
 
-async function contentOf(file: string | undefined): Promise<Opened> {
-  if (file === undefined) return readCourse(OWN_COURSE)
-  if (statOf(file) === undefined && Object.hasOwn(await readyLessons(), file))
-    return { ...(await readCourse(OWN_COURSE)), play: { source: { lesson: file } } }
+async function loadContent(file: string | undefined): Promise<StudioContent> {
+  if (file === undefined) return readCourse(BUILT_IN_COURSE)
+  if (statOf(file) === undefined && Object.hasOwn(await loadBuiltInLessons(), file))
+    return { ...(await readCourse(BUILT_IN_COURSE)), play: { source: { lesson: file } } }
   if (statOf(file)?.isDirectory() || /\.(md|markdown)$/i.test(file)) return readCourse(file)
-  if (!/\.[cm]?[jt]s$/.test(file)) return failureOf(file)
-  const files = filesOf(file)
-  const items = mayHaveLessons(files) ? await lessonsIn(file, files) : []
-  if (items.length === 0) return { code: scenarioText(file) }
+  if (!/\.[cm]?[jt]s$/.test(file)) return loadFailureContent(file)
+  const files = collectSourceFiles(file)
+  const items = mayHaveLessons(files) ? await loadLessons(file, files) : []
+  if (items.length === 0) return { code: readScenarioSource(file) }
   return {
     course: { title: basename(file), text: '', weeks: [{ title: '', text: '', items }] },
     play: { source: { lesson: items[0].name, module: items[0].module } },
-    reread: () => ({ files: filesOf(file) }),
+    reread: () => ({ files: collectSourceFiles(file) }),
   }
 }
 
 /** Reads a scenario file. It must not import other files, because the studio's editor holds only one. */
-function scenarioText(file: string): string {
-  const text = textOf(file)
-  const other = importsIn(text).find((specifier) => !runsInBrowser(specifier))
+function readScenarioSource(file: string): string {
+  const text = readTextFile(file)
+  const other = listImports(text).find((specifier) => !runsInBrowser(specifier))
   if (other === undefined) return text
   throw new InputError(
     file,
@@ -148,7 +148,7 @@ function scenarioText(file: string): string {
   )
 }
 
-function failureOf(file: string): Given {
+function loadFailureContent(file: string): PageData {
   const { file: source, program, goPackage, test } = readFailureFile(file).reference
   if (test !== undefined)
     throw new InputError(
@@ -160,10 +160,10 @@ function failureOf(file: string): Given {
       file,
       'the studio cannot run programs; use seedbed replay with --report to see this run',
     )
-  return { failure: textOf(file), ...(source !== undefined && { code: scenarioText(source) }) }
+  return { failure: readTextFile(file), ...(source !== undefined && { code: readScenarioSource(source) }) }
 }
 
-function textOf(file: string): string {
+function readTextFile(file: string): string {
   try {
     return readFileSync(file, 'utf8')
   } catch (error) {
@@ -171,5 +171,5 @@ function textOf(file: string): string {
   }
 }
 
-const embeddedGiven = (given: Given): string =>
+const embedPageData = (given: PageData): string =>
   `<script type="application/json" id="given">${JSON.stringify(given).replaceAll('<', '\\u003c')}</script>`

@@ -3,10 +3,10 @@ import { distance } from 'fastest-levenshtein'
 import type { Token, Tokens } from 'marked'
 import { parseDocument } from 'yaml'
 import { InputError } from '../../../engine/input/index.js'
-import { childrenOf, type MarkdownFile } from './markdown-file.js'
+import { getChildTokens, type MarkdownFile } from './markdown-file.js'
 
 /** A line such as `- lab: paxos`. */
-export interface Entry {
+export interface OutlineEntry {
   readonly kind: string
   readonly name: string
   /** The location of the entry, as `file:line`. */
@@ -16,23 +16,27 @@ export interface Entry {
 /** The introduction or a week. */
 export interface Section {
   readonly heading: Tokens.Heading | undefined
-  readonly parts: (Token | Entry)[]
+  readonly parts: (Token | OutlineEntry)[]
 }
 
-export const isEntry = (part: Token | Entry): part is Entry => 'place' in part
+export const isEntry = (part: Token | OutlineEntry): part is OutlineEntry => 'place' in part
 
 export const isPath = (name: string): boolean => /^\.{1,2}[/\\]/.test(name)
 
-const ENTRY = /^\s*(?:[-*+]|\d+[.)])\s+(lesson|challenge|lab):(.*)$/i
+const ENTRY_PATTERN = /^\s*(?:[-*+]|\d+[.)])\s+(lesson|challenge|lab):(.*)$/i
 
 /** Words that an author may use for an entry. */
-const KINDS = ['lesson', 'challenge', 'lab', 'laboratory', 'exercise', 'assignment', 'homework']
+const ENTRY_KEYWORDS = ['lesson', 'challenge', 'lab', 'laboratory', 'exercise', 'assignment', 'homework']
 
 /** Matches a line that resembles an entry: a keyword followed by names, with any bullet or separator. */
-const LIKE_ENTRY = /^(?:[-+•–]|\d+[.)])?\s*(?:\[[ x]\]\s*)?([a-z]+)(?: \d+)?(?:\s*[:=：–-]\s*|\s+)(\S.*)$/i
+const LOOSE_ENTRY_PATTERN =
+  /^(?:[-+•–]|\d+[.)])?\s*(?:\[[ x]\]\s*)?([a-z]+)(?: \d+)?(?:\s*[:=：–-]\s*|\s+)(\S.*)$/i
 
 /** Returns one string field of the front matter. Other lines are not parsed, because they may be meant for another tool. */
-export function frontField({ frontMatter, path }: MarkdownFile, field: 'id' | 'title'): string | undefined {
+export function readFrontMatterField(
+  { frontMatter, path }: MarkdownFile,
+  field: 'id' | 'title',
+): string | undefined {
   const line = new RegExp(`^["']?${field}["']?[ \\t]*:.*(?:\\n[ \\t]+\\S.*)*`, 'm').exec(frontMatter)?.[0]
   if (line === undefined) return undefined
   // The failsafe schema parses a value such as 2024.10 as a string.
@@ -56,18 +60,18 @@ export class Outline {
     readonly file: MarkdownFile,
     private readonly isItem: (name: string) => boolean,
   ) {
-    const title = file.tokens.find((token): token is Tokens.Heading => depthOf(token) === 1)
+    const title = file.tokens.find((token): token is Tokens.Heading => getHeadingDepth(token) === 1)
     const sections: Section[] = [{ heading: title, parts: [] }]
     for (const token of file.tokens) {
       const start = (this.offset = file.offsetOf(token.raw, this.offset))
-      if (depthOf(token) > 2) sections.at(-1)!.parts.push(...this.partsOf(token))
+      if (getHeadingDepth(token) > 2) sections.at(-1)!.parts.push(...this.partsOf(token))
       else if (token !== title) sections.push({ heading: token as Tokens.Heading, parts: [] })
       this.offset = Math.max(this.offset, start + token.raw.trim().length)
     }
     this.sections = sections
   }
 
-  private partsOf(token: Token): (Token | Entry)[] {
+  private partsOf(token: Token): (Token | OutlineEntry)[] {
     if (token.type === 'list') return this.partsOfList(token as Tokens.List)
     const lines = token.raw.split('\n')
     // Directly after a paragraph, Markdown does not recognise a list that is indented or numbered from above 1.
@@ -77,8 +81,8 @@ export class Outline {
   }
 
   /** Splits a list at its entries. The other items stay lists, with their numbers. */
-  private partsOfList(list: Tokens.List): (Token | Entry)[] {
-    const parts: (Token | Entry)[] = []
+  private partsOfList(list: Tokens.List): (Token | OutlineEntry)[] {
+    const parts: (Token | OutlineEntry)[] = []
     let open: Tokens.List | undefined
     for (const [i, item] of list.items.entries()) {
       const [first] = item.raw.split('\n', 1)
@@ -96,7 +100,7 @@ export class Outline {
     return parts
   }
 
-  private beginningWithEntry([first, ...others]: readonly string[]): (Token | Entry)[] {
+  private beginningWithEntry([first, ...others]: readonly string[]): (Token | OutlineEntry)[] {
     this.offset = this.file.offsetOf(first.replace(/^\s*\S+\s+/, '').split('\t')[0], this.offset)
     const entry = { ...this.entryIn(first)!, place: this.file.placeAt(this.offset++) }
     // Text below an entry belongs to it, however far it is indented.
@@ -104,12 +108,12 @@ export class Outline {
     return [entry, ...this.partsIn(others.map((line) => line.replace(indent, '')))]
   }
 
-  private partsIn(lines: readonly string[]): (Token | Entry)[] {
+  private partsIn(lines: readonly string[]): (Token | OutlineEntry)[] {
     return this.file.tokensOf(lines.join('\n')).flatMap((token) => this.partsOf(token))
   }
 
-  private entryIn(line: string): Omit<Entry, 'place'> | undefined {
-    const match = ENTRY.exec(line)
+  private entryIn(line: string): Omit<OutlineEntry, 'place'> | undefined {
+    const match = ENTRY_PATTERN.exec(line)
     if (match === null) return undefined
     const kind = match[1].toLowerCase()
     const name = match[2].trim().replaceAll(/^`|`$/g, '')
@@ -120,7 +124,7 @@ export class Outline {
   /** Warns about each line of a text token that looks like a mistyped entry. Returns the token unchanged. */
   private checked(token: Token): Token[] {
     const isIndented = (token as Tokens.Code).codeBlockStyle === 'indented'
-    if (!isParagraph(token) && !isIndented) for (const child of childrenOf(token)) this.checked(child)
+    if (!isParagraph(token) && !isIndented) for (const child of getChildTokens(token)) this.checked(child)
     else
       for (const line of token.raw.split('\n')) {
         const problem = this.mistakeIn(line, isIndented)
@@ -131,11 +135,11 @@ export class Outline {
 
   private mistakeIn(line: string, isIndented: boolean): string | undefined {
     const plain = line.replaceAll(/[*`]|\b_+|_+\b/g, '').trim()
-    const [, word = '', rest = ''] = LIKE_ENTRY.exec(plain) ?? []
+    const [, word = '', rest = ''] = LOOSE_ENTRY_PATTERN.exec(plain) ?? []
     const names = rest.replace(/\.$/, '').split(/,\s*| and /)
     if (/^challenge: *[a-z]+(-\w+)+$/i.test(plain) && !this.isItem(rest))
       return `"${plain}" stays text, because seedbed has no challenge "${rest}"`
-    const isKind = KINDS.some((kind) => distance(kind, word.toLowerCase()) <= 2)
+    const isKind = ENTRY_KEYWORDS.some((kind) => distance(kind, word.toLowerCase()) <= 2)
     if (!isKind || !names.every(this.isItem)) return undefined
     return isIndented
       ? `"${plain}" is indented, so it is a code block; to list ${names[0]}, remove the indentation`
@@ -145,5 +149,5 @@ export class Outline {
 
 const isParagraph = ({ type }: Token): boolean => type === 'paragraph' || type === 'text'
 
-const depthOf = (token: Token): number =>
+const getHeadingDepth = (token: Token): number =>
   token.type === 'heading' ? (token as Tokens.Heading).depth : Infinity

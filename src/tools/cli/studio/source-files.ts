@@ -3,26 +3,26 @@ import { basename, dirname, relative, resolve } from 'node:path'
 import { InputError } from '../../../engine/input/index.js'
 import { statOf } from '../../files/write-whole.js'
 import type { LabFiles, SourceFile } from '../../lab/page-data.js'
-import { sourceOf } from '../lab/compile.js'
-import { importedFile } from '../lab/solution.js'
+import { readSourceText } from '../lab/compile.js'
+import { resolveImport } from '../lab/solution.js'
 
 /** Matches static imports and `require`. It skips `import()`, with which a lab loads its reference solution. */
-const IMPORT =
+const IMPORT_PATTERN =
   /(?:^|;)[ \t]*(?:import\s*|(?:import|export)\b([\w$*\s,]*(?:\{[^{}]*\}\s*)?)\bfrom\s*)['"]([^'"\n]+)['"]|^(?![ \t]*\/\/).*?\brequire\(['"]([^'"\n]+)['"]\)/gm
-const ONLY_TYPES = /^\s*(?:type\s*[{*]|type\s+[\w$]+\s*$|\{(?:\s*type\s[^,}]*,?)+\s*\}\s*$)/
+const TYPE_ONLY_IMPORT = /^\s*(?:type\s*[{*]|type\s+[\w$]+\s*$|\{(?:\s*type\s[^,}]*,?)+\s*\}\s*$)/
 
 /** The entries of this package that need Node. */
-const NEEDS_NODE =
+const NODE_ONLY_ENTRY_POINT =
   /^seedbed\/(node|races|server|amqp|s3|kubernetes|mail|postgres|mysql|redis|kafka|mongodb|vitest|campaign|real|test|fast-check|package\.json)$/
 
 /** Returns what a module imports when it is loaded. */
-export const importsIn = (text: string): string[] =>
-  [...text.replaceAll(/^[ \t]*\/\*[^]*?\*\//gm, '').matchAll(IMPORT)].flatMap(
-    ([, names = '', from, required]) => (ONLY_TYPES.test(names) ? [] : (from ?? required)),
+export const listImports = (text: string): string[] =>
+  [...text.replaceAll(/^[ \t]*\/\*[^]*?\*\//gm, '').matchAll(IMPORT_PATTERN)].flatMap(
+    ([, names = '', from, required]) => (TYPE_ONLY_IMPORT.test(names) ? [] : (from ?? required)),
   )
 
 export const runsInBrowser = (specifier: string): boolean =>
-  /^seedbed($|\/)/.test(specifier) && !NEEDS_NODE.test(specifier)
+  /^seedbed($|\/)/.test(specifier) && !NODE_ONLY_ENTRY_POINT.test(specifier)
 
 /**
  * Returns a file, and then those that it imports.
@@ -30,18 +30,21 @@ export const runsInBrowser = (specifier: string): boolean =>
  * @param check - called with the path of each
  * @throws InputError if one of them is missing, or imports a package
  */
-export function filesOf(first: string, check: (path: string) => void = () => undefined): SourceFile[] {
+export function collectSourceFiles(
+  first: string,
+  check: (path: string) => void = () => undefined,
+): SourceFile[] {
   if (statOf(first)?.isFile() !== true) throw new InputError('', `there is no file ${first}`)
   const paths = [resolve(first)]
   const files: SourceFile[] = []
   // The loop adds items to the list that it reads.
   for (const path of paths) {
     check(path)
-    const text = sourceOf(path)
+    const text = readSourceText(path)
     const imports = {} as Record<string, number>
-    for (const specifier of importsIn(text).filter((one) => !runsInBrowser(one))) {
+    for (const specifier of listImports(text).filter((one) => !runsInBrowser(one))) {
       const isFile = /^\.{1,2}\//.test(specifier)
-      const found = isFile ? importedFile(resolve(dirname(path), specifier)) : undefined
+      const found = isFile ? resolveImport(resolve(dirname(path), specifier)) : undefined
       const why = isFile
         ? 'which does not exist'
         : 'but the studio can load only your own files, and the parts of seedbed that run in a browser'
@@ -54,7 +57,7 @@ export function filesOf(first: string, check: (path: string) => void = () => und
 }
 
 /** Joins the files of a solution and of its lab. They share none, so a solution cannot change the lab. */
-export function labFiles(solution: readonly SourceFile[], lab: readonly SourceFile[]): LabFiles {
+export function joinLabFiles(solution: readonly SourceFile[], lab: readonly SourceFile[]): LabFiles {
   const moved = lab.map((file) => ({
     ...file,
     imports: Object.fromEntries(Object.entries(file.imports).map(([name, i]) => [name, i + solution.length])),

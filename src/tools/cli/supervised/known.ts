@@ -3,34 +3,38 @@ import { formatHeadline } from '../../campaign/headline.js'
 import { replayCommand } from '../../files/quoted.js'
 import { Exit } from '../exit-code.js'
 import { printRaw } from '../output/print.js'
-import { oneLine, safeText } from '../../report/text/safe-text.js'
-import { supervision, type Known } from './supervision.js'
+import { toOneLine, sanitizeText } from '../../report/text/safe-text.js'
+import { supervision, type InterimResult } from './supervision.js'
 
-let known: Known | undefined
+let interimResult: InterimResult | undefined
 
-let forward: ((known: Known) => void) | undefined
+let interimListener: ((known: InterimResult) => void) | undefined
 
 /** Sets the receiver of interim results, for work inside a test runner. */
-export function forwardKnown(to: (known: Known) => void): void {
-  forward = to
+export function forwardKnown(to: (known: InterimResult) => void): void {
+  interimListener = to
 }
 
 /** The failure that the command has found and not yet printed, if there is one. */
-export function unprintedFailure(): Known | undefined {
-  return known?.exit === Exit.failed && known.text !== '' ? known : undefined
+export function getUnprintedFailure(): InterimResult | undefined {
+  return interimResult?.exit === Exit.failed && interimResult.text !== '' ? interimResult : undefined
 }
 
 /** Forgets the results of an earlier command of this process. */
-export function forgetKnown(): void {
-  known = undefined
+export function resetInterimResult(): void {
+  interimResult = undefined
   announcedChecks.clear()
 }
 
 /** Stores the text and the exit code for the case that the command is ended before it prints by itself. */
-export function saveInterimResult(text: string, exit: Exit, more: Omit<Known, 'text' | 'exit'> = {}): void {
-  known = { text, exit, ...more }
-  forward?.(known)
-  supervision?.report({ known })
+export function saveInterimResult(
+  text: string,
+  exit: Exit,
+  more: Omit<InterimResult, 'text' | 'exit'> = {},
+): void {
+  interimResult = { text, exit, ...more }
+  interimListener?.(interimResult)
+  supervision?.report({ known: interimResult })
 }
 
 /** Stores the text for the case that the command is interrupted before its first interim result. An error does not print it. */
@@ -56,6 +60,6 @@ export function announceFailure(
   const details = announcedChecks.has(violation.check) ? '' : `: ${formatHeadline(violation)}. ${rerun}`
   announcedChecks.add(violation.check)
   supervision?.report({
-    found: safeText(oneLine(`${scenario}, seed ${seed}: ${violation.check} failed${details}`)),
+    found: sanitizeText(toOneLine(`${scenario}, seed ${seed}: ${violation.check} failed${details}`)),
   })
 }

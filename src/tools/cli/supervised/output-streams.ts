@@ -4,21 +4,21 @@ import { publicMessage, publicOutput } from '../../files/private-text.js'
 import { Exit } from '../exit-code.js'
 import { supervision } from './supervision.js'
 
-type Done = (error?: Error | null) => void
+type WriteCallback = (error?: Error | null) => void
 
 /**
  * Makes the output streams of this thread write directly to the terminal, file or pipe. Otherwise the main thread would get the text only when
  * this thread is idle, and the output of a run that loops forever would never appear.
  */
-export function writeAtOnce(columns: number | undefined): void {
+export function makeOutputSynchronous(columns: number | undefined): void {
   for (const [fd, stream] of [process.stdout, process.stderr].entries())
     Object.assign(stream, {
       isTTY: isatty(fd + 1),
       columns,
       _writev: null,
-      _write(chunk: string | Uint8Array, encoding: BufferEncoding, done: Done) {
+      _write(chunk: string | Uint8Array, encoding: BufferEncoding, done: WriteCallback) {
         try {
-          writeWhole(fd + 1, typeof chunk === 'string' ? Buffer.from(chunk, encoding) : chunk)
+          writeAllBytes(fd + 1, typeof chunk === 'string' ? Buffer.from(chunk, encoding) : chunk)
           done()
         } catch (error) {
           done(error as Error)
@@ -43,7 +43,7 @@ export function filterOutput(): void {
 const RETRY_MS = 5
 
 /** Writes all bytes, also to a pipe that is full at the moment. */
-export function writeWhole(fd: number, bytes: Uint8Array): void {
+export function writeAllBytes(fd: number, bytes: Uint8Array): void {
   for (let at = 0; at < bytes.length;) {
     try {
       at += writeSync(fd, bytes, at)
@@ -54,7 +54,7 @@ export function writeWhole(fd: number, bytes: Uint8Array): void {
   }
 }
 
-let reason: string | undefined
+let outputErrorMessage: string | undefined
 
 /**
  * Handles write errors on stdout and stderr, so that files are still written and the exit code is still set. If a reader such
@@ -63,18 +63,18 @@ let reason: string | undefined
 export function handleOutputErrors(): void {
   for (const stream of [process.stdout, process.stderr]) {
     stream.on('error', (error: NodeJS.ErrnoException) => {
-      if (reason !== undefined) return
-      reason = error.code === 'EPIPE' ? '' : error.message
-      if (reason === '') supervision?.interrupt()
+      if (outputErrorMessage !== undefined) return
+      outputErrorMessage = error.code === 'EPIPE' ? '' : error.message
+      if (outputErrorMessage === '') supervision?.interrupt()
       else if (stream === process.stdout)
-        process.stderr.write(`seedbed: the output cannot be written: ${reason}\n`)
+        process.stderr.write(`seedbed: the output cannot be written: ${outputErrorMessage}\n`)
     })
   }
 }
 
 /** Replaces `Exit.passed` by `Exit.badInput` if the output could not be written. */
-export async function afterOutput(exit: Exit): Promise<Exit> {
+export async function adjustExitForOutputErrors(exit: Exit): Promise<Exit> {
   // Streams report write errors asynchronously.
   await new Promise((resolve) => setImmediate(resolve))
-  return reason && exit === Exit.passed ? Exit.badInput : exit
+  return outputErrorMessage && exit === Exit.passed ? Exit.badInput : exit
 }

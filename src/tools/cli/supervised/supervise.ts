@@ -2,24 +2,31 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { isatty } from 'node:tty'
 import { SHARE_ENV, Worker } from 'node:worker_threads'
 import { Exit } from '../exit-code.js'
-import { oneLine, safeText } from '../../report/text/safe-text.js'
+import { toOneLine, sanitizeText } from '../../report/text/safe-text.js'
 import { resourceLimits } from '../../campaign/threads/engine-settings.js'
-import { COMMAND, overdue, type Activity, type Given, type Known, type Report } from './supervision.js'
+import {
+  COMMAND_THREAD_TAG,
+  formatOverdueMessage,
+  type Activity,
+  type CommandThreadData,
+  type InterimResult,
+  type SupervisorMessage,
+} from './supervision.js'
 import { terminateThreads, watchHeartbeats } from '../../campaign/threads/heartbeat.js'
-import { writeWhole } from './output-streams.js'
+import { writeAllBytes } from './output-streams.js'
 
 /** Clears the progress line of a terminal. */
-const CLEAR = isatty(2) ? `\r${String.fromCharCode(27)}[K` : ''
+const CLEAR_LINE = isatty(2) ? `\r${String.fromCharCode(27)}[K` : ''
 /** The time that a command has to end by itself after an interrupt or a timeout, in ms. */
-const GRACE = 600
+const STOP_GRACE_MS = 600
 /** The longer grace period for a command that has found a failure, but has not yet listed its steps. */
-const TO_EXPLAIN = 5_000
+const EXPLANATION_GRACE_MS = 5_000
 /** The time that the command's thread has to end after its last report, in ms. */
 const EXIT_GRACE_MS = 200
 /** The delay before a failure is printed on stderr, in ms. A command that ends sooner prints it itself. */
-const SOON = 500
+const FAILURE_NOTICE_DELAY_MS = 500
 /** The timeout for reading the call stack of the command's thread, and for terminating it. */
-const ANSWER = 20_000
+const INSPECTOR_TIMEOUT_MS = 20_000
 
 /**
  * Runs the command of this process in its own thread. The main thread always receives signals, even if a scenario blocks the other one, and notices when the command
@@ -35,7 +42,7 @@ export function supervise(): void {
     resourceLimits,
     stdout: true,
     stderr: true,
-    workerData: { seedbed: COMMAND, interrupted, columns } satisfies Given,
+    workerData: { seedbed: COMMAND_THREAD_TAG, interrupted, columns } satisfies CommandThreadData,
   })
   const supervisor = new Supervisor(thread, interrupted)
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => supervisor.strike())
@@ -43,7 +50,7 @@ export function supervise(): void {
 
 class Supervisor {
   private struck = false
-  private known: Known | undefined
+  private known: InterimResult | undefined
   private empty = ''
   private activity: Activity | null = null
   private overdue: NodeJS.Timeout | undefined
@@ -54,8 +61,8 @@ class Supervisor {
     private readonly thread: Worker,
     private readonly interrupted: Int32Array,
   ) {
-    thread.on('message', (report: Report) => this.handleReport(report))
-    thread.on('error', (error: unknown) => this.giveUp(safeText(oneLine(String(error))), Exit.badInput))
+    thread.on('message', (report: SupervisorMessage) => this.handleReport(report))
+    thread.on('error', (error: unknown) => this.giveUp(sanitizeText(toOneLine(String(error))), Exit.badInput))
     thread.on('exit', () => {
       const what = this.activity?.what ?? 'the command'
       this.giveUp(
@@ -70,9 +77,9 @@ class Supervisor {
     if (this.struck) this.stop()
     this.struck = true
     Atomics.store(this.interrupted, 0, 1)
-    const { grace = this.known?.isUnexplained ? TO_EXPLAIN : undefined } = this.activity ?? {}
-    if (grace !== undefined) print(2, `${CLEAR}seedbed: finishing; a second Ctrl-C ends it at once\n`)
-    this.stopAfter(grace ?? GRACE)
+    const { grace = this.known?.isUnexplained ? EXPLANATION_GRACE_MS : undefined } = this.activity ?? {}
+    if (grace !== undefined) print(2, `${CLEAR_LINE}seedbed: finishing; a second Ctrl-C ends it at once\n`)
+    this.stopAfter(grace ?? STOP_GRACE_MS)
   }
 
   private stopAfter(delay: number): void {
@@ -87,22 +94,23 @@ class Supervisor {
     this.giveUp(`interrupted${what === undefined ? '' : ` (${what})`}`, Exit.interrupted)
   }
 
-  private handleReport(report: Report): void {
+  private handleReport(report: SupervisorMessage): void {
     if ('known' in report) this.learn(report.known)
     else if ('empty' in report) this.empty = report.empty
-    else if ('found' in report) setTimeout(() => print(2, `${CLEAR}seedbed: ${report.found}\n`), SOON)
+    else if ('found' in report)
+      setTimeout(() => print(2, `${CLEAR_LINE}seedbed: ${report.found}\n`), FAILURE_NOTICE_DELAY_MS)
     else if ('activity' in report) this.watch(report.activity)
     else if ('thrown' in report) this.giveUp(report.thrown, Exit.badInput)
     else this.end(report.exit, report.open)
   }
 
-  private learn(known: Known): void {
+  private learn(known: InterimResult): void {
     this.known = known
     clearTimeout(this.outOfTime)
     if (known.within === undefined) return
     const stop = (): void => this.giveUp('the time limit of --shrink-for has been reached', Exit.failed)
     // Allow extra time: after the current run, the command repeats the smallest failure to explain it.
-    this.outOfTime = setTimeout(stop, known.within + Math.max(GRACE, known.within / 4))
+    this.outOfTime = setTimeout(stop, known.within + Math.max(STOP_GRACE_MS, known.within / 4))
   }
 
   private watch(activity: Activity | null): void {
@@ -113,7 +121,7 @@ class Supervisor {
     if (what === undefined || patience === undefined) return
     this.overdue = setTimeout(() => {
       void this.where().then((where) =>
-        print(2, overdue(what, patience, `${where}; it is process ${process.pid}`)),
+        print(2, formatOverdueMessage(what, patience, `${where}; it is process ${process.pid}`)),
       )
     }, patience)
   }
@@ -121,7 +129,10 @@ class Supervisor {
   /** Ends the command, because one event blocks its thread. */
   async blocked(text: string): Promise<void> {
     const where = await this.where()
-    await Promise.race([terminateThreads([this.thread.removeAllListeners('exit')]), sleep(ANSWER)])
+    await Promise.race([
+      terminateThreads([this.thread.removeAllListeners('exit')]),
+      sleep(INSPECTOR_TIMEOUT_MS),
+    ])
     this.giveUp(`${text}: ${where}`, Exit.badInput)
   }
 
@@ -129,9 +140,9 @@ class Supervisor {
   private where(): Promise<string> {
     const unknown = 'its position could not be determined'
     return new Promise((resolve) => {
-      setTimeout(resolve, ANSWER, unknown)
+      setTimeout(resolve, INSPECTOR_TIMEOUT_MS, unknown)
       import('./where.js')
-        .then(({ whereThreadIs }) => whereThreadIs(this.thread))
+        .then(({ describeThreadLocation }) => describeThreadLocation(this.thread))
         .then(resolve, () => resolve(unknown))
     })
   }
@@ -155,7 +166,7 @@ class Supervisor {
 /** Prints synchronously. Errors are ignored, because the exit code still tells the result. */
 function print(fd: number, text: string): void {
   try {
-    writeWhole(fd, Buffer.from(text))
+    writeAllBytes(fd, Buffer.from(text))
   } catch {
     // The reader has gone, or the disk is full.
   }

@@ -2,11 +2,11 @@ import { isMainThread, parentPort, workerData } from 'node:worker_threads'
 import { Exit } from '../exit-code.js'
 
 /** The value in `workerData` that identifies the command's thread. */
-export const COMMAND = 'command'
+export const COMMAND_THREAD_TAG = 'command'
 
 /** Data that the main thread passes to the thread of a command. */
-export interface Given {
-  readonly seedbed: typeof COMMAND
+export interface CommandThreadData {
+  readonly seedbed: typeof COMMAND_THREAD_TAG
   /** Contains 1 once the command should end. Shared memory, so that a run that blocks its thread can read it too. */
   readonly interrupted: Int32Array
   /** The width of the terminal; undefined if stdout is not a terminal. */
@@ -14,7 +14,7 @@ export interface Given {
 }
 
 /** The partial result to print if the command is stopped early. */
-export interface Known {
+export interface InterimResult {
   /** Text for stdout. */
   readonly text: string
   readonly exit: Exit
@@ -35,13 +35,13 @@ export interface Activity {
 }
 
 /** Returns the message about work that may never end, such as `seed 7 of shop`. */
-export function overdue(what: string, after: number, where: string): string {
+export function formatOverdueMessage(what: string, after: number, where: string): string {
   return `seedbed: ${what} has run for ${after / 1000} s and has not ended: ${where}\n`
 }
 
 /** A message from the thread of a command to the main thread. */
-export type Report =
-  | { readonly known: Known }
+export type SupervisorMessage =
+  | { readonly known: InterimResult }
   /** Text for stdout if the command is interrupted before it has results. */
   | { readonly empty: string }
   /** A failure, as a line for stderr. It is printed unless the command ends within half a second. */
@@ -53,10 +53,10 @@ export type Report =
   | { readonly exit: Exit; readonly open: readonly string[] }
 
 /** The connection of a command's thread to the main thread. */
-class Supervision {
+class SupervisorConnection {
   private activity: Activity | null = null
 
-  constructor(private readonly given: Given) {}
+  constructor(private readonly given: CommandThreadData) {}
 
   get columns(): number | undefined {
     return this.given.columns
@@ -71,7 +71,7 @@ class Supervision {
     Atomics.store(this.given.interrupted, 0, 1)
   }
 
-  report(report: Report): void {
+  report(report: SupervisorMessage): void {
     parentPort!.postMessage(report)
   }
 
@@ -93,10 +93,13 @@ class Supervision {
   }
 }
 
-const given = isMainThread ? undefined : (workerData as Partial<Given> | null)
+const threadData = isMainThread ? undefined : (workerData as Partial<CommandThreadData> | null)
 
 /** The connection to the main thread. Undefined in other threads, and if the command runs in the main thread for a debugger. */
-export const supervision = given?.seedbed === COMMAND ? new Supervision(given as Given) : undefined
+export const supervision =
+  threadData?.seedbed === COMMAND_THREAD_TAG
+    ? new SupervisorConnection(threadData as CommandThreadData)
+    : undefined
 
 const SIGNALS = ['SIGINT', 'SIGTERM'] as const
 

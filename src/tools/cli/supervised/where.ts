@@ -4,17 +4,17 @@ import type { Worker } from 'node:worker_threads'
 
 /** The number of stack frames to read: more than a handler needs. */
 const MAX_FRAMES = 40
-const ARGUMENTS = 'JSON.stringify([...arguments]).slice(1, -1).slice(0, 200)'
+const ARGUMENTS_EXPRESSION = 'JSON.stringify([...arguments]).slice(1, -1).slice(0, 200)'
 
 /**
  * Returns which node a thread is running, what it handles, and in which function. The thread is paused for a moment, even in a loop that never
  * ends.
  */
-export async function whereThreadIs({ threadId }: Worker): Promise<string> {
+export async function describeThreadLocation({ threadId }: Worker): Promise<string> {
   const session = new Session()
   session.connect()
   try {
-    const thread = await Thread.attach(session, threadId)
+    const thread = await InspectedThread.attach(session, threadId)
     return await thread.where()
   } finally {
     session.disconnect()
@@ -22,7 +22,7 @@ export async function whereThreadIs({ threadId }: Worker): Promise<string> {
 }
 
 /** A connection to a worker thread through Node's inspector protocol. */
-class Thread {
+class InspectedThread {
   private asked = 0
   private readonly answers = new Map<number, (result: unknown) => void>()
   private paused: (frames: Debugger.CallFrame[]) => void = () => undefined
@@ -33,16 +33,16 @@ class Thread {
   ) {
     session.on('NodeWorker.receivedMessageFromWorker', ({ params }) => {
       if (params.sessionId !== sessionId) return
-      const { id, result, method, params: event } = JSON.parse(params.message) as Message
+      const { id, result, method, params: event } = JSON.parse(params.message) as InspectorMessage
       if (id !== undefined) this.answers.get(id)?.(result)
       else if (method === 'Debugger.paused') this.paused(event!.callFrames)
     })
   }
 
-  static async attach(session: Session, threadId: number): Promise<Thread> {
-    const attached = new Promise<Thread>((resolve) =>
+  static async attach(session: Session, threadId: number): Promise<InspectedThread> {
+    const attached = new Promise<InspectedThread>((resolve) =>
       session.on('NodeWorker.attachedToWorker', ({ params: { sessionId, workerInfo } }) => {
-        if (workerInfo.workerId === String(threadId)) resolve(new Thread(session, sessionId))
+        if (workerInfo.workerId === String(threadId)) resolve(new InspectedThread(session, sessionId))
       }),
     )
     await session.post('NodeWorker.enable', { waitForDebuggerOnStart: false })
@@ -69,7 +69,7 @@ class Thread {
     for (const frame of frames.slice(0, MAX_FRAMES)) {
       const node = await this.valueOf(frame, 'this?.env?.id')
       if (typeof node !== 'string') continue
-      const given = (await this.valueOf(frame, ARGUMENTS)) as string
+      const given = (await this.valueOf(frame, ARGUMENTS_EXPRESSION)) as string
       where = `${node} handles ${frame.functionName}(${given}), and is in ${functionName}`
     }
     return where
@@ -92,7 +92,7 @@ class Thread {
   }
 }
 
-interface Message {
+interface InspectorMessage {
   readonly id?: number
   readonly result?: unknown
   readonly method?: string

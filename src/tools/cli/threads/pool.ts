@@ -6,16 +6,16 @@ import type * as ofScenarios from './tasks.js'
 
 type Task = (...given: never[]) => unknown
 
-type NewsOf<One extends Task> =
+type TaskProgress<One extends Task> =
   Parameters<One> extends [unknown, (news: infer News) => void, Signal] ? News : never
 
-export interface Threads<Tasks extends Record<keyof Tasks, Task> = typeof ofScenarios> {
+export interface ThreadPool<Tasks extends Record<keyof Tasks, Task> = typeof ofScenarios> {
   readonly size: number
   /** Runs a task in an idle thread. @throws InputError */
   ask<Name extends keyof Tasks & string>(
     name: Name,
     task: Parameters<Tasks[Name]>[0] & object,
-    options?: WorkerCallOptions<NewsOf<Tasks[Name]>>,
+    options?: WorkerCallOptions<TaskProgress<Tasks[Name]>>,
   ): Promise<Awaited<ReturnType<Tasks[Name]>>>
   destroy(): Promise<void>
 }
@@ -30,7 +30,7 @@ export function startThreads<Tasks extends Record<keyof Tasks, Task> = typeof of
   size: number,
   where?: (seed: number) => string,
   file = 'cli/worker.js',
-): Threads<Tasks> {
+): ThreadPool<Tasks> {
   const threads = Array.from({ length: size }, () => new TaskThread(file, where))
   const slots = new SlotPool([...threads])
   return {
@@ -41,7 +41,7 @@ export function startThreads<Tasks extends Record<keyof Tasks, Task> = typeof of
 }
 
 /** A pool that runs its tasks in the current thread. */
-export const thisThread: Threads = {
+export const currentThreadPool: ThreadPool = {
   size: 1,
   async ask(name, task, { onNews = () => undefined, signal = { aborted: false } } = {}): Promise<never> {
     const tasks = await import('./tasks.js')

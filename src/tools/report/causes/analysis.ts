@@ -2,22 +2,22 @@ import type { Violation } from '../../../checks/check/index.js'
 import type { Trace } from '../../../engine/trace/index.js'
 import type { RunResult } from '../../../runs/run/index.js'
 import { isOverdue } from '../html/stall.js'
-import type { Wire } from '../trace-reader.js'
-import { type Cycle, cycleOf } from './cycle.js'
-import { followValues, listNamedValues } from './named-values.js'
-import { type Past, pastOf } from './past.js'
+import type { DecodedTraffic } from '../trace-reader.js'
+import { type Cycle, findCycle } from './cycle.js'
+import { findStepsWithValues, listNamedValues } from './named-values.js'
+import { type CausalPast, findCausalPast } from './past.js'
 import { findSourceLines, type SourceLine } from './source-lines.js'
 import { listSteps, type StepList } from './step-list.js'
 import type { TraceStep, Steps } from './steps.js'
 
 /** The analysis of a failed run, before the steps to show are selected. */
-export interface Analysis extends StepList {
+export interface FailureAnalysis extends StepList {
   readonly violation: Violation
   /** The trace to which the events of the steps refer. */
   readonly trace: Trace
-  readonly wire: Wire
+  readonly wire: DecodedTraffic
   readonly run: Steps
-  readonly past: Past
+  readonly past: CausalPast
   readonly lineOf: (step: TraceStep) => SourceLine | undefined
   /** Whether the time limit of a liveness check has passed. */
   readonly isStuck: boolean
@@ -27,19 +27,24 @@ export interface Analysis extends StepList {
   readonly followed: readonly TraceStep[]
 }
 
-export function analyze(
-  { trace, wire, run }: Pick<Analysis, 'trace' | 'wire' | 'run'>,
+export function analyzeFailure(
+  { trace, wire, run }: Pick<FailureAnalysis, 'trace' | 'wire' | 'run'>,
   result: RunResult,
   violation: Violation,
-): Analysis {
+): FailureAnalysis {
   const isStuck = isOverdue(violation, trace)
-  const past = pastOf(run.all, result, violation, isStuck)
+  const past = findCausalPast(run.all, result, violation, isStuck)
   const list = listSteps(run, past, result.plan)
   const end = violation.at ?? result.virtualMs
   const cycle = isStuck
-    ? cycleOf(list.listed, trace.processes.fairPhase!.from, end, run.serverIds)
+    ? findCycle(list.listed, trace.processes.fairPhase!.from, end, run.serverIds)
     : undefined
-  const followed = followValues(listNamedValues(violation, result.history), list.listed, run, trace.nodeIds())
+  const followed = findStepsWithValues(
+    listNamedValues(violation, result.history),
+    list.listed,
+    run,
+    trace.nodeIds(),
+  )
   return {
     violation,
     trace,

@@ -1,8 +1,8 @@
-import { grouped } from '../values.js'
-import { type Change, fieldOf } from './changes.js'
+import { groupBy } from '../values.js'
+import { type Change, getRootField } from './changes.js'
 
 /** A common path prefix that is longer than this is printed only once. */
-const LONG_PREFIX = 6
+const MAX_REPEATED_PREFIX_LENGTH = 6
 
 /** The description of a group of changes, and the first change of that group. */
 export interface ChangeEntry {
@@ -26,42 +26,45 @@ export function describeChanges(
   }
   const listed = (own: readonly Change[], skipped: number): ChangeEntry[] => {
     const keyOf = (one: Change): unknown =>
-      one.kind === 'set' && isSimple(one.from) && isSimple(one.to) && !/[.[]/.test(one.path.slice(skipped))
+      one.kind === 'set' &&
+      isShortScalar(one.from) &&
+      isShortScalar(one.to) &&
+      !/[.[]/.test(one.path.slice(skipped))
         ? textOf(one)
         : one
     const nameOf = ({ path, index, from, to }: Change): string => {
       const isSingle = [from, to].every((list) => !Array.isArray(list) || list.length === 1)
       return `${path.slice(skipped)}${index === undefined ? '' : `[${index}${isSingle ? '' : '…'}]`}`
     }
-    return [...grouped(own, keyOf).values()].map((alike) => ({
+    return [...groupBy(own, keyOf).values()].map((alike) => ({
       text: `${alike.map(nameOf).join('/')} ${textOf(alike[0])}`.trim(),
       first: alike[0],
     }))
   }
-  const nested = [...grouped(changes, fieldOf).values()].filter(
-    (own) => own.length > 1 && commonPrefix(own).length > LONG_PREFIX,
+  const nested = [...groupBy(changes, getRootField).values()].filter(
+    (own) => own.length > 1 && findCommonPrefix(own).length > MAX_REPEATED_PREFIX_LENGTH,
   )
   const others = changes.filter((change) => !nested.some((own) => own.includes(change)))
   return [
     ...listed(others, 0),
     ...nested.map((own) => {
-      const prefix = commonPrefix(own)
+      const prefix = findCommonPrefix(own)
       const texts = listed(own, prefix.length + 1).map(({ text }) => text)
-      return { text: `${prefix} (${atMost(texts, most).join(', ')})`, first: own[0] }
+      return { text: `${prefix} (${truncateList(texts, most).join(', ')})`, first: own[0] }
     }),
   ]
 }
 
 /** Returns whether a value is never shortened, so that equal texts mean equal values. */
-const isSimple = (value: unknown): boolean =>
+const isShortScalar = (value: unknown): boolean =>
   typeof value === 'string' ? value.length <= 12 : Object(value) !== value
 
 /** Returns the longest common prefix of the changes' dotted paths. */
-function commonPrefix(changes: readonly Change[]): string {
+function findCommonPrefix(changes: readonly Change[]): string {
   const [first, ...others] = changes.map(({ path }) => path.split('.'))
   const end = first.findIndex((name, i) => others.some((other) => other[i] !== name))
   return first.slice(0, end === -1 ? undefined : end).join('.')
 }
 
-export const atMost = (texts: readonly string[], most: number): readonly string[] =>
+export const truncateList = (texts: readonly string[], most: number): readonly string[] =>
   texts.length <= most ? texts : [...texts.slice(0, most - 1), `${texts.length - most + 1} more`]

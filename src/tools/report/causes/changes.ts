@@ -16,7 +16,7 @@ export interface Change {
 }
 
 /** Returns the field of the process that a change is in. */
-export const fieldOf = ({ path }: Change): string => /^[^.[]*/.exec(path)![0]
+export const getRootField = ({ path }: Change): string => /^[^.[]*/.exec(path)![0]
 
 type Fields = Readonly<Record<string, unknown>>
 
@@ -24,23 +24,23 @@ export const isRecord = (value: unknown): value is Fields =>
   typeof value === 'object' && value !== null && !Array.isArray(value) && !ArrayBuffer.isView(value)
 
 /** The maximum number of elements of a list whose changes are listed one by one. */
-const MAX_BY_INDEX = 3
+const MAX_ELEMENT_DIFFS = 3
 
 /** Returns the differences between two values, down to the innermost parts that differ. */
-export function changesOf(from: unknown, to: unknown, path = ''): Change[] {
+export function diffValues(from: unknown, to: unknown, path = ''): Change[] {
   if (Object.is(from, to)) return []
-  if (Array.isArray(from) && Array.isArray(to)) return ofLists(from, to, path)
+  if (Array.isArray(from) && Array.isArray(to)) return diffArrays(from, to, path)
   if (isRecord(from) && isRecord(to))
     return ON_DISK_LABEL in from && ON_DISK_LABEL in to
-      ? ofStored(from[ON_DISK_LABEL], to[ON_DISK_LABEL], path)
-      : ofRecords(from, to, path)
+      ? diffStoredValues(from[ON_DISK_LABEL], to[ON_DISK_LABEL], path)
+      : diffRecords(from, to, path)
   return isSameData(from, to) ? [] : [{ path, kind: 'set', from, to }]
 }
 
-export const ofStored = (from: unknown, to: unknown, path: string): Change[] =>
-  changesOf(from, to, path).map((change) => ({ ...change, isOnDisk: true }))
+export const diffStoredValues = (from: unknown, to: unknown, path: string): Change[] =>
+  diffValues(from, to, path).map((change) => ({ ...change, isOnDisk: true }))
 
-function ofRecords(from: Fields, to: Fields, path: string): Change[] {
+function diffRecords(from: Fields, to: Fields, path: string): Change[] {
   const within = (name: string): string => (path === '' ? name : `${path}.${name}`)
   const names = [...new Set([...Object.keys(to), ...Object.keys(from)])]
   // New or deleted top-level fields are reported as `set`, because they have no parent path.
@@ -54,28 +54,28 @@ function ofRecords(from: Fields, to: Fields, path: string): Change[] {
   const removed = only(from, to)
   const added = only(to, from)
   return [
-    ...common.flatMap((name) => changesOf(from[name], to[name], within(name))),
+    ...common.flatMap((name) => diffValues(from[name], to[name], within(name))),
     ...(removed ? [{ path, kind: 'remove', from: removed } as const] : []),
     ...(added ? [{ path, kind: 'add', to: added } as const] : []),
   ]
 }
 
 /** Diffs two arrays, ignoring their common prefix and suffix. */
-function ofLists(from: readonly unknown[], to: readonly unknown[], path: string): Change[] {
+function diffArrays(from: readonly unknown[], to: readonly unknown[], path: string): Change[] {
   const shorter = Math.min(from.length, to.length)
   let first = 0
   let last = 0
   while (first < shorter && isSameData(from[first], to[first])) first++
   while (first + last < shorter && isSameData(from.at(-1 - last), to.at(-1 - last))) last++
   const [removed, added] = [from, to].map((list) => list.slice(first, list.length - last))
-  const left = removed.length > 1 && added.length > 0 ? slidBy(from, to) : 0
+  const left = removed.length > 1 && added.length > 0 ? findWindowShift(from, to) : 0
   if (left > 0)
     return [
       { path, kind: 'remove', from: from.slice(0, left) },
       { path, kind: 'add', to: to.slice(from.length - left) },
     ]
-  if (removed.length === added.length && added.length <= MAX_BY_INDEX)
-    return added.flatMap((part, i) => changesOf(removed[i], part, `${path}[${first + i}]`))
+  if (removed.length === added.length && added.length <= MAX_ELEMENT_DIFFS)
+    return added.flatMap((part, i) => diffValues(removed[i], part, `${path}[${first + i}]`))
   const isOfObjects = [...removed, ...added].some((part) => typeof part === 'object')
   const place = { path, ...(isOfObjects && { index: first }) }
   if (removed.length === 0) return [{ ...place, kind: 'add', to: added }]
@@ -84,7 +84,7 @@ function ofLists(from: readonly unknown[], to: readonly unknown[], path: string)
 }
 
 /** Detects a sliding window: returns how many elements were dropped from the front while others were appended. Returns 0 unless at least half remain. */
-function slidBy(from: readonly unknown[], to: readonly unknown[]): number {
+function findWindowShift(from: readonly unknown[], to: readonly unknown[]): number {
   for (let left = 1; 2 * left <= from.length; left++)
     if (to.length > from.length - left && from.every((part, i) => i < left || isSameData(part, to[i - left])))
       return left
@@ -92,7 +92,7 @@ function slidBy(from: readonly unknown[], to: readonly unknown[]): number {
 }
 
 /** Returns the scalars within a value, each with its path. It stops after `most`, because a message may contain a whole database. */
-export function scalarsOf(
+export function collectScalars(
   value: unknown,
   path = '',
   most = 200,
@@ -101,7 +101,7 @@ export function scalarsOf(
   if (!isRecord(value) && !Array.isArray(value)) return found.set(path, value)
   for (const [name, part] of Object.entries(value)) {
     if (found.size >= most) break
-    scalarsOf(part, `${path}.${name}`, most, found)
+    collectScalars(part, `${path}.${name}`, most, found)
   }
   return found
 }

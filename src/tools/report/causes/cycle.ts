@@ -1,5 +1,5 @@
-import { grouped } from '../values.js'
-import { triggerOf } from './step-kinds.js'
+import { groupBy } from '../values.js'
+import { getTriggerKey } from './step-kinds.js'
 import type { TraceStep } from './steps.js'
 
 /** One iteration of the steps that a stuck system repeats until the run ends. */
@@ -23,26 +23,26 @@ interface Period {
 /** The relative difference up to which two periods count as equal. */
 export const PERIOD_TOLERANCE = 0.1
 /** The number of last steps of a series from which its period is computed. */
-const PERIOD_SAMPLE = 40
+const PERIOD_SAMPLE_SIZE = 40
 
 const MAX_STEPS = 10
 /** The number of a cycle's listed steps that are reserved for client requests. */
-const OF_CLIENTS = 3
+const RESERVED_CLIENT_STEPS = 3
 /** The number of times that a step must occur to be part of a cycle. */
-const FEWEST = 3
+const MIN_OCCURRENCES = 3
 
 /** Returns a grouping key made of a step's trigger and its first sent message, regardless of the node. */
-const actionOf = (step: TraceStep): string =>
-  `${triggerOf(step)} ${step.received?.isOfProgram ? '' : step.sent.at(0)?.name}`
+const getActionKey = (step: TraceStep): string =>
+  `${getTriggerKey(step)} ${step.received?.isOfProgram ? '' : step.sent.at(0)?.name}`
 
-const kindOf = (step: TraceStep): string => `${step.event.node} ${actionOf(step)}`
+const getNodeActionKey = (step: TraceStep): string => `${step.event.node} ${getActionKey(step)}`
 
 /** Returns the mean time between the steps of a series, in ms. */
-const gapOf = (own: readonly TraceStep[]): number =>
+const getMeanInterval = (own: readonly TraceStep[]): number =>
   (own.at(-1)!.event.at - own[0].event.at) / (own.length - 1)
 
 function findPeriod(series: readonly TraceStep[]): Period {
-  const times = series.slice(-PERIOD_SAMPLE).map(({ event }) => event.at)
+  const times = series.slice(-PERIOD_SAMPLE_SIZE).map(({ event }) => event.at)
   for (let count = 1; 2 * count < times.length; count++) {
     const gaps = times
       .slice(count)
@@ -52,11 +52,11 @@ function findPeriod(series: readonly TraceStep[]): Period {
     // Sums of many random gaps are similar too, so the tolerance refers to a single gap.
     if (gaps.at(-1)! - gaps[0] < (PERIOD_TOLERANCE * ms) / count) return { ms, count, isRegular: true }
   }
-  return { ms: gapOf(series), count: 1, isRegular: false }
+  return { ms: getMeanInterval(series), count: 1, isRegular: false }
 }
 
-const slowestOf = (series: readonly TraceStep[][]): TraceStep[] =>
-  series.reduce((a, b) => (gapOf(b) > 1.2 * gapOf(a) ? b : a))
+const findSlowestSeries = (series: readonly TraceStep[][]): TraceStep[] =>
+  series.reduce((a, b) => (getMeanInterval(b) > 1.2 * getMeanInterval(a) ? b : a))
 
 /**
  * Returns the steps in the last full period of the slowest recurring step; undefined if no step recurs.
@@ -65,32 +65,35 @@ const slowestOf = (series: readonly TraceStep[][]): TraceStep[] =>
  * @param end - the end of the run, in ms
  * @param servers - the nodes that are not clients
  */
-export function cycleOf(
+export function findCycle(
   all: readonly TraceStep[],
   from: number,
   end: number,
   servers: ReadonlySet<string | undefined>,
 ): Cycle | undefined {
   const calm = all.filter(({ event }) => event.at >= from && event.kind !== 'fault')
-  const recurring = [...grouped(calm, kindOf).values()].filter(
-    (own) => own.length >= FEWEST && end - own.at(-1)!.event.at < FEWEST * gapOf(own),
+  const recurring = [...groupBy(calm, getNodeActionKey).values()].filter(
+    (own) =>
+      own.length >= MIN_OCCURRENCES && end - own.at(-1)!.event.at < MIN_OCCURRENCES * getMeanInterval(own),
   )
   if (recurring.length === 0) return undefined
   const isAmongServers = ({ event: { node, peer = node } }: TraceStep): boolean =>
     servers.has(node) && servers.has(peer)
   // A cycle is easiest to read if it starts with a timer or a client request, but it must also cover slower activity among the servers.
   const drivers = recurring.filter(([{ received }]) => received === undefined)
-  const driver = slowestOf(drivers.length > 0 ? drivers : recurring)
-  const slower = recurring.filter((own) => isAmongServers(own[0]) && gapOf(own) > 2 * gapOf(driver))
-  const slowest = slower.length > 0 ? slowestOf(slower) : driver
+  const driver = findSlowestSeries(drivers.length > 0 ? drivers : recurring)
+  const slower = recurring.filter(
+    (own) => isAmongServers(own[0]) && getMeanInterval(own) > 2 * getMeanInterval(driver),
+  )
+  const slowest = slower.length > 0 ? findSlowestSeries(slower) : driver
   const [first, next] = [findPeriod(slowest).count, 0].map((back) => slowest.at(-1 - back)!.event)
   const turn = recurring
     .flatMap((own) => own.find(({ event }) => event.id >= first.id && event.id < next.id) ?? [])
     .sort((a, b) => a.event.id - b.event.id)
-  const ofServers = differentFirst(turn.filter(isAmongServers))
-  const ofClients = differentFirst(turn.filter((step) => !isAmongServers(step)))
+  const ofServers = splitOffRepeatedActions(turn.filter(isAmongServers))
+  const ofClients = splitOffRepeatedActions(turn.filter((step) => !isAmongServers(step)))
   const ranked = [
-    ...[turn[0], ...ofClients.different.slice(0, OF_CLIENTS), ...ofServers.different],
+    ...[turn[0], ...ofClients.different.slice(0, RESERVED_CLIENT_STEPS), ...ofServers.different],
     ...[...ofClients.different, ...ofServers.alike, ...ofClients.alike],
   ]
   const chosen = new Set([...new Set(ranked)].slice(0, MAX_STEPS))
@@ -102,7 +105,10 @@ export function cycleOf(
 }
 
 /** Splits steps into the first occurrence of each action, and its repetitions on other nodes. */
-function differentFirst(steps: readonly TraceStep[]): { different: TraceStep[]; alike: TraceStep[] } {
-  const different = [...grouped(steps, actionOf).values()].map(([first]) => first)
+function splitOffRepeatedActions(steps: readonly TraceStep[]): {
+  different: TraceStep[]
+  alike: TraceStep[]
+} {
+  const different = [...groupBy(steps, getActionKey).values()].map(([first]) => first)
   return { different, alike: steps.filter((step) => !different.includes(step)) }
 }

@@ -1,5 +1,5 @@
 import { PREVIOUS_VALUE_KEY } from '../../../engine/kernel/shown-as.js'
-import { type Change, changesOf, isRecord, ofStored } from './changes.js'
+import { type Change, diffValues, isRecord, diffStoredValues } from './changes.js'
 
 /** A write to a file. If it replaces the content, it includes the difference. */
 export interface Write {
@@ -38,7 +38,7 @@ export class DiskContents {
     if (this.internalFiles.has(key)) return undefined
     if (Array.isArray(write.payload) && PREVIOUS_VALUE_KEY in write.payload) {
       const [payload] = write.payload as unknown[]
-      const changes = ofStored(write.payload[PREVIOUS_VALUE_KEY], payload, write.file)
+      const changes = diffStoredValues(write.payload[PREVIOUS_VALUE_KEY], payload, write.file)
       this.internalFiles.add(`${key}.answers`)
       return { ...write, payload, changes, isDurable: true }
     }
@@ -66,6 +66,6 @@ export class DiskContents {
     if (!this.files.has(node)) this.files.set(node, new Map())
     const before = this.files.get(node)!.get(name)
     this.files.get(node)!.set(name, content)
-    return before === undefined ? undefined : changesOf(before, content, path)
+    return before === undefined ? undefined : diffValues(before, content, path)
   }
 }

@@ -1,4 +1,4 @@
-import { grouped } from '../values.js'
+import { groupBy } from '../values.js'
 import type { Change } from './changes.js'
 
 /** If a row has no room for all effects of its step, it omits those of low priority first. */
@@ -19,14 +19,14 @@ export interface Effect {
 }
 
 /** Prefers the changes that most often explain a violation: another role or state, lost or overwritten data, and a number that falls. */
-export function priorityOf({ kind, from, to, index, isOnDisk }: Change): Priority {
+export function getChangePriority({ kind, from, to, index, isOnDisk }: Change): Priority {
   const isTransition = typeof from === 'string' && typeof to === 'string'
   const losesData = (kind !== 'add' && index !== undefined) || (typeof to === 'number' && Number(from) > to)
   return isTransition || losesData || isOnDisk ? Priority.high : Priority.normal
 }
 
 export function joinEffects(effects: readonly Effect[]): string {
-  return [...grouped(effects, (effect) => effect.group ?? effect)]
+  return [...groupBy(effects, (effect) => effect.group ?? effect)]
     .map(([group, own]) => `${own.map(({ text }) => text).join(', ')}${group === 'disk' ? ' (on disk)' : ''}`)
     .join(' · ')
 }

@@ -1,13 +1,13 @@
 import { Excerpt, type Trace } from '../../../engine/trace/index.js'
 import type { RunResult } from '../../../runs/run/index.js'
 import { momentsOf } from '../html/focus.js'
-import { wireOf } from '../trace-reader.js'
-import { type Analysis, analyze } from './analysis.js'
+import { decodeTraffic } from '../trace-reader.js'
+import { type FailureAnalysis, analyzeFailure } from './analysis.js'
 import { findKeySteps, selectSteps } from './select-steps.js'
 import { type TraceStep, Steps } from './steps.js'
 
 /** The steps that explain the violation of a run, and what is needed to describe them. */
-export interface Explanation extends Analysis {
+export interface Explanation extends FailureAnalysis {
   /** The steps to show, in chronological order. */
   readonly shown: readonly TraceStep[]
   /** The steps whose rows are not shortened. Empty if the caller has chosen the number of steps. */
@@ -17,17 +17,17 @@ export interface Explanation extends Analysis {
 }
 
 /** The maximum number of events to read. In a longer trace, those near the violation are read. */
-const MAX_READ = 100_000
+const MAX_ANALYZED_EVENTS = 100_000
 
 /** Divides a run into steps. @throws RangeError if the run has no trace */
-export function stepsOf(result: RunResult): Pick<Explanation, 'trace' | 'wire' | 'run'> {
-  const whole = wholeOf(result)
-  const trace = whole.length > MAX_READ ? Excerpt.of(whole, momentsOf(result)) : whole
-  const wire = wireOf(trace)
+export function splitIntoSteps(result: RunResult): Pick<Explanation, 'trace' | 'wire' | 'run'> {
+  const whole = requireTrace(result)
+  const trace = whole.length > MAX_ANALYZED_EVENTS ? Excerpt.of(whole, momentsOf(result)) : whole
+  const wire = decodeTraffic(trace)
   return { trace, wire, run: new Steps(trace, wire, Boolean(result.plan.splits?.length)) }
 }
 
-function wholeOf({ trace }: RunResult): Trace {
+function requireTrace({ trace }: RunResult): Trace {
   if (trace !== null) return trace
   throw new RangeError('the events of a run need its trace: run(scenario, { seed, trace: true })')
 }
@@ -38,16 +38,16 @@ function wholeOf({ trace }: RunResult): Trace {
  * @param options - `most` is the maximum number of steps
  * @throws RangeError if the run has no trace
  */
-export function explain(
+export function explainRun(
   result: RunResult,
   { most }: { readonly most?: number | undefined } = {},
 ): Explanation | undefined {
-  wholeOf(result)
+  requireTrace(result)
   const [violation] = result.violations
   if (violation === undefined) return undefined
-  let analysis = analyses.get(result)
+  let analysis = analysisCache.get(result)
   if (analysis?.violation !== violation)
-    analyses.set(result, (analysis = analyze(stepsOf(result), result, violation)))
+    analysisCache.set(result, (analysis = analyzeFailure(splitIntoSteps(result), result, violation)))
   const hasAll = most === Infinity
   const keySteps = most === undefined ? findKeySteps(analysis) : new Set<TraceStep>()
   return {
@@ -59,4 +59,4 @@ export function explain(
 }
 
 /** Caches the analysis of each run. The step table, the fault-removal runs and the diagrams all need it, and it takes far longer than the run. */
-const analyses = new WeakMap<RunResult, Analysis>()
+const analysisCache = new WeakMap<RunResult, FailureAnalysis>()

@@ -7,7 +7,7 @@ import {
   getLogSeverity,
   STDERR_PREFIX,
 } from '../../../engine/trace/log-level.js'
-import { logSummary, logText, placeIn } from '../text/log-text.js'
+import { summarizeLogLine, formatLogPayload, findUserFrame } from '../text/log-text.js'
 
 /** The output of one call of a logger, which may have several lines. */
 export interface LogEntry {
@@ -21,7 +21,7 @@ export interface LogEntry {
 /** The maximum number of lines of an entry that are read. */
 const MAX_LINES = 60
 
-const FRAME = /^\s+(?:at |\.\.\. \d+ (?:lines|more))/
+const STACK_FRAME_PATTERN = /^\s+(?:at |\.\.\. \d+ (?:lines|more))/
 
 /** Joins the log lines of a run to entries, such as an error with its stack. */
 export class LogEntries {
@@ -32,12 +32,12 @@ export class LogEntries {
     for (const event of trace) {
       if (event.kind !== 'log') continue
       const group = groups.at(-1)
-      if (group !== undefined && continues(event, group)) group.push(event)
+      if (group !== undefined && continuesEntry(event, group)) group.push(event)
       else groups.push([event])
     }
     for (const group of groups)
       if (![isNodeWarning, isUnsimulatedCallLine].some((is) => is(String(group[0].payload))))
-        this.entries.set(group[0].id, entryOf(group))
+        this.entries.set(group[0].id, createLogEntry(group))
   }
 
   /** Returns the entry that begins with an event; undefined for a later line of an entry, and for a warning of Node or of seedbed. */
@@ -46,7 +46,7 @@ export class LogEntries {
   }
 }
 
-function continues({ id, node, at, payload }: TraceEvent, lines: readonly TraceEvent[]): boolean {
+function continuesEntry({ id, node, at, payload }: TraceEvent, lines: readonly TraceEvent[]): boolean {
   const before = lines.at(-1)!
   if (id !== before.id + 1 || node !== before.node || at !== before.at || typeof payload !== 'string')
     return false
@@ -58,14 +58,16 @@ function continues({ id, node, at, payload }: TraceEvent, lines: readonly TraceE
   )
 }
 
-function entryOf(events: readonly TraceEvent[]): LogEntry {
-  const [first, ...later] = events.slice(0, MAX_LINES).map(({ payload }) => logText(payload))
+function createLogEntry(events: readonly TraceEvent[]): LogEntry {
+  const [first, ...later] = events.slice(0, MAX_LINES).map(({ payload }) => formatLogPayload(payload))
   const lines = later.map((line) =>
     line.startsWith(STDERR_PREFIX) ? line.slice(STDERR_PREFIX.length) : line,
   )
   // The last frame of an error is followed by the brace that opens its fields.
-  const fields = lines.map((line) => (FRAME.test(line) ? (line.endsWith(' {') ? '{' : '') : line.trim()))
-  const place = placeIn(lines.join('\n'))
-  const text = [logSummary(first), place, ...fields].filter(Boolean).join(' ')
+  const fields = lines.map((line) =>
+    STACK_FRAME_PATTERN.test(line) ? (line.endsWith(' {') ? '{' : '') : line.trim(),
+  )
+  const place = findUserFrame(lines.join('\n'))
+  const text = [summarizeLogLine(first), place, ...fields].filter(Boolean).join(' ')
   return { event: events[0], text, severity: getLogSeverity([first, ...fields].join(' ')) }
 }

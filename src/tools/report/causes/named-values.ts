@@ -1,43 +1,43 @@
 /** Follows the values that a violation names through the state of the servers. */
 import type { Violation } from '../../../checks/check/index.js'
 import type { Operation } from '../../../checks/history/index.js'
-import { stallOf } from '../html/stall.js'
-import { namedOperations } from '../operations.js'
-import { grouped, plain, verbOf } from '../values.js'
+import { parseStall } from '../html/stall.js'
+import { findCitedOperations } from '../operations.js'
+import { groupBy, formatPlain, getOperationName } from '../values.js'
 import type { Steps, TraceStep } from './steps.js'
 
 /** The maximum number of extra steps that are listed because they involve a value from the violation. */
 const MAX_STEPS = 12
 const MAX_VALUES = 40
 /** The maximum number of nested values to read from a violation's details, which may be large or circular. */
-const MAX_PARTS = 500
+const MAX_DETAIL_PARTS = 500
 /** The maximum number of characters of a change that are searched. */
-const MAX_SEARCHED = 4_000
+const MAX_SEARCHED_LENGTH = 4_000
 /** Smaller numbers cannot be distinguished from terms, indexes and counters. */
-const MIN_NUMBER = 100
+const MIN_TRACKED_NUMBER = 100
 
 /** Returns the quoted strings and identifiers such as `k0` of a violation's message, and the values of its details. */
 export function listNamedValues(violation: Violation, history: readonly Operation[]): string[] {
   // If the violation is that clients got no response, the values in their requests are irrelevant.
-  if (stallOf(violation)?.waiting.length) return []
+  if (parseStall(violation)?.waiting.length) return []
   const { message, details } = violation
   const quoted = [...message.matchAll(/"([^"]*)"(:\S)?/g)].flatMap(([, text, isField]) =>
     isField ? [] : text,
   )
   const words: string[] = message.match(/[\p{L}\p{N}_]+(?:[-.:][\p{L}\p{N}_]+)*/gu) ?? []
   const identifiers = words.filter((word) => /\p{L}/u.test(word) && /[\d.:-]/.test(word))
-  const operations = namedOperations(history, violation)
-  const verbs = operations.map(({ input }) => verbOf(input))
+  const operations = findCitedOperations(history, violation)
+  const verbs = operations.map(({ input }) => getOperationName(input))
   const data =
     operations.length > 0 ? operations.map(({ input, output }): unknown => [input, output]) : details
   // Use numbers only if they come from operations. In other details, they are mostly timestamps.
   const scalars = listScalars(data).filter(
     (value) =>
       typeof value === 'string' ||
-      (operations.length > 0 && typeof value === 'number' && value >= MIN_NUMBER),
+      (operations.length > 0 && typeof value === 'number' && value >= MIN_TRACKED_NUMBER),
   )
   return [...new Set([...quoted, ...identifiers, ...scalars.map(String)])]
-    .filter((value) => value !== '' && value.length < MAX_SEARCHED && !verbs.includes(value))
+    .filter((value) => value !== '' && value.length < MAX_SEARCHED_LENGTH && !verbs.includes(value))
     .slice(0, MAX_VALUES)
 }
 
@@ -46,12 +46,12 @@ function listScalars(value: unknown): unknown[] {
   const parts = [value]
   for (const part of parts)
     if (typeof part === 'object' && part !== null)
-      parts.push(...Object.values(part as Record<string, unknown>).slice(0, MAX_PARTS - parts.length))
+      parts.push(...Object.values(part as Record<string, unknown>).slice(0, MAX_DETAIL_PARTS - parts.length))
   return parts.filter((part) => typeof part !== 'object')
 }
 
 /** Returns for each value the last step in which each server gains or loses it. The rarest values come first. */
-export function followValues(
+export function findStepsWithValues(
   values: readonly string[],
   listed: readonly TraceStep[],
   run: Steps,
@@ -68,7 +68,7 @@ export function followValues(
       }),
     )
     .sort((a, b) => a.length - b.length)
-    .flatMap((found) => [...grouped(found, ({ step }) => step.event.node).values()])
+    .flatMap((found) => [...groupBy(found, ({ step }) => step.event.node).values()])
     .map((own) => (own.findLast(({ isChange }) => isChange) ?? own.at(-1)!).step)
   return [...new Set(lastSteps)].slice(0, MAX_STEPS)
 }
@@ -76,7 +76,7 @@ export function followValues(
 /** Returns a pattern that finds `k1`, but not `k10`. */
 const toPattern = (value: string): RegExp => new RegExp(`(?<!\\w)${value.replace(/[^\w\s]/g, '\\$&')}(?!\\w)`)
 
-interface SearchedStep {
+interface SearchableStep {
   readonly step: TraceStep
   /** The text before and after each change. */
   readonly changes: readonly (readonly string[])[]
@@ -84,14 +84,16 @@ interface SearchedStep {
   readonly input: string
 }
 
-function collectTexts(step: TraceStep): SearchedStep {
+function collectTexts(step: TraceStep): SearchableStep {
   const { changes, writes, received } = step
   const written = writes.flatMap((write) => (write.changes ? [] : [write.key, write.payload]))
   return {
     step,
     changes: [...changes, ...writes.flatMap((write) => write.changes ?? [])].map(({ path, from, to }) =>
-      [from, to].map((value) => (value === undefined ? '' : `${path} ${plain(value, MAX_SEARCHED)}`)),
+      [from, to].map((value) =>
+        value === undefined ? '' : `${path} ${formatPlain(value, MAX_SEARCHED_LENGTH)}`,
+      ),
     ),
-    input: `${received?.isOfProgram ? received.name : ''} ${plain(written, MAX_SEARCHED)}`,
+    input: `${received?.isOfProgram ? received.name : ''} ${formatPlain(written, MAX_SEARCHED_LENGTH)}`,
   }
 }

@@ -1,12 +1,12 @@
 import type { Violation } from '../../../checks/check/index.js'
 import type { Operation } from '../../../checks/history/index.js'
 import type { RunResult } from '../../../runs/run/index.js'
-import { stallOf } from '../html/stall.js'
-import { namedOperations, nodeOf, probesIn } from '../operations.js'
+import { parseStall } from '../html/stall.js'
+import { findCitedOperations, getClientNode, findRecoveryProbes } from '../operations.js'
 import type { TraceStep } from './steps.js'
 
 /** The part of a run that can have caused a violation. */
-export interface Past {
+export interface CausalPast {
   /** The steps in which the violation was detected. Empty if it concerns the end of the run, such as an event that never occurred. */
   readonly ends: readonly TraceStep[]
   /** The steps that precede `ends` in Lamport's happened-before order; all steps if `ends` is empty. */
@@ -22,12 +22,12 @@ export interface Past {
 }
 
 /** Finds the causal past of a violation, or of the operations of its counterexample. */
-export function pastOf(
+export function findCausalPast(
   all: readonly TraceStep[],
   result: RunResult,
   violation: Violation,
   isStuck: boolean,
-): Past {
+): CausalPast {
   const { history, plan } = result
   const begins = new Map(
     all.flatMap((step) =>
@@ -36,10 +36,12 @@ export function pastOf(
   )
   const stepsOf = (operations: Iterable<Operation>): Set<TraceStep> =>
     new Set(
-      [...operations].flatMap(({ process, invoked }) => begins.get(`${nodeOf(process)} ${invoked}`) ?? []),
+      [...operations].flatMap(
+        ({ process, invoked }) => begins.get(`${getClientNode(process)} ${invoked}`) ?? [],
+      ),
     )
-  const judged = namedOperations(history, violation)
-  const last = endsOf(all, violation, judged)
+  const judged = findCitedOperations(history, violation)
+  const last = findViolatingSteps(all, violation, judged)
   // The step in which a time limit is noticed has not caused the violation.
   const ends = isStuck ? [] : last
   // A scripted `story` can inspect any node, so every step may be a cause.
@@ -49,12 +51,12 @@ export function pastOf(
   const isGraded = (result.trace?.processes.grader.length ?? 0) > 0
   const chain = new Set(isGraded ? [...all.filter(({ received }) => received).slice(-4), ...ends] : ends)
   for (const { cause, event } of chain) if (cause && event.kind !== 'invoke') chain.add(cause)
-  const named = stepsOf([...judged, ...unanswered(history, violation)])
+  const named = stepsOf([...judged, ...findUnansweredRequest(history, violation)])
   const lastEvent = last.at(-1)?.event.id ?? Infinity
-  return { ends, steps, chain, named, probes: stepsOf(probesIn(history, plan)), lastEvent }
+  return { ends, steps, chain, named, probes: stepsOf(findRecoveryProbes(history, plan)), lastEvent }
 }
 
-function endsOf(
+function findViolatingSteps(
   all: readonly TraceStep[],
   { at, node }: Violation,
   judged: readonly Operation[],
@@ -66,19 +68,21 @@ function endsOf(
   }
   // A violation cites a single operation when its effect is missing. Any later step may have lost that effect.
   if (judged.length < 2) return []
-  const completions = new Set(judged.map(({ process, completed }) => `${nodeOf(process)} ${completed}`))
+  const completions = new Set(
+    judged.map(({ process, completed }) => `${getClientNode(process)} ${completed}`),
+  )
   return all.filter(({ results }) =>
     results.some((event) => event.kind === 'complete' && completions.has(`${event.node} ${event.at}`)),
   )
 }
 
 /** Returns the first request of an unanswered client, if the system did not recover. Its later requests end in the same way. */
-function unanswered(history: readonly Operation[], violation: Violation): readonly Operation[] {
-  const stall = stallOf(violation)
+function findUnansweredRequest(history: readonly Operation[], violation: Violation): readonly Operation[] {
+  const stall = parseStall(violation)
   if (stall === undefined) return []
   const asked = history.filter(
     ({ process, invoked, completed = Infinity }) =>
-      nodeOf(process) === stall.waiting[0] && completed >= stall.from && invoked <= stall.until,
+      getClientNode(process) === stall.waiting[0] && completed >= stall.from && invoked <= stall.until,
   )
   return [asked.find(({ invoked }) => invoked >= stall.from) ?? asked[0] ?? []].flat()
 }

@@ -1,10 +1,10 @@
 import type { Trace, TraceEvent } from '../../../engine/trace/index.js'
-import { plain } from '../values.js'
+import { formatPlain } from '../values.js'
 import { isRecord } from './changes.js'
 
-type Data = Readonly<Record<string, unknown>>
+type NoteData = Readonly<Record<string, unknown>>
 
-const OF_BREAKER: Data = {
+const BREAKER_EVENT_TEXTS: NoteData = {
   admit: 'admits a call',
   probe: 'admits a probe',
   reject: 'rejects a call',
@@ -13,23 +13,23 @@ const OF_BREAKER: Data = {
   failure: 'gets a failure',
   ignored: 'gets a cancellation',
 }
-const OF_BULKHEAD = new Map<unknown, string>([
+const BULKHEAD_EVENT_TEXTS = new Map<unknown, string>([
   ['enter', 'bulkhead gives a place'],
   ['leave', 'bulkhead frees a place'],
   ['wait', 'bulkhead queues a call'],
   ['waited', ''],
   ['reject', 'bulkhead rejects a call'],
 ])
-const ofBulkhead = ({ event }: Data): string | undefined => OF_BULKHEAD.get(event)
+const describeBulkheadEvent = ({ event }: NoteData): string | undefined => BULKHEAD_EVENT_TEXTS.get(event)
 
 /** The required fields and the formatter for each kind of note. A formatter returns an empty string to hide a redundant note. */
-const TEXTS = new Map<unknown, readonly [fields: string, (data: Data) => string | undefined]>([
+const NOTE_FORMATS = new Map<unknown, readonly [fields: string, (data: NoteData) => string | undefined]>([
   [
     'circuit-breaker',
     [
       'breaker event state era at',
       ({ breaker, event }) =>
-        `${plain(breaker)} ${plain(OF_BREAKER[plain(event)] ?? `gets ${plain(event)}`)}`,
+        `${formatPlain(breaker)} ${formatPlain(BREAKER_EVENT_TEXTS[formatPlain(event)] ?? `gets ${formatPlain(event)}`)}`,
     ],
   ],
   [
@@ -39,18 +39,18 @@ const TEXTS = new Map<unknown, readonly [fields: string, (data: Data) => string 
       ({ request, attempt, pause }) =>
         attempt === 1
           ? ''
-          : `attempt ${plain(attempt)} of call ${plain(request)}, after a pause of ${plain(pause)} ms`,
+          : `attempt ${formatPlain(attempt)} of call ${formatPlain(request)}, after a pause of ${formatPlain(pause)} ms`,
     ],
   ],
-  ['bulkhead', ['event', ofBulkhead]],
-  ['bulkhead-queue', ['event', ofBulkhead]],
+  ['bulkhead', ['event', describeBulkheadEvent]],
+  ['bulkhead-queue', ['event', describeBulkheadEvent]],
   ['rate-limiter', ['at', () => '']],
   ['rate-limited', ['at', () => 'the rate limiter rejects a call']],
   [
     'hedging',
     [
       'request event',
-      ({ request, event }) => (event === 'sent' ? `hedging sends call ${plain(request)}` : ''),
+      ({ request, event }) => (event === 'sent' ? `hedging sends call ${formatPlain(request)}` : ''),
     ],
   ],
 ])
@@ -61,16 +61,19 @@ export class PolicyNotes {
 
   constructor(trace: Trace) {
     /** The last note of each breaker, by node. */
-    const states = new Map<string | undefined, Map<unknown, Data>>()
+    const states = new Map<string | undefined, Map<unknown, NoteData>>()
     for (const { id, kind, node, payload } of trace) {
       if (kind === 'start') states.set(node, new Map())
       if (kind !== 'note') continue
       const { kind: name, data } = payload as { readonly kind: string; readonly data?: unknown }
-      const [fields, textOf] = TEXTS.get(name) ?? []
+      const [fields, textOf] = NOTE_FORMATS.get(name) ?? []
       if (!isRecord(data) || !fields?.split(' ').every((field) => field in data)) continue
       const text = textOf!(data)
       if (text === undefined) continue
-      this.texts.set(id, name === 'circuit-breaker' ? text + changeOf(data, states.get(node)) : text)
+      this.texts.set(
+        id,
+        name === 'circuit-breaker' ? text + describeBreakerTransition(data, states.get(node)) : text,
+      )
     }
   }
 
@@ -81,12 +84,12 @@ export class PolicyNotes {
 }
 
 /** Describes a circuit breaker's state transition, and whether the result belongs to a call from an earlier state. */
-function changeOf(note: Data, lastNotes: Map<unknown, Data> | undefined): string {
+function describeBreakerTransition(note: NoteData, lastNotes: Map<unknown, NoteData> | undefined): string {
   const { breaker, state, of } = note
   const before = lastNotes?.get(breaker) ?? { state: 'closed', era: 0 }
   lastNotes?.set(breaker, note)
   const late = of === undefined || of === before.era ? '' : ' of a call from an earlier state'
   return before.state === state
     ? late
-    : `${late} · ${plain(breaker)} ${plain(before.state)} → ${plain(state)}`
+    : `${late} · ${formatPlain(breaker)} ${formatPlain(before.state)} → ${formatPlain(state)}`
 }

@@ -1,14 +1,14 @@
 import { getStorageLabel } from '../../../engine/kernel/storage-event.js'
 import type { ProcessFields } from '../../../engine/trace/process-log.js'
 import { isSameData } from '../../../engine/trace/same-data.js'
-import { grouped, plain } from '../values.js'
-import { atMost } from './change-text.js'
-import { fieldOf } from './changes.js'
+import { groupBy, formatPlain } from '../values.js'
+import { truncateList } from './change-text.js'
+import { getRootField } from './changes.js'
 import { type Cycle, PERIOD_TOLERANCE } from './cycle.js'
 import { type Effect, joinEffects } from './effects.js'
 import type { Explanation } from './explanation.js'
-import { MAX_STATES } from './select-steps.js'
-import { type Detail, StepTexts } from './step-text.js'
+import { MAX_FINAL_STATES } from './select-steps.js'
+import { type DetailLevel, StepFormatter } from './step-text.js'
 import type { SourceLine } from './source-lines.js'
 import type { TraceStep } from './steps.js'
 import { stripTimerSerial } from '../timer-names.js'
@@ -40,12 +40,12 @@ export interface Row {
 const MAX_STATE_LENGTH = { compact: 120, usual: 360, all: 360 }
 
 /** The maximum length of the untruncated trigger, and of each effect, in the row of a key step. All effects together may be twice as long. */
-const MAX_KEY_LENGTH = 300
+const MAX_KEY_ROW_LENGTH = 300
 const MAX_TIMERS = 4
 /** The number of a node's last calls whose durations show how long a response may take. */
 const RECENT_CALLS = 10
 
-const heading = (at: number, trigger: string): Row => ({ at, nodes: [], trigger, change: '' })
+const createHeadingRow = (at: number, trigger: string): Row => ({ at, nodes: [], trigger, change: '' })
 
 /**
  * Builds the rows of an explanation in chronological order. A liveness failure adds one iteration of the repeating steps. If no
@@ -53,63 +53,66 @@ const heading = (at: number, trigger: string): Row => ({ at, nodes: [], trigger,
  *
  * @param end - the end of the run, in ms
  */
-export function rowsOf(
+export function buildRows(
   explanation: Explanation,
   end: number,
-  detail: Detail = explanation.hasAll ? 'uncut' : 'usual',
+  detail: DetailLevel = explanation.hasAll ? 'uncut' : 'usual',
 ): Row[] {
   const { shown, past, hasAll } = explanation
   const round = hasAll ? [] : (explanation.cycle?.steps ?? [])
-  const texts = new StepTexts(explanation, [...shown, ...round], detail)
-  const uncut = detail === 'usual' && new StepTexts(explanation, [...shown, ...round], 'uncut')
+  const texts = new StepFormatter(explanation, [...shown, ...round], detail)
+  const uncut = detail === 'usual' && new StepFormatter(explanation, [...shown, ...round], 'uncut')
   const rows = (steps: readonly TraceStep[]): Row[] =>
-    stepRows(steps, explanation, texts).map((row) =>
+    buildStepRows(steps, explanation, texts).map((row) =>
       uncut && row.isKey ? expandRow(row, uncut, explanation) : row,
     )
-  const steps = withStory(rows(shown.filter((step) => !round.includes(step))), explanation)
-  if (past.ends.length > 0) return withFairPhase(steps, explanation, past.ends.at(-1)!.event.at)
+  const steps = insertStoryCalls(rows(shown.filter((step) => !round.includes(step))), explanation)
+  if (past.ends.length > 0) return insertRecoveryHeading(steps, explanation, past.ends.at(-1)!.event.at)
   return [
-    ...withFairPhase(steps, explanation, end),
-    ...(round.length === 0 ? [] : [cycleHeading(explanation.cycle!), ...rows(round)]),
-    ...stateRows(
+    ...insertRecoveryHeading(steps, explanation, end),
+    ...(round.length === 0 ? [] : [createCycleHeading(explanation.cycle!), ...rows(round)]),
+    ...buildFinalStateRows(
       explanation,
       (fields) =>
-        detail === 'uncut' ? plain(fields).slice(1, -1) : texts.state(fields, MAX_STATE_LENGTH[detail]),
+        detail === 'uncut' ? formatPlain(fields).slice(1, -1) : texts.state(fields, MAX_STATE_LENGTH[detail]),
       end,
     ),
   ]
 }
 
 /** Replaces the shortened trigger and effects of a key step by their full text, unless that is too long. */
-function expandRow(row: Row, uncut: StepTexts, { run }: Explanation): Row {
+function expandRow(row: Row, uncut: StepFormatter, { run }: Explanation): Row {
   const step = row.step!
   const trigger = uncut.trigger(step)
   const effects = uncut.listEffects(step)
   const change = joinEffects(effects) || row.change
   const fits =
-    change.length <= 2 * MAX_KEY_LENGTH && effects.every(({ text }) => text.length <= MAX_KEY_LENGTH)
+    change.length <= 2 * MAX_KEY_ROW_LENGTH && effects.every(({ text }) => text.length <= MAX_KEY_ROW_LENGTH)
   // The summary of a policy's note is clearer than its data.
   const hasSummary = step.results.some((event) => run.policyNotes.textOf(event) !== undefined)
   return {
     ...row,
-    ...(trigger.length <= MAX_KEY_LENGTH && { trigger }),
+    ...(trigger.length <= MAX_KEY_ROW_LENGTH && { trigger }),
     ...(fits && !hasSummary && { effects, change }),
   }
 }
 
-function cycleHeading({ steps, omitted, periods }: Cycle): Row {
+function createCycleHeading({ steps, omitted, periods }: Cycle): Row {
   const lengths = periods.map(({ ms }) => Math.round(ms))
   const [least, most] = [Math.min(...lengths), Math.max(...lengths)]
   const range = most - least <= PERIOD_TOLERANCE * most ? lengths[0] : `${least} to ${most}`
   const average = periods.every(({ isRegular }) => isRegular) ? '' : ' on average'
   const more = omitted === 0 ? '' : ` (${omitted} more are not shown)`
-  return heading(steps[0].event.at, `these steps repeat every ${range} ms${average} until the end${more}:`)
+  return createHeadingRow(
+    steps[0].event.at,
+    `these steps repeat every ${range} ms${average} until the end${more}:`,
+  )
 }
 
-function stepRows(
+function buildStepRows(
   steps: readonly TraceStep[],
   { lineOf, past, run, keySteps }: Explanation,
-  texts: StepTexts,
+  texts: StepFormatter,
 ): Row[] {
   const rows: Row[] = []
   for (const step of steps) {
@@ -117,11 +120,17 @@ function stepRows(
     const isViolating = past.ends.includes(step)
     const isKey = keySteps.has(step)
     const before = rows.at(-1)
-    if (before && node !== undefined && !isViolating && !before.isViolating && isAlike(before.step!, step))
+    if (
+      before &&
+      node !== undefined &&
+      !isViolating &&
+      !before.isViolating &&
+      canShareRow(before.step!, step)
+    )
       rows[rows.length - 1] = { ...before, nodes: [...before.nodes, node], ...(isKey && { isKey }) }
     else {
       const effects = texts.listEffects(step)
-      const isIgnored = run.knowsFields && step.changes.length === 0 && isOfProcess(step, run)
+      const isIgnored = run.knowsFields && step.changes.length === 0 && hasObservableState(step, run)
       const change = joinEffects(effects) || (isIgnored ? 'no visible effect' : '')
       const cells = {
         trigger: texts.trigger(step),
@@ -136,11 +145,11 @@ function stepRows(
 }
 
 /** Returns whether a message or timer has reached a node whose changes would be visible. */
-const isOfProcess = ({ event, received }: TraceStep, { lastFields }: Explanation['run']): boolean =>
+const hasObservableState = ({ event, received }: TraceStep, { lastFields }: Explanation['run']): boolean =>
   received === undefined ? event.kind === 'timeout' && lastFields.has(event.node!) : !received.isOfProgram
 
 /** Returns whether one broadcast or command has the same effect on two nodes. */
-function isAlike(a: TraceStep, b: TraceStep): boolean {
+function canShareRow(a: TraceStep, b: TraceStep): boolean {
   const factsOf = ({
     event,
     received,
@@ -169,22 +178,22 @@ function isAlike(a: TraceStep, b: TraceStep): boolean {
 }
 
 /** The maximum number of rows for the calls of a scripted `story`. */
-const MAX_CALLS = 16
+const MAX_STORY_CALLS = 16
 
 /** Inserts a heading row for each of the last calls made by a scripted `story`. */
-function withStory(rows: Row[], { trace, hasAll }: Explanation): Row[] {
-  for (const { at, position, text } of trace.processes.story.slice(hasAll ? 0 : -MAX_CALLS)) {
+function insertStoryCalls(rows: Row[], { trace, hasAll }: Explanation): Row[] {
+  for (const { at, position, text } of trace.processes.story.slice(hasAll ? 0 : -MAX_STORY_CALLS)) {
     // Recorded event positions are invalid in a trace with gaps, so compare times there.
     const next = rows.findIndex(
       ({ step }) => step && (trace.gaps.length === 0 ? step.event.id >= position : step.event.at >= at),
     )
-    rows.splice(next === -1 ? rows.length : next, 0, heading(at, `▶ ${text()}`))
+    rows.splice(next === -1 ? rows.length : next, 0, createHeadingRow(at, `▶ ${text()}`))
   }
   return rows
 }
 
 /** Inserts a row at the start of the recovery phase, if a fault ends there or servers stay cut off. */
-function withFairPhase(rows: readonly Row[], { trace, run }: Explanation, until: number): Row[] {
+function insertRecoveryHeading(rows: readonly Row[], { trace, run }: Explanation, until: number): Row[] {
   const { fairPhase } = trace.processes
   if (fairPhase === undefined || fairPhase.from >= until) return [...rows]
   const { from, core } = fairPhase
@@ -194,12 +203,12 @@ function withFairPhase(rows: readonly Row[], { trace, run }: Explanation, until:
     outside.length === 0 ? '' : `, but ${outside.join(' ')} cannot reach the other servers from now on`
   const endsFault = run.all.some(({ event }) => event.kind === 'fault' && event.at === from)
   if (cutOff === '' && !endsFault) return [...rows]
-  const row = heading(from, `the faults end${cutOff}`)
+  const row = createHeadingRow(from, `the faults end${cutOff}`)
   return [...rows.filter(({ at }) => at < from), row, ...rows.filter(({ at }) => at >= from)]
 }
 
 /** Builds a row for each process with its final state, its last change and what it waits for. Nodes mentioned by the violation come first. */
-function stateRows(
+function buildFinalStateRows(
   { run, trace, violation, isClock, past }: Explanation,
   format: (fields: ProcessFields) => string,
   at: number,
@@ -207,14 +216,16 @@ function stateRows(
   if (!run.knowsFields) return []
   const words = new Set(violation.message.match(/[\w-]+/g))
   const asking = new Set([...past.named].map(({ event }) => event.node))
-  const byNode = grouped(run.all, ({ event }) => event.node)
+  const byNode = groupBy(run.all, ({ event }) => event.node)
   const changing = new Set(
-    run.all.flatMap(({ changes }) => changes.flatMap((change) => (isClock(change) ? [] : fieldOf(change)))),
+    run.all.flatMap(({ changes }) =>
+      changes.flatMap((change) => (isClock(change) ? [] : getRootField(change))),
+    ),
   )
   return [...run.lastFields]
     .filter(([node]) => run.serverIds.has(node) || asking.has(node))
     .sort(([a], [b]) => Number(words.has(b)) - Number(words.has(a)))
-    .slice(0, MAX_STATES)
+    .slice(0, MAX_FINAL_STATES)
     .flatMap(([node, fields]) => {
       const own = byNode.get(node) ?? []
       if (['crash', 'exit'].includes(own.at(-1)?.event.kind ?? ''))
@@ -229,13 +240,13 @@ function stateRows(
         last === undefined
           ? `last acted at ${Math.round(own.at(-1)?.event.at ?? 0)} ms`
           : `last changed at ${Math.round(last.event.at)} ms`,
-        waiting(own, trace.processes.timers.get(node) ?? [], at),
+        describePendingWork(own, trace.processes.timers.get(node) ?? [], at),
       ]
       return [{ at, nodes: [node], trigger: `final state: ${parts.filter(Boolean).join(' · ')}`, change: '' }]
     })
 }
 
-function waiting(steps: readonly TraceStep[], timers: readonly string[], end: number): string {
+function describePendingWork(steps: readonly TraceStep[], timers: readonly string[], end: number): string {
   const since = steps.findLastIndex(({ event }) => event.kind === 'start')
   const calls = steps
     .slice(since)
@@ -253,16 +264,16 @@ function waiting(steps: readonly TraceStep[], timers: readonly string[], end: nu
           reply?.arrival?.kind === 'deliver' && reply.arrival.at - sentAt > end - call.sentAt,
       )
   const unanswered = isOpen
-    ? `got no reply from ${call.to} to its last call, ${call.name} ${plain(call.content, 60)} · `
+    ? `got no reply from ${call.to} to its last call, ${call.name} ${formatPlain(call.content, 60)} · `
     : ''
   return `${unanswered}${timers.length === 0 ? 'has no timer set' : `waits for ${describeTimers(timers)}`}`
 }
 
 /** Describes pending timers. A hosted program's timers with the same duration are counted together. */
 export function describeTimers(timers: readonly string[]): string {
-  const texts = [...grouped(timers, stripTimerSerial)].map(([name, { length }]) => {
+  const texts = [...groupBy(timers, stripTimerSerial)].map(([name, { length }]) => {
     if (getStorageLabel(name) !== undefined) return 'its storage'
     return length === 1 ? `the timer ${name}` : `${length} timers ${name}`
   })
-  return atMost([...new Set(texts)], MAX_TIMERS).join(' and ')
+  return truncateList([...new Set(texts)], MAX_TIMERS).join(' and ')
 }

@@ -1,62 +1,65 @@
 /** Selects the steps that a report shows: those that are near the violation, and those that are rare. */
 import { normalizeLogLine } from '../../../engine/trace/log-level.js'
-import { grouped, plain } from '../values.js'
-import type { Analysis } from './analysis.js'
-import { fieldOf } from './changes.js'
-import { greetingsIn, kindOf, triggerOf } from './step-kinds.js'
-import { changesSomething, hasEffect, hasError, SMALL_PLAN } from './step-list.js'
+import { groupBy, formatPlain } from '../values.js'
+import type { FailureAnalysis } from './analysis.js'
+import { getRootField } from './changes.js'
+import { findHandshakeSteps, getMessageKind, getTriggerKey } from './step-kinds.js'
+import { changesSomething, hasEffect, hasError, MAX_SMALL_PLAN_SIZE } from './step-list.js'
 import type { TraceStep } from './steps.js'
 
 /** The default number of rows. Hosted programs get more, because only their messages reveal their state. */
 const MAX_ROWS = { processes: 40, programs: 72 }
 /** A run with at most this many steps is listed completely. */
-const SHORT_RUN = 32
+const MAX_UNFILTERED_STEPS = 32
 /** The maximum number of nodes whose final state is shown. */
-export const MAX_STATES = 5
+export const MAX_FINAL_STATES = 5
 /** The number of most recent state changes to show for each stuck node. */
-const LAST_CHANGES = 3
+const MAX_LAST_CHANGES = 3
 /** The maximum length of the message chain that is always shown before a witness, which is a step whose result the check compared. */
-const MAX_CHAIN = 8
+const MAX_CHAIN_LENGTH = 8
 /** The limits on selected steps that are identical except for their time, and on steps of the same kind. */
 const MAX_REPEATS = 2
-const MAX_OF_KIND = 10
+const MAX_STEPS_PER_KIND = 10
 const MAX_DISTANCE = 9
 /** The maximum number of witness steps that are shown untruncated. A counterexample may have hundreds of operations. */
-const MAX_COMPARED = 8
+const MAX_KEY_WITNESSES = 8
 
 /** The weights for ranking steps; cheaper steps are shown first. One unit equals one edge of distance in the step graph. */
-const COST = { doubling: 3, client: 2, noChange: 2, noEffect: 2, outsidePast: 2, clue: -4 }
+const RANKING_COSTS = { doubling: 3, client: 2, noChange: 2, noEffect: 2, outsidePast: 2, clue: -4 }
 
 /** Returns the selected steps in chronological order. @param most - the maximum number of steps */
 export function selectSteps(
-  analysis: Analysis,
+  analysis: FailureAnalysis,
   keySteps: ReadonlySet<TraceStep>,
   most?: number,
 ): TraceStep[] {
   const { listed, past, isStuck, cycle } = analysis
-  if (listed.length <= Math.min(most ?? Infinity, SHORT_RUN)) return [...listed]
-  const witnesses = [...witnessesOf(analysis), ...(isStuck ? lastChangesOf(analysis) : [])]
+  if (listed.length <= Math.min(most ?? Infinity, MAX_UNFILTERED_STEPS)) return [...listed]
+  const witnesses = [...findWitnessSteps(analysis), ...(isStuck ? findLastChanges(analysis) : [])]
   // Sort by depth, so that a small row budget still keeps the direct causes of every witness step.
   const chains = witnesses
-    .flatMap((witness) => chainTo(witness, analysis).map((step, depth) => ({ step, depth })))
+    .flatMap((witness) => traceMessageChain(witness, analysis).map((step, depth) => ({ step, depth })))
     .sort((a, b) => a.depth - b.depth)
     .map(({ step }) => step)
-  const landmarks = landmarksOf(analysis)
+  const landmarks = findMandatorySteps(analysis)
   const isListed = new Set(listed)
   const required = new Set([...past.ends, ...landmarks, ...chains].filter((step) => isListed.has(step)))
-  const budget = most ?? defaultBudgetOf(analysis)
+  const budget = most ?? getDefaultStepBudget(analysis)
   const selected = new Set([...required].slice(0, budget))
   const restarts = landmarks.filter(({ event }) => event.kind === 'start')
   const ranked = rankSteps(analysis, [...chains, ...(cycle?.steps ?? [])], restarts)
-  fill(selected, ranked, budget, analysis)
+  addCandidatesWithinBudget(selected, ranked, budget, analysis)
   // Key steps do not count against the budget, because they would displace other evidence.
   return listed.filter((step) => selected.has(step) || keySteps.has(step))
 }
 
 /** Returns the steps to show untruncated: those that the check compared, their direct causes, and those with values from the violation. */
-export function findKeySteps(analysis: Analysis): ReadonlySet<TraceStep> {
-  const compared = witnessesOf(analysis).slice(-MAX_COMPARED)
-  return new Set([...compared.flatMap((step) => chainTo(step, analysis).slice(0, 2)), ...analysis.followed])
+export function findKeySteps(analysis: FailureAnalysis): ReadonlySet<TraceStep> {
+  const compared = findWitnessSteps(analysis).slice(-MAX_KEY_WITNESSES)
+  return new Set([
+    ...compared.flatMap((step) => traceMessageChain(step, analysis).slice(0, 2)),
+    ...analysis.followed,
+  ])
 }
 
 interface Candidate {
@@ -72,20 +75,20 @@ interface Candidate {
  * @param restarts - additional origins. Steps whose changes were lost in these restarts rank higher
  */
 function rankSteps(
-  analysis: Analysis,
+  analysis: FailureAnalysis,
   origins: readonly TraceStep[],
   restarts: readonly TraceStep[],
 ): Candidate[] {
-  const links = new Links(analysis.run.all)
+  const links = new StepGraph(analysis.run.all)
   const distances = links.distancesFrom([...origins, ...restarts])
   const lost = new Set(restarts.flatMap((step) => links.writersOf(step)))
-  const isRelevant = relevanceIn(analysis)
-  const candidates = [...grouped(analysis.listed, (step) => signatureOf(step, analysis))].flatMap(
+  const isRelevant = createRelevanceFilter(analysis)
+  const candidates = [...groupBy(analysis.listed, (step) => getStepSignature(step, analysis))].flatMap(
     ([kind, alike]) =>
       alike.filter(isRelevant).map((step) => {
         // Halve the frequency penalty for the first step of a kind, because it shows when the behaviour began.
-        const frequency = (COST.doubling * Math.log2(alike.length)) / (step === alike[0] ? 2 : 1)
-        const surcharge = surchargeOf(step, analysis) + (lost.has(step) ? COST.clue : 0)
+        const frequency = (RANKING_COSTS.doubling * Math.log2(alike.length)) / (step === alike[0] ? 2 : 1)
+        const surcharge = computeExtraCost(step, analysis) + (lost.has(step) ? RANKING_COSTS.clue : 0)
         return { step, kind, cost: (distances.get(step) ?? MAX_DISTANCE) + frequency + surcharge }
       }),
   )
@@ -93,53 +96,53 @@ function rankSteps(
 }
 
 /** Adds ranked candidates to `selected` until the budget is reached, with a limit on similar steps. */
-function fill(
+function addCandidatesWithinBudget(
   selected: Set<TraceStep>,
   ranked: readonly Candidate[],
   budget: number,
-  analysis: Analysis,
+  analysis: FailureAnalysis,
 ): void {
   const counts = new Map<string, number>()
   const isWithin = (key: string, limit: number): boolean =>
     counts.set(key, (counts.get(key) ?? 0) + 1).get(key)! <= limit
   for (const { step, kind } of ranked) {
     if (selected.size >= budget) return
-    if (selected.has(step) || !isWithin(repeatKeyOf(step, analysis), hasEffect(step) ? MAX_REPEATS : 1))
+    if (selected.has(step) || !isWithin(getRepeatKey(step, analysis), hasEffect(step) ? MAX_REPEATS : 1))
       continue
     // Requests to hosted programs are exempt from the limit per kind, because each may change hidden state differently.
     const { event, operation } = step
     const isRequest = analysis.run.hosts.has(event.node) && operation && analysis.isOperation(operation)
-    if (isRequest || isWithin(kind, MAX_OF_KIND)) selected.add(step)
+    if (isRequest || isWithin(kind, MAX_STEPS_PER_KIND)) selected.add(step)
   }
 }
 
 /** Returns the default number of steps: the row limit minus the rows for headings, the cycle and final states. */
-function defaultBudgetOf({ run, past, cycle, trace, isShrunk }: Analysis): number {
-  const states = past.ends.length === 0 ? Math.min(MAX_STATES, run.lastFields.size) : 0
+function getDefaultStepBudget({ run, past, cycle, trace, isShrunk }: FailureAnalysis): number {
+  const states = past.ends.length === 0 ? Math.min(MAX_FINAL_STATES, run.lastFields.size) : 0
   const others = states + (cycle ? cycle.steps.length + 1 : 0) + (trace.processes.fairPhase ? 1 : 0)
   return MAX_ROWS[run.hosts.size > 0 && isShrunk ? 'programs' : 'processes'] - others
 }
 
 /** Returns the steps that a reader expects in any case: faults, the operations of the violation, and restarts. */
-function landmarksOf({ listed, run, past, isFault, isOperation }: Analysis): TraceStep[] {
+function findMandatorySteps({ listed, run, past, isFault, isOperation }: FailureAnalysis): TraceStep[] {
   const isNamed = (step: TraceStep): boolean => past.named.has(step.ends ?? step)
   const lifecycle = listed.filter(
     ({ event }) => ['exit', 'start', 'resume', 'operate'].includes(event.kind) && event.payload !== 1,
   )
   return [
     ...listed.filter(isFault),
-    ...listed.filter(isNamed).slice(-SMALL_PLAN / 2),
-    ...(lifecycle.length <= SMALL_PLAN ? lifecycle : []),
+    ...listed.filter(isNamed).slice(-MAX_SMALL_PLAN_SIZE / 2),
+    ...(lifecycle.length <= MAX_SMALL_PLAN_SIZE ? lifecycle : []),
     // A hosted program's work on an operation is visible only in its messages.
     ...listed
       .filter(({ event, operation }) => run.hosts.has(event.node) && past.named.has(operation!))
-      .slice(-SMALL_PLAN),
+      .slice(-MAX_SMALL_PLAN_SIZE),
     ...(run.hosts.size > 0 ? listed.filter(isOperation) : []),
   ]
 }
 
 /** Returns the witnesses of a violation: the steps whose results the check has compared. */
-function witnessesOf({ listed, run, past, violation, isStuck }: Analysis): TraceStep[] {
+function findWitnessSteps({ listed, run, past, violation, isStuck }: FailureAnalysis): TraceStep[] {
   const isServer = ({ event }: TraceStep): boolean => run.serverIds.has(event.node)
   const ofOperations = [...past.named]
     .slice(-4)
@@ -151,25 +154,26 @@ function witnessesOf({ listed, run, past, violation, isStuck }: Analysis): Trace
     )
   if (ofOperations.length > 0 || isStuck) return [...past.ends, ...ofOperations]
   // A check often compares two nodes, so look for another node's step whose values appear in the violation message.
-  const words = wordsOf(violation.message)
+  const words = extractWords(violation.message)
   const score = ({ event, changes, results }: TraceStep): number => {
     const values = [...changes.map(({ to }) => to), ...results.map(({ payload }) => payload)]
-    return [...wordsOf(`${event.node} ${plain(values, 600)}`)].filter((word) => words.has(word)).length
+    return [...extractWords(`${event.node} ${formatPlain(values, 600)}`)].filter((word) => words.has(word))
+      .length
   }
   const others = listed.filter(
     (step) => isServer(step) && changesSomething(step) && step.event.node !== past.ends.at(-1)?.event.node,
   )
-  const best = [...grouped(others, ({ event }) => event.node).values()].map((own) =>
+  const best = [...groupBy(others, ({ event }) => event.node).values()].map((own) =>
     own.map((step) => ({ step, score: score(step) })).reduce((a, b) => (b.score >= a.score ? b : a)),
   )
   best.sort((a, b) => b.score - a.score || b.step.event.id - a.step.event.id)
   return [...past.ends, ...best.slice(0, past.ends.length > 0 ? 1 : 2).map(({ step }) => step)]
 }
 
-const wordsOf = (text: string): Set<string> => new Set(text.match(/[\p{L}\p{N}]+/gu))
+const extractWords = (text: string): Set<string> => new Set(text.match(/[\p{L}\p{N}]+/gu))
 
 /** Returns the last steps of each server that changed a field which then stayed constant through the second half of the recovery phase. */
-export function lastChangesOf({ listed, run, trace, isClock }: Analysis): TraceStep[] {
+export function findLastChanges({ listed, run, trace, isClock }: FailureAnalysis): TraceStep[] {
   const middle = (trace.processes.fairPhase!.from + (listed.at(-1)?.event.at ?? 0)) / 2
   const lastWriters = new Map<string, TraceStep>()
   for (const step of listed)
@@ -178,18 +182,18 @@ export function lastChangesOf({ listed, run, trace, isClock }: Analysis): TraceS
   const lasting = [...new Set(lastWriters.values())]
     .filter(({ event }) => event.at <= middle)
     .sort((a, b) => b.event.id - a.event.id)
-  const byNode = [...grouped(lasting, ({ event }) => event.node).values()]
-  return byNode.slice(0, MAX_STATES).flatMap((own) => own.slice(0, LAST_CHANGES))
+  const byNode = [...groupBy(lasting, ({ event }) => event.node).values()]
+  return byNode.slice(0, MAX_FINAL_STATES).flatMap((own) => own.slice(0, MAX_LAST_CHANGES))
 }
 
 /** Follows the messages that have led to a step back to a timer or a client. */
-function chainTo(last: TraceStep, { run, isStuck }: Analysis): TraceStep[] {
+function traceMessageChain(last: TraceStep, { run, isStuck }: FailureAnalysis): TraceStep[] {
   const chain = [last]
-  for (let step = last; chain.length < (isStuck ? 1 : MAX_CHAIN); step = step.cause) {
+  for (let step = last; chain.length < (isStuck ? 1 : MAX_CHAIN_LENGTH); step = step.cause) {
     const { event, received, cause } = step
     // Follow short timers too, because they usually simulate disk latency.
     const isWait =
-      cause !== undefined && event.at - cause.event.at < 5 && triggerOf(cause) !== triggerOf(step)
+      cause !== undefined && event.at - cause.event.at < 5 && getTriggerKey(cause) !== getTriggerKey(step)
     const continues = received !== undefined || isWait
     if (!continues || step.cause?.event.node === undefined) break
     if (step !== last && !run.serverIds.has(event.node)) break
@@ -199,14 +203,14 @@ function chainTo(last: TraceStep, { run, isStuck }: Analysis): TraceStep[] {
 }
 
 /** Links each step to its cause, to the receivers of its messages, and to the earlier steps of its node that it depends on. */
-class Links {
+class StepGraph {
   private readonly writers = new Map<TraceStep, TraceStep[]>()
 
   constructor(all: readonly TraceStep[]) {
     const lastWriters = new Map<string, TraceStep>()
     for (const step of all) {
       const keys = step.changes.map((one) =>
-        [one.path, fieldOf(one)].map((name) => `${step.event.node} ${name}`),
+        [one.path, getRootField(one)].map((name) => `${step.event.node} ${name}`),
       )
       const own = keys.flatMap(([path, field]) => lastWriters.get(path) ?? lastWriters.get(field) ?? [])
       if (own.length > 0) this.writers.set(step, own)
@@ -234,48 +238,53 @@ class Links {
 }
 
 /** Returns a grouping key made of a step's trigger, its changed fields, and the kinds of its messages, notes and log lines. */
-function signatureOf(step: TraceStep, { isLate, isClock }: Analysis): string {
+function getStepSignature(step: TraceStep, { isLate, isClock }: FailureAnalysis): string {
   const { received, changes, results, logs, sent } = step
   const parts = [
-    ...changes.flatMap((change) => (isClock(change) ? [] : fieldOf(change))),
-    ...results.map(({ kind, payload }) => (kind === 'note' ? normalizeLogLine(plain(payload, 80)) : kind)),
+    ...changes.flatMap((change) => (isClock(change) ? [] : getRootField(change))),
+    ...results.map(({ kind, payload }) =>
+      kind === 'note' ? normalizeLogLine(formatPlain(payload, 80)) : kind,
+    ),
     ...logs.map(({ text }) => normalizeLogLine(text)),
-    ...sent.map(kindOf),
+    ...sent.map(getMessageKind),
   ]
-  return `${triggerOf(step)} ${received !== undefined && isLate(received)} ${[...new Set(parts)].join()}`
+  return `${getTriggerKey(step)} ${received !== undefined && isLate(received)} ${[...new Set(parts)].join()}`
 }
 
 /** Returns a key that is equal for steps of one node that differ only in their time. */
-function repeatKeyOf(step: TraceStep, { isClock }: Analysis): string {
+function getRepeatKey(step: TraceStep, { isClock }: FailureAnalysis): string {
   const { event, received, changes, results, logs, sent, operation } = step
   const effects = [
     changes.filter((change) => !isClock(change)),
     [...results, ...step.writes].map(({ payload }) => payload),
     logs.map(({ text }) => text),
-    sent.map((message) => [kindOf(message), message.to, message.arrival?.kind]),
+    sent.map((message) => [getMessageKind(message), message.to, message.arrival?.kind]),
   ]
   const content = received?.content ?? (received ? undefined : event.payload)
-  return plain([event.node, event.peer, triggerOf(step), operation?.event.id, effects, content], 1_000)
+  return formatPlain(
+    [event.node, event.peer, getTriggerKey(step), operation?.event.id, effects, content],
+    1_000,
+  )
 }
 
-function surchargeOf(step: TraceStep, { run, past, isLate, isClock }: Analysis): number {
+function computeExtraCost(step: TraceStep, { run, past, isLate, isClock }: FailureAnalysis): number {
   const { event, received, logs } = step
   const isClue = hasError(step) || logs.some(({ severity }) => severity) || (received && isLate(received))
   const changes = step.changes.filter((change) => !isClock(change))
   // The state of a program is unknown, so any request may change it.
   const mayChange = run.hosts.has(event.node) ? step.operation !== undefined : false
   return (
-    (isClue ? COST.clue : 0) +
-    (run.serverIds.has(event.node) ? 0 : COST.client) +
-    (mayChange || changesSomething({ ...step, changes }) ? 0 : COST.noChange) +
-    (hasEffect(step) ? 0 : COST.noEffect) +
-    (past.steps.has(step) ? 0 : COST.outsidePast)
+    (isClue ? RANKING_COSTS.clue : 0) +
+    (run.serverIds.has(event.node) ? 0 : RANKING_COSTS.client) +
+    (mayChange || changesSomething({ ...step, changes }) ? 0 : RANKING_COSTS.noChange) +
+    (hasEffect(step) ? 0 : RANKING_COSTS.noEffect) +
+    (past.steps.has(step) ? 0 : RANKING_COSTS.outsidePast)
   )
 }
 
 /** Returns a filter that drops the background traffic of hosted programs: connection handshakes, and gossip among servers such as databases. */
-function relevanceIn({ listed, run: { servers } }: Analysis): (step: TraceStep) => boolean {
-  const greetings = greetingsIn(listed)
+function createRelevanceFilter({ listed, run: { servers } }: FailureAnalysis): (step: TraceStep) => boolean {
+  const greetings = findHandshakeSteps(listed)
   return (step) => {
     const { node, peer = node } = step.event
     const isGossip = servers.has(node) && servers.has(peer) && !step.operation && !changesSomething(step)

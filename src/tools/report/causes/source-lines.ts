@@ -12,10 +12,10 @@ export interface SourceLine {
 }
 
 /** The kinds of effects, the most informative first. */
-const PRIORITY = ['write', 'assignment', 'result', 'send', 'other'] as const
+const EFFECT_PRIORITY = ['write', 'assignment', 'result', 'send', 'other'] as const
 
 interface Effect {
-  readonly kind: (typeof PRIORITY)[number]
+  readonly kind: (typeof EFFECT_PRIORITY)[number]
   readonly stack: Error
   /** The id of the event that was being handled. */
   readonly event: number
@@ -29,7 +29,7 @@ interface Frame {
 }
 
 /** The sampled steps that execute a source location, and the kinds of their triggers. */
-interface Usage {
+interface LineUsage {
   readonly steps: Set<TraceStep>
   readonly kinds: Set<string>
 }
@@ -57,18 +57,18 @@ export function findSourceFrames(trace: Trace, run: Steps): (step: TraceStep) =>
     if (!parsed.has(stack)) parsed.set(stack, parseFrames(stack))
     return parsed.get(stack)!
   }
-  let usages: ReadonlyMap<string, Usage> | undefined
-  const usageOf = ({ place }: Frame): Usage | undefined =>
+  let usages: ReadonlyMap<string, LineUsage> | undefined
+  const usageOf = ({ place }: Frame): LineUsage | undefined =>
     (usages ??= sampleUsages(trace, effects, framesOf)).get(place)
   return (step) => {
     const own = (effects.get(step) ?? []).filter((effect) => framesOf(effect).length > 0)
     const stacks = own.map(framesOf)
     const candidates = own.map(({ kind }, i) => {
       const frames = stacks[i].slice(kind !== 'assignment' && isInWrapper(stacks[i], stacks) ? 1 : 0)
-      const kinds = frames.map((frame) => new Set(usageOf(frame)?.kinds).add(kindOf(step)).size)
+      const kinds = frames.map((frame) => new Set(usageOf(frame)?.kinds).add(getTriggerKind(step)).size)
       const fewest = Math.min(...kinds)
       const frame = frames[kinds.indexOf(fewest)]
-      const rank = PRIORITY.indexOf(kind) + (fewest > 1 ? PRIORITY.length : 0)
+      const rank = EFFECT_PRIORITY.indexOf(kind) + (fewest > 1 ? EFFECT_PRIORITY.length : 0)
       // Among assignments, prefer the rarest. Among other effects, prefer the last, because handlers do generic work such as adopting a term first.
       return { frame, rank, order: kind === 'assignment' ? (usageOf(frame)?.steps.size ?? 0) : -i }
     })
@@ -100,26 +100,26 @@ function sampleUsages(
   trace: Trace,
   effects: ReadonlyMap<TraceStep, readonly Effect[]>,
   framesOf: (effect: Effect) => readonly Frame[],
-): Map<string, Usage> {
-  const usages = new Map<string, Usage>()
+): Map<string, LineUsage> {
+  const usages = new Map<string, LineUsage>()
   const sampled = new Map<string, number>()
   for (const [step, own] of effects) {
     // Sample separately by number of effects: a different number indicates a different, possibly rare branch.
-    const group = `${kindOf(step)} ${own.length}`
+    const group = `${getTriggerKind(step)} ${own.length}`
     sampled.set(group, (sampled.get(group) ?? 0) + 1)
     if (sampled.get(group)! > SAMPLE_SIZE) continue
     // Skip the handlers of messages that a node sends to itself. They are merged into the step, but have a different trigger.
     const direct = own.filter(({ event }) => event === step.event.id || trace.get(event).kind !== 'deliver')
     for (const { place } of direct.flatMap(framesOf)) {
       const { steps, kinds } = usages.get(place) ?? { steps: new Set<TraceStep>(), kinds: new Set<string>() }
-      usages.set(place, { steps: steps.add(step), kinds: kinds.add(kindOf(step)) })
+      usages.set(place, { steps: steps.add(step), kinds: kinds.add(getTriggerKind(step)) })
     }
   }
   return usages
 }
 
 /** Returns the trigger of a step without its data. Numbers in the name of a timer are durations or ids. */
-function kindOf({ event, received }: TraceStep): string {
+function getTriggerKind({ event, received }: TraceStep): string {
   if (received !== undefined) return received.isOfProgram ? 'data' : `message ${received.name}`
   const timer = event.kind === 'timeout' ? String(event.payload).replace(/\(.*\)|[\d., ]+/gs, '') : ''
   return `${event.kind} ${timer}`

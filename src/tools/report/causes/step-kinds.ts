@@ -1,17 +1,17 @@
 import { normalizeLogLine } from '../../../engine/trace/log-level.js'
-import { grouped, isTypeName } from '../values.js'
+import { groupBy, isTypeName } from '../values.js'
 import { type Change, isRecord } from './changes.js'
 import type { Message, TraceStep } from './steps.js'
 import { getTimerName } from '../../../engine/kernel/storage-event.js'
 
 /** To count as a clock, a field needs this many samples, and this share of them must advance with the time. */
-const FEWEST = 3
-const MAX_OF = 0.7
+const MIN_CLOCK_SAMPLES = 3
+const MIN_AGREEING_SHARE = 0.7
 /** Messages of hosted programs are compared by a prefix of this length. */
-const OF_NAME = 80
+const MAX_COMPARED_NAME_LENGTH = 80
 
 /** Returns a function that recognises changes of clock fields: numbers that grow as time passes, such as a deadline or the time of a heartbeat. */
-export function clockFields(steps: readonly TraceStep[]): (change: Change) => boolean {
+export function detectClockFields(steps: readonly TraceStep[]): (change: Change) => boolean {
   const last = new Map<string, { readonly at: number; readonly value: number }>()
   const votes = new Map<string, boolean[]>()
   for (const { event, changes } of steps)
@@ -25,16 +25,16 @@ export function clockFields(steps: readonly TraceStep[]): (change: Change) => bo
       own.push(Math.abs(to - before.value - passed) <= passed / 2)
       votes.set(normalizeLogLine(path), own)
     }
-  const clocks = new Set([...votes].flatMap(([path, own]) => (isMostly(own) ? [path] : [])))
+  const clocks = new Set([...votes].flatMap(([path, own]) => (isMostlyTrue(own) ? [path] : [])))
   return ({ path, to }) => typeof to === 'number' && clocks.has(normalizeLogLine(path))
 }
 
-const isMostly = (votes: readonly boolean[]): boolean =>
-  votes.length >= FEWEST && votes.filter(Boolean).length >= MAX_OF * votes.length
+const isMostlyTrue = (votes: readonly boolean[]): boolean =>
+  votes.length >= MIN_CLOCK_SAMPLES && votes.filter(Boolean).length >= MIN_AGREEING_SHARE * votes.length
 
 /** Returns the kind of a message. Messages of hosted programs have the same kind if they differ only in numbers. */
-export function kindOf({ name, content, isOfProgram }: Message): string {
-  if (isOfProgram) return normalizeLogLine(name).slice(0, OF_NAME)
+export function getMessageKind({ name, content, isOfProgram }: Message): string {
+  if (isOfProgram) return normalizeLogLine(name).slice(0, MAX_COMPARED_NAME_LENGTH)
   return (isNameless(name) ? findType([content].flat()) : undefined) ?? name
 }
 
@@ -56,24 +56,26 @@ function findType(level: readonly unknown[]): string | undefined {
 export const isNameless = (name: string): boolean => name === 'message' || name === 'request'
 
 /** Returns a grouping key for what triggered a step: the kind of its message, timer or event. */
-export function triggerOf({ event: { kind, payload }, received }: TraceStep): string {
-  if (received !== undefined) return kindOf(received)
+export function getTriggerKey({ event: { kind, payload }, received }: TraceStep): string {
+  if (received !== undefined) return getMessageKind(received)
   return kind === 'timeout' ? `timer ${normalizeLogLine(getTimerName(payload))}` : kind
 }
 
 /** The maximum number of initial requests on a connection that can count as its handshake. */
-const OF_GREETING = 4
+const MAX_HANDSHAKE_REQUESTS = 4
 
 /** Finds connection handshakes: initial requests and responses that also open another connection outside any client operation. */
-export function greetingsIn(steps: readonly TraceStep[]): Set<TraceStep> {
+export function findHandshakeSteps(steps: readonly TraceStep[]): Set<TraceStep> {
   const requests = steps.filter(({ received }) => received?.isOfProgram && !received.isAnswer)
-  const first = [...grouped(requests, ({ received }) => received!.connection).values()].flatMap((own) =>
-    own.slice(0, OF_GREETING),
+  const first = [...groupBy(requests, ({ received }) => received!.connection).values()].flatMap((own) =>
+    own.slice(0, MAX_HANDSHAKE_REQUESTS),
   )
   // Several requests may arrive in one step.
   const partsOf = ({ event, received, sent }: TraceStep): string[] =>
     [received!, ...sent].flatMap(({ name }) =>
-      name.split('; ').map((part) => `${event.node} ${normalizeLogLine(part).slice(0, OF_NAME)}`),
+      name
+        .split('; ')
+        .map((part) => `${event.node} ${normalizeLogLine(part).slice(0, MAX_COMPARED_NAME_LENGTH)}`),
     )
   const connections = new Map<string, Set<string | undefined>>()
   for (const step of first.filter(({ operation }) => operation === undefined))

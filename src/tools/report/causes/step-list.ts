@@ -1,8 +1,8 @@
 import type { Fault } from '../../../engine/faults/index.js'
 import type { Plan } from '../../../runs/run/index.js'
 import type { Change } from './changes.js'
-import type { Past } from './past.js'
-import { clockFields } from './step-kinds.js'
+import type { CausalPast } from './past.js'
+import { detectClockFields } from './step-kinds.js'
 import type { Message, TraceStep, Steps } from './steps.js'
 
 /** The steps of a failed run from which a report selects. */
@@ -15,7 +15,7 @@ export interface StepList {
   readonly isFault: (step: TraceStep) => boolean
   /** Returns whether a step begins or ends an operation of a small plan, or one that the violation names. */
   readonly isOperation: (step: TraceStep) => boolean
-  /** Whether the plan has at most `SMALL_PLAN` faults and operations each, as a shrunk plan does. */
+  /** Whether the plan has at most `MAX_SMALL_PLAN_SIZE` faults and operations each, as a shrunk plan does. */
   readonly isShrunk: boolean
   readonly isClock: (change: Change) => boolean
   /** Returns whether a message has taken far longer than the others, or the plan has delayed it. */
@@ -23,34 +23,34 @@ export interface StepList {
 }
 
 /** The maximum number of faults, and of operations, in a plan that is listed completely. Shrinking leaves far fewer. */
-export const SMALL_PLAN = 20
-/** A message is late if it takes longer than this multiple of the median latency, and longer than `LATE_MS`. */
+export const MAX_SMALL_PLAN_SIZE = 20
+/** A message is late if it takes longer than this multiple of the median latency, and longer than `MIN_LATE_MS`. */
 const LATE_FACTOR = 8
-const LATE_MS = 10
+const MIN_LATE_MS = 10
 
-export function listSteps(run: Steps, past: Past, plan: Plan): StepList {
+export function listSteps(run: Steps, past: CausalPast, plan: Plan): StepList {
   const { faults, operations, delays = [], losses = [] } = plan
-  const decided = delays.length + losses.length <= SMALL_PLAN ? [...delays, ...losses] : []
+  const decided = delays.length + losses.length <= MAX_SMALL_PLAN_SIZE ? [...delays, ...losses] : []
   const planned = new Set(decided.map(({ link, n }) => `${link} ${n}`))
   const isPlanned = ({ arrival }: Message): boolean =>
     arrival !== undefined && planned.has(`${arrival.peer}>${arrival.node} ${arrival.n}`)
   const isFault = ({ event, received, sent }: TraceStep): boolean =>
     ['fault', 'crash', 'pause'].includes(event.kind)
-      ? faults.length <= SMALL_PLAN
+      ? faults.length <= MAX_SMALL_PLAN_SIZE
       : (received !== undefined && isPlanned(received)) ||
         sent.some((message) => message.arrival?.kind === 'drop' && isPlanned(message))
   const isOperation = (step: TraceStep): boolean => {
     const begin = step.event.kind === 'invoke' ? step : step.ends
     if (begin === undefined) return false
-    return past.named.has(begin) || (operations.length <= SMALL_PLAN && !past.probes.has(begin))
+    return past.named.has(begin) || (operations.length <= MAX_SMALL_PLAN_SIZE && !past.probes.has(begin))
   }
   const steps = run.all.filter(
     (step, i) =>
       !isDuplicate(run.all, i) && (step.event.id <= past.lastEvent || isFault(step) || isOperation(step)),
   )
-  const transits = steps.flatMap(({ received }) => (received ? [transitOf(received)] : []))
-  const lateAfter = Math.max(LATE_MS, LATE_FACTOR * transits.sort((a, b) => a - b)[transits.length >> 1])
-  const isLate = (message: Message): boolean => transitOf(message) > lateAfter || isPlanned(message)
+  const transits = steps.flatMap(({ received }) => (received ? [getTransitTime(received)] : []))
+  const lateAfter = Math.max(MIN_LATE_MS, LATE_FACTOR * transits.sort((a, b) => a - b)[transits.length >> 1])
+  const isLate = (message: Message): boolean => getTransitTime(message) > lateAfter || isPlanned(message)
   const fatal = new Set(steps.map(({ event, previous }) => (event.kind === 'exit' ? previous : undefined)))
   const needsRow = (step: TraceStep): boolean => {
     const { event, sent } = step
@@ -61,12 +61,12 @@ export function listSteps(run: Steps, past: Past, plan: Plan): StepList {
     if (changesSomething(step)) return true
     if (isHost ? isIdle(step) : event.kind === 'wake' && sent.length === 0) return false
     // Keep a step that sends messages, because a process can make a decision without changing a field.
-    return (!isHost && sent.length > 0) || !isInRowOfRequest(step, isLate)
+    return (!isHost && sent.length > 0) || !isShownWithRequest(step, isLate)
   }
   const listed = steps.filter(needsRow)
-  const complete = withSenders(steps)
-  const isClock = clockFields(steps)
-  const isShrunk = Math.max(faults.length, operations.length) <= SMALL_PLAN
+  const complete = addSenderSteps(steps)
+  const isClock = detectClockFields(steps)
+  const isShrunk = Math.max(faults.length, operations.length) <= MAX_SMALL_PLAN_SIZE
   return {
     complete,
     listed: listed.length > 0 ? listed : steps,
@@ -79,14 +79,14 @@ export function listSteps(run: Steps, past: Past, plan: Plan): StepList {
 }
 
 /** Adds the sending step of every received message. It may be missing for an operation that completes after the violation. */
-function withSenders(steps: readonly TraceStep[]): TraceStep[] {
+function addSenderSteps(steps: readonly TraceStep[]): TraceStep[] {
   const closed = new Set(steps)
   for (const { received } of closed) if (received?.sender) closed.add(received.sender)
   return [...closed].sort((a, b) => a.event.id - b.event.id)
 }
 
 /** Returns whether a step only receives a reply, which the row of its request shows. */
-function isInRowOfRequest({ received, sent }: TraceStep, isLate: StepList['isLate']): boolean {
+function isShownWithRequest({ received, sent }: TraceStep, isLate: StepList['isLate']): boolean {
   if (received?.isAnswer !== true || received.sender === undefined || isLate(received)) return false
   // The step can be omitted only if each message that it sends appears in the receiver's row.
   return sent.every(
@@ -101,7 +101,7 @@ export const hasError = ({ received, unknownHosts, refusals }: TraceStep): boole
   received?.isSplit === true ||
   (received?.isOfProgram === true && received.name.startsWith('connection refused'))
 
-const transitOf = ({ arrival, sentAt }: Message): number => (arrival?.at ?? sentAt) - sentAt
+const getTransitTime = ({ arrival, sentAt }: Message): number => (arrival?.at ?? sentAt) - sentAt
 
 export const changesSomething = ({ changes, writes, results, logs }: TraceStep): boolean =>
   changes.length + writes.length + results.length + logs.length > 0

@@ -1,6 +1,6 @@
 import type { Trace, TraceEvent } from '../../../engine/trace/index.js'
-import { isOfConnection, messageContent, messageName, sendingOf } from '../messages.js'
-import type { Wire } from '../trace-reader.js'
+import { isSocketMessage, getMessageContent, getMessageName, findSendEvent } from '../messages.js'
+import type { DecodedTraffic } from '../trace-reader.js'
 import type { Message, TraceStep } from './step-types.js'
 
 interface Segment {
@@ -24,13 +24,13 @@ export class StepMessages {
 
   constructor(
     private readonly trace: Trace,
-    private readonly wire: Wire,
+    private readonly wire: DecodedTraffic,
     private readonly ofEvent: readonly (TraceStep | undefined)[],
     private readonly hasPlannedSplits: boolean,
   ) {}
 
   send({ id, at, node, peer, payload }: TraceEvent, sender: TraceStep): void {
-    const message = { ...protocolMessage(payload), sender, to: peer!, sentAt: at }
+    const message = { ...toProtocolMessage(payload), sender, to: peer!, sentAt: at }
     this.messages.set(id, message)
     sender.sent.push(message)
     const call = (payload as { readonly id?: unknown } | null)?.id as number
@@ -40,7 +40,7 @@ export class StepMessages {
   }
 
   sendOnSocket({ id, at, peer, payload }: TraceEvent, name: string, sender: TraceStep): void {
-    const message = { ...programMessage(payload as Segment, name), sender, to: peer!, sentAt: at }
+    const message = { ...toProgramMessage(payload as Segment, name), sender, to: peer!, sentAt: at }
     this.messages.set(id, message)
     this.unlisted.add(message)
   }
@@ -56,13 +56,13 @@ export class StepMessages {
   /** Returns the message that arrives or is lost in an event; undefined if the process does not notice the event. */
   arrive(event: TraceEvent): Message | undefined {
     const { kind, node, at } = event
-    const sending = sendingOf(event, this.trace)
+    const sending = findSendEvent(event, this.trace)
     const { payload } = sending ?? event
-    if (isOfConnection(payload)) return this.arriveAtProgram(event, payload as Segment, sending?.id)
+    if (isSocketMessage(payload)) return this.arriveAtProgram(event, payload as Segment, sending?.id)
     const known = this.messages.get(sending?.id)
     // The send event may be missing from a partial trace.
     if (known === undefined)
-      return { ...protocolMessage(payload), sender: undefined, to: node!, sentAt: at, arrival: event }
+      return { ...toProtocolMessage(payload), sender: undefined, to: node!, sentAt: at, arrival: event }
     if (known.arrival?.kind === 'deliver') return { ...known, arrival: event, repeat: 'duplicate' }
     // A message is lost only if all its copies are.
     if (known.arrival === undefined || kind === 'deliver') known.arrival = event
@@ -96,7 +96,7 @@ export class StepMessages {
     if (name === undefined) return undefined
     const origin = this.originOf(event, segment.id, segment.up ?? true, sending)
     const message: Message = {
-      ...programMessage(segment, name),
+      ...toProgramMessage(segment, name),
       isSplit: split !== undefined,
       repeat: isDuplicate ? 'duplicate' : wire.isRetransmission(copy) ? 'TCP retransmission' : undefined,
       sender: origin?.event.node === event.peer ? origin : undefined,
@@ -137,7 +137,7 @@ export class StepMessages {
   }
 }
 
-const programMessage = (
+const toProgramMessage = (
   { id, up = true, type }: Segment,
   name: string,
 ): Omit<Message, 'sender' | 'to' | 'sentAt'> => ({
@@ -148,15 +148,15 @@ const programMessage = (
   isClosing: type === 'tcp fin' && !name.includes(';'),
 })
 
-function protocolMessage(
+function toProtocolMessage(
   payload: unknown,
 ): Pick<Message, 'name' | 'content' | 'isAnswer' | 'isCall' | 'isOfProgram'> {
   const type = (payload as { readonly type?: unknown } | null)?.type
   const isCall = type === 'seedbed/request' || type === 'member/call'
   const isAnswer = type === 'seedbed/reply' || type === 'member/reply'
   return {
-    name: messageName(payload),
-    content: messageContent(payload),
+    name: getMessageName(payload),
+    content: getMessageContent(payload),
     isCall,
     isAnswer,
     isOfProgram: false,

@@ -1,23 +1,23 @@
 import type { Fault } from '../../../engine/faults/index.js'
 import type { TraceEvent } from '../../../engine/trace/index.js'
 import { isCorrupted } from '../messages.js'
-import { keepingError } from '../text/log-text.js'
-import { Shortener } from '../text/shorten.js'
-import { eventText, faultText, lostText } from '../text/trace-lines.js'
-import { brief, grouped, plain, rounded } from '../values.js'
-import { atMost, describeChanges } from './change-text.js'
-import { type Change, scalarsOf } from './changes.js'
+import { truncateKeepingError } from '../text/log-text.js'
+import { ValueShortener } from '../text/shorten.js'
+import { describeEvent, describeFaultEvent, describeDrop } from '../text/trace-lines.js'
+import { abbreviate, groupBy, formatPlain, roundMs } from '../values.js'
+import { truncateList, describeChanges } from './change-text.js'
+import { type Change, collectScalars } from './changes.js'
 import type { Explanation } from './explanation.js'
-import { type Effect, joinEffects, Priority, priorityOf } from './effects.js'
-import { isNameless, kindOf } from './step-kinds.js'
+import { type Effect, joinEffects, Priority, getChangePriority } from './effects.js'
+import { isNameless, getMessageKind } from './step-kinds.js'
 import { changesSomething } from './step-list.js'
 import type { Write } from './disk-contents.js'
 import type { Message, TraceStep } from './steps.js'
-import { segmentText, timerText, wakeText } from './trigger-text.js'
-import { describeLoss, describeRecord, lossIn } from './write-text.js'
+import { describeSegment, describeTimer, describeWake } from './trigger-text.js'
+import { describeLoss, describeRecord, findLostWrites } from './write-text.js'
 
 /** `compact` is for rows that would not fit on one line. `all` leaves out no effect of a step, and `uncut` also shortens no value. */
-export type Detail = 'compact' | 'usual' | 'all' | 'uncut'
+export type DetailLevel = 'compact' | 'usual' | 'all' | 'uncut'
 
 /** The limits of each detail level: the length of a value, the extra length for fields that differ between rows, and the numbers of listed items. */
 const LIMITS = {
@@ -27,28 +27,28 @@ const LIMITS = {
   uncut: { value: Infinity, extra: 0, changes: Infinity, effects: Infinity, logs: Infinity },
 }
 /** The maximum numbers of characters of a program's message and of a log line. */
-const OF_PROGRAM = 160
-const OF_ERROR = 240
+const MAX_MESSAGE_LENGTH = 160
+const MAX_ERROR_LENGTH = 240
 const MAX_FRAMES = 8
 /** The maximum number of scalars of a process's state to search when testing whether a written record only copies them. */
-const MAX_COMPARED = 2_000
+const MAX_COMPARED_SCALARS = 2_000
 
 type Context = Pick<Explanation, 'trace' | 'wire' | 'run' | 'isClock' | 'isLate'> &
   Partial<Pick<Explanation, 'past'>>
 
 /** Formats the steps of one table. A message's content appears once: in the receiver's row if that is shown, otherwise in the sender's. */
-export class StepTexts {
+export class StepFormatter {
   private readonly shown: ReadonlySet<TraceStep | undefined>
   private readonly times: readonly number[]
-  private readonly shortener: Shortener
-  private readonly limits: (typeof LIMITS)[Detail]
+  private readonly shortener: ValueShortener
+  private readonly limits: (typeof LIMITS)[DetailLevel]
   /** The connections from each program to each server. */
   private readonly connections = new Map<string, readonly (string | undefined)[]>()
 
   constructor(
     private readonly context: Context,
     steps: readonly TraceStep[],
-    private readonly detail: Detail = 'usual',
+    private readonly detail: DetailLevel = 'usual',
   ) {
     this.shown = new Set(steps)
     this.limits = LIMITS[detail]
@@ -56,9 +56,9 @@ export class StepTexts {
     const requests = steps.filter(
       ({ event, received }) => context.run.servers.has(event.node) && received?.isOfProgram,
     )
-    for (const [link, own] of grouped(requests, ({ event }) => `${event.peer} ${event.node}`))
+    for (const [link, own] of groupBy(requests, ({ event }) => `${event.peer} ${event.node}`))
       this.connections.set(link, [...new Set(own.map(({ received }) => received!.connection))])
-    this.shortener = new Shortener(
+    this.shortener = new ValueShortener(
       steps.flatMap(({ received, changes, writes, results, sent }) => [
         ...[received, ...sent].map((message) => message?.content),
         ...changes.flatMap(({ from, to }) => [from, to]),
@@ -78,15 +78,15 @@ export class StepTexts {
     const maxLost = this.limits.effects
     if (event.kind === 'fault')
       return (
-        faultText(event.payload as Fault, trace.processes.fairPhase?.from) +
+        describeFaultEvent(event.payload as Fault, trace.processes.fairPhase?.from) +
         (step.otherNodes ? ` (also ${step.otherNodes.join(' ')})` : '') +
-        describeLoss(lossIn(event, trace), this.show, maxLost)
+        describeLoss(findLostWrites(event, trace), this.show, maxLost)
       )
-    if (event.kind === 'wake') return wakeText(step)
-    if (event.kind === 'timeout') return timerText(step)
-    if (event.kind === 'deliver') return segmentText(step)
+    if (event.kind === 'wake') return describeWake(step)
+    if (event.kind === 'timeout') return describeTimer(step)
+    if (event.kind === 'deliver') return describeSegment(step)
     if (event.kind !== 'operate')
-      return eventText(event, trace, wire, { show: this.show, maxLost }) ?? event.kind
+      return describeEvent(event, trace, wire, { show: this.show, maxLost }) ?? event.kind
     const { command, given } = event.payload as { readonly command: string; readonly given?: unknown }
     return `gets ${command}${given === undefined ? '' : ` ${this.show(given)}`}`
   }
@@ -94,20 +94,20 @@ export class StepTexts {
   private arrival(step: TraceStep, message: Message): string {
     const { trace, wire, isLate } = this.context
     const { event } = step
-    const remarks = [message.repeat, isLate(message) && `sent at ${rounded(message.sentAt)} ms`].filter(
+    const remarks = [message.repeat, isLate(message) && `sent at ${roundMs(message.sentAt)} ms`].filter(
       Boolean,
     )
     const when = remarks.length === 0 ? '' : ` (${remarks.join(', ')})`
     const isDamaged = !message.isOfProgram && isCorrupted(event, trace)
-    const text = isDamaged ? eventText(event, trace, wire, { show: this.show }) : undefined
-    return `${text ?? `← ${this.sender(step)} ${this.isSummarized(step) ? kindOf(message) : this.message(message)}`}${when}`
+    const text = isDamaged ? describeEvent(event, trace, wire, { show: this.show }) : undefined
+    return `${text ?? `← ${this.sender(step)} ${this.isSummarized(step) ? getMessageKind(message) : this.message(message)}`}${when}`
   }
 
   /** Returns whether a compact row can omit the message's content, because its state changes already show the relevant part. */
   private isSummarized(step: TraceStep): boolean {
     const message = step.received!
     if (this.detail !== 'compact' || message.isOfProgram || this.isViolating(step)) return false
-    if (isNameless(kindOf(message)) || message.isAnswer) return false
+    if (isNameless(getMessageKind(message)) || message.isAnswer) return false
     const hasFields = Object.keys(this.context.run.lastFields.get(step.event.node!) ?? {}).length > 0
     return !this.context.isLate(message) && (hasFields || changesSomething(step))
   }
@@ -145,24 +145,24 @@ export class StepTexts {
     const serious = logs.filter(({ severity }) => severity !== undefined)
     const lines = new Set([...serious, ...logs].slice(0, this.limits.logs))
     const withPriority = (priority: Priority, texts: readonly string[]): Effect[] =>
-      atMost(texts, this.limits.effects).map((text) => ({ text, priority }))
+      truncateList(texts, this.limits.effects).map((text) => ({ text, priority }))
     const isOutcome = ends !== undefined || this.context.run.hosts.has(event.node)
     return [
       ...this.changes([...changes.filter((one) => !isClock(one)), ...changes.filter(isClock)]),
       ...withPriority(changes.length > 0 ? Priority.low : Priority.high, this.writes(step)),
       ...withPriority(
         Priority.required,
-        refusals.map((text) => brief(text, this.limit(OF_ERROR))),
+        refusals.map((text) => abbreviate(text, this.limit(MAX_ERROR_LENGTH))),
       ),
       ...withPriority(isOutcome ? Priority.required : Priority.normal, this.results(step)),
       ...withPriority(
         Priority.required,
-        unknownHosts.map((host) => `finds no host "${brief(host)}"`),
+        unknownHosts.map((host) => `finds no host "${abbreviate(host)}"`),
       ),
       ...logs
         .filter((log) => lines.has(log))
         .map(({ text, severity }) => ({
-          text: `logs ${keepingError(text, this.limit(severity ? OF_ERROR : OF_PROGRAM))}`,
+          text: `logs ${truncateKeepingError(text, this.limit(severity ? MAX_ERROR_LENGTH : MAX_MESSAGE_LENGTH))}`,
           priority: severity || changes.every(isClock) ? Priority.required : Priority.low,
           isLog: true as const,
         })),
@@ -174,13 +174,15 @@ export class StepTexts {
   }
 
   message({ name, content, isOfProgram }: Message): string {
-    if (isOfProgram) return shortenFrames(brief(name, Infinity), this.limit(OF_PROGRAM))
+    if (isOfProgram) return shortenFrames(abbreviate(name, Infinity), this.limit(MAX_MESSAGE_LENGTH))
     const text = content === undefined ? '{}' : this.show(content)
     return text === '{}' ? name : `${name} ${text}`
   }
 
   readonly show = (value: unknown): string =>
-    this.detail === 'uncut' ? plain(value) : this.shortener.show(value, this.limits.value, this.limits.extra)
+    this.detail === 'uncut'
+      ? formatPlain(value)
+      : this.shortener.show(value, this.limits.value, this.limits.extra)
 
   private limit(characters: number): number {
     return Math.max(characters, this.limits.value)
@@ -188,7 +190,7 @@ export class StepTexts {
 
   /** Formats the fields of a process within `most` characters. Long values equally share the space left by short ones. */
   state(fields: Readonly<Record<string, unknown>>, most: number): string {
-    const lengths = Object.values(fields).map((value) => plain(value, most).length)
+    const lengths = Object.values(fields).map((value) => formatPlain(value, most).length)
     const short = lengths.filter((length) => length <= most / lengths.length)
     const share = (most - short.reduce((sum, length) => sum + length, 0)) / (lengths.length - short.length)
     return Object.entries(fields)
@@ -204,13 +206,13 @@ export class StepTexts {
     return [false, true].flatMap((isOnDisk) => {
       const own = changes.filter((one) => Boolean(one.isOnDisk) === isOnDisk)
       const entries = describeChanges(own, this.show, this.limits.changes)
-      const texts = atMost(
+      const texts = truncateList(
         entries.map(({ text }) => text),
         this.detail === 'usual' ? this.limits.changes : Infinity,
       )
       return texts.map((text, i) => ({
         text,
-        priority: this.context.isClock(entries[i].first) ? Priority.low : priorityOf(entries[i].first),
+        priority: this.context.isClock(entries[i].first) ? Priority.low : getChangePriority(entries[i].first),
         group: isOnDisk ? 'disk' : 'memory',
       }))
     })
@@ -228,7 +230,7 @@ export class StepTexts {
       const { operation, file, payload, doneAt } = write
       const known = write.isDurable ? undefined : describeRecord(file, payload, this.show)
       if (operation === 'begin') return `begins ${known ?? String(payload)}`
-      if (known) return `writes ${known}${doneAt === undefined ? '' : ` (done at ${rounded(doneAt)} ms)`}`
+      if (known) return `writes ${known}${doneAt === undefined ? '' : ` (done at ${roundMs(doneAt)} ms)`}`
       if (!write.isDurable) return this.write(write, step)
       if (write.changes!.length === 0) return `writes ${write.file}`
       const isShown =
@@ -255,7 +257,7 @@ export class StepTexts {
       this.limits.effects < Infinity && policyNotes.textOf(event) !== undefined
     const ofPolicies = step.results.filter(isOfPolicy).map((event) => policyNotes.textOf(event)!)
     const own = [
-      ...grouped(
+      ...groupBy(
         step.results.filter((event) => !isOfPolicy(event)),
         seriesOf,
       ),
@@ -264,7 +266,7 @@ export class StepTexts {
       const last = this.result(others.at(-1)!, step).replace(`notes ${String(kind)} `, '')
       return `${this.result(first, step)}${others.length > 1 ? `, ${others.length - 1} more` : ''} and ${last}`
     })
-    const counted = [...grouped(ofPolicies.filter(Boolean), (text) => text)].map(([text, { length }]) =>
+    const counted = [...groupBy(ofPolicies.filter(Boolean), (text) => text)].map(([text, { length }]) =>
       length === 1 ? text : `${text} (${length} times)`,
     )
     return [counted.join(' · '), ...own].filter(Boolean)
@@ -278,9 +280,12 @@ export class StepTexts {
     if (operation !== 'append' && operation !== 'replace')
       return `${operation}s ${file}${payload === undefined ? '' : ` to ${this.show(payload)}`}`
     const held = new Set(
-      [...scalarsOf(fields, '', MAX_COMPARED)].flatMap(([path, value]) => [value, ...path.split('.')]),
+      [...collectScalars(fields, '', MAX_COMPARED_SCALARS)].flatMap(([path, value]) => [
+        value,
+        ...path.split('.'),
+      ]),
     )
-    const values = scalarsOf(changes?.map(({ to }) => to) ?? payload).values()
+    const values = collectScalars(changes?.map(({ to }) => to) ?? payload).values()
     const isCopy =
       ofFields.length > 0 &&
       [...values].every((value) => value === undefined || value === null || held.has(value))
@@ -290,14 +295,14 @@ export class StepTexts {
 
   private result(event: TraceEvent, { received }: TraceStep): string {
     const { trace, wire } = this.context
-    const text = (eventText(event, trace, wire, { show: this.show }) ?? '').replace(/^note /, 'notes ')
+    const text = (describeEvent(event, trace, wire, { show: this.show }) ?? '').replace(/^note /, 'notes ')
     // Do not repeat a hosted program's response, which the row's trigger already shows.
     return received?.isOfProgram && text.startsWith('got ok: ') && text.length > 24 ? 'got ok' : text
   }
 
   /** Returns the time of a later event, if another step of the list comes before it. */
   private timeAfter(begin: number, at: number): string {
-    return this.times.some((other) => other > begin && other < at) ? ` at ${rounded(at)} ms` : ''
+    return this.times.some((other) => other > begin && other < at) ? ` at ${roundMs(at)} ms` : ''
   }
 
   /** Describes messages. A broadcast is one entry. */
@@ -306,19 +311,19 @@ export class StepTexts {
     // Compact rows show only the kind of a sent message. Replies keep their content, because the caller may show no effect of it.
     const isNamed = ({ isOfProgram, isAnswer }: Message): boolean => isCompact && !isOfProgram && !isAnswer
     const keyOf = (one: Message): string =>
-      `${one.name} ${isNamed(one) ? kindOf(one) : plain(one.content, this.limit(OF_ERROR))}`
+      `${one.name} ${isNamed(one) ? getMessageKind(one) : formatPlain(one.content, this.limit(MAX_ERROR_LENGTH))}`
     // Between hosted programs without visible state, the receiver's row represents the send too.
     const isImplied = this.context.run.isOpaque(step.event.node) && step.received?.isOfProgram !== false
     const unseen = step.sent.filter(
       ({ isOfProgram, isSplit, receiver }) =>
         !isSplit && !(isOfProgram && isImplied && this.shown.has(receiver)),
     )
-    const effects = [...grouped(unseen, keyOf).values()].map((same) => {
+    const effects = [...groupBy(unseen, keyOf).values()].map((same) => {
       const [first] = same
       const isShown = same.some(({ receiver }) => this.shown.has(receiver))
       const name = first.isOfProgram
-        ? brief(first.name, this.limits.value + this.limits.extra)
-        : kindOf(first)
+        ? abbreviate(first.name, this.limits.value + this.limits.extra)
+        : getMessageKind(first)
       const isLost = same.every(isDropped)
       return {
         text: this.sending(same, isNamed(first) || isShown ? name : this.message(first), isCompact),
@@ -330,7 +335,7 @@ export class StepTexts {
               : Priority.low,
       }
     })
-    const texts = atMost(
+    const texts = truncateList(
       effects.map(({ text }) => text),
       this.limits.effects,
     )
@@ -344,13 +349,13 @@ export class StepTexts {
       same.filter((one) => connection && one.connection === connection)
     // List a retransmitted TCP message once, as its first lost copy.
     const originals = same.filter((one) => (copiesOf(one).find(isDropped) ?? one) === one)
-    const fates = grouped(originals, (one) => {
+    const fates = groupBy(originals, (one) => {
       const { arrival, sentAt } = one
       if (arrival?.kind !== 'drop') return ''
       const later = copiesOf(one).every(isDropped) ? '' : ', then retransmitted'
       return isCompact && !first.isOfProgram
         ? ' (lost)'
-        : ` (${lostText(arrival, this.timeAfter(sentAt, arrival.at))}${later})`
+        : ` (${describeDrop(arrival, this.timeAfter(sentAt, arrival.at))}${later})`
     })
     const [fate] = fates.keys()
     // These descriptions already are verb phrases, so they need no "sends".
@@ -372,13 +377,15 @@ export class StepTexts {
 const isDropped = ({ arrival }: Message): boolean => arrival?.kind === 'drop'
 
 const isSameChange = (a: Change, b: Change): boolean =>
-  b.isOnDisk === true && plain([a.kind, a.from, a.to], OF_ERROR) === plain([b.kind, b.from, b.to], OF_ERROR)
+  b.isOnDisk === true &&
+  formatPlain([a.kind, a.from, a.to], MAX_ERROR_LENGTH) ===
+    formatPlain([b.kind, b.from, b.to], MAX_ERROR_LENGTH)
 
 /** Truncates each protocol frame of a chunk separately. It cuts the middle, because a statement's parameters are at the end. */
 function shortenFrames(text: string, most: number): string {
   if (text.length <= most) return text
-  const frames = atMost(text.split('; '), MAX_FRAMES)
-  const length = Math.max(OF_PROGRAM / frames.length, OF_PROGRAM / 2)
+  const frames = truncateList(text.split('; '), MAX_FRAMES)
+  const length = Math.max(MAX_MESSAGE_LENGTH / frames.length, MAX_MESSAGE_LENGTH / 2)
   const shorten = (frame: string): string =>
     frame.length <= length ? frame : `${frame.slice(0, length * 0.6)} … ${frame.slice(-length * 0.4)}`
   return frames.map(shorten).join('; ')

@@ -1,26 +1,26 @@
 import type { Trace, TraceEvent } from '../../../engine/trace/index.js'
 import type { ProcessLog, ProcessSnapshot } from '../../../engine/trace/process-log.js'
-import { isOfConnection } from '../messages.js'
-import { changesOf, isRecord } from './changes.js'
+import { isSocketMessage } from '../messages.js'
+import { diffValues, isRecord } from './changes.js'
 import { DiskContents, type Write } from './disk-contents.js'
 import { LogEntries } from './log-entries.js'
 import { PolicyNotes } from './policy-notes.js'
 import { StepMessages } from './step-messages.js'
 import type { Message, TraceStep } from './step-types.js'
-import { lossIn } from './write-text.js'
-import type { Wire } from '../trace-reader.js'
+import { findLostWrites } from './write-text.js'
+import type { DecodedTraffic } from '../trace-reader.js'
 import { getStorageLabel } from '../../../engine/kernel/storage-event.js'
 import { isZeroDelayTimer } from '../timer-names.js'
 
 export type { Message, TraceStep }
 
 /** The kinds of events that are part of the step that has caused them. */
-const EFFECTS = new Set<TraceEvent['kind']>(['send', 'write', 'flush', 'note', 'log', 'complete'])
+const EFFECT_KINDS = new Set<TraceEvent['kind']>(['send', 'write', 'flush', 'note', 'log', 'complete'])
 /** The kinds of events in which no handler runs. */
-const FAULTS = new Set<TraceEvent['kind']>(['fault', 'crash', 'exit', 'pause', 'resume'])
+const FAULT_KINDS = new Set<TraceEvent['kind']>(['fault', 'crash', 'exit', 'pause', 'resume'])
 
 /** Output within this time after a step begins still belongs to it, because a process may be computing or waiting for its disk. */
-const SOON = 20
+const MAX_STEP_DURATION_MS = 20
 
 /** Matches the notes that reports hide: internal notes for seedbed's checks, and notes of SQL servers that duplicate their messages. */
 const REDUNDANT_NOTE = /^seedbed\/|^(?:postgres|mysql)\/(?:statement|waits|committed)$/
@@ -29,11 +29,11 @@ const REDUNDANT_NOTE = /^seedbed\/|^(?:postgres|mysql)\/(?:statement|waits|commi
 const DEVICE_NOTE = /^seedbed\/(?:acknowledged|state)$/
 
 /** The name of the timer that starts the code of a member. */
-export const MEMBER_START = 'to start'
+export const MEMBER_START_TIMER = 'to start'
 
 /** Returns whether a timer is internal: it resumes a hosted program without delay, or starts a cluster member. */
 const isInternalTimer = (name: unknown, cause: TraceStep | undefined): boolean =>
-  isZeroDelayTimer(name) || (name === MEMBER_START && cause?.event.kind === 'start')
+  isZeroDelayTimer(name) || (name === MEMBER_START_TIMER && cause?.event.kind === 'start')
 
 /** Divides the events of a run into steps. */
 export class Steps {
@@ -75,7 +75,7 @@ export class Steps {
 
   constructor(
     private readonly trace: Trace,
-    private readonly wire: Wire,
+    private readonly wire: DecodedTraffic,
     hasPlannedSplits = false,
   ) {
     this.logs = new LogEntries(trace)
@@ -83,7 +83,7 @@ export class Steps {
     this.serverIds = trace.processes.servers
     this.servers = new Set(trace.formats.keys())
     for (const { kind, node, payload } of trace)
-      if (kind === 'send' && isOfConnection(payload)) this.hosts.add(node)
+      if (kind === 'send' && isSocketMessage(payload)) this.hosts.add(node)
     this.messages = new StepMessages(trace, wire, this.ofEvent, hasPlannedSplits)
     this.withFields = new Set(trace.processes.snapshots.map(({ node }) => node))
     this.facts = trace.gaps.length === 0 ? trace.processes : undefined
@@ -133,9 +133,9 @@ export class Steps {
     if (kind === 'drop' || this.trace.processes.grader.includes(node!))
       return void ((kind === 'deliver' || kind === 'drop') && this.messages.arrive(event))
     const cause = this.ofEvent[event.cause ?? -1]
-    this.ofEvent[id] = EFFECTS.has(kind)
+    this.ofEvent[id] = EFFECT_KINDS.has(kind)
       ? this.addEffect(event, cause)
-      : FAULTS.has(kind)
+      : FAULT_KINDS.has(kind)
         ? this.addFault(event, cause)
         : this.addTrigger(event, cause)
   }
@@ -148,7 +148,7 @@ export class Steps {
       readonly fault?: string
     }
     // After a lost write, the last recorded content is no longer that of the disk.
-    if (lossIn(event, this.trace)) this.disks.forget(node)
+    if (findLostWrites(event, this.trace)) this.disks.forget(node)
     else if (kind === 'crash' || fault === 'disk-slow' || fault === 'disk-full') {
       const key = JSON.stringify([at, { ...(payload as object), node: '' }])
       const first = this.firstFaults.get(key)
@@ -176,7 +176,7 @@ export class Steps {
     if (step !== this.last.get(node) || (kind === 'deliver' && peer !== node)) return false
     // A cluster member's initial state belongs to its start step, even if it appears slightly later.
     const isStarting = step.event.kind === 'start' && step.fields === undefined
-    return at - step.event.at <= (isStarting ? SOON : 0)
+    return at - step.event.at <= (isStarting ? MAX_STEP_DURATION_MS : 0)
   }
 
   /** Returns the step of an event that has a visible effect. If the event was deferred, creates its step now. */
@@ -286,7 +286,7 @@ export class Steps {
     const { id, kind, payload } = event
     if (kind === 'flush' || this.facts?.$interruptions.unfinished.has(id)) return cause
     if (kind === 'write') return this.write(event, cause)
-    if (kind === 'send' && isOfConnection(payload)) return this.sendOnSocket(event, cause)
+    if (kind === 'send' && isSocketMessage(payload)) return this.sendOnSocket(event, cause)
     const step = this.ownerOf(event, cause)
     return step && this.addOutput(event, step)
   }
@@ -310,7 +310,7 @@ export class Steps {
     const last = this.last.get(event.node)
     const step = own?.event.node === event.node ? own : last
     const isReport = event.kind === 'log' || (event.kind === 'note' && !this.isRedundant(event))
-    if (!isReport || (step !== undefined && event.at - step.event.at <= SOON)) return step
+    if (!isReport || (step !== undefined && event.at - step.event.at <= MAX_STEP_DURATION_MS)) return step
     return last?.event.at === event.at ? last : this.begin(event, cause)
   }
 
@@ -343,6 +343,6 @@ export class Steps {
     if (step.fields === undefined) this.fieldsBefore.set(node, before)
     step.fields = fields
     const from = this.fieldsBefore.get(node)
-    if (from !== undefined) step.changes = changesOf(from, fields)
+    if (from !== undefined) step.changes = diffValues(from, fields)
   }
 }

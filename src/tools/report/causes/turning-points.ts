@@ -3,18 +3,18 @@ import { toOrdinal } from '../../../engine/faults/kinds/links.js'
 import type { Plan, run as runOnce, RunResult } from '../../../runs/run/index.js'
 import type { Mutant, Scenario } from '../../../runs/scenario/index.js'
 import { createViolationMatcher } from '../../../runs/search/shrink/same-violation.js'
-import { wrapped } from '../text/width.js'
-import { brief, grouped, plain } from '../values.js'
+import { wrapWithIndent } from '../text/width.js'
+import { abbreviate, groupBy, formatPlain } from '../values.js'
 import type { Change } from './changes.js'
-import { explain, type Explanation, stepsOf } from './explanation.js'
-import { clockFields, kindOf } from './step-kinds.js'
-import { StepTexts } from './step-text.js'
+import { explainRun, type Explanation, splitIntoSteps } from './explanation.js'
+import { detectClockFields, getMessageKind } from './step-kinds.js'
+import { StepFormatter } from './step-text.js'
 import type { TraceStep, Steps } from './steps.js'
 
 /** The maximum number of reruns, one per removed fault. A plan with more faults is not shrunk enough for them to be informative. */
-const MOST = 12
+const MAX_EXPERIMENTS = 12
 /** The maximum number of characters for the effects of a step. */
-const OF_EFFECTS = 100
+const MAX_EFFECTS_LENGTH = 100
 
 /** The plan of a failure with one fault, delay, split or loss removed. */
 interface Experiment {
@@ -28,14 +28,15 @@ interface Experiment {
  *
  * @param run - the `run` export of `seedbed`. The command is bundled separately, and a second copy of the kernel would throw errors of other classes
  */
-export async function turningPoints(
+export async function describeFaultRemovals(
   result: RunResult,
   { scenario, mutant }: { readonly scenario: Scenario; readonly mutant?: Mutant | undefined },
   width: number,
   run: typeof runOnce,
 ): Promise<string[]> {
-  const experiments = experimentsOf(result.plan)
-  const failing = experiments.length > 0 && experiments.length <= MOST ? explain(result) : undefined
+  const experiments = listExperiments(result.plan)
+  const failing =
+    experiments.length > 0 && experiments.length <= MAX_EXPERIMENTS ? explainRun(result) : undefined
   if (failing === undefined) return []
   const { seed, parameters } = result
   const options = {
@@ -52,13 +53,15 @@ export async function turningPoints(
     const other = await run(scenario, { ...options, plan }).catch(() => undefined)
     if (other === undefined) continue
     const outcome =
-      other.verdict === 'pass' ? `the run passes; ${parting(failing, other)}` : otherVerdict(other, result)
-    lines.push(...wrapped('', `${without}: ${outcome}`, width))
+      other.verdict === 'pass'
+        ? `the run passes; ${describeDivergence(failing, other)}`
+        : describeNonPassingRun(other, result)
+    lines.push(...wrapWithIndent('', `${without}: ${outcome}`, width))
   }
   return lines
 }
 
-function experimentsOf(plan: Plan): Experiment[] {
+function listExperiments(plan: Plan): Experiment[] {
   const { faults, delays = [], losses = [], splits = [] } = plan
   const message = ({ link, n }: { link: string; n: number }): string =>
     `the ${toOrdinal(n + 1)} message from ${link.replace('>', ' to ')}`
@@ -84,68 +87,70 @@ function experimentsOf(plan: Plan): Experiment[] {
   ]
 }
 
-function otherVerdict({ violations }: RunResult, { violations: [own], plan }: RunResult): string {
+function describeNonPassingRun({ violations }: RunResult, { violations: [own], plan }: RunResult): string {
   if (violations.length === 0) return 'the run is undecided'
   if (violations.some(createViolationMatcher(own, plan.operations))) return 'the run still fails'
   const [{ check, message }] = violations
-  return `the run violates ${check}${check === own.check ? ` in another way: ${brief(message, OF_EFFECTS)}` : ''}`
+  return `the run violates ${check}${check === own.check ? ` in another way: ${abbreviate(message, MAX_EFFECTS_LENGTH)}` : ''}`
 }
 
 /** Describes the first step with an effect in which a passing run differs from the failing one. */
-function parting(failing: Explanation, passing: RunResult): string {
-  const other = stepsOf(passing)
-  const isOtherClock = clockFields(other.run.all)
+function describeDivergence(failing: Explanation, passing: RunResult): string {
+  const other = splitIntoSteps(passing)
+  const isOtherClock = detectClockFields(other.run.all)
   const isClock = (change: Change): boolean => failing.isClock(change) || isOtherClock(change)
   const end = failing.past.ends.at(-1)?.event.at ?? Infinity
   const firstAmong = (
-    select: (steps: Steps) => Map<string | undefined, Effect[]>,
+    select: (steps: Steps) => Map<string | undefined, KeyedStep[]>,
   ): Difference | undefined => {
     const [here, there] = [failing.run, other.run].map(select)
     return [...new Set([...here.keys(), ...there.keys()])]
-      .flatMap((node) => firstDifference(here.get(node) ?? [], there.get(node) ?? []) ?? [])
+      .flatMap((node) => findFirstDifference(here.get(node) ?? [], there.get(node) ?? []) ?? [])
       .filter(({ step }) => step.event.at <= end)
       .sort((a, b) => a.step.event.at - b.step.event.at)
       .at(0)
   }
   // Fall back to comparing all received messages, because state on disk or in a closure shows no field changes.
-  const first = firstAmong((steps) => effectsIn(steps, isClock)) ?? firstAmong(arrivalsIn)
+  const first = firstAmong((steps) => groupEffectsByNode(steps, isClock)) ?? firstAmong(groupArrivalsByNode)
   if (first === undefined)
     return 'until the time of the violation, the same kinds of messages arrive in the same order'
   const { step, isOnlyFailing, before } = first
   // Include the failing run's steps, so that truncated values keep the fields that differ from them.
-  const texts = new StepTexts({ ...other, isClock, isLate: () => false }, [...failing.shown, step])
+  const texts = new StepFormatter({ ...other, isClock, isLate: () => false }, [...failing.shown, step])
   const when = `at ${Math.round(step.event.at)} ms`
-  if (isOnlyFailing) return `${step.event.node} does not get ${arrivalText(step, texts)} ${when}`
-  const order = before === undefined ? '' : `, before ${arrivalText(before, texts)}`
+  if (isOnlyFailing) return `${step.event.node} does not get ${describeArrival(step, texts)} ${when}`
+  const order = before === undefined ? '' : `, before ${describeArrival(before, texts)}`
   const effects = texts.effects({ ...step, writes: [], sent: step.sent.filter(({ isAnswer }) => isAnswer) })
-  const gets = `${step.event.node} gets ${arrivalText(step, texts)} ${when}${order}`
-  return effects === '' ? gets : `${gets} ⇒ ${brief(effects, OF_EFFECTS)}`
+  const gets = `${step.event.node} gets ${describeArrival(step, texts)} ${when}${order}`
+  return effects === '' ? gets : `${gets} ⇒ ${abbreviate(effects, MAX_EFFECTS_LENGTH)}`
 }
 
-function arrivalText(step: TraceStep, texts: StepTexts): string {
+function describeArrival(step: TraceStep, texts: StepFormatter): string {
   const { event, received } = step
   if (received !== undefined) return `${texts.message(received)} from ${event.peer}`
   return event.kind === 'timeout' ? `its ${texts.trigger(step)}` : `to "${texts.trigger(step)}"`
 }
 
 /** A step with a key that identifies its effect, regardless of its time. */
-interface Effect {
+interface KeyedStep {
   readonly step: TraceStep
   readonly key: string
 }
 
 /** Returns the steps with an effect, by node. */
-function effectsIn(
+function groupEffectsByNode(
   { all, servers }: Steps,
   isClock: (change: Change) => boolean,
-): Map<string | undefined, Effect[]> {
+): Map<string | undefined, KeyedStep[]> {
   const seen = new Set<string>()
   const effects = all.flatMap((step) => {
     const { event, received, changes, results, logs, operation } = step
     if (!['deliver', 'timeout', 'wake'].includes(event.kind) || received?.isClosing) return []
     const changed = changes.filter((change) => !isClock(change)).map(({ path, kind }) => `${path} ${kind}`)
-    const outcomes = results.map(({ kind, payload }) => (kind === 'complete' ? plain(payload, 200) : kind))
-    const key = plain([event.node, event.peer, received && kindOf(received), changed, outcomes])
+    const outcomes = results.map(({ kind, payload }) =>
+      kind === 'complete' ? formatPlain(payload, 200) : kind,
+    )
+    const key = formatPlain([event.node, event.peer, received && getMessageKind(received), changed, outcomes])
     // A hosted program's state is invisible, so compare its messages instead. Repeated background messages count once.
     const isGossip = servers.has(event.node) && servers.has(event.peer)
     const isRequest = received?.isOfProgram && !isGossip && (operation !== undefined || !seen.has(key))
@@ -153,15 +158,15 @@ function effectsIn(
     const isError = logs.some(({ severity }) => severity !== undefined)
     return changed.length + outcomes.length > 0 || isError || isRequest ? [{ step, key }] : []
   })
-  return grouped(effects, ({ step }) => step.event.node)
+  return groupBy(effects, ({ step }) => step.event.node)
 }
 
 /** Returns the steps in which a message arrives, by node. */
-function arrivalsIn({ all }: Steps): Map<string | undefined, Effect[]> {
+function groupArrivalsByNode({ all }: Steps): Map<string | undefined, KeyedStep[]> {
   const arrivals = all.flatMap((step) =>
-    step.received ? { step, key: `${step.event.peer} ${kindOf(step.received)}` } : [],
+    step.received ? { step, key: `${step.event.peer} ${getMessageKind(step.received)}` } : [],
   )
-  return grouped(arrivals, ({ step }) => step.event.node)
+  return groupBy(arrivals, ({ step }) => step.event.node)
 }
 
 /** The first step of a node at which the failing and the passing run diverge. */
@@ -172,7 +177,10 @@ interface Difference {
   readonly before?: TraceStep | undefined
 }
 
-function firstDifference(failing: readonly Effect[], passing: readonly Effect[]): Difference | undefined {
+function findFirstDifference(
+  failing: readonly KeyedStep[],
+  passing: readonly KeyedStep[],
+): Difference | undefined {
   let i = 0
   while (i < failing.length && failing[i].key === passing[i]?.key) i++
   const here = failing.at(i)?.step
@@ -180,7 +188,7 @@ function firstDifference(failing: readonly Effect[], passing: readonly Effect[])
   if (there === undefined || (here !== undefined && here.event.at < there.event.at))
     return here && { step: here, isOnlyFailing: true }
   const arrival = ({ event, received }: TraceStep): string =>
-    plain([event.peer, received?.name, received?.content], 400)
+    formatPlain([event.peer, received?.name, received?.content], 400)
   const comesLater =
     there.received && failing.slice(i + 1).some(({ step }) => arrival(step) === arrival(there))
   return { step: there, isOnlyFailing: false, before: comesLater ? here : undefined }

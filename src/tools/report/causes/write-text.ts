@@ -2,15 +2,15 @@ import type { LostWrite } from '../../../engine/kernel/disk.js'
 import { PREVIOUS_VALUE_KEY } from '../../../engine/kernel/shown-as.js'
 import type { Trace, TraceEvent } from '../../../engine/trace/index.js'
 import type { Loss } from '../../../engine/trace/interruptions.js'
-import { rounded } from '../values.js'
-import { atMost } from './change-text.js'
+import { roundMs } from '../values.js'
+import { truncateList } from './change-text.js'
 import { isRecord } from './changes.js'
 import { isStoreRecord, MEMBER_STORE } from './disk-contents.js'
 
-type Show = (value: unknown) => string
+type ValueFormatter = (value: unknown) => string
 
 /** Describes a call of a persisted store, or a change of a program's files. Returns undefined for other records. */
-export function describeRecord(file: string, record: unknown, show: Show): string | undefined {
+export function describeRecord(file: string, record: unknown, show: ValueFormatter): string | undefined {
   if (!isRecord(record)) return undefined
   const { method, given, bytes, size, to } = record
   if (typeof method === 'string' && Array.isArray(given)) return `${method}(${show(given).slice(1, -1)})`
@@ -23,7 +23,7 @@ export function describeRecord(file: string, record: unknown, show: Show): strin
   return `${show(record[verb])} (${verb === 'make' ? 'create' : verb}${to ? ` to ${show(to)}` : ''})`
 }
 
-function describeLostWrite({ file, kind, record }: LostWrite, show: Show): string {
+function describeLostWrite({ file, kind, record }: LostWrite, show: ValueFormatter): string {
   if (kind === 'truncate') return `${file} (truncate)`
   const isSingle =
     kind === 'replace' && Array.isArray(record) && (record.length === 1 || PREVIOUS_VALUE_KEY in record)
@@ -34,7 +34,7 @@ function describeLostWrite({ file, kind, record }: LostWrite, show: Show): strin
 }
 
 /** Returns the writes that are lost in a crash, in an exit, or by a fault that cuts the power after an exit. */
-export function lossIn({ kind, at, node, payload }: TraceEvent, trace: Trace): Loss | undefined {
+export function findLostWrites({ kind, at, node, payload }: TraceEvent, trace: Trace): Loss | undefined {
   const fault = Object(payload) as { readonly fault?: string; readonly node?: string }
   const isPowerCut = kind === 'fault' && (fault.fault === 'crash' || fault.fault === 'kill')
   return trace.processes.$interruptions.losses.get(`${kind} ${isPowerCut ? fault.node : node} ${at}`)
@@ -45,18 +45,18 @@ export function lossIn({ kind, at, node, payload }: TraceEvent, trace: Trace): L
  *
  * @param most - the maximum number of entries in each list
  */
-export function describeLoss(loss: Loss | undefined, show: Show, most: number): string {
+export function describeLoss(loss: Loss | undefined, show: ValueFormatter, most: number): string {
   const { unflushed = [], pending = [] } = loss ?? {}
   const list = (texts: readonly string[], one: string, many: string): string =>
     texts.length === 0
       ? ''
-      : `, and lost ${texts.length === 1 ? `a ${one}` : `${texts.length} ${many}`}: ${atMost(texts, most).join('; ')}`
+      : `, and lost ${texts.length === 1 ? `a ${one}` : `${texts.length} ${many}`}: ${truncateList(texts, most).join('; ')}`
   const partial = pending.flatMap(({ call }) => (typeof call === 'string' ? call : []))
   const whole = pending.flatMap(({ call, at }) =>
-    typeof call === 'string' ? [] : `${describeRecord('', call, show)}, begun at ${rounded(at)} ms`,
+    typeof call === 'string' ? [] : `${describeRecord('', call, show)}, begun at ${roundMs(at)} ms`,
   )
   return (
-    (partial.length === 0 ? '' : ` during ${atMost(partial, most).join(', ')}`) +
+    (partial.length === 0 ? '' : ` during ${truncateList(partial, most).join(', ')}`) +
     list(
       unflushed.map((write) => describeLostWrite(write, show)),
       'write that was not flushed',

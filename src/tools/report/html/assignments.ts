@@ -5,7 +5,7 @@ import type { RunResult } from '../../../runs/run/index.js'
 import type { OnStep } from '../../../runs/run/simulation-options.js'
 
 /** The minimum number of recent assignments to keep. The buffer is trimmed when it reaches twice this size. */
-const MOST = 10_000
+const MIN_KEPT_ASSIGNMENTS = 10_000
 
 /**
  * Records in a trace which source lines assigned each field of a process or cluster member. This needs setters, which could
@@ -24,8 +24,11 @@ export async function addAssignments(
   const watch = (process: object, field: string, first: unknown): void => {
     let value = first
     function set(next: unknown): void {
-      if (!Object.is(value, next) && writes.push({ event, field, stack: captureShortStack() }) > 2 * MOST)
-        writes.splice(0, MOST)
+      if (
+        !Object.is(value, next) &&
+        writes.push({ event, field, stack: captureShortStack() }) > 2 * MIN_KEPT_ASSIGNMENTS
+      )
+        writes.splice(0, MIN_KEPT_ASSIGNMENTS)
       value = next
     }
     Object.defineProperty(process, field, { get: () => value, set })

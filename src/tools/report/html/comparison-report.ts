@@ -7,9 +7,9 @@ import {
   type Wanted,
 } from '../../../runs/search/index.js'
 import type { Operation } from '../../../checks/history/index.js'
-import { plain } from '../values.js'
-import { escape } from './escape.js'
-import { counted, page } from './page.js'
+import { formatPlain } from '../values.js'
+import { escapeHtml } from './escape.js'
+import { formatCount, renderPage } from './page.js'
 
 /** One row of a comparison: a metric, with its value for each compared configuration. @public */
 export interface Measure {
@@ -17,7 +17,7 @@ export interface Measure {
   readonly cells: readonly string[]
 }
 
-const reaches: Readonly<Record<Reach, string>> = {
+const REACHABILITY_LABELS: Readonly<Record<Reach, string>> = {
   all: 'answered, all servers reached',
   majority: 'answered, majority reached',
   minority: 'answered, minority reached',
@@ -31,37 +31,37 @@ export function measuresOf({ sides }: Comparison): Measure[] {
   }
   return [
     ...(['all', 'majority', 'minority'] as const).flatMap((reach) =>
-      row(reaches[reach], (side) => answeredIn(side, reach)),
+      row(REACHABILITY_LABELS[reach], (side) => formatResponseRate(side, reach)),
     ),
-    ...row('consistency', strongest),
-    ...row('stale reads', outOfDate),
+    ...row('consistency', findStrongestLevel),
+    ...row('stale reads', formatStaleReadRate),
     ...row('messages per operation', ({ cost }) => cost?.messages.toFixed(1)),
-    ...row('time to answer', ({ cost }) => cost && `${rounded(cost.wait)} ms`),
+    ...row('time to answer', ({ cost }) => cost && `${formatThreeDigits(cost.wait)} ms`),
     ...(sides.every(({ passed, runs }) => passed === runs)
       ? []
       : row('runs passed', ({ passed, runs }) => `${passed} of ${runs}`)),
   ]
 }
 
-function answeredIn({ answered }: Side, reach: Reach): string | undefined {
+function formatResponseRate({ answered }: Side, reach: Reach): string | undefined {
   const of = answered[reach]
-  return of && percent(of.answered, of.wanted)
+  return of && formatPercent(of.answered, of.wanted)
 }
 
 /** Returns the strongest consistency level that all runs satisfied. */
-function strongest({ levels }: Side): string | undefined {
+function findStrongestLevel({ levels }: Side): string | undefined {
   if (Object.keys(levels).length === 0) return undefined
   const level = consistencyLevels.find((one) => levels[one]?.kept === levels[one]?.judged && levels[one])
   return level ?? 'none'
 }
 
-function outOfDate({ reads, stale }: Side): string | undefined {
+function formatStaleReadRate({ reads, stale }: Side): string | undefined {
   if (reads === 0) return undefined
-  return stale.length === 0 ? 'none' : percent(stale.length, reads)
+  return stale.length === 0 ? 'none' : formatPercent(stale.length, reads)
 }
 
 /** Formats a percentage. It is `0 %` or `100 %` only if the share is exactly that. */
-function percent(part: number, whole: number): string {
+function formatPercent(part: number, whole: number): string {
   const share = (100 * part) / whole
   const digits = share > 0 && share < 100 && (share < 1 || share > 99) ? 1 : 0
   const text = share.toFixed(digits)
@@ -70,40 +70,44 @@ function percent(part: number, whole: number): string {
 }
 
 /** Formats a time in ms with at most three significant digits. */
-const rounded = (ms: number): string => String(Number(ms.toPrecision(3)))
+const formatThreeDigits = (ms: number): string => String(Number(ms.toPrecision(3)))
 
 /** Above this share of timed-out operations, the report lists availability as a disadvantage. */
-const MISSED = 0.1
+const MAX_UNANSWERED_SHARE = 0.1
 
 /** Describes the disadvantages of each side. @public */
 export function givenUp({ sides, within }: Comparison): string[] {
   return sides.map((side) => {
-    const lost = [...answersMissed(side, within), ...consistencyLost(side), ...promisesBroken(side)]
+    const lost = [
+      ...describeLostAvailability(side, within),
+      ...describeLostConsistency(side),
+      ...describeViolatedChecks(side),
+    ]
     return lost.length === 0 ? 'gives up nothing that these runs show' : `gives up ${lost.join(', and ')}`
   })
 }
 
-const where: Readonly<Record<Reach, string>> = {
+const REACHABILITY_PHRASES: Readonly<Record<Reach, string>> = {
   minority: 'where clients reach only a minority of the servers',
   majority: 'while a minority of the servers is cut off',
   all: 'while nothing is cut off',
 }
 
-function answersMissed({ answered }: Side, within: number): string[] {
+function describeLostAvailability({ answered }: Side, within: number): string[] {
   for (const reach of ['minority', 'majority', 'all'] as const) {
     const { wanted, answered: had } = answered[reach] ?? { wanted: 0, answered: 0 }
-    if (wanted - had <= MISSED * wanted) continue
+    if (wanted - had <= MAX_UNANSWERED_SHARE * wanted) continue
     const missed =
-      had === 0 ? 'none come' : `${percent(wanted - had, wanted)} do not come within ${within} ms`
-    return [`answers: ${missed} ${where[reach]}`]
+      had === 0 ? 'none come' : `${formatPercent(wanted - had, wanted)} do not come within ${within} ms`
+    return [`answers: ${missed} ${REACHABILITY_PHRASES[reach]}`]
   }
   return []
 }
 
-function consistencyLost({ reads, stale, levels }: Side): string[] {
+function describeLostConsistency({ reads, stale, levels }: Side): string[] {
   if (stale.length > 0)
     return [
-      `consistency: ${percent(stale.length, reads)} of all reads are stale, by up to ${seconds(stale.at(-1)!)}`,
+      `consistency: ${formatPercent(stale.length, reads)} of all reads are stale, by up to ${formatDuration(stale.at(-1)!)}`,
     ]
   for (const level of consistencyLevels) {
     const { kept, judged } = levels[level] ?? { kept: 0, judged: 0 }
@@ -113,18 +117,19 @@ function consistencyLost({ reads, stale, levels }: Side): string[] {
 }
 
 /** Returns the violated checks, the one with the most runs first. */
-function promisesBroken({ violated, runs }: Side): string[] {
+function describeViolatedChecks({ violated, runs }: Side): string[] {
   return Object.entries(violated)
     .sort(([, a], [, b]) => b - a)
     .map(([check, times]) => `${check}: violated in ${times} of ${runs} runs`)
 }
 
-const seconds = (ms: number): string => (ms < 1000 ? `${rounded(ms)} ms` : `${rounded(ms / 1000)} s`)
+const formatDuration = (ms: number): string =>
+  ms < 1000 ? `${formatThreeDigits(ms)} ms` : `${formatThreeDigits(ms / 1000)} s`
 
 const WIDTH = 620
 const MARGIN = 34
-const LANE = 26
-const TOP = 20
+const LANE_HEIGHT = 26
+const TOP_MARGIN = 20
 
 /**
  * Returns the report of a comparison as a page in one file. It contains the table, and the results of the clients on each side for the same
@@ -136,30 +141,30 @@ export function comparisonReport(found: Comparison): string {
   const words = givenUp(found)
   const pictures = sides.map(
     ({ value, shown: run }, i) =>
-      `<div><h3>${escape(String(value))}</h3><p class="sub">${escape(words[i])}</p><div class="card">${history(run)}</div></div>`,
+      `<div><h3>${escapeHtml(String(value))}</h3><p class="sub">${escapeHtml(words[i])}</p><div class="card">${renderClientTimeline(run)}</div></div>`,
   )
-  const body = `<h1>${escape(scenario)} by ${escape(by)}</h1>
-<p class="sub">${counted(seeds, 'seed')} on each side, from seed ${from}; an answer counts within ${within} ms</p>
-${tableOf(found)}
+  const body = `<h1>${escapeHtml(scenario)} by ${escapeHtml(by)}</h1>
+<p class="sub">${formatCount(seeds, 'seed')} on each side, from seed ${from}; an answer counts within ${within} ms</p>
+${renderComparisonTable(found)}
 <h2>What clients met in seed ${shown.seed}</h2>
 <p class="sub legend"><span><i style="background:var(--good)"></i>answered in time</span><span><i style="background:var(--unsure)"></i>no answer in time</span><span><i style="background:var(--bad)"></i>read what was out of date</span><span><i style="background:var(--cut)"></i>partition</span></p>
 <div class="columns">${pictures.join('')}</div>`
-  return page(`${scenario} by ${by}`, body)
+  return renderPage(`${scenario} by ${by}`, body)
 }
 
-function tableOf(found: Comparison): string {
-  const head = found.sides.map(({ value }) => `<th>${escape(String(value))}</th>`).join('')
+function renderComparisonTable(found: Comparison): string {
+  const head = found.sides.map(({ value }) => `<th>${escapeHtml(String(value))}</th>`).join('')
   const rows = measuresOf(found).map(
     ({ name, cells }) =>
-      `<tr><td>${escape(name)}</td>${cells.map((cell) => `<td>${escape(cell)}</td>`).join('')}</tr>`,
+      `<tr><td>${escapeHtml(name)}</td>${cells.map((cell) => `<td>${escapeHtml(cell)}</td>`).join('')}</tr>`,
   )
   return `<div class="card" style="margin-top:20px"><table><tr><th></th>${head}</tr>${rows.join('')}</table></div>`
 }
 
 /** Draws one lane for each client, with a mark at the planned time of each operation. */
-function history({ wanted, cuts, duration }: RunMeasures): string {
+function renderClientTimeline({ wanted, cuts, duration }: RunMeasures): string {
   const clients = [...new Set(wanted.map(({ client }) => client))].sort()
-  const height = TOP + clients.length * LANE
+  const height = TOP_MARGIN + clients.length * LANE_HEIGHT
   const x = (at: number): number => MARGIN + ((WIDTH - MARGIN - 4) * at) / duration
   const bands = cuts.map(
     ({ from, to }) =>
@@ -170,25 +175,27 @@ function history({ wanted, cuts, duration }: RunMeasures): string {
       `<text class="time" x="${x(at).toFixed(1)}" y="12" ${i === 0 ? '' : `style="text-anchor:${i === 4 ? 'end' : 'middle'}"`}>${at / 1000} s</text>`,
   )
   const lanes = clients.map((client, i) => {
-    const y = TOP + i * LANE + LANE / 2
-    const marks = wanted.filter((one) => one.client === client).map((one) => mark(one, x(one.at), y))
-    return `<text x="4" y="${y + 4}">${escape(client)}</text><line class="lane" x1="${MARGIN}" x2="${WIDTH - 4}" y1="${y}" y2="${y}"/>${marks.join('')}`
+    const y = TOP_MARGIN + i * LANE_HEIGHT + LANE_HEIGHT / 2
+    const marks = wanted
+      .filter((one) => one.client === client)
+      .map((one) => renderOperationMark(one, x(one.at), y))
+    return `<text x="4" y="${y + 4}">${escapeHtml(client)}</text><line class="lane" x1="${MARGIN}" x2="${WIDTH - 4}" y1="${y}" y2="${y}"/>${marks.join('')}`
   })
   return `<svg viewBox="0 0 ${WIDTH} ${height}" role="img" aria-label="what clients met">${bands.join('')}${times.join('')}${lanes.join('')}</svg>`
 }
 
-function mark(one: Wanted, x: number, y: number): string {
+function renderOperationMark(one: Wanted, x: number, y: number): string {
   const { behind, inTime, operation } = one
   const colour = behind !== undefined ? 'bad' : inTime ? 'good' : 'unsure'
-  return `<rect x="${(x - 1.5).toFixed(1)}" y="${y - 8}" width="3" height="16" fill="var(--${colour})"><title>${escape(describeResult(one, operation))}</title></rect>`
+  return `<rect x="${(x - 1.5).toFixed(1)}" y="${y - 8}" width="3" height="16" fill="var(--${colour})"><title>${escapeHtml(describeResult(one, operation))}</title></rect>`
 }
 
 function describeResult({ at, behind }: Wanted, operation: Wanted['operation']): string {
   if (operation === undefined) return `${at} ms: never asked, the client was busy`
   const { input, output, outcome, completed } = operation as Operation<unknown, unknown>
-  const ended = outcome === 'ok' ? `→ ${plain(output, 60)} at ${completed} ms` : 'no answer'
+  const ended = outcome === 'ok' ? `→ ${formatPlain(output, 60)} at ${completed} ms` : 'no answer'
   const late = behind === undefined ? '' : `, out of date by ${Math.round(behind)} ms`
-  return `${at} ms: ${plain(input, 60)} ${ended}${late}`
+  return `${at} ms: ${formatPlain(input, 60)} ${ended}${late}`
 }
 
 /** The worst outcome of a client's operations in a time interval. @public */
@@ -200,7 +207,7 @@ export interface Lane {
   readonly met: readonly Met[]
 }
 
-const order: readonly Met[] = ['nothing', 'answered', 'unanswered', 'stale']
+const OUTCOMES_BY_SEVERITY: readonly Met[] = ['nothing', 'answered', 'unanswered', 'stale']
 
 /** Returns the results of each client in a number of equal periods. @public */
 export function lanesOf({ wanted, duration }: RunMeasures, stretches: number): Lane[] {
@@ -210,7 +217,7 @@ export function lanesOf({ wanted, duration }: RunMeasures, stretches: number): L
     lanes.set(client, met)
     const now: Met = behind !== undefined ? 'stale' : inTime ? 'answered' : 'unanswered'
     const stretch = Math.min(stretches - 1, Math.floor((at / duration) * stretches))
-    if (order.indexOf(now) > order.indexOf(met[stretch])) met[stretch] = now
+    if (OUTCOMES_BY_SEVERITY.indexOf(now) > OUTCOMES_BY_SEVERITY.indexOf(met[stretch])) met[stretch] = now
   }
   return [...lanes].sort(([a], [b]) => (a < b ? -1 : 1)).map(([client, met]) => ({ client, met }))
 }

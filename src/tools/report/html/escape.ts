@@ -7,6 +7,6 @@ const entities: Record<string, string> = {
 }
 
 /** Escapes text for HTML and its attributes. */
-export function escape(text: string): string {
+export function escapeHtml(text: string): string {
   return text.replace(/[&<>"']/g, (character) => entities[character])
 }

@@ -1,17 +1,17 @@
 import { formatCount } from '../../../engine/input/format-count.js'
-import { brief, nearest } from '../values.js'
-import { time } from './numbers.js'
-import type { Story } from './story-data.js'
+import { abbreviate, selectNearest } from '../values.js'
+import { formatMs } from './numbers.js'
+import type { DiagramData } from './story-data.js'
 
-export type Steps = Pick<Story, 'steps' | 'omitted' | 'chain' | 'decisive'>
+export type DiagramSteps = Pick<DiagramData, 'steps' | 'omitted' | 'chain' | 'decisive'>
 
-const MAX_EVENTFUL = 12
+const MAX_NOTABLE_EVENTS = 12
 
 /**
  * Lists the events to show for a run without a violation: the faults, crashes and elections nearest to the selected time, and
  * the operations if there are few.
  */
-export function eventfulSteps(story: Omit<Story, keyof Steps>): Steps {
+export function listNotableEvents(story: Omit<DiagramData, keyof DiagramSteps>): DiagramSteps {
   const { nodes, faults, marks, spans, operations, end, asked, moment } = story
   const isPlanned = (at: number, node: string): boolean =>
     faults.some((fault) => fault.from === at && fault.nodes.includes(node) && /^crash/.test(fault.text))
@@ -22,21 +22,23 @@ export function eventfulSteps(story: Omit<Story, keyof Steps>): Steps {
   })
   const all = [
     ...faults.map(({ from, to, text }) =>
-      row(from, -1, to > from && to < end ? `${text}, until ${time(to)}` : text),
+      row(from, -1, to > from && to < end ? `${text}, until ${formatMs(to)}` : text),
     ),
     ...marks
       .filter(({ kind, at, node }) => (kind === 'crash' && !isPlanned(at, nodes[node])) || kind === 'start')
       .map(({ at, node, text }) => row(at, node, text)),
     ...spans
       .filter(({ kind }) => kind === 'leads')
-      .map(({ from, node, text }) => row(from, node, `becomes ${brief(text, 40)}`)),
+      .map(({ from, node, text }) => row(from, node, `becomes ${abbreviate(text, 40)}`)),
     ...operations
-      .filter(({ probe }) => asked <= MAX_EVENTFUL && probe !== true)
+      .filter(({ probe }) => asked <= MAX_NOTABLE_EVENTS && probe !== true)
       .map(({ from, to, node, text }) =>
         row(from, node, to === undefined ? `${text}, never answered` : text),
       ),
   ]
-  const steps = nearest(all, MAX_EVENTFUL, ({ at }) => Math.abs(at - moment)).toSorted((a, b) => a.at - b.at)
+  const steps = selectNearest(all, MAX_NOTABLE_EVENTS, ({ at }) => Math.abs(at - moment)).toSorted(
+    (a, b) => a.at - b.at,
+  )
   const left = all.length - steps.length
   const omitted = `The picture has ${formatCount(left, 'more event')} of these kinds.`
   return { steps, ...(left > 0 && { omitted }), chain: [], decisive: [] }

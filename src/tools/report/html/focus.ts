@@ -1,8 +1,8 @@
 import type { Violation } from '../../../checks/check/index.js'
 import type { RunResult } from '../../../runs/run/index.js'
 import type { StateWindow } from '../../../engine/trace/index.js'
-import { stallOf } from './stall.js'
-import { namedOperations, nodeOf } from '../operations.js'
+import { parseStall } from './stall.js'
+import { findCitedOperations, getClientNode } from '../operations.js'
 
 /**
  * Returns the part of a run that its report shows first, in ms: the time before the violation. Pass it as `states` to `run` to record the
@@ -18,12 +18,16 @@ import { namedOperations, nodeOf } from '../operations.js'
  * @public
  */
 export function focusOf(result: RunResult, around?: number): StateWindow {
-  if (around !== undefined) return focusAt(result, around, true)
+  if (around !== undefined) return getFocusWindow(result, around, true)
   const { violations, history, virtualMs: end, plan } = result
   const [violation] = violations
   if (violation !== undefined)
-    return focusAt(result, violatingOperations(violation, history, end).at, stallOf(violation) !== undefined)
-  return busiestPart(
+    return getFocusWindow(
+      result,
+      locateViolation(violation, history, end).at,
+      parseStall(violation) !== undefined,
+    )
+  return findBusiestWindow(
     result,
     plan.faults.map((fault) => fault.at),
   )
@@ -47,12 +51,12 @@ export function momentsOf(result: RunResult, around?: number): number[] {
     const { from, to } = focusOf(result)
     return [(from + to) / 2]
   }
-  const { at } = violatingOperations(violation, history, end)
-  const waiting = stallOf(violation)?.waiting ?? []
+  const { at } = locateViolation(violation, history, end)
+  const waiting = parseStall(violation)?.waiting ?? []
   const unanswered = history.filter(
-    ({ process, outcome }) => outcome === undefined && waiting.includes(nodeOf(process)),
+    ({ process, outcome }) => outcome === undefined && waiting.includes(getClientNode(process)),
   )
-  const asked = [...namedOperations(history, violation), ...unanswered].map(({ invoked }) => invoked)
+  const asked = [...findCitedOperations(history, violation), ...unanswered].map(({ invoked }) => invoked)
   return [at, ...asked.slice(-MAX_MOMENTS + 1)]
 }
 
@@ -60,52 +64,52 @@ export function momentsOf(result: RunResult, around?: number): number[] {
  * Returns the time and node of a violation. If it has no time, uses the start of the stall, or else the end of the last cited
  * operation. Without either, it uses the start of the first unanswered request, because the cause precedes the end of the run.
  */
-export function violatingOperations(
+export function locateViolation(
   violation: Violation,
   history: RunResult['history'],
   end: number,
 ): { at: number; node?: string } {
   const { at, node } = violation
   if (at !== undefined) return { at, ...(node !== undefined && { node }) }
-  const stall = stallOf(violation)
+  const stall = parseStall(violation)
   if (stall !== undefined) return { at: stall.from }
   const ended = ({ completed, invoked }: RunResult['history'][number]): number => completed ?? invoked
-  const last = [...namedOperations(history, violation)].sort((a, b) => ended(a) - ended(b)).at(-1)
+  const last = [...findCitedOperations(history, violation)].sort((a, b) => ended(a) - ended(b)).at(-1)
   if (last === undefined) {
     const waiting = history.filter(({ outcome }) => outcome === undefined).map(({ invoked }) => invoked)
     return { at: Math.min(end, ...waiting) }
   }
-  return { at: ended(last), node: nodeOf(last.process) }
+  return { at: ended(last), node: getClientNode(last.process) }
 }
 
-type Length = Pick<RunResult, 'virtualMs' | 'events'>
+type RunLength = Pick<RunResult, 'virtualMs' | 'events'>
 
-const WIDEST_FOCUS = 2_000
+const MAX_FOCUS_MS = 2_000
 /** The initial time window is narrowed until it contains at most this many events on average. */
-const MAX_IN_FOCUS = 20_000
+const MAX_FOCUS_EVENTS = 20_000
 /** Extends the time axis, so that the last events are not at the edge of the diagram. */
-const MARGIN = 1.03
+const END_MARGIN_FACTOR = 1.03
 
 /** Returns the time around a violation: mostly before it, and for a stall also after it. */
-export function focusAt(run: Length, at: number, stalled = false): StateWindow {
-  const width = widthIn(run)
-  return within(at - width * (stalled ? 0.5 : 0.8), width, run.virtualMs * MARGIN)
+export function getFocusWindow(run: RunLength, at: number, stalled = false): StateWindow {
+  const width = getFocusWidth(run)
+  return clampWindow(at - width * (stalled ? 0.5 : 0.8), width, run.virtualMs * END_MARGIN_FACTOR)
 }
 
 /** Returns the time window with the most faults and crashes. */
-function busiestPart(run: Length, moments: readonly number[]): StateWindow {
-  const width = widthIn(run)
+function findBusiestWindow(run: RunLength, moments: readonly number[]): StateWindow {
+  const width = getFocusWidth(run)
   const near = (from: number): number =>
     moments.filter((moment) => moment >= from && moment < from + width * 0.7).length
   const best = moments.reduce((a, b) => (near(b) > near(a) ? b : a), 0)
-  return within(best - width * 0.2, width, run.virtualMs * MARGIN)
+  return clampWindow(best - width * 0.2, width, run.virtualMs * END_MARGIN_FACTOR)
 }
 
-function widthIn({ virtualMs: end, events }: Length): number {
-  return Math.min(WIDEST_FOCUS, end * MARGIN, (end * MAX_IN_FOCUS) / Math.max(1, events))
+function getFocusWidth({ virtualMs: end, events }: RunLength): number {
+  return Math.min(MAX_FOCUS_MS, end * END_MARGIN_FACTOR, (end * MAX_FOCUS_EVENTS) / Math.max(1, events))
 }
 
-function within(start: number, width: number, end: number): StateWindow {
+function clampWindow(start: number, width: number, end: number): StateWindow {
   const from = Math.max(0, Math.min(start, end - width))
   return { from, to: from + width }
 }

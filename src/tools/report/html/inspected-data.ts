@@ -1,7 +1,7 @@
 /** The data of the inspector, as plain data. Steps, files and texts are referred to by their indexes. */
 
 /** A line of the user's code. */
-export type Place = readonly [file: number, line: number]
+export type SourceLocation = readonly [file: number, line: number]
 
 /** A state path, such as `log[3]`, and the index of its new value in `texts`. Without an index, the path was deleted. */
 export type InspectedChange = readonly [path: string, text?: number]
@@ -14,7 +14,7 @@ export interface Effect {
   /** The step that receives its message. */
   readonly receiver?: number | undefined
   /** The call stack in the user's code, innermost frame first. */
-  readonly places?: readonly Place[] | undefined
+  readonly places?: readonly SourceLocation[] | undefined
 }
 
 export interface InspectedStep {
@@ -37,10 +37,10 @@ export interface InspectedStep {
   /** The state changes made by omitted steps since the node's previous included step. */
   readonly earlier?: readonly InspectedChange[] | undefined
   /** The lines that have assigned fields. */
-  readonly assignments: readonly (readonly [...place: Place, field: string])[]
+  readonly assignments: readonly (readonly [...place: SourceLocation, field: string])[]
 }
 
-export interface Inspected {
+export interface InspectorData {
   /** The steps of all nodes in chronological order. A long run includes only some of them. */
   readonly steps: readonly InspectedStep[]
   readonly texts: readonly string[]

@@ -4,32 +4,33 @@ import type { HandlerCall, ProcessFields, FieldWrite, ProcessLog } from '../../.
 import type { Explanation } from '../causes/explanation.js'
 import type { Write } from '../causes/disk-contents.js'
 import type { Message, TraceStep } from '../causes/steps.js'
-import { isOfConnection, messageContent, messageName } from '../messages.js'
-import { logText } from '../text/log-text.js'
-import { eventText } from '../text/trace-lines.js'
-import { brief, nearest } from '../values.js'
-import type { Effect, Inspected, InspectedStep, InspectedChange } from './inspected-data.js'
-import { type Code, Sources } from './sources.js'
-import { differences, wholeText } from './whole-values.js'
+import { isSocketMessage, getMessageContent, getMessageName } from '../messages.js'
+import { formatLogPayload } from '../text/log-text.js'
+import { describeEvent } from '../text/trace-lines.js'
+import { abbreviate, selectNearest } from '../values.js'
+import type { Effect, InspectorData, InspectedStep, InspectedChange } from './inspected-data.js'
+import { type SourceReader, SourceFileTable } from './sources.js'
+import { diffStates, prettyPrint } from './whole-values.js'
 
 /** The limit on steps near the selected time, and again on their senders. Steps that explain the violation do not count. */
 const MAX_STEPS = 1_000
 const MAX_EFFECTS = 200
 /** The maximum number of characters of all values. Beyond it, only the steps that explain a violation have whole values. */
 const MAX_CHARACTERS = 1_000_000
-const SHORT = 140
+const PREVIEW_LENGTH = 140
 
-type Run = Pick<Explanation, 'trace' | 'wire' | 'run'> & Partial<Pick<Explanation, 'shown' | 'lineOf'>>
+type InspectedRun = Pick<Explanation, 'trace' | 'wire' | 'run'> &
+  Partial<Pick<Explanation, 'shown' | 'lineOf'>>
 
 /** Builds the data of the step inspector. For a long run, it includes the steps nearest to `moment` (ms), and those that explain the violation. */
-export const inspected = (run: Run, moment: number, code: Code): Inspected =>
-  new Inspection(run, moment, new Sources(code)).data()
+export const buildInspectorData = (run: InspectedRun, moment: number, code: SourceReader): InspectorData =>
+  new InspectorDataBuilder(run, moment, new SourceFileTable(code)).data()
 
 /** Returns whether a hosted program's event is an implementation detail: a TCP segment, a message to itself, or a write without a user stack. */
 const isInternalToHost = ({ kind, node, peer, payload }: TraceEvent, stack: HandlerCall['stack']): boolean =>
-  kind === 'send' ? isOfConnection(payload) || peer === node : kind === 'write' && stack === undefined
+  kind === 'send' ? isSocketMessage(payload) || peer === node : kind === 'write' && stack === undefined
 
-class Inspection {
+class InspectorDataBuilder {
   private readonly all: readonly TraceStep[]
   private readonly decisive: ReadonlySet<TraceStep | undefined>
   private readonly indexes: ReadonlyMap<TraceStep | undefined, number>
@@ -43,14 +44,14 @@ class Inspection {
   private readonly messages = new Map<number | undefined, Message>()
 
   constructor(
-    private readonly context: Run,
+    private readonly context: InspectedRun,
     moment: number,
-    private readonly sources: Sources,
+    private readonly sources: SourceFileTable,
   ) {
     const { run, shown = [] } = context
     this.all = run.all.filter(({ event }) => event.node !== undefined)
     this.decisive = new Set([...shown, ...shown.map(({ cause }) => cause)])
-    const near = new Set(nearest(this.all, MAX_STEPS, ({ event }) => Math.abs(event.at - moment)))
+    const near = new Set(selectNearest(this.all, MAX_STEPS, ({ event }) => Math.abs(event.at - moment)))
     const wanted = new Set([...this.decisive, ...near])
     const limit = wanted.size + MAX_STEPS
     // The loop also visits the senders that it adds, so a reader can follow messages back to a timer or a client.
@@ -61,7 +62,7 @@ class Inspection {
     for (const { sent } of kept) for (const one of sent) this.messages.set(one.arrival?.cause, one)
   }
 
-  data(): Inspected {
+  data(): InspectorData {
     this.readTrace()
     /** The current state of each node, and its state after the last step that the page includes. */
     const states = new Map<
@@ -101,7 +102,7 @@ class Inspection {
       for (; calls[call]?.position <= position; call++) {
         const { node, text, stack } = calls[call]
         if (text === undefined) ofEvent = stack
-        else this.add(current.get(node), stack, () => ({ text: brief(text, 2_000) }))
+        else this.add(current.get(node), stack, () => ({ text: abbreviate(text, 2_000) }))
       }
       for (; snapshots[snapshot]?.position <= position; snapshot++)
         this.variables.set(current.get(snapshots[snapshot].node), snapshots[snapshot].fields)
@@ -145,7 +146,11 @@ class Inspection {
     switch (kind) {
       case 'send': {
         const known = this.messages.get(id)
-        const message = known ?? { name: messageName(payload), content: messageContent(payload), to: peer! }
+        const message = known ?? {
+          name: getMessageName(payload),
+          content: getMessageContent(payload),
+          to: peer!,
+        }
         return this.sending(step, message)
       }
       case 'write': {
@@ -161,7 +166,7 @@ class Inspection {
         return effect(`ends its operation: ${outcome}`, output)
       }
       default:
-        return kind === 'log' ? { text: `logs ${brief(logText(payload), 2_000)}` } : undefined
+        return kind === 'log' ? { text: `logs ${abbreviate(formatLogPayload(payload), 2_000)}` } : undefined
     }
   }
 
@@ -169,7 +174,7 @@ class Inspection {
     const { name, content, to, arrival, receiver } = message
     const lost = arrival?.kind === 'drop' ? ` (lost: ${String(arrival.payload)})` : ''
     return {
-      text: `sends ${brief(name, SHORT)} to ${to}${lost}`,
+      text: `sends ${abbreviate(name, PREVIEW_LENGTH)} to ${to}${lost}`,
       value: this.valueOf(content, step),
       receiver: this.indexes.get(receiver),
     }
@@ -183,14 +188,14 @@ class Inspection {
   ): InspectedStep {
     const { event, received, cause } = step
     const { id, at, kind, node = '' } = event
-    const indexed = (found: ReturnType<typeof differences>): InspectedChange[] =>
+    const indexed = (found: ReturnType<typeof diffStates>): InspectedChange[] =>
       found.map(([path, text]) => (text === undefined ? [path] : [path, this.indexOf(text, step)]))
-    const earlier = differences(kept, before)
-    const changes = differences(before, after)
+    const earlier = diffStates(kept, before)
+    const changes = diffStates(before, after)
     const { trace, wire } = this.context
     const title = received
-      ? `receives ${brief(received.name, 60)} from ${event.peer}`
-      : (eventText(event, trace, wire) ?? (kind === 'wake' ? 'ends a wait' : kind))
+      ? `receives ${abbreviate(received.name, 60)} from ${event.peer}`
+      : (describeEvent(event, trace, wire) ?? (kind === 'wake' ? 'ends a wait' : kind))
     return {
       ...{ id, at, node, title, effects: this.effects.get(step)!, changes: indexed(changes) },
       value: received?.isOfProgram
@@ -205,12 +210,12 @@ class Inspection {
   }
 
   private valueOf(value: unknown, step: TraceStep): number | undefined {
-    return value === undefined ? undefined : this.indexOf(wholeText(value), step)
+    return value === undefined ? undefined : this.indexOf(prettyPrint(value), step)
   }
 
   private indexOf(whole: string, step: TraceStep): number {
-    const fits = this.charactersLeft > 0 || whole.length <= SHORT || this.decisive.has(step)
-    const text = fits || this.texts.has(whole) ? whole : `${whole.slice(0, SHORT)}… (cut)`
+    const fits = this.charactersLeft > 0 || whole.length <= PREVIEW_LENGTH || this.decisive.has(step)
+    const text = fits || this.texts.has(whole) ? whole : `${whole.slice(0, PREVIEW_LENGTH)}… (cut)`
     if (!this.texts.has(text)) {
       this.texts.set(text, this.texts.size)
       this.charactersLeft -= text.length

@@ -2,16 +2,16 @@ import type { FaultCounts } from '../../../engine/faults/index.js'
 import type { RunVerdict } from '../../../runs/run/index.js'
 import { pictureStyle } from '../picture/style.js'
 import { viewsStyle } from '../views/style.js'
-import { escape } from './escape.js'
-import { grouped } from './numbers.js'
+import { escapeHtml } from './escape.js'
+import { formatInteger } from './numbers.js'
 
-export { formatCount as counted } from '../../../engine/input/format-count.js'
-export { grouped, time } from './numbers.js'
+export { formatCount } from '../../../engine/input/format-count.js'
+export { formatInteger, formatMs } from './numbers.js'
 
 declare const PICTURE_SCRIPT: string
 
 /** The style of reports, in light and dark mode. */
-export const style = `
+export const reportStyle = `
 :root {
   color-scheme: light dark;
   --ground: #fbfaf7; --card: #ffffff; --ink: #22261f; --soft: #6b7265; --line: #e4e2da;
@@ -75,15 +75,15 @@ ${pictureStyle}${viewsStyle}
 `
 
 /** Returns a complete page in one file, which needs no network access. */
-export function page(title: string, body: string, script = '', moreStyle = ''): string {
+export function renderPage(title: string, body: string, script = '', moreStyle = ''): string {
   return `<!doctype html>
 <html lang="en">
 <head>
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width, initial-scale=1">
 <meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'; script-src 'unsafe-inline'">
-<title>${escape(title)}</title>
-<style>${style}${moreStyle}</style>
+<title>${escapeHtml(title)}</title>
+<style>${reportStyle}${moreStyle}</style>
 </head>
 <body>
 <main>
@@ -96,70 +96,70 @@ ${script === '' ? '' : `<script>${script}</script>`}
 }
 
 /** Embeds data for a script of the page. */
-export function embedded(id: string, data: unknown): string {
+export function embedJson(id: string, data: unknown): string {
   const text = JSON.stringify(data)
     .replace(/</g, '\\u003c')
     .replace(/\u2028/g, '\\u2028')
     .replace(/\u2029/g, '\\u2029')
-  return `<script type="application/json" id="${escape(id)}">${text}</script>`
+  return `<script type="application/json" id="${escapeHtml(id)}">${text}</script>`
 }
 
 /** Renders a tile with one statistic and its label. */
-export function tile(value: string | number, name: string): string {
-  return `<div class="tile"><b>${escape(typeof value === 'number' ? grouped(value) : value)}</b><span>${escape(name)}</span></div>`
+export function renderTile(value: string | number, name: string): string {
+  return `<div class="tile"><b>${escapeHtml(typeof value === 'number' ? formatInteger(value) : value)}</b><span>${escapeHtml(name)}</span></div>`
 }
 
-const words: Record<RunVerdict, string> = { pass: 'passed', fail: 'failed', undecided: 'undecided' }
+const VERDICT_LABELS: Record<RunVerdict, string> = { pass: 'passed', fail: 'failed', undecided: 'undecided' }
 
-export function verdictBadge(verdict: RunVerdict, word = words[verdict]): string {
-  return `<span class="verdict ${verdict}">${escape(word)}</span>`
+export function renderVerdictBadge(verdict: RunVerdict, word = VERDICT_LABELS[verdict]): string {
+  return `<span class="verdict ${verdict}">${escapeHtml(word)}</span>`
 }
 
 /** Returns a table of faults, with the numbers of injections and effects. */
-export function faultsTable(faults: FaultCounts): string {
+export function renderFaultsTable(faults: FaultCounts): string {
   const names = Object.keys(faults).sort()
   if (names.length === 0) return '<p class="sub">no faults</p>'
   const most = Math.max(...names.map((name) => faults[name].injected))
   const rows = names.map((name) => {
     const { injected, effective, notApplied } = faults[name]
-    return row(
+    return renderRow(
       notApplied === undefined ? name : `${name} (${notApplied} not applied)`,
       [injected, effective],
       effective / most,
     )
   })
-  return table(['fault', 'injected', 'effective'], rows)
+  return renderTable(['fault', 'injected', 'effective'], rows)
 }
 
 /** Returns a table of states, with the number of runs that reached each. */
-export function statesTable(reached: Readonly<Record<string, number>>, runs: number): string {
+export function renderStatesTable(reached: Readonly<Record<string, number>>, runs: number): string {
   const rows = Object.entries(reached).map(([name, times]) =>
-    row(name, [times], times / Math.max(1, runs), times === 0),
+    renderRow(name, [times], times / Math.max(1, runs), times === 0),
   )
-  return table(['state', 'in runs'], rows)
+  return renderTable(['state', 'in runs'], rows)
 }
 
 /** Returns a table of strategies, with the numbers of their runs and failures. */
-export function strategiesTable(
+export function renderStrategiesTable(
   strategies: Readonly<Record<string, { readonly runs: number; readonly failures: number }>>,
   runs: number,
 ): string {
   const rows = Object.entries(strategies).map(([name, planned]) =>
-    row(name, [planned.runs, planned.failures], planned.runs / Math.max(1, runs)),
+    renderRow(name, [planned.runs, planned.failures], planned.runs / Math.max(1, runs)),
   )
-  return table(['strategy', 'runs', 'failed'], rows)
+  return renderTable(['strategy', 'runs', 'failed'], rows)
 }
 
-function row(name: string, numbers: readonly number[], share: number, never = false): string {
-  const cells = numbers.map((value) => `<td class="number">${grouped(value)}</td>`).join('')
+function renderRow(name: string, numbers: readonly number[], share: number, never = false): string {
+  const cells = numbers.map((value) => `<td class="number">${formatInteger(value)}</td>`).join('')
   const bar = `<div class="meter"><i style="width:${(100 * Math.min(1, share)).toFixed(1)}%"></i></div>`
-  return `<tr><td${never ? ' class="never"' : ''}>${escape(name)}</td>${cells}<td class="share">${bar}</td></tr>`
+  return `<tr><td${never ? ' class="never"' : ''}>${escapeHtml(name)}</td>${cells}<td class="share">${bar}</td></tr>`
 }
 
-function table([first = '', ...numbers]: readonly string[], rows: readonly string[]): string {
-  const head = `<th>${escape(first)}</th>${numbers.map((name) => `<th class="number">${escape(name)}</th>`).join('')}<th></th>`
+function renderTable([first = '', ...numbers]: readonly string[], rows: readonly string[]): string {
+  const head = `<th>${escapeHtml(first)}</th>${numbers.map((name) => `<th class="number">${escapeHtml(name)}</th>`).join('')}<th></th>`
   return `<div class="card"><table><tr>${head}</tr>${rows.join('')}</table></div>`
 }
 
 /** The script of a page with the diagram of a run. The build compiles it from `src/tools/report/picture/main.ts`. */
-export const script = PICTURE_SCRIPT
+export const reportScript = PICTURE_SCRIPT

@@ -1,74 +1,83 @@
 import type { RunResult } from '../../../runs/run/index.js'
 import { describePlan } from '../../../runs/search/shrink/describe-plan.js'
-import { explain, type Explanation, stepsOf } from '../causes/explanation.js'
+import { explainRun, type Explanation, splitIntoSteps } from '../causes/explanation.js'
 import { screenStyle } from '../picture/screen-style.js'
 import { describePlace } from '../text/violation-place.js'
-import { inspected } from './inspected.js'
-import type { Inspected } from './inspected-data.js'
-import { codeOnDisk } from './sources.js'
-import { escape } from './escape.js'
-import { counted, embedded, faultsTable, grouped, page, script, time, verdictBadge } from './page.js'
-import { raceCard } from './race-card.js'
+import { buildInspectorData } from './inspected.js'
+import type { InspectorData } from './inspected-data.js'
+import { createDiskSourceReader } from './sources.js'
+import { escapeHtml } from './escape.js'
+import {
+  formatCount,
+  embedJson,
+  renderFaultsTable,
+  formatInteger,
+  renderPage,
+  reportScript,
+  formatMs,
+  renderVerdictBadge,
+} from './page.js'
+import { renderRaceCard } from './race-card.js'
 import { isOverdue } from './stall.js'
-import { stepsCard } from './steps-card.js'
-import { storyOf } from './story.js'
-import type { Story } from './story-data.js'
-import { explained, findOpeningStep, listAllSteps, listUncutRows } from './story-steps.js'
-import { successesCard } from './successes-card.js'
-import { viewsCard } from './views-card.js'
+import { renderStepsCard } from './steps-card.js'
+import { buildDiagramData } from './story.js'
+import type { DiagramData } from './story-data.js'
+import { explainForDiagram, findOpeningStep, listAllSteps, listUncutRows } from './story-steps.js'
+import { renderSuccessesCard } from './successes-card.js'
+import { renderViewsCard } from './views-card.js'
 
 /**
  * Returns one screen with the violation, the steps, the diagram and the inspector of a run. The script of the page fills the last two.
  *
  * @param heading - the HTML with which the header begins
  */
-export function runSection(result: RunResult, heading: string, options: RunReportOptions): string {
+export function renderRunSection(result: RunResult, heading: string, options: RunReportOptions): string {
   const { command, around, studio, source = true } = options
-  const story = storyOf(result, explained(result), around)
-  const explanation = explain(result)
-  const context = explanation ?? stepsOf(result)
-  const data = inspected(context, story.moment, codeOnDisk(source))
+  const story = buildDiagramData(result, explainForDiagram(result), around)
+  const explanation = explainRun(result)
+  const context = explanation ?? splitIntoSteps(result)
+  const data = buildInspectorData(context, story.moment, createDiskSourceReader(source))
   const total = context.run.all.filter(({ event }) => event.node !== undefined).length
   const isComplete = data.steps.length === total && context.trace.gaps.length === 0
   const all = {
     steps: explanation ? listAllSteps(result, data) : listInspectedSteps(data),
     omitted: isComplete
       ? ''
-      : `Long run: only ${grouped(data.steps.length)} steps, most near ${time(story.moment)}.`,
+      : `Long run: only ${formatInteger(data.steps.length)} steps, most near ${formatMs(story.moment)}.`,
   }
   const first = explanation && around === undefined ? findFirstStep(explanation, story) : undefined
   const uncut = explanation && listUncutRows(explanation, story.end)
   const panels = {
     Source: '<div class="source"></div>',
-    Race: raceCard(result),
-    Violation: successesCard(result) + viewsCard(result),
+    Race: renderRaceCard(result),
+    Violation: renderSuccessesCard(result) + renderViewsCard(result),
     Nodes: `<div class="logs"></div><div id="moment"${isComplete ? ' class="states-only"' : ''}></div>`,
-    Plan: planPanel(result),
+    Plan: renderPlanPanel(result),
   }
   return `<div class="screen" data-first-step="${first ?? ''}">
-<header>${heading}<p class="sub">digest <span class="digest">${escape(result.digest)}</span></p>${studio === undefined ? '' : studioLink(result, studio)}</header>
-${violationCard(result)}
-<div class="panes"><div>${stepsCard(story, all, uncut)}<div id="picture" class="card"></div></div>
-<div><div id="step" class="card"></div>${tabsCard(panels)}</div></div></div>
-${embedded('story', { ...story, numbers: undefined, ...(command !== undefined && { command }) })}
-${embedded('inspected', data)}`
+<header>${heading}<p class="sub">digest <span class="digest">${escapeHtml(result.digest)}</span></p>${studio === undefined ? '' : renderStudioLink(result, studio)}</header>
+${renderViolationCard(result)}
+<div class="panes"><div>${renderStepsCard(story, all, uncut)}<div id="picture" class="card"></div></div>
+<div><div id="step" class="card"></div>${renderTabsCard(panels)}</div></div></div>
+${embedJson('story', { ...story, numbers: undefined, ...(command !== undefined && { command }) })}
+${embedJson('inspected', data)}`
 }
 
 /** Returns the rows of a run without a violation, which has no explanation. */
-const listInspectedSteps = ({ steps }: Inspected): Story['steps'] =>
+const listInspectedSteps = ({ steps }: InspectorData): DiagramData['steps'] =>
   steps.map(({ id, at, node, title, effects }) => ({
     ...{ at, ids: [id], nodes: [node], trigger: title },
     change: effects.map(({ text }) => text).join(' · '),
   }))
 
 /** Returns the id of the step that is selected when the page opens; undefined for the step nearest to the violation. */
-function findFirstStep(explanation: Explanation, story: Story): number | undefined {
+function findFirstStep(explanation: Explanation, story: DiagramData): number | undefined {
   const opening = explanation.isStuck ? findOpeningStep(explanation)?.event : undefined
   return opening?.at === story.moment ? opening.id : findAnsweringStep(explanation, story)
 }
 
 /** Returns the id of the server step whose response revealed the violation to a client; undefined if the client itself threw an error. */
-function findAnsweringStep({ run, violation }: Explanation, story: Story): number | undefined {
+function findAnsweringStep({ run, violation }: Explanation, story: DiagramData): number | undefined {
   const { at, node } = story.violation!
   if (node === undefined || run.serverIds.has(node) || violation.stack !== undefined) return undefined
   const sender = run.all.findLast(({ event }) => event.node === node && event.at <= at)?.received?.sender
@@ -76,7 +85,7 @@ function findAnsweringStep({ run, violation }: Explanation, story: Story): numbe
 }
 
 /** Returns a tab for each panel that has content. */
-function tabsCard(panels: Readonly<Record<string, string>>): string {
+function renderTabsCard(panels: Readonly<Record<string, string>>): string {
   const filled = Object.entries(panels).filter(([, content]) => content !== '')
   const buttons = filled.map(([name]) => `<button type="button">${name}</button>`)
   const contents = filled.map(
@@ -86,36 +95,36 @@ function tabsCard(panels: Readonly<Record<string, string>>): string {
 }
 
 /** Returns the totals and the plan of a run, with at most 300 lines for each of faults, operations and decisions. */
-function planPanel({ plan, events, virtualMs, history, reached, faults }: RunResult): string {
+function renderPlanPanel({ plan, events, virtualMs, history, reached, faults }: RunResult): string {
   const answered = history.filter(({ outcome }) => outcome === 'ok').length
-  const lines = describePlan(plan, { most: 300 }).map((line) => `<li>${escape(line)}</li>`)
-  return `<p class="sub">${counted(events, 'event')} in ${time(virtualMs)} · ${grouped(answered)} of ${counted(history.length, 'operation')} answered · ${counted(reached.length, 'state')} reached</p>
-<ul class="plan">${lines.join('')}</ul>${Object.keys(faults).length === 0 ? '' : faultsTable(faults)}`
+  const lines = describePlan(plan, { most: 300 }).map((line) => `<li>${escapeHtml(line)}</li>`)
+  return `<p class="sub">${formatCount(events, 'event')} in ${formatMs(virtualMs)} · ${formatInteger(answered)} of ${formatCount(history.length, 'operation')} answered · ${formatCount(reached.length, 'state')} reached</p>
+<ul class="plan">${lines.join('')}</ul>${Object.keys(faults).length === 0 ? '' : renderFaultsTable(faults)}`
 }
 
 /** Returns a link that opens the run in the studio. The script of the page adds the run to the address. */
-function studioLink(result: RunResult, studio: string): string {
+function renderStudioLink(result: RunResult, studio: string): string {
   const { scenario, mutant, seed, parameters, plan, digest } = result
   const subject = { scenario, seed, parameters, plan, ...(mutant !== undefined && { mutant }) }
-  return `<a id="studio" href="${escape(studio)}">Change this run in the studio</a>${embedded('run', { digest, subject, changes: [] })}`
+  return `<a id="studio" href="${escapeHtml(studio)}">Change this run in the studio</a>${embedJson('run', { digest, subject, changes: [] })}`
 }
 
 /** Returns the violations and the reasons why checks are undecided. */
-function violationCard({ violations, undecided, trace }: RunResult): string {
+function renderViolationCard({ violations, undecided, trace }: RunResult): string {
   const broken = violations.map((violation) => {
     const { check, message, at, node, stack, waiting } = violation
     const when =
       at === undefined
         ? 'judged at the end of the run'
-        : `at ${time(at)}${describePlace(node, isOverdue(violation, trace!))}`
+        : `at ${formatMs(at)}${describePlace(node, isOverdue(violation, trace!))}`
     const calls = [stack, waiting?.join('\n')]
-      .map((text) => (text === undefined ? '' : `<pre class="sub">${escape(text)}</pre>`))
+      .map((text) => (text === undefined ? '' : `<pre class="sub">${escapeHtml(text)}</pre>`))
       .join('')
-    return `<div><b>${escape(check)}</b> <p>${escape(message)}</p> <span class="sub">${escape(when)}</span>${calls}</div>`
+    return `<div><b>${escapeHtml(check)}</b> <p>${escapeHtml(message)}</p> <span class="sub">${escapeHtml(when)}</span>${calls}</div>`
   })
   const all = [
     ...broken,
-    ...undecided.map((reason) => `<div><b>undecided</b> <p>${escape(reason)}</p></div>`),
+    ...undecided.map((reason) => `<div><b>undecided</b> <p>${escapeHtml(reason)}</p></div>`),
   ]
   return all.length === 0
     ? ''
@@ -156,6 +165,6 @@ export interface RunReportOptions {
 export function runReport(result: RunResult, options: RunReportOptions = {}): string {
   const { scenario, seed, mutant, verdict } = result
   const title = `${scenario}, seed ${seed}`
-  const heading = `<h1>${escape(title)}${verdictBadge(verdict)}</h1>${mutant === undefined ? '' : `<p class="sub">with the mutant <b>${escape(mutant)}</b></p>`}`
-  return page(title, runSection(result, heading, options), script, screenStyle)
+  const heading = `<h1>${escapeHtml(title)}${renderVerdictBadge(verdict)}</h1>${mutant === undefined ? '' : `<p class="sub">with the mutant <b>${escapeHtml(mutant)}</b></p>`}`
+  return renderPage(title, renderRunSection(result, heading, options), reportScript, screenStyle)
 }

@@ -2,10 +2,10 @@
 import { parseStackFrame } from '../../../engine/input/index.js'
 import { getUserFrames } from '../../../engine/kernel/guard/calling-line.js'
 import { loadBuiltinModule } from '../../../engine/kernel/guard/index.js'
-import type { Inspected, Place } from './inspected-data.js'
+import type { InspectorData, SourceLocation } from './inspected-data.js'
 
 /** Gives access to the user's code. */
-export interface Code {
+export interface SourceReader {
   /** Returns the user's lines in a stack, the innermost first. */
   linesIn(stack: Error): readonly (readonly [path: string, line: number])[]
   /** Returns the content of a file, or undefined to omit it from the report. */
@@ -13,10 +13,10 @@ export interface Code {
 }
 
 /** The maximum length of an embedded source file. Larger files are assumed to be bundles. */
-const LARGEST = 300_000
+const MAX_SOURCE_LENGTH = 300_000
 
 /** Returns a reader for source files on the local disk. If `hasSource` is false, it gives only locations. */
-export const codeOnDisk = (hasSource: boolean): Code => ({
+export const createDiskSourceReader = (hasSource: boolean): SourceReader => ({
   linesIn: (stack) =>
     getUserFrames(stack)
       .flatMap((text) => parseStackFrame(text) ?? [])
@@ -26,7 +26,7 @@ export const codeOnDisk = (hasSource: boolean): Code => ({
     try {
       const files = loadBuiltinModule<{ readFileSync(path: string, encoding: 'utf8'): string }>('node:fs')
       const text = files?.readFileSync(path, 'utf8')
-      return text !== undefined && text.length <= LARGEST ? text : undefined
+      return text !== undefined && text.length <= MAX_SOURCE_LENGTH ? text : undefined
     } catch {
       // The code was evaluated from a text, or its file is gone.
       return undefined
@@ -35,17 +35,17 @@ export const codeOnDisk = (hasSource: boolean): Code => ({
 })
 
 /** The maximum number of stack frames that are kept for one call. */
-const MAX_PLACES = 4
+const MAX_STACK_FRAMES = 4
 
 /** The user's files that occur in the stacks of a run. */
-export class Sources {
-  readonly files: Inspected['files'][number][] = []
+export class SourceFileTable {
+  readonly files: InspectorData['files'][number][] = []
   private readonly indexes = new Map<string, number>()
 
-  constructor(private readonly code: Code) {}
+  constructor(private readonly code: SourceReader) {}
 
-  placesOf(stack: Error): Place[] {
-    const frames = this.code.linesIn(stack).slice(0, MAX_PLACES)
+  placesOf(stack: Error): SourceLocation[] {
+    const frames = this.code.linesIn(stack).slice(0, MAX_STACK_FRAMES)
     return frames.map(([path, line]) => [this.indexOf(path), line])
   }
 

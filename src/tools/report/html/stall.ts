@@ -15,7 +15,7 @@ interface Request {
   readonly answered?: number
 }
 
-interface Details {
+interface LivenessDetails {
   readonly from?: unknown
   readonly until?: unknown
   readonly requests?: unknown
@@ -24,8 +24,8 @@ interface Details {
 }
 
 /** Reads the details of a liveness check, such as `recovers`; returns undefined for other violations. */
-export function stallOf({ details }: Violation): Stall | undefined {
-  const { from, until, requests, since, due } = (details ?? {}) as Details
+export function parseStall({ details }: Violation): Stall | undefined {
+  const { from, until, requests, since, due } = (details ?? {}) as LivenessDetails
   if (typeof since === 'number' && typeof due === 'number')
     return { from: typeof from === 'number' ? from : since, until: due, waiting: [] }
   if (typeof from !== 'number' || typeof until !== 'number' || !Array.isArray(requests)) return undefined
@@ -39,5 +39,5 @@ export function stallOf({ details }: Violation): Stall | undefined {
 export function isOverdue(violation: Violation, { processes: { liveness, fairPhase } }: Trace): boolean {
   const within = liveness.get(violation.check)
   if (within === undefined || fairPhase === undefined) return false
-  return stallOf(violation) !== undefined || (violation.at ?? Infinity) >= fairPhase.from + within
+  return parseStall(violation) !== undefined || (violation.at ?? Infinity) >= fairPhase.from + within
 }

@@ -10,10 +10,10 @@ export interface Span {
 }
 
 /** Changed fields of a node, as an array to keep pages small. */
-type StateLine = readonly [at: number, node: number, fields: Readonly<Record<string, string>>]
+type StateTuple = readonly [at: number, node: number, fields: Readonly<Record<string, string>>]
 
 /** The log of a node, as an array to keep pages small. */
-export type LogLine = readonly [
+export type LogTuple = readonly [
   at: number,
   node: number,
   first: number,
@@ -22,20 +22,20 @@ export type LogLine = readonly [
 ]
 
 /** The state of nodes within a period. */
-export interface StatesShown {
+export interface StateTimeline {
   readonly from: number
   readonly to: number
-  readonly changes: readonly StateLine[]
+  readonly changes: readonly StateTuple[]
   /** The logs of servers, if they have any. */
-  readonly logs?: readonly LogLine[]
+  readonly logs?: readonly LogTuple[]
 }
 
 /** Returns the state within the period, without fields that never change in it, such as settings and the names of other nodes. */
-export function statesOf(
+export function buildStateTimeline(
   { window, changes, logs = [] }: States,
   nodes: readonly string[],
   end: number,
-): StatesShown {
+): StateTimeline {
   const last = new Map<string, string>()
   const changing = new Set<string>()
   for (const { node, fields } of changes) {
@@ -48,13 +48,13 @@ export function statesOf(
   return {
     from: Math.max(0, window.from),
     to: Math.min(end, window.to),
-    changes: changes.flatMap(({ at, node, fields }): StateLine[] => {
+    changes: changes.flatMap(({ at, node, fields }): StateTuple[] => {
       const kept = Object.entries(fields).filter(([name]) => changing.has(name))
       const lane = nodes.indexOf(node)
       return kept.length === 0 || lane < 0 ? [] : [[at, lane, Object.fromEntries(kept)]]
     }),
     ...(logs.length > 0 && {
-      logs: logs.map(({ at, node, first, terms, committed }): LogLine => {
+      logs: logs.map(({ at, node, first, terms, committed }): LogTuple => {
         const line = [at, nodes.indexOf(node), first, terms] as const
         return committed === undefined ? line : [...line, committed]
       }),
@@ -62,20 +62,20 @@ export function statesOf(
   }
 }
 
-const leading = /^(lead|primary|master|coordinat)/i
+const LEADER_ROLE_PATTERN = /^(lead|primary|master|coordinat)/i
 
 /**
  * Returns periods with the roles of processes. A leader is shown for as long as its state says so. Other roles are shown as well, except
  * the first role of each node, which is its normal one.
  */
-export function roleSpans(roles: readonly RoleChange[], nodes: readonly string[], end: number): Span[] {
+export function buildRoleSpans(roles: readonly RoleChange[], nodes: readonly string[], end: number): Span[] {
   const spans: Span[] = []
   nodes.forEach((id, node) => {
     const own = roles.filter((change) => change.node === id)
     const ordinary = own.find(({ role }) => role !== undefined)?.role
     own.forEach(({ at, role, term }, i) => {
       if (role === undefined) return
-      const leads = leading.test(role)
+      const leads = LEADER_ROLE_PATTERN.test(role)
       if (!leads && role === ordinary) return
       const to = own[i + 1]?.at ?? end
       const text = term === undefined ? role : `${role}, ${term.name} ${term.number}`

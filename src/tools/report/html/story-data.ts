@@ -1,8 +1,8 @@
-import type { StatesShown, Span } from './states.js'
-import type { FaultBar, Mark, MessageLine, MessageText, OperationBar } from './story-events.js'
+import type { StateTimeline, Span } from './states.js'
+import type { FaultBar, Mark, MessageTuple, MessageText, OperationBar } from './story-events.js'
 
 /** Data that the page does not contain, with its time. */
-export interface Missing {
+export interface OmittedRange {
   readonly from: number
   readonly to: number
   /** A label such as `3,412 messages`. */
@@ -10,7 +10,7 @@ export interface Missing {
 }
 
 /** A note or log line of a node, as an array to keep pages small. */
-export type NoteLine = readonly [at: number, node: number, text: string]
+export type NoteTuple = readonly [at: number, node: number, text: string]
 
 /** One step on the way to the violation, or an event of a run that passed. */
 export interface ReportStep {
@@ -33,12 +33,12 @@ export interface ReportStep {
 export type ChainLink = readonly [since: number, from: number, sent: number, to: number, arrived: number]
 
 /** The serializable data for a run's space-time diagram. Long lists use indexes instead of names. */
-export interface Story {
+export interface DiagramData {
   /** The nodes, each with a lane, from top to bottom. */
   readonly nodes: readonly string[]
   /** The end of the run, in ms of virtual time. */
   readonly end: number
-  readonly messages: readonly MessageLine[]
+  readonly messages: readonly MessageTuple[]
   /** The number of each message on its link, as in the `losses` and `delays` of a plan. Pages of reports omit it. */
   readonly numbers?: readonly number[]
   readonly texts: readonly MessageText[]
@@ -51,12 +51,12 @@ export interface Story {
   /** The number of operations in the run. If there are very many, `operations` contains only those nearest to the shown time. */
   readonly asked: number
   /** Notes and log lines. `linesLeft` is the number of those omitted from a long run. */
-  readonly lines: readonly NoteLine[]
+  readonly lines: readonly NoteTuple[]
   readonly linesLeft: number
   /** The fields of processes, if they were recorded. */
-  readonly states?: StatesShown
+  readonly states?: StateTimeline
   /** The parts of the run that the page omits, with their times. */
-  readonly missing: readonly Missing[]
+  readonly missing: readonly OmittedRange[]
   readonly violation?: {
     readonly check: string
     readonly message: string

@@ -1,6 +1,6 @@
 import type { RoleChange, TraceEvent } from '../../../engine/trace/index.js'
-import { brief, call, plain, verbField, verbOf } from '../values.js'
-import { roleSpans, type Span } from './states.js'
+import { abbreviate, formatCall, formatPlain, findOperationNameField, getOperationName } from '../values.js'
+import { buildRoleSpans, type Span } from './states.js'
 import {
   describeEffect,
   familyOf,
@@ -8,8 +8,8 @@ import {
   type FaultFamily,
   type FaultKind,
 } from '../../../engine/faults/index.js'
-import { messageContent, messageName } from '../messages.js'
-import { namedOperations, nodeOf, probesIn } from '../operations.js'
+import { getMessageContent, getMessageName } from '../messages.js'
+import { findCitedOperations, getClientNode, findRecoveryProbes } from '../operations.js'
 import type { Operation } from '../../../checks/history/index.js'
 import type { RunResult } from '../../../runs/run/index.js'
 
@@ -25,13 +25,13 @@ export interface Mark {
  * Returns the periods in which nodes were down, were paused, or were the leader. The leader is read from the recorded state of the
  * processes. Without it, a node counts as the leader from the note of its election until it goes down or another one is elected.
  */
-export function spansOf(
+export function buildNodeSpans(
   events: readonly TraceEvent[],
   nodes: readonly string[],
   end: number,
   roles?: readonly RoleChange[],
 ): Span[] {
-  const spans: Span[] = roles === undefined ? [] : roleSpans(roles, nodes, end)
+  const spans: Span[] = roles === undefined ? [] : buildRoleSpans(roles, nodes, end)
   const open = new Map<string, { from: number; text: string }>()
   const begin = (kind: Span['kind'], node: string, from: number, text: string): void => {
     if (!open.has(`${kind} ${node}`)) open.set(`${kind} ${node}`, { from, text })
@@ -47,12 +47,12 @@ export function spansOf(
     if (kind === 'crash' || kind === 'exit') {
       finish('leads', node, at)
       finish('paused', node, at)
-      begin('down', node, at, kind === 'crash' ? 'crashed' : `stopped: ${brief(payload)}`)
+      begin('down', node, at, kind === 'crash' ? 'crashed' : `stopped: ${abbreviate(payload)}`)
     } else if (kind === 'start') finish('down', node, at)
     else if (kind === 'pause') begin('paused', node, at, 'paused')
     else if (kind === 'resume') finish('paused', node, at)
     else if (kind === 'note' && roles === undefined) {
-      const term = electedIn(payload)
+      const term = getElectionTerm(payload)
       if (term === undefined) continue
       for (const other of nodes) finish('leads', other, at)
       begin('leads', node, at, `leads term ${term}`)
@@ -66,22 +66,22 @@ export function spansOf(
 }
 
 /** Returns notes, crashes, and all starts after the first. */
-export function marksOf(events: readonly TraceEvent[], nodes: readonly string[]): Mark[] {
+export function buildMarks(events: readonly TraceEvent[], nodes: readonly string[]): Mark[] {
   return events.flatMap(({ kind, at, node, payload }): Mark[] => {
     const lane = nodes.indexOf(node ?? '')
     if (lane < 0) return []
     if (kind === 'start' && payload !== 1) return [{ node: lane, at, kind: 'start', text: 'restarted' }]
     if (kind === 'crash') return [{ node: lane, at, kind: 'crash', text: 'crashed' }]
-    if (kind === 'exit') return [{ node: lane, at, kind: 'crash', text: `stopped: ${brief(payload)}` }]
+    if (kind === 'exit') return [{ node: lane, at, kind: 'crash', text: `stopped: ${abbreviate(payload)}` }]
     if (kind !== 'note') return []
     const { kind: name, data } = payload as { kind: string; data: unknown }
-    const text = `${name}${data === undefined ? '' : ` ${brief(data, 100)}`}`
-    return [{ node: lane, at, kind: electedIn(payload) === undefined ? 'note' : 'leader', text }]
+    const text = `${name}${data === undefined ? '' : ` ${abbreviate(data, 100)}`}`
+    return [{ node: lane, at, kind: getElectionTerm(payload) === undefined ? 'note' : 'leader', text }]
   })
 }
 
 /** Returns the term of an election from its note. */
-function electedIn(payload: unknown): number | string | undefined {
+function getElectionTerm(payload: unknown): number | string | undefined {
   const { kind, data } = payload as { kind: string; data?: { term?: number; ballot?: number | string } }
   return kind === 'leader-elected' ? (data?.term ?? data?.ballot ?? '?') : undefined
 }
@@ -99,7 +99,7 @@ export interface FaultBar {
 }
 
 /** Kinds of faults without a duration. */
-const MOMENTARY: ReadonlySet<FaultKind> = new Set<FaultKind>([
+const INSTANT_FAULT_KINDS: ReadonlySet<FaultKind> = new Set<FaultKind>([
   'operate',
   'setting',
   'kill',
@@ -109,17 +109,17 @@ const MOMENTARY: ReadonlySet<FaultKind> = new Set<FaultKind>([
 ])
 
 /** Returns whether the fault of an event has no duration. */
-export function strikesOnce(fault: Fault): boolean {
-  return fault.fault === 'custom' ? !('lasts' in fault) : MOMENTARY.has(fault.fault)
+export function isInstantFault(fault: Fault): boolean {
+  return fault.fault === 'custom' ? !('lasts' in fault) : INSTANT_FAULT_KINDS.has(fault.fault)
 }
 
-function barFamily({ fault }: Fault): FaultBar['family'] {
+function getBarFamily({ fault }: Fault): FaultBar['family'] {
   if (fault === 'custom') return 'nodes'
   return fault === 'operate' || fault === 'setting' ? 'operators' : familyOf(fault)
 }
 
 /** Returns the faults of a run, each from its injection to its end. */
-export function faultsOf(events: readonly TraceEvent[], end: number): FaultBar[] {
+export function buildFaultBars(events: readonly TraceEvent[], end: number): FaultBar[] {
   const ended = new Map<unknown, number>()
   const begun: { fault: Fault; from: number }[] = []
   for (const { kind, at, payload } of events) {
@@ -130,8 +130,8 @@ export function faultsOf(events: readonly TraceEvent[], end: number): FaultBar[]
   }
   return begun.map(({ fault, from }) => ({
     from,
-    to: ended.get(fault) ?? (strikesOnce(fault) ? from : Math.min(fault.until ?? end, end)),
-    family: barFamily(fault),
+    to: ended.get(fault) ?? (isInstantFault(fault) ? from : Math.min(fault.until ?? end, end)),
+    family: getBarFamily(fault),
     text: describeEffect(fault),
     nodes: 'node' in fault ? [fault.node] : [],
     ...(fault.fault === 'partition' && { groups: fault.groups }),
@@ -139,7 +139,7 @@ export function faultsOf(events: readonly TraceEvent[], end: number): FaultBar[]
 }
 
 /** A message, as an array to keep pages small. `arrived` is the time at which it arrived or was lost, and `lost` the reason of the loss. */
-export type MessageLine = readonly [
+export type MessageTuple = readonly [
   sent: number,
   from: number,
   to: number,
@@ -154,18 +154,18 @@ export type MessageLine = readonly [
 export type MessageText = string | readonly [text: string, length: number]
 
 /** The maximum lengths of one message and of all messages together. Beyond that total, messages are cut to a short preview. */
-const MAX_IN_MESSAGE = 10_000
+const MAX_MESSAGE_LENGTH = 10_000
 const MAX_CHARACTERS = 1_500_000
-const SHORT = 140
+const PREVIEW_LENGTH = 140
 
 /** Returns the messages that arrived or were lost. Those nearest to a time have their full text. */
-export function messagesOf(
+export function collectMessages(
   events: readonly TraceEvent[],
   nodes: readonly string[],
   moment: number,
   grader: readonly string[] = [],
 ): {
-  lines: MessageLine[]
+  lines: MessageTuple[]
   texts: MessageText[]
   types: string[]
   /** The number of each message on its link, as in the `losses` and `delays` of a plan. */
@@ -175,7 +175,7 @@ export function messagesOf(
 } {
   const lanes = new Map(nodes.map((id, lane) => [id, lane]))
   const types = new Map<string, number>()
-  const texts = new Texts()
+  const texts = new MessageTextPool()
   const arrivals = events.filter(
     ({ kind, cause, node, peer }) =>
       (kind === 'deliver' || kind === 'drop') &&
@@ -190,9 +190,9 @@ export function messagesOf(
     (a, b) => Math.abs(sentAt(a) - moment) - Math.abs(sentAt(b) - moment),
   ))
     texts.add(events[arrival.cause!].payload)
-  const lines = arrivals.map(({ kind, at, node, peer, cause, payload }): MessageLine => {
+  const lines = arrivals.map(({ kind, at, node, peer, cause, payload }): MessageTuple => {
     const sent = events[cause!]
-    const type = numberOf(types, messageName(sent.payload))
+    const type = internName(types, getMessageName(sent.payload))
     const line = [sent.at, lanes.get(peer!)!, lanes.get(node!)!, at, type, texts.add(sent.payload)] as const
     return kind === 'drop' ? [...line, String(payload)] : line
   })
@@ -207,7 +207,7 @@ export function messagesOf(
   }
 }
 
-function numberOf(names: Map<string, number>, name: string): number {
+function internName(names: Map<string, number>, name: string): number {
   const known = names.get(name)
   if (known !== undefined) return known
   names.set(name, names.size)
@@ -215,7 +215,7 @@ function numberOf(names: Map<string, number>, name: string): number {
 }
 
 /** Stores each text once, because a broadcast has the same text for all receivers. */
-class Texts {
+class MessageTextPool {
   readonly all: MessageText[] = []
   private readonly known = new Map<string, number>()
   private readonly indexByPayload = new Map<unknown, number>()
@@ -225,9 +225,9 @@ class Texts {
   add(payload: unknown): number {
     const before = this.indexByPayload.get(payload)
     if (before !== undefined) return before
-    const content = messageContent(payload)
+    const content = getMessageContent(payload)
     const whole = typeof content === 'string' ? content : (JSON.stringify(content) ?? '')
-    const most = this.charactersLeft > 0 ? MAX_IN_MESSAGE : SHORT
+    const most = this.charactersLeft > 0 ? MAX_MESSAGE_LENGTH : PREVIEW_LENGTH
     const text = whole.slice(0, most)
     const key = `${whole.length} ${text}`
     let number = this.known.get(key)
@@ -257,51 +257,51 @@ export interface OperationBar {
 }
 
 /** Returns bars for some of a run's operations. */
-export function operationsOf(
+export function buildOperationBars(
   { history, plan, violations: [violation] }: RunResult,
   shown: readonly Operation[],
   nodes: readonly string[],
 ): OperationBar[] {
-  const named = new Set(namedOperations(history, violation).map(({ id }) => id))
-  const probes = probesIn(history, plan)
+  const named = new Set(findCitedOperations(history, violation).map(({ id }) => id))
+  const probes = findRecoveryProbes(history, plan)
   return shown.map((operation) => {
     const { id, process, invoked, completed, outcome = 'open' } = operation
     const { input, output } = operation as { input: unknown; output?: unknown }
     return {
-      node: nodes.indexOf(nodeOf(process)),
+      node: nodes.indexOf(getClientNode(process)),
       from: invoked,
       ...(completed !== undefined && { to: completed }),
       outcome,
-      text: `${asked(input)}${endedAs(outcome, output, input)}`,
+      text: `${formatRequest(input)}${formatOutcome(outcome, output, input)}`,
       bad: named.has(id),
       ...(probes.has(operation) && { probe: true }),
     }
   })
 }
 
-const LONGEST = 60
+const MAX_VALUE_LENGTH = 60
 /** Formats an input: `{ f: 'put', key: 'k1', value: 3 }` becomes `put(k1, 3)`. */
-function asked(input: unknown): string {
+function formatRequest(input: unknown): string {
   const { url, method, body } = (input ?? {}) as { url?: unknown; method?: string; body?: unknown }
   if (typeof url === 'string' && /^https?:/.test(url)) {
     const path = url.replace(/^https?:\/\/[^/]*/, '') || '/'
-    const content = body === undefined ? '' : ` ${plain(body, LONGEST)}`
+    const content = body === undefined ? '' : ` ${formatPlain(body, MAX_VALUE_LENGTH)}`
     return `${method ?? (body === undefined ? 'GET' : 'POST')} ${path}${content}`
   }
-  const verb = verbField(input)
-  if (verb === undefined) return plain(input, LONGEST)
+  const verb = findOperationNameField(input)
+  if (verb === undefined) return formatPlain(input, MAX_VALUE_LENGTH)
   const fields = input as Readonly<Record<string, unknown>>
   const given = Object.fromEntries(Object.entries(fields).filter(([name]) => name !== verb))
-  return call(fields[verb] as string, given, LONGEST)
+  return formatCall(fields[verb] as string, given, MAX_VALUE_LENGTH)
 }
 
 /** Formats the outcome of an operation. A `null` result is shown as "nothing" for a read, and as "ok" otherwise. */
-function endedAs(outcome: OperationBar['outcome'], output: unknown, input: unknown): string {
+function formatOutcome(outcome: OperationBar['outcome'], output: unknown, input: unknown): string {
   if (outcome === 'open') return ''
   if (outcome === 'info') return ' · outcome unknown'
-  const isRead = /^(get|read|find|fetch|lookup)/i.test(verbOf(input, ''))
+  const isRead = /^(get|read|find|fetch|lookup)/i.test(getOperationName(input, ''))
   if (output === null && outcome === 'ok') return isRead ? ' → nothing' : ' → ok'
-  const answer = output === undefined ? '' : plain(output, LONGEST)
+  const answer = output === undefined ? '' : formatPlain(output, MAX_VALUE_LENGTH)
   if (outcome === 'fail') return ` · failed${answer === '' ? '' : `: ${answer}`}`
   return ` → ${answer === '' ? 'ok' : answer}`
 }

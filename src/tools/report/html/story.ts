@@ -1,38 +1,44 @@
 import { formatCount } from '../../../engine/input/format-count.js'
 import type { Operation } from '../../../checks/history/index.js'
 import { Excerpt, type Gap, type TraceEvent } from '../../../engine/trace/index.js'
-import { brief, nearest } from '../values.js'
-import { logText } from '../text/log-text.js'
+import { abbreviate, selectNearest } from '../values.js'
+import { formatLogPayload } from '../text/log-text.js'
 import type { RunResult } from '../../../runs/run/index.js'
-import { isOfGrader } from '../messages.js'
-import { namedOperations } from '../operations.js'
-import { focusAt, focusOf, momentsOf } from './focus.js'
-import { faultsOf, marksOf, messagesOf, operationsOf, spansOf } from './story-events.js'
-import { statesOf } from './states.js'
-import type { Missing, NoteLine, Story } from './story-data.js'
-import { eventfulSteps } from './eventful-steps.js'
-import type { Explained } from './story-steps.js'
+import { isGraderEvent } from '../messages.js'
+import { findCitedOperations } from '../operations.js'
+import { getFocusWindow, focusOf, momentsOf } from './focus.js'
+import {
+  buildFaultBars,
+  buildMarks,
+  collectMessages,
+  buildOperationBars,
+  buildNodeSpans,
+} from './story-events.js'
+import { buildStateTimeline } from './states.js'
+import type { OmittedRange, NoteTuple, DiagramData } from './story-data.js'
+import { listNotableEvents } from './eventful-steps.js'
+import type { DiagramExplanation } from './story-steps.js'
 
 /** Returns the data of a long run that the page omits: messages in the gaps of the excerpt, and operations far from the shown time. */
-function missingFrom(
+function listOmittedRanges(
   gaps: readonly Gap[],
   history: readonly Operation[],
   shown: readonly Operation[],
   end: number,
-): Missing[] {
+): OmittedRange[] {
   const messages = gaps.filter((gap) => gap.messages > 0)
   return [
     ...messages.map(({ from, to, messages: count }) => ({ from, to, what: formatCount(count, 'message') })),
-    ...missingOperations(history, shown, end),
+    ...listOmittedOperations(history, shown, end),
   ]
 }
 
 /** Returns the parts of a history of which no operation is shown. */
-function missingOperations(
+function listOmittedOperations(
   history: readonly Operation[],
   shown: readonly Operation[],
   end: number,
-): Missing[] {
+): OmittedRange[] {
   if (shown.length === history.length) return []
   const kept = new Set(shown)
   const stretches: { from: number; to: number; count: number }[] = []
@@ -56,16 +62,16 @@ function missingOperations(
 const MAX_LINES = 2_000
 
 /** Returns notes and log lines in order. If there are very many, only those nearest to a time are returned. */
-function linesOf(
+function collectLogLines(
   events: readonly TraceEvent[],
   nodes: readonly string[],
   moment: number,
-): { readonly lines: readonly NoteLine[]; readonly left: number } {
-  const all = events.flatMap(({ kind, at, node = '', payload }): NoteLine[] => {
-    if (kind === 'log') return [[at, nodes.indexOf(node), logText(payload)]]
+): { readonly lines: readonly NoteTuple[]; readonly left: number } {
+  const all = events.flatMap(({ kind, at, node = '', payload }): NoteTuple[] => {
+    if (kind === 'log') return [[at, nodes.indexOf(node), formatLogPayload(payload)]]
     if (kind !== 'note') return []
     const { kind: name, data } = payload as { kind: string; data?: unknown }
-    return [[at, nodes.indexOf(node), `${name}${data === undefined ? '' : ` ${brief(data, 300)}`}`]]
+    return [[at, nodes.indexOf(node), `${name}${data === undefined ? '' : ` ${abbreviate(data, 300)}`}`]]
   })
   if (all.length <= MAX_LINES) return { lines: all, left: 0 }
   const after = all.findIndex(([at]) => at > moment)
@@ -85,7 +91,11 @@ const MAX_SPANS = 2_000
  *
  * @param bad - the explanation of its violation. The studio loads that code only for a run that fails
  */
-export function storyOf(result: RunResult, bad: Explained | undefined, around?: number): Story {
+export function buildDiagramData(
+  result: RunResult,
+  bad: DiagramExplanation | undefined,
+  around?: number,
+): DiagramData {
   const { trace, virtualMs: end, violations, states } = result
   if (trace === null)
     throw new RangeError('the report of a run needs its trace: run(scenario, { seed, trace: true })')
@@ -95,25 +105,25 @@ export function storyOf(result: RunResult, bad: Explained | undefined, around?: 
   const { grader } = trace.processes
   const history = grader.length > 0 ? [] : result.history
   const all = [...held]
-  const events = all.filter((event) => event.kind === 'start' || !isOfGrader(event, grader))
-  const nodes = nodesOf(events)
+  const events = all.filter((event) => event.kind === 'start' || !isGraderEvent(event, grader))
+  const nodes = listActiveNodes(events)
   const [violation] = violations
   const focus =
     bad && around === undefined
-      ? focusAt(result, bad.moment, bad.moment < bad.violation.at)
+      ? getFocusWindow(result, bad.moment, bad.moment < bad.violation.at)
       : focusOf(result, around)
   const middle = (focus.from + focus.to) / 2
   const moment = around === undefined ? (bad?.moment ?? middle) : Math.min(around, end)
   const distance = (start: number, until = end): number =>
     start > moment ? start - moment : until < moment ? moment - until : 0
-  const messageLines = messagesOf(all, nodes, moment, grader)
-  const noted = linesOf(events, nodes, moment)
+  const messageLines = collectMessages(all, nodes, moment, grader)
+  const noted = collectLogLines(events, nodes, moment)
   const linesInGaps = held.gaps.reduce((sum, { lines }) => sum + lines, 0)
-  const named = new Set(namedOperations(history, violation))
-  const asked = nearest(history, MAX_OPERATIONS, (operation) =>
+  const named = new Set(findCitedOperations(history, violation))
+  const asked = selectNearest(history, MAX_OPERATIONS, (operation) =>
     named.has(operation) ? -1 : distance(operation.invoked, operation.completed),
   )
-  const operations = operationsOf(result, asked, nodes)
+  const operations = buildOperationBars(result, asked, nodes)
   const tests = operations.flatMap(({ probe, from }) => (probe === true ? [from] : []))
   const story = {
     nodes,
@@ -122,28 +132,28 @@ export function storyOf(result: RunResult, bad: Explained | undefined, around?: 
     numbers: messageLines.numbers,
     texts: messageLines.texts,
     types: messageLines.types,
-    spans: nearest(spansOf(events, nodes, end, states?.roles), MAX_SPANS, (span) =>
+    spans: selectNearest(buildNodeSpans(events, nodes, end, states?.roles), MAX_SPANS, (span) =>
       distance(span.from, span.to),
     ),
-    marks: marksOf(events, nodes),
-    faults: faultsOf(events, end),
+    marks: buildMarks(events, nodes),
+    faults: buildFaultBars(events, end),
     operations,
     asked: history.length,
     lines: noted.lines,
     linesLeft: noted.left + linesInGaps,
-    missing: missingFrom(held.gaps, history, asked, end),
-    ...(states && { states: statesOf(states, nodes, end) }),
+    missing: listOmittedRanges(held.gaps, history, asked, end),
+    ...(states && { states: buildStateTimeline(states, nodes, end) }),
     ...(bad && { violation: bad.violation }),
     ...(tests.length > 0 && { recovery: Math.min(...tests) }),
     moment,
     focus: [focus.from, focus.to] as const,
   }
-  const steps = bad?.steps(story, messageLines.messageOf) ?? eventfulSteps(story)
+  const steps = bad?.steps(story, messageLines.messageOf) ?? listNotableEvents(story)
   return { ...story, ...steps }
 }
 
 /** Returns the nodes in start order. Nodes that only start, such as clients without operations, are omitted. */
-function nodesOf(events: readonly TraceEvent[]): readonly string[] {
+function listActiveNodes(events: readonly TraceEvent[]): readonly string[] {
   const all = new Set<string>()
   const active = new Set<string>()
   for (const { kind, node } of events) {

@@ -1,21 +1,21 @@
 import type { RunResult } from '../../../runs/run/index.js'
 import { countSuccessesOverTime } from '../../../runs/run/successes-over-time.js'
-import { time } from './page.js'
+import { formatMs } from './page.js'
 
 /** The number of bars before and after the end of the faults, and the size of the plot in its own units. */
-const BARS = 30
+const BARS_PER_PHASE = 30
 const WIDTH = 600
 const HEIGHT = 110
 
 /** Returns a plot of the successes over time if `recovers` has failed. Each half has its own scale, because the second is often far longer. */
-export function successesCard({ violations, history, plan }: RunResult): string {
+export function renderSuccessesCard({ violations, history, plan }: RunResult): string {
   const details = violations.find(({ check }) => check === 'recovers')?.details ?? {}
   const { until, faultsEnded, from: begun } = details as Record<string, number | undefined>
   const from = faultsEnded ?? begun
   if (from === undefined || until === undefined || until <= from || history.length === 0) return ''
   const spans = [
-    ...countSuccessesOverTime(history, 0, from, BARS),
-    ...countSuccessesOverTime(history, from, until, BARS),
+    ...countSuccessesOverTime(history, 0, from, BARS_PER_PHASE),
+    ...countSuccessesOverTime(history, from, until, BARS_PER_PHASE),
   ]
   const step = WIDTH / spans.length
   const bars = spans.map((span, i) => {
@@ -23,7 +23,7 @@ export function successesCard({ violations, history, plan }: RunResult): string 
     const good = (HEIGHT * span.ok) / span.all
     const rect = (y: number, height: number, colour: string): string =>
       `<rect x="${i * step + 1}" y="${y}" width="${step - 2}" height="${height}" fill="var(--${colour})"/>`
-    const title = `${time(Math.round(span.from))} to ${time(Math.round(span.until))}: ${span.ok} of ${span.all} succeeded`
+    const title = `${formatMs(Math.round(span.from))} to ${formatMs(Math.round(span.until))}: ${span.ok} of ${span.all} succeeded`
     return `<g><title>${title}</title>${rect(0, HEIGHT - good, 'bad')}${rect(HEIGHT - good, good, 'good')}</g>`
   })
   const first = plan.faults.reduce(
@@ -37,10 +37,10 @@ export function successesCard({ violations, history, plan }: RunResult): string 
     `<path d="M${x} 0V${HEIGHT + 6}" stroke="currentColor" stroke-width="2"/>`
   const marks = [
     ...(first < from
-      ? [line(begin), label(begin, 2, begin > WIDTH / 4 ? 'end' : 'start', `faults from ${time(first)}`)]
+      ? [line(begin), label(begin, 2, begin > WIDTH / 4 ? 'end' : 'start', `faults from ${formatMs(first)}`)]
       : []),
-    ...[line(WIDTH / 2), label(WIDTH / 2, 1, 'middle', `faults end at ${time(from)}`)],
-    ...[label(0, 1, 'start', '0'), label(WIDTH, 1, 'end', time(Math.round(until)))],
+    ...[line(WIDTH / 2), label(WIDTH / 2, 1, 'middle', `faults end at ${formatMs(from)}`)],
+    ...[label(0, 1, 'start', '0'), label(WIDTH, 1, 'end', formatMs(Math.round(until)))],
   ]
   return `<div id="successes"><b>Successes over time</b>
 <p class="sub">Each bar shows the operations that ended in its time: green for those that succeeded, red for the others.</p>

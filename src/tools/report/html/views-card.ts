@@ -1,25 +1,26 @@
 import type { Counterexample } from '../../../checks/check/linearizability/index.js'
 import { describeCall } from '../../../checks/check/model.js'
 import type { RunResult } from '../../../runs/run/index.js'
-import { brief } from '../values.js'
+import { abbreviate } from '../values.js'
 import { drawViews, hasView, type ViewName } from '../views/draw.js'
-import { historyShown } from '../views/history.js'
+import { layOutHistory } from '../views/history.js'
 import { Partitions } from '../views/partitions.js'
 import type { Scene } from '../views/scene.js'
 
-const OF_MOMENT: readonly ViewName[] = ['logs', 'state', 'quorums', 'states', 'clocks', 'groups']
+const SNAPSHOT_VIEWS: readonly ViewName[] = ['logs', 'state', 'quorums', 'states', 'clocks', 'groups']
 
 /** Renders the non-linearizable operations of a failure, or else the state of the servers at the violation. */
-export function viewsCard(result: RunResult): string {
+export function renderViewsCard(result: RunResult): string {
   const violation = result.violations.at(0)
   const counterexample = violation?.details as Counterexample | undefined
   if (violation?.check === 'linearizable' && counterexample?.blocked) {
-    const history = historyShown(
+    const history = layOutHistory(
       result.history.filter(({ id }) => counterexample.operations.some((one) => one.id === id)),
       { counterexample },
-      ({ input, output, outcome }) => brief(describeCall(input, outcome === 'ok' ? output : undefined), 40),
+      ({ input, output, outcome }) =>
+        abbreviate(describeCall(input, outcome === 'ok' ? output : undefined), 40),
     )
-    return card('The conflict', { servers: [], cuts: [], history }, ['history'])
+    return renderCard('The conflict', { servers: [], cuts: [], history }, ['history'])
   }
   const { views = [] } = result.states ?? {}
   if (violation?.at === undefined || violation.at < result.virtualMs || views.length === 0) return ''
@@ -27,9 +28,9 @@ export function viewsCard(result: RunResult): string {
   for (const { kind, payload } of result.trace ?? []) if (kind === 'fault') partitions.follow(payload)
   const servers = views.map((view) => ({ ...view, values: { role: view.role ?? '–', ...view.values } }))
   const scene = { servers, cuts: partitions.cuts }
-  const names = OF_MOMENT.filter((name) => hasView(scene, name))
-  return card('At the violation', scene, names)
+  const names = SNAPSHOT_VIEWS.filter((name) => hasView(scene, name))
+  return renderCard('At the violation', scene, names)
 }
 
-const card = (title: string, scene: Scene, names: readonly ViewName[]): string =>
+const renderCard = (title: string, scene: Scene, names: readonly ViewName[]): string =>
   `<h3>${title}</h3><div class="views">${drawViews(scene, names)}</div>`

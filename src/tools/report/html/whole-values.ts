@@ -2,18 +2,18 @@
 import { isMap, isSet } from '../../../engine/input/any-realm.js'
 
 /** The maximum number of characters of a value, and of a container that stays on one line. */
-const MOST = 10_000
-const ONE_LINE = 56
+const MAX_VALUE_LENGTH = 10_000
+const MAX_INLINE_LENGTH = 56
 
 const isContainer = (value: unknown): value is object =>
   typeof value === 'object' && value !== null && !ArrayBuffer.isView(value)
 
 /** Formats a value as in code, with a line for each part of a large container. */
-export function wholeText(whole: unknown): string {
-  let left = MOST
+export function prettyPrint(whole: unknown): string {
+  let left = MAX_VALUE_LENGTH
   const written = (value: unknown, indent: string): string => {
     if (!isContainer(value)) {
-      const text = scalarText(value)
+      const text = formatScalar(value)
       left -= text.length
       return text
     }
@@ -27,21 +27,22 @@ export function wholeText(whole: unknown): string {
       const held = isList ? entry : part
       const text = key + written(held, `${indent}  `)
       // Short scalars share a line.
-      const fits = wasScalar && !isContainer(held) && parts.at(-1)!.length + text.length < ONE_LINE - 14
+      const fits =
+        wasScalar && !isContainer(held) && parts.at(-1)!.length + text.length < MAX_INLINE_LENGTH - 14
       parts.push(fits ? `${parts.pop()}, ${text}` : text)
       wasScalar = !isContainer(held)
     }
     const [open, close] = isList ? '[]' : '{}'
     const line = parts.join(', ')
-    return line.length <= ONE_LINE
+    return line.length <= MAX_INLINE_LENGTH
       ? open + line + close
       : `${open}\n${indent}  ${parts.join(`,\n${indent}  `)}\n${indent}${close}`
   }
   const text = written(whole, '')
-  return left < 0 ? `${text.slice(0, MOST)}… (cut)` : text
+  return left < 0 ? `${text.slice(0, MAX_VALUE_LENGTH)}… (cut)` : text
 }
 
-function scalarText(value: unknown): string {
+function formatScalar(value: unknown): string {
   if (typeof value === 'function') return 'a function'
   if (ArrayBuffer.isView(value)) return `${value.byteLength} bytes`
   if (typeof value !== 'string') return String(value)
@@ -49,11 +50,11 @@ function scalarText(value: unknown): string {
 }
 
 /** The nesting depth below which values are compared as a whole. */
-const DEEPEST = 3
+const MAX_DIFF_DEPTH = 3
 
 /** Returns the children of an object or of an array of objects, by path. Returns undefined for values that are compared as a whole. */
-function partsOf(value: unknown, path: string, depth: number): ReadonlyMap<string, unknown> | undefined {
-  if (!isContainer(value) || depth === DEEPEST || path.endsWith(']')) return undefined
+function splitByPath(value: unknown, path: string, depth: number): ReadonlyMap<string, unknown> | undefined {
+  if (!isContainer(value) || depth === MAX_DIFF_DEPTH || path.endsWith(']')) return undefined
   if (Array.isArray(value))
     return value.some(isContainer) ? new Map(value.map((part, i) => [`${path}[${i}]`, part])) : undefined
   const entries = Object.entries(value)
@@ -62,20 +63,20 @@ function partsOf(value: unknown, path: string, depth: number): ReadonlyMap<strin
 }
 
 /** Returns the paths at which two states differ, with their formatted new values. A removed path has no value. */
-export function differences(
+export function diffStates(
   from: unknown,
   to: unknown,
   path = '',
   depth = 0,
 ): (readonly [path: string, text: string | undefined])[] {
   if (Object.is(from, to)) return []
-  const before = partsOf(from, path, depth)
-  const after = partsOf(to, path, depth)
-  const old = before || from === undefined ? undefined : wholeText(from)
-  const text = after || to === undefined ? undefined : wholeText(to)
+  const before = splitByPath(from, path, depth)
+  const after = splitByPath(to, path, depth)
+  const old = before || from === undefined ? undefined : prettyPrint(from)
+  const text = after || to === undefined ? undefined : prettyPrint(to)
   const paths = new Set([...(after?.keys() ?? []), ...(before?.keys() ?? [])])
   return [
     ...(old === text ? [] : [[path, text] as const]),
-    ...[...paths].flatMap((part) => differences(before?.get(part), after?.get(part), part, depth + 1)),
+    ...[...paths].flatMap((part) => diffStates(before?.get(part), after?.get(part), part, depth + 1)),
   ]
 }

@@ -1,8 +1,8 @@
 import { InputError } from '../../../engine/input/index.js'
-import { type MetricSample, numberOf } from './parse-sample.js'
+import { type MetricSample, parseNumber } from './parse-sample.js'
 
 /** A metric with all of its samples. */
-interface Read {
+interface SampledMetric {
   readonly name: string
   readonly samples: readonly MetricSample[]
 }
@@ -13,25 +13,25 @@ interface Read {
  *
  * @throws InputError with the line
  */
-export function checkSeries(type: string, { name, samples }: Read): void {
+export function checkSeries(type: string, { name, samples }: SampledMetric): void {
   /** The label that distinguishes samples of the same series. */
   const own = { histogram: 'le', gaugehistogram: 'le', summary: 'quantile', stateset: name }[type]
   const known = new Set<string>()
   let before: Point | undefined
-  for (const point of pointsOf(samples, own)) {
+  for (const point of groupIntoPoints(samples, own)) {
     const [first] = point.samples
     const place = `line ${first.line}`
     if (point.series !== before?.series) {
       if (known.has(point.series))
         throw new InputError(
           place,
-          `the series ${described(first, own)} was there before; its samples must stand together`,
+          `the series ${formatSeries(first, own)} was there before; its samples must stand together`,
         )
       known.add(point.series)
     } else if (!(first.timestamp! > before.samples[0].timestamp!))
       throw new InputError(
         place,
-        `the time of ${described(first, own)} is not after that of the sample before, in line ${before.samples[0].line}`,
+        `the time of ${formatSeries(first, own)} is not after that of the sample before, in line ${before.samples[0].line}`,
       )
     checkPoint(type, point)
     before = point
@@ -44,10 +44,10 @@ interface Point {
   readonly samples: MetricSample[]
 }
 
-function* pointsOf(samples: readonly MetricSample[], own: string | undefined): Iterable<Point> {
+function* groupIntoPoints(samples: readonly MetricSample[], own: string | undefined): Iterable<Point> {
   let point: Point | undefined
   for (const sample of samples) {
-    const series = keyOf(sample, own)
+    const series = getSeriesKey(sample, own)
     if (point?.series === series && point.samples[0].timestamp === sample.timestamp)
       point.samples.push(sample)
     else {
@@ -58,7 +58,7 @@ function* pointsOf(samples: readonly MetricSample[], own: string | undefined): I
   if (point !== undefined) yield point
 }
 
-function keyOf({ labels }: MetricSample, without?: string): string {
+function getSeriesKey({ labels }: MetricSample, without?: string): string {
   return JSON.stringify(
     Object.entries(labels)
       .filter(([name]) => name !== without)
@@ -66,7 +66,7 @@ function keyOf({ labels }: MetricSample, without?: string): string {
   )
 }
 
-function described({ name, labels }: MetricSample, without?: string): string {
+function formatSeries({ name, labels }: MetricSample, without?: string): string {
   const all = Object.entries(labels).filter(([label]) => label !== without)
   return `${name}{${all.map(([label, value]) => `${label}=${JSON.stringify(value)}`).join(',')}}`
 }
@@ -84,7 +84,7 @@ function checkPoint(type: string, { samples }: Point): void {
   const lines = new Map<string, number>()
   for (const sample of samples) {
     checkValue(type, sample, `line ${sample.line}`)
-    const key = described(sample)
+    const key = formatSeries(sample)
     if (lines.has(key))
       throw new InputError(`line ${sample.line}`, `${key} is there twice, first in line ${lines.get(key)}`)
     lines.set(key, sample.line)
@@ -100,7 +100,7 @@ function checkBuckets(point: readonly MetricSample[]): void {
     const place = `line ${line}`
     if (labels.le === undefined)
       throw new InputError(place, `${name} has no label "le", the upper bound of the bucket`)
-    const le = numberOf(labels.le, place)
+    const le = parseNumber(labels.le, place)
     if (!(le > bound))
       throw new InputError(place, `the bucket le="${labels.le}" comes after le="${bound}"; bounds must rise`)
     if (value < below)

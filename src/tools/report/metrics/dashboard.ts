@@ -1,7 +1,7 @@
 import type { RunResult } from '../../../runs/run/index.js'
-import { measureRun, stepFor } from './measure-run.js'
-import { labelsOf, type OpenMetricsOptions } from './open-metrics.js'
-import { dateOf } from './metric-family.js'
+import { measureRun, chooseSampleInterval } from './measure-run.js'
+import { getRunLabels, type OpenMetricsOptions } from './open-metrics.js'
+import { toIsoDate } from './metric-family.js'
 
 /** An alert rule. */
 interface Alert {
@@ -14,53 +14,53 @@ interface Alert {
 }
 
 /** Selects a metric with these labels. */
-const only = (metric: string, ...labels: readonly string[]): string => {
+const formatSelector = (metric: string, ...labels: readonly string[]): string => {
   const given = labels.filter((label) => label !== '')
   return given.length === 0 ? metric : `${metric}{${given.join(',')}}`
 }
 
 /** Returns the rate at which a counter grows per second, by run. */
-const rate = (metric: string, ...labels: readonly string[]): string =>
-  `sum by (scenario, seed) (rate(${only(metric, ...labels)}[5s]))`
+const formatRateQuery = (metric: string, ...labels: readonly string[]): string =>
+  `sum by (scenario, seed) (rate(${formatSelector(metric, ...labels)}[5s]))`
 
 const alerts: readonly Alert[] = [
   {
     name: 'SeedbedCheckViolated',
-    when: (labels) => `${only('seedbed_violations_total', labels)} > 0`,
+    when: (labels) => `${formatSelector('seedbed_violations_total', labels)} > 0`,
     lasts: '0s',
     summary: 'The run has violated {{ $labels.check }}.',
   },
   {
     name: 'SeedbedNodeDown',
-    when: (labels) => `${only('seedbed_node_up', labels)} == 0`,
+    when: (labels) => `${formatSelector('seedbed_node_up', labels)} == 0`,
     lasts: '1s',
     summary: '{{ $labels.node }} has been down for a second.',
   },
   {
     name: 'SeedbedOperationsFail',
     when: (labels) =>
-      `${rate('seedbed_operation_duration_seconds_count', labels, 'outcome!="ok"')} > 0.05 * ${rate('seedbed_operation_duration_seconds_count', labels)}`,
+      `${formatRateQuery('seedbed_operation_duration_seconds_count', labels, 'outcome!="ok"')} > 0.05 * ${formatRateQuery('seedbed_operation_duration_seconds_count', labels)}`,
     lasts: '1s',
     summary: 'More than 5 % of the operations that ended were not answered with ok.',
   },
   {
     name: 'SeedbedNoAnswers',
     when: (labels) =>
-      `${rate('seedbed_operations_started_total', labels)} >= 0 unless ${rate('seedbed_operation_duration_seconds_count', labels, 'outcome="ok"')} > 0`,
+      `${formatRateQuery('seedbed_operations_started_total', labels)} >= 0 unless ${formatRateQuery('seedbed_operation_duration_seconds_count', labels, 'outcome="ok"')} > 0`,
     lasts: '2s',
     summary: 'No operation was answered with ok in the last 5 seconds.',
   },
   {
     name: 'SeedbedMessagesLost',
     when: (labels) =>
-      `${rate('seedbed_messages_lost_total', labels)} > 0.05 * ${rate('seedbed_messages_sent_total', labels)}`,
+      `${formatRateQuery('seedbed_messages_lost_total', labels)} > 0.05 * ${formatRateQuery('seedbed_messages_sent_total', labels)}`,
     lasts: '1s',
     summary: 'More than 5 % of the messages are lost.',
   },
   {
     name: 'SeedbedQueueGrows',
     when: (labels) =>
-      `deriv(${only('seedbed_service_queue_length', labels)}[5s]) > 1 and ${only('seedbed_service_queue_length', labels)} > 10`,
+      `deriv(${formatSelector('seedbed_service_queue_length', labels)}[5s]) > 1 and ${formatSelector('seedbed_service_queue_length', labels)} > 10`,
     lasts: '1s',
     summary: 'More requests reach {{ $labels.node }} than it can answer.',
   },
@@ -71,16 +71,16 @@ export function alertRules(): string {
   const rules = alerts.map(({ name, when, lasts, summary }) =>
     [
       `      - alert: ${name}`,
-      `        expr: ${quoted(when(''))}`,
+      `        expr: ${quoteYaml(when(''))}`,
       `        for: ${lasts}`,
       `        annotations:`,
-      `          summary: ${quoted(summary)}`,
+      `          summary: ${quoteYaml(summary)}`,
     ].join('\n'),
   )
   return `groups:\n  - name: seedbed\n    rules:\n${rules.join('\n')}\n`
 }
 
-const quoted = (text: string): string => `'${text.replaceAll("'", "''")}'`
+const quoteYaml = (text: string): string => `'${text.replaceAll("'", "''")}'`
 
 /** A panel of the dashboard: its title, and its queries by the names of their lines. */
 interface Panel {
@@ -98,7 +98,7 @@ interface Panel {
  * @param labels - the labels that select the run, in PromQL
  * @param range - the period for rates, such as `4s`
  */
-function panelsFor(labels: string, range: string): Panel[] {
+function createPanels(labels: string, range: string): Panel[] {
   const rate = (metric: string, more = ''): string => `rate(${metric}{${labels}${more}}[${range}])`
   const quantile = (share: number, by: string, metric: string, more = ''): string =>
     `histogram_quantile(${share}, sum by (${by}) (${rate(`${metric}_bucket`, more)}))`
@@ -186,8 +186,8 @@ function panelsFor(labels: string, range: string): Panel[] {
 }
 
 /** The width of a panel. Grafana has 24 columns. */
-const WIDTH = 12
-const HEIGHT = 8
+const PANEL_WIDTH = 12
+const PANEL_HEIGHT = 8
 
 const datasource = { type: 'prometheus', uid: '${datasource}' }
 
@@ -201,33 +201,40 @@ const datasource = { type: 'prometheus', uid: '${datasource}' }
  */
 export function toDashboard(result: RunResult, options: OpenMetricsOptions = {}): object {
   const families = measureRun(result)
-  const { step = stepFor(result.virtualMs, families) } = options
+  const { step = chooseSampleInterval(result.virtualMs, families) } = options
   const names = new Set(families.map(({ name }) => name))
-  const labels = Object.entries(labelsOf(result)).map(([name, value]) => `${name}=${JSON.stringify(value)}`)
-  const panels = panelsFor(labels.join(','), `${Math.max(4 * step, 1000)}ms`)
+  const labels = Object.entries(getRunLabels(result)).map(
+    ([name, value]) => `${name}=${JSON.stringify(value)}`,
+  )
+  const panels = createPanels(labels.join(','), `${Math.max(4 * step, 1000)}ms`)
   return {
     uid: `seedbed-${result.digest}`,
     title: `${result.scenario}, seed ${result.seed}`,
     tags: ['seedbed'],
     timezone: 'utc',
     schemaVersion: 39,
-    time: { from: dateOf(0), to: dateOf(result.virtualMs) },
+    time: { from: toIsoDate(0), to: toIsoDate(result.virtualMs) },
     templating: {
       list: [{ name: 'datasource', label: 'Data source', type: 'datasource', query: 'prometheus' }],
     },
     panels: panels
       .filter(({ needs }) => names.has(needs))
-      .map((panel, place) => panelJson(panel, place, step)),
+      .map((panel, place) => panelToJson(panel, place, step)),
   }
 }
 
-function panelJson({ title, unit, queries }: Panel, place: number, step: number): object {
+function panelToJson({ title, unit, queries }: Panel, place: number, step: number): object {
   return {
     id: place + 1,
     type: 'timeseries',
     title,
     datasource,
-    gridPos: { x: (place % 2) * WIDTH, y: Math.floor(place / 2) * HEIGHT, w: WIDTH, h: HEIGHT },
+    gridPos: {
+      x: (place % 2) * PANEL_WIDTH,
+      y: Math.floor(place / 2) * PANEL_HEIGHT,
+      w: PANEL_WIDTH,
+      h: PANEL_HEIGHT,
+    },
     // Without this interval, Grafana requests fewer points than a short run has.
     interval: `${step}ms`,
     fieldConfig: { defaults: { unit, min: 0 }, overrides: [] },

@@ -1,36 +1,36 @@
 import type { Fault } from '../../../engine/faults/index.js'
 import type { RunResult } from '../../../runs/run/index.js'
 import type { Trace, TraceEvent } from '../../../engine/trace/index.js'
-import { callsOf, type Instant, NODE_DOWN } from '../calls.js'
+import { extractCalls, type TimedEvent, NODE_DOWN } from '../calls.js'
 import { getFaultKind } from '../../../engine/faults/fault.js'
-import { strikesOnce } from '../html/story-events.js'
-import { messageName } from '../messages.js'
-import { verbOf } from '../values.js'
+import { isInstantFault } from '../html/story-events.js'
+import { getMessageName } from '../messages.js'
+import { getOperationName } from '../values.js'
 import { requireFullTrace } from '../../../engine/trace/whole-trace.js'
-import { FewNames, MetricFamily, type MetricLabels, unixSeconds } from './metric-family.js'
+import { LabelValueLimiter, MetricFamily, type MetricLabels, toUnixSeconds } from './metric-family.js'
 
 /** Caches the metrics of each run, because both the OpenMetrics export and the dashboard need them. */
-const known = new WeakMap<RunResult, readonly MetricFamily[]>()
+const metricsCache = new WeakMap<RunResult, readonly MetricFamily[]>()
 
 /** Measures a run. @throws RangeError if the run has no complete trace */
 export function measureRun(result: RunResult): readonly MetricFamily[] {
-  let measured = known.get(result)
+  let measured = metricsCache.get(result)
   if (measured === undefined) {
     const trace = requireFullTrace(result)
     const all = [
-      ...messages(trace),
-      ...operations(result),
-      ...nodes(trace),
-      ...services(trace),
-      violations(result),
+      ...measureMessages(trace),
+      ...measureOperations(result),
+      ...measureNodes(trace),
+      ...measureServices(trace),
+      measureViolations(result),
     ]
     measured = all.filter(({ series }) => series.length > 0)
-    known.set(result, measured)
+    metricsCache.set(result, measured)
   }
   return measured
 }
 
-function messages(trace: Trace): MetricFamily[] {
+function measureMessages(trace: Trace): MetricFamily[] {
   const sent = new MetricFamily(
     'seedbed_messages_sent',
     'counter',
@@ -46,8 +46,8 @@ function messages(trace: Trace): MetricFamily[] {
     'counter',
     'Messages of a node that were lost, by their type and the reason.',
   )
-  const types = new FewNames()
-  const typeOf = (message: unknown): string => types.of(boundedName(message))
+  const types = new LabelValueLimiter()
+  const typeOf = (message: unknown): string => types.of(getMessageLabel(message))
   for (const { kind, at, node, peer, cause, payload } of trace) {
     if (kind === 'send') sent.add({ node: node!, type: typeOf(payload) }, at)
     else if (kind === 'deliver') delivered.add({ node: node!, type: typeOf(payload) }, at)
@@ -61,13 +61,13 @@ function messages(trace: Trace): MetricFamily[] {
 }
 
 /** Returns a message's name for use as a label. HTTP paths are removed, because their number is unbounded. */
-function boundedName(message: unknown): string {
-  const name = messageName(message)
+function getMessageLabel(message: unknown): string {
+  const name = getMessageName(message)
   const isRequest = (message as { type?: unknown } | null)?.type === 'tcp data' && name.includes(' /')
   return isRequest ? `HTTP ${name.split(' ')[0]}` : name
 }
 
-function operations({ history }: RunResult): MetricFamily[] {
+function measureOperations({ history }: RunResult): MetricFamily[] {
   const started = new MetricFamily(
     'seedbed_operations_started',
     'counter',
@@ -78,9 +78,9 @@ function operations({ history }: RunResult): MetricFamily[] {
     'histogram',
     'Duration of ended operations: ok, fail, or info if it is unknown whether they took place.',
   )
-  const verbs = new FewNames()
+  const verbs = new LabelValueLimiter()
   for (const { input, invoked, completed, outcome } of history) {
-    const operation = verbs.of(verbOf(input))
+    const operation = verbs.of(getOperationName(input))
     started.add({ operation }, invoked)
     if (completed !== undefined && outcome !== undefined)
       durations.add({ operation, outcome }, completed, completed - invoked)
@@ -88,7 +88,7 @@ function operations({ history }: RunResult): MetricFamily[] {
   return [started, durations]
 }
 
-function nodes(trace: Trace): MetricFamily[] {
+function measureNodes(trace: Trace): MetricFamily[] {
   const up = new MetricFamily('seedbed_node_up', 'gauge', 'Whether the process of a node runs: 1 or 0.')
   const crashes = new MetricFamily('seedbed_node_crashes', 'counter', 'Crashes of a node.')
   const exits = new MetricFamily(
@@ -123,10 +123,10 @@ function nodes(trace: Trace): MetricFamily[] {
 function countFault(faults: MetricFamily, { at, payload }: TraceEvent): void {
   const fault = payload as Fault & { readonly ended?: Fault }
   if (fault.ended !== undefined) faults.add({ fault: getFaultKind(fault.ended) }, at, -1)
-  else if (!strikesOnce(fault)) faults.add({ fault: getFaultKind(fault) }, at)
+  else if (!isInstantFault(fault)) faults.add({ fault: getFaultKind(fault) }, at)
 }
 
-function services(trace: Trace): MetricFamily[] {
+function measureServices(trace: Trace): MetricFamily[] {
   const requests = new MetricFamily(
     'seedbed_service_requests',
     'counter',
@@ -152,14 +152,14 @@ function services(trace: Trace): MetricFamily[] {
     'histogram',
     'From the arrival of a request at a node to its answer, by how it ended.',
   )
-  const methods = new FewNames()
-  const outcomes = new FewNames()
-  for (const { name, requests: arrived } of callsOf(trace)) {
+  const methods = new LabelValueLimiter()
+  const outcomes = new LabelValueLimiter()
+  for (const { name, requests: arrived } of extractCalls(trace)) {
     for (const { node, arrival, begun, end, outcome } of arrived) {
       requests.add({ node, method: methods.of(name) }, arrival.at)
       for (const family of [working, queue]) family.of({ node })
-      addWhile(queue, { node }, arrival, begun ?? end)
-      if (begun !== undefined) addWhile(working, { node }, begun, end)
+      incrementDuring(queue, { node }, arrival, begun ?? end)
+      if (begun !== undefined) incrementDuring(working, { node }, begun, end)
       if (end === undefined || outcome === NODE_DOWN) continue
       response.add({ node, outcome: outcomes.of(outcome!) }, end.at, end.at - arrival.at)
       if (begun !== undefined) work.add({ node }, end.at, end.at - begun.at)
@@ -169,20 +169,25 @@ function services(trace: Trace): MetricFamily[] {
 }
 
 /** Increments a gauge at `from`, and decrements it at `to` if that is given. */
-function addWhile(family: MetricFamily, labels: MetricLabels, from: Instant, to: Instant | undefined): void {
+function incrementDuring(
+  family: MetricFamily,
+  labels: MetricLabels,
+  from: TimedEvent,
+  to: TimedEvent | undefined,
+): void {
   if (to?.at === from.at) return
   family.add(labels, from.at)
   if (to !== undefined) family.add(labels, to.at, -1)
 }
 
-function violations({ violations: found, virtualMs }: RunResult): MetricFamily {
+function measureViolations({ violations: found, virtualMs }: RunResult): MetricFamily {
   const family = new MetricFamily('seedbed_violations', 'counter', 'Checks that the run has violated.')
   for (const { check, at = virtualMs } of found) family.add({ check }, at)
   return family
 }
 
 /** The possible sample intervals. In seconds, they are exact floating-point numbers; Prometheus truncates others. */
-const steps = [125, 250, 500, 1_000, 2_000, 5_000, 10_000, 30_000, 60_000]
+const SAMPLE_INTERVALS_MS = [125, 250, 500, 1_000, 2_000, 5_000, 10_000, 30_000, 60_000]
 
 /** A sample interval below one second is used only if it gives at most this many samples. */
 const MAX_SAMPLES_OF_SHORT_RUN = 150
@@ -190,13 +195,13 @@ const MAX_SAMPLES_OF_SHORT_RUN = 150
 const MAX_LINES = 1_000_000
 
 /** Returns the virtual time between two samples, in ms: a second, less for a short run, and more if the text would have a million lines. */
-export function stepFor(virtualMs: number, families: readonly MetricFamily[]): number {
+export function chooseSampleInterval(virtualMs: number, families: readonly MetricFamily[]): number {
   const lines = families.reduce((sum, { lines }) => sum + lines, 0)
   const suits = (step: number): boolean => {
-    const samples = samplesIn(virtualMs, step)
+    const samples = countSamples(virtualMs, step)
     return (step >= 1_000 || samples <= MAX_SAMPLES_OF_SHORT_RUN) && samples * lines <= MAX_LINES
   }
-  return steps.find(suits) ?? steps.at(-1)!
+  return SAMPLE_INTERVALS_MS.find(suits) ?? SAMPLE_INTERVALS_MS.at(-1)!
 }
 
 /** The times at which the metrics of a run are sampled. Each sample includes all events up to its time. */
@@ -209,7 +214,7 @@ export class Sampling {
     virtualMs: number,
     private readonly step: number,
   ) {
-    this.stamps = Array.from({ length: samplesIn(virtualMs, step) }, (_, i) => unixSeconds(i * step))
+    this.stamps = Array.from({ length: countSamples(virtualMs, step) }, (_, i) => toUnixSeconds(i * step))
   }
 
   /** Returns for each sample the sum of all values up to its time. `at` contains the times of the values, in ms. */
@@ -222,6 +227,6 @@ export class Sampling {
 }
 
 /** Returns the number of samples. The last one is not before the end of the run. */
-function samplesIn(virtualMs: number, step: number): number {
+function countSamples(virtualMs: number, step: number): number {
   return Math.ceil(virtualMs / step) + 1
 }

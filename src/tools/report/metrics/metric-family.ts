@@ -1,4 +1,4 @@
-import { wellFormed } from '../values.js'
+import { toWellFormed } from '../values.js'
 
 /** One time series: the added values with their times (ms). For a histogram, the values are durations, in ms. */
 export interface MetricSeries {
@@ -8,10 +8,10 @@ export interface MetricSeries {
 }
 
 /** The upper bounds of the buckets of all histograms, seconds. */
-export const bounds = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10]
+export const BUCKET_BOUNDS = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10]
 
 /** Converts ms to microseconds. Virtual time is always a whole number of them. */
-export function microsOf(ms: number): number {
+export function toMicros(ms: number): number {
   return Math.round(ms * 1000)
 }
 
@@ -39,7 +39,7 @@ export class MetricFamily {
 
   /** The number of lines for one sample of all its series. */
   get lines(): number {
-    return this.byLabels.size * (this.type === 'histogram' ? bounds.length + 3 : 1)
+    return this.byLabels.size * (this.type === 'histogram' ? BUCKET_BOUNDS.length + 3 : 1)
   }
 
   /** Adds a value to a counter or a gauge, or a duration (ms) to a histogram. */
@@ -59,45 +59,45 @@ export class MetricFamily {
 }
 
 /** The date of virtual time 0, for tools that need a date: 2020-01-01T00:00:00Z. */
-const BEGINNING = 1_577_836_800
+const START_UNIX_SECONDS = 1_577_836_800
 
-const MICROS = 1_000_000
+const MICROS_PER_SECOND = 1_000_000
 
 /** Returns seconds since 1970 for a time of a run (ms), as text, because a floating-point number would be rounded. */
-export function unixSeconds(at: number): string {
-  const micros = microsOf(at)
-  const fraction = String(micros % MICROS)
+export function toUnixSeconds(at: number): string {
+  const micros = toMicros(at)
+  const fraction = String(micros % MICROS_PER_SECOND)
     .padStart(6, '0')
     .replace(/0+$/, '')
-  const seconds = BEGINNING + Math.floor(micros / MICROS)
+  const seconds = START_UNIX_SECONDS + Math.floor(micros / MICROS_PER_SECOND)
   return fraction === '' ? String(seconds) : `${seconds}.${fraction}`
 }
 
 /** Returns nanoseconds since 1970 for a time of a run (ms), as text, because they exceed the precision of a number. */
-export function unixNanos(at: number): string {
-  return `${BEGINNING * MICROS + microsOf(at)}000`
+export function toUnixNanos(at: number): string {
+  return `${START_UNIX_SECONDS * MICROS_PER_SECOND + toMicros(at)}000`
 }
 
 /** Returns the date for a time of a run (ms). */
-export function dateOf(at: number): string {
-  return new Date(BEGINNING * 1000 + at).toISOString()
+export function toIsoDate(at: number): string {
+  return new Date(START_UNIX_SECONDS * 1000 + at).toISOString()
 }
 
-const MOST = 50
+const MAX_LABEL_VALUES = 50
 
-const LONGEST = 100
+const MAX_LABEL_LENGTH = 100
 
 /** The label value that replaces all distinct values after the first fifty. */
-const OTHER = 'other'
+const OVERFLOW_LABEL = 'other'
 
 /** Limits the number and length of the values of a label, because each value costs a time series. */
-export class FewNames {
+export class LabelValueLimiter {
   private readonly known = new Set<string>()
 
   of(name: string): string {
-    const short = wellFormed(name.slice(0, LONGEST))
+    const short = toWellFormed(name.slice(0, MAX_LABEL_LENGTH))
     if (this.known.has(short)) return short
-    if (this.known.size >= MOST) return OTHER
+    if (this.known.size >= MAX_LABEL_VALUES) return OVERFLOW_LABEL
     this.known.add(short)
     return short
   }

@@ -1,20 +1,26 @@
-import { measureRun, Sampling, stepFor } from './measure-run.js'
+import { measureRun, Sampling, chooseSampleInterval } from './measure-run.js'
 import type { RunResult } from '../../../runs/run/index.js'
-import { bounds, MetricFamily, type MetricLabels, type MetricSeries, microsOf } from './metric-family.js'
+import {
+  BUCKET_BOUNDS,
+  MetricFamily,
+  type MetricLabels,
+  type MetricSeries,
+  toMicros,
+} from './metric-family.js'
 
 const suffixes = { counter: '_total', gauge: '', info: '_info' } as const
 
 /** Returns the lines of a metric family in OpenMetrics text. `common` contains labels for all its series. */
-function* linesOf(family: MetricFamily, sampling: Sampling, common: MetricLabels): Iterable<string> {
+function* formatFamily(family: MetricFamily, sampling: Sampling, common: MetricLabels): Iterable<string> {
   const { name, type, help, series } = family
   yield `# TYPE ${name} ${type}`
   if (name.endsWith('_seconds')) yield `# UNIT ${name} seconds`
-  yield `# HELP ${name} ${escaped(help)}`
+  yield `# HELP ${name} ${escapeText(help)}`
   for (const { labels, at, values } of series) {
     const one = { labels: { ...common, ...labels }, at, values }
-    if (type === 'histogram') yield* histogramLines(name, one, sampling)
+    if (type === 'histogram') yield* formatHistogram(name, one, sampling)
     else {
-      const start = `${name}${suffixes[type]}${written(one.labels)}`
+      const start = `${name}${suffixes[type]}${formatLabels(one.labels)}`
       const sums = sampling.sums(at, (i) => values[i])
       yield* sampling.stamps.map((stamp, sample) => `${start} ${sums[sample]} ${stamp}`)
     }
@@ -22,16 +28,16 @@ function* linesOf(family: MetricFamily, sampling: Sampling, common: MetricLabels
 }
 
 /** Returns the lines of a histogram. Sums are computed in whole microseconds, so that rounding errors do not add up. */
-function* histogramLines(name: string, series: MetricSeries, sampling: Sampling): Iterable<string> {
+function* formatHistogram(name: string, series: MetricSeries, sampling: Sampling): Iterable<string> {
   const { labels, at } = series
-  const micros = series.values.map(microsOf)
+  const micros = series.values.map(toMicros)
   const count = sampling.sums(at, () => 1)
   const sum = sampling.sums(at, (i) => micros[i])
-  const buckets = [...bounds, Infinity].map((bound) => ({
-    start: `${name}_bucket${written({ ...labels, le: boundary(bound) })}`,
+  const buckets = [...BUCKET_BOUNDS, Infinity].map((bound) => ({
+    start: `${name}_bucket${formatLabels({ ...labels, le: formatBucketBound(bound) })}`,
     counts: sampling.sums(at, (i) => Number(micros[i] <= bound * 1e6)),
   }))
-  const all = written(labels)
+  const all = formatLabels(labels)
   for (const [sample, stamp] of sampling.stamps.entries()) {
     for (const { start, counts } of buckets) yield `${start} ${counts[sample]} ${stamp}`
     yield `${name}_count${all} ${count[sample]} ${stamp}`
@@ -40,18 +46,18 @@ function* histogramLines(name: string, series: MetricSeries, sampling: Sampling)
 }
 
 /** Formats a bound for OpenMetrics: `1.0`, `0.25`, `+Inf`. */
-function boundary(bound: number): string {
+function formatBucketBound(bound: number): string {
   if (bound === Infinity) return '+Inf'
   return Number.isInteger(bound) ? bound.toFixed(1) : String(bound)
 }
 
-function written(labels: MetricLabels): string {
+function formatLabels(labels: MetricLabels): string {
   return `{${Object.entries(labels)
-    .map(([name, value]) => `${name}="${escaped(value)}"`)
+    .map(([name, value]) => `${name}="${escapeText(value)}"`)
     .join(',')}}`
 }
 
-function escaped(text: string): string {
+function escapeText(text: string): string {
   return text.replaceAll('\\', '\\\\').replaceAll('\n', '\\n').replaceAll('"', '\\"')
 }
 
@@ -81,22 +87,22 @@ export interface OpenMetricsOptions {
  */
 export function toOpenMetrics(result: RunResult, options: OpenMetricsOptions = {}): string {
   const families = measureRun(result)
-  const { step = stepFor(result.virtualMs, families) } = options
+  const { step = chooseSampleInterval(result.virtualMs, families) } = options
   if (!(step > 0 && step < Infinity)) throw new RangeError(`step: ${step} is not a number of ms above 0`)
   const sampling = new Sampling(result.virtualMs, step)
-  const common = labelsOf(result)
-  const lines = [aboutRun(result, step), ...families].flatMap((family) => [
-    ...linesOf(family, sampling, common),
+  const common = getRunLabels(result)
+  const lines = [createRunInfoMetric(result, step), ...families].flatMap((family) => [
+    ...formatFamily(family, sampling, common),
   ])
   return `${lines.join('\n')}\n# EOF\n`
 }
 
 /** Returns the labels for all series of a run. */
-export function labelsOf({ scenario, seed, mutant }: RunResult): MetricLabels {
+export function getRunLabels({ scenario, seed, mutant }: RunResult): MetricLabels {
   return { scenario, seed: String(seed), ...(mutant !== undefined && { mutant }) }
 }
 
-function aboutRun({ verdict, digest }: RunResult, step: number): MetricFamily {
+function createRunInfoMetric({ verdict, digest }: RunResult, step: number): MetricFamily {
   const info = new MetricFamily(
     'seedbed_run',
     'info',

@@ -1,46 +1,46 @@
 import { InputError, formatValue, unknownWord } from '../../../engine/input/index.js'
 import { checkSeries } from './check-series.js'
-import { type MetricSample, number, numberOf } from './parse-sample.js'
+import { type MetricSample, NUMBER_PATTERN, parseNumber } from './parse-sample.js'
 
-const nameAtStart = /^[a-zA-Z_:][a-zA-Z0-9_:]*/
+const METRIC_NAME_PATTERN = /^[a-zA-Z_:][a-zA-Z0-9_:]*/
 
-const label = /([a-zA-Z_][a-zA-Z0-9_]*)="((?:[^"\\]|\\.)*)"/y
+const LABEL_PATTERN = /([a-zA-Z_][a-zA-Z0-9_]*)="((?:[^"\\]|\\.)*)"/y
 
 /** @throws InputError if the line is not a sample */
 function parseSample(text: string, line: number): MetricSample {
   const place = `line ${line}`
-  const name = nameAtStart.exec(text)?.[0]
+  const name = METRIC_NAME_PATTERN.exec(text)?.[0]
   if (name === undefined)
     throw new InputError(
       place,
       `${formatValue(text)} does not begin with the name of a metric (letters, digits, "_" and ":")`,
     )
-  const [labels, end] = labelsAt(text, name.length, place)
+  const [labels, end] = parseLabels(text, name.length, place)
   const [sample, exemplar, ...more] = text.slice(end).split(' # ')
-  const [value, timestamp] = valueAndTime(sample, place)
+  const [value, timestamp] = parseValueAndTime(sample, place)
   if (exemplar !== undefined) {
-    const [, after] = labelsAt(exemplar, 0, place)
-    valueAndTime(exemplar.slice(after), place)
+    const [, after] = parseLabels(exemplar, 0, place)
+    parseValueAndTime(exemplar.slice(after), place)
   }
   if (more.length > 0) throw new InputError(place, `${formatValue(more[0])} follows the exemplar`)
   return { name, labels, value, ...(timestamp !== undefined && { timestamp }), line }
 }
 
 /** Reads the labels at a position of a text, if there are any. Returns them with the position after them. */
-function labelsAt(text: string, start: number, place: string): [Record<string, string>, number] {
+function parseLabels(text: string, start: number, place: string): [Record<string, string>, number] {
   const labels = new Map<string, string>()
   if (text[start] !== '{') return [{}, start]
   let at = start + 1
   while (text[at] !== '}') {
-    label.lastIndex = at
-    const [whole, name, value] = label.exec(text) ?? []
+    LABEL_PATTERN.lastIndex = at
+    const [whole, name, value] = LABEL_PATTERN.exec(text) ?? []
     if (whole === undefined)
       throw new InputError(
         place,
         `${formatValue(text.slice(at))} does not begin with a label, such as node="n1"`,
       )
     if (labels.has(name)) throw new InputError(place, `the label "${name}" is there twice`)
-    labels.set(name, unescaped(value))
+    labels.set(name, unescapeText(value))
     at += whole.length
     if (text[at] === ',') at++
     else if (text[at] !== '}')
@@ -52,19 +52,19 @@ function labelsAt(text: string, start: number, place: string): [Record<string, s
   return [Object.fromEntries(labels), at + 1]
 }
 
-const unescaped = (text: string): string =>
+const unescapeText = (text: string): string =>
   text.replace(/\\(["\\n])/g, (_, letter: string) => (letter === 'n' ? '\n' : letter))
 
-function valueAndTime(text: string, place: string): [number, number | undefined] {
+function parseValueAndTime(text: string, place: string): [number, number | undefined] {
   const [before, value, time, ...more] = text.split(' ')
   if (before !== '' || !value || more.length > 0)
     throw new InputError(
       place,
       `${formatValue(text)} is not a space and a value, with perhaps a space and a time`,
     )
-  if (time !== undefined && !number.test(time))
+  if (time !== undefined && !NUMBER_PATTERN.test(time))
     throw new InputError(place, `${formatValue(time)} is not a time in seconds`)
-  return [numberOf(value, place), time === undefined ? undefined : Number(time)]
+  return [parseNumber(value, place), time === undefined ? undefined : Number(time)]
 }
 
 /** The allowed suffixes of samples, by the type of the metric. */
@@ -111,13 +111,13 @@ export function parseOpenMetrics(text: string): ParsedMetric[] {
       `line ${lines.length + 1}`,
       `the text ends with ${formatValue(last)}, not with "# EOF"`,
     )
-  const reader = new Reader()
+  const reader = new OpenMetricsReader()
   lines.forEach((line, i) => reader.read(line, i + 1))
   return reader.end()
 }
 
 /** A metric while its lines are being read. */
-interface Reading {
+interface PartialMetric {
   readonly name: string
   type?: keyof typeof suffixes
   unit?: string
@@ -125,9 +125,9 @@ interface Reading {
   readonly samples: MetricSample[]
 }
 
-class Reader {
-  private readonly metrics = new Map<string, Reading>()
-  private current: Reading | undefined
+class OpenMetricsReader {
+  private readonly metrics = new Map<string, PartialMetric>()
+  private current: PartialMetric | undefined
 
   read(text: string, line: number): void {
     const place = `line ${line}`
@@ -166,9 +166,10 @@ class Reader {
   private add(sample: MetricSample, place: string): void {
     const { name } = sample
     const { current } = this
-    if (current !== undefined && samplesOf(current).includes(name)) return void current.samples.push(sample)
+    if (current !== undefined && listSampleNames(current).includes(name))
+      return void current.samples.push(sample)
     for (const metric of this.metrics.values()) {
-      if (samplesOf(metric).includes(name))
+      if (listSampleNames(metric).includes(name))
         throw new InputError(
           place,
           `${name} belongs to the metric ${metric.name}, whose lines have ended; they must stand together`,
@@ -176,14 +177,14 @@ class Reader {
       if (metric.name === name)
         throw new InputError(
           place,
-          `${name} is a ${metric.type}; its samples are called ${samplesOf(metric).join(', ')}`,
+          `${name} is a ${metric.type}; its samples are called ${listSampleNames(metric).join(', ')}`,
         )
     }
     this.metricNamed(name, place).samples.push(sample)
   }
 
   /** Returns the current metric, or a new one. */
-  private metricNamed(name: string, place: string): Reading {
+  private metricNamed(name: string, place: string): PartialMetric {
     if (this.current?.name === name) return this.current
     if (this.metrics.has(name))
       throw new InputError(place, `the metric ${name} was there before; its lines must stand together`)
@@ -198,6 +199,6 @@ class Reader {
   }
 }
 
-function samplesOf({ name, type = 'unknown' }: Reading): string[] {
+function listSampleNames({ name, type = 'unknown' }: PartialMetric): string[] {
   return suffixes[type].map((suffix) => name + suffix)
 }

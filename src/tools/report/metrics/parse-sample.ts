@@ -1,6 +1,6 @@
 import { InputError, formatValue } from '../../../engine/input/index.js'
 
-export const number = /^[+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:e[+-]?\d+)?$/i
+export const NUMBER_PATTERN = /^[+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:e[+-]?\d+)?$/i
 
 /** A line of OpenMetrics text with a value. @public */
 export interface MetricSample {
@@ -15,10 +15,10 @@ export interface MetricSample {
 }
 
 /** Reads a number: a value, or a label with a number. */
-export function numberOf(text: string, place: string): number {
+export function parseNumber(text: string, place: string): number {
   if (text === '+Inf') return Infinity
   if (text === '-Inf') return -Infinity
   if (text === 'NaN') return NaN
-  if (number.test(text)) return Number(text)
+  if (NUMBER_PATTERN.test(text)) return Number(text)
   throw new InputError(place, `${formatValue(text)} is not a value (allowed: a number, +Inf, -Inf, NaN)`)
 }

@@ -1,5 +1,5 @@
 import type { RunResult } from '../../../runs/run/index.js'
-import { callsOf, NODE_DOWN, type ServedRequest } from '../calls.js'
+import { extractCalls, NODE_DOWN, type ServedRequest } from '../calls.js'
 import { requireFullTrace } from '../../../engine/trace/whole-trace.js'
 
 /** A mean number of requests: as predicted by a law of queues, and as measured. @public */
@@ -49,28 +49,28 @@ export interface ServiceLaws {
  */
 export function serviceLaws(result: RunResult): ServiceLaws[] {
   const byNode = new Map<string, ServedRequest[]>()
-  for (const { requests } of callsOf(requireFullTrace(result))) {
+  for (const { requests } of extractCalls(requireFullTrace(result))) {
     for (const request of requests) {
       const { node } = request
       byNode.set(node, byNode.get(node) ?? [])
       byNode.get(node)!.push(request)
     }
   }
-  return [...byNode].map(([node, requests]) => lawsOf(node, requests, result.virtualMs))
+  return [...byNode].map(([node, requests]) => computeServiceLaws(node, requests, result.virtualMs))
 }
 
-function lawsOf(node: string, requests: readonly ServedRequest[], runEnd: number): ServiceLaws {
+function computeServiceLaws(node: string, requests: readonly ServedRequest[], runEnd: number): ServiceLaws {
   const answered = requests.filter(
     ({ begun, end, outcome }) => begun !== undefined && end !== undefined && outcome !== NODE_DOWN,
   )
   const throughput = answered.length / runEnd
-  const serviceTime = meanOf(answered.map(({ begun, end }) => end!.at - begun!.at))
-  const responseTime = meanOf(answered.map(({ arrival, end }) => end!.at - arrival.at))
-  const present = numberOver(
+  const serviceTime = computeMean(answered.map(({ begun, end }) => end!.at - begun!.at))
+  const responseTime = computeMean(answered.map(({ arrival, end }) => end!.at - arrival.at))
+  const present = measureConcurrency(
     requests.map(({ arrival, end }) => [arrival.at, end?.at ?? runEnd]),
     runEnd,
   )
-  const working = numberOver(
+  const working = measureConcurrency(
     requests.flatMap(({ begun, end }) => (begun === undefined ? [] : [[begun.at, end?.at ?? runEnd]])),
     runEnd,
   )
@@ -86,17 +86,17 @@ function lawsOf(node: string, requests: readonly ServedRequest[], runEnd: number
     present: { law: throughput * responseTime, measured: present.mean },
     ...(queued && {
       places: working.most,
-      expected: serviceTime + erlangWait(working.most, taken.length / runEnd, serviceTime),
+      expected: serviceTime + computeErlangWait(working.most, taken.length / runEnd, serviceTime),
     }),
   }
 }
 
-function meanOf(values: readonly number[]): number {
+function computeMean(values: readonly number[]): number {
   return values.length === 0 ? 0 : values.reduce((sum, value) => sum + value, 0) / values.length
 }
 
 /** Returns how many of these periods overlap: on average over the run, and at most. */
-function numberOver(
+function measureConcurrency(
   spans: readonly (readonly number[])[],
   runEnd: number,
 ): { readonly mean: number; readonly most: number } {
@@ -122,7 +122,7 @@ function numberOver(
 }
 
 /** Returns the mean waiting time in an M/M/c queue with `places` servers, in ms, by Erlang's C formula. Rates are per ms. */
-function erlangWait(places: number, rate: number, serviceTime: number): number {
+function computeErlangWait(places: number, rate: number, serviceTime: number): number {
   const offered = rate * serviceTime
   if (offered >= places) return Infinity
   // The Erlang B recurrence gives the probability that an arrival finds all servers busy.

@@ -1,7 +1,7 @@
-import type { Story } from '../html/story-data.js'
-import { html } from './dom.js'
+import type { DiagramData } from '../html/story-data.js'
+import { addHtml } from './dom.js'
 
-const ACTIONS = {
+const BUTTON_TEXTS = {
   left: '←',
   right: '→',
   in: '+',
@@ -10,16 +10,16 @@ const ACTIONS = {
   focus: 'violation',
 } as const
 
-const NAMES: Partial<Record<Action, string>> = {
+const ARIA_LABELS: Partial<Record<Action, string>> = {
   left: 'earlier',
   right: 'later',
   in: 'zoom in',
   out: 'zoom out',
 }
 
-export type Action = keyof typeof ACTIONS
+export type Action = keyof typeof BUTTON_TEXTS
 
-export const KEYS: Readonly<Record<string, Action>> = {
+export const KEY_BINDINGS: Readonly<Record<string, Action>> = {
   ArrowLeft: 'left',
   ArrowRight: 'right',
   '+': 'in',
@@ -35,23 +35,23 @@ export const KEYS: Readonly<Record<string, Action>> = {
  */
 export function addControls(
   root: Element,
-  story: Story,
+  story: DiagramData,
   act: (action: Action) => void,
   rescale?: (isEven: boolean) => void,
 ): HTMLElement {
-  const bar = html(root, 'div', 'controls')
-  for (const [action, text] of Object.entries(ACTIONS) as [Action, string][]) {
+  const bar = addHtml(root, 'div', 'controls')
+  for (const [action, text] of Object.entries(BUTTON_TEXTS) as [Action, string][]) {
     const isKey = action === 'focus' && story.violation?.at !== story.moment
-    const button = html(bar, 'button', '', isKey ? 'key moment' : text)
+    const button = addHtml(bar, 'button', '', isKey ? 'key moment' : text)
     button.type = 'button'
-    if (NAMES[action] !== undefined) button.setAttribute('aria-label', NAMES[action])
+    if (ARIA_LABELS[action] !== undefined) button.setAttribute('aria-label', ARIA_LABELS[action])
     button.addEventListener('click', () => act(action))
   }
   if (rescale !== undefined) {
-    const label = html(bar, 'label', 'scale')
-    const box = Object.assign(html(label, 'input'), { type: 'checkbox', checked: true })
+    const label = addHtml(bar, 'label', 'scale')
+    const box = Object.assign(addHtml(label, 'input'), { type: 'checkbox', checked: true })
     label.append('shorten quiet time')
     box.addEventListener('change', () => rescale(!box.checked))
   }
-  return html(bar, 'span', 'shown')
+  return addHtml(bar, 'span', 'shown')
 }

@@ -1,17 +1,17 @@
-export { grouped, time as ms } from '../html/numbers.js'
+export { formatInteger, formatMs } from '../html/numbers.js'
 
-const SVG = 'http://www.w3.org/2000/svg'
+const SVG_NAMESPACE = 'http://www.w3.org/2000/svg'
 
 type Attributes = Readonly<Record<string, string | number>>
 
 /** Adds an SVG element. Text is inserted as text, never as markup. */
-export function svg<Name extends keyof SVGElementTagNameMap>(
+export function addSvg<Name extends keyof SVGElementTagNameMap>(
   parent: Element,
   name: Name,
   attributes: Attributes = {},
   text?: string,
 ): SVGElementTagNameMap[Name] {
-  const element = document.createElementNS(SVG, name)
+  const element = document.createElementNS(SVG_NAMESPACE, name)
   for (const [key, value] of Object.entries(attributes)) element.setAttribute(key, String(value))
   if (text !== undefined) element.textContent = text
   parent.appendChild(element)
@@ -19,7 +19,7 @@ export function svg<Name extends keyof SVGElementTagNameMap>(
 }
 
 /** Adds an HTML element. Text is inserted as text, never as markup. */
-export function html<Name extends keyof HTMLElementTagNameMap>(
+export function addHtml<Name extends keyof HTMLElementTagNameMap>(
   parent: Element,
   name: Name,
   className = '',
@@ -32,6 +32,6 @@ export function html<Name extends keyof HTMLElementTagNameMap>(
   return element
 }
 
-export function shortened(text: string, most: number): string {
+export function truncate(text: string, most: number): string {
   return text.length > most ? `${text.slice(0, most - 1)}…` : text
 }

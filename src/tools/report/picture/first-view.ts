@@ -1,8 +1,8 @@
-import type { Story } from '../html/story-data.js'
+import type { DiagramData } from '../html/story-data.js'
 import type { TimeScale } from './time-scale.js'
 
 /** The minimum time to show after the selected time, if the violation occurs later. */
-const LEAST_AFTER = 50
+const MIN_TRAILING_MS = 50
 
 /**
  * Returns the period that is shown first: from the first step that explains the violation, if there are not too many messages to distinguish,
@@ -10,8 +10,8 @@ const LEAST_AFTER = 50
  *
  * @param width - the width of the diagram, in px
  */
-export function firstView(
-  story: Story,
+export function chooseInitialWindow(
+  story: DiagramData,
   width: number,
   scale: TimeScale,
 ): readonly [from: number, to: number] {
@@ -32,5 +32,5 @@ export function firstView(
   const start = scale.time(position - before)
   if (moment === violation.at) return [start, scale.time(position + before * 0.08)]
   // The violation is detected after the selected time, so show what follows too.
-  return [start, Math.min(end * 1.03, Math.max(scale.time(position + before), moment + LEAST_AFTER))]
+  return [start, Math.min(end * 1.03, Math.max(scale.time(position + before), moment + MIN_TRAILING_MS))]
 }

@@ -1,14 +1,14 @@
-import type { Story } from '../html/story-data.js'
-import { shortened, svg } from './dom.js'
+import type { DiagramData } from '../html/story-data.js'
+import { truncate, addSvg } from './dom.js'
 import type { TimeScale } from './time-scale.js'
 
 /** The height of a row of names above a lane, in px. */
-const ROW = 15
+const LABEL_ROW_HEIGHT = 15
 
 /** The height of the time axis above the lanes, in px. */
-const AXIS = 26
+const AXIS_HEIGHT = 26
 
-export interface Size {
+export interface DiagramSize {
   readonly width: number
   /** The width of the names of nodes. */
   readonly left: number
@@ -38,10 +38,10 @@ export class Frame {
    */
   constructor(
     readonly root: SVGSVGElement,
-    readonly story: Story,
+    readonly story: DiagramData,
     readonly from: number,
     readonly to: number,
-    size: Size,
+    size: DiagramSize,
     rowsAbove: readonly number[] = [],
     notices = 0,
     private readonly explained = new WeakMap<Element, string>(),
@@ -50,11 +50,11 @@ export class Frame {
     this.width = width
     this.left = left
     this.scale = scale
-    this.x = positionsIn(size, from, to)
-    this.top = AXIS + notices * ROW
+    this.x = createXScale(size, from, to)
+    this.top = AXIS_HEIGHT + notices * LABEL_ROW_HEIGHT
     let y = this.top
     for (const node of story.nodes.keys()) {
-      y += (rowsAbove[node] ?? 0) * ROW
+      y += (rowsAbove[node] ?? 0) * LABEL_ROW_HEIGHT
       this.lanes.push(y + lane / 2)
       y += lane
     }
@@ -85,12 +85,14 @@ export class Frame {
   /** Sets the tooltip of an element. */
   explain(element: SVGElement, text: string): void {
     this.explained.set(element, text)
-    svg(element, 'title', {}, text)
+    addSvg(element, 'title', {}, text)
   }
 
   /** Reserves space for one line of text with its middle at `y`, unless some of it is taken or outside the diagram. */
   claim(x: number, y: number, width: number): boolean {
-    const isFree = this.taken.every(([a, b, other]) => b <= x || a >= x + width || Math.abs(other - y) >= ROW)
+    const isFree = this.taken.every(
+      ([a, b, other]) => b <= x || a >= x + width || Math.abs(other - y) >= LABEL_ROW_HEIGHT,
+    )
     if (!isFree || x < this.left - 2 || x + width > this.width) return false
     this.taken.push([x - 2, x + width + 2, y])
     return true
@@ -98,13 +100,13 @@ export class Frame {
 
   /** Adds a text, shortened to the available space. It moves right within that space to avoid other texts, or else is left out. */
   label(x: number, y: number, text: string, maxWidth: number, kind: string): boolean {
-    const fits = Math.floor((maxWidth / widthOf(text)) * text.length)
+    const fits = Math.floor((maxWidth / measureLabel(text)) * text.length)
     if (fits < Math.min(6, text.length)) return false
-    const short = shortened(text, fits)
-    const width = widthOf(short)
+    const short = truncate(text, fits)
+    const width = measureLabel(short)
     for (let by = 0; by === 0 || by + width <= maxWidth; by += 8) {
       if (!this.claim(x + by, y - 4, width)) continue
-      svg(this.root, 'text', { x: x + by, y, class: kind }, short)
+      addSvg(this.root, 'text', { x: x + by, y, class: kind }, short)
       return true
     }
     return false
@@ -112,20 +114,24 @@ export class Frame {
 }
 
 /** Returns the function that gives the horizontal position of a time, in px. */
-export function positionsIn({ width, left, scale }: Size, from: number, to: number): (at: number) => number {
+export function createXScale(
+  { width, left, scale }: DiagramSize,
+  from: number,
+  to: number,
+): (at: number) => number {
   const first = scale.position(from)
   const last = scale.position(to)
   return (at) => left + ((scale.position(at) - first) / (last - first)) * (width - left - 8)
 }
 
-const ruler = document.createElement('canvas').getContext('2d')!
-ruler.font = '600 11px ui-sans-serif, system-ui, sans-serif'
+const measuringContext = document.createElement('canvas').getContext('2d')!
+measuringContext.font = '600 11px ui-sans-serif, system-ui, sans-serif'
 
 /** Returns the width of a text in the widest font of labels, in px. */
-export const widthOf = (text: string): number => ruler.measureText(text).width
+export const measureLabel = (text: string): number => measuringContext.measureText(text).width
 
 /** Assigns a row to each bar, so that bars in one row do not overlap. `least` is the minimum length of a bar. */
-export function rowsOf(
+export function assignRows(
   bars: readonly { readonly from: number; readonly to: number }[],
   least: number,
 ): number[] {

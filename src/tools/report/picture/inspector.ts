@@ -1,9 +1,9 @@
-import type { Effect, Inspected, InspectedStep, Place } from '../html/inspected-data.js'
-import { html, ms } from './dom.js'
+import type { Effect, InspectorData, InspectedStep, SourceLocation } from '../html/inspected-data.js'
+import { addHtml, formatMs } from './dom.js'
 import { SourceView } from './source-view.js'
 
 /** A value in a node's state, and the index of the step that last changed it. The index is absent if the page omits that step. */
-interface Held {
+interface StateEntry {
   readonly text: string
   readonly by: number | undefined
 }
@@ -30,20 +30,20 @@ export class Inspector {
    */
   constructor(
     root: HTMLElement,
-    private readonly data: Inspected,
+    private readonly data: InspectorData,
     private readonly onSelect: (step: InspectedStep) => void,
     sourceRoot?: HTMLElement,
   ) {
     root.replaceChildren()
     root.classList.add('inspector')
-    const head = html(root, 'div', 'head')
-    this.title = html(head, 'h2')
+    const head = addHtml(root, 'div', 'head')
+    this.title = addHtml(head, 'h2')
     this.title.tabIndex = -1
-    this.back = button(head, 'undo jump', () => this.go(this.trail.pop()))
-    this.neighbours = [-1, 1].map((by) => button(head, '', () => this.go(this.neighbour(by))))
-    this.events = pane(root, 'effects', 'message and effects of the step')
-    this.state = pane(root, 'fields', 'state before and after the step')
-    const source = Object.assign(sourceRoot ?? pane(root, 'source', 'source code of the step'), {
+    this.back = addButton(head, 'undo jump', () => this.go(this.trail.pop()))
+    this.neighbours = [-1, 1].map((by) => addButton(head, '', () => this.go(this.neighbour(by))))
+    this.events = addPane(root, 'effects', 'message and effects of the step')
+    this.state = addPane(root, 'fields', 'state before and after the step')
+    const source = Object.assign(sourceRoot ?? addPane(root, 'source', 'source code of the step'), {
       tabIndex: 0,
     })
     this.source = new SourceView(source, data.files)
@@ -54,7 +54,7 @@ export class Inspector {
     const step = this.data.steps[index] as InspectedStep | undefined
     if (step === undefined) return
     this.index = index
-    this.title.textContent = `${ms(step.at)} · ${step.node} ${step.title}`
+    this.title.textContent = `${formatMs(step.at)} · ${step.node} ${step.title}`
     this.back.hidden = this.trail.length === 0
     for (const [i, one] of this.neighbours.entries()) {
       one.hidden = false
@@ -75,7 +75,7 @@ export class Inspector {
   }
 
   /** Returns a fallback source line: the outermost recorded frame of the node's nearest step that has a stack. */
-  private findNearbyLine({ node, id }: InspectedStep): Place | undefined {
+  private findNearbyLine({ node, id }: InspectedStep): SourceLocation | undefined {
     const own = this.data.steps.filter((step) => step.node === node)
     const nearestFirst = own.sort((a, b) => Math.abs(a.id - id) - Math.abs(b.id - id))
     return nearestFirst
@@ -101,7 +101,7 @@ export class Inspector {
   }
 
   private link(parent: Element, text: string, index: number, path?: string): HTMLElement {
-    const link = button(parent, text, () => {
+    const link = addButton(parent, text, () => {
       this.trail.push(this.index)
       this.go(index, path)
     })
@@ -114,7 +114,7 @@ export class Inspector {
     events.replaceChildren()
     const isMessage = sentAt !== undefined
     if (isMessage || (value ?? cause) !== undefined) {
-      const heading = html(
+      const heading = addHtml(
         events,
         'h3',
         '',
@@ -122,31 +122,31 @@ export class Inspector {
       )
       if (cause !== undefined) {
         const { node, at } = data.steps[cause]
-        this.link(heading, `${isMessage ? 'sent by ' : ''}${node} at ${ms(at)}`, cause)
-      } else if (isMessage) heading.append(`sent at ${ms(sentAt)}, by a step that is not in this page`)
+        this.link(heading, `${isMessage ? 'sent by ' : ''}${node} at ${formatMs(at)}`, cause)
+      } else if (isMessage) heading.append(`sent at ${formatMs(sentAt)}, by a step that is not in this page`)
       const text = value === undefined ? undefined : data.texts[value]
       if (text !== undefined && text.split('\n').length > MAX_LINES) addValue(events, text)
-      else if (text !== undefined) html(events, 'div', 'value', text)
+      else if (text !== undefined) addHtml(events, 'div', 'value', text)
     }
-    html(events, 'h3', '', effects.length === 0 ? 'No effects' : 'Effects')
-    const list = html(events, 'ol')
-    for (const effect of effects) this.showEffect(html(list, 'li'), effect)
+    addHtml(events, 'h3', '', effects.length === 0 ? 'No effects' : 'Effects')
+    const list = addHtml(events, 'ol')
+    for (const effect of effects) this.showEffect(addHtml(list, 'li'), effect)
   }
 
   private showEffect(row: HTMLElement, { text, value, receiver, places = [] }: Effect): void {
     const { files, texts, steps } = this.data
-    html(row, 'span', /^(prints|logs) /.test(text) ? 'printed' : '', `${text} `)
-    if (receiver !== undefined) this.link(row, `arrives at ${ms(steps[receiver].at)}`, receiver)
+    addHtml(row, 'span', /^(prints|logs) /.test(text) ? 'printed' : '', `${text} `)
+    if (receiver !== undefined) this.link(row, `arrives at ${formatMs(steps[receiver].at)}`, receiver)
     for (const place of places.slice(0, 1))
-      button(row, `${files[place[0]].name}:${place[1]}`, () => this.source.reveal(place)).className =
+      addButton(row, `${files[place[0]].name}:${place[1]}`, () => this.source.reveal(place)).className =
         'link to-source'
     if (value !== undefined) addValue(row, texts[value])
   }
 
   /** Returns the state of a node before the step that is shown. */
-  private stateBefore(node: string): Map<string, Held> {
+  private stateBefore(node: string): Map<string, StateEntry> {
     const { steps, texts } = this.data
-    const state = new Map<string, Held>()
+    const state = new Map<string, StateEntry>()
     const assign = (changes: InspectedStep['changes'], by?: number): void => {
       for (const [path, text] of changes)
         if (text === undefined) state.delete(path)
@@ -165,17 +165,17 @@ export class Inspector {
     root.replaceChildren()
     const before = this.stateBefore(node)
     if (before.size + changes.length === 0)
-      return void html(root, 'h3', '', `No state of ${node} is recorded`)
+      return void addHtml(root, 'h3', '', `No state of ${node} is recorded`)
     const none = data.knowsFields ? 'unchanged' : 'not followed to the end of this long run'
-    html(root, 'h3', '', `State of ${node}${changes.length > 0 ? '' : `, ${none}`}`)
-    const table = html(root, 'table')
-    const head = html(table, 'tr')
-    for (const text of ['field', 'before → after', 'since']) html(head, 'th', '', text).scope = 'col'
+    addHtml(root, 'h3', '', `State of ${node}${changes.length > 0 ? '' : `, ${none}`}`)
+    const table = addHtml(root, 'table')
+    const head = addHtml(table, 'tr')
+    for (const text of ['field', 'before → after', 'since']) addHtml(head, 'th', '', text).scope = 'col'
     const after = new Map(
       changes.map(([path, text]) => [
         path,
         text === undefined
-          ? missing(
+          ? getPlaceholder(
               path,
               changes.filter((one) => one.length > 1).map(([part]) => part),
             )
@@ -189,40 +189,40 @@ export class Inspector {
     for (const path of paths.sort(
       (a, b) => rank(a) - rank(b) || a.localeCompare(b, 'en', { numeric: true }),
     )) {
-      const row = html(table, 'tr', after.has(path) ? 'differs' : '')
-      const { text = missing(path, [...before.keys()]), by } = before.get(path) ?? {}
-      html(row, 'th', '', path).scope = 'row'
-      const cell = html(row, 'td')
+      const row = addHtml(table, 'tr', after.has(path) ? 'differs' : '')
+      const { text = getPlaceholder(path, [...before.keys()]), by } = before.get(path) ?? {}
+      addHtml(row, 'th', '', path).scope = 'row'
+      const cell = addHtml(row, 'td')
       addValue(cell, text)
-      if (after.has(path)) addValue(html(cell, 'b', '', ' → '), after.get(path)!)
-      const last = html(row, 'td')
+      if (after.has(path)) addValue(addHtml(cell, 'b', '', ' → '), after.get(path)!)
+      const last = addHtml(row, 'td')
       if (by === undefined) continue
-      const when = ms(Math.floor(data.steps[by].at))
+      const when = formatMs(Math.floor(data.steps[by].at))
       this.link(last, when, by, path).ariaLabel = `${when}: the last change of ${path}`
     }
   }
 }
 
 /** Returns the placeholder for a path without a value: `…` if its children have their own rows, otherwise `(none)`. */
-const missing = (path: string, others: readonly string[]): string =>
+const getPlaceholder = (path: string, others: readonly string[]): string =>
   others.some((one) => one.startsWith(`${path}.`) || one.startsWith(`${path}[`)) ? '…' : '(none)'
 
 /** Adds a value to the page. A multi-line value is collapsed to one line. */
 function addValue(parent: Element, text: string): void {
-  if (!text.includes('\n')) return void html(parent, 'span', 'value', text)
-  const details = html(parent, 'details')
-  html(details, 'summary', 'value', text.replace(/\s*\n\s*/g, ' ').slice(0, 200))
-  html(details, 'div', 'value', text)
+  if (!text.includes('\n')) return void addHtml(parent, 'span', 'value', text)
+  const details = addHtml(parent, 'details')
+  addHtml(details, 'summary', 'value', text.replace(/\s*\n\s*/g, ' ').slice(0, 200))
+  addHtml(details, 'div', 'value', text)
 }
 
-function button(parent: Element, text: string, onClick: () => void): HTMLButtonElement {
-  const element = html(parent, 'button', '', text)
+function addButton(parent: Element, text: string, onClick: () => void): HTMLButtonElement {
+  const element = addHtml(parent, 'button', '', text)
   element.type = 'button'
   element.addEventListener('click', onClick)
   return element
 }
 
 /** Adds a scrollable pane that can receive the keyboard focus. */
-function pane(parent: Element, kind: string, label: string): HTMLElement {
-  return Object.assign(html(parent, 'div', kind), { tabIndex: 0, role: 'group', ariaLabel: label })
+function addPane(parent: Element, kind: string, label: string): HTMLElement {
+  return Object.assign(addHtml(parent, 'div', kind), { tabIndex: 0, role: 'group', ariaLabel: label })
 }

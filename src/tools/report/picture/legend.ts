@@ -1,10 +1,10 @@
-import type { Story } from '../html/story-data.js'
-import { html } from './dom.js'
+import type { DiagramData } from '../html/story-data.js'
+import { addHtml } from './dom.js'
 
 /** Adds the meaning of each colour and sign that occurs in the diagram. */
 export function addLegend(
   parent: Element,
-  { spans, operations, faults, messages, marks, steps, chain }: Story,
+  { spans, operations, faults, messages, marks, steps, chain }: DiagramData,
 ): void {
   const has = (kind: string): boolean => spans.some((span) => span.kind === kind)
   const ended = (...outcomes: string[]): boolean =>
@@ -25,32 +25,37 @@ export function addLegend(
     [marks.some(({ kind }) => kind === 'start'), 'good', 'dot', 'restart'],
     [marks.some(({ kind }) => kind === 'note'), 'accent', 'dot', 'note of a node'],
   ]
-  const legend = html(parent, 'div', 'controls legend')
+  const legend = addHtml(parent, 'div', 'controls legend')
   for (const [isThere, colour, sign, meaning] of entries) {
     if (!isThere) continue
-    const entry = html(legend, 'span')
+    const entry = addHtml(legend, 'span')
     const text = sign === '×' ? sign : sign === 'number' ? '1' : ''
-    const swatch = html(entry, 'i', sign === '×' ? 'sign' : sign, text)
+    const swatch = addHtml(entry, 'i', sign === '×' ? 'sign' : sign, text)
     if (sign === '' || sign === 'dot') swatch.style.background = `var(--${colour})`
     entry.append(meaning)
   }
 }
 
 /** Adds a checkbox for each type of message, which puts it into `hidden` or removes it. */
-export function addTypes(
+export function addMessageTypeFilter(
   root: Element,
   types: readonly string[],
   hidden: Set<string>,
   onChange: () => void,
 ): void {
   if (types.length === 0) return
-  const details = html(root, 'details', 'types')
-  html(details, 'summary', '', types.length === 1 ? '1 type of message' : `${types.length} types of messages`)
-  const boxes = html(details, 'div', 'controls')
+  const details = addHtml(root, 'details', 'types')
+  addHtml(
+    details,
+    'summary',
+    '',
+    types.length === 1 ? '1 type of message' : `${types.length} types of messages`,
+  )
+  const boxes = addHtml(details, 'div', 'controls')
   types.forEach((type, i) => {
-    const label = html(boxes, 'label')
+    const label = addHtml(boxes, 'label')
     label.style.setProperty('--swatch', `var(--t${i % 8})`)
-    const box = html(label, 'input')
+    const box = addHtml(label, 'input')
     box.type = 'checkbox'
     box.checked = true
     label.append(type)

@@ -2,7 +2,7 @@ import type { Parameters } from '../../../runs/scenario/index.js'
 import type { Plan } from '../../../runs/run/index.js'
 
 /** The input of a run: a built-in scenario or a module's source code, and a seed. */
-export interface Subject {
+export interface RunSpec {
   readonly scenario: string
   readonly mutant?: string
   readonly seed: number
@@ -15,30 +15,30 @@ export interface Subject {
   readonly code?: string
 }
 
-const FORMAT = 6
+const LINK_FORMAT_VERSION = 6
 
 /** What a link to the studio contains: everything that decides the run, and the selected time. */
-export interface Shared<Change = unknown> {
+export interface SharedRun<Change = unknown> {
   /** In format 1, a seed without a plan means the run of `portfolio-1`. In formats 2 to 5, the default is `portfolio-2` to `portfolio-5`. */
-  readonly format: 1 | 2 | 3 | 4 | 5 | typeof FORMAT
+  readonly format: 1 | 2 | 3 | 4 | 5 | typeof LINK_FORMAT_VERSION
   /** The version of seedbed that made the link. In another version, a seed may mean another run. */
   readonly version?: string
   /** The digest of the run without changes. */
   readonly digest?: string
-  readonly subject: Subject
+  readonly subject: RunSpec
   readonly changes: readonly Change[]
   readonly at?: number
 }
 
 /** Encodes a run as a URL fragment. */
-export function toHash(shared: Omit<Shared, 'format'>): Promise<string> {
-  return packedText({ format: FORMAT, ...shared })
+export function toHash(shared: Omit<SharedRun, 'format'>): Promise<string> {
+  return encodeForUrl({ format: LINK_FORMAT_VERSION, ...shared })
 }
 
 /** Encodes JSON data as a compressed base64url string. */
-export async function packedText(data: object): Promise<string> {
+export async function encodeForUrl(data: object): Promise<string> {
   const text = JSON.stringify(data)
-  const packed = new Uint8Array(await through(text, new CompressionStream('deflate-raw')))
+  const packed = new Uint8Array(await transformBytes(text, new CompressionStream('deflate-raw')))
   const binary = Array.from(packed, (byte) => String.fromCharCode(byte)).join('')
   return btoa(binary).replaceAll('+', '-').replaceAll('/', '_').replace(/=+$/, '')
 }
@@ -48,33 +48,34 @@ export async function packedText(data: object): Promise<string> {
  *
  * @throws (rejects) Error if it is incomplete or of another format
  */
-export async function fromHash<Change>(hash: string): Promise<Shared<Change>> {
-  const shared = await unpacked<Shared<Change>>(hash.replace(/^#/, ''))
+export async function fromHash<Change>(hash: string): Promise<SharedRun<Change>> {
+  const shared = await decodeFromUrl<SharedRun<Change>>(hash.replace(/^#/, ''))
   const { format, subject, changes } = shared
-  if (![1, 2, 3, 4, 5, FORMAT].includes(format))
+  if (![1, 2, 3, 4, 5, LINK_FORMAT_VERSION].includes(format))
     throw new Error(
-      `This link has format ${String(format)}; this version of the studio reads formats 1 to ${String(FORMAT)}.`,
+      `This link has format ${String(format)}; this version of the studio reads formats 1 to ${String(LINK_FORMAT_VERSION)}.`,
     )
   if (typeof subject?.scenario !== 'string' || !Number.isSafeInteger(subject.seed) || !Array.isArray(changes))
     throw new Error('This link names no scenario and seed.')
-  const isFormer = format === 1 || (format < FORMAT && (subject.strategy ?? 'portfolio') === 'portfolio')
+  const isFormer =
+    format === 1 || (format < LINK_FORMAT_VERSION && (subject.strategy ?? 'portfolio') === 'portfolio')
   return isFormer ? { ...shared, subject: { ...subject, strategy: `portfolio-${format}` } } : shared
 }
 
-/** @throws (rejects) Error if the text is not from `packedText` */
-export async function unpacked<T>(text: string): Promise<T> {
+/** @throws (rejects) Error if the text is not from `encodeForUrl` */
+export async function decodeFromUrl<T>(text: string): Promise<T> {
   try {
     const binary = atob(text.replaceAll('-', '+').replaceAll('_', '/'))
     const packed = Uint8Array.from(binary, (character) => character.charCodeAt(0))
     return JSON.parse(
-      new TextDecoder().decode(await through(packed, new DecompressionStream('deflate-raw'))),
+      new TextDecoder().decode(await transformBytes(packed, new DecompressionStream('deflate-raw'))),
     ) as T
   } catch {
     throw new Error('This link is incomplete. Copy the whole address.')
   }
 }
 
-function through(
+function transformBytes(
   data: string | Uint8Array<ArrayBuffer>,
   stream: CompressionStream | DecompressionStream,
 ): Promise<ArrayBuffer> {

@@ -1,41 +1,46 @@
 // The browser script of a report. It keeps the selected step in sync across the table, the diagram, the inspector and the URL.
-import type { Inspected } from '../html/inspected-data.js'
-import type { Story } from '../html/story-data.js'
+import type { InspectorData } from '../html/inspected-data.js'
+import type { DiagramData } from '../html/story-data.js'
 import { Inspector } from './inspector.js'
-import { type Shared, toHash } from './link.js'
+import { type SharedRun, toHash } from './link.js'
 import { SelectedTimePanel } from './moment.js'
 import { Picture } from './picture.js'
 import { onRowSelected } from './rows.js'
 import { StepTable } from './step-table.js'
 
-const find = (selector: string): HTMLElement => document.querySelector(selector)!
-const story = JSON.parse(find('#story').textContent) as Story
-const inspected = JSON.parse(find('#inspected').textContent) as Inspected
-const { steps } = inspected
+const findElement = (selector: string): HTMLElement => document.querySelector(selector)!
+const story = JSON.parse(findElement('#story').textContent) as DiagramData
+const inspectorData = JSON.parse(findElement('#inspected').textContent) as InspectorData
+const { steps } = inspectorData
 /** False during initialization, so that the URL changes only when the user selects a step. */
 let hasStarted = false
-const screen = find('.screen')
-const table = new StepTable(find('.steps'))
+const screen = findElement('.screen')
+const table = new StepTable(findElement('.steps'))
 const isShown = (type: string): boolean => !picture.hidden.has(type)
-const moment = new SelectedTimePanel(find('#moment'), story, {
-  move: (at) => select(findNearestStep(at), at),
-  logs: find('.logs'),
+const timePanel = new SelectedTimePanel(findElement('#moment'), story, {
+  move: (at) => selectStep(findNearestStep(at), at),
+  logs: findElement('.logs'),
 })
-const picture = new Picture(find('#picture'), story, {
+const picture = new Picture(findElement('#picture'), story, {
   // The rest of the diagram's pane is for its buttons, the overview, the axis and the faults.
-  lanesHeight: () => Math.min(innerHeight, find('.panes').clientHeight) * 0.47 - 192,
-  select: (at, message) => moment.show(at, isShown, message),
+  lanesHeight: () => Math.min(innerHeight, findElement('.panes').clientHeight) * 0.47 - 192,
+  select: (at, message) => timePanel.show(at, isShown, message),
   pick({ at, node, messages: [message], isStep }) {
-    if (message === undefined || isStep) return select(findNearestStep(at, node), at)
+    if (message === undefined || isStep) return selectStep(findNearestStep(at, node), at)
     // Clicking a message selects the receiving step, or the sending step if the message was lost.
     const [sent, from, to, arrived, , , lost] = message
     const [time, lane] = lost === undefined ? [arrived, to] : [sent, from]
-    select(findNearestStep(time, story.nodes[lane]), time)
-    moment.show(time, isShown, message)
+    selectStep(findNearestStep(time, story.nodes[lane]), time)
+    timePanel.show(time, isShown, message)
   },
-  filter: () => moment.show(picture.at(), isShown),
+  filter: () => timePanel.show(picture.at(), isShown),
 })
-const inspector = new Inspector(find('#step'), inspected, ({ id }) => markStep(id), find('.source'))
+const inspector = new Inspector(
+  findElement('#step'),
+  inspectorData,
+  ({ id }) => markStep(id),
+  findElement('.source'),
+)
 
 /** Returns the id of the step nearest to a time. On a tie, the later step wins. */
 function findNearestStep(at: number, node?: string): number | undefined {
@@ -45,7 +50,7 @@ function findNearestStep(at: number, node?: string): number | undefined {
 }
 
 /** Selects a step in the inspector and all other panes. For a row without a node's step, such as a fault, the inspector shows only a title. */
-function select(id: number | undefined, at?: number, row?: HTMLElement): void {
+function selectStep(id: number | undefined, at?: number, row?: HTMLElement): void {
   const index = steps.findIndex((step) => step.id === id)
   if (index >= 0) inspector.show(index)
   else inspector.showTitle(row?.querySelector('.trigger')?.textContent ?? 'No step is selected')
@@ -57,13 +62,13 @@ function markStep(id: number | undefined, at?: number, row?: HTMLElement): void 
   const step = steps.find((one) => one.id === id)
   table.select(id, row)
   picture.select(at ?? step?.at ?? story.moment, undefined, step?.node)
-  if (hasStarted) writeAddress(id === undefined ? `#at=${picture.at()}` : `#step=${id}`)
+  if (hasStarted) writeUrlHash(id === undefined ? `#at=${picture.at()}` : `#step=${id}`)
 }
 
-function writeAddress(step = location.hash.replace('&all', '') || '#'): void {
+function writeUrlHash(step = location.hash.replace('&all', '') || '#'): void {
   history.replaceState(null, '', step + (table.showsAll.checked ? '&all' : ''))
 }
-table.showsAll.addEventListener('change', () => writeAddress())
+table.showsAll.addEventListener('change', () => writeUrlHash())
 
 /** @param target - the clicked element. In a row with several nodes, each name selects the step of its node */
 function selectRow(row: HTMLElement, target = row): void {
@@ -72,23 +77,23 @@ function selectRow(row: HTMLElement, target = row): void {
   const node = row.querySelector('b')?.textContent
   const isInTable = row.closest('.list') !== null
   const id = Number.isNaN(own) ? (node || !isInTable ? findNearestStep(at, node) : undefined) : own
-  select(id, steps.some((step) => step.id === own) ? undefined : at, isInTable ? row : undefined)
+  selectStep(id, steps.some((step) => step.id === own) ? undefined : at, isInTable ? row : undefined)
 }
 
 /** Selects the step or time given in the URL fragment, or else the step of the violation. */
-function readAddress(): void {
+function readUrlHash(): void {
   const parameters = new URLSearchParams(location.hash.slice(1))
   const [id, time] = ['step', 'at'].map((name) => Number.parseFloat(parameters.get(name) ?? ''))
   if (hasStarted && Number.isNaN(id) && Number.isNaN(time)) return
   table.showsAll.checked = parameters.has('all') || story.steps.length === 0
   const first = Number.isNaN(time) ? Number.parseInt(screen.dataset.firstStep!) : Number.NaN
   for (const wanted of [id, first]) {
-    if (steps.some((step) => step.id === wanted)) return select(wanted)
+    if (steps.some((step) => step.id === wanted)) return selectStep(wanted)
     const row = table.findRow(wanted)
     if (row) return selectRow(row)
   }
   const at = Number.isNaN(time) ? story.moment : Math.min(time, story.end)
-  select(findNearestStep(at, at === story.violation?.at ? story.violation.node : undefined), at)
+  selectStep(findNearestStep(at, at === story.violation?.at ? story.violation.node : undefined), at)
 }
 
 const tabs = [...screen.querySelectorAll('.tabs nav button')]
@@ -97,8 +102,8 @@ function openTab(index: number): void {
     tabs[i].ariaPressed = String(panel.classList.toggle('open', i === index))
 }
 for (const [i, tab] of tabs.entries()) tab.addEventListener('click', () => openTab(i))
-find('#step').onclick = ({ target }) => void ((target as Element).matches('.to-source') && openTab(0))
-openTab(inspected.files.some(({ text }) => text !== undefined) ? 0 : 1)
+findElement('#step').onclick = ({ target }) => void ((target as Element).matches('.to-source') && openTab(0))
+openTab(inspectorData.files.some(({ text }) => text !== undefined) ? 0 : 1)
 
 onRowSelected(screen, selectRow)
 addEventListener('keydown', (event) => {
@@ -111,12 +116,12 @@ addEventListener('keydown', (event) => {
   const row = table.findNeighbour(by)
   if (row) selectRow(row)
 })
-addEventListener('hashchange', readAddress)
-readAddress()
+addEventListener('hashchange', readUrlHash)
+readUrlHash()
 hasStarted = true
 
 const studio = document.querySelector<HTMLAnchorElement>('a#studio')
 if (studio !== null) {
-  const run = JSON.parse(find('#run').textContent) as Omit<Shared, 'format'>
+  const run = JSON.parse(findElement('#run').textContent) as Omit<SharedRun, 'format'>
   void toHash(run).then((hash) => (studio.href += `#${hash}`))
 }

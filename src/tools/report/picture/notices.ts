@@ -1,7 +1,7 @@
-import type { Story } from '../html/story-data.js'
-import { grouped, html, ms, svg } from './dom.js'
+import type { DiagramData } from '../html/story-data.js'
+import { formatInteger, addHtml, formatMs, addSvg } from './dom.js'
 import type { Frame } from './frame.js'
-import { about, type Crowd } from './messages.js'
+import { formatApproximateTime, type CrowdedRange } from './messages.js'
 
 /** A notice in the diagram about messages or operations that it does not show. */
 export interface Notice {
@@ -14,18 +14,19 @@ export interface Notice {
   readonly absent?: 'messages' | 'operations'
 }
 
-const HEIGHT = 15
+const NOTICE_HEIGHT = 15
 
 /** Returns the notices for a period. Each kind has its own row. */
-export function noticesOf(
-  { missing }: Story,
-  crowds: readonly Crowd[],
+export function buildNotices(
+  { missing }: DiagramData,
+  crowds: readonly CrowdedRange[],
   from: number,
   to: number,
 ): { readonly notices: readonly Notice[]; readonly rows: number } {
-  const period = (a: number, b: number): string => `between ${about(a, to - from)} and ${about(b, to - from)}`
+  const period = (a: number, b: number): string =>
+    `between ${formatApproximateTime(a, to - from)} and ${formatApproximateTime(b, to - from)}`
   const crowded = crowds.map((crowd) => {
-    const what = `${grouped(crowd.left)} of ${grouped(crowd.count)} messages`
+    const what = `${formatInteger(crowd.left)} of ${formatInteger(crowd.count)} messages`
     return {
       ...crowd,
       kind: 'crowd',
@@ -36,7 +37,7 @@ export function noticesOf(
   const gone = missing
     .filter((gap) => gap.to >= from && gap.from <= to)
     .map(({ what, ...gap }) => {
-      const absent = isOfMessages(what) ? ('messages' as const) : ('operations' as const)
+      const absent = isMessageGap(what) ? ('messages' as const) : ('operations' as const)
       const text = `${what} ${period(gap.from, gap.to)} are not in this page.`
       return { ...gap, kind: absent, absent, short: `${what} not in this page`, text }
     })
@@ -49,18 +50,18 @@ export function noticesOf(
 }
 
 /** Returns whether the description of omitted data, such as `3,412 messages`, refers to messages. */
-export const isOfMessages = (what: string): boolean => /message/.test(what)
+export const isMessageGap = (what: string): boolean => /message/.test(what)
 
 export function drawNotices(frame: Frame, notices: readonly Notice[]): void {
   const { root, top, bottom } = frame
   for (const { from, to, row, short, text, absent } of notices) {
     const x = frame.clip(from)
     const width = Math.max(3, frame.clip(to) - x)
-    const y = 18 + row * HEIGHT
+    const y = 18 + row * NOTICE_HEIGHT
     if (absent === 'messages')
-      svg(root, 'rect', { x, y: top - 8, width, height: bottom - top + 8, class: 'gone' })
+      addSvg(root, 'rect', { x, y: top - 8, width, height: bottom - top + 8, class: 'gone' })
     const kind = absent === undefined ? 'notice' : 'notice absent'
-    frame.explain(svg(root, 'rect', { x, y, width, height: HEIGHT - 2, rx: 3, class: kind }), text)
+    frame.explain(addSvg(root, 'rect', { x, y, width, height: NOTICE_HEIGHT - 2, rx: 3, class: kind }), text)
     frame.label(x + 5, y + 10, short, width - 8, 'notice-text')
   }
 }
@@ -74,8 +75,9 @@ export function listNotices(
   load?: (at: number) => void,
 ): void {
   list.replaceChildren()
-  for (const { text } of notices.slice(0, 4)) html(list, 'li', '', text)
-  if (notices.length > 4) html(list, 'li', '', `${notices.length - 4} more parts are marked in the picture.`)
+  for (const { text } of notices.slice(0, 4)) addHtml(list, 'li', '', text)
+  if (notices.length > 4)
+    addHtml(list, 'li', '', `${notices.length - 4} more parts are marked in the picture.`)
   const gone = notices.filter(({ absent }) => absent !== undefined)
   if (gone.length === 0) return
   const { from, to } = frame
@@ -83,8 +85,8 @@ export function listNotices(
     frame.shows(selected) && gone.some((notice) => selected >= notice.from && selected <= notice.to)
   const shown = (notice: Notice): number => Math.min(to, notice.to) - Math.max(from, notice.from)
   const widest = gone.reduce((a, b) => (shown(b) > shown(a) ? b : a))
-  howToSee(
-    html(list, 'li'),
+  addMissingDataHint(
+    addHtml(list, 'li'),
     frame.story,
     isSelected ? selected : Math.max(from, widest.from) + shown(widest) / 2,
     load,
@@ -96,20 +98,25 @@ export function listNotices(
  *
  * @param load - shows the missing data; a button that calls it replaces the command
  */
-export function howToSee(
+export function addMissingDataHint(
   parent: Element,
-  { end, command }: Story,
+  { end, command }: DiagramData,
   at: number,
   load?: (at: number) => void,
 ): void {
   const moment = Math.round(Math.min(at, end))
   if (load !== undefined) {
-    const button = html(parent, 'button', '', `Show what happened around ${ms(moment)}`)
+    const button = addHtml(parent, 'button', '', `Show what happened around ${formatMs(moment)}`)
     button.type = 'button'
     button.addEventListener('click', () => load(moment))
     return
   }
-  html(parent, 'span', '', `This command writes a page that shows what happened around ${ms(moment)}: `)
+  addHtml(
+    parent,
+    'span',
+    '',
+    `This command writes a page that shows what happened around ${formatMs(moment)}: `,
+  )
   const call = `run(scenario, { …, trace: true, traceAround: [${moment}] })`
-  html(parent, 'code', '', command === undefined ? call : `${command} --around ${moment}`)
+  addHtml(parent, 'code', '', command === undefined ? call : `${command} --around ${moment}`)
 }

@@ -1,8 +1,8 @@
-import type { Story } from '../html/story-data.js'
-import { svg } from './dom.js'
-import { isOfMessages } from './notices.js'
+import type { DiagramData } from '../html/story-data.js'
+import { addSvg } from './dom.js'
+import { isMessageGap } from './notices.js'
 
-const LANE = 4
+const LANE_HEIGHT = 4
 
 /** The small diagram of the whole run, with a frame around the visible period. */
 export class Overview {
@@ -12,7 +12,7 @@ export class Overview {
   /** @param length - the length of the overview, in ms */
   constructor(
     private readonly root: SVGSVGElement,
-    private readonly story: Story,
+    private readonly story: DiagramData,
     private readonly left: number,
     private readonly length: number,
   ) {}
@@ -33,12 +33,12 @@ export class Overview {
   private draw(width: number): void {
     const { root, story } = this
     const { nodes, faults, operations, spans, violation, missing, end, recovery } = story
-    const height = nodes.length * LANE + 10
+    const height = nodes.length * LANE_HEIGHT + 10
     root.setAttribute('viewBox', `0 0 ${width} ${height}`)
     root.style.height = `${height}px`
     root.replaceChildren()
     const bar = (from: number, to: number, y: number, tall: number, kind: string): void =>
-      void svg(root, 'rect', {
+      void addSvg(root, 'rect', {
         x: this.x(from),
         y,
         width: Math.max(1.5, this.x(to) - this.x(from)),
@@ -51,14 +51,15 @@ export class Overview {
       else bar(from, to, 0, height, 'cut')
     const asking = operations.filter(({ node }) => node >= 0)
     for (const { from, to = end, node, outcome } of asking)
-      bar(from, to, 6 + node * LANE, LANE - 1, `operation ${outcome}`)
-    for (const { from, to, node, kind } of spans) bar(from, to, 6 + node * LANE, LANE - 1, `span ${kind}`)
+      bar(from, to, 6 + node * LANE_HEIGHT, LANE_HEIGHT - 1, `operation ${outcome}`)
+    for (const { from, to, node, kind } of spans)
+      bar(from, to, 6 + node * LANE_HEIGHT, LANE_HEIGHT - 1, `span ${kind}`)
     if (violation !== undefined) bar(violation.at, violation.at, 0, height, 'violation-bar')
     const first = asking.reduce((least, { node }) => Math.min(least, node), Infinity)
     const last = asking.reduce((most, { node }) => Math.max(most, node), 0)
     for (const { from, to, what } of missing)
-      if (isOfMessages(what)) bar(from, to, height - 3, 3, 'absent')
-      else bar(from, to, 6 + first * LANE, (last - first + 1) * LANE - 2, 'absent faint')
-    this.frame = svg(root, 'rect', { y: 0.5, height: height - 1, rx: 3, class: 'window' })
+      if (isMessageGap(what)) bar(from, to, height - 3, 3, 'absent')
+      else bar(from, to, 6 + first * LANE_HEIGHT, (last - first + 1) * LANE_HEIGHT - 2, 'absent faint')
+    this.frame = addSvg(root, 'rect', { y: 0.5, height: height - 1, rx: 3, class: 'window' })
   }
 }

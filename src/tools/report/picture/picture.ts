@@ -1,23 +1,23 @@
-import type { MessageLine } from '../html/story-events.js'
-import type { Story } from '../html/story-data.js'
-import { type Action, addControls, KEYS } from './controls.js'
-import { html, svg } from './dom.js'
+import type { MessageTuple } from '../html/story-events.js'
+import type { DiagramData } from '../html/story-data.js'
+import { type Action, addControls, KEY_BINDINGS } from './controls.js'
+import { addHtml, addSvg } from './dom.js'
 import { onDrag } from './drag.js'
-import { firstView } from './first-view.js'
-import { draw, type Drawing } from './layout.js'
-import { addLegend, addTypes } from './legend.js'
+import { chooseInitialWindow } from './first-view.js'
+import { drawDiagram, type Drawing } from './layout.js'
+import { addLegend, addMessageTypeFilter } from './legend.js'
 import { describeView } from './messages.js'
 import { listNotices } from './notices.js'
 import { Overview } from './overview.js'
 import { TimeScale } from './time-scale.js'
 
 /** The time, node and messages at a clicked position. */
-export interface Picked {
+export interface ClickTarget {
   readonly at: number
   /** The node whose lane is nearest. */
   readonly node: string
   /** The messages under the pointer; several where arrows cross. */
-  readonly messages: readonly MessageLine[]
+  readonly messages: readonly MessageTuple[]
   /** Whether a step's number badge was clicked. */
   readonly isStep: boolean
   /** The position in the window, in px. */
@@ -28,11 +28,11 @@ export interface Picked {
 /** Functions that are called when a user navigates. */
 export interface Listeners {
   /** Called when a time is selected. */
-  readonly select?: (at: number, message?: MessageLine) => void
+  readonly select?: (at: number, message?: MessageTuple) => void
   /** Called when the visible time range changes. */
   readonly look?: (from: number, to: number) => void
   /** Called when the diagram is clicked. */
-  readonly pick?: (picked: Picked) => void
+  readonly pick?: (picked: ClickTarget) => void
   /** Called when message types are hidden or shown. */
   readonly filter?: () => void
   /** Loads the events around a time that was omitted from a long run. By default, the page shows a command that reports on that time. */
@@ -51,7 +51,7 @@ export interface PictureOptions extends Listeners {
 }
 
 /** The number of diagrams in the page, so that their ids differ. */
-let count = 0
+let pictureCount = 0
 
 /** The diagram of a run: messages between nodes over time. It is drawn again for each visible period. */
 export class Picture {
@@ -75,7 +75,7 @@ export class Picture {
 
   constructor(
     root: HTMLElement,
-    readonly story: Story,
+    readonly story: DiagramData,
     private readonly options: PictureOptions = {},
   ) {
     ;[this.from, this.to] = story.focus
@@ -95,25 +95,25 @@ export class Picture {
       (action) => this.act(action),
       this.scale.isEven ? undefined : rescale,
     )
-    const id = `picture-${++count}`
-    this.overviewRoot = svg(root, 'svg', { class: 'overview', role: 'img', 'aria-label': 'the whole run' })
-    this.main = svg(root, 'svg', {
+    const id = `picture-${++pictureCount}`
+    this.overviewRoot = addSvg(root, 'svg', { class: 'overview', role: 'img', 'aria-label': 'the whole run' })
+    this.main = addSvg(root, 'svg', {
       id,
       class: 'space-time',
       tabindex: 0,
       role: 'application',
       'aria-label': 'messages between nodes over time; use the arrow keys, plus and minus',
     })
-    this.notices = html(root, 'ul', 'missing')
-    const detail = html(root, 'p', 'detail')
-    html(
+    this.notices = addHtml(root, 'ul', 'missing')
+    const detail = addHtml(root, 'p', 'detail')
+    addHtml(
       detail,
       'span',
       'mouse',
       'Point to read, click to select, drag to move, scroll to zoom. Keys: ← → + − 0',
     )
-    html(detail, 'span', 'touch', 'Tap anything to read and select it.')
-    addTypes(root, story.types, this.hidden, () => {
+    addHtml(detail, 'span', 'touch', 'Tap anything to read and select it.')
+    addMessageTypeFilter(root, story.types, this.hidden, () => {
       this.draw()
       options.filter?.()
     })
@@ -148,7 +148,7 @@ export class Picture {
   }
 
   /** Selects a time, and shows it if it is not visible. */
-  select(at: number, message?: MessageLine, node?: string): void {
+  select(at: number, message?: MessageTuple, node?: string): void {
     this.node = node
     this.selected = Math.max(0, Math.min(at, this.story.end))
     this.reveal(this.selected)
@@ -190,7 +190,7 @@ export class Picture {
   }
 
   private showInitialView(): void {
-    const [from, to] = firstView(this.story, this.main.clientWidth, this.scale)
+    const [from, to] = chooseInitialWindow(this.story, this.main.clientWidth, this.scale)
     this.limit = Math.max(this.limit, to)
     this.look(from, to)
   }
@@ -202,7 +202,7 @@ export class Picture {
     const size = { width: main.clientWidth || 1000, left, lane, scale }
     const isShown = (type: string): boolean => !this.hidden.has(type)
     const view = { from, to, selected, node: this.node, mark: options.mark, isShown }
-    this.drawing = draw(main, story, size, view)
+    this.drawing = drawDiagram(main, story, size, view)
     this.overview.show(from, to)
     listNotices(this.notices, this.drawing.notices, this.drawing.frame, selected, options.load)
     this.shown.textContent = describeView(from, to, this.drawing.count)
@@ -245,8 +245,8 @@ export class Picture {
     }
     main.addEventListener('wheel', onWheel, { passive: false })
     main.addEventListener('keydown', (event) => {
-      if (!(event.key in KEYS) || event.ctrlKey || event.metaKey || event.altKey) return
-      this.act(KEYS[event.key])
+      if (!(event.key in KEY_BINDINGS) || event.ctrlKey || event.metaKey || event.altKey) return
+      this.act(KEY_BINDINGS[event.key])
       event.preventDefault()
     })
     addEventListener('resize', () => this.draw(), signal === undefined ? {} : { signal })

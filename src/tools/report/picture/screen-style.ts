@@ -1,6 +1,6 @@
 import { inspectorStyle } from './inspector-style.js'
 
-/** The style of `runSection`. On a wide screen its panes fill the window and scroll separately. On a narrow one they are stacked. */
+/** The style of `renderRunSection`. On a wide screen its panes fill the window and scroll separately. On a narrow one they are stacked. */
 export const screenStyle = `${inspectorStyle}
 main { max-width: none; padding: 0 10px } main > :not(.screen) { max-width: 1320px; margin-inline: auto } main > .columns { margin-bottom: 40px }
 .screen { padding: 8px 0 10px } .screen, .panes, .panes > div { display: flex; flex-direction: column; gap: 8px; min-width: 0; min-height: 0 } .screen .card:not(.steps .card, .tabs) { padding: 6px 10px }

@@ -1,18 +1,18 @@
-import type { Inspected, InspectedStep, Place } from '../html/inspected-data.js'
-import { html, shortened } from './dom.js'
+import type { InspectorData, InspectedStep, SourceLocation } from '../html/inspected-data.js'
+import { addHtml, truncate } from './dom.js'
 import { highlight, type Token } from './highlight.js'
 
 /** An annotation on a source line that a step has executed. */
-interface Mark {
-  readonly place: Place
+interface LineMark {
+  readonly place: SourceLocation
   readonly kind: 'assignment' | 'effect' | 'caller'
   readonly text: string
   readonly field?: string | undefined
 }
 
 /** The numbers of lines that are shown before and after a marked line. */
-const BEFORE = 12
-const AFTER = 8
+const LINES_BEFORE = 12
+const LINES_AFTER = 8
 
 /** Shows the lines of the user's files that belong to a step. The other lines are folded. */
 export class SourceView {
@@ -21,26 +21,26 @@ export class SourceView {
 
   constructor(
     readonly root: HTMLElement,
-    private readonly files: Inspected['files'],
+    private readonly files: InspectorData['files'],
   ) {}
 
   /**
    * @param path - the part of the state whose line is shown first
    * @param nearby - a line of another step of the node. If this step has no lines, the code around it is shown without marks
    */
-  show({ effects, assignments, line }: InspectedStep, path?: string, nearby?: Place): void {
+  show({ effects, assignments, line }: InspectedStep, path?: string, nearby?: SourceLocation): void {
     const { root, files } = this
     root.replaceChildren()
     this.rows.clear()
     const marks = [
-      ...assignments.map(([file, line, field]): Mark => ({
+      ...assignments.map(([file, line, field]): LineMark => ({
         place: [file, line],
         kind: 'assignment',
         text: `assigns ${field}`,
         field,
       })),
       ...effects.flatMap(({ text, places = [] }) =>
-        places.map((place, i): Mark => ({ place, kind: i === 0 ? 'effect' : 'caller', text })),
+        places.map((place, i): LineMark => ({ place, kind: i === 0 ? 'effect' : 'caller', text })),
       ),
     ].filter(({ place }) => files[place[0]].text !== undefined)
     for (const file of new Set(marks.map(({ place }) => place[0]))) this.showFile(file, marks)
@@ -51,18 +51,18 @@ export class SourceView {
     this.reveal((first ?? marks[0]).place)
   }
 
-  private showUnmarked(place: Place | undefined): void {
+  private showUnmarked(place: SourceLocation | undefined): void {
     const { root, files } = this
     const hasSource = files.some(({ text }) => text !== undefined)
     const note = hasSource ? 'No line was observed in this step.' : 'This page has no source code.'
-    if (place === undefined || files[place[0]].text === undefined) return void html(root, 'p', '', note)
+    if (place === undefined || files[place[0]].text === undefined) return void addHtml(root, 'p', '', note)
     this.showFile(place[0], [])
-    html(root.querySelector('h3')!, 'span', '', note)
+    addHtml(root.querySelector('h3')!, 'span', '', note)
     root.scrollTop = (this.rows.get(place.join())?.offsetTop ?? 0) - root.clientHeight / 2
   }
 
   /** Scrolls to a marked line. The page itself stays where it is. */
-  reveal(place: Place): void {
+  reveal(place: SourceLocation): void {
     const row = this.rows.get(place.join())
     if (row === undefined) return
     this.root.querySelector('.current')?.classList.remove('current')
@@ -70,31 +70,31 @@ export class SourceView {
     this.root.scrollTop = row.offsetTop - this.root.clientHeight / 2
   }
 
-  private showFile(file: number, all: readonly Mark[]): void {
+  private showFile(file: number, all: readonly LineMark[]): void {
     const marks = all.filter(({ place }) => place[0] === file)
     const { name, text } = this.files[file]
-    const section = html(this.root, 'div')
-    html(section, 'h3', '', name)
+    const section = addHtml(this.root, 'div')
+    addHtml(section, 'h3', '', name)
     const lines = (this.highlighted[file] ??= highlight(text!.trimEnd()))
     const isNear = (number: number): boolean =>
       marks.length === 0 ||
-      marks.some(({ place: [, line] }) => number >= line - BEFORE && number <= line + AFTER)
+      marks.some(({ place: [, line] }) => number >= line - LINES_BEFORE && number <= line + LINES_AFTER)
     const addLine = (parent: Element, number: number): void => {
       const own = marks.filter(({ place }) => place[1] === number)
       const strongest = own.find(({ kind }) => kind !== 'caller') ?? own.at(0)
-      const row = html(parent, 'div', `line ${strongest?.kind ?? ''}`)
-      html(row, 'span', 'number', String(number))
-      const code = html(row, 'span', 'code')
+      const row = addHtml(parent, 'div', `line ${strongest?.kind ?? ''}`)
+      addHtml(row, 'span', 'number', String(number))
+      const code = addHtml(row, 'span', 'code')
       for (const [token, kind] of lines[number - 1])
         if (kind === '') code.append(token)
-        else html(code, 'span', kind, token)
+        else addHtml(code, 'span', kind, token)
       const notes = new Set(own.flatMap((mark) => (mark.kind === 'caller' ? [] : mark.text)))
-      if (notes.size > 0) html(code, 'i', '', shortened([...notes].join(' · '), 70))
+      if (notes.size > 0) addHtml(code, 'i', '', truncate([...notes].join(' · '), 70))
       this.rows.set(`${file},${number}`, row)
     }
     const addFold = (from: number, to: number): void => {
-      const fold = html(section, 'details')
-      html(fold, 'summary', '', from === to ? `line ${from}` : `lines ${from} to ${to}`)
+      const fold = addHtml(section, 'details')
+      addHtml(fold, 'summary', '', from === to ? `line ${from}` : `lines ${from} to ${to}`)
       fold.ontoggle = () => {
         fold.ontoggle = null
         for (let one = from; one <= to; one++) addLine(fold, one)

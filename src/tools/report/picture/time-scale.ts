@@ -1,7 +1,7 @@
-import type { Story } from '../html/story-data.js'
+import type { DiagramData } from '../html/story-data.js'
 
 /** The maximum width of the gap between two steps, in units of the median message latency. */
-const LONGEST = 3
+const MAX_SCALED_GAP = 3
 
 /** A non-linear time axis that compresses long gaps between the steps that explain a violation. */
 export class TimeScale {
@@ -11,7 +11,7 @@ export class TimeScale {
   readonly quiet: (readonly [from: number, to: number])[] = []
 
   /** @param story - absent for a linear scale */
-  constructor(story?: Story) {
+  constructor(story?: DiagramData) {
     if (story?.violation === undefined || story.decisive.length === 0) return
     const listed = new Set(story.steps.map(({ at }) => at))
     // Ignore messages of the causal chain whose steps are not listed.
@@ -28,8 +28,8 @@ export class TimeScale {
     this.positions = [0]
     for (const [i, to] of this.times.slice(1).entries()) {
       const share = (to - this.times[i]) / usual
-      this.positions.push(this.positions[i] + Math.min(LONGEST, Math.log2(1 + share)))
-      if (share > 8 * LONGEST) this.quiet.push([this.times[i], to])
+      this.positions.push(this.positions[i] + Math.min(MAX_SCALED_GAP, Math.log2(1 + share)))
+      if (share > 8 * MAX_SCALED_GAP) this.quiet.push([this.times[i], to])
     }
     // Extend the scale linearly beyond the end of the run.
     this.times.push(this.times.at(-1)! + usual)
@@ -41,16 +41,16 @@ export class TimeScale {
   }
 
   position(at: number): number {
-    return interpolated(at, this.times, this.positions)
+    return interpolate(at, this.times, this.positions)
   }
 
   time(position: number): number {
-    return interpolated(position, this.positions, this.times)
+    return interpolate(position, this.positions, this.times)
   }
 }
 
 /** Maps a value from one ascending list to the other. */
-function interpolated(value: number, from: readonly number[], to: readonly number[]): number {
+function interpolate(value: number, from: readonly number[], to: readonly number[]): number {
   let low = 0
   let high = from.length - 1
   while (high - low > 1) {

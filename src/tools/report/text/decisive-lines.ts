@@ -1,6 +1,6 @@
 import type { RunResult } from '../../../runs/run/index.js'
-import { explain, type Explanation } from '../causes/explanation.js'
-import { stepTable } from './step-table.js'
+import { explainRun, type Explanation } from '../causes/explanation.js'
+import { formatStepTable } from './step-table.js'
 
 /** Options of `decisiveLines`. @public */
 export interface DecisiveLinesOptions {
@@ -31,21 +31,21 @@ export interface DecisiveLinesOptions {
  */
 export function decisiveLines(result: RunResult, options: DecisiveLinesOptions = {}): string[] {
   const { most, width = 160, places = false } = options
-  const explanation = explain(result, { most })
+  const explanation = explainRun(result, { most })
   if (explanation === undefined) return []
-  const isCounted = most === undefined && omittedIn(explanation) > 0
+  const isCounted = most === undefined && countOmittedSteps(explanation) > 0
   return [
-    ...stepTable(explanation, result, width, places),
-    ...(isCounted ? [countSteps(explanation).slice(0, width)] : []),
+    ...formatStepTable(explanation, result, width, places),
+    ...(isCounted ? [describeStepCount(explanation).slice(0, width)] : []),
   ]
 }
 
-const omittedIn = ({ listed, shown, cycle }: Explanation): number =>
+const countOmittedSteps = ({ listed, shown, cycle }: Explanation): number =>
   listed.length - new Set([...shown, ...(cycle?.steps ?? [])]).size
 
 /** Says how many steps the table has, and how to see the others. */
-export function countSteps(explanation: Explanation): string {
-  const omitted = omittedIn(explanation)
+export function describeStepCount(explanation: Explanation): string {
+  const omitted = countOmittedSteps(explanation)
   const all = omitted > 0 ? explanation.listed.length : explanation.shown.length
   return omitted > 0
     ? `${all - omitted} of ${all} steps; replay with --all-steps to see all`

@@ -2,13 +2,13 @@ import { isCallMessage, getRequestId } from '../../../engine/kernel/calls.js'
 import { isSameData } from '../../../engine/trace/same-data.js'
 import type { RunResult } from '../../../runs/run/index.js'
 import { IMPLICIT_CHECKS } from '../../../runs/run/violations.js'
-import { explain } from '../causes/explanation.js'
+import { explainRun } from '../causes/explanation.js'
 import type { TraceStep } from '../causes/steps.js'
 
 /** Returns a hint if a server that ignores request ids executed a duplicate request again before the violation. */
-export function repeatLines(result: RunResult): string[] {
+export function formatDuplicateRequestHint(result: RunResult): string[] {
   const ignoreIds = result.trace?.processes.ignoreIds
-  const explanation = ignoreIds?.size ? explain(result) : undefined
+  const explanation = ignoreIds?.size ? explainRun(result) : undefined
   if (explanation === undefined || explanation.isStuck) return []
   if (IMPLICIT_CHECKS.includes(explanation.violation.check)) return []
   const { run, past } = explanation
@@ -23,7 +23,7 @@ export function repeatLines(result: RunResult): string[] {
     else if (
       past.steps.has(step) &&
       hasEffect(first) &&
-      (hasEffect(step) || !isSameData(answerIn(first), answerIn(step)))
+      (hasEffect(step) || !isSameData(findResponse(first), findResponse(step)))
     )
       return [
         `${node} got a request of ${peer} at ${first.event.at.toFixed(3)} ms, and carried it out again at ${at.toFixed(3)} ms.`,
@@ -35,4 +35,4 @@ export function repeatLines(result: RunResult): string[] {
 
 const hasEffect = ({ changes, writes }: TraceStep): boolean => changes.length + writes.length > 0
 
-const answerIn = ({ sent }: TraceStep): unknown => sent.find(({ isAnswer }) => isAnswer)?.content
+const findResponse = ({ sent }: TraceStep): unknown => sent.find(({ isAnswer }) => isAnswer)?.content

@@ -1,46 +1,46 @@
 /** The maximum length of a line. */
-const MOST = 1_000
+const MAX_LINE_LENGTH = 1_000
 
 /** Characters that move the cursor or change the direction of text, and unpaired surrogates. */
-const unprintable = /[\p{Cc}\p{Cs}\u061c\u200e\u200f\u2028-\u202e\u2066-\u2069\ufffe\uffff]/gu
+const UNPRINTABLE_PATTERN = /[\p{Cc}\p{Cs}\u061c\u200e\u200f\u2028-\u202e\u2066-\u2069\ufffe\uffff]/gu
 const ESCAPE = String.fromCharCode(27)
-const colours = new RegExp(`(${ESCAPE}\\[\\d+m)`)
+const COLOUR_CODE_PATTERN = new RegExp(`(${ESCAPE}\\[\\d+m)`)
 /** Lines that GitHub Actions or Azure Pipelines would run as a command when they appear in a log. */
-const command = /^\s*(?:::|##\[)/
+const CI_COMMAND_PATTERN = /^\s*(?:::|##\[)/
 
 /**
  * Makes text of a scenario safe for a terminal or a log: escapes control characters and cuts long lines.
  *
  * @param coloured - whether the text may contain colours
  */
-export function safeText(text: string, coloured = false): string {
+export function sanitizeText(text: string, coloured = false): string {
   return text
     .split('\n')
-    .map((line) => safeLine(line, coloured))
+    .map((line) => sanitizeLine(line, coloured))
     .join('\n')
 }
 
 /** Escapes the characters that a reader cannot see, including line breaks: `\u001b`. */
-export function visible(text: string): string {
-  return text.replace(unprintable, escaped)
+export function escapeUnprintable(text: string): string {
+  return text.replace(UNPRINTABLE_PATTERN, escapeCharacter)
 }
 
-function safeLine(line: string, coloured: boolean): string {
-  const more = line.length - MOST
-  const short = more <= 0 ? line : line.slice(0, MOST)
-  const parts = coloured ? short.split(colours) : [short]
+function sanitizeLine(line: string, coloured: boolean): string {
+  const more = line.length - MAX_LINE_LENGTH
+  const short = more <= 0 ? line : line.slice(0, MAX_LINE_LENGTH)
+  const parts = coloured ? short.split(COLOUR_CODE_PATTERN) : [short]
   // Every second part is a colour code.
-  const safe = parts.map((part, i) => (i % 2 === 1 ? part : visible(part))).join('')
-  const plain = command.test(safe) ? safe.replace(/::|##/, String.raw`\$&`) : safe
+  const safe = parts.map((part, i) => (i % 2 === 1 ? part : escapeUnprintable(part))).join('')
+  const plain = CI_COMMAND_PATTERN.test(safe) ? safe.replace(/::|##/, String.raw`\$&`) : safe
   return more <= 0 ? plain : `${plain}${coloured ? `${ESCAPE}[0m` : ''}… and ${more} more characters`
 }
 
-function escaped(character: string): string {
+function escapeCharacter(character: string): string {
   return character === '\t' ? character : `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`
 }
 
 /** Joins lines into one, without the trailing full stop. */
-export function oneLine(text: string): string {
+export function toOneLine(text: string): string {
   return text
     .trim()
     .replace(/\s*\n\s*/g, ' ')

@@ -1,13 +1,13 @@
-import { grouped, isTypeName, plain } from '../values.js'
+import { groupBy, isTypeName, formatPlain } from '../values.js'
 
 /** The text for omitted parts of a value. */
-const LEFT_OUT = '…'
+const ELLIPSIS = '…'
 /** The maximum number of characters of a string within a long value. */
-const LONGEST = 40
+const MAX_STRING_LENGTH = 40
 /** The maximum number of scalars of one value that are read. A message may contain a whole database. */
-const MAX_READ = 300
+const MAX_LEAVES = 300
 /** The maximum number of scalars that are considered for a shortened value. */
-const MAX_TRIED = 60
+const MAX_CANDIDATE_LEAVES = 60
 
 /** A scalar, or an empty object or list, within a value. */
 interface Leaf {
@@ -21,7 +21,7 @@ interface Leaf {
 const TYPE_FIELDS = new Set(['type', 'kind', 'f', 'op', 'method', 'action'])
 
 /** Formats the values of one table, so that the differences between them stay visible. */
-export class Shortener {
+export class ValueShortener {
   /** The distinct formatted values of each field name across the table. */
   private readonly texts = new Map<string, Set<string>>()
 
@@ -34,7 +34,7 @@ export class Shortener {
     private readonly maxTypeDepth = Infinity,
   ) {
     for (const value of values)
-      for (const [field, own] of grouped(leavesOf(value), (leaf) => leaf.field)) {
+      for (const [field, own] of groupBy(collectLeaves(value), (leaf) => leaf.field)) {
         const text = [...new Set(own.map((leaf) => leaf.text))].join()
         this.texts.set(field, (this.texts.get(field) ?? new Set()).add(text))
       }
@@ -47,18 +47,18 @@ export class Shortener {
    * @param extra - the number of characters by which differing fields may exceed `most`
    */
   show(value: unknown, most: number, extra: number): string {
-    if (!isContainer(value)) return plain(value, most + extra)
-    const leaves = leavesOf(value)
-    if (written(value, leaves).length <= most) return written(value, leaves)
+    if (!isContainer(value)) return formatPlain(value, most + extra)
+    const leaves = collectLeaves(value)
+    if (formatWithLeaves(value, leaves).length <= most) return formatWithLeaves(value, leaves)
     const ranked = leaves.toSorted(
       (a, b) => Number(this.differs(b)) - Number(this.differs(a)) || a.path.length - b.path.length,
     )
-    const type = typeLeafOf(leaves.filter(({ path }) => path.length <= this.maxTypeDepth))
+    const type = findTypeLeaf(leaves.filter(({ path }) => path.length <= this.maxTypeDepth))
     const kept = [type ?? ranked[0]]
-    for (const leaf of ranked.slice(0, MAX_TRIED))
-      if (written(value, [...kept, leaf]).length <= (this.differs(leaf) ? most + extra : most))
+    for (const leaf of ranked.slice(0, MAX_CANDIDATE_LEAVES))
+      if (formatWithLeaves(value, [...kept, leaf]).length <= (this.differs(leaf) ? most + extra : most))
         kept.push(leaf)
-    return written(value, kept)
+    return formatWithLeaves(value, kept)
   }
 
   /** An empty list counts as a difference, because other rows may show its elements under their own names. */
@@ -67,7 +67,7 @@ export class Shortener {
   }
 }
 
-const typeLeafOf = (leaves: readonly Leaf[]): Leaf | undefined =>
+const findTypeLeaf = (leaves: readonly Leaf[]): Leaf | undefined =>
   leaves
     .filter(({ field, text }) => TYPE_FIELDS.has(field) && isTypeName(text))
     .sort((a, b) => a.path.length - b.path.length)[0]
@@ -76,26 +76,26 @@ const isContainer = (value: unknown): value is object =>
   typeof value === 'object' && value !== null && !ArrayBuffer.isView(value) && Object.keys(value).length > 0
 
 /** Returns the first and the last parts of a long list, and all parts of other containers. */
-function partsOf(container: object): [string, unknown][] {
+function sampleEntries(container: object): [string, unknown][] {
   const parts = Object.entries(container).filter(([, part]) => part !== undefined)
   // Prefer the last elements, because the newest entries of a log are at its end.
   return Array.isArray(container) && parts.length > 6 ? [parts[0], ...parts.slice(-3).reverse()] : parts
 }
 
-function leavesOf(value: unknown, path: readonly string[] = [], field = '', found: Leaf[] = []): Leaf[] {
+function collectLeaves(value: unknown, path: readonly string[] = [], field = '', found: Leaf[] = []): Leaf[] {
   if (!isContainer(value)) {
-    found.push({ path, field, text: plain(value ?? null, LONGEST) })
+    found.push({ path, field, text: formatPlain(value ?? null, MAX_STRING_LENGTH) })
     return found
   }
-  for (const [name, part] of partsOf(value)) {
-    if (found.length >= MAX_READ) break
-    leavesOf(part, [...path, name], Array.isArray(value) ? field : name, found)
+  for (const [name, part] of sampleEntries(value)) {
+    if (found.length >= MAX_LEAVES) break
+    collectLeaves(part, [...path, name], Array.isArray(value) ? field : name, found)
   }
   return found
 }
 
 /** Formats only the given leaves of a value. Omitted fields become `…`, and omitted array elements become `…N more`. */
-function written(value: unknown, leaves: readonly Leaf[], depth = 0): string {
+function formatWithLeaves(value: unknown, leaves: readonly Leaf[], depth = 0): string {
   if (!isContainer(value)) return leaves[0].text
   const isList = Array.isArray(value)
   const parts: string[] = []
@@ -106,10 +106,10 @@ function written(value: unknown, leaves: readonly Leaf[], depth = 0): string {
       if (isList || part !== undefined) missing++
       continue
     }
-    if (isList && missing > 0) parts.push(`${LEFT_OUT}${missing} more`)
+    if (isList && missing > 0) parts.push(`${ELLIPSIS}${missing} more`)
     if (isList) missing = 0
-    parts.push(`${isList ? '' : `${name}: `}${written(part, own, depth + 1)}`)
+    parts.push(`${isList ? '' : `${name}: `}${formatWithLeaves(part, own, depth + 1)}`)
   }
-  if (missing > 0) parts.push(isList ? `${LEFT_OUT}${missing} more` : LEFT_OUT)
+  if (missing > 0) parts.push(isList ? `${ELLIPSIS}${missing} more` : ELLIPSIS)
   return isList ? `[${parts.join(', ')}]` : `{${parts.join(', ')}}`
 }

@@ -2,13 +2,13 @@
 import type { RunResult } from '../../../runs/run/index.js'
 import { fitEffects } from '../causes/effects.js'
 import type { Explanation } from '../causes/explanation.js'
-import { type Row, rowsOf } from '../causes/rows.js'
-import { grouped } from '../values.js'
-import { localTimes, timeColumn, timesUpTo } from './times.js'
-import { widthOf, wrapped } from './width.js'
+import { type Row, buildRows } from '../causes/rows.js'
+import { groupBy } from '../values.js'
+import { formatLocalTimes, formatTimeColumn, createTimeFormatter } from './times.js'
+import { measureWidth, wrapWithIndent } from './width.js'
 
 const GAP = '  '
-const VIOLATING = '✗'
+const VIOLATION_MARK = '✗'
 const MIN_TRIGGER_WIDTH = 'trigger'.length
 /** The maximum width of the trigger column, as a fraction of the trigger and change columns together. */
 const MAX_TRIGGER_SHARE = 0.6
@@ -22,17 +22,20 @@ interface Cells {
 }
 
 /** Formats the steps of an explanation as a text table. @param showsPlaces - whether the table has a column for source lines */
-export function stepTable(
+export function formatStepTable(
   explanation: Explanation,
   result: RunResult,
   width: number,
   showsPlaces: boolean,
 ): string[] {
-  const rows = rowsOf(explanation, result.virtualMs)
-  const file = showsPlaces ? mainFileOf(rows) : undefined
-  const cells = cellsOf(rows, explanation, result, file)
-  const [timeHead, ...times] = timeColumn(rows.map(({ at }) => at))
-  const nodeWidth = rows.reduce((most, { nodes }) => Math.max(most, widthOf(nodes[0] ?? '')), 'node'.length)
+  const rows = buildRows(explanation, result.virtualMs)
+  const file = showsPlaces ? findMainFile(rows) : undefined
+  const cells = buildCells(rows, explanation, result, file)
+  const [timeHead, ...times] = formatTimeColumn(rows.map(({ at }) => at))
+  const nodeWidth = rows.reduce(
+    (most, { nodes }) => Math.max(most, measureWidth(nodes[0] ?? '')),
+    'node'.length,
+  )
   const sent = ['sent', ...rows.map(({ sentAt }) => (sentAt === undefined ? '' : String(Math.floor(sentAt))))]
   const sentWidth = sent.slice(1).some(Boolean)
     ? sent.reduce((most, text) => Math.max(most, text.length), 0)
@@ -41,21 +44,21 @@ export function stepTable(
     `${mark} ${time}${GAP}${sentWidth > 0 ? sending.padStart(sentWidth) + GAP : ''}${pad(node, nodeWidth)}${GAP}`
   const header = margin(' ', timeHead, sent[0], 'node')
   const room = Math.max(width - header.length, 2 * MIN_TRIGGER_WIDTH)
-  const triggerWidth = bestTriggerWidth(cells, room)
-  const blocks = cells.map((one) => layOut(one, triggerWidth, room))
+  const triggerWidth = chooseTriggerWidth(cells, room)
+  const blocks = cells.map((one) => layOutRow(one, triggerWidth, room))
   const titles = `${pad('trigger', triggerWidth)}${GAP}change`
   // Right-align the source locations directly after the longest row.
   const end = cells.reduce(
-    (most, { place }, i) => Math.max(most, widthOf(blocks[i].at(-1)!) + reservedFor(place)),
-    Math.min(room, titles.length + reservedFor(file ?? '')),
+    (most, { place }, i) => Math.max(most, measureWidth(blocks[i].at(-1)!) + getLocationWidth(place)),
+    Math.min(room, titles.length + getLocationWidth(file ?? '')),
   )
   const withPlace = (line: string, place = ''): string =>
-    place === '' ? line : `${pad(line + GAP, end - widthOf(place))}${place}`
+    place === '' ? line : `${pad(line + GAP, end - measureWidth(place))}${place}`
   const lines = rows.flatMap(({ isViolating, nodes }, i) =>
     blocks[i].map((line, k) => {
       const left =
         k === 0
-          ? margin(isViolating ? VIOLATING : ' ', times[i], sent[i + 1], nodes[0])
+          ? margin(isViolating ? VIOLATION_MARK : ' ', times[i], sent[i + 1], nodes[0])
           : ' '.repeat(header.length)
       return (left + withPlace(line, k === blocks[i].length - 1 ? cells[i].place : '')).trimEnd()
     }),
@@ -64,18 +67,28 @@ export function stepTable(
 }
 
 /** Returns the file that most rows refer to. The header shows its name, so those rows need only a line number. */
-function mainFileOf(rows: readonly Row[]): string | undefined {
-  const files = grouped(
+function findMainFile(rows: readonly Row[]): string | undefined {
+  const files = groupBy(
     rows.flatMap(({ place }) => place ?? []),
     ({ file }) => file,
   )
   return [...files].sort(([, a], [, b]) => b.length - a.length).at(0)?.[0]
 }
 
-function cellsOf(rows: readonly Row[], explanation: Explanation, result: RunResult, file?: string): Cells[] {
-  const compact = explanation.hasAll ? rows : rowsOf(explanation, result.virtualMs, 'compact')
+function buildCells(
+  rows: readonly Row[],
+  explanation: Explanation,
+  result: RunResult,
+  file?: string,
+): Cells[] {
+  const compact = explanation.hasAll ? rows : buildRows(explanation, result.virtualMs, 'compact')
   const events = rows.flatMap(({ step }) => step?.event ?? []).sort((a, b) => a.id - b.id)
-  const local = localTimes(explanation.trace, events, timesUpTo(events.at(-1)?.at ?? 0), result)
+  const local = formatLocalTimes(
+    explanation.trace,
+    events,
+    createTimeFormatter(events.at(-1)?.at ?? 0),
+    result,
+  )
   const clocks = new Map(events.map((event, i) => [event, local[i].trim()]))
   return rows.map((row, i) => {
     const { nodes, step, place } = row
@@ -102,17 +115,17 @@ function cellsOf(rows: readonly Row[], explanation: Explanation, result: RunResu
 }
 
 /** Chooses the width of the trigger column that needs the fewest lines, and then omits the least text. */
-function bestTriggerWidth(all: readonly Cells[], room: number): number {
+function chooseTriggerWidth(all: readonly Cells[], room: number): number {
   const sample = all.slice(-100)
-  const widths = new Set(sample.flatMap(({ trigger }) => trigger.map(widthOf)))
+  const widths = new Set(sample.flatMap(({ trigger }) => trigger.map(measureWidth)))
   const costOf = (width: number): number =>
     sample.reduce((sum, cells) => {
-      const [usual, compact] = cells.trigger.map(widthOf)
-      const change = cells.change(room - reservedFor(cells.place) - width - GAP.length)
+      const [usual, compact] = cells.trigger.map(measureWidth)
+      const change = cells.change(room - getLocationWidth(cells.place) - width - GAP.length)
       const isMisaligned = change !== '' && compact > width
       // Message content gets a quarter of the weight, because state changes are more informative.
       const shown = change.length + (usual <= width ? (usual - compact) / 4 : 0)
-      return sum + layOut(cells, width, room).length + (isMisaligned ? 1 : 0) - shown / Math.min(room, 200)
+      return sum + layOutRow(cells, width, room).length + (isMisaligned ? 1 : 0) - shown / Math.min(room, 200)
     }, 0)
   const fitting = [...widths].filter(
     (width) => width > MIN_TRIGGER_WIDTH && width <= MAX_TRIGGER_SHARE * room,
@@ -123,18 +136,21 @@ function bestTriggerWidth(all: readonly Cells[], room: number): number {
 }
 
 /** Returns the lines of a row. No text is cut: a long trigger gets its own line, and a long change continues on the next one. */
-function layOut({ trigger, change, place }: Cells, triggerWidth: number, room: number): string[] {
-  const triggerWithin = (width: number): string => (widthOf(trigger[0]) <= width ? trigger[0] : trigger[1])
+function layOutRow({ trigger, change, place }: Cells, triggerWidth: number, room: number): string[] {
+  const triggerWithin = (width: number): string =>
+    measureWidth(trigger[0]) <= width ? trigger[0] : trigger[1]
   const indent = triggerWidth + GAP.length
   // In a very narrow terminal, let the row overflow instead of losing text.
-  const rest = Math.max(room - reservedFor(place), indent + MIN_TRIGGER_WIDTH)
+  const rest = Math.max(room - getLocationWidth(place), indent + MIN_TRIGGER_WIDTH)
   const text = change(rest - indent)
-  if (text === '') return wrapped('', triggerWithin(rest), rest)
+  if (text === '') return wrapWithIndent('', triggerWithin(rest), rest)
   const first = pad(triggerWithin(triggerWidth) + GAP, indent)
-  if (widthOf(first) === indent || widthOf(first + text) <= rest) return wrapped(first, text, rest)
-  return [...wrapped('', triggerWithin(room), room), ...wrapped(' '.repeat(indent), text, rest)]
+  if (measureWidth(first) === indent || measureWidth(first + text) <= rest)
+    return wrapWithIndent(first, text, rest)
+  return [...wrapWithIndent('', triggerWithin(room), room), ...wrapWithIndent(' '.repeat(indent), text, rest)]
 }
 
-const reservedFor = (place: string): number => (place === '' ? 0 : widthOf(place) + GAP.length)
+const getLocationWidth = (place: string): number => (place === '' ? 0 : measureWidth(place) + GAP.length)
 
-const pad = (text: string, width: number): string => text + ' '.repeat(Math.max(0, width - widthOf(text)))
+const pad = (text: string, width: number): string =>
+  text + ' '.repeat(Math.max(0, width - measureWidth(text)))

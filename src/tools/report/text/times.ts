@@ -10,17 +10,17 @@ const DAY = 86_400_000
  *
  * @param latest - the last of the times, in ms
  */
-export function timesUpTo(latest: number): (at: number) => string {
+export function createTimeFormatter(latest: number): (at: number) => string {
   if (latest < 10 * MINUTE) return (at) => `${at.toFixed(3).padStart(10)} ms`
   const isOfDays = latest >= DAY
   return (at) => {
     const days = isOfDays ? `${Math.floor(at / DAY)} d ` : ''
-    return `${days}${hours(isOfDays ? at % DAY : at)}`.padStart(13)
+    return `${days}${formatClockTime(isOfDays ? at % DAY : at)}`.padStart(13)
   }
 }
 
 /** Returns the title of a column of times, and the times. They have the same width, and are aligned at the decimal point. */
-export function timeColumn(times: readonly number[]): string[] {
+export function formatTimeColumn(times: readonly number[]): string[] {
   const latest = times.reduce((last, at) => Math.max(last, at), 0)
   const isLong = latest >= 10 * MINUTE
   // Use the fewest decimals that keep most times distinct. Rounding down lets `--break` stop before a step.
@@ -28,7 +28,9 @@ export function timeColumn(times: readonly number[]): string[] {
   const scale =
     [10, 100].find((one) => new Set(times.map((at) => floored(at, one))).size >= 0.8 * new Set(times).size) ??
     1000
-  const texts = times.map((at) => (isLong ? timesUpTo(latest)(at).trim() : String(floored(at, scale))))
+  const texts = times.map((at) =>
+    isLong ? createTimeFormatter(latest)(at).trim() : String(floored(at, scale)),
+  )
   const parts = [isLong ? 'time' : 'ms', ...texts].map((text) => text.split(/(?=\.)/))
   const [whole, fraction] = [0, 1].map((i) =>
     parts.reduce((most, own) => Math.max(most, own[i]?.length ?? 0), 0),
@@ -38,10 +40,10 @@ export function timeColumn(times: readonly number[]): string[] {
 
 /** Formats a time of a run: `612.5 ms`. For a long run, the duration is added, as in `93784500 ms (1 d 02:03:04.500)`. */
 export function formatTime(at: number): string {
-  return at < 10 * MINUTE ? `${at} ms` : `${at} ms (${timesUpTo(at)(at).trim()})`
+  return at < 10 * MINUTE ? `${at} ms` : `${at} ms (${createTimeFormatter(at)(at).trim()})`
 }
 
-function hours(ms: number): string {
+function formatClockTime(ms: number): string {
   const two = (value: number): string => String(Math.floor(value)).padStart(2, '0')
   const rounded = Math.floor(ms)
   const seconds = `${two((rounded % MINUTE) / 1000)}.${String(rounded % 1000).padStart(3, '0')}`
@@ -49,7 +51,7 @@ function hours(ms: number): string {
 }
 
 /** The simulated start date of hosted programs, and their time zones by node. */
-interface Dates {
+interface CalendarSettings {
   readonly startDate?: string
   readonly timeZones?: Readonly<Record<string, string>>
 }
@@ -61,11 +63,11 @@ interface Dates {
  * @param events - the events, in chronological order
  * @param time - formats a time as in the rest of the list
  */
-export function localTimes(
+export function formatLocalTimes(
   trace: Trace,
   events: readonly TraceEvent[],
   time: (at: number) => string,
-  { startDate, timeZones = {} }: Dates,
+  { startDate, timeZones = {} }: CalendarSettings,
 ): string[] {
   const isOfClock = ({ kind, payload }: TraceEvent): boolean =>
     kind === 'fault' && (payload as Fault).fault?.startsWith('clock-')
@@ -88,23 +90,25 @@ export function localTimes(
     const node = kind === 'drop' ? event.peer : event.node
     const local = node === undefined ? at : clocks.read(node, at)
     if (startDate !== undefined)
-      return node === undefined ? '' : `  [${dateIn(timeZones[node], Date.parse(startDate) + local)}]`
-    return Math.abs(local - at) < 0.001 ? '' : `  [${written(local, at, time)}]`
+      return node === undefined
+        ? ''
+        : `  [${formatDateInZone(timeZones[node], Date.parse(startDate) + local)}]`
+    return Math.abs(local - at) < 0.001 ? '' : `  [${formatLocalTime(local, at, time)}]`
   })
 }
 
 /** The date of virtual time 0 if a run sets no start date. */
-const START = Date.parse('2030-01-01')
+const DEFAULT_START_DATE = Date.parse('2030-01-01')
 
 /** Formats a node's local time. It includes the date on another day, and becomes an offset if it is before the start of the run. */
-function written(local: number, at: number, time: (at: number) => string): string {
+function formatLocalTime(local: number, at: number, time: (at: number) => string): string {
   if (Math.abs(local) >= DAY)
-    return `local ${new Date(START + local).toISOString().replace('T', ' ').replace('Z', '')}`
+    return `local ${new Date(DEFAULT_START_DATE + local).toISOString().replace('T', ' ').replace('Z', '')}`
   return local < 0 ? `clock ${Number((at - local).toFixed(3))} ms behind` : `local ${time(local).trim()}`
 }
 
 /** Formats a time as programs in this time zone see it, such as `Sun 26 Oct 02:30:00 CET`. */
-function dateIn(timeZone = 'UTC', at: number): string {
+function formatDateInZone(timeZone = 'UTC', at: number): string {
   const day = { weekday: 'short', day: 'numeric', month: 'short' } as const
   const clock = {
     hour: '2-digit',
@@ -117,6 +121,6 @@ function dateIn(timeZone = 'UTC', at: number): string {
     return new Intl.DateTimeFormat('en-GB', { timeZone, ...day, ...clock }).format(at).replaceAll(',', '')
   } catch {
     // Programs, too, use UTC instead of an unknown time zone.
-    return dateIn('UTC', at)
+    return formatDateInZone('UTC', at)
   }
 }

@@ -2,12 +2,19 @@ import { PREVIOUS_VALUE_KEY } from '../../../engine/kernel/shown-as.js'
 import { describeCall } from '../../../checks/check/model.js'
 import { describeEffect, describeFault, type Fault } from '../../../engine/faults/index.js'
 import type { Trace, TraceEvent } from '../../../engine/trace/index.js'
-import { brief } from '../values.js'
-import { describeLoss, lossIn } from '../causes/write-text.js'
-import { isCorrupted, isOfConnection, messageContent, messageName, sentIn, stripHtml } from '../messages.js'
-import { keepingError, logSummary, logText } from './log-text.js'
-import { timesUpTo } from './times.js'
-import { wireOf, type Wire } from '../trace-reader.js'
+import { abbreviate } from '../values.js'
+import { describeLoss, findLostWrites } from '../causes/write-text.js'
+import {
+  isCorrupted,
+  isSocketMessage,
+  getMessageContent,
+  getMessageName,
+  findSentPayload,
+  stripHtml,
+} from '../messages.js'
+import { truncateKeepingError, summarizeLogLine, formatLogPayload } from './log-text.js'
+import { createTimeFormatter } from './times.js'
+import { decodeTraffic, type DecodedTraffic } from '../trace-reader.js'
 import { getStorageLabel } from '../../../engine/kernel/storage-event.js'
 import { isZeroDelayTimer } from '../timer-names.js'
 
@@ -22,45 +29,45 @@ interface Layout {
 }
 
 /** Returns a line with the time of an event, its node, and its description. */
-export function eventLine(event: TraceEvent, text: string, layout: Layout): string {
-  const head = lineHead(event, layout)
-  const fitted = event.kind === 'log' ? keepingError(text, layout.width - head.length) : text
-  return brief(`${head}${fitted}`, layout.width)
+export function formatEventLine(event: TraceEvent, text: string, layout: Layout): string {
+  const head = formatLinePrefix(event, layout)
+  const fitted = event.kind === 'log' ? truncateKeepingError(text, layout.width - head.length) : text
+  return abbreviate(`${head}${fitted}`, layout.width)
 }
 
 /** Returns the beginning of a line: the time of an event and its node. */
-export function lineHead({ at, kind, node, peer }: TraceEvent, layout: Layout): string {
+export function formatLinePrefix({ at, kind, node, peer }: TraceEvent, layout: Layout): string {
   const who = (kind === 'drop' ? peer : node) ?? ''
   return `${layout.time(at)}  ${who.padEnd(layout.names)} `
 }
 
 /** Options for describing an event. */
-interface Wording {
+interface EventTextOptions {
   /** Formats a value within a number of characters. */
   readonly show?: (value: unknown, most: number) => string
   /** The maximum number of lost writes that are listed. */
   readonly maxLost?: number
 }
 
-type Show = NonNullable<Wording['show']>
+type ValueFormatter = NonNullable<EventTextOptions['show']>
 
 /** Describes an event; returns undefined if another event already describes it. A lost message belongs to its sender. */
-export function eventText(
+export function describeEvent(
   event: TraceEvent,
   trace: Trace,
-  wire: Wire,
-  { show = brief, maxLost = 4 }: Wording = {},
+  wire: DecodedTraffic,
+  { show = abbreviate, maxLost = 4 }: EventTextOptions = {},
 ): string | undefined {
   const { kind, payload, peer } = event
-  const loss = (): string => describeLoss(lossIn(event, trace), (value) => show(value, 100), maxLost)
+  const loss = (): string => describeLoss(findLostWrites(event, trace), (value) => show(value, 100), maxLost)
   switch (kind) {
     case 'deliver': {
-      const text = messageText(event, trace, wire, show)
+      const text = describeMessageEvent(event, trace, wire, show)
       return text && `← ${peer}  ${text}`
     }
     case 'drop': {
-      const text = messageText(event, trace, wire, show)
-      return text && `→ ${event.node}  ${text}, ${lostText(event)}`
+      const text = describeMessageEvent(event, trace, wire, show)
+      return text && `→ ${event.node}  ${text}, ${describeDrop(event)}`
     }
     case 'timeout':
       return isZeroDelayTimer(payload) ? undefined : (getStorageLabel(payload) ?? `timer ${String(payload)}`)
@@ -68,7 +75,7 @@ export function eventText(
       return `asks: ${describeCall(payload, undefined)}`
     case 'complete': {
       const { outcome, output } = payload as { outcome: string; output?: unknown }
-      return `got ${outcome}${output === undefined ? '' : `: ${outputText(outcome, output)}`}`
+      return `got ${outcome}${output === undefined ? '' : `: ${formatOutput(outcome, output)}`}`
     }
     case 'note': {
       const { kind: name, data } = payload as { kind: string; data?: unknown }
@@ -80,11 +87,11 @@ export function eventText(
       return `note ${name}${data === undefined ? '' : ` ${show(data, 120)}`}`
     }
     case 'log':
-      return `log ${logSummary(logText(payload))}`
+      return `log ${summarizeLogLine(formatLogPayload(payload))}`
     case 'fault': {
       const { ended } = payload as { ended?: Fault }
       return ended === undefined
-        ? faultText(payload as Fault) + loss()
+        ? describeFaultEvent(payload as Fault) + loss()
         : `fault ended: ${describeEffect(ended)}`
     }
     case 'start':
@@ -98,7 +105,7 @@ export function eventText(
     case 'resume':
       return 'goes on'
     case 'write':
-      return written(payload as Write, show)
+      return describeWrite(payload as Write, show)
     case 'flush':
       return 'flushed'
     // Commands other than SIGTERM are already described by their fault event.
@@ -111,19 +118,20 @@ export function eventText(
 }
 
 /** Says that a message was lost, and why. */
-export const lostText = ({ payload }: TraceEvent, when = ''): string =>
+export const describeDrop = ({ payload }: TraceEvent, when = ''): string =>
   payload === 'lost' ? `lost${when}` : `lost${when}: ${String(payload)}`
 
 /** The maximum number of characters of an output that reports an error. */
-const LONGEST_ERROR = 120
+const MAX_ERROR_LENGTH = 120
 
 /** Formats the output of an operation. An error gets more space than a result. */
-function outputText(outcome: string, output: unknown): string {
+function formatOutput(outcome: string, output: unknown): string {
   const { status, body } = (output ?? {}) as { readonly status?: unknown; readonly body?: unknown }
   if (typeof status === 'number' && status >= 400 && typeof body === 'string')
-    return `status ${status}${body === '' ? '' : `, ${keepingError(stripHtml(body), LONGEST_ERROR)}`}`
-  if (outcome !== 'ok' && typeof output === 'string') return keepingError(stripHtml(output), LONGEST_ERROR)
-  return brief(output)
+    return `status ${status}${body === '' ? '' : `, ${truncateKeepingError(stripHtml(body), MAX_ERROR_LENGTH)}`}`
+  if (outcome !== 'ok' && typeof output === 'string')
+    return truncateKeepingError(stripHtml(output), MAX_ERROR_LENGTH)
+  return abbreviate(output)
 }
 
 interface Write {
@@ -132,7 +140,7 @@ interface Write {
   readonly payload?: unknown
 }
 
-function written({ operation, file, payload }: Write, show: Show): string {
+function describeWrite({ operation, file, payload }: Write, show: ValueFormatter): string {
   if (Array.isArray(payload) && PREVIOUS_VALUE_KEY in payload)
     return `${operation} ${file} ${show([payload[0]], 120)}`
   const how = operation === 'append' ? 'wrote to' : operation
@@ -140,38 +148,38 @@ function written({ operation, file, payload }: Write, show: Show): string {
 }
 
 /** Describes an injected fault. @param end - the time at which all faults end, in ms */
-export function faultText(fault: Fault, end = Infinity): string {
+export function describeFaultEvent(fault: Fault, end = Infinity): string {
   if (fault.fault === 'operate') return describeEffect(fault)
   const shortened = fault.until === undefined ? fault : { ...fault, until: Math.min(fault.until, end) }
   return describeFault(shortened).replace(/^at \S+ ms/, 'fault:')
 }
 
 /** Describes a message that arrived or was lost; returns undefined for data that a later message completes. */
-export function messageText(
+export function describeMessageEvent(
   event: TraceEvent,
   trace: Trace,
-  wire: Wire,
-  show: Show = brief,
+  wire: DecodedTraffic,
+  show: ValueFormatter = abbreviate,
 ): string | undefined {
   const text = wire.textOf(event)
   if (text !== undefined) return text
-  const sent = sentIn(event, trace)
+  const sent = findSentPayload(event, trace)
   if (event.kind === 'deliver')
-    return isOfConnection(event.payload) ? undefined : received(event, trace, show)
-  return isOfConnection(sent) ? undefined : message(sent, show, 60)
+    return isSocketMessage(event.payload) ? undefined : describeReceivedMessage(event, trace, show)
+  return isSocketMessage(sent) ? undefined : formatMessage(sent, show, 60)
 }
 
 /** Describes a message as it arrived, and whether a fault has changed it. */
-function received(event: TraceEvent, trace: Trace, show: Show): string {
-  const text = message(event.payload, show)
+function describeReceivedMessage(event: TraceEvent, trace: Trace, show: ValueFormatter): string {
+  const text = formatMessage(event.payload, show)
   return isCorrupted(event, trace)
-    ? `${text}, corrupted: sent as ${message(sentIn(event, trace), show, 120)}`
+    ? `${text}, corrupted: sent as ${formatMessage(findSentPayload(event, trace), show, 120)}`
     : text
 }
 
-function message(payload: unknown, show: Show, most = 400): string {
-  const content = messageContent(payload)
-  return content === undefined ? messageName(payload) : `${messageName(payload)} ${show(content, most)}`
+function formatMessage(payload: unknown, show: ValueFormatter, most = 400): string {
+  const content = getMessageContent(payload)
+  return content === undefined ? getMessageName(payload) : `${getMessageName(payload)} ${show(content, most)}`
 }
 
 /** Options of `traceLines`. @public */
@@ -203,16 +211,18 @@ export interface TraceLinesOptions {
 export function traceLines(trace: Trace | null, options: TraceLinesOptions = {}): string[] {
   if (trace === null)
     throw new RangeError('the events of a run need its trace: run(scenario, { seed, trace: true })')
-  const wire = wireOf(trace)
-  return lastLines(trace, options, (event) => eventText(event, trace, wire))
+  const wire = decodeTraffic(trace)
+  return formatLastEvents(trace, options, (event) => describeEvent(event, trace, wire))
 }
 
 /** Returns the lines that processes wrote with `env.log`. The options are those of `traceLines`. @public */
 export function logLines(trace: Trace, options: TraceLinesOptions = {}): string[] {
-  return lastLines(trace, options, ({ kind, payload }) => (kind === 'log' ? logText(payload) : undefined))
+  return formatLastEvents(trace, options, ({ kind, payload }) =>
+    kind === 'log' ? formatLogPayload(payload) : undefined,
+  )
 }
 
-function lastLines(
+function formatLastEvents(
   trace: Trace,
   { last = 60, until = Infinity, width = 160 }: TraceLinesOptions,
   textOf: (event: TraceEvent) => string | undefined,
@@ -224,7 +234,7 @@ function lastLines(
     const text = textOf(event)
     if (text !== undefined) found.push({ event, text })
   }
-  const time = timesUpTo(found[0]?.event.at ?? 0)
+  const time = createTimeFormatter(found[0]?.event.at ?? 0)
   const names = found.reduce((most, { event: { node = '' } }) => Math.max(most, node.length), 4)
-  return found.reverse().map(({ event, text }) => eventLine(event, text, { time, names, width }))
+  return found.reverse().map(({ event, text }) => formatEventLine(event, text, { time, names, width }))
 }

@@ -1,16 +1,16 @@
 import stringWidth from 'string-width'
 
 /** Returns the number of columns that a text takes on a terminal. The library is slow, and plain ASCII does not need it. */
-export function widthOf(text: string): number {
+export function measureWidth(text: string): number {
   return /^[ -~]*$/.test(text) ? text.length : stringWidth(text)
 }
 
 /** Breaks a line into lines of at most `width` columns: at spaces if possible, else within a word. */
-export function folded(line: string, width: number): string[] {
+export function wrapLine(line: string, width: number): string[] {
   const lines: string[] = []
   let last = ''
   for (const character of line) {
-    if (widthOf(last + character) <= width) {
+    if (measureWidth(last + character) <= width) {
       last += character
       continue
     }
@@ -23,7 +23,7 @@ export function folded(line: string, width: number): string[] {
 }
 
 /** Breaks a text into lines, between effects, fields or words if possible. Further lines are indented. */
-export function wrapped(head: string, text: string, width: number): string[] {
+export function wrapWithIndent(head: string, text: string, width: number): string[] {
   const lines: string[] = []
   let margin = head
   let rest = text

@@ -1,8 +1,8 @@
 import type { Trace, TraceEvent } from '../../../engine/trace/index.js'
-import { brief, verbOf } from '../values.js'
+import { abbreviate, getOperationName } from '../values.js'
 
 /** The maximum number of characters of a request or a response in a span. */
-const LONGEST = 200
+const MAX_ATTRIBUTE_LENGTH = 200
 
 /** A tracing span at one node. Its id is the id of its first event. */
 export interface Span {
@@ -21,7 +21,7 @@ export interface Span {
 }
 
 /** Returns spans for operations. A client has one operation at a time. */
-export function operationSpans(trace: Trace, end: number): Span[] {
+export function buildOperationSpans(trace: Trace, end: number): Span[] {
   const open = new Map<string, TraceEvent>()
   const spans: Span[] = []
   const close = (node: string, to: number, attributes: Span['attributes'], error?: string): void => {
@@ -29,8 +29,8 @@ export function operationSpans(trace: Trace, end: number): Span[] {
     if (begun === undefined) return
     open.delete(node)
     const { id, at: from, payload } = begun
-    const input = { 'operation.input': brief(payload, LONGEST) }
-    const about = { kind: 'operation', node, name: verbOf(payload), from, to } as const
+    const input = { 'operation.input': abbreviate(payload, MAX_ATTRIBUTE_LENGTH) }
+    const about = { kind: 'operation', node, name: getOperationName(payload), from, to } as const
     spans.push({
       id,
       ...about,
@@ -46,7 +46,7 @@ export function operationSpans(trace: Trace, end: number): Span[] {
       const { outcome, output } = payload as { outcome: string; output?: unknown }
       const attributes = {
         'operation.outcome': outcome,
-        ...(output !== undefined && { 'operation.output': brief(output, LONGEST) }),
+        ...(output !== undefined && { 'operation.output': abbreviate(output, MAX_ATTRIBUTE_LENGTH) }),
       }
       close(node, at, attributes, outcome === 'ok' ? undefined : outcome)
     } else if (kind === 'crash' || kind === 'exit')

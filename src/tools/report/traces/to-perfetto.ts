@@ -1,13 +1,13 @@
 import type { RunResult } from '../../../runs/run/index.js'
 import type { Trace, TraceEvent } from '../../../engine/trace/index.js'
-import { faultsOf, spansOf } from '../html/story-events.js'
-import { messageName } from '../messages.js'
-import { eventText, messageText } from '../text/trace-lines.js'
-import { brief, wellFormed } from '../values.js'
+import { buildFaultBars, buildNodeSpans } from '../html/story-events.js'
+import { getMessageName } from '../messages.js'
+import { describeEvent, describeMessageEvent } from '../text/trace-lines.js'
+import { abbreviate, toWellFormed } from '../values.js'
 import { requireFullTrace } from '../../../engine/trace/whole-trace.js'
-import { operationSpans } from './operation-spans.js'
-import { wireOf } from '../trace-reader.js'
-import { microsOf } from '../metrics/metric-family.js'
+import { buildOperationSpans } from './operation-spans.js'
+import { decodeTraffic } from '../trace-reader.js'
+import { toMicros } from '../metrics/metric-family.js'
 
 /** An event in Chrome's trace format. @public */
 export interface PerfettoEvent {
@@ -51,7 +51,7 @@ interface Period {
 }
 
 /** The maximum number of characters in a name. */
-const LONGEST = 120
+const MAX_NAME_LENGTH = 120
 
 /**
  * Returns a run as a trace in Chrome's JSON format, which ui.perfetto.dev and chrome://tracing open. Each node is a process with tracks for its
@@ -74,8 +74,8 @@ export function toPerfetto(result: RunResult): PerfettoTrace {
   const trace = requireFullTrace(result)
   const { scenario, seed, digest, violations, virtualMs: end } = result
   const tracks = new Tracks(trace.nodeIds())
-  for (const period of periodsOf(result, trace)) tracks.addPeriod(period)
-  addMoments(trace, tracks)
+  for (const period of collectPeriods(result, trace)) tracks.addPeriod(period)
+  addInstantEvents(trace, tracks)
   for (const { check, message, at = end } of violations)
     tracks.add(undefined, 'notes', { ph: 'i', s: 'g', name: `VIOLATION ${check}: ${message}`, at })
   return {
@@ -86,22 +86,22 @@ export function toPerfetto(result: RunResult): PerfettoTrace {
 }
 
 /** Returns the operations, roles and faults of a run, by their start. */
-function periodsOf({ virtualMs: end, states }: RunResult, trace: Trace): Period[] {
+function collectPeriods({ virtualMs: end, states }: RunResult, trace: Trace): Period[] {
   const nodes = trace.nodeIds()
   const events = [...trace]
-  const operations = operationSpans(trace, end).map(({ attributes, error, ...span }): Period => ({
+  const operations = buildOperationSpans(trace, end).map(({ attributes, error, ...span }): Period => ({
     ...span,
     track: 'operations',
     args: { ...attributes, ...(error !== undefined && { error }) },
   }))
-  const roles = spansOf(events, nodes, end, states?.roles).map(({ node, from, to, text }): Period => ({
+  const roles = buildNodeSpans(events, nodes, end, states?.roles).map(({ node, from, to, text }): Period => ({
     node: nodes[node],
     track: 'roles',
     name: text,
     from,
     to,
   }))
-  const faults = faultsOf(events, end).map(({ nodes: [node], from, to, text }): Period => ({
+  const faults = buildFaultBars(events, end).map(({ nodes: [node], from, to, text }): Period => ({
     node,
     track: 'faults',
     name: text,
@@ -111,19 +111,20 @@ function periodsOf({ virtualMs: end, states }: RunResult, trace: Trace): Period[
   return [...operations, ...roles, ...faults].sort((a, b) => a.from - b.from)
 }
 
-const NOTES = new Set<TraceEvent['kind']>(['note', 'log', 'drop', 'crash', 'exit'])
+const NOTE_EVENT_KINDS = new Set<TraceEvent['kind']>(['note', 'log', 'drop', 'crash', 'exit'])
 
 /** Adds the events without a duration: messages, notes, log lines, drops, crashes and exits. */
-function addMoments(trace: Trace, tracks: Tracks): void {
-  const wire = wireOf(trace)
+function addInstantEvents(trace: Trace, tracks: Tracks): void {
+  const wire = decodeTraffic(trace)
   /** The messages that each event sent or received. */
   const messages = new Map<number, Pick<PerfettoEvent, 'ph' | 'id' | 'bp'>[]>()
   const connect = (event: number, end: Pick<PerfettoEvent, 'ph' | 'id' | 'bp'>): void =>
     void messages.set(event, [...(messages.get(event) ?? []), end])
   for (const event of trace) {
     const { id, kind, cause } = event
-    if (kind !== 'deliver' || cause === undefined || messageText(event, trace, wire) === undefined) continue
-    connect(senderOf(trace.get(cause), trace), { ph: 's', id })
+    if (kind !== 'deliver' || cause === undefined || describeMessageEvent(event, trace, wire) === undefined)
+      continue
+    connect(findSendingHandler(trace.get(cause), trace), { ph: 's', id })
     connect(id, { ph: 'f', id, bp: 'e' })
   }
   for (const event of trace) {
@@ -131,8 +132,10 @@ function addMoments(trace: Trace, tracks: Tracks): void {
     const ends = messages.get(id)
     if (ends !== undefined) {
       const name =
-        kind === 'deliver' || kind === 'send' ? messageName(payload) : (eventText(event, trace, wire) ?? kind)
-      const text = kind === 'deliver' ? messageText(event, trace, wire) : undefined
+        kind === 'deliver' || kind === 'send'
+          ? getMessageName(payload)
+          : (describeEvent(event, trace, wire) ?? kind)
+      const text = kind === 'deliver' ? describeMessageEvent(event, trace, wire) : undefined
       // Perfetto attaches an arrow to the preceding slice of the track, so add an empty slice first.
       tracks.add(node, 'messages', {
         ph: 'X',
@@ -143,20 +146,20 @@ function addMoments(trace: Trace, tracks: Tracks): void {
       })
       for (const end of ends) tracks.add(node, 'messages', { ...end, name: 'message', at })
     }
-    const note = NOTES.has(kind) ? eventText(event, trace, wire) : undefined
+    const note = NOTE_EVENT_KINDS.has(kind) ? describeEvent(event, trace, wire) : undefined
     if (note !== undefined)
       tracks.add(kind === 'drop' ? peer : node, 'notes', { ph: 'i', s: 't', name: note, at })
   }
 }
 
 /** Returns the event in which a node sent a message: the message, timer or operation that it handled at that time. */
-function senderOf({ id, at, node, cause }: TraceEvent, trace: Trace): number {
+function findSendingHandler({ id, at, node, cause }: TraceEvent, trace: Trace): number {
   if (cause === undefined) return id
   const handled = trace.get(cause)
   return handled.at === at && handled.node === node ? cause : id
 }
 
-type Added = Omit<PerfettoEvent, 'pid' | 'tid' | 'ts' | 'cat'> & { readonly at: number }
+type TrackEventInput = Omit<PerfettoEvent, 'pid' | 'tid' | 'ts' | 'cat'> & { readonly at: number }
 
 /** Assigns Perfetto process and thread ids to events. Overlapping periods get separate threads, because slices of one thread must nest. */
 class Tracks {
@@ -186,7 +189,7 @@ class Tracks {
       {
         ph: 'X',
         at: from,
-        dur: microsOf(to) - microsOf(from),
+        dur: toMicros(to) - toMicros(from),
         name: about.name,
         ...(about.args && { args: about.args }),
       },
@@ -194,27 +197,32 @@ class Tracks {
     )
   }
 
-  add(node: string | undefined, track: Period['track'], { at, name, args, ...event }: Added, lane = 0): void {
+  add(
+    node: string | undefined,
+    track: Period['track'],
+    { at, name, args, ...event }: TrackEventInput,
+    lane = 0,
+  ): void {
     const pid = this.pids.get(node)!
     const tid = pid * 10_000 + TRACKS.indexOf(track) * 1_000 + lane
     if (!this.named.has(tid)) this.name('thread_name', pid, tid, track)
     this.named.add(tid)
     this.events.push({
-      name: textOf(name),
+      name: toEventName(name),
       cat: track,
       ...event,
       pid,
       tid,
-      ts: microsOf(at),
-      ...(args && { args: mapped(args) }),
+      ts: toMicros(at),
+      ...(args && { args: toWellFormedArgs(args) }),
     })
   }
 
   private name(what: string, pid: number, tid: number, name: string): void {
-    this.names.push({ ph: 'M', name: what, pid, tid, ts: 0, args: { name: wellFormed(name) } })
+    this.names.push({ ph: 'M', name: what, pid, tid, ts: 0, args: { name: toWellFormed(name) } })
   }
 }
 
-const textOf = (name: string): string => wellFormed(brief(name, LONGEST))
-const mapped = (args: Readonly<Record<string, string>>): Record<string, string> =>
-  Object.fromEntries(Object.entries(args).map(([key, value]) => [key, wellFormed(value)]))
+const toEventName = (name: string): string => toWellFormed(abbreviate(name, MAX_NAME_LENGTH))
+const toWellFormedArgs = (args: Readonly<Record<string, string>>): Record<string, string> =>
+  Object.fromEntries(Object.entries(args).map(([key, value]) => [key, toWellFormed(value)]))

@@ -1,18 +1,18 @@
 import type { RunResult } from '../../../runs/run/index.js'
 import type { TraceEvent } from '../../../engine/trace/index.js'
-import { eventText, messageText } from '../text/trace-lines.js'
-import { brief, wellFormed } from '../values.js'
+import { describeEvent, describeMessageEvent } from '../text/trace-lines.js'
+import { abbreviate, toWellFormed } from '../values.js'
 import { requireFullTrace } from '../../../engine/trace/whole-trace.js'
-import { wireOf } from '../trace-reader.js'
+import { decodeTraffic } from '../trace-reader.js'
 
 /** Matches a line of the log. ShiViz requires the groups `host`, `clock` and `event`. */
-const PARSER = String.raw`(?<host>\S+) (?<clock>\{\S*\}) (?<event>.*)`
+const LOG_LINE_PATTERN = String.raw`(?<host>\S+) (?<clock>\{\S*\}) (?<event>.*)`
 
 /** The kinds of events that get no log line. A lost message is reported on the line of its send event. */
-const SILENT = new Set<TraceEvent['kind']>(['drop', 'timeout', 'write', 'flush'])
+const OMITTED_EVENT_KINDS = new Set<TraceEvent['kind']>(['drop', 'timeout', 'write', 'flush'])
 
 /** The maximum number of characters in the text of an event. */
-const LONGEST = 200
+const MAX_EVENT_LENGTH = 200
 
 /** Options of `toShiViz`. @public */
 export interface ShiVizOptions {
@@ -46,20 +46,20 @@ interface Line {
  * @public
  */
 export function toShiViz(result: RunResult, { last = 2_000 }: ShiVizOptions = {}): string {
-  const clocks = new Clocks()
-  const lines = linesOf(result).slice(-last)
-  const log = lines.map((line) => `${hostOf(line.node)} ${clocks.next(line)} ${onOneLine(line.text)}`)
-  return [PARSER, '', ...log, ''].join('\n')
+  const clocks = new VectorClocks()
+  const lines = collectLogLines(result).slice(-last)
+  const log = lines.map((line) => `${toHostName(line.node)} ${clocks.next(line)} ${toSingleLine(line.text)}`)
+  return [LOG_LINE_PATTERN, '', ...log, ''].join('\n')
 }
 
-function linesOf(result: RunResult): Line[] {
+function collectLogLines(result: RunResult): Line[] {
   const trace = requireFullTrace(result)
-  const wire = wireOf(trace)
+  const wire = decodeTraffic(trace)
   const sent = new Map<number, string>()
   for (const event of trace) {
     const { kind, node, cause, payload } = event
     if ((kind !== 'deliver' && kind !== 'drop') || cause === undefined) continue
-    const text = messageText(event, trace, wire)
+    const text = describeMessageEvent(event, trace, wire)
     const lost = kind === 'drop' ? `, lost: ${String(payload)}` : ''
     if (text !== undefined) sent.set(cause, `→ ${node}  ${text}${lost}`)
   }
@@ -70,8 +70,8 @@ function linesOf(result: RunResult): Line[] {
     if (kind === 'send') {
       const text = sent.get(id)
       if (text !== undefined) lines.push({ node, text, sends: id })
-    } else if (!SILENT.has(kind)) {
-      const text = eventText(event, trace, wire)
+    } else if (!OMITTED_EVENT_KINDS.has(kind)) {
+      const text = describeEvent(event, trace, wire)
       if (text !== undefined) lines.push({ node, text, receives: kind === 'deliver' ? cause : undefined })
     }
   }
@@ -81,17 +81,17 @@ function linesOf(result: RunResult): Line[] {
   return lines
 }
 
-type Clock = ReadonlyMap<string, number>
+type VectorClock = ReadonlyMap<string, number>
 
 /** The vector clocks of all hosts. */
-class Clocks {
-  private readonly latest = new Map<string, Clock>()
+class VectorClocks {
+  private readonly latest = new Map<string, VectorClock>()
   /** The clocks that messages carry. */
-  private readonly carried = new Map<number, Clock>()
+  private readonly carried = new Map<number, VectorClock>()
 
   /** Returns the clock of the next event, as JSON. */
   next({ node, sends, receives = -1 }: Line): string {
-    const host = hostOf(node)
+    const host = toHostName(node)
     const clock = new Map(this.latest.get(host))
     for (const [other, time] of this.carried.get(receives) ?? [])
       clock.set(other, Math.max(time, clock.get(other) ?? 0))
@@ -103,9 +103,10 @@ class Clocks {
 }
 
 /** Percent-encodes a node name for ShiViz, which cannot handle spaces, quotes, or property names of `Object.prototype`. */
-function hostOf(node: string): string {
-  const name = encodeURIComponent(wellFormed(node))
+function toHostName(node: string): string {
+  const name = encodeURIComponent(toWellFormed(node))
   return name in {} ? `%${name.charCodeAt(0).toString(16)}${name.slice(1)}` : name
 }
 
-const onOneLine = (text: string): string => brief(text.replace(/[\p{Cc}\u2028\u2029]/gu, ' '), LONGEST)
+const toSingleLine = (text: string): string =>
+  abbreviate(text.replace(/[\p{Cc}\u2028\u2029]/gu, ' '), MAX_EVENT_LENGTH)

@@ -1,21 +1,25 @@
 import type { Trace } from '../../../engine/trace/index.js'
-import { messageName } from '../messages.js'
-import { type Call, callsOf, type ServedRequest } from '../calls.js'
+import { getMessageName } from '../messages.js'
+import { type Call, extractCalls, type ServedRequest } from '../calls.js'
 import type { RunResult } from '../../../runs/run/index.js'
-import { wellFormed } from '../values.js'
+import { toWellFormed } from '../values.js'
 import { requireFullTrace } from '../../../engine/trace/whole-trace.js'
-import { unixNanos } from '../metrics/metric-family.js'
-import { operationSpans, type Span } from './operation-spans.js'
+import { toUnixNanos } from '../metrics/metric-family.js'
+import { buildOperationSpans, type Span } from './operation-spans.js'
 import { getStorageLabel } from '../../../engine/kernel/storage-event.js'
 
 /**
  * Returns spans for the messages that were sent for an operation before it ended, from their sending to their arrival. They show how a
  * protocol without calls works.
  *
- * @param owners - the result of `ownersOf`
+ * @param owners - the result of `findOwningSpans`
  * @param spans - the spans of the operations and of all calls
  */
-function messageSpans(trace: Trace, owners: readonly (number | undefined)[], spans: readonly Span[]): Span[] {
+function buildMessageSpans(
+  trace: Trace,
+  owners: readonly (number | undefined)[],
+  spans: readonly Span[],
+): Span[] {
   const known = new Map(spans.map((span) => [span.id, span]))
   const sent = new Map<number, Span>()
   for (const { id, kind, at, node, peer, cause, payload } of trace) {
@@ -24,7 +28,7 @@ function messageSpans(trace: Trace, owners: readonly (number | undefined)[], spa
       const type = (payload as { type?: unknown } | null)?.type
       // Messages that carry calls already have spans, or belong to the connection of one.
       if (owner === undefined || at > owner.to || /^(seedbed\/|tcp )/.test(String(type))) continue
-      const name = messageName(payload)
+      const name = getMessageName(payload)
       const attributes = { 'server.address': peer! }
       sent.set(id, { id, parent: owner.id, kind: 'message', node: node!, name, from: at, to: at, attributes })
     } else if ((kind === 'deliver' || kind === 'drop') && sent.has(cause ?? -1)) {
@@ -36,7 +40,7 @@ function messageSpans(trace: Trace, owners: readonly (number | undefined)[], spa
 }
 
 /** Returns whether a timer belongs to a hosted program. Such a timer continues earlier work; a timer of a protocol starts new work. */
-const isOfProgram = (timer: unknown): boolean =>
+const isProgramTimer = (timer: unknown): boolean =>
   getStorageLabel(timer) !== undefined || /^of [\d.]+ ms/.test(String(timer))
 
 /**
@@ -44,7 +48,7 @@ const isOfProgram = (timer: unknown): boolean =>
  *
  * @returns for each event, the event with which its span began; undefined if the node acted on its own
  */
-function ownersOf(trace: Trace, calls: readonly Call[]): (number | undefined)[] {
+function findOwningSpans(trace: Trace, calls: readonly Call[]): (number | undefined)[] {
   const owners: (number | undefined)[] = []
   const arrivals = new Set<number>()
   /** Maps an event that started work on a queued request to that request's arrival event. */
@@ -62,28 +66,28 @@ function ownersOf(trace: Trace, calls: readonly Call[]): (number | undefined)[] 
   for (const { id, kind, cause, payload } of trace) {
     if (kind === 'invoke' || arrivals.has(id)) owners.push(id)
     else if (answers.has(id)) owners.push(ownerOf(trace.get(answers.get(id)!.sent.event).cause))
-    else if (kind === 'timeout' && !isOfProgram(payload)) owners.push(undefined)
+    else if (kind === 'timeout' && !isProgramTimer(payload)) owners.push(undefined)
     else owners.push(ownerOf(cause))
   }
   return owners
 }
 
 /** Returns spans for the operations, calls, handled requests and messages of a run, in the order in which they began. */
-function spansOf(result: RunResult): Span[] {
+function buildSpans(result: RunResult): Span[] {
   const trace = requireFullTrace(result)
-  const calls = callsOf(trace)
-  const owners = ownersOf(trace, calls)
+  const calls = extractCalls(trace)
+  const owners = findOwningSpans(trace, calls)
   const spans = [
-    ...operationSpans(trace, result.virtualMs),
+    ...buildOperationSpans(trace, result.virtualMs),
     ...calls.flatMap((call) => [
-      callSpan(call, owners[call.sent.event]),
-      ...call.requests.map((request) => requestSpan(request, call, result.virtualMs)),
+      buildCallSpan(call, owners[call.sent.event]),
+      ...call.requests.map((request) => buildRequestSpan(request, call, result.virtualMs)),
     ]),
   ]
-  return [...spans, ...messageSpans(trace, owners, spans)].sort((a, b) => a.id - b.id)
+  return [...spans, ...buildMessageSpans(trace, owners, spans)].sort((a, b) => a.id - b.id)
 }
 
-function callSpan(
+function buildCallSpan(
   { sent, caller, callee, name, patience = Infinity, answered, requests }: Call,
   parent?: number,
 ): Span {
@@ -103,7 +107,7 @@ function callSpan(
   return { ...about, to: patience === Infinity ? known : given, error: 'no answer in time' }
 }
 
-function requestSpan(request: ServedRequest, { sent, caller, name }: Call, runEnd: number): Span {
+function buildRequestSpan(request: ServedRequest, { sent, caller, name }: Call, runEnd: number): Span {
   const { node, arrival, begun, end, outcome } = request
   const waited = begun === undefined ? 0 : begun.at - arrival.at
   const error =
@@ -153,7 +157,7 @@ export interface OtlpTraces {
   }[]
 }
 
-const kinds = { operation: 1, request: 2, call: 3, message: 4 } as const
+const OTLP_SPAN_KINDS = { operation: 1, request: 2, call: 3, message: 4 } as const
 
 /**
  * Returns the operations of clients, with the calls, requests and messages that they caused, as OpenTelemetry traces. The object is OTLP in
@@ -172,45 +176,48 @@ const kinds = { operation: 1, request: 2, call: 3, message: 4 } as const
  * @public
  */
 export function toTraces(result: RunResult): OtlpTraces {
-  const spans = spansOf(result)
+  const spans = buildSpans(result)
   const roots = new Map<number, number>()
   for (const { id, parent } of spans) roots.set(id, parent === undefined ? id : (roots.get(parent) ?? parent))
   const byNode = new Map<string, OtlpSpan[]>()
   for (const span of spans) {
-    const traceId = result.digest + hex(roots.get(span.id)!)
+    const traceId = result.digest + toSpanId(roots.get(span.id)!)
     const nodeSpans = byNode.get(span.node) ?? []
-    nodeSpans.push(written(span, traceId))
+    nodeSpans.push(toOtlpSpan(span, traceId))
     byNode.set(span.node, nodeSpans)
   }
   const about = { 'seedbed.scenario': result.scenario, 'seedbed.seed': String(result.seed) }
   return {
     resourceSpans: [...byNode].map(([node, ofNode]) => ({
-      resource: { attributes: attributesOf({ 'service.name': node, ...about }) },
+      resource: { attributes: toOtlpAttributes({ 'service.name': node, ...about }) },
       scopeSpans: [{ scope: { name: 'seedbed' }, spans: ofNode }],
     })),
   }
 }
 
-function written({ id, parent, kind, name, from, to, attributes, error }: Span, traceId: string): OtlpSpan {
+function toOtlpSpan(
+  { id, parent, kind, name, from, to, attributes, error }: Span,
+  traceId: string,
+): OtlpSpan {
   return {
     traceId,
-    spanId: hex(id),
-    ...(parent !== undefined && { parentSpanId: hex(parent) }),
-    name: wellFormed(name),
-    kind: kinds[kind],
-    startTimeUnixNano: unixNanos(from),
-    endTimeUnixNano: unixNanos(to),
-    attributes: attributesOf(attributes),
+    spanId: toSpanId(id),
+    ...(parent !== undefined && { parentSpanId: toSpanId(parent) }),
+    name: toWellFormed(name),
+    kind: OTLP_SPAN_KINDS[kind],
+    startTimeUnixNano: toUnixNanos(from),
+    endTimeUnixNano: toUnixNanos(to),
+    attributes: toOtlpAttributes(attributes),
     ...(error !== undefined && { status: { code: 2, message: error } }),
   }
 }
 
-function attributesOf(attributes: Readonly<Record<string, string>>): OtlpAttribute[] {
+function toOtlpAttributes(attributes: Readonly<Record<string, string>>): OtlpAttribute[] {
   return Object.entries(attributes).map(([key, value]) => ({
     key,
-    value: { stringValue: wellFormed(value) },
+    value: { stringValue: toWellFormed(value) },
   }))
 }
 
 /** Converts the number of an event to an id, which must not consist of zeros only. */
-const hex = (event: number): string => (event + 1).toString(16).padStart(16, '0')
+const toSpanId = (event: number): string => (event + 1).toString(16).padStart(16, '0')

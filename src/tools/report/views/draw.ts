@@ -7,21 +7,21 @@ import {
   type ViewValue,
   formatViewValue,
 } from '../../../engine/trace/view.js'
-import { escape } from '../html/escape.js'
-import { historyView } from './history.js'
-import { entryBox, isLog, logsView } from './logs.js'
-import { groupsOf, keptOnDisk, type Scene, type Server } from './scene.js'
+import { escapeHtml } from '../html/escape.js'
+import { renderHistoryView } from './history.js'
+import { renderEntryBox, isLog, renderLogsView } from './logs.js'
+import { findPartitionGroups, selectDurableValues, type Scene, type Server } from './scene.js'
 
 export const VIEWS = ['state', 'logs', 'quorums', 'states', 'clocks', 'groups', 'history'] as const
 export type ViewName = (typeof VIEWS)[number]
 
-interface Drawn {
+interface RenderedView {
   readonly hint: string
   readonly body: string
 }
 
 /** For each specialised view, a predicate for the values that it draws. The general `state` view omits those. */
-const TAKES: Partial<Record<ViewName, (value: ViewValue) => boolean>> = {
+const VALUE_FILTERS_BY_VIEW: Partial<Record<ViewName, (value: ViewValue) => boolean>> = {
   logs: isLog,
   states: isEnumState,
   clocks: isLease,
@@ -44,7 +44,7 @@ const MAX_BOXES = 4
 export function hasView({ servers, cuts, history }: Scene, name: ViewName): boolean {
   if (name === 'groups') return cuts.length > 0
   if (name === 'history') return history !== undefined && history.bars.length > 0
-  const isFor = name === 'quorums' ? isQuorum : (TAKES[name] ?? Boolean)
+  const isFor = name === 'quorums' ? isQuorum : (VALUE_FILTERS_BY_VIEW[name] ?? Boolean)
   const isOfMemory = name === 'quorums' || name === 'states'
   return servers.some(({ values, isDown }) => !(isDown && isOfMemory) && Object.values(values).some(isFor))
 }
@@ -52,31 +52,32 @@ export function hasView({ servers, cuts, history }: Scene, name: ViewName): bool
 /** Renders the given views. Logs and clocks are rendered even if empty, so that the layout does not shift. */
 export function drawViews(scene: Scene, names: readonly ViewName[]): string {
   const servers = scene.servers.map((server) =>
-    server.isDown ? { ...server, values: keptOnDisk(server.values, server.onDisk) } : server,
+    server.isDown ? { ...server, values: selectDurableValues(server.values, server.onDisk) } : server,
   )
-  const drawers: Record<ViewName, () => Drawn> = {
-    state: () => stateView(servers, names),
-    logs: () => logsView(servers, MAX_ENTRIES),
-    quorums: () => quorumsView(servers),
-    states: () => statesView(servers),
-    clocks: () => clocksView(servers),
-    groups: () => groupsView(scene),
-    history: () => historyView(scene.history!),
+  const drawers: Record<ViewName, () => RenderedView> = {
+    state: () => renderStateView(servers, names),
+    logs: () => renderLogsView(servers, MAX_ENTRIES),
+    quorums: () => renderQuorumsView(servers),
+    states: () => renderEnumStatesView(servers),
+    clocks: () => renderClocksView(servers),
+    groups: () => renderPartitionView(scene),
+    history: () => renderHistoryView(scene.history!),
   }
   return names
     .filter((name) => name === 'logs' || name === 'clocks' || hasView(scene, name))
-    .map((name) => section(name, drawers[name]()))
+    .map((name) => renderViewSection(name, drawers[name]()))
     .join('')
 }
 
 /** Wraps a view in a titled section. The `state` view gets no title, because its table has headings. */
-export const section = (name: ViewName, { hint, body }: Drawn): string =>
+export const renderViewSection = (name: ViewName, { hint, body }: RenderedView): string =>
   `<section class="view view-${name}" aria-label="${TITLES[name]}" tabindex="0">${name === 'state' ? '' : `<header><b>${TITLES[name]}</b> ${hint}</header>`}${body}</section>`
 
-function stateView(servers: readonly Server[], names: readonly ViewName[]): Drawn {
+function renderStateView(servers: readonly Server[], names: readonly ViewName[]): RenderedView {
   const isElsewhere = (name: string): boolean =>
     servers.some(
-      ({ values: { [name]: value = '' } }) => isQuorum(value) || names.some((view) => TAKES[view]?.(value)),
+      ({ values: { [name]: value = '' } }) =>
+        isQuorum(value) || names.some((view) => VALUE_FILTERS_BY_VIEW[view]?.(value)),
     ) ||
     (name === 'log' && (names.includes('logs') || servers.every(({ values }) => values.log === '–')))
   const rows = servers.map(({ id, isDown, values, onDisk = [], before }) => {
@@ -86,23 +87,23 @@ function stateView(servers: readonly Server[], names: readonly ViewName[]): Draw
         .map(([name, value]) => {
           const isChanged =
             before !== undefined && formatViewValue(before[name] ?? '') !== formatViewValue(value)
-          return `<span class="item${isChanged ? ' changed' : ''}">${escape(name)} ${valueHtml(value)}</span>`
+          return `<span class="item${isChanged ? ' changed' : ''}">${escapeHtml(name)} ${renderValue(value)}</span>`
         })
         .join(' ')
     const memory = isDown ? '<td class="erased">✕ lost in the crash</td>' : `<td>${items(false)}</td>`
-    return `<tr><th scope="row">${escape(id)}</th>${memory}<td class="disk">${items(true)}</td></tr>`
+    return `<tr><th scope="row">${escapeHtml(id)}</th>${memory}<td class="disk">${items(true)}</td></tr>`
   })
   const head = '<tr><td></td><th scope="col">memory</th><th scope="col" class="disk">disk</th></tr>'
   return { hint: '', body: `<table>${head}${rows.join('')}</table>` }
 }
 
-const valueHtml = (value: ViewValue): string =>
+const renderValue = (value: ViewValue): string =>
   isLogEntryList(value)
-    ? `${value.length > MAX_BOXES ? '… ' : ''}${value.slice(-MAX_BOXES).map(entryBox).join(' ')}`
-    : `<b>${escape(formatViewValue(value))}</b>`
+    ? `${value.length > MAX_BOXES ? '… ' : ''}${value.slice(-MAX_BOXES).map(renderEntryBox).join(' ')}`
+    : `<b>${escapeHtml(formatViewValue(value))}</b>`
 
 /** Renders a table with a row for each value of a running server that satisfies `is`. */
-function rowsOf<T extends ViewValue>(
+function renderValueTable<T extends ViewValue>(
   servers: readonly Server[],
   is: (value: ViewValue) => value is T,
   cellsOf: (value: T) => string,
@@ -110,36 +111,40 @@ function rowsOf<T extends ViewValue>(
   const rows = servers.flatMap(({ id, isDown, values }) =>
     Object.entries(values).flatMap(([name, value]) =>
       is(value) && !isDown
-        ? `<tr><th scope="row">${escape(id)} <span>${escape(name)}</span></th>${cellsOf(value)}</tr>`
+        ? `<tr><th scope="row">${escapeHtml(id)} <span>${escapeHtml(name)}</span></th>${cellsOf(value)}</tr>`
         : [],
     ),
   )
   return `<table>${rows.join('')}</table>`
 }
 
-const chips = (all: readonly string[], filled: readonly string[]): string =>
+const renderChips = (all: readonly string[], filled: readonly string[]): string =>
   all
     .map((one) =>
       filled.includes(one)
-        ? `<b class="chip filled">${escape(one)}</b>`
-        : `<span class="chip">${escape(one)}</span>`,
+        ? `<b class="chip filled">${escapeHtml(one)}</b>`
+        : `<span class="chip">${escapeHtml(one)}</span>`,
     )
     .join(' ')
 
-const quorumsView = (servers: readonly Server[]): Drawn => ({
+const renderQuorumsView = (servers: readonly Server[]): RenderedView => ({
   hint: 'Filled: counted by the server on the left.',
-  body: rowsOf(servers, isQuorum, ({ has, of, needs }) => {
+  body: renderValueTable(servers, isQuorum, ({ has, of, needs }) => {
     const count = has.length < needs ? `<td>needs ${needs}</td>` : '<td class="enough">✓ enough</td>'
-    return `<td>${chips(of, has)}</td>${count}`
+    return `<td>${renderChips(of, has)}</td>${count}`
   }),
 })
 
-const statesView = (servers: readonly Server[]): Drawn => ({
+const renderEnumStatesView = (servers: readonly Server[]): RenderedView => ({
   hint: 'Filled: the present one.',
-  body: rowsOf(servers, isEnumState, ({ state, of }) => `<td class="large">${chips(of, [state])}</td>`),
+  body: renderValueTable(
+    servers,
+    isEnumState,
+    ({ state, of }) => `<td class="large">${renderChips(of, [state])}</td>`,
+  ),
 })
 
-function clocksView(servers: readonly Server[]): Drawn {
+function renderClocksView(servers: readonly Server[]): RenderedView {
   const leasesOf = ({ values, isDown }: Server): [string, number][] =>
     Object.entries(values).flatMap(([name, value]) =>
       isLease(value) && !isDown ? [[name, value.until]] : [],
@@ -157,9 +162,9 @@ function clocksView(servers: readonly Server[]): Drawn {
     )
     const words = leases.map(
       ([name, until]) =>
-        `${escape(name)}: <b>${clock < until ? `until ${Math.round(until)}` : `ended at ${Math.round(until)}`}</b>`,
+        `${escapeHtml(name)}: <b>${clock < until ? `until ${Math.round(until)}` : `ended at ${Math.round(until)}`}</b>`,
     )
-    return `<tr><th scope="row">${escape(id)}</th><td class="clock"><b>${Math.round(clock)}</b> ms</td><td class="lease">${words.join(', ')}<div>${bars.join('')}<u style="left:${percent(clock)}"></u></div></td></tr>`
+    return `<tr><th scope="row">${escapeHtml(id)}</th><td class="clock"><b>${Math.round(clock)}</b> ms</td><td class="lease">${words.join(', ')}<div>${bars.join('')}<u style="left:${percent(clock)}"></u></div></td></tr>`
   })
   return {
     hint: 'The mark is the time on the clock of each server.',
@@ -167,20 +172,20 @@ function clocksView(servers: readonly Server[]): Drawn {
   }
 }
 
-function groupsView({ servers, cuts }: Scene): Drawn {
+function renderPartitionView({ servers, cuts }: Scene): RenderedView {
   const ids = servers.map(({ id }) => id)
-  const groups = groupsOf(ids, cuts)
+  const groups = findPartitionGroups(ids, cuts)
   if (groups === undefined || groups.length === 1) {
     const links = cuts
       .map(([a, b]) =>
         cuts.some(([c, d]) => c === b && d === a) ? (a < b ? `${a} ↔ ${b}` : '') : `${a} → ${b}`,
       )
       .filter(Boolean)
-    return { hint: 'These links lose all messages.', body: `<p>${chips([...new Set(links)], [])}</p>` }
+    return { hint: 'These links lose all messages.', body: `<p>${renderChips([...new Set(links)], [])}</p>` }
   }
   const boxes = groups.map(
     (group) =>
-      `<span class="group"><b>${escape(group.join(' '))}</b> (${group.length} of ${ids.length})</span>`,
+      `<span class="group"><b>${escapeHtml(group.join(' '))}</b> (${group.length} of ${ids.length})</span>`,
   )
   return {
     hint: 'No message passes between these groups.',

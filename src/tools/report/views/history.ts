@@ -1,7 +1,7 @@
 /** Draws operations as bars from their request to their response, with a valid order or the conflict. */
 import type { Counterexample, LinearizabilityResult } from '../../../checks/check/linearizability/index.js'
 import type { Operation } from '../../../checks/history/index.js'
-import { escape } from '../html/escape.js'
+import { escapeHtml } from '../html/escape.js'
 
 interface Bar {
   readonly client: string
@@ -14,7 +14,7 @@ interface Bar {
   readonly isInConflict: boolean
 }
 
-export interface HistoryShown {
+export interface HistoryLayout {
   readonly bars: readonly Bar[]
   readonly columns: number
   /** The number of operations that are left out. */
@@ -22,29 +22,29 @@ export interface HistoryShown {
 }
 
 /** The maximum numbers of operations to draw: the most recent ones of a valid history, and those of a counterexample. */
-const MOST = { last: 6, inConflict: 12 }
+const MAX_OPERATIONS = { last: 6, inConflict: 12 }
 
 /** The evidence from the linearizability checker: a valid order for each key, or a counterexample. */
-interface Judged {
+interface CheckerEvidence {
   readonly orders?: readonly (readonly Operation[])[] | undefined
   readonly counterexample?: Counterexample | undefined
 }
 
-export const judgedOf = (result: LinearizabilityResult | undefined): Judged =>
+export const getCheckerEvidence = (result: LinearizabilityResult | undefined): CheckerEvidence =>
   result?.verdict === 'ok'
     ? { orders: result.partitions.map((partition) => partition.order()) }
     : { counterexample: result?.counterexample }
 
-export function historyShown(
+export function layOutHistory(
   all: readonly Operation[],
-  { orders = [], counterexample }: Judged,
+  { orders = [], counterexample }: CheckerEvidence,
   textOf: (operation: Operation) => string,
-): HistoryShown {
-  const conflict = new Set(counterexample?.operations.slice(-MOST.inConflict).map(({ id }) => id))
+): HistoryLayout {
+  const conflict = new Set(counterexample?.operations.slice(-MAX_OPERATIONS.inConflict).map(({ id }) => id))
   const shown =
-    conflict.size > 0 && all.length > MOST.last
+    conflict.size > 0 && all.length > MAX_OPERATIONS.last
       ? all.filter(({ id }) => conflict.has(id))
-      : all.slice(-MOST.last)
+      : all.slice(-MAX_OPERATIONS.last)
   const hasEnded = ({ outcome }: Operation): boolean => outcome === 'ok' || outcome === 'fail'
   const events = [
     ...shown.map((operation) => ({ at: operation.invoked, operation })),
@@ -71,7 +71,7 @@ export function historyShown(
   return { bars: [...bars.values()], columns: column + 1, more: all.length - shown.length }
 }
 
-export function historyView({ bars, columns, more }: HistoryShown): { hint: string; body: string } {
+export function renderHistoryView({ bars, columns, more }: HistoryLayout): { hint: string; body: string } {
   const clients = [...new Set(bars.map(({ client }) => client))].sort()
   // A client needs a second lane if it abandoned an operation, which then overlaps its later ones.
   const lanes: Bar[][] = []
@@ -84,9 +84,9 @@ export function historyView({ bars, columns, more }: HistoryShown): { hint: stri
   const cells = lanes.flatMap((lane, row) => {
     const at = (from: number, to = from): string => `style="grid-area:${row + 1}/${from + 1}/auto/${to + 2}"`
     return [
-      `<b class="client" ${at(0)}>${escape(lane[0].client)}</b>`,
+      `<b class="client" ${at(0)}>${escapeHtml(lane[0].client)}</b>`,
       ...lane.flatMap(({ text, from, to, point, isInConflict }) => [
-        `<span class="operation${to ? '' : ' open'}${isInConflict ? ' conflict' : ''}" ${at(from, to ?? columns)}>${isInConflict ? '✕ ' : ''}${escape(text)}</span>`,
+        `<span class="operation${to ? '' : ' open'}${isInConflict ? ' conflict' : ''}" ${at(from, to ?? columns)}>${isInConflict ? '✕ ' : ''}${escapeHtml(text)}</span>`,
         point ? `<i class="point" ${at(point.column)}>${point.number}</i>` : '',
       ]),
     ]
@@ -96,7 +96,7 @@ export function historyView({ bars, columns, more }: HistoryShown): { hint: stri
     ? '<p class="conflict">No order of the operations with ✕ explains their answers.</p>'
     : ordered.length < 2
       ? ''
-      : `<p>A valid order: ${ordered.map(({ text, point }) => `<span class="item"><i class="point">${point!.number}</i> ${escape(text)}</span>`).join(' ')}</p>`
+      : `<p>A valid order: ${ordered.map(({ text, point }) => `<span class="item"><i class="point">${point!.number}</i> ${escapeHtml(text)}</span>`).join(' ')}</p>`
   return {
     hint: `A bar lasts from request to answer${more > 0 ? `; ${more} more are left out` : ''}.`,
     body: `<div class="bars" style="grid-template-columns:auto repeat(${columns},minmax(min-content,auto))">${cells.join('')}</div>${verdict}`,

@@ -1,63 +1,64 @@
 /** Draws the logs of servers: a column for each index, and a colour for each term. */
 import { type ViewLogEntry, isLogEntryList, type ViewValue } from '../../../engine/trace/view.js'
-import { escape } from '../html/escape.js'
-import { progressRow } from './progress.js'
-import { leads, type Server } from './scene.js'
+import { escapeHtml } from '../html/escape.js'
+import { renderProgressRow } from './progress.js'
+import { isLeaderRole, type Server } from './scene.js'
 
-const COLOURS = 6
+const TERM_COLOUR_COUNT = 6
 /** The maximum total length of a row's entries if the table also shows the leader's follower indexes. */
 const MAX_CHARACTERS = 15
 
 export const isLog = (value: ViewValue): value is readonly ViewLogEntry[] =>
   isLogEntryList(value) && value[0].index !== undefined
 
-const entriesOf = (values: Server['values'] = {}): readonly ViewLogEntry[] =>
+const getLogEntries = (values: Server['values'] = {}): readonly ViewLogEntry[] =>
   Object.values(values).find(isLog) ?? []
 
 /** Compares entries by value if both have one, and otherwise by term. In Paxos, the same value may have different terms. */
-const agree = (a: ViewLogEntry, b: ViewLogEntry): boolean =>
+const entriesAgree = (a: ViewLogEntry, b: ViewLogEntry): boolean =>
   a.text && b.text ? a.text === b.text : a.term === b.term
 
 /** Returns the first index at which the servers have committed different entries, or one has replaced a committed entry. */
-function conflictIn(servers: readonly Server[]): number | undefined {
+function findConflictIndex(servers: readonly Server[]): number | undefined {
   const first = new Map<number | undefined, ViewLogEntry>()
   const conflicts = servers.flatMap(({ values, committed = [] }) => {
-    const entries = entriesOf(values)
+    const entries = getLogEntries(values)
     const own = new Map(committed.map((entry) => [entry.index, entry]))
     return [...committed, ...entries].filter((entry) => {
       if (entry.isFinal && !first.has(entry.index)) first.set(entry.index, entry)
-      return !agree(entry, (entry.isFinal ? first : own).get(entry.index) ?? entry)
+      return !entriesAgree(entry, (entry.isFinal ? first : own).get(entry.index) ?? entry)
     })
   })
   return conflicts.map(({ index }) => index!).sort((a, b) => a - b)[0]
 }
 
-function charactersAt(indexes: readonly number[], servers: readonly Server[]): number {
-  const entries = servers.flatMap(({ values }) => entriesOf(values))
+function measureColumns(indexes: readonly number[], servers: readonly Server[]): number {
+  const entries = servers.flatMap(({ values }) => getLogEntries(values))
   const longest = (column: number): number =>
     Math.max(0, ...entries.flatMap(({ index, text }) => (index === column ? text.length : [])))
   return indexes.reduce((sum, index) => sum + longest(index), 0)
 }
 
 /** Renders the servers' logs as a table. @param most - the number of indexes that fit */
-export function logsView(servers: readonly Server[], most: number): { hint: string; body: string } {
-  const conflict = conflictIn(servers)
+export function renderLogsView(servers: readonly Server[], most: number): { hint: string; body: string } {
+  const conflict = findConflictIndex(servers)
   // Hide the leader's follower indexes if there is a conflict, because the visible columns may end before `nextIndex`.
   const leader = conflict === undefined ? servers.find((server) => server.progress) : undefined
   const progress = leader?.progress ?? []
   const last = Math.max(
     3,
-    ...servers.map(({ values }) => entriesOf(values).at(-1)?.index ?? 0),
+    ...servers.map(({ values }) => getLogEntries(values).at(-1)?.index ?? 0),
     ...progress.flatMap(({ followers }) => followers.map(({ index }) => index)),
   )
   const right =
     conflict === undefined ? last : Math.max(conflict, Math.min(last, Math.max(most, conflict + 1)))
   const indexes = Array.from({ length: Math.min(most, right) }, (_, i) => right - i).reverse()
   const hasEarlier = progress.length > 0
-  while (hasEarlier && indexes.length > 2 && charactersAt(indexes, servers) > MAX_CHARACTERS) indexes.shift()
+  while (hasEarlier && indexes.length > 2 && measureColumns(indexes, servers) > MAX_CHARACTERS)
+    indexes.shift()
   const rows = servers.map(({ id, role = '', isDown, values, before, committed = [] }) => {
-    const entries = entriesOf(values)
-    const earlier = entriesOf(before)
+    const entries = getLogEntries(values)
+    const earlier = getLogEntries(before)
     const at = (list: readonly ViewLogEntry[], index: number): ViewLogEntry | undefined =>
       list.find((one) => one.index === index)
     const isSame = (a: ViewLogEntry | undefined, b: ViewLogEntry | undefined): boolean =>
@@ -65,13 +66,13 @@ export function logsView(servers: readonly Server[], most: number): { hint: stri
     const cells = indexes.map((index) => {
       const entry = at(entries, index)
       const former = index === conflict ? at(committed, index) : undefined
-      if (former && !(entry && agree(entry, former)))
-        return `<td class="former">was <del>${entryBox(former)}</del>${entry ? `now ${entryBox(entry)}` : ''}</td>`
+      if (former && !(entry && entriesAgree(entry, former)))
+        return `<td class="former">was <del>${renderEntryBox(former)}</del>${entry ? `now ${renderEntryBox(entry)}` : ''}</td>`
       // Entries before the first one are in a snapshot.
       if (entry === undefined) return `<td>${index < (entries.at(0)?.index ?? 0) ? '…' : ''}</td>`
       const old = at(earlier, index)
       const isChanged = before !== undefined && !(isSame(entry, old) && !entry.isFinal === !old!.isFinal)
-      return `<td${isChanged ? ' class="changed"' : ''}>${entryBox(entry)}</td>`
+      return `<td${isChanged ? ' class="changed"' : ''}>${renderEntryBox(entry)}</td>`
     })
     const deleted = earlier.filter(
       (old) => !isDown && old.index! >= (entries.at(0)?.index ?? 0) && !isSame(old, at(entries, old.index!)),
@@ -79,12 +80,12 @@ export function logsView(servers: readonly Server[], most: number): { hint: stri
     const end = entries.at(-1)?.index ?? Infinity
     const remark =
       deleted.length > 0
-        ? `deleted <del>${entryBox({ ...deleted[0], isFinal: false })}</del>`
+        ? `deleted <del>${renderEntryBox({ ...deleted[0], isFinal: false })}</del>`
         : end < indexes[0]
           ? `ends at ${end}`
           : ''
-    const mark = isDown ? 'crashed' : leads(role) ? role : ''
-    return `<tr${isDown ? ' class="down"' : ''}><th scope="row">${escape(id)} <span>${escape(mark)}</span></th>${hasEarlier ? '<td></td>' : ''}${cells.join('')}<td class="remark">${remark}</td></tr>`
+    const mark = isDown ? 'crashed' : isLeaderRole(role) ? role : ''
+    return `<tr${isDown ? ' class="down"' : ''}><th scope="row">${escapeHtml(id)} <span>${escapeHtml(mark)}</span></th>${hasEarlier ? '<td></td>' : ''}${cells.join('')}<td class="remark">${remark}</td></tr>`
   })
   const head = indexes
     .map(
@@ -92,16 +93,20 @@ export function logsView(servers: readonly Server[], most: number): { hint: stri
     )
     .join('')
   const earlierHead = hasEarlier ? `<th scope="col" class="earlier">${indexes[0] === 1 ? 0 : '…'}</th>` : ''
-  const known = progress.map((one) => progressRow(one, indexes)).join('')
-  const ofLeader = hasEarlier ? ` Below: what ${escape(leader!.id)} knows.` : ''
+  const known = progress.map((one) => renderProgressRow(one, indexes)).join('')
+  const ofLeader = hasEarlier ? ` Below: what ${escapeHtml(leader!.id)} knows.` : ''
   return {
     hint: `Colour and t1: the term. ✓: known to be committed.${conflict === undefined ? ofLeader : ' ✕: a conflict.'}`,
     body: `<table class="entries"><tr><th scope="col">index</th>${earlierHead}${head}<td></td></tr>${rows.join('')}${known}</table>`,
   }
 }
 
-export function entryBox({ text, term, isFinal }: ViewLogEntry): string {
-  const colour = term === undefined ? '' : ` term-${Math.abs(term) % COLOURS}`
-  const words = [term === undefined ? '' : `t${term}`, text && `<b>${escape(text)}</b>`, isFinal ? '✓' : '']
+export function renderEntryBox({ text, term, isFinal }: ViewLogEntry): string {
+  const colour = term === undefined ? '' : ` term-${Math.abs(term) % TERM_COLOUR_COUNT}`
+  const words = [
+    term === undefined ? '' : `t${term}`,
+    text && `<b>${escapeHtml(text)}</b>`,
+    isFinal ? '✓' : '',
+  ]
   return `<span class="box${colour}${isFinal ? ' final' : ''}">${words.filter(Boolean).join(' ')}</span>`
 }

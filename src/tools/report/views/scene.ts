@@ -1,6 +1,6 @@
 /** The data of the views, which lessons and reports share. */
 import { type ViewLogEntry, isLogEntryList, type ViewValue } from '../../../engine/trace/view.js'
-import type { HistoryShown } from './history.js'
+import type { HistoryLayout } from './history.js'
 
 export interface Server {
   readonly id: string
@@ -16,19 +16,22 @@ export interface Server {
   /** Its values at an earlier moment. The differences are marked. */
   readonly before?: Readonly<Record<string, ViewValue>> | undefined
   /** The indexes that a leader keeps for its followers. At most one server of a scene has them. */
-  readonly progress?: readonly Progress[] | undefined
+  readonly progress?: readonly ReplicationProgress[] | undefined
 }
 
 /** An index that a leader keeps for each follower, such as `nextIndex`. */
-export interface Progress {
+export interface ReplicationProgress {
   readonly name: string
   readonly followers: readonly { readonly id: string; readonly index: number; readonly isChanged?: boolean }[]
 }
 
-export const leads = (role = ''): boolean => /^(lead|primary)/.test(role)
+export const isLeaderRole = (role = ''): boolean => /^(lead|primary)/.test(role)
 
 /** Returns the values that survive a crash. Log entries lose their committed flag, because the commit index is kept in memory. */
-export function keptOnDisk(values: Server['values'], onDisk: readonly string[] = []): Server['values'] {
+export function selectDurableValues(
+  values: Server['values'],
+  onDisk: readonly string[] = [],
+): Server['values'] {
   const unmarked = (box: ViewLogEntry): ViewLogEntry =>
     box.index === undefined ? box : { ...box, isFinal: false }
   return Object.fromEntries(
@@ -45,11 +48,14 @@ export type CutLink = readonly [from: string, to: string]
 export interface Scene {
   readonly servers: readonly Server[]
   readonly cuts: readonly CutLink[]
-  readonly history?: HistoryShown | undefined
+  readonly history?: HistoryLayout | undefined
 }
 
 /** Returns the groups whose servers reach each other, and no others. Returns undefined if the cuts form no such groups. */
-export function groupsOf(ids: readonly string[], cuts: readonly CutLink[]): string[][] | undefined {
+export function findPartitionGroups(
+  ids: readonly string[],
+  cuts: readonly CutLink[],
+): string[][] | undefined {
   const reaches = (a: string, b: string): boolean => !cuts.some(([from, to]) => from === a && to === b)
   const groups: string[][] = []
   for (const id of ids) if (!groups.find(([first]) => reaches(first, id))?.push(id)) groups.push([id])

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { pack } from 'msgpackr'
 import { describe, expect, it } from 'vitest'
-import { plain } from '../../../../src/tools/report/values.js'
+import { formatPlain } from '../../../../src/tools/report/values.js'
 import { readFrames } from '../../../../src/hosting/report/wire/frames.js'
 import { MessagePack } from '../../../../src/hosting/report/wire/message-pack.js'
 
@@ -24,7 +24,9 @@ describe.each([
 ])('readFrames with %s messages', (_, encode) => {
   it.each(Object.entries(frames))('decodes a stream framed with %s', (__, frame) => {
     const bytes = messages.map((message) => frame(encode(message).toString('latin1'))).join('')
-    expect(readFrames(bytes)?.map(({ text }) => text)).toEqual(messages.map((message) => plain(message)))
+    expect(readFrames(bytes)?.map(({ text }) => text)).toEqual(
+      messages.map((message) => formatPlain(message)),
+    )
   })
 })
 

@@ -1,6 +1,6 @@
 import seedrandom from 'seedrandom'
 import { expect, it } from 'vitest'
-import { branchesOf } from '../../../../src/tools/cli/causes/branches.js'
+import { listDistinctBranches } from '../../../../src/tools/cli/causes/branches.js'
 import { groupByCause } from '../../../../src/tools/cli/causes/group-by-cause.js'
 
 const RUNS = 600
@@ -40,7 +40,7 @@ it('groupByCause groups failures by symptom if they have no code branch in commo
 })
 
 it('branchesOf merges coverage from several processes, including a branch that only one of them skipped', () => {
-  const branches = branchesOf([
+  const branches = listDistinctBranches([
     { runs: [{ f: [] }, {}], places: { f: { 0: 'start' } } },
     { runs: [{ f: [[5, 9]] }], places: { f: { 0: 'start', 5: 'inside' } } },
   ])

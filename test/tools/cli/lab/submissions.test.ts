@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os'
 import { dirname, join, relative, sep } from 'node:path'
 import type { Lab } from 'seedbed/lab'
 import { afterAll, describe, expect, it } from 'vitest'
-import { canvasTable } from '../../../../src/tools/cli/lab/formats.js'
-import { singleSubmission, submissionsIn } from '../../../../src/tools/cli/lab/submissions.js'
+import { toCanvasCsv } from '../../../../src/tools/cli/lab/formats.js'
+import { findSingleSubmission, findSubmissions } from '../../../../src/tools/cli/lab/submissions.js'
 
 const scratch = mkdtempSync(join(tmpdir(), 'seedbed-submissions-'))
 afterAll(() => rmSync(scratch, { recursive: true }))
@@ -22,7 +22,7 @@ function write(names: readonly string[]) {
 
 function graded(...names: string[]) {
   const folder = write(names)
-  const { found } = submissionsIn(folder, 'grades', lab)
+  const { found } = findSubmissions(folder, 'grades', lab)
   return found.map(({ file, archive }) => relative(folder, (archive ?? file)!).replaceAll(sep, '/'))
 }
 
@@ -68,8 +68,8 @@ describe('seedbed lab --grade', () => {
 
   it("falls back to a numbered copy of the requested file, but not to another student's file", () => {
     const folder = write(['shop (1).ts', 'ann.ts'])
-    expect(singleSubmission(join(folder, 'shop.ts'), lab).file).toBe(join(folder, 'shop (1).ts'))
-    expect(singleSubmission(join(folder, 'bob.ts'), lab).file).toBe(join(folder, 'bob.ts'))
+    expect(findSingleSubmission(join(folder, 'shop.ts'), lab).file).toBe(join(folder, 'shop (1).ts'))
+    expect(findSingleSubmission(join(folder, 'bob.ts'), lab).file).toBe(join(folder, 'bob.ts'))
   })
 
   it('derives the student names in the gradebook from Canvas and Blackboard file names', () => {
@@ -79,7 +79,7 @@ describe('seedbed lab --grade', () => {
       'Lab_2_ann_attempt_2026-03-01-00-00-00_a',
     ]
     const grades = students.map((student) => ({ student, points: 1, of: 2, results: [] }))
-    expect(canvasTable('lab', 2, grades).split('\n').slice(2, -1)).toEqual([
+    expect(toCanvasCsv('lab', 2, grades).split('\n').slice(2, -1)).toEqual([
       'roe,12,,,,1',
       'j_roe,,,j_roe,,1',
       'ann,,,ann,,1',

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { medianRuns } from '../../../../src/tools/cli/mutants/hunt-mutants.js'
+import { getMedianRuns } from '../../../../src/tools/cli/mutants/hunt-mutants.js'
 
 const outcome = (runs: number, seed?: number) => ({ runs, others: {}, ...(seed !== undefined && { seed }) })
 
@@ -19,6 +19,6 @@ describe('the median number of runs needed to catch a mutant', () => {
     ],
     ['is null if half of the campaigns missed the mutant', [outcome(2000), outcome(4, 1)], null],
   ])('%s', (_what, outcomes, median) => {
-    expect(medianRuns(outcomes)).toBe(median)
+    expect(getMedianRuns(outcomes)).toBe(median)
   })
 })

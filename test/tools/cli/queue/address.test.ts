@@ -1,26 +1,26 @@
 import { Redis } from 'ioredis'
 import { expect, it } from 'vitest'
-import { queueAddress, withoutMisplacedSecrets } from '../../../../src/tools/cli/queue/address.js'
+import { resolveQueueAddress, redactMisplacedUrls } from '../../../../src/tools/cli/queue/address.js'
 
 it.each(['rediss://:pw@host', 'REDISS://:pw@host', 'Rediss://user:pw@host:6380/1', ' rediss://:pw@host\r'])(
   'the queue address %j enables TLS',
   (text) => {
-    const { options } = new Redis(queueAddress(text), { lazyConnect: true })
+    const { options } = new Redis(resolveQueueAddress(text), { lazyConnect: true })
     expect(options).toMatchObject({ tls: true, host: 'host', password: 'pw' })
   },
 )
 
 it('the queue address comes from --queue, or else from SEEDBED_QUEUE', () => {
   const env = { SEEDBED_QUEUE: 'redis://variable' }
-  expect(queueAddress('redis://option', env)).toBe('redis://option')
-  expect([queueAddress(true, env), queueAddress(undefined, env)]).toEqual([
+  expect(resolveQueueAddress('redis://option', env)).toBe('redis://option')
+  expect([resolveQueueAddress(true, env), resolveQueueAddress(undefined, env)]).toEqual([
     'redis://variable',
     'redis://variable',
   ])
-  expect(() => queueAddress(true, {})).toThrow(
+  expect(() => resolveQueueAddress(true, {})).toThrow(
     '--queue: give the address of a Redis server, or set SEEDBED_QUEUE',
   )
-  expect(() => queueAddress(true, { SEEDBED_QUEUE: 'host' })).toThrow(
+  expect(() => resolveQueueAddress(true, { SEEDBED_QUEUE: 'host' })).toThrow(
     /^SEEDBED_QUEUE must be a URL .*but got "host"/,
   )
 })
@@ -40,8 +40,8 @@ const invalid = [
 ]
 
 it.each(invalid)('the invalid queue address %s is rejected without revealing its password', (text) => {
-  expect(() => queueAddress(text)).toThrow('must be a URL')
-  expect(() => queueAddress(text)).not.toThrow(/cret|123/)
+  expect(() => resolveQueueAddress(text)).toThrow('must be a URL')
+  expect(() => resolveQueueAddress(text)).not.toThrow(/cret|123/)
 })
 
 it.each([
@@ -51,7 +51,7 @@ it.each([
   ['-qredis://:secret@host', '-qredis://…@host'],
   ['rediss://:secret@host:6380/1', 'rediss://…@host:6380/1'],
 ])('the password in the misplaced argument %s is redacted', (given, shown) => {
-  expect(withoutMisplacedSecrets(['run', given])).toEqual(['run', shown])
+  expect(redactMisplacedUrls(['run', given])).toEqual(['run', shown])
 })
 
 it('passwords in the values of --queue and --env are passed on unchanged', () => {
@@ -65,5 +65,5 @@ it('passwords in the values of --queue and --env are passed on unchanged', () =>
     `--env=REDIS_URL=${url}`,
     'redis=redis.js',
   ]
-  expect(withoutMisplacedSecrets(args)).toEqual(args)
+  expect(redactMisplacedUrls(args)).toEqual(args)
 })

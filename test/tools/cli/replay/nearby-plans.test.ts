@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { ensure, run, scenario } from 'seedbed'
 import { failureOf } from 'seedbed/search'
 import { expect, onTestFinished, test } from 'vitest'
-import { tryNearby } from '../../../../src/tools/cli/replay/nearby-plans.js'
+import { tryNearbyPlans } from '../../../../src/tools/cli/replay/nearby-plans.js'
 import type { StoredFailure } from '../../../../src/tools/files/stored-failures.js'
 
 test('replay --nearby writes the file of a new failure before shrinking it', async () => {
@@ -22,6 +22,6 @@ test('replay --nearby writes the file of a new failure before shrinking it', asy
   const stored = { file: join(folder, 'wrong.json'), failure, reference: { name: 'wrong' } } as StoredFailure
 
   const nothing = () => Promise.resolve(undefined)
-  await tryNearby(stored, { scenario: wrong, accepted: nothing, runFirst: nothing }, { records: true })
+  await tryNearbyPlans(stored, { scenario: wrong, accepted: nothing, runFirst: nothing }, { records: true })
   expect(hadFile).toBe(true)
 })

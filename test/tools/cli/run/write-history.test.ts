@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { afterAll, expect, it } from 'vitest'
 import { run, type RunResult } from 'seedbed'
 import { bank, mutants, raftKv, raftLateReplies } from 'seedbed/scenarios'
-import { chooseJudge, judgeFile } from '../../../../src/tools/cli/check/check-files.js'
+import { selectHistoryChecker, checkHistoryFile } from '../../../../src/tools/cli/check/check-files.js'
 import { writeHistory } from '../../../../src/tools/cli/run/write-history.js'
 
 const folder = mkdtempSync(join(tmpdir(), 'seedbed-written-'))
@@ -13,7 +13,7 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }))
 async function verdictOf(result: RunResult, name: string, model: string): Promise<string> {
   const file = join(folder, name)
   writeHistory(file, result)
-  return (await judgeFile(chooseJudge({ model }), file, { model })).verdict
+  return (await checkHistoryFile(selectHistoryChecker({ model }), file, { model })).verdict
 }
 
 it.each(['edn', 'json', 'jsonl'])(

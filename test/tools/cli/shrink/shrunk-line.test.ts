@@ -1,5 +1,5 @@
 import { afterEach, expect, it, vi } from 'vitest'
-import { ShownShrinking } from '../../../../src/tools/cli/shrink/shrunk-line.js'
+import { ShrinkProgressDisplay } from '../../../../src/tools/cli/shrink/shrunk-line.js'
 
 afterEach(() => {
   vi.restoreAllMocks()
@@ -12,7 +12,7 @@ it('without a terminal, shrinking prints its progress at most every ten seconds'
   vi.spyOn(process.stderr, 'write').mockImplementation((text) => written.push(text) > 0)
   const terminal = Object.getOwnPropertyDescriptor(process.stderr, 'isTTY')
   Object.defineProperty(process.stderr, 'isTTY', { value: false, configurable: true })
-  const shrinking = new ShownShrinking()
+  const shrinking = new ShrinkProgressDisplay()
   for (let runs = 1; runs <= 25; runs++) {
     now = 1_000 * runs
     shrinking.show({ runs, size: { faults: 1, operations: 40 - runs, decisions: 0 } })

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { entries } from '../../../../scripts/entries.mjs'
 import { browserModules } from '../../../../scripts/studio.mjs'
-import { importsIn, runsInBrowser } from '../../../../src/tools/cli/studio/source-files.js'
+import { listImports, runsInBrowser } from '../../../../src/tools/cli/studio/source-files.js'
 
 it('runsInBrowser accepts exactly the package entry points that the browser studio bundles', () => {
   expect(
@@ -21,5 +21,5 @@ it.each([
   ["// import a from 'a'\n/*\nimport b from 'b'\n*/\n// require('c')", []],
   ["export class Shop {\n  state: 'closed'\n}\nexport default 'text'", []],
 ])('importsIn lists only the static value imports of %j', (text, imports) =>
-  expect(importsIn(text)).toEqual(imports),
+  expect(listImports(text)).toEqual(imports),
 )

@@ -3,7 +3,7 @@ import { CircuitBreaker, standard } from 'seedbed/protocols/circuit-breaker'
 import { failure } from 'seedbed/protocols/service'
 import { rowTexts } from '../table-text.js'
 import { expect, it } from 'vitest'
-import { changesOf } from '../../../../src/tools/report/causes/changes.js'
+import { diffValues } from '../../../../src/tools/report/causes/changes.js'
 
 const options = { seed: 0, trace: true, quiet: true, outsideModel: true }
 const textOf = (result, most) => rowTexts(result, { ...(most && { most }) }).join('\n')
@@ -64,7 +64,7 @@ it.each([
 ])(
   'changesOf distinguishes a sliding window from replaced items when %j becomes %j',
   (from, to, expected) => {
-    expect(changesOf(from, to, 'window').map((one) => `${one.kind} ${String(one.to ?? one.from)}`)).toEqual(
+    expect(diffValues(from, to, 'window').map((one) => `${one.kind} ${String(one.to ?? one.from)}`)).toEqual(
       expected,
     )
   },

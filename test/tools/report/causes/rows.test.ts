@@ -11,7 +11,7 @@ import {
 } from 'seedbed'
 import type { Fault } from 'seedbed/faults'
 import { rowTexts } from '../table-text.js'
-import { turningPoints } from '../../../../src/tools/report/causes/turning-points.js'
+import { describeFaultRemovals } from '../../../../src/tools/report/causes/turning-points.js'
 
 type Message = { type: 'copy'; term: number; log: readonly string[] }
 
@@ -169,7 +169,7 @@ describe("the steps in a protocol's failure report", () => {
 
   it('say how the run differs without each fault', async () => {
     const result = await traced({ ...shrunk, faults: [cut, late] })
-    expect(await turningPoints(result, { scenario: copying }, 1_000, run)).toMatchInlineSnapshot(`
+    expect(await describeFaultRemovals(result, { scenario: copying }, 1_000, run)).toMatchInlineSnapshot(`
       [
         ""partition n1 | n3" at 20 ms: the run still fails",
         ""hold back messages from n1 to n3" at 80 ms: the run passes; n3 does not get copy {term: 1, log: [entry of n1]} from n1 at 206 ms",

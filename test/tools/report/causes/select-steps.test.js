@@ -2,8 +2,8 @@ import { callQuorum, ensure, run, scenario, services } from 'seedbed'
 import { rowTexts } from '../table-text.js'
 import { mutants, scenarios } from 'seedbed/scenarios'
 import { describe, expect, it } from 'vitest'
-import { explain } from '../../../../src/tools/report/causes/explanation.js'
-import { rowsOf } from '../../../../src/tools/report/causes/rows.js'
+import { explainRun } from '../../../../src/tools/report/causes/explanation.js'
+import { buildRows } from '../../../../src/tools/report/causes/rows.js'
 import { keptFailures } from '../../../families/kept-failures.js'
 
 const options = { seed: 0, trace: true, quiet: true, outsideModel: true }
@@ -11,7 +11,7 @@ const textOf = (result, most) => rowTexts(result, { ...(most && { most }) }).joi
 
 /** Returns the listed arrivals whose sending is in no listed step. It follows the causes in the trace, not those of the steps. */
 function gapsIn(result) {
-  const { shown, trace } = explain(result, { most: Infinity })
+  const { shown, trace } = explainRun(result, { most: Infinity })
   const begins = new Set(shown.map(({ event }) => event.id))
   // The end of a wait has no cause. It follows the last event of its node.
   const before = ({ id, node, cause }) =>
@@ -39,9 +39,9 @@ describe('the failure reports of mutants', { tags: ['long'] }, () => {
         const where = scenarios.find((one) => one.name === mutant.scenario)
         const result = await run(where, { ...options, seed, parameters, plan, mutant })
         expect.soft(gapsIn(result), name).toEqual([])
-        const explanation = explain(result)
+        const explanation = explainRun(result)
         const shown = new Set([...explanation.shown, ...(explanation.cycle?.steps ?? [])])
-        for (const { step, sentAt, trigger } of rowsOf(explanation, result.virtualMs))
+        for (const { step, sentAt, trigger } of buildRows(explanation, result.virtualMs))
           if (step?.received?.sender && !shown.has(step.received.sender) && !trigger.includes('(sent at '))
             expect.soft(sentAt, name).toBe(step.received.sentAt)
       }
@@ -111,7 +111,7 @@ it('the report of a long run includes each response that made up the decisive qu
     scenario({ name: 'votes', servers: { count: 4, process: member }, duration: 5000, checks }),
     options,
   )
-  const last = explain(result).shown.slice(-5)
+  const last = explainRun(result).shown.slice(-5)
   expect(last.map(({ event }) => event.node).sort()).toEqual(['n1', 'n1', 'n2', 'n3', 'n4'])
   expect(last.at(-1).event.at - last[0].event.at).toBeLessThan(30)
 })

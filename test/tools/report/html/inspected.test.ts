@@ -2,10 +2,10 @@ import { at, type Env, run, scenario, type Scenario } from 'seedbed'
 import { runReport } from 'seedbed/report'
 import { expect, it } from 'vitest'
 import { rerunWithStates } from '../../../../src/tools/campaign/rerun-with-states.js'
-import type { Inspected } from '../../../../src/tools/report/html/inspected-data.js'
-import { logsView } from '../../../../src/tools/report/views/logs.js'
+import type { InspectorData } from '../../../../src/tools/report/html/inspected-data.js'
+import { renderLogsView } from '../../../../src/tools/report/views/logs.js'
 
-const inspectedIn = (html: string) => JSON.parse(/id="inspected">([^<]*)</.exec(html)![1]) as Inspected
+const inspectedIn = (html: string) => JSON.parse(/id="inspected">([^<]*)</.exec(html)![1]) as InspectorData
 const traced = async (of: Scenario) => rerunWithStates({ scenario: of }, await run(of, { seed: 0 }))
 const alone = (process: new (env: Env) => object) =>
   scenario({ name: 'alone', servers: { count: 1, process }, duration: 50, checks: [] })
@@ -105,6 +105,6 @@ it('logsView shows the part of long replicated logs that has their first conflic
     }))
     return { id, isDown: false, values: { log } }
   }
-  expect(logsView([server('n1', 1), server('n2', 2)], 4).body).toContain('✕ 2')
-  expect(logsView([server('n1', 1), server('n2', 1)], 4).body).not.toContain('✕')
+  expect(renderLogsView([server('n1', 1), server('n2', 2)], 4).body).toContain('✕ 2')
+  expect(renderLogsView([server('n1', 1), server('n2', 1)], 4).body).not.toContain('✕')
 })

@@ -15,10 +15,10 @@ import {
   variant,
 } from 'seedbed'
 import { runReport } from 'seedbed/report'
-import { explain } from '../../../../src/tools/report/causes/explanation.js'
-import { rowsOf } from '../../../../src/tools/report/causes/rows.js'
-import { escape } from '../../../../src/tools/report/html/escape.js'
-import type { Inspected } from '../../../../src/tools/report/html/inspected-data.js'
+import { explainRun } from '../../../../src/tools/report/causes/explanation.js'
+import { buildRows } from '../../../../src/tools/report/causes/rows.js'
+import { escapeHtml } from '../../../../src/tools/report/html/escape.js'
+import type { InspectorData } from '../../../../src/tools/report/html/inspected-data.js'
 import { allStepsOf, stepsOf, storyOf } from '../story-of.js'
 
 type Message = { type: 'order' | 'charge' | 'charged' | 'ordered'; order: number }
@@ -138,13 +138,13 @@ describe('the section "How it happened" of the HTML report', () => {
     'has the same rows as the terminal output for the scenario $name',
     async (of) => {
       const result = await traced(of)
-      const rows = rowsOf(explain(result)!, result.virtualMs)
+      const rows = buildRows(explainRun(result)!, result.virtualMs)
       const html = runReport(result)
       expect(stepsOf(html)).toMatchObject(
         rows.map(({ at, nodes, trigger, change }) => ({ at, nodes, trigger, change })),
       )
       for (const { trigger, change } of rows)
-        for (const text of [trigger, change]) expect(html).toContain(escape(text))
+        for (const text of [trigger, change]) expect(html).toContain(escapeHtml(text))
     },
   )
 
@@ -155,7 +155,7 @@ describe('the section "How it happened" of the HTML report', () => {
     'links each received message to its sender, or says that steps are omitted (%i round trips)',
     async (laps, note) => {
       const html = runReport(await traced(relay(laps)))
-      const { steps } = JSON.parse(/id="inspected">([^<]*)</.exec(html)![1]) as Inspected
+      const { steps } = JSON.parse(/id="inspected">([^<]*)</.exec(html)![1]) as InspectorData
       const all = allStepsOf(html)
       const received = steps.filter(({ sentAt }) => sentAt !== undefined)
       expect(all.note).toMatch(note)
@@ -177,7 +177,7 @@ describe('the section "How it happened" of the HTML report', () => {
       ],
     })
     const html = runReport(await traced(wrong))
-    const { steps } = JSON.parse(/id="inspected">([^<]*)</.exec(html)![1]) as Inspected
+    const { steps } = JSON.parse(/id="inspected">([^<]*)</.exec(html)![1]) as InspectorData
     const first = Number(/data-first-step="(\d+)"/.exec(html)![1])
     expect(steps.find(({ id }) => id === first)).toMatchObject({ at: 25, node: 'shop' })
   })

@@ -14,7 +14,7 @@ import {
 } from 'seedbed'
 import type { HostEnv } from '../../../../src/engine/kernel/index.js'
 import { decisiveLines, traceLines } from 'seedbed/report'
-import { keepingError, logSummary } from '../../../../src/tools/report/text/log-text.js'
+import { truncateKeepingError, summarizeLogLine } from '../../../../src/tools/report/text/log-text.js'
 
 /** A check of a user, which names no node. */
 const failsWith = (message: string, named = false): Check => ({
@@ -251,11 +251,11 @@ describe('a log line in a failure report', () => {
     ['! {"level":"ERROR","timestamp":"t","message":"Crash: gone","stack":"gone"}', '! error: Crash: gone'],
     ['\x1b[31merror\x1b[39m: gone', 'error: gone'],
     ['{"order":7}', '{"order":7}'],
-  ])('is summarized with any error first: %s', (line, shown) => expect(logSummary(line)).toBe(shown))
+  ])('is summarized with any error first: %s', (line, shown) => expect(summarizeLogLine(line)).toBe(shown))
 
   it('keeps its error message when it is truncated', async () => {
     const line = `ERROR [orders] ${'context '.repeat(40)}TypeError: cart.push is not a function`
-    expect(keepingError(line, 80)).toMatch(
+    expect(truncateKeepingError(line, 80)).toMatch(
       /^ERROR \[orders\] context.*…TypeError: cart\.push is not a function$/,
     )
     const { trace } = await resultOf({ worker: logging({ 999: [line] }) })

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { safeText } from '../../../../src/tools/report/text/safe-text.js'
+import { sanitizeText } from '../../../../src/tools/report/text/safe-text.js'
 
 it.each([
   ['a \u001b[2J screen', 'a \\u001b[2J screen'],
@@ -12,12 +12,12 @@ it.each([
   ['one\n  ::error::two', 'one\n  \\::error::two'],
   ['##[group]one', '\\##[group]one'],
 ])('safeText sanitizes %j for the terminal as %j', (text, printed) => {
-  expect(safeText(text)).toBe(printed)
+  expect(sanitizeText(text)).toBe(printed)
 })
 
 it('safeText truncates long lines, and keeps colour codes if they are allowed', () => {
-  expect(safeText(`${'x'.repeat(1_000_000)}\nshort`)).toBe(
+  expect(sanitizeText(`${'x'.repeat(1_000_000)}\nshort`)).toBe(
     `${'x'.repeat(1_000)}… and 999000 more characters\nshort`,
   )
-  expect(safeText('\u001b[31mred\u001b[39m\u001b[2J', true)).toBe('\u001b[31mred\u001b[39m\\u001b[2J')
+  expect(sanitizeText('\u001b[31mred\u001b[39m\u001b[2J', true)).toBe('\u001b[31mred\u001b[39m\\u001b[2J')
 })

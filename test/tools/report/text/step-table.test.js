@@ -2,7 +2,7 @@ import { ensure, run, scenario } from 'seedbed'
 import { decisiveLines } from 'seedbed/report'
 import { mutants, scenarios } from 'seedbed/scenarios'
 import { expect, it } from 'vitest'
-import { changesOf } from '../../../../src/tools/report/causes/changes.js'
+import { diffValues } from '../../../../src/tools/report/causes/changes.js'
 import { keptFailures } from '../../../families/kept-failures.js'
 import { rowTexts } from '../table-text.js'
 
@@ -60,7 +60,7 @@ it('the step table does not show truncated different values as equal, or a plain
   const result = await run(delivering('go', before, { one: long(2), other: long(3), balance: 5.5 }), options)
   const text = rowTexts(result).join('\n')
   expect(text).toMatch(/one x+… → a different value, other x+… → a different value, balance 0 → 5.5/)
-  expect(changesOf([long(1)], [long(2)])).toHaveLength(1)
-  expect(changesOf([Uint8Array.of(1)], [Uint8Array.of(2)])).toHaveLength(1)
-  expect(changesOf([Uint8Array.of(1)], [Uint8Array.of(1)])).toEqual([])
+  expect(diffValues([long(1)], [long(2)])).toHaveLength(1)
+  expect(diffValues([Uint8Array.of(1)], [Uint8Array.of(2)])).toHaveLength(1)
+  expect(diffValues([Uint8Array.of(1)], [Uint8Array.of(1)])).toEqual([])
 })

@@ -4,8 +4,8 @@ import { checkLinearizability, register } from 'seedbed/check'
 import type { Operation } from 'seedbed/history'
 import { runReport } from 'seedbed/report'
 import { expect, it } from 'vitest'
-import { historyShown, judgedOf } from '../../../../src/tools/report/views/history.js'
-import { groupsOf } from '../../../../src/tools/report/views/scene.js'
+import { layOutHistory, getCheckerEvidence } from '../../../../src/tools/report/views/history.js'
+import { findPartitionGroups } from '../../../../src/tools/report/views/scene.js'
 
 const operations = fc
   .array(
@@ -30,7 +30,7 @@ const operations = fc
 it('the history view puts each linearization point within its operation, in an order that explains the responses', () => {
   const property = fc.property(operations, (history) => {
     const result = checkLinearizability(history, register({ initial: 0 }))
-    const { bars } = historyShown(history, judgedOf(result), ({ id }) => String(id))
+    const { bars } = layOutHistory(history, getCheckerEvidence(result), ({ id }) => String(id))
     expect(bars.some(({ isInConflict }) => isInConflict)).toBe(result.verdict === 'violation')
     if (result.verdict !== 'ok') return
     expect(bars.filter(({ to, point }) => to && !point)).toEqual([])
@@ -53,9 +53,12 @@ it('groupsOf returns partition groups only if all servers within each group can 
       [a, b],
       [b, a],
     ] as const
-  expect(groupsOf(['a', 'b', 'c'], [...both('a', 'b'), ...both('a', 'c')])).toEqual([['a'], ['b', 'c']])
-  expect(groupsOf(['a', 'b', 'c'], both('a', 'b'))).toBeUndefined()
-  expect(groupsOf(['a', 'b'], [['a', 'b']])).toBeUndefined()
+  expect(findPartitionGroups(['a', 'b', 'c'], [...both('a', 'b'), ...both('a', 'c')])).toEqual([
+    ['a'],
+    ['b', 'c'],
+  ])
+  expect(findPartitionGroups(['a', 'b', 'c'], both('a', 'b'))).toBeUndefined()
+  expect(findPartitionGroups(['a', 'b'], [['a', 'b']])).toBeUndefined()
 })
 
 it("the HTML report shows each server's toView() state at the violation, with HTML escaped", async () => {
