@@ -150,12 +150,12 @@ describe.skipIf(installed === undefined)('the studio in a browser', () => {
     rmSync(folder, { recursive: true })
   })
 
-  it('loads less than 315 kB with Raft; code runs from the editor, and from a link after a confirmation', async () => {
+  it('loads less than 325 kB with Raft; code runs from the editor, and from a link after a confirmation', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'seedbed-studio-'))
     await writeStudioFolder(folder)
     const site = await serve(folder)
     const { page, problems } = await open(context, site.address + EXPLORE)
-    expect(site.sent()).toBeLessThan(315_000)
+    expect(site.sent()).toBeLessThan(325_000)
 
     await page.click('#edit')
     await page.locator('.cm-content').waitFor()

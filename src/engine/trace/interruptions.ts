@@ -50,7 +50,8 @@ export class Interruptions {
     const pending = [...this.pending].filter((write) => write.node === node && this.pending.delete(write))
     if (unflushed.length + pending.length > 0) this.losses.set(key, { unflushed, pending })
     // Checks have seen the notes unless a write is lost, so the report needs them too.
-    for (const [event, due] of this.delayed.get(node) ?? []) if (due > until && unflushed.length > 0) this.unfinished.add(event)
+    for (const [event, due] of this.delayed.get(node) ?? [])
+      if (due > until && unflushed.length > 0) this.unfinished.add(event)
     this.finish(node)
   }
 }

@@ -98,7 +98,11 @@ export function maelstrom(file: string | URL, options: MaelstromOptions): Maelst
   const { workload, timeout = 5000, settle = 10_000 } = options
   assertNumbers(options)
   const asked: WorkloadSpec = named(workloads, workload, 'workload', 'a workload')
-  const running = withRuntime('maelstrom', { ...options, replaceFrom: callersFolder(), file: located('maelstrom', file, callersFolder()) })
+  const running = withRuntime('maelstrom', {
+    ...options,
+    replaceFrom: callersFolder(),
+    file: located('maelstrom', file, callersFolder()),
+  })
   const ids = namesOf(running)
   return {
     servers: serversOf(asked, running, ids),

@@ -57,7 +57,7 @@ export function formatFailureMessage(details: FailureDetails): string {
     ...(violation.stack === undefined ? [] : [`    ${violation.stack.replaceAll('\n', '\n    ')}`]),
     '',
     ...formatSections({
-      event: describeViolatingEvent(failure, result?.trace ?? null, story?.isOverdue),
+      event: describeViolatingEvent(failure, result?.trace ?? null, story),
       waiting: violation.waiting,
       seed: String(seed),
       plan: [
@@ -106,7 +106,7 @@ function describeStoppedShrinking(ms: number, file: string | undefined, command:
 function describeViolatingEvent(
   { violation }: Failure,
   trace: RunResult['trace'],
-  isOverdue?: boolean,
+  { isOverdue }: Partial<ExplanationLines> = {},
 ): string {
   const { at, node } = violation
   if (at === undefined) return 'found at the end of the run'

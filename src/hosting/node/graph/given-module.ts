@@ -23,6 +23,8 @@ function convert(given: Readonly<Record<string, unknown>>): GivenModule {
   // The namespace of a CommonJS module only repeats some properties of its default export.
   const isCommonJs =
     isObjectOrFunction(main) &&
-    Object.keys(given).every((name) => ['default', 'module.exports'].includes(name) || given[name] === Reflect.get(main, name))
+    Object.keys(given).every(
+      (name) => ['default', 'module.exports'].includes(name) || given[name] === Reflect.get(main, name),
+    )
   return isCommonJs ? { exports: main, namespace: namespaceOf(main) } : { exports: namespace, namespace }
 }
