@@ -228,7 +228,11 @@ const alsoImported = {
   cluster: [plugIn, '^src/index\\.ts$'],
   // Code that a member loads may import seedbed, and gets the test's copy.
   node: ['^src/index\\.ts$'],
-  'hosting/campaign': [...publicSources, '^src/runs/run/(run-record|liveness-hints)\\.ts$'],
+  'hosting/campaign': [
+    ...publicSources,
+    '^src/runs/run/(run-record|liveness-hints|violation-identity)\\.ts$',
+  ],
+  machine: ['^src/runs/run/error-exits\\.ts$'],
   ...Object.fromEntries(['programs', 'maelstrom', 'sync', 'server', 'races'].map((name) => [name, [plugIn]])),
   // A test does the work of `replay` and `shrink` if the command has started its runner.
   test: [...publicSources, '^src/tools/cli/runner/(answer-request|hold-timers)\\.ts$'],
@@ -404,6 +408,7 @@ export default {
       path: [
         '^(dist|\\.dist-[^/]+|build|coverage)/',
         '^test/hosting/node/like-node/programs/',
+        '^test/hosting/cluster/fixtures/modules/requires',
         '^bench/clients/.*cjs$',
         '^bench/races/services/.*[.]js$',
       ],

@@ -56,7 +56,7 @@ class GlobalProperties {
       .map((key) => ({ holder, key, descriptor: before.get(key) }))
   }
 
-  private areCurrent(): boolean {
+  areCurrent(): boolean {
     const holder = this.holder as Readonly<Record<GlobalName, unknown>>
     return this.names.areComplete() && this.values.every(([key, value]) => Object.is(holder[key], value))
   }
