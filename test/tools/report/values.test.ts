@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { abbreviate } from '../../../src/tools/report/values.js'
 
-describe('brief()', () => {
+describe('abbreviate()', () => {
   it('formats a value on one line, without trailing line breaks', () => {
     expect(abbreviate('{"id":1}\n')).toBe('{"id":1}')
     expect(abbreviate('HTTP 200\r\n  later: yes\r\n\r\n')).toBe('HTTP 200 later: yes')

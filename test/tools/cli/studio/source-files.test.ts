@@ -13,8 +13,8 @@ it('runsInBrowser accepts exactly the package entry points that the browser stud
 
 it.each([
   ["import a, { b as c } from './a'", ['./a']],
-  ['import {\n  a, // the first\n  type B,\n} from "./a";import\'../b\'', ['./a', '../b']],
-  ["export * as a from './a'\nexport { b } from '../b'", ['./a', '../b']],
+  ['import {\n  a, // the first\n  type B,\n} from "./a";import\'./b\'', ['./a', './b']],
+  ["export * as a from './a'\nexport { b } from './b'", ['./a', './b']],
   ["const a = require('./a')", ['./a']],
   ["import type { A } from 'a'\nimport { type B, type C } from 'b'\nimport type D from 'd'", []],
   ["const later = () => import('./staff')", []],

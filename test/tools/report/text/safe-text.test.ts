@@ -15,7 +15,7 @@ it.each([
   expect(sanitizeText(text)).toBe(printed)
 })
 
-it('safeText truncates long lines, and keeps colour codes if they are allowed', () => {
+it('sanitizeText truncates long lines, and keeps colour codes if they are allowed', () => {
   expect(sanitizeText(`${'x'.repeat(1_000_000)}\nshort`)).toBe(
     `${'x'.repeat(1_000)}… and 999000 more characters\nshort`,
   )
