@@ -142,7 +142,8 @@ export class Lifecycle {
         from: before && before.until >= from ? Math.min(from, before.from) : from,
         until: this.scheduler.now,
       }
-      this.turn.record(EventKind.resume, node.index, NONE, node.parked.length, null)
+      // The payload is the number of overlapping pauses that still last, if any.
+      this.turn.record(EventKind.resume, node.index, NONE, node.parked.length, node.pauses.length || null)
       this.goOnLater(node)
     }
   }

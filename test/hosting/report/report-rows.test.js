@@ -156,3 +156,18 @@ describe('a row of a failure report', () => {
     expect(await tableOf({ servers: acting(() => {}), clients })).toContain('items + c1-1')
   })
 })
+
+it('a report shows that a node goes on only when the last of its overlapping pauses ends', async () => {
+  const faults = [100, 50].map((until) => ({ fault: 'pause', node: 'n1', at: 5, until }))
+  const table = await tableOf({ servers: acting(() => {}), faults }, { most: Infinity })
+  expect(table.match(/\d+ +n1 +goes on/g)).toEqual([expect.stringMatching(/^100/)])
+})
+
+it('a report shows a short write that follows the last JSON frame of a connection', async () => {
+  const start = ({ id }) => {
+    if (id === 'n1') return void net.createServer((socket) => socket.resume()).listen(80)
+    const socket = net.connect(80, 'n1', () => socket.write('{"name":1}'))
+    setTimeout(() => socket.write('L:'), 100)
+  }
+  expect(await tableOf({ servers: cluster(start, { count: 2 }) }, { most: Infinity })).toContain('← n2 L:')
+})

@@ -50,7 +50,7 @@ export function buildNodeSpans(
       begin('down', node, at, kind === 'crash' ? 'crashed' : `stopped: ${abbreviate(payload)}`)
     } else if (kind === 'start') finish('down', node, at)
     else if (kind === 'pause') begin('paused', node, at, 'paused')
-    else if (kind === 'resume') finish('paused', node, at)
+    else if (kind === 'resume' && !payload) finish('paused', node, at)
     else if (kind === 'note' && roles === undefined) {
       const term = getElectionTerm(payload)
       if (term === undefined) continue

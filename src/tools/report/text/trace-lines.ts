@@ -103,7 +103,7 @@ export function describeEvent(
     case 'pause':
       return 'paused'
     case 'resume':
-      return 'goes on'
+      return payload ? 'stays paused by another fault' : 'goes on'
     case 'write':
       return describeWrite(payload as Write, show)
     case 'flush':
