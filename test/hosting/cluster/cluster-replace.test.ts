@@ -133,3 +133,8 @@ describe('loadModule', () => {
     expect(formatLoadingHint(times, 20_000)).toBeUndefined()
   })
 })
+
+it('the option replace applies its other keys to the imports of a replacement', async () => {
+  const replace = { [path('b/name.js')]: path('wrapper.js'), [path('a/name.js')]: { folder: 'given' } }
+  expect(await notesOf(loading(['b/name.js'], replace))).toEqual(['wrapped given'])
+})

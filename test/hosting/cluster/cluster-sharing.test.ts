@@ -181,3 +181,12 @@ describe('a saved reference to a Node function, called by a cluster member,', ()
     })
   })
 })
+
+it('a shared flag is reported even if each run sets the same value, and few seeds read it', async () => {
+  const state = { isReady: false }
+  const start: Start = ({ id, note }) => {
+    if (id === 'n1') state.isReady = true
+    else if (Math.random() < 0.04) note('ready', state.isReady)
+  }
+  expect(await judged(of(start))).toMatchObject(shares('^state'))
+})

@@ -3,6 +3,7 @@ import { at } from 'seedbed'
 import { judgeCampaign } from 'seedbed/campaign'
 import { cluster, programs, smokeTest, syncDevices } from 'seedbed/node'
 import { recordFailure, replay, shrink } from 'seedbed/search'
+import { collectSmokeWarnings } from '../../../src/runs/search/campaign-warnings.js'
 import { of, ran } from '../cluster/members.js'
 
 const FILE = './fixtures/exiting.mjs'
@@ -34,6 +35,15 @@ describe('a non-zero exit', () => {
   it('replaces the warning of the smoke test about a program that recovers', async () => {
     const { warnings } = await judge(programs({ job: './fixtures/exiting-once.mjs' }))
     expect(warnings).toEqual([expect.stringContaining('[non-zero-exit]')])
+  })
+
+  it('does not suppress other warnings of the smoke test', () => {
+    const smoke = { warnings: ['job exited', 'db stayed idle'], exitWarnings: ['job exited'] }
+    expect(collectSmokeWarnings(smoke)).toEqual([expect.stringContaining('db stayed idle')])
+  })
+
+  it('is a violation with failOnExit, even with mayFail', async () => {
+    expect((await ran(cluster(exitOnce, { mayFail: true, failOnExit: true }))).verdict).toBe('fail')
   })
 
   it('causes no warning with mayFail', async () => {

@@ -4,8 +4,11 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { at, invariant, scenario } from 'seedbed'
+import { recordFailure } from 'seedbed/search'
 import { assertPasses } from 'seedbed/test'
-import { readRegressions } from '../../../src/tools/files/regressions.js'
+import { keepRegression, readRegressions } from '../../../src/tools/files/regressions.js'
+import { RegressionOwner } from '../../../src/tools/test/regression-owner.js'
+import { TestFiles } from '../../../src/tools/test/test-files.js'
 import { TimeLimit } from '../../../src/tools/test/time-limit.js'
 
 const crashing = scenario({
@@ -34,6 +37,7 @@ describe('a failing test', () => {
   beforeEach(() => {
     process.chdir(mkdtempSync(join(tmpdir(), 'shrinking-')))
     writeFileSync((file = join(process.cwd(), 'a.test.js')), '')
+    writeFileSync('package.json', '{}')
     printed = []
     vi.spyOn(process.stderr, 'write').mockImplementation(
       (text) => printed.push(`${stored().join(' ')}|${String(text)}`) > 0,
@@ -59,5 +63,40 @@ describe('a failing test', () => {
     limit.mockRestore()
     await fail()
     expect(stored()).toEqual([[1, undefined]])
+  })
+
+  async function storeInterrupted(digest?: string) {
+    const failure = await recordFailure(crashing, { seed: 0 })
+    keepRegression(file, {
+      test: 'crashing',
+      shrinking: true,
+      failure: { ...failure, digest: digest ?? failure.digest },
+    })
+    return failure
+  }
+
+  it('keeps the whole plan of an interrupted run if the code has changed since', async () => {
+    await storeInterrupted('0123456789abcdef')
+    await fail()
+    expect(stored()).toEqual([[5, undefined]])
+  })
+
+  it('restores the plan of an interrupted run if a smaller one is withdrawn', async () => {
+    const failure = await storeInterrupted()
+    const files = new TestFiles(
+      new RegressionOwner(file, 'crashing', crashing, { id: '' }),
+      () => undefined,
+      true,
+    )
+    files.resumed = readRegressions(file)[0]
+    for (const count of [3, 2]) {
+      files.keepForNow(
+        { ...failure, plan: { ...failure.plan, faults: failure.plan.faults.slice(-count) } },
+        undefined,
+      )
+      expect(stored()).toEqual([[count, true]])
+    }
+    files.withdraw()
+    expect(stored()).toEqual([[5, true]])
   })
 })
