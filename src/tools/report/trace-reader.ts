@@ -17,7 +17,7 @@ export interface DecodedTraffic {
   causeOf(event: TraceEvent): number | undefined
   /** Returns the id of the event that first sent the data of a deliver or drop event. */
   firstSendingOf(event: TraceEvent): number | undefined
-  /** Describes the messages that a send event completes, ignoring retransmissions. */
+  /** Describes the messages whose last TCP segment is sent in this event, ignoring retransmissions. */
   sentTextOf(event: TraceEvent): string | undefined
   /** For each message in a deliver or drop event, returns the id of the event that sent its last segment. */
   sendingsOf(event: TraceEvent): readonly (number | undefined)[]

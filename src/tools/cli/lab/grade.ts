@@ -93,7 +93,7 @@ async function gradeSubmission(job: GradingJob, submission: Submission): Promise
     ...(file !== undefined && { file }),
     ...(passedOver.length > 0 && { passedOver }),
   }
-  // Without these files, the platforms report a failure of the grader instead of a grade.
+  // Write no result files for an incomplete grade, so that grading platforms report a failure of the grader.
   if (!isFullyGraded(one)) return one
   writeJson(join(job.folder, 'results.json'), toGradescopeResults(one))
   writeJson(join(job.folder, 'result.json'), toClassroomResult(one))

@@ -49,7 +49,7 @@ export type GraderMessage =
   | { readonly loading: true }
   | { readonly begun: string }
   | { readonly judged: PropertyResult }
-  /** The reason why the solution cannot continue. */
+  /** The reason why grading of the student's solution had to stop. */
   | { readonly stopped: string }
   /** The reason why the grader cannot continue, for which no student may lose points. */
   | { readonly unjudged: string }

@@ -38,7 +38,7 @@ export function getMedianRuns(outcomes: readonly HuntOutcome[]): number | null {
   return median === Infinity ? null : median
 }
 
-/** Returns how many runs were ended by other checks, by check. */
+/** Counts the violations of each check other than the one that the mutant is expected to violate. */
 export function countOtherViolations(outcomes: readonly HuntOutcome[]): Record<string, number> {
   const sum: Record<string, number> = {}
   for (const { others } of outcomes)

@@ -81,7 +81,7 @@ class SupervisorConnection {
     this.report({ activity })
   }
 
-  /** Reports the current work of the command until it has finished. */
+  /** Runs `work`, and meanwhile reports `activity` to the supervising main thread. */
   async during<T>(activity: Activity, work: () => Promise<T>): Promise<T> {
     const before = this.activity
     this.begin(activity)
