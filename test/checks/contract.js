@@ -290,7 +290,7 @@ export function contractSuite(ways, tag) {
     }
 
     it.each(Object.entries(ofForm))(
-      'in %s passes if it is satisfied, and not if it reports a violation or is not a function',
+      'given to "%s" passes if satisfied, but not if it reports a violation or is not a function',
       async (_, way) => {
         expect(await outcomeOf(way, form.right), 'a right answer').toBe('pass')
         expect(await outcomeOf(way, form.violation), 'a violation').not.toBe('pass')
@@ -300,7 +300,7 @@ export function contractSuite(ways, tag) {
     )
 
     it.each(Object.entries(ofForm))(
-      'in %s never passes silently with a malformed return value, and keeps its verdict when minified or instrumented',
+      'given to "%s" never passes silently with a malformed return value, and keeps its verdict when minified or instrumented',
       { tags: [tag] },
       async (_, way) => {
         await expectEqualVerdicts(way, ['minified', 'instrumented'])

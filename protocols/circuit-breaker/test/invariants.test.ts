@@ -89,7 +89,7 @@ const classifying = (classify: (result: Result<unknown>) => Outcome | undefined)
     }
   })(env, SMALL)
 
-describe('breakerInvariants', () => {
+describe('the circuit breaker check suite (breakerInvariants)', () => {
   it('accepts breakers with generated options', async () => {
     expect(await check(createGenerated, { seeds: 60 })).toBe('pass')
   })
@@ -180,7 +180,7 @@ describe('breakerInvariants', () => {
   })
 })
 
-describe('resilienceInvariants', () => {
+describe('the resilience check suite (resilienceInvariants)', () => {
   const checks: readonly Check[] = resilienceInvariants
 
   it("accepts a user's service with a custom rate limit and random breaker options", async () => {

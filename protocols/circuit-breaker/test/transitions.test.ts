@@ -153,7 +153,7 @@ describe('the circuit breaker state machine', () => {
     expect(window).toHaveProperty('buckets.length', 10)
   })
 
-  it('removes old calls from a window by time, bucket by bucket', () => {
+  it('evicts old calls from a time-based window, bucket by bucket', () => {
     const window = new CallWindow({ kind: 'time', ms: 1_000, buckets: 10 })
     for (const at of [50, 150, 1_049]) window.answered(at, true, false)
     expect(window.counts(1_049)).toMatchObject({ answered: 2 })

@@ -36,7 +36,7 @@ const judged = async (process: ProcessFactory, checks = paxosInvariants) => {
 
 const only = (name: string) => paxosInvariants.filter((check) => check.name === name)
 
-it('asPaxos lets the Paxos invariants read custom fields, and they compare values structurally', async () => {
+it('with asPaxos(), the Paxos invariants read custom fields and compare values structurally', async () => {
   expect(await judged(asPaxos(Hermit, fields), only('agreement'))).toEqual([
     expect.stringMatching(/^agreement: n\d has learned \{"of":"n\d"\} and n\d \{"of":"n\d"\}$/),
   ])

@@ -131,7 +131,7 @@ describe('a Raft server in a production environment that tolerates errors', () =
     expect(carryOut(one, command(2, { f: 'add' }))).toMatchObject([{ result: 1 }])
   })
 
-  it('rejects a membership change without crashing if it is a PlainRaft', () => {
+  it('rejects a membership change without crashing if the server is a PlainRaft', () => {
     const sent: unknown[] = []
     const env = {
       id: 'n1',

@@ -181,7 +181,7 @@ describe('Raft invariants on a log whose first element has term 0', () => {
   })
 
   it.each([stateMachineSafety, commitIndexWithinLog])(
-    '$name requires an explicit index if the element could be a placeholder',
+    'the check $name requires an explicit index if the element could be a placeholder',
     (check) => {
       expect(new Servers(check).set('n1', applied({ ...first, index: 1 }, second))).toBeFalsy()
       expect(new Servers(check).set('n1', applied(first, second))).toContain('give it index: 1')
@@ -343,7 +343,7 @@ it.each([
     'n1 started an election 140 ms after it had voted for n2, and should have waited for at least 150 ms',
   ],
 ])(
-  'the check that Raft voters wait 150 ms measures from the vote request, not from a delayed response: election at %i ms',
+  'the votersWait() check counts its 150 ms from the vote request, not from a delayed response (election at %i ms)',
   (election, message) => {
     let now = 0
     const place = { id: 'n1', role: 'server', incarnation: 1, version: 0 }

@@ -96,7 +96,7 @@ describe('a Raft server that recovers from a lost disk', () => {
     expect(one.elapse('election')).toHaveLength(4)
   })
 
-  it('does not obey a TimeoutNow that was meant for the lost disk', () => {
+  it('ignores a TimeoutNow that was sent before the disk was lost', () => {
     expect(answer(admitted()).hear('n2', { type: 'timeoutNow', term: 3 })).toEqual([])
   })
 

@@ -175,7 +175,7 @@ describe("Raft's InstallSnapshot (Figure 13)", () => {
     expect(later.raft.lastApplied).toBe(0)
   })
 
-  it("responses count toward the leader's quorum check", () => {
+  it("has its responses counted in the leader's quorum check", () => {
     const leader = compacted()
     const { term, lastIndex } = piecesFrom(leader)[0]
     leader.hear('n2', { type: 'installSnapshotReply', term, lastIndex, received: 0, done: false })

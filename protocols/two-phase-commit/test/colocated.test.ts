@@ -8,7 +8,7 @@ it.each([
   ['n1', 'fail'],
   ['no node', 'pass'],
 ])(
-  'recordsInvariants check a colocated participant: wrong values on %s make the run %s',
+  "recordsInvariants cover a participant on the coordinator's node: wrong values on %s make the run %s",
   async (faulty, verdict) => {
     const resource = (id: string) => {
       const records = new Records()

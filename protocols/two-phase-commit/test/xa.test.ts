@@ -133,7 +133,7 @@ const cells = Object.entries(table).flatMap(([verb, row]) =>
 
 describe('XaResourceManager', () => {
   it.each(cells)(
-    '%s on a branch in state %s returns %s, and the next state is %s',
+    'the operation "%s" on a branch in state %s returns %s, and the next state is %s',
     (verb, state, code, next) => {
       const { rm } = inState(state)
       expect([say(rm, verb), rm.stateOf(xid)]).toEqual([code, next])
@@ -170,7 +170,7 @@ describe('XaResourceManager', () => {
     expect([bench.rm.commit(xid), bench.rm.recover(), bench.value]).toEqual(['XAER_NOTA', [], 10])
   })
 
-  it('keeps a heuristic rollback despite a crash and a commit request, until forget is called', () => {
+  it('keeps a heuristic rollback despite a crash and a commit request, until forget() is called', () => {
     const bench = inState('heuristically-completed')
     bench.restart()
     // The other participants have committed, so the heuristic decision has broken atomicity.

@@ -107,7 +107,7 @@ it('history checks reject an async view or key function, and a view that does no
   )
 })
 
-it('a history check does not count as exercised if its view or key function skips every operation', () => {
+it('a history check does not count as exercised if its view() or key() callback skips every operation', () => {
   const end = { history: sequence([{ f: 'generate' }, 1]) } as never
   for (const { reaches } of [
     checks.uniqueIds({ view: () => undefined }),

@@ -48,7 +48,7 @@ it.each([
   [atMostOnce('opend', (key) => key), 'no run has reached the state "a note of the kind opend"'],
   [linearizable({ name: 'own', init: () => 0, step: (n) => n + 1 }), 'its model accepts any output'],
 ])(
-  'a check that is probably mistaken passes with a warning that names its source line (case %#)',
+  'a check that has a likely mistake passes with a warning that names its source line (case %#)',
   async (check, doubt) => {
     const { verdict, doubts = [], idleChecks = [] } = await run(withChecks(check), { seed: 1 })
     const all = [...doubts, ...idleChecks]
@@ -108,7 +108,7 @@ it('sim.until warns if its condition returns an empty array, which counts as tru
   ])
 })
 
-it('a campaign warns that a check had nothing to check only if that holds in every run', async () => {
+it('a campaign warns about an unexercised check only if no run exercised it', async () => {
   const warningsOf = async (chance) => {
     const noting = (env) => ({ start: () => env.random('coin').chance(chance) && env.note('sold', 1) })
     const checks = [atMostOnce('sold', (key) => key)]

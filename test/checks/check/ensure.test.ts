@@ -41,7 +41,7 @@ const judged = (check: Check, faults: ScenarioOptions['faults'] = []) =>
     { seed: 1 },
   )
 
-describe('ensure', () => {
+describe('the ensure() check', () => {
   it('passes while its condition is true', async () => {
     const { verdict } = await judged(
       ensure<Shops>('alike', ({ east, west }) => Math.abs(east.stock - west.stock) <= 1),

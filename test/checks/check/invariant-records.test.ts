@@ -81,7 +81,7 @@ const scribes = (checks: readonly Check[], states: readonly Sometimes[] = []) =>
     faultModel: everyFaultBut('byzantine'),
   })
 
-describe('recordInvariant', () => {
+describe('the recordInvariant() check on disk records', () => {
   it(
     'sees the same disk states as an invariant evaluated after every event, with fewer than half the calls',
     { tags: 'long' },
@@ -134,8 +134,8 @@ describe('recordInvariant', () => {
   })
 })
 
-describe('a sometimes() state', () => {
-  it('can be detected by a wrote hook that reads the disk', async () => {
+describe('a sometimes() coverage goal', () => {
+  it('can be detected by a wrote() hook that reads the disk', async () => {
     const second = sometimes('a second record', () => ({
       wrote: ({ readDisk }) => readDisk('ticks').length > 1,
     }))

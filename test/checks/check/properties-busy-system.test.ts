@@ -37,7 +37,7 @@ describe.each([
     { within },
   ),
   leadsToRecord('asked', 'served', { key: (turn) => turn, within }),
-])('the liveness check $name on a system that is never idle', (check) => {
+])('a liveness check (named $name) on a system that is never idle', (check) => {
   it.each([
     [Infinity, 'pass'],
     [0, 'fail'],

@@ -119,7 +119,7 @@ describe('the always() check', () => {
 })
 
 describe('the never() check', () => {
-  it('fails as soon as its predicate on node states or notes is true', async () => {
+  it('fails as soon as its predicate on node states or env.note() events is true', async () => {
     for (const predicate of [says('no'), noted('no')]) {
       const { violations } = await judge(never('no-no', predicate), { n3: [[30, 'no'], [31, 'yes']] }) // prettier-ignore
       expect(violations).toEqual([
@@ -168,7 +168,7 @@ describe('the eventually() check', () => {
     expect((await judge([all, fair(1000)], speaking(601))).verdict).toBe('fail')
   })
 
-  it('uses the recovery phase of other checks as its deadline if within is omitted', async () => {
+  it('uses the recovery phase of other checks as its deadline if `within` is omitted', async () => {
     expect((await judge([done(), fair(300)], {})).virtualMs).toBe(400)
     expect((await judge([done(), fair(300)], {})).verdict).toBe('fail')
   })
@@ -300,13 +300,13 @@ describe('the state machine check monitor()', () => {
       within === undefined ? {} : { within },
     )
 
-  it('passes if the run ends in a state that is not marked hot', async () => {
+  it('passes if the run does not end in a hot state (one that must eventually be left)', async () => {
     const script: Script = { n1: [[10, 'lock'], [20, 'toString'], [30, 'unlock']], n2: [[40, 'lock'], [50, 'unlock']] } // prettier-ignore
     expect((await judge(lock(), script)).verdict).toBe('pass')
     expect((await judge(lock(500), script)).verdict).toBe('pass')
   })
 
-  it('fails immediately on a transition that is marked wrong', async () => {
+  it('fails immediately on a transition that is declared a violation', async () => {
     expect((await judge(lock(), { n1: [[10, 'unlock']] })).violations).toEqual([
       { check: 'lock', message: 'a free lock was unlocked', at: 10, node: 'n1' },
     ])
@@ -315,7 +315,7 @@ describe('the state machine check monitor()', () => {
     ])
   })
 
-  it('fails if a state marked hot outlasts the recovery phase, and is undecided without that phase', async () => {
+  it('fails if a liveness (hot) state outlasts the recovery phase, and is undecided without that phase', async () => {
     const script: Script = { n1: [[10, 'lock'], [20, 'unlock'], [30, 'lock']] } // prettier-ignore
     const { violations } = await judge(lock(500), script)
     expect(violations).toMatchObject([{ check: 'lock', details: { since: 30, due: 600 } }])
@@ -327,7 +327,7 @@ describe('the state machine check monitor()', () => {
     ])
   })
 
-  it('passes if a state marked hot is left by the deadline, and fails 1 ms later', async () => {
+  it('passes if a liveness (hot) state is left by the deadline, and fails 1 ms later', async () => {
     expect((await judge(lock(500), { n1: [[10, 'lock'], [600, 'unlock']] })).verdict).toBe('pass') // prettier-ignore
     const { violations } = await judge([lock(500), fair(1000), eventually('never', () => false)], {
       n1: [[10, 'lock'], [601, 'unlock']],
@@ -335,7 +335,7 @@ describe('the state machine check monitor()', () => {
     expect(violations).toMatchObject([{ check: 'lock', at: 601 }])
   })
 
-  it('does not reset its deadline on a transition between two states marked hot', async () => {
+  it('does not reset its deadline on a transition between two liveness (hot) states', async () => {
     const steps = monitor(
       'steps',
       {
@@ -349,7 +349,7 @@ describe('the state machine check monitor()', () => {
     expect(violations[0].message).toContain('still was in the state "hot"')
   })
 
-  it('supports an initial state marked hot, and transitions that depend on node state', async () => {
+  it('supports an initial liveness (hot) state, and transitions that depend on node state', async () => {
     const ready = monitor(
       'ready',
       {

@@ -34,7 +34,7 @@ it.each<[string, string, Model]>([
   ['add', 'contains', set()],
   ['add', 'read', counter()],
 ])(
-  'the linearizable check treats an undefined response as empty, so after %s it is a violation for %s',
+  'the linearizable check treats an undefined response as empty: after "%s", it is an invalid result of "%s"',
   async (write, read, model) => {
     const violated = async (...names: string[]) => {
       const forgetful = scenario({

@@ -67,7 +67,7 @@ describe('the settles() check', () => {
     expect([await verdictWith(sees('n1,n2')), await verdictWith(sees('n1,n2,n3'))]).toEqual(['pass', 'fail'])
   })
 
-  it('requires the option within', () => {
+  it('requires the option `within`', () => {
     expect(() => settles('a-leader', hasLeader, {} as never)).toThrow('a-leader.within is required')
   })
 

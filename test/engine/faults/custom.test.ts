@@ -83,7 +83,7 @@ const alone = (definition: FaultDefinition, parts: Partial<ScenarioOptions> = {}
 const isCustom = (fault: Fault) => fault.fault === 'custom'
 
 describe('a custom fault', () => {
-  it('runs on its target node, and counts as effective depending on what inject returns', async () => {
+  it('runs on its target node, and counts as effective depending on what inject() returns', async () => {
     const result = await traced({ faults: [evicting(100, 50), evicting(200)] })
     expect(logOf(result)).toEqual(['100 n1 evicted 10', '200 n1 evicted 0'])
     expect(result.faults).toEqual({ evict: { injected: 2, effective: 1 } })
@@ -189,7 +189,7 @@ describe('a nemesis with custom faults', () => {
     expect(evictions(await plans({ faults: nemesis() }, 'storm'))).toEqual(evictions(mixed))
   })
 
-  it('respects only, spare, most and the nodes of the fault definition', async () => {
+  it('respects the options `only`, `spare` and `most`, and the `nodes` of the fault definition', async () => {
     const customFaults = [defineFault({ ...freeze, nodes: ['n1', 'n2'] }), evict]
     const drawn = await plans({ customFaults, faults: nemesis({ only: [freeze], spare: ['n1'], most: 1 }) })
     expect(new Set(drawn.flat().map((fault) => isCustom(fault) && `${fault.kind} ${fault.node}`))).toEqual(
@@ -215,7 +215,7 @@ describe('a campaign with custom faults', () => {
     expect(result.faults.idle.effective).toBe(0)
   })
 
-  it('requires effects only of the fault kinds that a scenario variant still uses', () => {
+  it('requires effects only of the fault kinds that a derived scenario still uses', () => {
     const states = (replacement: Parameters<typeof variant>[1]) =>
       variant(caches(), replacement)
         .options({})
@@ -313,14 +313,14 @@ describe('validation of custom faults', () => {
   it.each([
     ['throws', (cache: { clear(): void }) => cache.clear()],
     ['rejects', (cache: { clear(): void }) => Promise.resolve().then(() => cache.clear())],
-  ])('fails the run and names the source line if inject %s', async (_, wrong) => {
+  ])('fails the run and names the source line if inject() %s', async (_, wrong) => {
     const { violations } = await alone({ kind: 'wrong', inject: wrong })
     expect(violations[0].message).toMatch(
       /^the fault "wrong" at n1 threw TypeError: .* at custom\.test\.ts:\d+/,
     )
   })
 
-  it('reports a determinism violation if inject calls Math.random', async () => {
+  it('reports a determinism violation if inject() calls Math.random', async () => {
     const { violations } = await alone({ kind: 'wrong', inject: () => Math.random() })
     expect(violations[0].check).toBe('determinism')
     expect(violations[0].message).toContain('custom fault')
@@ -334,7 +334,7 @@ describe('validation of custom faults', () => {
     [() => [at(0).pause('n9')], '"n9" is not a node of this run'],
     [({ node }) => [at(0).kill(node)], 'a custom fault cannot cause "kill"'],
     [({ node }) => [at(0).crash(node)], 'mostDown cannot count'],
-  ])('rejects an invalid causes function (case %#)', async (causes, message) => {
+  ])('rejects an invalid causes() callback (case %#)', async (causes, message) => {
     const faultModel = { ...onlyFaults('crash'), ...(message.includes('mostDown') && { mostDown: 1 }) }
     await expect(alone({ kind: 'wrong', causes }, { faultModel })).rejects.toThrow(message)
   })

@@ -8,7 +8,7 @@ import { listFieldNames } from '../../../src/engine/faults/validate.js'
 const shared = ['fault', 'at', 'until', 'from', 'to', 'node']
 const lines = readFileSync(`${root}/docs/reference/faults.md`, 'utf8').split('\n')
 
-it.each(faultKinds)('docs/reference/faults.md has the fault %s with all of its fields', (kind) => {
+it.each(faultKinds)('docs/reference/faults.md documents the fault "%s" with all of its fields', (kind) => {
   const row = lines.find((line) => line.startsWith(`| \`${kind}\` |`)) ?? ''
   for (const field of listFieldNames(kind).filter((name) => !shared.includes(name)))
     expect(row).toContain(`\`${field}\``)

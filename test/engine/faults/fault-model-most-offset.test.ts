@@ -64,7 +64,7 @@ it.each([
   eventually('happens', () => false, { within: 120 }),
   settles('stays', () => false, { within: 120 }),
 ])(
-  'a violation of the liveness check $name mentions a large clock offset in its last line',
+  'a liveness violation mentions a large clock offset in its last line (check named $name)',
   async (check) => {
     const [large, small] = [await violationOf(check, -5000), await violationOf(check, -999)]
     expect(large.message.split('\n')).toEqual([

@@ -95,12 +95,12 @@ describe.each([
 ])('a fault that %s does not delay recovery', (_when, end) => {
   const ending = (faults: readonly Fault[]): Fault[] => faults.map((fault) => ({ ...fault, ...end }))
 
-  it.each([...links, ...nodes])('%s, with a client that retries', async (_what, ...faults) => {
+  it.each([...links, ...nodes])('for %s, with a client that retries', async (_what, ...faults) => {
     for (const fifo of [true, false])
       expect(await judged(Persistent, fifo, ending(faults))).toEqual(['pass', true])
   })
 
-  it.each(links)('%s, with a client that never retries', async (_what, ...faults) => {
+  it.each(links)('for %s, with a client that never retries', async (_what, ...faults) => {
     for (const fifo of [true, false])
       expect(await judged(Patient, fifo, ending(faults))).toEqual(['pass', true])
   })

@@ -40,7 +40,7 @@ const counters = (faults: readonly FaultSource[]) =>
   })
 
 describe('operator commands', () => {
-  it('are passed to the operate method of the process with their arguments', async () => {
+  it('are passed to the operate() method of the process with their arguments', async () => {
     const { verdict, violations, faults } = await run(counters([at(100).operate('n2', 'take', { by: 10 })]), {
       seed: 1,
     })
@@ -85,7 +85,7 @@ describe('operator commands', () => {
     expect(shrunk!.failure.plan.faults).toMatchObject([{ fault: 'operate', command: 'take' }])
   })
 
-  it('are rejected if the process has no operate method, or their interval is invalid', async () => {
+  it('are rejected if the process has no operate() method, or their interval is invalid', async () => {
     class Deaf {}
     const deaf = scenario({
       name: 'deaf',

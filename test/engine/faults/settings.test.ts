@@ -87,7 +87,7 @@ describe('a randomised setting()', () => {
       }
   })
 
-  it('stays after shrinking only if the failure needs it', async () => {
+  it('remains in a shrunk plan only if the failure needs it', async () => {
     const of = batchers({ faults: nemesis(), checks: [keepsWork] })
     let seed = 0
     for (; ; seed++) {

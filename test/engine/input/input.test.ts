@@ -21,7 +21,7 @@ describe('findSimilarWord', () => {
     ['pa', undefined],
     ['elephant', undefined],
     ['', undefined],
-  ])('maps "%s" to %s', (word, near) => {
+  ])('for the input "%s" suggests %s', (word, near) => {
     expect(findSimilarWord(word, words)).toBe(near)
   })
 })

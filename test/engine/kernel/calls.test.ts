@@ -23,7 +23,7 @@ async function asked(server: Behaviour, request: unknown = { type: 'ask' }, time
 }
 
 describe('env.call', () => {
-  it('resolves to the return value of the remote serve method after a network round trip', async () => {
+  it('resolves to the return value of the remote serve() method after a network round trip', async () => {
     const lab = await asked((env) => ({
       serve: ({ type }: { type: string }, from) => `${type} of ${from} at ${env.id}`,
     }))
@@ -69,7 +69,7 @@ describe('env.call', () => {
     },
   )
 
-  it('waits for an async serve method', async () => {
+  it('waits for an async serve() method', async () => {
     const lab = await asked((env) => ({
       async serve() {
         await env.sleep(50)
@@ -143,7 +143,7 @@ describe('env.call', () => {
     ['a RangeError of an array', () => new Array<number>(-1), 'RangeError: Invalid array length'],
     ['a TypeError for a response that is not plain data', () => new Map(), 'TypeError: only plain data can'],
   ])(
-    'times out, and the server crashes with an uncaught error, if serve throws %s',
+    'times out, and the server crashes with an uncaught error, if serve() throws %s',
     async (_what, serve, error) => {
       const lab = await asked(() => ({ serve }))
       expect(String(lab.uncaught[0])).toContain(error)
@@ -152,7 +152,7 @@ describe('env.call', () => {
     },
   )
 
-  it('rejects with RemoteError if the target has no serve method', async () => {
+  it('rejects with RemoteError if the target has no serve() method', async () => {
     expect((await asked(() => ({}))).said).toEqual(['2 n1: RemoteError: n2 serves no requests'])
   })
 

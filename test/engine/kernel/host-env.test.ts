@@ -26,7 +26,7 @@ async function noted(
 const silent = () => ({})
 
 describe('a process that hosts programs (HostEnv)', () => {
-  it('has its atRest hook called after each event, once its promises have settled', async () => {
+  it('has its atRest() hook called after each event, once its promises have settled', async () => {
     const said = await noted({
       a: (env) => {
         env.hosts({ atRest: () => env.note('says', 'at rest') })
@@ -41,7 +41,7 @@ describe('a process that hosts programs (HostEnv)', () => {
     expect(said).toEqual(['0 a: "at rest"', '5 a: "awake"', '5 a: "at rest"'])
   })
 
-  it('can pass objects with extra members, which are not mistaken for hooks', async () => {
+  it('can register objects with extra properties, which are not mistaken for hooks', async () => {
     const own = { restore: () => 'restored', labelOfTimer: () => 'labelled', startProblem: 'a problem' }
     const said = await noted({
       a: (env) => {
@@ -53,7 +53,7 @@ describe('a process that hosts programs (HostEnv)', () => {
     expect(said).toEqual(['0 a: "hello"'])
   })
 
-  it('has its atEnd hook called at a crash and at the end of the run, where its effects are ignored', async () => {
+  it('has its atEnd() hook called at a crash and at the end of the run, where its effects are ignored', async () => {
     const over: string[] = []
     await noted(
       {
@@ -75,7 +75,7 @@ describe('a process that hosts programs (HostEnv)', () => {
     expect(over).toEqual(['a is over', 'a is over', 'b is over'])
   })
 
-  it('restarts after exit() with restartAfter, and whileDown answers messages in between', async () => {
+  it('restarts after exit() with restartAfter, and whileDown() responds to messages in between', async () => {
     const said = await noted({
       a: (env) => ({
         start() {
@@ -123,7 +123,7 @@ describe('a process that hosts programs (HostEnv)', () => {
     expect(said).toEqual(['2 a: [true,true,true]'])
   })
 
-  it('has its uncaught hook called for exceptions and rejections, and the rest of the event still runs', async () => {
+  it('has its uncaught() hook called for exceptions and rejections, and the rest of the event still runs', async () => {
     const said = await noted({
       a: (env) => ({
         async start() {

@@ -282,7 +282,7 @@ describe('a crash between two effects of one handler', () => {
 
   describe.each([0, 20])('with flushes of %d ms', (flush) => {
     it.each(cases)(
-      'keeps exactly the effects so far, in a handler that runs %s, with a crash after effect %d',
+      'keeps only the effects up to the crash (the handler runs %s, and crashes after effect %d)',
       async (how, k) => {
         const did: string[] = []
         const lab: Lab = new Lab(

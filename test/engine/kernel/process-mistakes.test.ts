@@ -93,7 +93,7 @@ describe('a client', () => {
       'returns a value at once',
       (env: ClientEnv) => ({ invoke: (input: unknown) => (env.send('n1', input), 'done'), receive() {} }),
     ],
-  ])('gets a hint to call env.ok, env.fail or env.info if its invoke %s', async (_what, process) => {
+  ])('gets a hint to call env.ok, env.fail or env.info if its invoke() %s', async (_what, process) => {
     expect((await withClient(process))[0]).toContain(
       `invoke of c1 (process-mistakes.test.ts:LINE) ${ignored}`,
     )
@@ -124,7 +124,7 @@ describe('a client', () => {
     )
   })
 
-  it('fails the run if it has no invoke method', async () => {
+  it('fails the run if it has no invoke() method', async () => {
     expect(await withClient(() => ({}))).toEqual([
       'no-uncaught-errors: c1 got an operation, but its process has no method invoke(input, id)',
     ])
@@ -191,7 +191,7 @@ describe('a deferred callback', () => {
     expect((await messagesOf(withHandlers(() => ({ start }))))[0]).toContain(`n1 threw ${error}`)
   })
 
-  it('that uses env makes run() reject with guard: false', async () => {
+  it('that uses env makes run() reject if the determinism guard is off', async () => {
     const unguarded = withHandlers(greeter(process.nextTick), { guard: false })
     await expect(unguarded).rejects.toThrow('acted outside of its handlers')
   })

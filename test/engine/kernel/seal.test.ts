@@ -11,7 +11,7 @@ class Vote {
   granted = true
 }
 
-describe('seal, which freezes and hashes messages', () => {
+describe('seal(), which freezes and hashes messages', () => {
   it('freezes to any depth', () => {
     const message = { type: 'a', list: [{ deep: { deeper: [1] } }] }
     seal(message)
@@ -56,7 +56,7 @@ describe('seal, which freezes and hashes messages', () => {
     expect(() => seal(message)).not.toThrow()
   })
 
-  it('gives equal values equal hashes, and the same again when they are frozen', () => {
+  it('gives equal values the same hash, even if they are already frozen', () => {
     fc.assert(
       fc.property(fc.jsonValue(), (value) => {
         const copy: unknown = JSON.parse(JSON.stringify(value))
@@ -173,7 +173,7 @@ describe('data that a process passes to env', () => {
   })
 })
 
-describe('seal on a long array that is sealed repeatedly', () => {
+describe('seal() on a long array that is sealed repeatedly', () => {
   const entries = (length: number): object[] =>
     Array.from({ length }, (_, i) => ({ term: i, at: i / 3, command: { key: `k${i}`, to: [null, true] } }))
 

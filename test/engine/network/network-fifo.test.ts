@@ -8,7 +8,7 @@ it.each<Fault>([
   { at: 150, until: 200, fault: 'clog' },
   { at: 50, until: 150, fault: 'latency', extra: constant(300) },
   { at: 50, until: 150, fault: 'bandwidth', bytesPerSecond: 100 },
-])('a FIFO link keeps the order if a clog overlaps %o', async (other) => {
+])('a FIFO link keeps the message order if a clog fault overlaps the fault %o', async (other) => {
   const faults: Fault[] = [{ at: 100, until: 255, fault: 'clog' }, other]
   const { arrivals } = await flow({
     network: { latency: constant(5), fifo: true },

@@ -21,7 +21,7 @@ function sending(maxMessageBytes: unknown, received: string[] = []) {
   })
 }
 
-describe('maxMessageBytes', () => {
+describe('the network option maxMessageBytes', () => {
   it('loses larger messages to other nodes, and gives the reason', async () => {
     const received: string[] = []
     const { trace } = await run(sending(10, received), { seed: 1, trace: true })

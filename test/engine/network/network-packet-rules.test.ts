@@ -46,7 +46,7 @@ describe('packet rules', () => {
     )
   })
 
-  it('hold until the rule ends, and then deliver', async () => {
+  it('can hold messages back until the rule ends', async () => {
     const arrivals = await under({ from: 'n1', to: 'n2', type: 'even', action: 'hold', end: 200 })
     expect(numbers(arrivals)).toEqual([...all.filter((n) => n % 2 === 1), ...all.filter((n) => n % 2 === 0)])
     expect(arrivals.filter(({ from, to, at }) => from === 'n1' && to === 'n2' && at === 205)).toHaveLength(6)

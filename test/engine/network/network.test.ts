@@ -224,7 +224,7 @@ describe('a clogged link', () => {
 })
 
 describe('link faults', () => {
-  it('loss drops the given fraction of messages, only on the selected links', async () => {
+  it('"loss" drops the given fraction of messages, only on the selected links', async () => {
     const { arrivals } = await flow({
       count: 4000,
       every: 1,
@@ -242,7 +242,7 @@ describe('link faults', () => {
       expect(numbers(arrivals, from, to)).toHaveLength(4000)
   })
 
-  it('duplicate copies the given fraction of messages, each copy with its own latency', async () => {
+  it('"duplicate" copies the given fraction of messages, each copy with its own latency', async () => {
     const network = { latency: uniform(1, 100) }
     const { arrivals } = await flow({
       network,
@@ -261,7 +261,7 @@ describe('link faults', () => {
       expect(ats.map((at) => Math.round((at - 1 - 10 * n) * 1000))).toContain(alone.get(n))
   })
 
-  it('reorder delays the given fraction of messages by up to the given time', async () => {
+  it('"reorder" delays the given fraction of messages by up to the given time', async () => {
     const { arrivals } = await flow({
       network: { latency: constant(5) },
       count: 2000,
@@ -274,7 +274,7 @@ describe('link faults', () => {
     expect(Math.abs(late.reduce((sum, x) => sum + x, 0) / late.length - 45_000)).toBeLessThan(5000)
   })
 
-  it('latency adds to the normal latency while it is active', async () => {
+  it('"latency" adds to the normal latency while it is active', async () => {
     const { arrivals } = await flow({
       network: { latency: constant(5) },
       faults: [{ at: 100, until: 200, fault: 'latency', extra: constant(20) }],
@@ -282,7 +282,7 @@ describe('link faults', () => {
     for (const [n, latency] of latencies(arrivals)) expect(latency).toBe(n >= 10 && n < 20 ? 25_000 : 5000)
   })
 
-  it('bandwidth queues messages according to their size', async () => {
+  it('"bandwidth" queues messages according to their size', async () => {
     // About a thousand bytes each, 100 ms on a line of 10,000 bytes a second, one every 50 ms.
     const fault: Fault = { at: 0, fault: 'bandwidth', bytesPerSecond: 10_000 }
     const { arrivals } = await flow({
@@ -300,7 +300,7 @@ describe('link faults', () => {
   })
 
   it.each([true, false])(
-    'corrupt alters messages, which are dropped only if checksums are on (checksums: %s)',
+    '"corrupt" alters messages, which are dropped only if checksums are on (checksums: %s)',
     async (checksums) => {
       const lab: Lab = new Lab(
         {

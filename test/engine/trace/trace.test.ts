@@ -57,7 +57,7 @@ describe('the digest of a run', () => {
     expect(seen.size).toBe(100_000)
   })
 
-  it('can be combined with others by digestOf, which depends on their order', () => {
+  it('can be combined with others by digestOf(), which depends on their order', () => {
     expect(digestOf([])).toMatch(/^[0-9a-f]{16}$/)
     const digests = [of([[1, 2, 3, 4, 5]]), of([[1, 2, 3, 4, 6]])]
     expect(digestOf(digests)).not.toBe(digestOf([...digests].reverse()))

@@ -151,7 +151,7 @@ describe.each(Object.entries(KINDS))('a node defined with %s', (kind, servers) =
     expect([verdict, notes.started[1].saved, notes.after]).toEqual(['pass', ['a'], undefined])
   })
 
-  test('receives the code of a remote error only if it is a cluster member', async () => {
+  test('receives the code of a remote error only if the node is a cluster member', async () => {
     expect((await command('call', 'ordinary')).notes.error[0].code).toBe(isEnv ? null : 'BUSY')
   })
 
@@ -160,7 +160,7 @@ describe.each(Object.entries(KINDS))('a node defined with %s', (kind, servers) =
     expect([verdict, notes.votes]).toEqual(isEnv ? ['fail', undefined] : ['pass', [new Set(['n1'])]])
   })
 
-  test('reports a field that a check misses as a violation for Env processes, and as an InputError for members', async () => {
+  test('that lacks a field needed by a check causes a violation (Env process) or an InputError (cluster member)', async () => {
     const outcome = await play([], { checks: [electionSafety] }).catch((error) => error)
     expect(outcome).toMatchObject(
       isEnv

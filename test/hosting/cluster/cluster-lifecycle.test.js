@@ -105,7 +105,7 @@ describe('cluster membership changes', () => {
     [true, ['pass']],
     [false, ['fail', 'pass']],
   ])(
-    'checks and clients follow the current members: with handover of data %s, the verdicts are %j',
+    'checks and clients follow membership changes (data is handed over: %s, verdicts: %j)',
     async (handsOver, verdicts) => {
       const faults = [
         nemesis({ only: ['crash', 'partition'], most: 3 }),
@@ -267,7 +267,7 @@ describe('a restarted cluster member', () => {
     ['exits', () => process.exit(1), /n2 still exits during each start/],
     ['breaks its view', () => ({}), /the view of n2 threw/],
     ['is slow', () => new Promise((resolve) => setTimeout(resolve, 5000, { log: [] })), /^$/],
-  ])('makes the run undecided only if it never recovers: it %s', async (_, restart, reason) => {
+  ])('makes the run undecided only if it never recovers (on restart it %s)', async (_, restart, reason) => {
     const start = ({ store }) =>
       store.get('started') ? restart() : (store.set('started', true), { log: [] })
     const { undecided, violations } = await play(

@@ -42,7 +42,7 @@ describe('loadModule', () => {
     expect(await notesOf(servers)).toEqual(['a', 'b'])
   })
 
-  it("restores objects in messages and stores as instances of the receiving member's classes", async () => {
+  it("deserializes sent and stored objects as instances of the receiving member's classes", async () => {
     const servers = withCounter(({ instances, ID }, { id, send, onMessage, store, note }) => {
       const report = (got: ofTest.Exported[]) =>
         note(

@@ -9,7 +9,7 @@ async function listCodes(scenario) {
   return warnings.map((text) => /\[([a-z-]+)\]$/.exec(text)[1])
 }
 
-describe('memberClient', () => {
+describe('a client created by memberClient()', () => {
   const servers = cluster(({ id }) => ({
     role: id === 'n2' ? 'leader' : 'follower',
     get: () => ({ success: id === 'n2' }),
@@ -45,7 +45,7 @@ describe('memberClient', () => {
 describe.each([
   ['versions', ['old', 'new'], 'deploy', deployment('members')],
   ['initial', 2, 'join', scaling('members', { between: [1, 3], every: [500, 2000] })],
-])('the cluster option %s', (option, value, command, faults) => {
+])('the cluster option "%s"', (option, value, command, faults) => {
   const servers = cluster(() => ({}), { [option]: value })
 
   it('causes a warning if no deployment or scaling command uses it', async () => {

@@ -218,7 +218,7 @@ describe('memberClient', () => {
   })
 })
 
-describe('a TCP write that the network splits into chunks', () => {
+describe('the splitting of TCP writes into chunks', () => {
   const pair = (read: string, network = {}) =>
     of(
       cluster(

@@ -66,7 +66,7 @@ describe('the transport of a cluster member', () => {
     expect(notes).toEqual(['n1 1', 'RemoteError: too small', true])
   })
 
-  it('lets clients follow the leader hint of a Refusal', async () => {
+  it('lets clients follow the leader hint in a Refusal error', async () => {
     const servers = cluster(({ id, onCall }) =>
       onCall(() => {
         if (id !== 'n3') throw new Refusal('not the leader', { leader: 'n3' })

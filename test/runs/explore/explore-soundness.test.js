@@ -109,7 +109,7 @@ it.each([
   expect(() => worldModel(options)).toThrow(message)
 })
 
-it('explore rejects a property that reads a process field from the node instead of node.process', () => {
+it('explore() rejects a property that reads a process field from the node instead of node.process', () => {
   const properties = [{ name: 'none', holds: ({ nodes }) => !nodes[0].leads }]
   const world = worldModel({
     name: 'idle',

@@ -17,7 +17,7 @@ const counting: Model<number, 'up'> = {
   describeState: (n) => [String(n)],
 }
 
-describe('explore', () => {
+describe('the model checker explore()', () => {
   it.each(orders)('counts the same states as a naive search, %s-first', (order) => {
     for (const seed of seeds) {
       for (const keys of ['number', 'text'] as const) {

@@ -26,7 +26,7 @@ const once: Partial<ScenarioOptions> = {
 }
 
 describe('a client under faults', () => {
-  it('leaves an operation of unknown outcome when it crashes, and continues as another process', async () => {
+  it('records an unknown outcome when it crashes, and continues under a new process name', async () => {
     const { history, verdict } = await run(small({ ...once, faults: [at(110).crash('c1').until(300)] }), {
       seed: 1,
     })

@@ -45,8 +45,8 @@ function collecting() {
   return { seen, check }
 }
 
-describe('a check with sent and received hooks', () => {
-  it('sees each one when it is sent and when it arrives, and requests with their replies', async () => {
+describe('a check with sent() and received() hooks', () => {
+  it('sees each message, request and reply when it is sent and when it arrives', async () => {
     const { seen, check } = collecting()
     await run(watching(check), { seed: 1 })
     const [there, back] = [
@@ -66,7 +66,7 @@ describe('a check with sent and received hooks', () => {
     ])
   })
 
-  it('sees a lost message only in its sent hook', async () => {
+  it('sees a lost message only in its sent() hook', async () => {
     const { seen, check } = collecting()
     const faults = [at(0).partition(['buyer'], ['shop']).lasting(100)]
     await run(watching(check, { faults }), { seed: 1 })
@@ -88,7 +88,7 @@ describe('a check with sent and received hooks', () => {
     ])
   })
 
-  it('can be a sometimes() state', async () => {
+  it('can serve as a sometimes() coverage goal', async () => {
     const states = [
       sometimes('answered', () => ({ received: ({ kind }) => kind === 'reply' })),
       sometimes('refused', () => ({ sent: ({ error }) => error !== undefined })),

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { run, scenario, sometimes, type Check, type Env, type Process, type Sometimes } from 'seedbed'
 
-describe('the noted hooks of checks', () => {
+describe('the noted() hooks of checks, which observe env.note() events', () => {
   /** Notes each tick, and whether its number is odd or even. */
   class Noter implements Process {
     private ticks = 0

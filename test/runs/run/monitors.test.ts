@@ -117,7 +117,7 @@ describe('an invariant', () => {
 })
 
 describe('a check', () => {
-  it('can fail on a note that a process emits, and the violation names the node', async () => {
+  it('can fail on an event emitted with env.note(), and the violation names the node', async () => {
     const noted: Check = {
       name: 'no-second-tick',
       monitor: () => ({
@@ -141,7 +141,7 @@ describe('a check', () => {
       'fail',
     ],
   ] as const)(
-    'with an end hook contributes to the verdict: the results %j give %s',
+    'with an end() hook contributes to the verdict: the results %j give %s',
     async (ends, verdict) => {
       const checks = ends.map((result, i): Check => ({
         name: `end-${i}`,
@@ -200,7 +200,7 @@ describe('a check that throws', () => {
     ['noted', { noted: boom }, 10],
     ['changed', { changed: boom }, 0],
     ['changed, at a crash', { changed: ({ up }: NodeView) => (up ? undefined : boom()) }, 15],
-  ])('in the hook %s is reported under its own name, and stops no process', async (_where, parts, time) => {
+  ])('in a hook (%s) is reported under its own name, and stops no process', async (_where, parts, time) => {
     const crash = at(15).fault('crash', { node: 'n1' })
     const { verdict, violations, trace } = await run(ticking([broken(parts)], [], [crash]), {
       seed: 1,
@@ -214,7 +214,7 @@ describe('a check that throws', () => {
   it.each([
     ['end', { end: boom }, 150],
     ['waits', { waits: boom }, 100],
-  ])('in the hook %s causes a violation without a node', async (_where, parts, time) => {
+  ])('in its %s() hook causes a violation that names no node', async (_where, parts, time) => {
     const { violations } = await run(ticking([{ ...broken(parts), fairPhase: 50 }]), { seed: 1 })
     expect(violations).toMatchObject([{ check: 'broken', message, at: time }])
     expect(violations[0].node).toBeUndefined()
@@ -226,7 +226,7 @@ describe('a check that throws', () => {
   })
 
   it.each([{ noted: boom }, { changed: boom }, { end: boom }])(
-    'is also reported if it is a sometimes() state with the hooks %o',
+    'is also reported if it is a sometimes() coverage goal with the hooks %o',
     async (parts) => {
       const { violations } = await run(ticking([], [sometimes('broken', () => parts)]), { seed: 1 })
       expect(violations).toMatchObject([{ check: 'broken', message }])
@@ -335,7 +335,7 @@ describe('an uncaught error', () => {
   })
 })
 
-describe('a sometimes() state', () => {
+describe('a sometimes() coverage goal', () => {
   const states = [
     sometimes('three ticks', () => ({ changed: ({ process }) => (process as Ticker | null)?.ticks === 3 })),
     sometimes('a note', () => ({ noted: (_node, kind) => kind === 'ticked' })),

@@ -50,7 +50,7 @@ describe('liveness deadlines', () => {
     ['a delay of an hour', 1000, [delayBy(3_600_000)]],
     ['a delay beyond limits.virtualMs', 1000, [delayBy(27_000)], { limits: { virtualMs: 5000 } }],
     ['a delay beyond limits.events', 1000, [delayBy(27_000)], { limits: { events: 50 } }],
-  ])('with %s start counting at %d ms', async (_, from, faults, parts) => {
+  ])('in a run with %s are measured from %d ms', async (_, from, faults, parts) => {
     expect(await play(faults, idle, parts)).toMatchObject({ verdict: 'pass', virtualMs: from + within })
   })
 
@@ -66,7 +66,7 @@ describe('liveness deadlines', () => {
     expect(violations[0].message).toContain('The last effect of a fault ended at 27015 ms')
   })
 
-  it('that a delayed message extends do not add client requests, which could hide an unflushed batch', async () => {
+  it('are extended for a delayed message without extra client requests, which could hide an unflushed batch', async () => {
     const batcher = (env: Env) => ({
       ...greeter(env),
       requests: 0,
@@ -121,7 +121,7 @@ describe('client backoff in the recovery phase', () => {
     expect(history.length).toBeLessThan(400)
   })
 
-  it('still sends enough requests to close a circuit breaker that needs 300', async () => {
+  it('still sends enough requests to close a circuit breaker that needs 300 of them', async () => {
     expect((await play((_, requests) => requests > 300)).verdict).toBe('pass')
   })
 

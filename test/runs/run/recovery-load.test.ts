@@ -77,7 +77,7 @@ describe('the recovers check under load', () => {
     expect((await replay(failure!, deadWrites)).result.violations[0].check).toBe('recovers')
   })
 
-  it('is not applied by the older strategy portfolio-4', async () => {
+  it('is not applied by the older search strategy "portfolio-4"', async () => {
     expect((await judgeCampaign(deadWrites, { from: 20, seeds: 10, strategy: 'portfolio-4' })).verdict).toBe(
       'pass',
     )
@@ -170,7 +170,7 @@ describe('a liveness check that needs client traffic', () => {
   }
 
   it.each(Object.entries(kinds))(
-    'passes with extra requests and a warning, unless its load option decides: %s',
+    'passes with extra requests and a warning, unless the option `load` is set: %s()',
     async (_, make) => {
       const resultOf = (calls: number, more = {}) => run(breaker(make(more), calls), { seed: 1 })
       expect(await resultOf(5)).toMatchObject({

@@ -111,7 +111,7 @@ describe('retrying a failed liveness check with extra requests', () => {
     )
 
   it.each([3, 4, 7])(
-    'still fails a batch of %i that has no flush timer, unless the check sets load: true',
+    'still fails a server that flushes only full batches of %i, unless the check sets load: true',
     async (size) => {
       const { violations } = await run(shopWith(counter, [ships(size)]), { seed: 1 })
       expect(violations[0].message).toContain('More requests help only until they stop')
@@ -131,7 +131,7 @@ describe('retrying a failed liveness check with extra requests', () => {
   })
 })
 
-describe('probing checks with altered process data', () => {
+describe('testing whether a check can fail by altering process data', () => {
   function distance(from, to) {
     let steps = 0
     for (let slot = from; slot !== to; slot = (slot + 1) % 12) steps++

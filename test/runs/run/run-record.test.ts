@@ -15,7 +15,7 @@ const systemOf = (start: (env: Env) => void, parts = {}) =>
     ...parts,
   })
 
-it('RunRecord keeps the lowest seed for each kind of failure, and no exempt runs', async () => {
+it('RunRecord keeps the lowest seed for each kind of failure, and omits runs that are exempt from the verdict', async () => {
   const failing = systemOf(() => {}, { checks: [ensure('never', () => false)] })
   const [one, other] = [new RunRecord(), new RunRecord()]
   for (const seed of [5, 3, 4]) await run(withRecord(failing, one), { seed })
@@ -23,7 +23,7 @@ it('RunRecord keeps the lowest seed for each kind of failure, and no exempt runs
   expect([one.take().map(({ seed }) => seed), other.take()]).toEqual([[3], []])
 })
 
-it('PlanRuns still reports a failed run if another failure of the same plan is exempt', () => {
+it('PlanRuns still reports a failed run if another failure of the same plan is exempt from the verdict', () => {
   const outcomeOf = (verdict: string, ...checks: string[]): any => ({
     ...{ verdict, digest: 'same', undecided: [] },
     violations: checks.map((check) => ({ check, message: '' })),
@@ -52,7 +52,7 @@ it('code that reads stack traces passes, although some seeds first run without t
   expect((await campaign(reads, { from: 200, seeds: 10 })).failures).toEqual([])
 })
 
-it('an error that needs the extra recovery load fails every campaign, even with a cached fault-free baseline', async () => {
+it('an error that occurs only under the extra load of the recovery phase fails every campaign, even with a cached fault-free baseline', async () => {
   function api(env: Env) {
     let free = 40
     return {

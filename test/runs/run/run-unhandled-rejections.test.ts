@@ -42,7 +42,7 @@ describe.each([true, false])('an unhandled rejection in a run with guard: %s', (
         await reply.catch(() => undefined)
       },
     ],
-  ])('from %s is an uncaught error of its node', async (_, start) => {
+  ])('is an uncaught error of its node if it comes from %s', async (_, start) => {
     const { violations } = await run(withStart(start), { seed: 1, guard })
     expect(violations).toMatchObject([
       { check: 'no-uncaught-errors', node: 'n1', message: expect.stringContaining('broken') },

@@ -23,7 +23,7 @@ describe('a seed that a campaign runs without stack traces', () => {
     expect(Error.stackTraceLimit).toBe(stackTraceLimit)
   })
 
-  it('does not count thrown errors, unlike the first hundred seeds and every seventh', async () => {
+  it('does not count thrown errors, unlike the first hundred seeds and every seventh seed', async () => {
     const runSeed = seedRunner(refusing)
     const counts = []
     for (const seed of [99, 101, 105]) counts.push((await runSeed(seed)).thrown?.[0].times)

@@ -25,7 +25,7 @@ describe('the text that identifies a violation across releases', () => {
     expect(unused).toEqual([])
   })
 
-  it('has the summary of a counterexample in place of its description, also in a quotation', () => {
+  it("uses a counterexample's summary instead of its description, even in a quoted violation", () => {
     const details = { description: 'c1 read "$&"', summary: 'no order for "$&"' }
     const violation = {
       message: 'c1 read "$&", so the history of key "k" is not linearizable\nhint',

@@ -49,7 +49,7 @@ async function started(of: ReturnType<typeof ticking>, parameters = {}): Promise
     .map(({ payload }) => (payload as { data: unknown }).data)
 }
 
-describe('with() of an adaptable process factory, in a scenario variant', () => {
+describe('calling .with() on an adaptable() process factory in a derived scenario', () => {
   const plain = ticking((every) => ticker({ every, name: 'own' }))
 
   it('replaces the class, and keeps the options derived from scenario parameters', async () => {

@@ -100,7 +100,7 @@ describe('clients created by callers()', () => {
             earlier.findLast(({ input, outcome }) => input.f === 'get' && outcome === 'ok')?.output ?? null,
         }
 
-  it('build a request from earlier responses with prepare, and record the prepared request in the history', async () => {
+  it('build a request from earlier responses with prepare(), and record the prepared request in the history', async () => {
     const { verdict, history } = await run(storeWith(withLastRead), { seed: 1 })
     expect(verdict).toBe('pass')
     expect(
@@ -109,7 +109,7 @@ describe('clients created by callers()', () => {
     expect((await run(storeWith(withLastRead, false), { seed: 1 })).violations[0].check).toBe('linearizable')
   })
 
-  it('report a prepare option that is invalid or returns invalid data', async () => {
+  it('report a prepare() callback that is invalid or returns invalid data', async () => {
     const messageOf = async (prepare) => (await run(storeWith(prepare), { seed: 1 })).violations[0].message
     expect(await messageOf(() => undefined)).toContain('prepare has returned undefined')
     expect(await messageOf(() => new Map())).toContain('an instance of Map')

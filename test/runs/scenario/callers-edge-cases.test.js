@@ -28,7 +28,7 @@ describe('clients created by callers()', () => {
     )
   })
 
-  it('pass the last 100 operations to prepare', async () => {
+  it('pass the last 100 operations to prepare()', async () => {
     const client = clientOf(
       { prepare: (input, earlier) => input && earlier.map(({ output }) => output) },
       async (_, input) => input,

@@ -1,7 +1,7 @@
 import { at, callers, kvWorkload, run, scenario } from 'seedbed'
 import { describe, expect, it } from 'vitest'
 
-describe('callers with several servers', () => {
+describe('clients created by callers() with several servers', () => {
   const answersOf = async (options: object, down: string[]) => {
     const subject = scenario({
       name: 'several',
@@ -29,7 +29,7 @@ describe('callers with several servers', () => {
     expect(await answersOf({ retries: 1 }, ['n1', 'n2'])).toEqual(['info n3', 'n3 n3', 'n3 n3'])
   })
 
-  it('take a workload in place of a request, but not both', () => {
+  it('accept a workload instead of request options, but not both', () => {
     const workload = kvWorkload()
     expect(callers(['n1'], { workload }).workload).toBe(workload)
     expect(() => callers(['n1'], { workload, requests: 3 } as any)).toThrow('cannot be used with workload')

@@ -70,7 +70,7 @@ async function violated(of: Scenario): Promise<string[]> {
 
 const skipped = (of: Scenario): string[] => (of.options({}).skippedRules ?? []).map(({ name }) => name)
 
-describe('a conformance rule (a check specific to the built-in implementation)', () => {
+describe('a check specific to the built-in server (a conformance rule)', () => {
   it.each<[string, Scenario]>([
     ['a subclass', variant(ours, { server: twice })],
     ['a class of the user', variant(ours, { server: CountsTwice })],
@@ -99,7 +99,7 @@ describe('a conformance rule (a check specific to the built-in implementation)',
   })
 
   it.each<Replacement>([{}, { faults: [] }, { checks: counterInvariants }])(
-    'still applies in a variant that keeps the built-in server (case %#)',
+    'still applies in a derived scenario that keeps the built-in server (case %#)',
     (replacement) => {
       const { checks } = variant(ours, replacement).options({})
       expect(checks.map(({ name }) => name)).toEqual(['never-negative', 'steps-of-one'])
@@ -135,7 +135,7 @@ describe('a conformance rule (a check specific to the built-in implementation)',
   })
 })
 
-it('a check that is not marked as a conformance rule also applies to custom servers', async () => {
+it('a check that is not marked as specific to the built-in server also applies to custom servers', async () => {
   expect(await violated(variant(ours, { server: CountsDown }))).toEqual(['never-negative'])
 })
 
@@ -143,11 +143,11 @@ it.each([
   [['steps-of-on'], 'did you mean "steps-of-one"?'],
   [['never-negative'], 'variant.conformance: "never-negative" is a guarantee'],
   ['yes', 'variant.conformance must be true, false or an array of conformance rule names, but got "yes"'],
-])('the option conformance rejects %j', (given, message) => {
+])('the option `conformance` rejects %j', (given, message) => {
   expect(() => variant(ours, { conformance: given as never }).options({})).toThrow(message)
 })
 
-it('a custom server must reach only the sometimes() states that are marked as guarantees', async () => {
+it('a custom server must reach only the sometimes() goals that are wrapped in guarantee()', async () => {
   const never = (name: string) => sometimes(name, () => ({ sent: () => true }))
   const states = [never('of our mechanism'), guarantee(never('of every server'))]
   const of = ownScenario({ ...mine, checks: [], sometimes: states })

@@ -46,7 +46,7 @@ describe('the default checks of a scenario', () => {
     expect([verdict, reached]).toEqual(['pass', []])
   })
 
-  it('omit recovers if the scenario has its own liveness check', () => {
+  it('omit recovers() if the scenario has its own liveness check', () => {
     const own = scenario({ ...bare, checks: smallOptions.checks })
     expect(own.options({}).checks.filter(({ fairPhase }) => fairPhase !== undefined)).toHaveLength(1)
   })
@@ -64,7 +64,7 @@ describe('the recovery phase', () => {
     monitor: () => monitor,
   })
 
-  it('has the length that a check without `waits` requests', async () => {
+  it('lasts as long as a check requests if that check has no waits() hook', async () => {
     expect(await lengthWith(own(60_000))).toBe(60_000)
     expect(await lengthWith(own(6000), recovers({ within: 60_000 }))).toBe(6000)
   })

@@ -140,7 +140,7 @@ describe('a run', () => {
     }
   })
 
-  it('gives a client whose operation has an unknown outcome a new name', async () => {
+  it('renames a client in the history after an operation with an unknown outcome', async () => {
     const cutOff = {
       faults: [{ at: 0, fault: 'loss' as const, rate: 1 }],
       operations: [0, 1, 2].map((n) => ({ id: n + 1, client: 'c1', at: 10, input: n })),

@@ -46,7 +46,7 @@ describe('servers defined with services()', () => {
     ).rejects.toThrow('services.with() changes servers made by services()')
   })
 
-  it('keep the options of their adaptable factory when their class is replaced', async () => {
+  it('keep the options of their adaptable() factory when their class is replaced', async () => {
     class Till {
       constructor(
         readonly env: Env,

@@ -36,9 +36,9 @@ function outline(given) {
   }
 }
 
-describe.each([true, false])('with defaultChecks: %s', (defaultChecks) => {
+describe.each([true, false])('a scenario derived with variant() (defaultChecks: %s)', (defaultChecks) => {
   it.each(Object.entries(choices))(
-    'a variant that overrides %s equals a scenario defined with that value',
+    'that overrides `%s` equals a scenario defined with that value',
     (field, values) => {
       const withValue = (value) =>
         scenario({ ...parts, defaultChecks, checks: [], faults: [], [field]: value })

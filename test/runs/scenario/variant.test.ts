@@ -14,7 +14,7 @@ const idle = scenario({
   build: ({ servers }) => ({ servers: { count: servers, process: class {} }, duration: 10, checks: [] }),
 })
 
-describe('variant', () => {
+describe('variant(), which derives one scenario from another', () => {
   it('overrides checks and parameters without changing the original scenario', async () => {
     const larger = variant(idle, { name: 'larger', parameters: { servers: 4 }, checks: [seen('seen')] })
     expect(larger.parameters).toEqual({ servers: 4 })

@@ -16,8 +16,8 @@ const ours = scenario({
   }),
 })
 
-describe('a sometimes() state that depends on the notes of the original server', () => {
-  it('is reported but not required in a variant with a different server', async () => {
+describe('a sometimes() coverage goal that depends on env.note() calls of the original server', () => {
+  it('is reported but not required in a derived scenario with a different server', async () => {
     const result = await campaign(variant(ours, { server: silent }), { seeds: 100 })
     expect(neverReached(result)).toEqual(['noted', 'sent'])
     expect(unreached(result)).toEqual(['sent'])
@@ -26,7 +26,7 @@ describe('a sometimes() state that depends on the notes of the original server',
   it.each([
     ['keeps the servers', { name: 'same' }],
     ['names the state', { server: silent, sometimes: [noted, sent] }],
-  ])('is required if a variant %s', async (_what, replacement) => {
+  ])('is required if a derived scenario %s', async (_what, replacement) => {
     expect(unreached(await campaign(variant(ours, replacement), { seeds: 100 }))).toEqual(['noted', 'sent'])
   })
 })

@@ -49,7 +49,7 @@ it('reachesAll passes without a warning, but not with a function that is always 
   expect((await judge(replicas([reachesAll(() => true)])))[0]).toBe('undecided')
 })
 
-it('rejected requests get warnings in a workload, but not in the script of a story', async () => {
+it('rejected requests get warnings in a workload, but not in a scripted test', async () => {
   const rejecting = story(replicas([]), async (sim) => {
     await sim.ask('c1', { f: 'add', id: 'a' })
     for (let i = 0; i < 9; i++) {

@@ -48,7 +48,7 @@ describe('a campaign', () => {
     }
   })
 
-  it('stops at the lowest failing seed with bail, at any concurrency', async () => {
+  it('stops at the lowest failing seed with the option `bail`, at any concurrency', async () => {
     const { failures } = await of({ mutant: forgetful })
     const alone = await of({ mutant: forgetful, bail: true })
     expect(alone.failures).toEqual(failures.slice(0, 1))

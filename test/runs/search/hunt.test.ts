@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { hunt } from 'seedbed/search'
 import { adding, forgetful } from './broken.js'
 
-describe('hunt', () => {
+describe('hunt(), which searches for a seed that exposes a mutant', () => {
   it('runs seeds of a mutant until the expected check catches it', async () => {
     const { caught, runs } = await hunt(adding, forgetful, { runs: 200 })
     expect(caught).toMatchObject({

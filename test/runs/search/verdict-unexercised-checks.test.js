@@ -23,7 +23,7 @@ describe('a check that had nothing to check', () => {
     expect((await judgeCampaign(election(0.5), { seeds: 10, bail: true })).verdict).toBe('pass')
   })
 
-  it('in any run makes the campaign undecided', async () => {
+  it('makes the campaign undecided if no run exercises it', async () => {
     expect(await judgeCampaign(election(0), { seeds: 10 })).toMatchObject({
       verdict: 'undecided',
       result: { passed: 0, undecided: 10 },

@@ -34,7 +34,7 @@ it('a campaign in which every seed fails traces and explains only one run', asyn
 })
 
 it.each([8, 12, 20, 60])(
-  'a campaign still explains its failure if the abort signal is set at poll %i',
+  'a campaign still explains its failure if the abort signal is set on read number %i',
   async (last) => {
     let looks = 0
     const signal = {

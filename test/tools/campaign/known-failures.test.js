@@ -62,7 +62,7 @@ async function accept(tested, options) {
 
 beforeAll(() => accept(lock()))
 
-test('an accepted failure is recorded with its frequency, and is counted without failing the test on other seeds', async () => {
+test('a failure accepted as known is recorded with its frequency, and is counted without failing the test on other seeds', async () => {
   expect(readFileSync(accepted, 'utf8')).toMatch(
     /^one-leader: any violation {2}# \d+ of 80 runs, only with faults$/m,
   )
@@ -73,20 +73,20 @@ test('an accepted failure is recorded with its frequency, and is counted without
   )
 })
 
-test('the test summary says when an accepted failure no longer occurs', async () => {
+test('the test summary says when a known failure no longer occurs', async () => {
   const log = vi.spyOn(console, 'log')
   await check(lock({ leads: () => false }))
   expect(log.mock.calls.join()).toContain('did not occur in 80 runs')
 })
 
-test('a campaign stopped by a new failure does not claim that the accepted one has disappeared', async () => {
+test('a campaign stopped by a new failure does not claim that the known one has disappeared', async () => {
   const log = vi.spyOn(console, 'log')
   const tested = lock({ leads: () => assert.fail('a new bug') })
   await expect(check(tested)).rejects.toThrow('a new bug')
   expect(log.mock.calls.join()).not.toContain('did not occur')
 })
 
-test('a new bug that occurs only after an accepted failure is found, and replays without the accepted-causes file', async () => {
+test('a new bug hidden behind a known failure is found, and replays without the known-failures file', async () => {
   const tested = lock({ later: (server) => server.balance-- })
   const { verdict, findings } = await judgeCampaign(tested, { seeds: 80, accepted })
   expect([verdict, findings[0].failure.plan.ignoredChecks]).toEqual(['fail', ['one-leader']])
@@ -99,7 +99,7 @@ test('a new bug that occurs only after an accepted failure is found, and replays
 test.each([
   ['has become more frequent', (_id, hasRestarted) => hasRestarted],
   ['now occurs without faults', (id) => id === 'n3'],
-])('an accepted failure fails the test if it %s', async (text, leads) => {
+])('a known failure fails the test if it %s', async (text, leads) => {
   await expect(check(lock({ leads }))).rejects.toThrow(text)
 })
 
@@ -107,7 +107,7 @@ test.each([
   ['1.3.0 is compared without the seeds of the newer blackouts strategy', '', 5, 'pass'],
   ['1.3.0 still fails the test if the older strategies exceed it', '', 1, 'fail'],
   ['this version is compared with all seeds, including the blackouts strategy', '[scenario]\n', 5, 'fail'],
-])('the accepted failure rate recorded by %s', async (_, heading, count, verdict) => {
+])('the rate of a known failure recorded by %s', async (_, heading, count, verdict) => {
   const file = join(folder, 'rate.txt')
   writeFileSync(file, `${heading}no-joint-restart: any violation  # 1 of 5000 runs, only with faults\n`)
   const process = (env) => ({
@@ -132,7 +132,7 @@ test.each([
   expect((await judgeCampaign(tested, { from: 20, seeds: 60, accepted: file })).verdict).toBe(verdict)
 })
 
-test('accepting one uncaught error does not suppress a different one', async () => {
+test('marking one uncaught error as known does not suppress a different one', async () => {
   const options = { accepted: join(folder, 'errors.txt') }
   await accept(lock({ later: (server) => server.log.push(1) }), options)
   await check(lock({ later: (server) => server.log.push(2) }), options)
@@ -146,7 +146,7 @@ let files = 0
 const separate = () => ({ file: join(folder, `${files++}.test.js`), seeds: 12, shrink: 0, report: false })
 const withRivals = (later) => lock({ leads: (id) => id === 'n2', later })
 
-test('a violation of determinism cannot be accepted', async () => {
+test('a violation of determinism cannot be marked as known', async () => {
   await expect(
     accept(
       withRivals(() => Math.random()),
@@ -155,13 +155,13 @@ test('a violation of determinism cannot be accepted', async () => {
   ).rejects.toThrow('violates determinism')
 })
 
-test('an accepted violation does not suppress another violation at the same event', async () => {
+test('a known violation does not suppress another violation at the same event', async () => {
   const checks = ['first', 'second'].map((name) => ensure(name, () => false))
   const options = { ...separate(), accepted: ['first: any violation'] }
   await expect(check(variant(lock(), { checks }), options)).rejects.toThrow('violates second')
 })
 
-test('an accepted error hides a later error in the same run only in the old file format without headings', async () => {
+test('a known error hides a later error in the same run only in the old file format without headings', async () => {
   const options = { ...separate(), accepted: join(folder, 'later.txt') }
   const failing = (...messages) => {
     const process = (env) => ({
@@ -181,7 +181,7 @@ test('an accepted error hides a later error in the same run only in the old file
   await check(failing('known', 'later'), options)
 })
 
-test('an accepted assertion failure still matches on another line, but does not suppress a different assertion', async () => {
+test('a known assertion failure still matches on another line, but does not suppress a different assertion', async () => {
   const options = separate()
   await accept(
     withRivals(({ balance }) => assert.strictEqual(balance, 1)),
@@ -195,7 +195,7 @@ test('an accepted assertion failure still matches on another line, but does not 
   await expect(check(other, options)).rejects.toThrow('now comes from another assertion')
 })
 
-test('an accepted assertion failure in a test script does not suppress an identical assertion on a second line', async () => {
+test('a known assertion failure in a test script does not suppress an identical assertion on a second line', async () => {
   const options = separate()
   const tell = (hasSecond) =>
     story(lock(), async (sim) => {
@@ -218,7 +218,7 @@ test.each([
   expect(idOf(one) === idOf(other)).toBe(isSame)
 })
 
-test('an accepted failure id from 1.3.0 that contains a path still matches', async () => {
+test('a known failure id from 1.3.0 that contains a path still matches', async () => {
   const tested = withRivals(() => assert.fail(new Error("cannot open '/data/log'")))
   const ids = [
     'one-leader: any violation',
@@ -227,7 +227,7 @@ test('an accepted failure id from 1.3.0 that contains a path still matches', asy
   await check(tested, { ...separate(), accepted: ids })
 })
 
-test('an accepted failure applies only to the test and parameters that it was accepted for', async () => {
+test('a known failure applies only to the test and parameters that it was recorded for', async () => {
   const options = separate()
   const { servers, checks, duration } = withRivals().options({})
   const tested = scenario({
@@ -250,7 +250,7 @@ test('SEEDBED_ACCEPT suppresses a stored regression only if it fails at the time
   await expect(check(withRivals(), options)).rejects.toThrow('it was found before')
 })
 
-test('a stored regression re-enables a check whose failure is no longer accepted', async () => {
+test('a stored regression re-enables a check whose failure is no longer marked as known', async () => {
   const options = { ...separate(), store: true }
   const tested = withRivals((server) => server.balance--)
   await expect(check(tested, { ...options, accepted: ['one-leader: any violation'] })).rejects.toThrow(
@@ -267,7 +267,7 @@ test('the stored regression of a renamed test fails that test even if it now vio
   await expect(check(changed, named('new'))).rejects.toThrow(/violates other.*found before by "old"/s)
 })
 
-test('an interrupted test records no accepted failures', async () => {
+test('an interrupted test records no known failures', async () => {
   const options = { ...separate(), accepted: join(folder, 'interrupted.txt') }
   const signal = { aborted: false }
   const listener = { onRun: ({ seed }) => (signal.aborted = seed >= 3) }
@@ -278,7 +278,7 @@ test('an interrupted test records no accepted failures', async () => {
   expect([verdict, existsSync(options.accepted)]).toEqual(['fail', false])
 })
 
-test('accepted causes are kept per test, and are shared between each test and the command line', () => {
+test('known failures are kept per test, and are shared between each test and the command line', () => {
   const file = join(folder, 'owners.txt')
   const [a, b, command] = ['a "x"]', 'b', undefined].map((test) => ({ test, configuration: ', size=2' }))
   for (const [id, owner] of [
@@ -294,7 +294,7 @@ test('accepted causes are kept per test, and are shared between each test and th
   expect(ids).toEqual(['a: 1,a: 2,all: 1', 'b: 1,all: 1', 'a: 1,a: 2,b: 1,all: 1', ''])
 })
 
-test('accepting a failure again updates its counts, and keeps comments and entries from earlier versions', () => {
+test('marking a failure as known again updates its counts, and keeps comments and entries from earlier versions', () => {
   const file = join(folder, 'old.txt')
   writeFileSync(file, '# why\r\na: old\r\nb: new  # 1 of 9 runs, only with faults\r\n')
   const frequency = { count: 2, runs: 10, occursWithoutFaults: true }

@@ -82,7 +82,7 @@ async function search(tested: Scenario<any>, options: NearbyOptions, parameters 
 }
 
 it.each(['fresh seeds', 'further faults'] as const)(
-  'an undecided run ends the verification of a fix with %s',
+  'verifying a fix with %s stops at an undecided run',
   async (only) => {
     const { failed } = await search(systemOf([FIXED, undecidedIf(({ starts }) => starts > 1)]), { only })
     expect(failed?.undecided).toEqual([expect.stringContaining('cannot tell')])
@@ -134,7 +134,7 @@ it('a stored plan is undecided if it fails once and passes when repeated', async
   expect(failed?.undecided).toEqual([expect.stringContaining('did not recur')])
 })
 
-it('a scripted test with furtherFaults finds a new violation behind an accepted one', async () => {
+it('a scripted test with furtherFaults finds a new violation behind a known one', async () => {
   const judge = (...checks: Check[]) => {
     const told = story(
       systemOf([NEVER_RESTARTS, ...checks]),
@@ -148,7 +148,7 @@ it('a scripted test with furtherFaults finds a new violation behind an accepted 
   expect(reasons[0].message).toContain('violates behind')
 })
 
-it('a new violation is reported if it occurs while an accepted failure is rerun without faults', async () => {
+it('a new violation is reported if it occurs while a known failure is rerun without faults', async () => {
   const needsFaults: Check = {
     name: 'calm',
     alteredData: false,
@@ -188,7 +188,7 @@ it('the guided strategy reports a failure in a seed that it ran only to learn fr
   ])
 })
 
-it('verifying a fix re-enables a check whose failure is no longer accepted', async () => {
+it('verifying a fix re-enables a check whose failure is no longer marked as known', async () => {
   const faults = [{ at: 50, until: 60, fault: 'crash', node: 'n1' } as const]
   const fix = { followed: 0, digests: [], plan: { ...PLAN, faults, ignoredChecks: ['stored'] } }
   const { answer, runs } = await search(systemOf([{ ...NEVER_RESTARTS, name: 'stored' }]), { fix })

@@ -42,7 +42,7 @@ describe('seedbed check with different file formats and encodings', () => {
     ['violation-read-invoked-with-its-value.edn', 'register'],
     ['violation-read-invoked-with-its-value.log', 'register'],
     ['violation-vector-on-one-line.edn', 'register'],
-  ])('returns the verdict in the file name for %s', async (name, model) => {
+  ])('gives %s the verdict that its file name states', async (name, model) => {
     const { verdict } = await check(join(import.meta.dirname, 'fixtures/histories', name), { model })
     expect(verdict).toBe(name.split('-')[0])
   })

@@ -36,7 +36,7 @@ it.each([
   [['a', 'b', 'confirm', 'flush'], 'n1 has ""; it crashed within a method'],
   [['a', 'flush', 'b', 'flush', 'confirm'], 'n1 has "a"; it crashed within a method'],
 ] as const)(
-  "crashDuring tries a crash after each of the server's effects %j, and reports: %s",
+  "crashDuring() tries a crash after each of the server's effects %j, and reports: %s",
   async (effects, expected) => {
     const { verdict, message } = await judge(storesBoth, doing(...effects))
     expect({ verdict, message }).toEqual({

@@ -52,6 +52,6 @@ it.each([
   ['circuit-breaker', 'The scenarios of circuit-breaker are: breaker-plain.'],
   ['raft-vk', 'did you mean "raft-kv"?'],
   ['qqqq', 'nor the path of a file. "seedbed list" shows all scenarios.'],
-])('the error for the unknown scenario %s suggests only related ones', async (name, hint) => {
+])('the error for the unknown scenario name "%s" suggests no unrelated names', async (name, hint) => {
   await expect(loadScenario({ name }, 'scenario')).rejects.toThrow(hint)
 })

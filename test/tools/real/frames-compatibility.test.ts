@@ -34,7 +34,7 @@ function read(bytes: Buffer) {
 it.each([
   ['server', 'b', ''],
   ['guest', 'web~5547b2367b3a', '5547b2367b3a'],
-])('a real node is wire-compatible with a %s of the released commit 2834dd13', async (role, name, to) => {
+])('a real node is wire-compatible with a %s of an older release (2834dd13)', async (role, name, to) => {
   const { start, ports } = await localNodes()
   const chunks: Buffer[] = []
   const collect = (socket: net.Socket) =>

@@ -5,7 +5,7 @@ import { extractCalls } from '../../../src/tools/report/calls.js'
 
 const [client, server] = [0, 1]
 
-it('callsOf pairs HTTP requests with responses, even if they are fragmented or retransmitted', () => {
+it('extractCalls() pairs HTTP requests with responses, even if they are fragmented or retransmitted', () => {
   const trace = new Trace(() => ['client', 'server'])
   let now = 0
   /** Something is said on the connection, and arrives a millisecond later. */

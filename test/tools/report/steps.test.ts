@@ -50,7 +50,7 @@ it('a report does not merge log lines that differ in a number, and shows the las
   expect(await storyOf((env, tick) => env.log(`round ${tick}`))).toContain('logs round 99')
 })
 
-it('turningPoints names the message that arrives without a fault, even if it changes no visible state', async () => {
+it('describeFaultRemovals() names a message that arrives once a fault is removed, even if it changes no visible state', async () => {
   const cutOff = ticking(
     (env, tick) => tick === 7 && env.id === 'n2' && env.send('n1', { type: 'hello' }),
     [at(0).partition(['n1'], ['n2'])],

@@ -115,7 +115,7 @@ describe('a stored failure', () => {
     expect(readRegressions(alone)).toHaveLength(1)
   })
 
-  it('leaves its file unchanged if a formatter has reformatted it', async () => {
+  it('is not rewritten after a formatter has reformatted its file', async () => {
     const file = await withStoredFailure('till.test.ts')
     const formatted = JSON.stringify(JSON.parse(readFileSync(regressionsFile(file), 'utf8')), null, 2)
     writeFileSync(regressionsFile(file), formatted)

@@ -260,7 +260,7 @@ describe('built-in history checks in a run', () => {
   })
 })
 
-describe('atMostOnce', () => {
+describe('the atMostOnce() check on events emitted with env.note()', () => {
   const charging = (orders: string[]) =>
     scenario({
       name: 'charging',
@@ -286,7 +286,7 @@ describe('atMostOnce', () => {
   })
 })
 
-describe('recordedOnce', () => {
+describe('the recordedOnce() check for duplicate disk records', () => {
   /** Each writes its orders 10 ms apart; it knows of what it finds on its disk, but for one that is careless. */
   const till = (orders: Record<string, string[]>, { careless = false, flushes = true } = {}) =>
     class {
@@ -363,7 +363,7 @@ describe('recordedOnce', () => {
   })
 })
 
-describe('leadsToRecord', () => {
+describe('the leadsToRecord() check, which requires a follow-up for each disk record', () => {
   /** Charges at once, and confirms later, if it does. */
   const shop = (confirms: boolean) =>
     class {
@@ -391,7 +391,7 @@ describe('leadsToRecord', () => {
     ['a', true],
     [null, false],
     [undefined, false],
-  ])('counts as exercised only by a record with a key (key %s: %s)', async (key, isReached) => {
+  ])('counts as exercised only if a record has a key (key: %s, exercised: %s)', async (key, isReached) => {
     const checks = [leadsToRecord('charged', 'refunded', { key: () => key, within: 500 })]
     const { reached } = await run(
       scenario({ name: 'shop', servers: { count: 1, process: shop(true) }, duration: 100, checks }),

@@ -106,7 +106,7 @@ it('oneLeader, reachesAll and agreeOnMembers do not replace the default recovers
   ).toContain('recovers')
 })
 
-describe('oneLeader', () => {
+describe('the oneLeader() check', () => {
   /** The servers lead one after the other, each for `length` ms. With `until`, they also know the end of their lease. */
   const inTurn = (length: number) => (env: Env) => ({
     leads: false,
@@ -196,7 +196,7 @@ describe('oneLeader', () => {
   })
 })
 
-describe('reachesAll', () => {
+describe('the reachesAll() check that writes reach every member', () => {
   /** Keeps ids in memory. It sends each to its peers once, or all of them again and again. */
   const spreading = (repeats: boolean) => (env: Env) => ({
     seen: [] as number[],
@@ -232,7 +232,7 @@ describe('reachesAll', () => {
       [at(0).partition(['n1', 'c1'], ['n2', 'n3']).until(2999), at(2900).crash('n1', { restartAfter: 10 })],
       true,
     ],
-  ])('lets isDurable decide the verdict if a write is lost by %s', async (_, faults, repeats) => {
+  ])('lets the option isDurable decide the verdict if a write is lost by %s', async (_, faults, repeats) => {
     const outcomeWith = (isDurable?: boolean) =>
       outcomeOf(of(spreading(repeats), check({ isDurable }), { clients, faults }))
     expect(await outcomeWith()).toMatch(/^undecided: .*Must writes survive restarts\?/)
@@ -261,7 +261,7 @@ describe('reachesAll', () => {
   })
 })
 
-describe('agreeOnMembers', () => {
+describe('the agreeOnMembers() check on membership lists', () => {
   /** Sends heartbeats. It may refuse a member that it has once lost, or never lose one. */
   const watching = (mistake?: 'bans' | 'keeps') => (env: Env) => ({
     alive: new Set<string>(),
@@ -331,7 +331,7 @@ it.each<[string, (id: string, now: number) => unknown, string, boolean]>([
   ['for two members and false for the third', (id) => id !== 'n3' && 0, 'fail', false],
   ['inside an array', () => [0], 'fail', false],
   ['as the initial term of all members', (id, now) => (id === 'n1' && now > 0 ? 1 : 0), 'pass', true],
-])('oneLeader handles a callback that returns 0 %s', async (_, holds, verdict, hasWarning) => {
+])('oneLeader() handles a leadership predicate that returns 0 %s', async (_, holds, verdict, hasWarning) => {
   const process = (env: Env) => ({ start: () => env.setTimer('tick', 10), timeout() {} })
   const check = oneLeader((__, member) => holds(member.id, member.now!()) as never, { within: 100 })
   const result = await run(

@@ -157,7 +157,7 @@ it.each<[string, unknown, unknown]>([
   ['Compare the types', /a/, '/a/'],
   ['pass', new Account(1n), { balance: 1n }],
   ['pass', Buffer.of(1), Uint8Array.of(1)],
-])('sameState compares replica data structurally, with the result: %s', (text, first, second) => {
+])('sameState() compares replica data structurally, and reports "%s"', (text, first, second) => {
   expect(comparePair(first, second)).toContain(text)
 })
 

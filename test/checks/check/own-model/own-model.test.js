@@ -28,7 +28,7 @@ describe('validation of a custom model', () => {
     ['a message for a wrong output', { step: registerWith('a stale read') }],
     ['a boolean instead of the next state', { step: (s, i, o) => i.f === 'write' || o === s }],
     ['a list with null', { steps: (...given) => [registerWith(null)(...given)] }],
-  ])('rejects a step that returns %s', (_, model) => {
+  ])('rejects a step() that returns %s', (_, model) => {
     const message = /^the model own accepts an impossible output: .* See own-model.test.js:\d+$/
     expect(() => verdictOf(stale, model)).toThrow(message)
   })
@@ -40,7 +40,7 @@ describe('validation of a custom model', () => {
     ],
     ['a pair of verdict and state', (s, i, o) => (i.f === 'write' ? [true, i.value] : [o === s, s])],
     ['the state for any output', (s, i) => (i.f === 'write' ? i.value : s)],
-  ])('only warns about a step that returns %s', (_, step) => {
+  ])('only warns about a step() that returns %s', (_, step) => {
     const warn = vi.spyOn(console, 'warn').mockImplementation(() => {})
     verdictOf(stale, { step })
     expect(warn.mock.calls).toEqual([[expect.stringContaining('the model own accepts an impossible output')]])
@@ -74,7 +74,7 @@ describe('validation of a custom model', () => {
     },
   )
 
-  it('rejects a step that returns false for the wrong output of only one kind of operation', () => {
+  it('rejects a step() that returns false for the wrong output of only one kind of operation', () => {
     const step = (state, input, output) =>
       input.f === 'size'
         ? output === undefined || output === 1
@@ -90,7 +90,7 @@ describe('validation of a custom model', () => {
     ['a list', () => [], (list, value) => list.push(value)],
     ['a Set', () => new Set(), (set, value) => set.add(value)],
     ['a nested object', () => ({ inner: {} }), ({ inner }, value) => (inner.value = value)],
-  ])('rejects a step that mutates %s in place', (_, init, change) => {
+  ])('rejects a step() that mutates %s in place', (_, init, change) => {
     const step = (state, { value }) => (change(state, value), state)
     expect(() => verdictOf(stale, { init, step })).toThrow(
       'has changed the state that it was given, at write 1',

@@ -57,7 +57,7 @@ describe('list-append at read-uncommitted', () => {
       'a read that is not the longest',
       transactions([appends(1, 2)], [[read(1, 2)]], [[read(9)]]),
     ],
-  ])('finds %s in %s', (kind, _, history) => {
+  ])('finds the anomaly %s in %s', (kind, _, history) => {
     const result = checkListAppend(history, { level: 'read-uncommitted' })
     expect([result.verdict, result.anomalies[0].kind]).toEqual(['violation', kind])
     expect(verifyTransactions(history, 'list-append', result)).toBeUndefined()
@@ -75,7 +75,7 @@ describe('a cycle of writes', () => {
     expect(verifyTransactions(history, 'list-append', result)).toBeUndefined()
   })
 
-  it('is found if a transaction appends around another one, and nobody reads its second append', () => {
+  it('is found if one transaction appends before and after another, even if its second append is never read', () => {
     const history = concurrent([['append', 'x', 1], ['append', 'x', 3]], [['append', 'x', 2]], [['r', 'x', [1, 2]]]) // prettier-ignore
     const result = checkListAppend(history, { level: 'read-uncommitted' })
     expect([result.verdict, result.anomalies[0].kind]).toEqual(['violation', 'G0'])

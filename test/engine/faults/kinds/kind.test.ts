@@ -86,7 +86,7 @@ describe('the specification of a fault kind', () => {
     expect(restarts > 0).toBe(canEndProcess(kind))
   })
 
-  it.each(chosen)('is sufficient for the run-time generators to produce %s', async (kind) => {
+  it.each(chosen)('is sufficient for the run-time generators to produce a "%s" fault', async (kind) => {
     const process = (env: Env) => ({
       start: () => env.setTimer('tick', 40),
       receive: () => undefined,

@@ -15,20 +15,20 @@ describe('node faults', () => {
     expect(lab.said).toEqual(['0 n1: up', '90 n1: up'])
   })
 
-  it('kill keeps a node down even after an overlapping crash ends', async () => {
+  it('"kill" keeps a node down even after an overlapping crash ends', async () => {
     const lab: Lab = new Lab({ n1: says(() => lab) })
     await lab.faults(at(10).crash('n1').until(50), at(20).kill('n1')).run(200)
     expect(lab.said).toEqual(['0 n1: up'])
     expect([...lab.injector.lost]).toEqual(['n1'])
   })
 
-  it('flap crashes and restarts a node repeatedly, and leaves it running', async () => {
+  it('"flap" crashes and restarts a node repeatedly, and leaves it running', async () => {
     const lab: Lab = new Lab({ n1: says(() => lab) })
     await lab.faults({ at: 10, until: 105, fault: 'flap', node: 'n1', up: 20, down: 10 }).run(300)
     expect(lab.said).toEqual([0, 20, 50, 80, 105].map((at) => `${at} n1: up`))
   })
 
-  it('clock-strobe toggles a clock offset, and restores the clock at the end', async () => {
+  it('"clock-strobe" toggles a clock offset, and restores the clock at the end', async () => {
     const lab: Lab = new Lab({
       n1: (env) => ({
         start: () => env.setTimer('t', 10),

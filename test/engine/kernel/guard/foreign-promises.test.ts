@@ -39,7 +39,7 @@ describe('a handler that awaits a promise', () => {
     expect(await told(behaviour)).toHaveLength(1)
   })
 
-  it('from outside the simulation is also reported after another await, and through then, Promise.all and Promise.race', async () => {
+  it('from outside the simulation is also reported after another await, and through then(), Promise.all and Promise.race', async () => {
     const outside = new Promise<void>(() => {})
     const ways: ((env: Env) => Promise<unknown>)[] = [
       async (env) => {

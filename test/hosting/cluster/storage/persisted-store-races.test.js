@@ -58,7 +58,7 @@ it.each(Object.entries(STORES))(
   },
 )
 
-it('persist keeps every acknowledged write and no partial transaction after any crash', async () => {
+it('persist() keeps every acknowledged write and no partial transaction after any crash', async () => {
   const writes = fc.array(
     fc.record({ size: fc.integer({ min: 1, max: 3 }), pause: fc.nat(8), isAwaited: fc.boolean() }),
     { minLength: 1, maxLength: 8 },
@@ -102,7 +102,7 @@ it('persist keeps every acknowledged write and no partial transaction after any 
   await fc.assert(property, { seed: 1, numRuns: 150 })
 })
 
-it('persist reorders overlapping writes only with ordered: false', async () => {
+it('persist() reorders overlapping writes only with ordered: false', async () => {
   const winners = async (ordered) => {
     const servers = alone(async (member) => {
       const store = await db({}, [], { ordered })(member)
@@ -145,7 +145,7 @@ it('storage stalls are injected only if nemesis() allows slow disks', async () =
   ])
 })
 
-it('persist records the completion of calls in the trace, except when replaying a plan from 1.2.0', async () => {
+it('persist() records the completion of calls in the trace, except when replaying a plan from 1.2.0', async () => {
   const tested = of(alone(async (member) => (await db({})(member)).get('term')))
   const textOf = async (plan) =>
     [...(await run(tested, { seed: 0, plan, trace: true })).trace].map(({ payload }) => payload).join()
@@ -153,7 +153,7 @@ it('persist records the completion of calls in the trace, except when replaying 
   expect(await textOf({ faults: [], operations: [], nodeDefaults: {} })).not.toContain('completes')
 })
 
-it('persist restores the right data to stores that are opened in a different order after a restart', async () => {
+it('persist() restores the right data to stores that are opened in a different order after a restart', async () => {
   const servers = alone(async ({ persist, store, note }) => {
     const openers = { a: () => persist(new Db(), ['set']), b: () => persist(new Db(), ['set']) }
     for (const name of store.get('order') ?? ['a', 'b']) {
@@ -166,7 +166,7 @@ it('persist restores the right data to stores that are opened in a different ord
   expect((await notesOf(servers, restart())).slice(2)).toEqual(['b', 'a'])
 })
 
-it('a violation becomes undecided if it may result from a write that persist cannot replay', async () => {
+it('a violation becomes undecided if it may result from a write that persist() cannot replay', async () => {
   const servers = alone(async (member) => {
     const store = await db({
       batch() {

@@ -50,7 +50,7 @@ describe('a catch-all retry loop in an explored handler', () => {
   })
 })
 
-describe('explore throws for an endless loop in a handler', () => {
+describe('explore() throws for an endless loop in a handler', () => {
   const writes: Handler = (env) => {
     for (;;) env.disk.append('log', 1)
   }

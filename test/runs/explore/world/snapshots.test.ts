@@ -21,7 +21,7 @@ class Greeter {
   }
 }
 
-describe('explore throws a PlainStyleError for a process', () => {
+describe('explore() throws a PlainStyleError for a process', () => {
   it.each<[string, ProcessFactory, RegExp]>([
     [
       'a private field',

@@ -54,7 +54,7 @@ const tickers = (
   process: WorldModelOptions['servers']['process'] = Ticker,
 ) => explore(worldModel({ name: 'tickers', servers: { count: 2, process }, budgets, properties: [] }))
 
-describe('worldModel', () => {
+describe('worldModel(), which builds an explorable model from processes', () => {
   it.each([
     { asks: 1, crashes: 0, betweenEffects: false, duplication: 0, loss: 0 },
     { asks: 3, crashes: 0, betweenEffects: false, duplication: 0, loss: 0 },
@@ -180,7 +180,7 @@ describe('worldModel', () => {
     expect([...seen]).toEqual([expect.stringMatching(/^broken at world-model\.test\.ts:\d+$/)])
   })
 
-  it('passes notes to the ghost state, which properties can read', () => {
+  it('passes env.note() events to the ghost state, which properties can read', () => {
     class Noting extends Ticker {
       override timeout(): void {
         this.env.note('ticked', { at: this.env.id })

@@ -49,7 +49,7 @@ const paying = (remembers: 'memory' | 'disk', more: Partial<ScenarioOptions> = {
 
 const pay = async (sim: Sim) => expect(await sim.ask('c1', { order: 'first' })).toBe('paid')
 
-describe('a story with furtherFaults: 1', () => {
+describe('a scripted test with one automatically added fault (furtherFaults: 1)', () => {
   it('finds the crash between a write and its response, and the failure replays from its file', async () => {
     expect((await run(story(paying('memory'), pay), { seed: 0 })).verdict).toBe('pass')
     const disturbed = story(paying('memory'), pay, { furtherFaults: 1 })
@@ -85,7 +85,7 @@ describe('a story with furtherFaults: 1', () => {
     expect((await run(calm, { seed: 0 })).undecided).toEqual([expect.stringContaining('allows none')])
   })
 
-  it('rejects an invalid option, and further faults without a story', async () => {
+  it('rejects an invalid furtherFaults value, and added faults in a scenario without a script', async () => {
     expect(() => story(paying('disk'), pay, { furtherFaults: true as never })).toThrow(
       'must be 0, 1 or 2, but got true',
     )
@@ -99,7 +99,7 @@ describe('a story with furtherFaults: 1', () => {
   })
 })
 
-describe('furtherFaults respects the fault options of the scenario', () => {
+describe('faults added to a scripted test respect the fault options of the scenario', () => {
   /** Each server sends numbered messages to the others. */
   const counter = (env: Env) => ({
     sent: 0,
@@ -129,7 +129,7 @@ describe('furtherFaults respects the fault options of the scenario', () => {
     expect(await verdictOf(ring(up, { faults: nemesis() }))).toBe('fail')
   })
 
-  it("the story's own crashes count for mostDown", async () => {
+  it("the script's own crashes count towards the mostDown limit", async () => {
     const oneDown: Check['monitor'] = ({ nodes }) => ({
       changed: ({ up }) => !up && nodes.filter((node) => !node.up).length > 1 && 'two are down',
     })
@@ -145,7 +145,7 @@ describe('furtherFaults respects the fault options of the scenario', () => {
     expect(await verdictOf(ring(oneDown, { faults: nemesis(faults) }), crashing)).toBe('fail')
   })
 
-  it('a node is down for as long as restartAfter says', async () => {
+  it('a crashed node stays down for the restartAfter delay', async () => {
     const rested: Check['monitor'] = ({ now }) => {
       const since = new Map<string, number>()
       return {

@@ -42,7 +42,7 @@ const disturbed = (of: ReturnType<typeof single>, script: (sim: Sim) => unknown 
 
 const crashes = nemesis({ only: ['crash'] })
 
-describe('the points at which furtherFaults injects faults into a story', () => {
+describe('the points at which furtherFaults injects faults into a scripted test', () => {
   /** Writes batches from a timer, and cannot resume after one of them. */
   const trimming = (fatal: number, all: number) => (env: Env) => {
     const batches = new Durable(env, 'batches', 0)
@@ -145,7 +145,7 @@ it('furtherFaults delays a duplicate past a server timer that is longer than all
   expect(plan.furtherFaults).toMatchObject([{ fault: 'duplicate' }, { extra: { ms: 925 } }])
 })
 
-describe('setting() and rarely() in stories and nearby searches', () => {
+describe('setting() and rarely() in scripted tests and in searches of similar plans', () => {
   const batching = (wrong: readonly number[]) => (env: Env) => ({
     isBroken: false,
     serve(this: { isBroken: boolean }) {
@@ -173,7 +173,7 @@ describe('setting() and rarely() in stories and nearby searches', () => {
     expect((await disturbed(of)).verdict).toBe('pass')
   })
 
-  it('a rarely() branch pinned to probability 1 is taken during a story', async () => {
+  it('a rarely() branch pinned to probability 1 is taken during a scripted test', async () => {
     const always = at(0).fault('setting', { name: 'detour', probability: 1 })
     const of = single((env) => ({ serve: () => rarely(env, 'detour') }), [nemesis(), always])
     const asked = story(of, async (sim: Sim) => (await sim.ask('c1', 'pay')) === true)
@@ -192,7 +192,7 @@ describe('setting() and rarely() in stories and nearby searches', () => {
     expect((await disturbed(single(obeying, [crashes, commands, fixed]))).verdict).toBe('fail')
   })
 
-  it('a story warns that it ignores scheduled faults other than settings, unless handOver is set', () => {
+  it('a scripted test warns that it ignores scheduled faults other than settings, unless handOver is set', () => {
     const of = single(batching([]), [nemesis(), fixed, at(10).pause('store')])
     const warnings = (handOver: boolean) => listOptionWarnings(story(of, pay, { handOver }).options({}))
     expect(warnings(false)).toEqual([expect.stringContaining('hand-written "pause". Begin')])

@@ -67,7 +67,7 @@ describe('sim.assume', () => {
     expect([failed, numSkips > 0]).toEqual([false, true])
   })
 
-  it('makes a single run undecided if it is false, even if the story catches its error', async () => {
+  it('makes a single run undecided if its condition is false, even if the script catches the error', async () => {
     const result = await played((sim) => void expect(() => sim.assume(0)).toThrow())
     expect(result).toMatchObject({ verdict: 'undecided', discarded: true })
     expect(result.undecided[0]).toMatch(/premise of sim.assume\(\) at .*story-assume-and-names.test.ts/)
@@ -92,7 +92,7 @@ describe('sim.assume', () => {
   )
 })
 
-describe('a story', () => {
+describe('a scripted test (story)', () => {
   it('can direct a request to a given server', async () => {
     const { violations } = await played(async (sim) => {
       expect(await sim.ask('c1', 1, { server: 'n3' })).toBe('n3')
@@ -116,7 +116,7 @@ describe('a story', () => {
   })
 })
 
-describe('a timer name or message type in a story that no process uses', () => {
+describe('an unknown timer name or message type in a scripted test', () => {
   it.each<[Script, string]>([
     [(sim) => sim.expire('n1', 'elcetion'), 'set a timer "elcetion". Did you mean "election"?'],
     [(sim) => sim.expire('n1', 'Election'), 'Did you mean "election"?'],
@@ -138,7 +138,7 @@ describe('a timer name or message type in a story that no process uses', () => {
     expect(verdict).toBe('pass')
   })
 
-  it('makes a campaign undecided in sim.expire, and causes only a warning in sim.messages', async () => {
+  it('makes a campaign undecided if passed to sim.expire(), but only warns in sim.messages()', async () => {
     const timer = await judged(async (sim) => void (await sim.expire('n1', 'heartbeat')), 3)
     expect(timer.reasons[0].message).toContain('no process has set a timer "heartbeat" in any run')
     const listed = await judged((sim) => void sim.messages({ type: 'heartbeat' }), 3)

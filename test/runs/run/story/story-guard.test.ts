@@ -18,7 +18,7 @@ const violationsOf = async (script: Script, guard = true) =>
   (await run(story(echo, script), { seed: 1, guard })).violations
 const rejecting = async () => assert.fail('lost')
 
-describe.each(['light', 'close'])('a story under the determinism guard (mode: %s)', (watch) => {
+describe.each(['light', 'close'])('a scripted test under the determinism guard (mode: %s)', (watch) => {
   // A storage that tracks promises rules out the light watch, as node:test does.
   const storage = new AsyncLocalStorage()
   beforeAll(() => void (watch === 'close' && storage.run(1, () => undefined)))
@@ -74,7 +74,7 @@ describe.each(['light', 'close'])('a story under the determinism guard (mode: %s
   })
 })
 
-it('a story that asserts and prints runs once for a seed', async () => {
+it('a scripted test that asserts and prints runs only once per seed', async () => {
   const log = vi.spyOn(console, 'log').mockImplementation(() => process.nextTick(String))
   await violationsOf(async (sim) => {
     await expect(sim.ask('c1', 1)).resolves.toBe(1)
@@ -84,7 +84,7 @@ it('a story that asserts and prints runs once for a seed', async () => {
   log.mockRestore()
 })
 
-it('with guard: false, a story may call Math.random, but still fails on an unhandled rejection', async () => {
+it('with guard: false, a scripted test may call Math.random, but still fails on an unhandled rejection', async () => {
   expect(await violationsOf(() => Math.random(), false)).toEqual([])
   expect(await violationsOf(() => void rejecting(), false)).toMatchObject([{ check: 'story' }])
 })

@@ -68,7 +68,7 @@ function passes(name: string, script: Script, of = counters) {
   })
 }
 
-describe('virtual time in a story', () => {
+describe('virtual time in a scripted test', () => {
   passes('begins when the nodes have started, and passes only in waits', async (sim) => {
     expect([sim.now, sim.servers.map(({ up }) => up)]).toEqual([0, [true, true, true]])
     await sim.advance(200)
@@ -114,7 +114,7 @@ describe('virtual time in a story', () => {
   })
 })
 
-describe('messages in a story', () => {
+describe('messages in a scripted test', () => {
   passes('can be held, listed, delivered in any order, dropped and released', async (sim) => {
     const held = sim.hold({ to: 'n2' })
     for (let n = 0; n < 4; n++) await sim.ask('c1', 1)
@@ -200,7 +200,7 @@ describe('messages in a story', () => {
   it.each([
     ['count', 'pass'],
     ['heartbeat', 'undecided'],
-  ])('must match a loseAll filter for a campaign to pass: the type %s gives %s', async (type, verdict) => {
+  ])('must match a loseAll() filter for a campaign to pass: the type %s gives %s', async (type, verdict) => {
     const losing = story(counters, async (sim) => {
       sim.loseAll({ type })
       await sim.ask('c1', 1)
@@ -209,7 +209,7 @@ describe('messages in a story', () => {
   })
 })
 
-describe('faults in a story', () => {
+describe('faults in a scripted test', () => {
   passes('are ended by sim.heal for the network, and by sim.restart for a node', async (sim) => {
     sim.isolate('n2')
     sim.crash('n3')
@@ -272,7 +272,7 @@ describe('faults in a story', () => {
   })
 })
 
-describe('Promise.race and other combinators in a story', () => {
+describe('Promise.race and other combinators in a scripted test', () => {
   const late = async (sim: Sim<typeof counters>) => {
     await Promise.all([sim.advance(300), sim.advance(400)])
     return 'late'
@@ -300,7 +300,7 @@ describe('Promise.race and other combinators in a story', () => {
   })
 })
 
-describe('a story may return', () => {
+describe('a test script may return', () => {
   passes('the result of a wait, even false', (sim) => sim.expire('n1', 'alarm'))
   passes('results in a list', (sim) => Promise.all([sim.expire('n1', 'alarm'), sim.until(() => 'a text')]))
   passes('the error of a wait', (sim) => sim.ask('c1', -1).catch((error: unknown) => error))
@@ -308,7 +308,7 @@ describe('a story may return', () => {
   passes('a node name', (sim) => sim.servers[0].id)
 })
 
-describe('a failure of a story', () => {
+describe('a failure of a scripted test', () => {
   it('from expect() has its source line and steps, and replays', async () => {
     const wrong = story(
       counters,
@@ -412,14 +412,14 @@ it.each<[string, (sim: any) => unknown]>([
     (sim) => (void sim.advance(500).then(String), Promise.race([sim.advance(1), sim.advance(99)])),
   ],
   ['has no twin', (sim) => sim.inject('twins', { node: 'n1', groups: [[], []] })],
-])('a story that misuses the sim API is rejected with an InputError matching: %s', async (text, script) => {
+])('misusing the sim API in a test script causes an InputError matching: %s', async (text, script) => {
   await expect(play(script)).rejects.toMatchObject({
     name: 'InputError',
     message: expect.stringMatching(text),
   })
 })
 
-describe('a story with handOver, which continues with random faults and requests', () => {
+describe('a scripted test with handOver, which continues with random faults and requests', () => {
   const small = variant(raftKv, { parameters: { servers: 3, operations: 8 } })
   const deep = story(
     small,
@@ -468,7 +468,7 @@ describe('a story with handOver, which continues with random faults and requests
   })
 })
 
-it('the history of a story orders a request after a response that another client received at the same instant', async () => {
+it('the history of a scripted test orders a request after a response that another client received at the same instant', async () => {
   const asking = story(counters, async (sim) => {
     await sim.ask('c1', 1)
     await sim.ask('c2', 1)

@@ -47,7 +47,7 @@ const sentBy = async (of: ReturnType<typeof stores>, seed: number, client: strin
     .filter((one) => one.client === client)
     .map(({ input }: any) => input)
 
-describe('the strategy `probing`', () => {
+describe('the search strategy `probing`', () => {
   it.each([
     ['requests with numbers', stores({})],
     [
@@ -103,7 +103,7 @@ describe('the strategy `probing`', () => {
   })
 
   it.each(['probing', 'rounds'])(
-    '(like `rounds`) does not change a workload with keepsTimes: %s',
+    'leaves a workload with keepsTimes unchanged, as `rounds` does (strategy: %s)',
     async (name) => {
       const of = stores({ keepsTimes: true })
       for (const seed of SEEDS.slice(0, 4))

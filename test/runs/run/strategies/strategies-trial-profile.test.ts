@@ -70,7 +70,7 @@ describe('fault planning for a protocol in which only clients contact servers', 
       expect((await runSeed(seed)).digest).toBe((await run(stores(), { seed })).digest)
   })
 
-  it('holds back one, two or all three messages of a broadcast with `rounds`', async () => {
+  it('holds back one, two or all three messages of a broadcast under the strategy `rounds`', async () => {
     const sizes = new Set<number>()
     for (let seed = 0; seed < 6; seed++) {
       const { plan } = await run(stores({ faults: nemesis({ only: ['clog'] }) }), {
@@ -83,7 +83,7 @@ describe('fault planning for a protocol in which only clients contact servers', 
     expect([...sizes].sort()).toEqual([1, 2, 3])
   })
 
-  it('postpones some operations with `rounds`, and moves none earlier', async () => {
+  it('postpones some operations under the strategy `rounds`, and moves none earlier', async () => {
     let moved = 0
     for (let seed = 0; seed < 16; seed++) {
       const [own, usual] = await Promise.all(

@@ -45,7 +45,7 @@ describe('callQuorum', () => {
     [5, 3],
     [6, 4],
     [7, 4],
-  ])('the majority of %i servers is %i', async (count, majority) => {
+  ])('among %i servers needs a majority of %i', async (count, majority) => {
     const all = Array.from({ length: count }, (_, i) => `n${i + 1}`)
     const outputWith = async (refusing: string[], down: string[]) =>
       (await called(refusing, down, {}, count)).output
@@ -64,7 +64,7 @@ describe('callQuorum', () => {
     expect(await called(['n1', 'n2'], ['n3'])).toMatchObject({ output: 'CallTimeoutError', completed: 110 })
   })
 
-  it('ignores responses for which counts returns false', async () => {
+  it('ignores responses for which the counts() callback returns false', async () => {
     const outputWith = async (counts: (answer: string, from: string) => boolean) =>
       (await called([], [], { counts })).output
     expect(await outputWith((_, from) => from > 'n2')).toEqual(['n3', 'n4', 'n5'])
@@ -72,7 +72,7 @@ describe('callQuorum', () => {
     expect(await outputWith((answer: any) => answer.no.field)).toBe('TypeError')
   })
 
-  it('waits for the number of responses given in need', async () => {
+  it('waits for the number of responses given in the option `need`', async () => {
     expect((await called([], [], { need: 5 })).output).toHaveLength(5)
     expect((await called([], [], { need: 0 })).output).toEqual([])
     expect((await called([], [], { need: 6 })).violations[0].message).toContain(

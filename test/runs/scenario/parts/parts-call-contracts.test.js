@@ -9,7 +9,7 @@ const settled = (promise) =>
     (error) => ({ error }),
   )
 
-describe('Pending', () => {
+describe('Pending, a table of requests that await a response', () => {
   const steps = fc.array(
     fc.tuple(
       fc.constantFrom('wait', 'wait', 'answer', 'refuse', 'abandon one', 'abandon'),
@@ -18,7 +18,7 @@ describe('Pending', () => {
     { maxLength: 20 },
   )
 
-  it('settles each wait with the next answer or abandon call for its id', async () => {
+  it('settles each wait() with the next answer() or abandon() call for its id', async () => {
     const property = fc.asyncProperty(steps, async (drawn) => {
       const all = [...drawn, ['abandon']]
       const pending = new Pending()
@@ -43,7 +43,7 @@ describe('Pending', () => {
     await fc.assert(property, { seed: 114, numRuns: 100 })
   })
 
-  it('rejects malformed options of abandon instead of abandoning all requests', () => {
+  it('rejects malformed options of abandon() instead of abandoning all requests', () => {
     for (const options of ['a', { id: undefined }, null])
       expect(() => new Pending().abandon('no', options)).toThrow('expected { id }')
   })
@@ -103,7 +103,7 @@ describe('callQuorum', () => {
     await fc.assert(property, { seed: 114, numRuns: 200 })
   })
 
-  it('rejects an async or non-function counts, duplicate nodes and an invalid need', async () => {
+  it('rejects an async or non-function `counts`, duplicate nodes and an invalid `need`', async () => {
     const env = { call: async () => 'no' }
     const asked = (options, nodes = ['n1']) => callQuorum(env, nodes, 'vote', { timeout: 9, ...options })
     await expect(asked({ counts: async () => Promise.reject(new Error('x')) })).rejects.toThrow(

@@ -48,7 +48,7 @@ it('describeInvalidId reports a request id that is not a string', () => {
   ])
 })
 
-it('callQuorum does not call counts again after it has thrown', async () => {
+it('callQuorum() stops calling a counts() callback that has thrown', async () => {
   let asked = 0
   const counts = () => {
     throw new Error(`question ${++asked}`)
@@ -67,7 +67,7 @@ it('Pending.abandon causes no unhandled rejection for a request that is not awai
   expect(await new Promise((resolve) => setImmediate(resolve, 'quiet'))).toBe('quiet')
 })
 
-describe('Sessions', () => {
+describe('Sessions, a table that deduplicates requests', () => {
   it('expires sessions by the latest time seen, and restore() replaces all state', () => {
     const sessions = new Sessions()
     const left = () =>
@@ -128,7 +128,7 @@ it('mergeSessions lists each executed serial number once if the sessions overlap
   fc.assert(property, { seed: 114, numRuns: 300 })
 })
 
-describe('Durable', () => {
+describe('Durable, a value persisted on disk', () => {
   const filled = (env, from, to) => {
     const state = new Durable(env, 'state', 0)
     for (let n = from; n < to; n++) state.once(`order-${n}`, () => n)
@@ -174,7 +174,7 @@ describe('Durable', () => {
     expect(lengths.slice(1)).toEqual([2, 3, 4, 5, 2, 3, 2, 3, 2])
   })
 
-  it('does not overwrite the archive of results after another Durable has written the same file', () => {
+  it('does not overwrite the archive of results after another instance has written the same file', () => {
     const env = envWithDisk()
     const outdated = filled(env, 0, 64)
     filled(env, 64, 200)

@@ -78,7 +78,7 @@ class Model {
   }
 }
 
-describe('Sessions', () => {
+describe('Sessions, a table that deduplicates requests', () => {
   it('executes each request id once in any arrival order and repeats its result, also after restoring a snapshot', () => {
     const property = fc.property(requests, (arrivals) => {
       const model = new Model()
@@ -121,7 +121,7 @@ describe('Sessions', () => {
   })
 })
 
-describe('Durable', () => {
+describe('Durable, a value persisted on disk', () => {
   const add = (state, id) => state.once(id, () => (state.set({ count: state.value.count + 1 }), state.value))
 
   it('executes each request id once in any arrival order, with crashes between any two disk operations', () => {
@@ -214,7 +214,7 @@ describe('Durable', () => {
     },
   )
 
-  it('throws on a write after another Durable has written the same file', () => {
+  it('throws on a write after another instance has written the same file', () => {
     const env = diskWith().restart()
     const [first, second, other] = ['state', 'state', 'other'].map(
       (file) => new Durable(env, file, { count: 0 }),

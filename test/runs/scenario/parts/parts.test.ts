@@ -49,7 +49,7 @@ const counterWith = (add: (count: Durable<number>, id: string, env: Env) => unkn
 const failures = async (process: ProcessFactory): Promise<number> =>
   (await campaign(counting(process), { seeds: 60, bail: true })).failed
 
-describe('a counter service built on Durable', () => {
+describe('a counter service that persists its value with the class Durable', () => {
   it('is linearizable under random faults if it uses once()', async () => {
     expect(await failures(counterWith((count, id) => count.once(id, () => count.set(count.value + 1))))).toBe(
       0,
@@ -129,7 +129,7 @@ function fakeDisk() {
   return { disk, env }
 }
 
-describe('Durable', () => {
+describe('Durable, a value persisted on disk', () => {
   it('writes the changes and the result of once() atomically, and rolls them back after an error', () => {
     const { disk, env } = fakeDisk()
     const state = new Durable(env, 'state', { a: 0, b: 0 })
@@ -161,7 +161,7 @@ describe('Durable', () => {
   })
 })
 
-describe('Sessions', () => {
+describe('Sessions, a table that deduplicates requests', () => {
   it('keeps the latest result per client, skips older duplicates, and keeps the results of all other ids', () => {
     const [sessions, restored] = [new Sessions(), new Sessions()]
     for (const id of [
@@ -187,7 +187,7 @@ describe('Sessions', () => {
   })
 })
 
-describe('Pending', () => {
+describe('Pending, a table of requests that await a response', () => {
   const waiting = (settle: (pending: Pending, id: string) => void) => (env: Env) => {
     const pending = new Pending()
     return {
@@ -218,7 +218,7 @@ describe('Pending', () => {
   })
 })
 
-it('a Durable can be explored, and reports show its value', async () => {
+it('a process with a Durable field can be model-checked, and reports show the stored value', async () => {
   class Starter {
     readonly starts: Durable<number>
     constructor(env: Env) {

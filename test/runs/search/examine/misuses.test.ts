@@ -137,7 +137,7 @@ it.each<Check>([
   expect(await warningsAbout(check)).toEqual([])
 })
 
-it('a test that collects values in a check gets them once for each seed', async () => {
+it('a check that collects values for its test collects them only once per seed', async () => {
   const lengths: number[] = []
   await warningsAbout({
     name: 'c',

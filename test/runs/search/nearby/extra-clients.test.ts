@@ -31,7 +31,7 @@ function expectCrowdIn({ operations }: Plan): void {
     expect(new Set(operations.map((one) => one[field])).size).toBe(operations.length)
 }
 
-describe('a nearby search keeps the extra clients of a plan, with unique operation ids and inputs', () => {
+describe('a search of similar plans keeps the extra clients of a plan, with unique operation ids and inputs', () => {
   it('when it prepends earlier activity', () => {
     const site = {
       random,

@@ -6,7 +6,7 @@ const list = (length: number) => Array.from({ length }, (_, i) => i)
 const has = (bits: number, i: number) => ((bits >> i) & 1) === 1
 const bitsOf = (kept: readonly number[]) => kept.reduce((bits, i) => bits | (1 << i), 0)
 
-describe('minimise', () => {
+describe('minimise(), which shrinks a list', () => {
   it('finds a minimal sublist for a monotonic predicate', async () => {
     const cores = fc.array(fc.integer({ min: 0, max: 1023 }), { minLength: 1, maxLength: 3 })
     await fc.assert(

@@ -53,7 +53,7 @@ describe('the shrinker keeps or removes operator commands as a group', () => {
     expect(left(faults, [0], timed)).toEqual([])
   })
 
-  it('except repetitions of one command, and commands for unrelated nodes', () => {
+  it('unless they repeat one command or target unrelated nodes', () => {
     const faults = [
       at(100).operate('n1', 'repair'),
       at(200).operate('n1', 'repair'),
@@ -63,7 +63,7 @@ describe('the shrinker keeps or removes operator commands as a group', () => {
     for (const i of faults.keys()) expect(left(faults, [i], timed)).toEqual([i])
   })
 
-  it('except commands given after the violation', () => {
+  it('unless they are given after the violation', () => {
     const faults = [at(100).operate('n1', 'drain'), at(9_500).operate('n1', 'undrain')]
     expect(left(faults, [0], timed)).toEqual([0])
     expect(left(faults, [0], atEnd)).toEqual([])

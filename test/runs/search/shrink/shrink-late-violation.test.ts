@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import { type Env, type Plan, run, scenario } from 'seedbed'
 import { failureOf, shrink } from 'seedbed/search'
 
-it('shrink removes an operation even if that delays the violation beyond the current plan duration', async () => {
+it('shrink() removes an operation even if that delays the violation beyond the current plan duration', async () => {
   // The first request takes 50 ms longer, unless an earlier one has filled the cache. Only the second request is answered wrongly.
   const client = (env: Env & { ok(value: unknown): void }) => ({
     isWarm: false,

@@ -3,7 +3,7 @@ import { ensure, scenario } from 'seedbed'
 import { recordFailure, shrink } from 'seedbed/search'
 import { small } from '../../run/small.js'
 
-describe('the option shrinks of a scenario', () => {
+describe('the scenario option `shrinks`', () => {
   const sized = (shrinks: Record<string, number>) =>
     scenario({
       name: 'sized',

@@ -85,7 +85,7 @@ describe('shrinking a failure of a check that two bugs can violate', () => {
     ['ensure', ensure('fine', ({ till }) => till.problem === '')],
     ['always', always('fine', ({ nodes }) => !nodes[0].process?.problem)],
     ['never', never('fine', ({ nodes }) => Boolean(nodes[0].process?.problem))],
-  ])('sets mayBeAnotherBug if %s returns only a boolean', async (_name, check) => {
+  ])('sets mayBeAnotherBug if the predicate of %s() returns only a boolean', async (_name, check) => {
     expect((await shrunk(till(check))).mayBeAnotherBug).toBe(true)
   })
 
@@ -126,7 +126,7 @@ describe('shrinking, which skips freezing data in candidate runs', () => {
   })
 })
 
-it('shrink removes all causally unrelated operations and faults within its first runs', async () => {
+it('shrink() removes all causally unrelated operations and faults within its first runs', async () => {
   class Shop {
     isBroken = false
     serve({ isBad }: { isBad: boolean }) {

@@ -49,7 +49,7 @@ function singleRemovals(plan: Plan): Plan[] {
   )
 }
 
-describe.each(cases)('the shrunk failure of the mutant %s', (_, of, mutant, seed) => {
+describe.each(cases)('the shrunk failure of the mutant "%s"', (_, of, mutant, seed) => {
   let failing: Failing
   let shrunk: Shrunk
 
@@ -94,7 +94,7 @@ describe.each(cases)('the shrunk failure of the mutant %s', (_, of, mutant, seed
   })
 })
 
-describe('shrink', () => {
+describe('shrink()', () => {
   it('returns null for a run that passes, or that fails in another way', async () => {
     const failing = await found(adding, forgetful)
     expect(await shrink(failing, adding)).toBeNull()
@@ -151,7 +151,7 @@ describe('shrink', () => {
     expect(shrunk).toMatchObject({ runs: 20, minimal: false, stopped: true })
   })
 
-  it('returns the size that it reported last, and continues from there', async () => {
+  it('returns the last reported plan size when aborted, and can resume from that result', async () => {
     const failing = await found(adding, forgetful)
     let part: Shrunk | undefined
     for (const most of [3, 40]) {

@@ -45,7 +45,7 @@ const misled: [name: string, scenario: Scenario][] = [
 
 describe('a variable that leaks state between runs', () => {
   it.each(misled)(
-    'makes the affected runs undecided instead of failed, and is named: %s',
+    'makes the affected runs undecided instead of failed, and is named (variable `%s`)',
     async (name, blamed) => {
       const { failed, undecided, failures } = await campaign(blamed, { seeds: 12 })
       expect(failed).toBe(0)

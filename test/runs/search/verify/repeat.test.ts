@@ -70,7 +70,7 @@ describe('a passing run that is not reproducible', () => {
     expect(messageOf(result)).toMatch(cause)
   })
 
-  it('is reported by judgeCampaign, assertPasses, holds and verifyRun', async () => {
+  it('is reported by judgeCampaign(), assertPasses(), holds() and verifyRun()', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'seedbed-repeat-'))
     const file = join(folder, 'none.test.ts')
     const { verdict, findings } = await judgeCampaign(counting(), { seeds: 1 })

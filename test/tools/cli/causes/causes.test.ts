@@ -39,7 +39,7 @@ it('groupByCause groups failures by symptom if they have no code branch in commo
   expect(groupByCause(kinds, innocent, RUNS)).toEqual(kinds.map((runs) => ({ runs })))
 })
 
-it('branchesOf merges coverage from several processes, including a branch that only one of them skipped', () => {
+it('listDistinctBranches() merges coverage from several processes, including a branch that only one of them skipped', () => {
   const branches = listDistinctBranches([
     { runs: [{ f: [] }, {}], places: { f: { 0: 'start' } } },
     { runs: [{ f: [[5, 9]] }], places: { f: { 0: 'start', 5: 'inside' } } },

@@ -20,6 +20,6 @@ it.each([
   ["const later = () => import('./staff')", []],
   ["// import a from 'a'\n/*\nimport b from 'b'\n*/\n// require('c')", []],
   ["export class Shop {\n  state: 'closed'\n}\nexport default 'text'", []],
-])('importsIn lists only the static value imports of %j', (text, imports) =>
+])('listImports() lists only the static value imports of %j', (text, imports) =>
   expect(listImports(text)).toEqual(imports),
 )

@@ -62,7 +62,7 @@ it.each([
   [[1, 2, 3, 4], [5, 6, 7, 8], ['set 5,6,7,8']],
   [[1, 2, 3, 4], [1, 2, 3, 5], ['set 5']],
 ])(
-  'changesOf distinguishes a sliding window from replaced items when %j becomes %j',
+  'diffValues() distinguishes a sliding window from replaced items when %j becomes %j',
   (from, to, expected) => {
     expect(diffValues(from, to, 'window').map((one) => `${one.kind} ${String(one.to ?? one.from)}`)).toEqual(
       expected,

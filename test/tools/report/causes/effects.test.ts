@@ -16,7 +16,7 @@ describe('an Env error that a process catches', () => {
     ['writes notes (refused: only plain data', [], ({ disk }) => disk.append('notes', new Map())],
     ['sends to note (refused: only plain data', [], (env) => env.send('note', { at: new Set() })],
     ['notes seen (refused: only plain data', [], (env) => env.note('seen', new Set())],
-  ])('appears in the failure report as "%s"', async (text, faults, attempt) => {
+  ])('is reported with the attempted operation: "%s"', async (text, faults, attempt) => {
     class Note {
       hasCaught = false
       constructor(private readonly env: Env) {}

@@ -95,7 +95,7 @@ it('the HTML report shows both values of a committed log entry that was overwrit
   expect(text).toContain('was first ✓ now second ✓')
 })
 
-it('logsView shows the part of long replicated logs that has their first conflict', () => {
+it('renderLogsView() shows the part of long replicated logs that has their first conflict', () => {
   const server = (id: string, second: number) => {
     const log = [1, second, 3, 3, 3, 3, 3, 3].map((term, i) => ({
       text: '',

@@ -52,7 +52,7 @@ const shop = scenario({
   checks: [atMostOnce('charged', (order) => order)],
 })
 
-describe('decisiveLines', () => {
+describe('decisiveLines(), which summarises the steps that led to a failure', () => {
   it('lists all steps of a short run, with each request and its response on one line', async () => {
     const operations = [{ id: 1, client: 'c1', at: 200, input: 'c1-2' }]
     const plan = { faults: [...(await run(shop, { seed: 1 })).plan.faults], operations }

@@ -11,7 +11,7 @@ it.each([
   ['🚀 é\t👩‍👩‍👧\nnext', '🚀 é\t👩‍👩‍👧\nnext'],
   ['one\n  ::error::two', 'one\n  \\::error::two'],
   ['##[group]one', '\\##[group]one'],
-])('safeText sanitizes %j for the terminal as %j', (text, printed) => {
+])('sanitizeText() renders %j for the terminal as %j', (text, printed) => {
   expect(sanitizeText(text)).toBe(printed)
 })
 

@@ -47,7 +47,7 @@ it('the history view puts each linearization point within its operation, in an o
   fc.assert(property, { seed: 1, numRuns: 500 })
 })
 
-it('groupsOf returns partition groups only if all servers within each group can reach each other', () => {
+it('findPartitionGroups() returns partition groups only if all servers within each group can reach each other', () => {
   const both = (a: string, b: string) =>
     [
       [a, b],
