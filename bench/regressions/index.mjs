@@ -43,8 +43,10 @@ function measured(checkout, { name, file, incomplete: [from, to, patched = file]
       bundle: true,
       format: 'esm',
       packages: 'external',
+      tsconfigRaw: {},
     })
-  bundle('measure.ts', 'measure.mjs')
+  // It imports a file of src/, so it is bundled from the checkout.
+  bundle(join(import.meta.dirname, 'measure.ts'), 'measure.mjs')
   bundle(file, 'flawed.mjs')
   const parts = readFileSync(join(cwd, patched), 'utf8').split(from)
   if (parts.length !== 2) throw new Error(`${patched} must have this text once: ${from}`)

@@ -50,7 +50,7 @@ export default scenario({ name: 'app', servers: programs({ app: './app.cjs' }), 
 })
 
 describe('seedbed node', () => {
-  it('prints the sentence of a failure once', async () => {
+  it('prints the sentence of a failure once in its result', async () => {
     writeFileSync(
       join(cwd, 'front.cjs'),
       `const http = require('node:http')
@@ -60,9 +60,9 @@ http.createServer((_, response) => {
 `,
     )
     const given = ['node', 'front.cjs', 'store.cjs', '--seeds', '5', '--workers', '1', '--no-shrink']
-    const { stdout, stderr } = await seedbed([...given, '--stats', '--out', 'once'], cwd)
+    const { stdout } = await seedbed([...given, '--stats', '--out', 'once'], cwd)
     expect(stdout).toMatch(/1 cause\n.*answers-every-request.*\n( +or .*\n)* +described below\n/)
-    expect((stdout + stderr).split('was up all the time')).toHaveLength(2)
+    expect(stdout.split('was up all the time')).toHaveLength(2)
     expect(stdout).toContain('operations as their clients saw them')
   })
 

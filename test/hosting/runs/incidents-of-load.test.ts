@@ -74,7 +74,9 @@ describe('crowds and quiet times', { timeout: 120_000 }, () => {
     ['lost trial', 'is down in quiet times'],
   ])('find "%s" when the server %s, and pass the correct service', async (FLAW, outage) => {
     const options = { seed: 0, plan: planOf(service(), outage) }
-    expect((await run(service({ FLAW }), options)).violations[0].message).toMatch(/^c1 and c2 got nothing/)
+    expect((await run(service({ FLAW }), options)).violations[0].message).toMatch(
+      /^c1 and c2 had no successful operation/,
+    )
     expect((await run(service(), options)).verdict).toBe('pass')
   })
 
@@ -138,7 +140,9 @@ describe('slow reconnects', { timeout: 120_000 }, () => {
     const survey = (await fullSurveyOf(instantiateScenario(flawed, {})))!
     expect(survey.dependencies[0].pool).toMatchObject({ size: 3, timeLimits: [1234] })
     const options = { seed: 0, plan: planOf(flawed, OUTAGE, survey) }
-    expect((await run(flawed, options)).violations[0].message).toMatch(/^c1 and c2 got nothing/)
+    expect((await run(flawed, options)).violations[0].message).toMatch(
+      /^c1 and c2 had no successful operation/,
+    )
     expect((await run(pooled({ LIMIT: '1234' }), options)).verdict).toBe('pass')
   })
 
