@@ -5,7 +5,7 @@ import { CODE, importGraph, onCyclesWith } from './import-graph.mjs'
 
 /** The programs of tests, which tsconfig.json excludes. */
 const UNTYPED =
-  /^(test\/services\/(hosting\/node(\/like-node)?|races)|servers\/[^/]+\/test)\/(programs|probes)\//
+  /^(test\/(hosting\/node(\/like-node)?|services\/races)|servers\/[^/]+\/test)\/(programs|probes)\//
 const LINT = 'oxlint/bin/oxlint --config oxlint.config.mjs --no-error-on-unmatched-pattern'
 /** The largest number of unchanged files that are checked because they import a changed one. */
 const MOST_IMPORTERS = 100
