@@ -1,3 +1,4 @@
+// @module-tag long
 import { describe, expect, it } from 'vitest'
 import { callers, ensure, nemesis, run, scenario, story, typed } from 'seedbed'
 import { cluster, type ClusterMember, memberClient } from 'seedbed/node'

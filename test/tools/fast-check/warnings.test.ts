@@ -1,3 +1,4 @@
+// @module-tag long
 import fc from 'fast-check'
 import { afterEach, expect, it, vi } from 'vitest'
 import { ensure, type Env, scenario, sometimes } from 'seedbed'

@@ -1,3 +1,4 @@
+// @module-tag long
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { at, type Check, type Env, run, scenario, variant } from 'seedbed'
