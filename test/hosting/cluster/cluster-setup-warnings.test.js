@@ -54,7 +54,7 @@ describe.each([
 
   it('causes no warning if a generated, explicit or scripted command uses it', async () => {
     const scripted = story(of(servers), async (sim) => {
-      await sim.operate('n3', command)
+      sim.operate('n3', command)
       await sim.runFor(100)
     })
     for (const one of [
