@@ -3,6 +3,7 @@ export { answersEveryRequest, answersWithoutErrors, staysUp } from './programs/c
 export { client, type ClientOptions, type ClientSite } from './programs/client.js'
 export { cluster, type ClusterOptions } from './cluster/cluster.js'
 export type { ClusterMember } from './cluster/cluster-member.js'
+export { asyncStore, type AsyncStore } from './cluster/storage/async-store.js'
 export { memberClient, type MemberClientOptions } from './cluster/member-client.js'
 export {
   deployment,

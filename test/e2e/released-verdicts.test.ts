@@ -37,7 +37,7 @@ it('each sample program that an earlier release judged correctly still gets that
   const current = JSON.parse(project.read('current.json')) as Verdicts
   const recorded = JSON.parse(project.read('verdicts/recorded.json')) as Record<string, Verdicts>
 
-  expect(Object.keys(recorded)).toContain('1.3.0')
+  expect(Object.keys(recorded)).toContain('1.4.0')
 
   const regressions: string[] = []
   for (const [release, verdicts] of Object.entries(recorded)) {

@@ -45,6 +45,9 @@ export interface MachineResource {
   $listUnused?(): readonly string[]
 }
 
+/** The `storageModel` of new plans. */
+export const STORAGE_MODEL = 4
+
 /** The defaults that differ between versions of Node, and that programs can notice. @internal */
 export interface NodeDefaults {
   /** The size of the buffers of streams, bytes. */
@@ -55,7 +58,7 @@ export interface NodeDefaults {
   readonly autoSelectFamilyAttemptTimeout?: number
   /** The value of `Buffer.poolSize`, bytes. */
   readonly bufferPoolSize?: number
-  /** The version of seedbed's timing model for asynchronous storage calls. In version 1, reads take no virtual time. */
+  /** The version of seedbed's model of the members of a cluster, mainly of their storage. */
   readonly storageModel?: number
   /** The version of seedbed's model of files: see `FILE_MODEL`. A run records it only if it has used a file system. */
   readonly fileModel?: number
@@ -204,7 +207,7 @@ export interface HostEnv<M = any> extends Env<M> {
   /** Returns the time until all faults end, ms. @internal */
   faultsLeft(): number
   /** Annotates the trace, if one is recorded, with a read or write of persistent storage. This adds no event to the run. @internal */
-  $traceStorageCall?(describe: () => string, isWrite: boolean): void
+  $traceStorageCall?(describe: () => string, isWrite: boolean, openedAt?: Error): void
   /** Annotates the trace with a write that reaches the disk later. Returns the function to call then. @internal */
   $traceWrite?(call: unknown): (() => void) | undefined
   /** Annotates the trace with work that this event postpones. Returns the function to call when it runs. @internal */

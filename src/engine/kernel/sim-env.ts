@@ -234,8 +234,8 @@ export class SimEnv implements ClientEnv, HostEnv, QueueingEnv, EnvWithSettings 
     return toMillis(Math.max(0, this.world.timers.faultsEnd - this.world.now))
   }
 
-  $traceStorageCall(describe: () => string, isWrite: boolean): void {
-    this.world.turn.onStorageCall?.(describe, isWrite)
+  $traceStorageCall(describe: () => string, isWrite: boolean, openedAt?: Error): void {
+    this.world.turn.onStorageCall?.(describe, isWrite, openedAt)
   }
 
   $traceWrite(call: unknown): (() => void) | undefined {

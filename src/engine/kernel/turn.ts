@@ -49,7 +49,7 @@ export class Turn {
   /** Called synchronously when a process sends or writes. */
   onOutput: ((kind: 'send' | 'write') => void) | undefined
   /** Called at the moment when a program calls its simulated persistent storage, before the events that complete the call. */
-  onStorageCall: ((describe: () => string, isWrite: boolean) => void) | undefined
+  onStorageCall: ((describe: () => string, isWrite: boolean, openedAt?: Error) => void) | undefined
   /** Called synchronously when a process sets a timer, so that reports can record the calling source line. */
   onTimer: ((name: string, micros: number) => void) | undefined
   /** Called when an `env` method is about to throw, as on a full disk. The process may catch that error. */

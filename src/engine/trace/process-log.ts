@@ -28,6 +28,8 @@ export interface HandlerCall {
   /** The description of a call that is not a trace event, such as `sets the timer retry to 50 ms`. */
   readonly text?: string | undefined
   readonly stack: Error | undefined
+  /** For a call of `asyncStore`, which an adapter usually makes: the stack at which the member opened the store. */
+  readonly openedAt?: Error | undefined
 }
 
 /** An assignment that changed a field of a process, with its stack trace. */

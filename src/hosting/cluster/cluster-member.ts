@@ -63,7 +63,7 @@ export interface ClusterMember {
   /**
    * Makes an in-memory store behave like a database on the member's disk, and resolves to that store. Its asynchronous calls take time. Calls of the methods in
    * `writes` are recorded, and replayed after a restart. A write is durable when its method has returned, or when its promise has resolved.
-   * List a method of a handle by its path: `'collection.put'` for `db.collection('a').put(…)`.
+   * List a method of a handle by its path: `'collection.put'` for `db.collection('a').put(…)`. It is experimental: prefer `asyncStore`.
    */
   readonly persist: <S extends object>(
     store: S,

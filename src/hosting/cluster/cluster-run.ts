@@ -14,8 +14,8 @@ export class ClusterRun {
   /** The client calls received so far, for deduplication. The network may duplicate a call, even across a restart. */
   readonly calls = new Set<string>()
   hasFailed = false
-  /** Whether the run replays a failure saved by seedbed 1.2.0. Clients must then choose members as that version did. */
-  isOfOldPlan = false
+  /** Whether clients choose members by their role. Otherwise they call every member that has the method. */
+  choosesByRole = true
   /** The clients whose `memberClient` lacks the option `at`. */
   readonly defaultClients = new Set<NodeId>()
   $unusable: InputError | undefined

@@ -8,6 +8,7 @@ import {
 } from '../../engine/input/index.js'
 import { isNativePromise } from '../../engine/input/any-realm.js'
 import type { ClientEnv, ClientProcess, HostEnv, NodeId, ProcessFactory } from '../../engine/kernel/index.js'
+import { SERVER_CHOICE_KEY } from '../../runs/scenario/callers.js'
 import type { Makes } from '../../runs/scenario/types.js'
 import { isCurrentMember, ClusterRun } from './cluster-run.js'
 import type { MemberCall, MemberReply } from './member-call.js'
@@ -96,6 +97,8 @@ export function memberClient(options: MemberClientOptions = {}): ProcessFactory 
     // Returns only the handlers, because reports would print the client's internal fields.
     return {
       [WITHOUT_STATE]: true,
+      // Without names, only a story or a written plan chooses the member.
+      [SERVER_CHOICE_KEY]: { names: [], turnTo: client.turnTo.bind(client) },
       invoke: client.invoke.bind(client),
       receive: client.receive.bind(client),
       timeout: client.timeout.bind(client),
@@ -116,7 +119,7 @@ function listCallableMembers(env: HostEnv, method: string, among: readonly NodeI
   if (unknown !== undefined)
     throw Object.assign(unknownWord('memberClient.among', unknown, all, 'a member'), { isUnusable: true })
   const byDefault = (): readonly NodeId[] =>
-    run.isOfOldPlan ? run.membersWith(method) : (run.frontRoleWith(method, servers) ?? [])
+    run.choosesByRole ? (run.frontRoleWith(method, servers) ?? []) : run.membersWith(method)
   const chosen = among.length > 0 ? among : byDefault()
   const members = chosen.length > 0 ? servers.filter((id) => chosen.includes(id)) : all
   const present = members.filter((id) => isCurrentMember(env, id))
@@ -136,6 +139,8 @@ interface PendingMemberRequest {
 class MemberClient implements ClientProcess {
   private members: readonly NodeId[] = []
   private next = 0
+  /** The member that gets the next request first. */
+  private chosen: NodeId | undefined
   private operation: PendingMemberRequest | undefined
 
   constructor(
@@ -145,8 +150,12 @@ class MemberClient implements ClientProcess {
     },
   ) {}
 
+  turnTo(member: NodeId): void {
+    this.chosen = member
+  }
+
   invoke(input: unknown): void {
-    const { env, options } = this
+    const { env, options, chosen } = this
     const method = options.call || (Object(input) as { readonly f?: unknown }).f
     const members = (this.members = listCallableMembers(env, String(method), options.among))
     if (members.length === 0)
@@ -160,6 +169,11 @@ class MemberClient implements ClientProcess {
     // Sometimes starts at a random member. A client that always stayed with its leader would rarely expose a second, stale leader.
     const random = env.random('member')
     if (options.at === 'any' || random.chance(0.3)) this.next = random.int(0, members.length - 1)
+    if (chosen !== undefined) {
+      if (!members.includes(chosen)) this.members = [...members, chosen]
+      this.next = this.members.indexOf(chosen)
+      this.chosen = undefined
+    }
     this.operation = { method, input, until: env.uptime() + options.timeout, rejections: 0 }
     this.send()
   }
@@ -201,7 +215,7 @@ class MemberClient implements ClientProcess {
 
   private tryNext(reason: string): void {
     const { env, operation, options } = this
-    if (!ClusterRun.of(env).isOfOldPlan)
+    if (ClusterRun.of(env).choosesByRole)
       this.members = listCallableMembers(env, operation!.method, options.among)
     if (env.uptime() >= operation!.until) env.fail(reason)
     else if (++operation!.rejections % this.members.length > 0) this.send()

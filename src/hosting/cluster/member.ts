@@ -16,6 +16,7 @@ import { Program, type Running } from '../machine/program.js'
 import { isSegment } from '../machine/tcp/segment.js'
 import { isUdp } from '../machine/udp/datagram.js'
 import { hasPackedInstances, packValueIncrementally, unpackValue } from './packed-values.js'
+import { getBehaviour } from './behaviour.js'
 import type { ClusterMember } from './cluster-member.js'
 import { isCurrentMember, ClusterRun } from './cluster-run.js'
 import type { MemberContext } from './member-context.js'
@@ -62,10 +63,10 @@ export class Member extends Program implements MemberContext {
     const main = (exports: unknown): unknown => this.#start(exports)
     super(env, role.start === undefined ? options : Object.assign({ main, keepsRunning: true }, options))
     this.#role = role
-    const isOfOldPlan = (this.nodeDefaults?.storageModel ?? 1) < 2
-    if (!isOfOldPlan) this.threads.storage = new StorageTiming(this.effects, () => current()?.handles)
+    if (this.language === 'Node' && getBehaviour(env).timesStorageCalls)
+      this.threads.storage = new StorageTiming(this.effects, () => current()?.handles)
     this.#run = ClusterRun.of(env)
-    this.#run.isOfOldPlan = isOfOldPlan
+    this.#run.choosesByRole = this.language === 'Node' && getBehaviour(env).choosesMembersByRole
     if (!this.#run.members.has(env.id)) this.#run.members.set(env.id, { names: role.names })
     this.#transport = role.start && new MemberTransport(this, (name, from) => this.#needs(name, from))
   }
@@ -369,7 +370,7 @@ export class Member extends Program implements MemberContext {
   #hasRole(): boolean {
     if (this.#state !== undefined) return 'role' in this.#state
     const role = this.shownState?.role
-    return !this.#run.isOfOldPlan && typeof role === 'string' && /^(leader|follower|candidate)$/i.test(role)
+    return this.#run.choosesByRole && typeof role === 'string' && /^(leader|follower|candidate)$/i.test(role)
   }
 
   /**

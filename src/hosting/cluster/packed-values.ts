@@ -24,6 +24,9 @@ interface BuiltInCodec {
   readonly restore: RestoreFunction
 }
 
+/** The field of a serialized error that holds the result of `readHiddenFields`. */
+const HIDDEN_FIELDS = '$hidden'
+
 const BUILT_IN_CODECS: readonly BuiltInCodec[] = [
   {
     is: types.isMap,
@@ -47,10 +50,26 @@ const BUILT_IN_CODECS: readonly BuiltInCodec[] = [
   },
   {
     is: types.isNativeError,
-    open: (error: Error) => ({ ...error, name: error.name, message: error.message }),
-    restore: (fields) => Object.assign(new Error(), fields),
+    open: (error: Error) => {
+      const hidden = readHiddenFields(error).filter(([, value]) => isTree(value, [error]))
+      const fields = { ...error, name: error.name, message: error.message }
+      return hidden.length === 0 ? fields : { ...fields, [HIDDEN_FIELDS]: hidden }
+    },
+    restore: ({ [HIDDEN_FIELDS]: hidden = [], ...fields }) => {
+      const error = Object.assign(new Error(), fields)
+      for (const [name, value] of hidden as [string, unknown][])
+        Object.defineProperty(error, name, { value, writable: true, configurable: true })
+      return error
+    },
   },
 ]
+
+/** Returns the data of an error that is not enumerable: its cause, and the errors of an `AggregateError`. */
+const readHiddenFields = (error: Error): [name: string, value: unknown][] =>
+  ['cause', 'errors'].flatMap((name) => {
+    const field = Object.getOwnPropertyDescriptor(error, name)
+    return field?.enumerable === false ? [[name, field.value]] : []
+  })
 
 /** Detects built-in objects that cannot be converted to plain data, such as promises. They are left for the simulator to reject. */
 const isUnserializableBuiltIn = (value: object): boolean =>
@@ -124,9 +143,12 @@ function listNamedKeys(array: readonly unknown[]): string[] {
 
 /** Returns whether a value has no cycles or functions. Libraries attach such values to arrays, and they are not data. */
 function isTree(value: unknown, ancestors: readonly unknown[]): boolean {
-  if (typeof value !== 'object' || value === null || isUint8Array(value)) return typeof value !== 'function'
+  if (typeof value !== 'object' || value === null || isUint8Array(value))
+    return typeof value !== 'function' && typeof value !== 'symbol'
   if (ancestors.includes(value) || isUnserializableBuiltIn(value)) return false
   const items: unknown[] = types.isMap(value) || types.isSet(value) ? [...value] : Object.values(value)
+  if (types.isNativeError(value))
+    items.push(...readHiddenFields(value).filter(([, item]) => typeof item === 'object'))
   return items.every((item) => isTree(item, [...ancestors, value]))
 }
 

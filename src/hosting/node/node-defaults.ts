@@ -1,6 +1,6 @@
 import net from 'node:net'
 import stream from 'node:stream'
-import type { HostEnv, NodeDefaults } from '../../engine/kernel/index.js'
+import { type HostEnv, type NodeDefaults, STORAGE_MODEL } from '../../engine/kernel/host-env.js'
 
 export type CompleteDefaults = Required<Omit<NodeDefaults, 'fileModel'>>
 
@@ -12,8 +12,11 @@ const RUNNING: CompleteDefaults = {
   http2HighWaterMark: highWaterMark,
   autoSelectFamilyAttemptTimeout: net.getDefaultAutoSelectFamilyAttemptTimeout(),
   bufferPoolSize: Buffer.poolSize,
-  storageModel: 3,
+  storageModel: STORAGE_MODEL,
 }
+
+/** The defaults for the portfolios of 1.4.0 and earlier, whose journals must still resume. */
+const OF_EARLIER_PORTFOLIO: CompleteDefaults = { ...RUNNING, storageModel: 3 }
 
 /** The defaults of the releases whose failure files record none. They had fixed sizes of stream buffers on every version of Node. */
 const RELEASED: CompleteDefaults = {
@@ -24,5 +27,7 @@ const RELEASED: CompleteDefaults = {
 }
 
 /** Returns the defaults of Node for the programs of a run: those that its plan has recorded, or else those of the running Node. */
-export const defaultsOf = ({ nodeDefaults }: HostEnv): CompleteDefaults =>
-  nodeDefaults === undefined ? RUNNING : { ...RELEASED, ...nodeDefaults }
+export function defaultsOf({ nodeDefaults, disk }: HostEnv): CompleteDefaults {
+  if (nodeDefaults !== undefined) return { ...RELEASED, ...nodeDefaults }
+  return disk.$files?.model === 1 ? OF_EARLIER_PORTFOLIO : RUNNING
+}

@@ -1,6 +1,6 @@
 /** The ids under which users accept known failures. Programs in files have finer ids, from their diagnosed causes. */
 import type { Violation } from '../../checks/check/index.js'
-import { getEagerIdentityText, isThrownError } from './error-origin.js'
+import { getEagerIdentityText, getEagerMessage, isThrownError } from './error-origin.js'
 
 const MAX_ID_MESSAGE_LENGTH = 200
 
@@ -16,16 +16,23 @@ export const isException = (violation: Violation): boolean =>
 /** Returns the name of the check, and for an exception also its message without values. Other messages vary too much. */
 export function getFailureId(violation: Violation): string {
   if (!isException(violation)) return `${violation.check}: any violation`
-  const text = getFirstLine(violation).replaceAll(PATH_PATTERN, '*')
+  const text = getFirstLine(violation, getEagerIdentityText(violation)).replaceAll(PATH_PATTERN, '*')
   return formatId(violation, QUOTES_VALUES_PATTERN.test(text) ? text.replaceAll(/'[^']*'/g, '*') : text)
 }
 
-/** Returns the id that version 1.3.0 wrote. It has paths, and is the same for all failures of a story. */
-export const getLegacyFailureId = (violation: Violation): string =>
-  formatId(violation, isThrownError(violation) ? getFirstLine(violation) : 'any violation')
+/**
+ * Returns every id under which a release has accepted a violation, the current one first. Version 1.3.0 wrote ids with paths, and one id for all
+ * failures of a story. It also left a message of the user unchanged if it contains one of the reworded phrases.
+ */
+export const listFailureIds = (violation: Violation): string[] => [
+  getFailureId(violation),
+  ...[getEagerIdentityText(violation), getEagerMessage(violation)].map((text) =>
+    formatId(violation, isThrownError(violation) ? getFirstLine(violation, text) : 'any violation'),
+  ),
+]
 
-const getFirstLine = (violation: Violation): string =>
-  getEagerIdentityText(violation).split('\n', 1)[0].replace(` at ${violation.place}`, '')
+const getFirstLine = ({ place }: Violation, message: string): string =>
+  message.split('\n', 1)[0].replace(` at ${place}`, '')
 
 const formatId = ({ check }: Violation, text: string): string =>
   `${check}: ${maskValues(text).slice(0, MAX_ID_MESSAGE_LENGTH).trim()}`

@@ -252,7 +252,7 @@ const nodeDefaultsSchema = v.strictObject({
   http2HighWaterMark: byteSizeSchema,
   autoSelectFamilyAttemptTimeout: createRangeSchema('milliseconds', 10, 2 ** 31 - 1),
   bufferPoolSize: byteSizeSchema,
-  storageModel: v.optional(v.picklist([1, 2, 3], '1, 2 or 3')),
+  storageModel: v.optional(v.picklist([1, 2, 3, 4], '1, 2, 3 or 4')),
   fileModel: v.optional(v.picklist([1, 2], '1 or 2')),
 })
 

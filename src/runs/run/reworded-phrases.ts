@@ -1,8 +1,8 @@
 /**
  * The phrases of violations that have changed since their release: the current text, and the released one. `{0}` stands for a value.
  *
- * A phrase begins and ends with text, and must be too specific to occur in another message. Rows apply in order. Never change a released
- * text, because the ids in users' files contain it.
+ * The table is frozen, because the ids in users' files contain these texts, and each row also changes a user's message that contains it.
+ * Do not reword the first line of a released violation. Rows apply in order.
  */
 export const REWORDED_PHRASES: readonly (readonly [current: string, released: string])[] = [
   [' (first difference: `{0}` versus `{1}`)', ''],

@@ -73,9 +73,22 @@ export function installTraceHooks(
     if (stacksLeft-- <= 0 && onStep === undefined && !isInWindow()) return undefined
     return captureShortStack(1 + frames + (host ? MEMBER_STACK_FRAMES : 0))
   }
-  const keep = (kind: HandlerCall['kind'], stack: Error | undefined, text?: string): void => {
+  const keep = (
+    kind: HandlerCall['kind'],
+    stack: Error | undefined,
+    text?: string,
+    openedAt?: Error,
+  ): void => {
     const { calls } = processes
-    const call = { position: recorder.events, event: turn.cause, node: turn.node!.id, kind, text, stack }
+    const call = {
+      position: recorder.events,
+      event: turn.cause,
+      node: turn.node!.id,
+      kind,
+      text,
+      stack,
+      openedAt,
+    }
     if (calls.push(call) > 2 * MIN_KEPT_CALLS) calls.splice(0, MIN_KEPT_CALLS)
   }
   const onLine = (text: string): void => {
@@ -93,9 +106,9 @@ export function installTraceHooks(
     onOutput('write', `${refusal.attempt} (refused: ${refusal.reason})`)
     processes.refused(turn.node.id, recorder.events, refusal)
   }
-  const onStorageCall = (describe: () => string, isWrite: boolean): void => {
+  const onStorageCall = (describe: () => string, isWrite: boolean, openedAt?: Error): void => {
     const stack = captureStack()
-    if (stack) keep(isWrite ? 'write' : 'other', stack, `calls ${describe()}`)
+    if (stack) keep(isWrite ? 'write' : 'other', stack, `calls ${describe()}`, openedAt)
   }
   const onTimer = (name: string, micros: number): void => {
     const isHosted = Boolean(turn.node?.lastEnv?.host)

@@ -1,5 +1,5 @@
 import type { RunResult, Violation } from 'seedbed'
-import { getFailureId, getLegacyFailureId } from '../../runs/run/failure-id.js'
+import { getFailureId, listFailureIds } from '../../runs/run/failure-id.js'
 import { idOf, type Regression } from '../files/regressions.js'
 import type { AcceptedFailures } from './findings.js'
 import type { CampaignHooks } from './hooks.js'
@@ -12,7 +12,7 @@ const UNCAUGHT = 'no-uncaught-errors'
 export type Violations = Pick<RunResult, 'violations'>
 
 export const findAcceptedId = (violation: Violation, ids: readonly string[]): string | undefined =>
-  [getFailureId(violation), getLegacyFailureId(violation)].find((id) => ids.includes(id))
+  listFailureIds(violation).find((id) => ids.includes(id))
 
 /** Returns whether a run has violations, and all of them are accepted. For scenarios without hosted programs. */
 export const hasOnlyAccepted = ({ violations }: Violations, ids: readonly string[]): boolean =>

@@ -8,9 +8,13 @@ import { isAtLeast, UnsupportedError } from './release.mjs'
 async function judge({ topic, program, variant }) {
   try {
     const programs = await import(`./topics/${topic}.mjs`)
-    const { seeds = 40, script, ...parts } = programs[program]({ buggy: variant === 'buggy' })
+    const { seeds = 40, script, accepted, ...parts } = programs[program]({ buggy: variant === 'buggy' })
     const name = `${topic}-${program}-${variant}`.toLowerCase()
     const subject = scenario({ name, ...parts })
+    if (accepted) {
+      const { judgeCampaign } = await import('seedbed/campaign')
+      return { verdict: (await judgeCampaign(subject, { seeds, shrink: 0, workers: 1, accepted })).verdict }
+    }
     // 1.1.0 always stores failures. The working directory is temporary.
     const storage = isAtLeast('1.2.0') ? { store: false } : { report: false }
     const options = { seeds, shrink: 0, file: resolve(`${name}.mjs`), ...storage }

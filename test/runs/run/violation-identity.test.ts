@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto'
 import { readdirSync, readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import { REWORDED_PHRASES } from '../../../src/runs/run/reworded-phrases.js'
@@ -11,6 +12,11 @@ describe('the text that identifies a violation across releases', () => {
     for (const [current, released] of REWORDED_PHRASES)
       for (const phrase of [current, released])
         expect(getIdentityText({ message: fill(phrase) })).toBe(fill(released))
+  })
+
+  it('uses a frozen table', () => {
+    const hash = createHash('sha256').update(JSON.stringify(REWORDED_PHRASES)).digest('hex')
+    expect(hash.slice(0, 16)).toBe('acb59f23ba1f27ed')
   })
 
   it('is mapped only from phrases that still occur in the sources', () => {

@@ -1,6 +1,7 @@
 /** The state of one call of a persisted store's method. */
 import { types } from 'node:util'
 import { formatCall, type StorageTiming } from '../../machine/storage-timing.js'
+import type { MemberBehaviour } from '../behaviour.js'
 import type { MemberContext } from '../member-context.js'
 import type { CallContext, StoreCall } from './call-context.js'
 import type { Handle } from './handles.js'
@@ -16,8 +17,7 @@ export interface StoreDependencies {
   readonly context: CallContext
   readonly log: WriteLog
   readonly timing: StorageTiming
-  /** Whether the plan has `storageModel: 2`, in which handles, nested reads and the flushes of adapters take no time. */
-  readonly isShallow: boolean
+  readonly behaviour: MemberBehaviour
 }
 
 export interface StoreInvocation extends StoreCall {
@@ -40,18 +40,19 @@ export interface StoreInvocation extends StoreCall {
 }
 
 export function createInvocation(
-  { site, store, file, context, isShallow }: StoreDependencies,
+  { site, store, file, context, behaviour: { followsInnerCalls } }: StoreDependencies,
   handle: Handle,
   method: PropertyKey,
   original: StoreMethod,
   given: readonly unknown[],
 ): StoreInvocation {
-  const name = (isShallow ? '' : (handle.route?.prefix ?? '<handle>.')) + String(method)
+  const name = (followsInnerCalls ? (handle.route?.prefix ?? '<handle>.') : '') + String(method)
   // Unlisted handles of different classes share their names, so one's style says nothing about another.
-  const isKnownAsync = (isShallow || handle.route !== undefined) && file.styles.get(name) === 'promise'
+  const isKnownAsync =
+    (!followsInnerCalls || handle.route !== undefined) && file.styles.get(name) === 'promise'
   const isAsync =
-    isKnownAsync || (isDeclaredAsync(original) && (!isShallow || types.isAsyncFunction(original)))
-  const parent = !isShallow && context.current?.store === store ? context.current : undefined
+    isKnownAsync || (isDeclaredAsync(original) && (followsInnerCalls || types.isAsyncFunction(original)))
+  const parent = followsInnerCalls && context.current?.store === store ? context.current : undefined
   return { store, handle, method, name, given, isAsync, parent, begun: site.effects.uptime() }
 }
 

@@ -4,14 +4,15 @@ import type { ClusterMember } from '../cluster-member.js'
 import type { MemberContext } from '../member-context.js'
 import { current } from '../../node/incarnation.js'
 import { findCaller } from '../../node/caller.js'
-import { defaultsOf } from '../../node/node-defaults.js'
+import { getBehaviour, type MemberBehaviour } from '../behaviour.js'
+import { registerMember } from './async-store.js'
 import { excludeFromHandles } from './handles.js'
 import { hashFields } from './replay-check.js'
 import { CallContext } from './call-context.js'
 import { persistLegacyStore, replayLegacyCall } from './legacy-persist.js'
 import { PersistedStore, type PersistOptions } from './persisted-store.js'
 import { StoreFiles, type StoreFile } from './store-files.js'
-import type { StoreMethods, RecordedStoreCall } from './values.js'
+import { hasOnlyAsyncMethods, type StoreMethods, type RecordedStoreCall } from './values.js'
 import { WriteLog } from './write-log.js'
 
 const STORE_FILE = 'store'
@@ -29,13 +30,16 @@ export class MemberStorage {
   private context: CallContext | undefined
   private readonly opened = new Map<
     object,
-    { readonly file: StoreFile; readonly persisted: PersistedStore }
+    { readonly file: StoreFile; readonly position: string; readonly persisted: PersistedStore }
   >()
   /** The adapter whose `store.set` is not durable yet. */
   private unflushedBy: object | undefined
   private flushCount = 0
+  private readonly behaviour: MemberBehaviour
 
-  constructor(private readonly site: MemberContext) {}
+  constructor(private readonly site: MemberContext) {
+    this.behaviour = getBehaviour(site.effects.env)
+  }
 
   /** Returns the storage functions of `ClusterMember`. */
   functions(): Pick<ClusterMember, 'store' | 'persist'> {
@@ -60,6 +64,7 @@ export class MemberStorage {
       persist,
     }
     for (const own of Object.values(functions)) excludeFromHandles(this.site, own)
+    registerMember(functions, this.site)
     return functions
   }
 
@@ -106,28 +111,32 @@ export class MemberStorage {
     options: PersistOptions,
     position: string,
   ): Promise<StoreMethods> {
-    const { site, openFiles } = this
+    const { site, openFiles, behaviour } = this
     site.attempt('persist', () => checkPersistArguments(store, writes, options))
     if (site.effects.over) return store
     const listed = [...new Set(options.flushedBy === undefined ? writes : [...writes, options.flushedBy])]
-    const timing = site.threads.storage
-    if (timing === undefined) {
+    if (!behaviour.timesStorageCalls) {
       const name = openFiles.length === 0 ? 'persisted' : `persisted-${openFiles.length + 1}`
       openFiles.push(name)
       for (const call of this.recover<RecordedStoreCall>(name)) await replayLegacyCall(store, call)
       return persistLegacyStore(site, store, listed, name, options.flushedBy)
     }
-    const isShallow = defaultsOf(site.effects.env).storageModel < 3
-    const previous = [...this.opened].findLast(
-      ([, { file }]) => !isShallow && options.name !== undefined && file.identity.name === options.name,
+    const namesakes = [...this.opened].filter(
+      ([, { file }]) =>
+        behaviour.reopensNamedStores && options.name !== undefined && file.identity.name === options.name,
     )
+    const isSeparate = behaviour.separatesStoresByLine && site.isStarting
+    const previous =
+      namesakes.findLast(([other, opened]) => other === store || opened.position === position) ??
+      (isSeparate ? undefined : namesakes.at(-1))
+    if (previous === undefined) for (const [, { persisted }] of namesakes) persisted.noteNamesake()
     if (previous?.[0] === store) return store
     previous?.[1].persisted.close()
     const identity = {
       name: options.name,
       position,
       writes,
-      fingerprint: isShallow ? '' : String([...hashFields(store)]),
+      fingerprint: behaviour.followsInnerCalls ? String([...hashFields(store)]) : '',
     }
     const file = previous?.[1].file ?? StoreFiles.of(site.effects.env).open(identity, openFiles)
     openFiles.push(file.name)
@@ -137,11 +146,11 @@ export class MemberStorage {
     const log = new WriteLog(site, store, file, context)
     await log.restore(this.recover(file.name))
     const persisted = new PersistedStore(
-      { site, store, file, context, log, timing, isShallow },
+      { site, store, file, context, log, timing: site.threads.storage!, behaviour },
       listed,
       options,
     )
-    this.opened.set(store, { file, persisted })
+    this.opened.set(store, { file, position, persisted })
     return store
   }
 
@@ -153,7 +162,11 @@ export class MemberStorage {
   /** A flush normally blocks the whole member. Inside an asynchronous method of a persisted store, it delays only that method. */
   private flush(): void {
     const call = this.context?.current
-    if (call?.deferFlush === undefined) return this.flushNow(call?.isAsync !== true)
+    if (
+      call?.deferFlush === undefined ||
+      (this.behaviour.flushesVisibleWrites && !hasOnlyAsyncMethods(call.store))
+    )
+      return this.flushNow(call?.isAsync !== true)
     const { flushCount } = this
     this.unflushedBy = call.store
     call.deferFlush(() => void (flushCount === this.flushCount && this.flushNow(false)))

@@ -49,6 +49,7 @@ export class PersistedStore {
   /** The number of calls that the member has made from outside the store. */
   private callCount = 0
   private isClosed = false
+  private hasNamesake = false
 
   /** Wraps the methods of the user's store, to add latency and to log the calls listed in `writes`. */
   constructor(
@@ -56,7 +57,7 @@ export class PersistedStore {
     private readonly writes: readonly string[],
     private readonly options: PersistOptions,
   ) {
-    const { site, store, file, timing, isShallow } = parts
+    const { site, store, file, timing, behaviour } = parts
     this.connection = new StoreConnection(timing, options.ordered ?? true)
     const own = writes.filter((name) => isFunction(store[name]))
     this.root = {
@@ -65,7 +66,9 @@ export class PersistedStore {
       writes: new Map(own.map((name) => [name, []])),
     }
     this.wrap(this.root)
-    this.handles = isShallow ? undefined : new StoreHandles(site, file, writes, this.invoke.bind(this))
+    this.handles = behaviour.followsInnerCalls
+      ? new StoreHandles(site, file, writes, this.invoke.bind(this))
+      : undefined
     this.handles?.adoptRoot(this.root)
   }
 
@@ -73,6 +76,12 @@ export class PersistedStore {
   close(): void {
     this.connection.commitEarly()
     this.isClosed = true
+  }
+
+  /** Records that another line has opened a separate store under the same name. */
+  noteNamesake(): void {
+    this.hasNamesake = true
+    this.parts.file.mayBeReopened ??= true
   }
 
   private wrap(handle: Handle): void {
@@ -109,10 +118,10 @@ export class PersistedStore {
   }
 
   private isInstantRead(handle: Handle, outer: StoreCall | undefined): boolean {
-    const { site, context, isShallow } = this.parts
+    const { site, context, behaviour } = this.parts
     // Checks and the cluster's `view` callback only observe the store.
     if (site.isViewed || current()?.effects !== site.effects) return true
-    if (isShallow) return outer !== undefined
+    if (!behaviour.followsInnerCalls) return outer !== undefined
     // Another store may share the handle, and use it within a write.
     return handle !== this.root && (context.current?.write ?? context.current?.replayedInputs) !== undefined
   }
@@ -133,9 +142,9 @@ export class PersistedStore {
     })
   }
 
-  /** Returns whether a call's data is copied. The methods of an adapter may pass its cache to each other. */
+  /** Returns whether a call's data is copied. The methods of a store may pass its own data to each other. */
   private copies(call: StoreInvocation): boolean {
-    return call.parent === undefined || this.writes.length > 0
+    return call.parent === undefined || (this.writes.length > 0 && !this.parts.behaviour.sharesInnerResults)
   }
 
   private routeThrough(call: StoreInvocation): Route | undefined {
@@ -148,7 +157,7 @@ export class PersistedStore {
   }
 
   private start(call: StoreInvocation, original: StoreMethod): unknown {
-    const { store, context, log, file, isShallow } = this.parts
+    const { store, context, log, file, behaviour } = this.parts
     const steps = call.handle.writes.get(call.method)
     try {
       if (steps) this.uncommitted.add((call.write = log.begin(String(call.method), call.given, steps)))
@@ -157,7 +166,7 @@ export class PersistedStore {
     }
     const { write } = call
     const route = this.routeThrough(call)
-    if (!isShallow) this.observe(call)
+    if (behaviour.followsInnerCalls) this.observe(call)
     const values = call.given.map((one, i) => (isFunction(one) ? this.wrapCallback(one, call, i) : one))
     const run = (): unknown => {
       const result = original(...values)
@@ -177,7 +186,7 @@ export class PersistedStore {
       return this.complete(call, result)
     }
     if (!this.endsLater(call)) call.flush?.()
-    if (isShallow && isAsyncIterator(result) && result !== store)
+    if (!behaviour.followsInnerCalls && isAsyncIterator(result) && result !== store)
       this.wrap({ object: result, route: undefined, writes: new Map() })
     return result
   }
@@ -195,6 +204,7 @@ export class PersistedStore {
         `persist cannot replay ${name}(): two stores with the name "${file.identity.name}" are in use. Give each its own name`,
       )
     if (parent === undefined) {
+      if (this.hasNamesake) file.mayBeReopened = false
       this.callCount++
       this.handles!.excludeArguments(given)
     }
@@ -235,7 +245,7 @@ export class PersistedStore {
     if (isFunction(call.given.at(-1))) return true
     const { value } = call.outcome!
     return (
-      !this.parts.isShallow &&
+      this.parts.behaviour.followsInnerCalls &&
       this.takesCallback(call) &&
       (value === undefined || this.options.callbacks !== undefined)
     )
@@ -246,17 +256,17 @@ export class PersistedStore {
    * committed after a simulated delay. `complete` commits one that returned a promise.
    */
   private afterReturn(call: StoreInvocation, write: StoreWrite): void {
-    const { log, file, isShallow } = this.parts
+    const { log, file, behaviour } = this.parts
     if (call.isAsync) return log.noteReturn(write)
     if (this.endsLater(call)) {
-      if (!isShallow) write.progress = {}
+      if (behaviour.followsInnerCalls) write.progress = {}
       return this.connection.send(
         formatInvocation(call),
         () => this.commit(write, false),
         () => {},
       )
     }
-    if (!isShallow && this.options.callbacks === undefined) warnOfInstantWrite(file, call)
+    if (behaviour.followsInnerCalls && this.options.callbacks === undefined) warnOfInstantWrite(file, call)
     this.commit(write, true)
   }
 

@@ -25,6 +25,8 @@ export interface StoreFile {
   writeCount: number
   /** Whether a method has called back in Node's style, with an error or null first. */
   usesCallbacks?: boolean
+  /** Whether another line has opened a store with this name. False once both have been in use. */
+  mayBeReopened?: boolean
 }
 
 const STORE_FILES_KEY = 'persisted-stores'
@@ -42,7 +44,14 @@ export class StoreFiles implements MachineResource {
   }
 
   get $inaccuracy(): string | undefined {
-    return this.mismatch ?? this.findUnlistedWrite(true)
+    return this.mismatch ?? this.findAmbiguousName() ?? this.findUnlistedWrite(true)
+  }
+
+  private findAmbiguousName(): string | undefined {
+    const name = this.files.find(({ mayBeReopened }) => mayBeReopened)?.identity.name
+    return name === undefined
+      ? undefined
+      : `two lines of a member's start persist a store with the name "${name}", so they got separate data. Give each its own name, or reopen the store from the same line`
   }
 
   get $warning(): string | undefined {

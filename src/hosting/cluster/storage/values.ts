@@ -88,6 +88,10 @@ export const hasAsyncMethods = (value: unknown): boolean =>
   !ArrayBuffer.isView(value) &&
   listMethods(value).some((name) => isDeclaredAsync(Reflect.get(value, name)))
 
+/** Returns whether all properties of an object are async methods. */
+export const hasOnlyAsyncMethods = (object: object): boolean =>
+  [...listProperties(object).values()].every(({ value }) => isDeclaredAsync(value))
+
 /** Returns whether a value is an async function, or a proxy for one. */
 export const isDeclaredAsync = (value: unknown): boolean =>
   isFunction(value) && Reflect.get(value, Symbol.toStringTag) === 'AsyncFunction'

@@ -12,6 +12,7 @@ import { preventsCampaignPass } from '../../run/run-result.js'
 import { simulate } from '../../run/simulate.js'
 import { chosen, strategies, type Strategy } from '../../run/strategies/index.js'
 import { FILE_MODEL } from '../../../engine/kernel/disk.js'
+import { STORAGE_MODEL } from '../../../engine/kernel/host-env.js'
 import { keepsRecoversForDecisions } from '../../scenario/default-checks.js'
 import { IMPLICIT_CHECKS } from '../../run/violations.js'
 import type { Mutant, Parameters, Scenario, ScenarioOptions } from '../../scenario/index.js'
@@ -151,7 +152,7 @@ const hasNodeRuntime = (plan: Plan): boolean => plan.nodeDefaults?.highWaterMark
 /** Upgrades a stored plan to the current model of storage timing, because a fix must also hold under that model. */
 const withCurrentStorage = (plan: Plan): Plan =>
   hasNodeRuntime(plan)
-    ? { ...plan, nodeDefaults: { ...plan.nodeDefaults!, storageModel: 3, fileModel: FILE_MODEL } }
+    ? { ...plan, nodeDefaults: { ...plan.nodeDefaults!, storageModel: STORAGE_MODEL, fileModel: FILE_MODEL } }
     : plan
 
 /** A search method. Each iteration executes one run and evaluates it. */

@@ -21,11 +21,13 @@ interface Effect {
   /** The id of the event that was being handled. */
   readonly event: number
   readonly text?: string | undefined
+  readonly openedAt?: Error | undefined
 }
 
 interface Frame {
   /** The line of the stack trace. */
   readonly text: string
+  readonly path: string
   /** The path, line and column. The column distinguishes a callback from the call that registers it on the same line. */
   readonly place: string
 }
@@ -55,8 +57,9 @@ export function findSourceLines(trace: Trace, run: Steps): (step: TraceStep) => 
 export function findSourceFrames(trace: Trace, run: Steps): (step: TraceStep) => string | undefined {
   const effects = groupEffects(trace, run)
   const parsed = new Map<Error, Frame[]>()
-  const framesOf = ({ stack }: Effect): Frame[] => {
-    if (!parsed.has(stack)) parsed.set(stack, parseFrames(stack))
+  const framesOf = ({ stack, openedAt }: Effect): Frame[] => {
+    if (!parsed.has(stack))
+      parsed.set(stack, openedAt ? skipAdapter(parseFrames(stack), openedAt) : parseFrames(stack))
     return parsed.get(stack)!
   }
   let usages: ReadonlyMap<string, LineUsage> | undefined
@@ -108,8 +111,19 @@ function findTimerCall(
 function parseFrames(stack: Error): Frame[] {
   return getUserFrames(stack).flatMap((text) => {
     const frame = parseStackFrame(text)
-    return frame ? { text, place: frame.path + /:\d+:\d+(?=\)?$)/.exec(text)![0] } : []
+    return frame ? { text, path: frame.path, place: frame.path + /:\d+:\d+(?=\)?$)/.exec(text)![0] } : []
   })
+}
+
+/** Drops the frames of the file that calls a store, if that file was called from one that has not opened the store. */
+function skipAdapter(frames: Frame[], openedAt: Error): Frame[] {
+  const paths = [frames.at(0)?.path, parseFrames(openedAt).at(0)?.path]
+  return frames.slice(
+    Math.max(
+      0,
+      frames.findIndex(({ path }) => !paths.includes(path)),
+    ),
+  )
 }
 
 function sampleUsages(

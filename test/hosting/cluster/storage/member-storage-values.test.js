@@ -93,3 +93,28 @@ describe('store.set', () => {
     await fc.assert(property, { seed: 1, numRuns: 40 })
   })
 })
+
+it('an error keeps its cause and its errors in a message and on the disk, unless they are no data', async () => {
+  const cyclic = new Error('cyclic', { cause: null })
+  cyclic.cause = new Error('inner', { cause: cyclic })
+  const createErrors = () => [
+    new Error('failed', { cause: new RangeError('stale', { cause: { code: 7 } }) }),
+    new AggregateError([new Error('a')], 'all failed'),
+    new Error('with a function', { cause: { retry() {} } }),
+    new Error('with a symbol', { cause: Symbol('aborted') }),
+    cyclic,
+  ]
+  const servers = alone(({ id, store, send, onMessage, note }) => {
+    const describeAll = ([nested, aggregate, ...others]) =>
+      note('found', [
+        [nested.cause instanceof RangeError, nested.cause.cause.code, Object.keys(nested).includes('cause')],
+        aggregate.errors[0].message,
+        others.map((error) => 'cause' in error),
+      ])
+    store.set('errors', createErrors())
+    describeAll(store.get('errors'))
+    onMessage(describeAll)
+    send(id, createErrors())
+  })
+  expect(await notesOf(servers)).toEqual(Array(2).fill([[true, 7, false], 'a', [false, false, false]]))
+})
