@@ -54,8 +54,12 @@ export function captureShortStack(more = 0): Error {
   return call
 }
 
-/** Returns the frames of the user's code, innermost first, from a stack captured by `captureShortStack`. */
-export function getUserFrames(call: Error): string[] {
+/**
+ * Returns the frames of the user's code, innermost first, from a stack captured by `captureShortStack`.
+ *
+ * @param hasAwaiters - whether to include the async functions that await the running one
+ */
+export function getUserFrames(call: Error, hasAwaiters = false): string[] {
   const [, here = '', ...frames] = (call.stack ?? '').split('\n')
   // In a browser bundle, file paths do not distinguish the user's code from seedbed's.
   if (findPackageFolder(getFramePath(here)) === undefined) return []
@@ -63,8 +67,9 @@ export function getUserFrames(call: Error): string[] {
   // Cut the stack at Node's event loop. What follows are async frames, not real callers, and Vitest strips the `async` prefix that marks them.
   const loop = frames.findIndex((frame) => /node:internal\/(?:timers|process\/task_queues):/.test(frame))
   return frames
-    .slice(0, loop === -1 ? undefined : loop)
-    .filter((frame) => !isOwn(frame) && !/node:|node_modules|<anonymous>\)|at async /.test(frame))
+    .slice(0, loop === -1 || hasAwaiters ? undefined : loop)
+    .filter((frame) => !isOwn(frame) && !/node:|node_modules|<anonymous>\)/.test(frame))
+    .filter((frame) => hasAwaiters || !frame.includes('at async '))
 }
 
 /** Returns the name of the Node API called by `frames[position]`, such as `randomUUID()`, skipping seedbed's frames in between. */

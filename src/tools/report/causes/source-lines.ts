@@ -58,8 +58,7 @@ export function findSourceFrames(trace: Trace, run: Steps): (step: TraceStep) =>
   const effects = groupEffects(trace, run)
   const parsed = new Map<Error, Frame[]>()
   const framesOf = ({ stack, openedAt }: Effect): Frame[] => {
-    if (!parsed.has(stack))
-      parsed.set(stack, openedAt ? skipAdapter(parseFrames(stack), openedAt) : parseFrames(stack))
+    if (!parsed.has(stack)) parsed.set(stack, openedAt ? skipAdapter(stack, openedAt) : parseFrames(stack))
     return parsed.get(stack)!
   }
   let usages: ReadonlyMap<string, LineUsage> | undefined
@@ -108,22 +107,25 @@ function findTimerCall(
   return calls.length === 1 ? calls : []
 }
 
-function parseFrames(stack: Error): Frame[] {
-  return getUserFrames(stack).flatMap((text) => {
+function parseFrames(stack: Error, hasAwaiters = false): Frame[] {
+  return getUserFrames(stack, hasAwaiters).flatMap((text) => {
     const frame = parseStackFrame(text)
     return frame ? { text, path: frame.path, place: frame.path + /:\d+:\d+(?=\)?$)/.exec(text)![0] } : []
   })
 }
 
-/** Drops the frames of the file that calls a store, if that file was called from one that has not opened the store. */
-function skipAdapter(frames: Frame[], openedAt: Error): Frame[] {
+/**
+ * Returns the frames of a store's call from the first one in a third file, which has neither made the call nor opened the store. Behind an
+ * adapter's queue, that is the function that awaits the call.
+ */
+function skipAdapter(stack: Error, openedAt: Error): Frame[] {
+  const frames = parseFrames(stack)
   const paths = [frames.at(0)?.path, parseFrames(openedAt).at(0)?.path]
-  return frames.slice(
-    Math.max(
-      0,
-      frames.findIndex(({ path }) => !paths.includes(path)),
-    ),
-  )
+  const isCaller = ({ path }: Frame): boolean => !paths.includes(path)
+  const direct = frames.findIndex(isCaller)
+  if (direct !== -1) return frames.slice(direct)
+  const awaiter = parseFrames(stack, true).find(isCaller)
+  return awaiter === undefined ? frames : [awaiter]
 }
 
 function sampleUsages(

@@ -31,6 +31,8 @@ export function describeStall({ event, cause }: TraceStep, trace: Trace): string
   for (let one = event; one !== cause?.event && one.cause !== undefined && getStorageLabel(one.payload);) {
     const before = trace.get(one.cause)
     longest = Math.max(longest, roundMs(one.at - before.at))
+    // A call that waited behind another would follow it at once. This one was made afterwards.
+    if (one.at > before.at && getStorageLabel(before.payload)?.endsWith('completes')) break
     one = before
   }
   return longest > MAX_STORAGE_LATENCY_MS ? ` (after a stall of ${longest} ms)` : ''

@@ -165,6 +165,12 @@ describe('asyncStore', () => {
 
   it.each([
     ['an adapter', (disk) => ({ put: (name, row) => disk.set(name, row) })],
+    [
+      'a queue',
+      (disk, tail = Promise.resolve()) => ({
+        put: (name, row) => (tail = tail.then(() => disk.set(name, row))),
+      }),
+    ],
     ['no adapter', (disk) => ({ put: disk.set })],
   ])('makes reports show the line of the implementation, with %s', async (_, adapt) => {
     const servers = alone((member) => {
