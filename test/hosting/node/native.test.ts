@@ -8,16 +8,20 @@ import { programs } from 'seedbed/node'
 import { hasBetterSqlite } from './better-sqlite3.js'
 import { written } from './stand-ins.lab.js'
 
-/** Returns the lines that `app.cjs` of a temporary project writes. */
-async function linesOf(files: Readonly<Record<string, string>>): Promise<readonly string[]> {
+/** Writes a temporary project, and returns the path of its `app.cjs`. */
+function writeProject(files: Readonly<Record<string, string>>): string {
   const folder = mkdtempSync(path.join(tmpdir(), 'seedbed-native-'))
   onTestFinished(() => rmSync(folder, { recursive: true }))
   for (const [name, text] of Object.entries(files)) {
     mkdirSync(path.dirname(path.join(folder, name)), { recursive: true })
     writeFileSync(path.join(folder, name), text)
   }
-  return (await written(pathToFileURL(path.join(folder, 'app.cjs')))).lines
+  return path.join(folder, 'app.cjs')
 }
+
+/** Returns the lines that `app.cjs` of a temporary project writes. */
+const linesOf = async (files: Readonly<Record<string, string>>): Promise<readonly string[]> =>
+  (await written(pathToFileURL(writeProject(files)))).lines
 
 describe('password hashes', () => {
   const hashes = async (seed: number, args: string[] = []): Promise<unknown[]> => {
@@ -103,6 +107,35 @@ it('the package sqlite3 gets the answers of its native code', async () => {
   })
   expect(lines).toEqual(text('sqlite3.txt').trimEnd().split('\n'))
 })
+
+it.each([
+  ['default', undefined, true],
+  ['after serialize', undefined, true],
+  ['parallelize', undefined, true],
+  ['serialize', undefined, false],
+  ['sticky', undefined, false],
+  ['one statement', undefined, false],
+  ['default', { storageModel: 3 }, false],
+])(
+  'sqlite3 in the mode "%s" with the defaults %j reorders statements: %s',
+  async (mode, nodeDefaults, reorders) => {
+    const app = writeProject({
+      'node_modules/sqlite3/index.js': `module.exports = require('bindings')('node_sqlite3.node')`,
+      'app.cjs': readFileSync(new URL('programs/sqlite3-order.cjs', import.meta.url), 'utf8'),
+    })
+    const servers = programs({ app }, { args: [mode], restartAfter: Infinity })
+    const subject = scenario({ name: 'order', servers, duration: 100, checks: [] })
+    const orders = new Set<string>()
+    for (let seed = 0; seed < 6; seed++) {
+      const plan = nodeDefaults && { faults: [], operations: [], nodeDefaults }
+      const { trace } = await run(subject, { seed, trace: true, ...(plan && { plan }) })
+      orders.add(String([...trace!].find(({ kind }) => kind === 'log')!.payload))
+    }
+    if (reorders) expect(orders.size).toBeGreaterThan(1)
+    else expect([...orders]).toEqual(['123'])
+    for (const order of orders) expect(order.split('').sort().join('')).toBe('123')
+  },
+)
 
 describe('a refusal names the package and a remedy:', () => {
   it.each([

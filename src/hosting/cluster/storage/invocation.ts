@@ -1,7 +1,7 @@
 /** The state of one call of a persisted store's method. */
 import { types } from 'node:util'
 import { formatCall, type StorageTiming } from '../../machine/storage-timing.js'
-import type { MemberBehaviour } from '../behaviour.js'
+import type { MemberBehaviour } from '../../node/behaviour.js'
 import type { MemberContext } from '../member-context.js'
 import type { CallContext, StoreCall } from './call-context.js'
 import type { Handle } from './handles.js'

@@ -4,6 +4,7 @@ import { inContext } from '../../../machine/effects.js'
 import type { Incarnation } from '../../incarnation.js'
 import { unsupportedCall } from '../../../machine/refusal.js'
 import { Connection, type Prepared, type Value } from './connection.js'
+import { createScheduler, type Scheduler } from './sqlite3-scheduler.js'
 
 type Callback = (this: unknown, ...given: unknown[]) => void
 type Parameter = readonly [key: number | string, value: Value | undefined]
@@ -72,41 +73,20 @@ function task(self: object, callback: Callback | undefined, work: () => unknown[
   })
 }
 
-/** The work on one database. Tasks run one after the other in the thread pool, also after `parallelize`. */
+/** The state and the work of one database. */
 class Queue {
   connection: Connection | undefined
-  /** Calls on the database. */
-  private readonly later: (() => void)[] = []
-  /** Calls on prepared statements, which do not wait for `close` or for other statements. */
-  private readonly sooner: (() => void)[] = []
-  private isRunning = false
   traces = false
+  readonly scheduler: Scheduler
 
-  constructor(private readonly incarnation: Incarnation) {}
-
-  add(list: 'sooner' | 'later', act: () => void): void {
-    this[list].push(act)
-    this.run()
+  constructor(incarnation: Incarnation) {
+    this.scheduler = createScheduler(incarnation)
   }
 
   /** @throws Error when the database is not open */
   opened(): Connection {
     if (this.connection === undefined) throw errorOf('Database is closed', 'SQLITE_MISUSE')
     return this.connection
-  }
-
-  private run(): void {
-    if (this.isRunning || this.sooner.length + this.later.length === 0) return
-    this.isRunning = true
-    const { threads } = this.incarnation
-    threads.run(() =>
-      threads.complete('an SQLite call', () => {
-        const act = this.sooner.shift() ?? this.later.shift()!
-        this.isRunning = false
-        this.run()
-        act()
-      }),
-    )
   }
 }
 
@@ -153,7 +133,7 @@ function databaseClass(incarnation: Incarnation): object {
         connection.sqlite.c.busy_timeout(connection.handle, BUSY_TIMEOUT)
         for (const option of DOUBLE_QUOTES) connection.configure(option, true)
       })
-      queue.add('later', () => (open(), this.open && this.#emit('open')))
+      queue.scheduler.add(() => (open(), this.open && this.#emit('open')), true)
     }
 
     get open(): boolean {
@@ -181,12 +161,11 @@ function databaseClass(incarnation: Incarnation): object {
     }
 
     serialize(act?: Callback): this {
-      act?.call(this)
-      return this
+      return this.#setMode(true, act)
     }
 
     parallelize(act?: Callback): this {
-      return this.serialize(act)
+      return this.#setMode(false, act)
     }
 
     configure(option: string, first: number, second: number): this {
@@ -208,10 +187,24 @@ function databaseClass(incarnation: Incarnation): object {
       throw refuse('loadExtension')
     }
 
+    /** Sets the mode during `act`, or without it for all later calls. */
+    #setMode(isSerial: boolean, act: Callback | undefined): this {
+      const { scheduler } = this.#queue
+      const before = scheduler.isSerial
+      scheduler.isSerial = isSerial
+      if (act === undefined) return this
+      try {
+        act.call(this)
+      } finally {
+        scheduler.isSerial = before
+      }
+      return this
+    }
+
     #add(callback: Callback | undefined, work: (connection: Connection) => void): this {
-      this.#queue.add(
-        'later',
+      this.#queue.scheduler.add(
         task(this, callback, () => work(this.#queue.opened())),
+        true,
       )
       return this
     }
@@ -244,10 +237,10 @@ class Statement {
     const queue = (this.#queue = queues.get(database)!)
     const prepare = (): void => {
       ;[this.#prepared] = queue.opened().prepare(sql)
-      for (const act of this.#waiting!) queue.add('sooner', act)
+      for (const act of this.#waiting!) queue.scheduler.addTo(this, act)
       this.#waiting = undefined
     }
-    queue.add('later', task(this, callback, prepare))
+    queue.scheduler.add(task(this, callback, prepare), false)
   }
 
   bind(...given: unknown[]): this {
@@ -306,7 +299,7 @@ class Statement {
   }
 
   #add(act: () => void): void {
-    if (this.#waiting === undefined) this.#queue.add('sooner', act)
+    if (this.#waiting === undefined) this.#queue.scheduler.addTo(this, act)
     else this.#waiting.push(act)
   }
 

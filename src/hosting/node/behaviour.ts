@@ -1,6 +1,6 @@
-/** Maps the `storageModel` of a plan to the behaviour of members, so that a stored failure replays as it was recorded. */
+/** Maps the `storageModel` of a plan to the behaviour of members and programs, so that a stored failure replays as it was recorded. */
 import type { HostEnv } from '../../engine/kernel/index.js'
-import { defaultsOf } from '../node/node-defaults.js'
+import { defaultsOf } from './node-defaults.js'
 
 /** The first storage model with each behaviour. Release 1.2.0 has model 1, 1.3.0 has 2, and 1.4.0 has 3. */
 const FIRST_MODELS = {
@@ -18,6 +18,8 @@ const FIRST_MODELS = {
   flushesVisibleWrites: 4,
   /** The methods of a persisted store pass data to each other without copies. */
   sharesInnerResults: 4,
+  /** The statements of sqlite3 run in parallel, unless `serialize` is in effect. Otherwise they run in order. */
+  runsSqliteInParallel: 4,
 }
 
 export type MemberBehaviour = Readonly<Record<keyof typeof FIRST_MODELS, boolean>>
