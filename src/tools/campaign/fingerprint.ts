@@ -16,6 +16,7 @@ import type { CodeUnderTest } from './code-under-test.js'
 import { type FreeVariablePath, serializeFunction } from './function-shape.js'
 import { toFilePath } from './scenario-module.js'
 import { getCampaignHooks } from './hooks.js'
+import { readTestPatches } from './test-patches.js'
 
 /** A hash for each function and object, in the order in which they were found. The names are only for messages. */
 export type Fingerprint = readonly (readonly [name: string, hash: string])[]
@@ -39,7 +40,7 @@ export function createFingerprint({
     scenario,
     mutant,
     ...builtIn,
-    ...(hasFunctionMembers && { globalThis: readTestGlobals() }),
+    ...(hasFunctionMembers && readTestPatches()),
   }
   const walk = new FingerprintWalker(
     getCampaignHooks({ scenario, parameters })?.unwrapped ?? unwrapFunction,
@@ -51,23 +52,6 @@ export function createFingerprint({
     if (!isIsolated && !hasFunctionMembers) obstacle ??= walk.throughModules()
     return obstacle ?? walk.found
   }
-}
-
-/** Returns the global variables that belong to neither Node nor vitest. The modules that members load can read them. */
-function readTestGlobals(): object | undefined {
-  const ofVitest = Object(Reflect.get(globalThis, '__vitest_index__')) as Record<string, unknown>
-  return ScopeInspector.use((scopes) => {
-    const isOfTest = ([name, value]: readonly [string, unknown]): boolean => {
-      if ([undefined, globalThis, ofVitest[name]].includes(value) || /^__vitest/i.test(name)) return false
-      return (
-        typeof value !== 'function' || ['user', 'package'].includes(scopes.authorOf(scopes.fileOf(value)))
-      )
-    }
-    const names = Object.keys(globalThis).sort()
-    return Object.fromEntries(
-      names.map((name) => [name, getOwnValue(globalThis, name)] as const).filter(isOfTest),
-    )
-  })
 }
 
 /** Returns the name of the first entry that differs between two fingerprints. */
@@ -215,7 +199,10 @@ class FingerprintWalker {
     const inner = (key: PropertyKey, one: unknown): unknown =>
       this.refer(one, [...name.split('.').slice(-2), String(key)].filter(Boolean).join('.'), by)
     const hasStacks = typeof value === 'function' || types.isNativeError(value)
-    const keys = Reflect.ownKeys(value).filter((key) => !(hasStacks && STACK_DEPENDENT_FIELDS.has(key)))
+    // Beside a sandbox, `seedbed/node` gives the built-in classes their own `Symbol.hasInstance`.
+    const isOmitted = (key: PropertyKey): boolean =>
+      (hasStacks && STACK_DEPENDENT_FIELDS.has(key)) || (key === Symbol.hasInstance && isNative(value))
+    const keys = Reflect.ownKeys(value).filter((key) => !isOmitted(key))
     return [
       keys.map((key) => {
         // Do not hash `writable` and `configurable`. Sending an object as a message freezes it, so they depend on which runs a thread has made.

@@ -1,12 +1,15 @@
 // @module-tag long
 import { runInThisContext } from 'node:vm'
-import { expect, it } from 'vitest'
+import net from 'node:net'
+import os from 'node:os'
+import { describe, expect, it, vi } from 'vitest'
 import type { Scenario } from 'seedbed'
 import {
   findFingerprintMismatch,
   type Fingerprint,
   createFingerprint,
 } from '../../../src/tools/campaign/fingerprint.js'
+import { readTestPatches } from '../../../src/tools/campaign/test-patches.js'
 
 /** Returns the fingerprint of a scenario whose servers are the variable `server` of some code. */
 function of(code: string): Fingerprint | string {
@@ -66,4 +69,28 @@ it("a scenario's fingerprint compares module namespaces by their exports, and al
     `const all = [new Proxy({ [Symbol.toStringTag]: 'Module', cache: new WeakMap(), ${fields} }, {})], server = () => all`
   expect(difference(hold('n: 1'), hold('get n() { return 1 }'))).toBeUndefined()
   expect(difference(hold('n: 1'), hold('n: 2'))).toBeTypeOf('string')
+})
+
+describe('the patches of a test', () => {
+  const listPatches = () =>
+    Object.entries(readTestPatches()!).flatMap(([holder, values]) =>
+      Object.keys(values).map((name) => `${holder} ${name}`),
+    )
+
+  it.each<[string, object, PropertyKey, PropertyDescriptor]>([
+    ['a module of Node os.hostname', os, 'hostname', { value: () => 'test' }],
+    ['a module of Node os.uptime', os, 'uptime', { value: vi.fn() }],
+    ['a module of Node net.Server.ref', net.Server.prototype, 'ref', { value() {} }],
+    ['globalThis hidden', globalThis, 'hidden', { value: 1 }],
+    ['globalThis computed', globalThis, 'computed', { get: () => 1 }],
+    ['globalThis Symbol(shop)', globalThis, Symbol.for('shop'), { value: 1 }],
+  ])('include %s', (name, holder, key, descriptor) => {
+    const before = listPatches()
+    const original = Object.getOwnPropertyDescriptor(holder, key)
+    Object.defineProperty(holder, key, { configurable: true, ...descriptor })
+    const added = listPatches().filter((one) => !before.includes(one))
+    if (original === undefined) Reflect.deleteProperty(holder, key)
+    else Object.defineProperty(holder, key, original)
+    expect(added).toEqual([name])
+  })
 })
