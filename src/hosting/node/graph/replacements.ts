@@ -1,8 +1,9 @@
 /** Implements the option `replace`: modules that a program gets instead of those that it imports. */
 import path from 'node:path'
-import { appendWarningCode, invalidValue } from '../../../engine/input/index.js'
+import { appendWarningCode, InputError, invalidValue } from '../../../engine/input/index.js'
 import { isObjectOrFunction } from '../../../engine/input/is-object.js'
 import type { HostEnv } from '../../../engine/kernel/index.js'
+import { isOfPackage } from '../../../tools/system/loops.js'
 import { onHost, onMachine } from '../../../tools/system/paths.js'
 import { resolve } from './resolve.js'
 import { type By, isPath } from './search.js'
@@ -48,7 +49,7 @@ interface Rule {
   readonly originals: readonly string[]
   /** The files that the value names. They may import the originals. */
   readonly substitutes: readonly string[]
-  /** Whether the key also matches by its text. A path does so only if it names no file. */
+  /** Whether the key always matches by its text too. A path that names a file does so only until that file is imported. */
   readonly matchesText: boolean
 }
 
@@ -69,6 +70,11 @@ class ReplacementUsage {
   readonly matchedByText = new Map<string, string>()
   /** The files that were imported without a replacement. */
   readonly unreplaced = new Set<string>()
+  /** The keys whose own file was imported. */
+  readonly matchedByFile = new Set<string>()
+  /** For each key that names a file, another file that was imported with the same text. */
+  readonly namesakes = new Map<string, string>()
+  $unusable: InputError | undefined
 
   static of(env: HostEnv): ReplacementUsage {
     const belongings = env.belongingsOf(env.nodes('server')[0] ?? env.id)
@@ -76,7 +82,24 @@ class ReplacementUsage {
     return belongings.get('replacements') as ReplacementUsage
   }
 
+  /** Records an import of the file that a key names. It is too late if another file has been replaced in its place. */
+  addFileMatch(key: string): void {
+    if (this.namesakes.has(key) && !this.matchedByFile.has(key))
+      this.$unusable ??= new InputError(
+        'replace',
+        `the key "${key}" is ambiguous: it names an imported file, and is also the text of an import of ${this.namesakes.get(key)}. Use the absolute path of the intended file`,
+      )
+    this.matchedByFile.add(key)
+  }
+
   get $warning(): string | undefined {
+    for (const [key, name] of this.namesakes)
+      return appendWarningCode(
+        'replacement-ambiguous',
+        this.matchedByFile.has(key)
+          ? `the key "${key}" of replace names an imported file, so ${name}, which is imported with the same text, is not replaced. Use the absolute path of the intended file`
+          : `the key "${key}" of replace names a file that was not imported, so it has matched ${name} by its text. Write the path relative to the file that sets this option`,
+      )
     const keys = [...this.matchedByText.values()]
     for (const [file, key] of this.matchedByText) {
       const isRepeated = keys.indexOf(key) !== keys.lastIndexOf(key)
@@ -139,7 +162,7 @@ export class Replacements {
     const byText = rules.find(({ key, matchesText }) => matchesText && key === id)
     if (byText !== undefined && isPath(id))
       for (const file of resolveBoth(from, id)) this.usage.matchedByText.set(file, id)
-    const rule = byText ?? this.findByFile(rules, search())
+    const rule = byText ?? this.findNamesake(rules, from, id) ?? this.findByFile(rules, search())
     if (rule === undefined) return undefined
     this.usage.usedKeys.add(rule.key)
     if (typeof rule.value !== 'string') return rule.value
@@ -151,9 +174,22 @@ export class Replacements {
     }
   }
 
+  /** Returns the rule whose key is the text of this import but names another file, unless that file has been imported. */
+  private findNamesake(rules: readonly Rule[], from: string, id: string): Rule | undefined {
+    const rule = rules.find(({ key }) => key === id)
+    if (rule === undefined || isOfPackage(from)) return undefined
+    const files = resolveBoth(from, id)
+    const isNamed = (file: string): boolean => rules.some(({ originals }) => originals.includes(file))
+    if (files.some(isNamed)) return undefined
+    this.usage.namesakes.set(id, files.length === 0 ? id : path.relative('', onHost(files[0])))
+    return this.usage.matchedByFile.has(id) ? undefined : rule
+  }
+
   private findByFile(rules: readonly Rule[], file: string): Rule | undefined {
     const isInSubstitute = rules.length < this.rules.length
     if (!isInSubstitute) this.usage.unreplaced.add(file)
-    return rules.find(({ originals }) => originals.includes(file))
+    const rule = rules.find(({ originals }) => originals.includes(file))
+    if (rule !== undefined) this.usage.addFileMatch(rule.key)
+    return rule
   }
 }
