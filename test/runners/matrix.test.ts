@@ -87,6 +87,27 @@ it('loads modules', async () => {
   ${mocker ? "await assert.rejects(counting(() => import('./mocked')), /has a mock that members do not get/)" : ''}
 }${mocker ? ', 600_000' : ''})`
 }
+const REALM_FILES = {
+  'polyfill.cjs': 'globalThis.Mailbox ??= class Mailbox {}',
+  'values.cjs': `exports.create = (error: unknown) => ({
+  values: [new Map(), [], new Date(), new RangeError()],
+  isRight: error instanceof TypeError && !(error instanceof RangeError),
+})`,
+}
+/** The test of what a sandbox separates from loaded modules: built-in classes and `require`. That of jest cannot load files in a member. */
+const realms = (runner: string, folder: string) => `import { createRequire } from 'node:module'
+it('shares classes and polyfills', () => assertPasses(scenario({
+  name: 'realms',
+  servers: cluster(async ({ loadModule }) => {
+    ${runner === '@jest/globals' ? '' : `createRequire('${folder}/')('./polyfill.cjs'); new (globalThis as any).Mailbox()`}
+    Object.assign(globalThis, { KINDS: 4 })
+    return (await loadModule('${folder}/values.cjs')).create(new TypeError())
+  }),
+  duration: 100,
+  checks: [{ alteredData: false, ...ensure('classes', ({ n2: { view } }) =>
+    view.isRight && view.values.length === (globalThis as any).KINDS && !(view.values[0] instanceof Set) &&
+    [Map, Array, Date, RangeError].every((kind, i) => view.values[i] instanceof kind)) }],
+}), { seeds: 2, store: false })${runner === 'node:test' ? '' : ', 600_000'})`
 const SIM_TEST = `import { simTest } from 'seedbed/vitest'\n${SCENARIO}\nsimTest(billing)`
 const assertion = (runner: string) => `import { describe, it } from '${runner}'
 import { assertPasses } from 'seedbed/test'
@@ -114,21 +135,24 @@ interface Row {
   readonly also: readonly ('shrink' | 'report' | 'break' | 'nearby' | 'search' | 'coverage')[]
   /** The file with the bug. Default: `till/src/index.ts`. */
   readonly source?: string
+  /** The arguments of the runner for the tests of members. */
+  readonly forMembers?: string
   readonly needs?: 'pnpm' | 'newest Node'
 }
 
 /** In each project, only its configuration leads from `@shop/till` to the source. Any other way loads an old build that is correct. */
 const ROWS: Row[] = [
   {
-    name: 'vitest-2: CommonJS, --config, istanbul',
+    name: 'vitest-2: CommonJS, --config, istanbul, jsdom',
     type: 'commonjs',
-    packages: { vitest: '2', '@vitest/coverage-istanbul': '2' },
+    packages: { vitest: '2', '@vitest/coverage-istanbul': '2', jsdom: '26' },
     test: 'vitest run --config config/unit.mts --coverage',
     files: {
       'config/unit.mts': `export default { ${ALIAS}, test: { coverage: { provider: 'istanbul' } } }`,
       'billing.test.ts': SIM_TEST,
     },
     also: ['shrink', 'report', 'coverage'],
+    forMembers: '--environment jsdom',
   },
   {
     name: 'vitest-3: pnpm workspace, projects, threads',
@@ -146,7 +170,7 @@ const ROWS: Row[] = [
     also: ['nearby'],
   },
   {
-    name: 'vitest-4: jsdom, fake timers',
+    name: 'vitest-4: jsdom, fake timers, vmThreads',
     type: 'module',
     packages: { vitest: '4', jsdom: '26' },
     test: 'vitest run',
@@ -158,12 +182,13 @@ afterEach(() => expect(Date.now()).toBe(7))`,
       'billing.test.ts': SIM_TEST,
     },
     also: ['report'],
+    forMembers: '--pool vmThreads',
   },
   {
-    name: 'vitest-5: paths of TypeScript, coverage by V8',
+    name: 'vitest-5: paths of TypeScript, coverage by V8, happy-dom',
     type: 'module',
     needs: 'newest Node',
-    packages: { vitest: '5', '@vitest/coverage-v8': '5' },
+    packages: { vitest: '5', '@vitest/coverage-v8': '5', 'happy-dom': '21' },
     test: 'vitest run',
     files: {
       'tsconfig.json': { compilerOptions: { paths } },
@@ -172,6 +197,7 @@ afterEach(() => expect(Date.now()).toBe(7))`,
       'billing.test.ts': assertion('vitest'),
     },
     also: ['coverage'],
+    forMembers: '--environment happy-dom',
   },
   {
     name: 'jest-29: ts-jest with diagnostics, CommonJS, coverage',
@@ -383,14 +409,19 @@ async function findAndFix(row: Row): Promise<void> {
   const [name, text] = Object.entries(row.files).find(([name]) => name.includes('.test.')) as [string, string]
   const runner = /'(@jest\/globals|node:test)'/.exec(text)?.[1] ?? 'vitest'
   project.write({
-    [name]: `${members(runner)}\n${loading(runner, name.endsWith('.cjs') ? '.cjs' : '')}`,
+    [name]: `${members(runner)}\n${loading(runner, name.endsWith('.cjs') ? '.cjs' : '')}\n${realms(runner, project.folder)}`,
+    ...REALM_FILES,
     [name.replace('billing.test', 'ids')]: IDS,
     [name.replace('billing.test', 'mocked')]: IDS,
   })
-  // jest loads `seedbed/node` once for all files of a process, so a second file must work too.
-  const isJest = runner === '@jest/globals'
-  if (isJest) project.write({ [name.replace('billing', 'members')]: members(runner) })
-  expect(await project.run(0, isJest ? `${test} -- --runInBand` : test)).not.toMatch(/warning/i)
+  let command = row.forMembers ? `${test} -- ${row.forMembers}` : test
+  if (runner === '@jest/globals') {
+    // jest loads `seedbed/node` once for all files of a process, so a second file must work too. This one is an ES module.
+    const { code } = transformSync(`${members(runner)}\n${realms(runner, project.folder)}`, { loader: 'ts' })
+    project.write({ 'esm/package.json': { type: 'module' }, 'esm/members.test.js': code })
+    command = `NODE_OPTIONS='--experimental-vm-modules --disable-warning=ExperimentalWarning' ${test} -- --runInBand`
+  }
+  expect(await project.run(0, command)).not.toMatch(/warning/i)
 }
 
 function findRow(name: string): Row {

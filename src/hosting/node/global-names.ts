@@ -1,6 +1,9 @@
 /** The name of a property of the global object. */
 export type GlobalName = string | symbol
 
+/** The globals of the modules that members have required from the test's loader. They belong to no member. */
+export const requiredNames = new Set<PropertyKey>()
+
 let definitions = 0
 
 /** Call this when a global property is defined with a descriptor. It may not be enumerable, and then only a full listing finds it. */

@@ -3,7 +3,7 @@ import crypto from 'node:crypto'
 import { createRequire, isBuiltin } from 'node:module'
 import { outsideHandlers } from '../../engine/kernel/guard/index.js'
 import type { HostEnv } from '../../engine/kernel/index.js'
-import { countDefinitions, type GlobalName, GlobalNames } from './global-names.js'
+import { countDefinitions, type GlobalName, GlobalNames, requiredNames } from './global-names.js'
 import { ALL_SETTINGS, OwnSettings } from './own-settings.js'
 import { isReviewed, propertiesOf, refusing } from './stand-ins/unreviewed.js'
 import { propertiesOfLinux } from './stand-ins/platform.js'
@@ -39,7 +39,7 @@ export class OwnGlobals extends OwnSettings {
   override uninstall(): void {
     if (this.names?.areComplete() !== true) {
       this.names = new GlobalNames()
-      this.ownKeys = this.names.all.filter((key) => !this.outside.known.has(key))
+      this.ownKeys = this.names.all.filter((key) => !this.outside.known.has(key) && !requiredNames.has(key))
     }
     this.own = take(this.ownKeys)
     put(this.shared)

@@ -124,7 +124,7 @@ class NodeRuntime implements Runtime, Incarnation {
     const replacements = (this.replacements = Replacements.of(env, options))
     this.workers = new Workers({ main: this, fileSystem, line, replacements }, this.settings)
     // Most functions of a test use neither `process` nor `fetch`, and creating them takes longer than a hundred events.
-    if (sharesModules) adaptToRunner()
+    if (sharesModules) adaptToRunner(env)
     else this.parts = this.createParts()
     // Clients wait for their next operation, members for messages, and programs with standard input for more of it.
     const waits = options.operation !== undefined || input === true || options.keepsRunning === true
@@ -194,7 +194,7 @@ class NodeRuntime implements Runtime, Incarnation {
     this.connections?.exchange()
     // Isolated globals include the connections.
     if (globals.isIsolated) this.connections = undefined
-    return new MemberModules(globals, this.graph)
+    return new MemberModules(globals, this.graph, this.options.env)
   }
 
   get loadedClasses(): Incarnation['loadedClasses'] {
@@ -326,6 +326,7 @@ class NodeRuntime implements Runtime, Incarnation {
     process?.emit('uncaughtExceptionMonitor', error, origin)
     if (process?.emit('uncaughtException', error, origin)) return undefined
     explainByConnection(error, this)
+    this.memberModules?.viteEnv.explain(error)
     return { error: this.otherRuntimes.insteadOf(error) ?? error }
   }
 

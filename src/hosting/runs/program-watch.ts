@@ -19,7 +19,7 @@ export function watchPrograms({ world, parts, plan, history, options }: ProgramW
   if (!Object.prototype.isPrototypeOf.call(Object.prototype, world))
     throw new InputError(
       'scenario',
-      'programs cannot run in the sandbox of jest. Export the scenario from a module of its own, and give it to assertPasses',
+      "programs cannot run in the sandbox of jest or of vitest's vm pools. Export the scenario from a module of its own, and give it to assertPasses",
     )
   if (!isHosting(parts.servers.process)) return { looked, beforeChecks() {}, end: () => ({}) }
   const connections = new Connections(world)

@@ -1,8 +1,9 @@
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { createRequire } from 'node:module'
+import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
 import { run } from 'seedbed'
 import { cluster } from 'seedbed/node'
 import { seedRunner } from 'seedbed/search'
-import { notesOf, of, restart } from './members.js'
+import { notesOf, of, ran, restart, type Start } from './members.js'
 
 const MODULE = './fixtures/modules/a/name.js'
 
@@ -80,3 +81,79 @@ it.each(['window', 'fetch', 'accessor', 'setInterval'])(
     expect(Reflect.get(globalThis, name)).toBe(original)
   },
 )
+
+describe('a check that reads a global of the members', () => {
+  const globals = globalThis as Record<string, any>
+  afterEach(() => void delete globals.probe)
+  /** Returns what a check reads at the end of a run. */
+  async function readByCheck(start: Start, count = 3): Promise<unknown> {
+    let seen: unknown
+    const end = () => ((seen = globals.probe), { verdict: 'pass' as const })
+    const checks = [{ name: 'reads', monitor: () => ({ end }) }]
+    expect((await ran(cluster(start, { count }), { checks })).verdict).toBe('pass')
+    return seen
+  }
+  const ofTest = new Map()
+
+  it.each<[string, Start, unknown]>([
+    ['a number', () => void (globals.probe = 3), 3],
+    ['equal data', () => void (globals.probe ??= { sizes: new Set([3]) }), { sizes: new Set([3]) }],
+    ['one object', () => void (globals.probe = ofTest), ofTest],
+  ])('gets %s that all have set, which the test does not keep', async (_, start, value) => {
+    expect(await readByCheck(start)).toEqual(value)
+    expect('probe' in globals).toBe(false)
+  })
+
+  it('gets the current value of the only member', async () => {
+    const start = () => void setTimeout(() => globals.probe++, (globals.probe = 5))
+    expect(await readByCheck(start, 1)).toBe(6)
+  })
+
+  it.each<[string, Start]>([
+    ['a registry', ({ id }) => void (globals.probe ??= []).push(id)],
+    ['equal counters', () => void setTimeout(() => globals.probe++, (globals.probe ??= 0))],
+    ['equal tallies', () => void setTimeout(() => globals.probe.n++, (globals.probe ??= { n: 0 }).n)],
+    ['closures', ({ id }) => void (globals.probe = () => id)],
+  ])('is a mistake if they have %s', async (_, start) => {
+    await expect(readByCheck(start)).rejects.toThrow('a check reads the global probe, but each member')
+  })
+
+  it('is a mistake if they have changed a number of the test', async () => {
+    globals.probe = 0
+    await expect(readByCheck(() => void globals.probe++)).rejects.toThrow('a check reads the global probe')
+    expect(globals.probe).toBe(0)
+  })
+})
+
+describe('a global of a module that the function requires', () => {
+  const require = createRequire(import.meta.url)
+  const file = require.resolve('./fixtures/modules/polyfill.cjs')
+  const globals = globalThis as Record<string, any>
+  afterEach(() => void (delete globals.mailbox, delete require.cache[file]))
+
+  it.each(['before', 'after', 'without'])(
+    'reaches all members %s loadModule, unlike their own',
+    async (order) => {
+      const servers = cluster(async ({ id, loadModule, note }) => {
+        if (order === 'after') await loadModule(MODULE)
+        const inherited = globals.first ?? globals.last ?? ''
+        globals.first = id
+        require(file)
+        globals.last = id
+        if (order === 'before') await loadModule(MODULE)
+        setTimeout(() => note('got', [inherited + globals.first + globals.last, globals.mailbox]), 100)
+      })
+      expect(await notesOf(servers)).toEqual(['n1n1', 'n2n2', 'n3n3'].map((own) => [own, []]))
+    },
+  )
+
+  it("is each member's own if the function empties the cache", async () => {
+    const servers = cluster(({ id, note }) => {
+      delete require.cache[file]
+      require(file)
+      globals.mailbox.push(id)
+      setTimeout(() => note('got', [...globals.mailbox]), 100)
+    })
+    for (const seed of [0, 1]) expect(await notesOf(servers, {}, seed)).toEqual([['n1'], ['n2'], ['n3']])
+  })
+})

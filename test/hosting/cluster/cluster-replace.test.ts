@@ -1,5 +1,5 @@
 import { runInThisContext } from 'node:vm'
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { judgeCampaign } from 'seedbed/campaign'
 import { cluster, programs } from 'seedbed/node'
 import { formatLoadingHint } from '../../../src/hosting/node/member-modules/load-times.js'
@@ -43,6 +43,25 @@ describe('the cluster option "replace"', () => {
       expect([await notesOf(servers), await warningsOf(servers)]).toEqual([notes, warnings])
     },
   )
+
+  describe('with a key that names a file, and is also the text of an import of another file', () => {
+    const replace = { [path('a/name.js')]: { folder: 'given' } }
+
+    it.each([
+      [['namesake.mjs'], ['given']],
+      [
+        ['a/name.js', 'namesake.mjs'],
+        ['given', 'namesake'],
+      ],
+    ])('loading %j yields %j with a warning', async (files, notes) => {
+      const servers = loading(files, replace)
+      expect([await notesOf(servers), await warningsOf(servers)]).toEqual([notes, ['replacement-ambiguous']])
+    })
+
+    it('is a mistake if the named file is imported after the other was replaced', async () => {
+      await expect(ran(loading(['namesake.mjs', 'a/name.js'], replace))).rejects.toThrow('is ambiguous')
+    })
+  })
 
   it.each([
     ['CommonJS exports', { size: 1 }],
@@ -100,6 +119,29 @@ describe('the cluster option "replace"', () => {
 describe('loadModule', () => {
   it('provides import.meta.env and ?raw imports', async () => {
     expect(await notesOf(loading(['vite.mjs']))).toEqual([['test', 'n1', "export const folder = 'a'"]])
+  })
+
+  it('follows vi.stubEnv, keeps assignments to import.meta.env, and keeps a #! line in ?raw', async () => {
+    onTestFinished(() => void vi.unstubAllEnvs())
+    const rest = ['yes', 'yes', '#!/bin/sh']
+    const inProduction = cluster(
+      async ({ loadModule, note }) => note('got', (await loadModule(path('vite-env.mjs'))).folder),
+      { count: 1, env: { NODE_ENV: 'production' } },
+    )
+    expect(await notesOf(inProduction)).toEqual([[true, false, ...rest]])
+    expect(await notesOf(loading(['vite-env.mjs']))).toEqual([[false, true, ...rest]])
+    vi.stubEnv('PROD', true)
+    expect(await notesOf(loading(['vite-env.mjs']))).toEqual([[true, true, ...rest]])
+    expect(process.env.ASSIGNED).toBeUndefined()
+  })
+
+  it('has no import.meta.env outside vitest, and says so if that makes a member fail', async () => {
+    const servers = alone(({ loadModule }) => {
+      // Only this member loses the global.
+      Reflect.deleteProperty(globalThis, '__vitest_worker__')
+      return loadModule(path('vite.mjs'))
+    })
+    expect(await warningsOf(servers)).toEqual(['vite-env-missing'])
   })
 
   it('warns about .then in the import arrow, even if it makes the run fail', async () => {

@@ -49,11 +49,14 @@ export function simulateClocks(replace: () => void, realm: object = globalThis):
       .filter((key) => key in Object(holder))
       .map((key) => ({ holder: holder as PropertyOwner, key, list })),
   )
-  const clock =
-    places
+  const findClock = (among: typeof places): PropertyOwner =>
+    among
       .map(({ holder, key }) => (holder[key] as { clock?: PropertyOwner } | undefined)?.clock)
       .find(Boolean) ?? {}
+  // The fake clock of a sandbox also replaces functions of Node's modules, but has not saved the globals of the main realm.
+  const [ofRealm, ofNode] = [findClock(places.filter(({ holder }) => holder === realm)), findClock(places)]
   const faked = places.flatMap(({ holder, key, list }) => {
+    const clock = holder === realm ? ofRealm : ofNode
     // Sinon's fake clock saves the originals from `node:timers` in arrays, and those of globals in fields such as `_setTimeout`.
     const keeper = list
       ? (clock[list] as PropertyOwner[] | undefined)?.find((one) => one.methodName === key)

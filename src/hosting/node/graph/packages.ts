@@ -8,13 +8,14 @@ import { onHost } from '../../../tools/system/paths.js'
 // The original functions, because the loader reads real files. They run outside the program: Yarn's Plug'n'Play replaces them by ones with timers.
 const { existsSync, readFileSync } = fs
 
+function readText(file: string): string {
+  const real = onHost(file)
+  return outsideHandlers(() => withCommittedLineEnds(real)?.toString() ?? readFileSync(real, 'utf8'))
+}
+
 /** Reads the code of a file, without its byte order mark and its `#!` line. */
 export function sourceOf(file: string): string {
-  const real = onHost(file)
-  const text = withAnnouncedVersion(
-    file,
-    outsideHandlers(() => withCommittedLineEnds(real)?.toString() ?? readFileSync(real, 'utf8')),
-  )
+  const text = withAnnouncedVersion(file, readText(file))
   const code = text.startsWith('\uFEFF') ? text.slice(1) : text
   return code.startsWith('#!') ? code.replace(/^.*/, '') : code
 }
@@ -26,6 +27,14 @@ export function textOf(file: string): string {
   let text = texts.get(file)
   if (text === undefined) texts.set(file, (text = sourceOf(file)))
   return text
+}
+
+const rawTexts = new Map<string, string>()
+
+/** Returns the text of a file with its byte order mark and its `#!` line. Each process reads it once. */
+export function rawTextOf(file: string): string {
+  if (!rawTexts.has(file)) rawTexts.set(file, readText(file))
+  return rawTexts.get(file)!
 }
 
 export { isTypeScript } from '../../../tools/system/compiler/translate.js'

@@ -1,6 +1,7 @@
 import { appendWarningCode } from '../../../engine/input/index.js'
 import type { HostEnv } from '../../../engine/kernel/index.js'
 import { findGlobalsUse, type GlobalsIsolationState } from '../../../engine/kernel/member-state.js'
+import { requiredNames } from '../global-names.js'
 import { findSharedChange, OwnBuiltIns, restoreAfterRun } from '../own-built-ins.js'
 import { OwnGlobals } from '../own-globals.js'
 import { OwnSettings, SETTINGS_OF_TEST } from '../own-settings.js'
@@ -63,7 +64,7 @@ function compareAfterRun(env: HostEnv, use: GlobalsIsolationState): void {
   belongings.set('globals', {
     release() {
       for (const key of Reflect.ownKeys(globalThis)) {
-        if (known.has(key)) continue
+        if (known.has(key) || requiredNames.has(key)) continue
         use.hasChanges = true
         Reflect.deleteProperty(globalThis, key)
       }

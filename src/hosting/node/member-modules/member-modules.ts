@@ -1,18 +1,19 @@
 import type { Importer } from '../graph/compile.js'
 import type { Graph, MemberHooks } from '../graph/graph.js'
-import { textOf } from '../graph/packages.js'
+import { rawTextOf } from '../graph/packages.js'
 import { type By, isPath } from '../graph/search.js'
 import { isOfPackage } from '../../../tools/system/loops.js'
 import type { MemberGlobals } from './member-globals.js'
 import { recordImport } from './import-log.js'
 import { timeLoading } from './load-times.js'
 import { LoadedClasses } from './loaded-classes.js'
-import { warnIfSandboxed } from './member-warnings.js'
 import { type ModuleRequest, unresolvedError } from './module-request.js'
+import { ViteEnv } from './vite-env.js'
 
 /** The modules that a member has loaded with `loadModule` since its last start. */
 export class MemberModules implements MemberHooks {
   readonly classes: LoadedClasses
+  readonly viteEnv: ViteEnv
   /** The specifiers of imported packages, by file. */
   private readonly dependencies = new Map<string, string>()
   /** Whether a package is loading. Its own dependencies count for it. */
@@ -21,7 +22,9 @@ export class MemberModules implements MemberHooks {
   constructor(
     readonly globals: MemberGlobals,
     private readonly graph: Graph,
+    env: NodeJS.ProcessEnv = {},
   ) {
+    this.viteEnv = new ViteEnv(env)
     graph.hooks = this
     this.classes = new LoadedClasses(graph)
   }
@@ -43,7 +46,7 @@ export class MemberModules implements MemberHooks {
     // The simulator recognises its own classes, such as `Refusal`, so all members share it.
     if (id === 'seedbed') return 'node:seedbed'
     if (isOfPackage(from)) return search(by)
-    if (id.endsWith('?raw')) return this.graph.define({ default: textOf(search('import')) })
+    if (id.endsWith('?raw')) return this.graph.define({ default: rawTextOf(search('import')) })
     try {
       return search(by)
     } catch {
@@ -72,17 +75,9 @@ export class MemberModules implements MemberHooks {
   willRun(file: string, importer: Importer): void {
     this.globals.watchBuiltIns()
     this.classes.add(file, importer)
-    warnIfSandboxed()
   }
 
   extendMeta(meta: ImportMeta): void {
-    if (!isOfPackage(meta.filename))
-      Object.defineProperty(meta, 'env', { get: readViteEnv, configurable: true })
+    if (!isOfPackage(meta.filename)) this.viteEnv.addTo(meta)
   }
-}
-
-/** Returns the `import.meta.env` that vitest provides, with the variables of the running member. */
-function readViteEnv(): object {
-  const PROD = process.env.NODE_ENV === 'production'
-  return { MODE: 'test', BASE_URL: '/', ...process.env, PROD, DEV: !PROD, SSR: true }
 }

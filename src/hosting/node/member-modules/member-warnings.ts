@@ -1,6 +1,5 @@
 /** Warns of members that do not behave like separate processes. */
 import { appendWarningCode } from '../../../engine/input/index.js'
-import { mainRealm } from '../../../engine/kernel/guard/host.js'
 import { current } from '../incarnation.js'
 
 /** The events of `process` that a member can receive. */
@@ -32,15 +31,4 @@ export function warnOfLocalClass(prototype: object): void {
       `a member has received an instance of ${prototype.constructor.name || 'a class'}, which is local to a function, so its methods use the variables of the sender. Declare the class at the top level of its module, or send plain data`,
     ),
   )
-}
-
-/** Loaded modules run in the main realm. A copy of seedbed in a sandbox simulates only the globals of that sandbox. */
-export function warnIfSandboxed(): void {
-  if (mainRealm !== globalThis)
-    addMemberWarning(
-      appendWarningCode(
-        'members-in-sandbox',
-        "seedbed/node was imported inside the test runner's sandbox, so the modules of loadModule have the real clock and timers. Load it with createRequire(import.meta.url)('seedbed/node')",
-      ),
-    )
 }

@@ -6,6 +6,7 @@ import { outsideHandlers } from '../../../engine/kernel/guard/index.js'
 import { onMachine, pathOfUrl } from '../../../tools/system/paths.js'
 import type { By } from '../graph/search.js'
 import { findCaller } from '../caller.js'
+import { getTestRealm } from '../sandbox.js'
 
 export interface ModuleRequest {
   /** The file that has called `loadModule`. */
@@ -73,7 +74,7 @@ function parse(module: string | object, caller: string): ModuleRequest {
 function resolveViteUrl(url: string): string {
   if (url.startsWith('/@id/')) return url.slice('/@id/'.length)
   if (!url.startsWith('/')) return url
-  const { config } = (Reflect.get(globalThis, '__vitest_worker__') ?? {}) as { config?: { root: string } }
+  const { config } = (Reflect.get(getTestRealm(), '__vitest_worker__') ?? {}) as { config?: { root: string } }
   const file = url.replace(/^\/@fs|\?.*/g, '')
   const inRoot = path.resolve(config?.root ?? '', `.${file}`)
   return (existsSync(inRoot) ? onMachine(inRoot) : file) + (/[?&]raw$/.test(url) ? '?raw' : '')

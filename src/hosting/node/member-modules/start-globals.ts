@@ -1,9 +1,11 @@
-import type { HostEnv } from '../../../engine/kernel/index.js'
+import { actingTurn, type HostEnv } from '../../../engine/kernel/index.js'
 import { findGlobalsUse, type GlobalsUse } from '../../../engine/kernel/member-state.js'
-import { type GlobalName, globalDefined, GlobalNames } from '../global-names.js'
+import { type GlobalName, globalDefined, GlobalNames, requiredNames } from '../global-names.js'
 import { exchange, isSame, type Slot } from '../own-built-ins.js'
 import { isReplaced } from '../stand-ins/route.js'
-import { getTestRealm } from '../stand-ins/test-realm.js'
+import { getTestRealm } from '../sandbox.js'
+import { CheckedGlobals } from './checked-globals.js'
+import { interceptRequire } from './required-modules.js'
 
 // The original functions: programs get replacements.
 const { defineProperty, getOwnPropertyDescriptor } = Reflect
@@ -58,6 +60,17 @@ class GlobalProperties {
       .map((key) => ({ holder, key, descriptor: before.get(key) }))
   }
 
+  /** Stops counting a change, unless the property had changed before. Returns whether it has done so. */
+  accept({ holder, key: name, descriptor }: Slot): boolean {
+    const key = name as GlobalName
+    const known = this.descriptors.get(key)
+    if (holder !== this.holder || (known !== descriptor && !isSame(known, descriptor))) return false
+    const now = getOwnPropertyDescriptor(holder, key)
+    if (now === undefined) this.descriptors.delete(key)
+    else this.descriptors.set(key, now)
+    return true
+  }
+
   areCurrent(): boolean {
     const holder = this.holder as Readonly<Record<GlobalName, unknown>>
     return this.names.areComplete() && this.values.every(({ key, value }) => Object.is(holder[key], value))
@@ -78,6 +91,44 @@ function addChangedSlots(slots: Slot[], before: readonly GlobalProperties[]): vo
     if (!slots.some(({ holder, key }) => holder === slot.holder && key === slot.key)) slots.push(slot)
 }
 
+/** The properties with which the current event of a starting member is compared. Empty outside such events, and while a module is required. */
+let beforeStart: readonly GlobalProperties[] = []
+
+const requiredInRun = new WeakMap<object, Set<string>>()
+const requiredChanges = new WeakMap<object, Map<string, Slot[]>>()
+
+/** Returns the changes of the modules that members have required in the current test file, with the former descriptors, by file. */
+function getRequiredChanges(): Map<string, Slot[]> {
+  const realm = getTestRealm()
+  if (!requiredChanges.has(realm)) requiredChanges.set(realm, new Map())
+  return requiredChanges.get(realm)!
+}
+
+/** Keeps the globals of a module that a starting member requires shared. The module stays in the test's cache, so it runs for no other member. */
+function runRequiredModule(file: string, run: () => unknown): unknown {
+  const compared = beforeStart
+  if (compared.length === 0) return run()
+  const changes = getRequiredChanges()
+  const earlier = changes.get(file) ?? []
+  const files = requiredInRun.get(actingTurn()!) ?? new Set()
+  // If it runs twice in a run, the function empties the cache. Its globals then belong to the member.
+  const before = files.has(file) ? [] : listGlobalProperties()
+  requiredInRun.set(actingTurn()!, files.add(file))
+  exchangeGlobals(earlier.map((slot) => ({ ...slot })))
+  for (const { key } of earlier) requiredNames.delete(key)
+  beforeStart = []
+  try {
+    return run()
+  } finally {
+    beforeStart = compared
+    const shared = before
+      .flatMap((properties) => properties.listChanges())
+      .filter((slot) => compared.some((properties) => properties.accept(slot)))
+    for (const { holder, key } of shared) if (holder === globalThis) requiredNames.add(key)
+    if (earlier.length === 0) changes.set(file, shared)
+  }
+}
+
 function exchangeGlobals(slots: readonly Slot[]): void {
   if (slots.length === 0) return
   exchange(slots)
@@ -92,7 +143,7 @@ const SHARED_CHANGES_KEY = 'start globals'
  */
 class SharedChanges {
   private readonly slots: Slot[] = []
-  private before: readonly GlobalProperties[] = []
+  before: readonly GlobalProperties[] = []
 
   constructor(private readonly use: GlobalsUse) {}
 
@@ -126,11 +177,12 @@ export class StartGlobals {
   private readonly slots: Slot[] = []
   /** The properties before the current event, while the member is starting. */
   private before: readonly GlobalProperties[] = []
-  private isInstalled = false
+  isInstalled = false
   private readonly use: GlobalsUse | undefined
   private readonly shared: SharedChanges | undefined
 
-  constructor(env: HostEnv) {
+  constructor(private readonly env: HostEnv) {
+    interceptRequire(runRequiredModule)
     this.use = findGlobalsUse(env.belongingsOf(env.id))
     this.shared = this.use?.starts.skipsIsolation ? SharedChanges.of(env, this.use) : undefined
   }
@@ -141,22 +193,30 @@ export class StartGlobals {
     isMemberStarting = isStarting
     if (this.shared !== undefined) this.shared.install(isStarting)
     else if (isStarting) this.before = listGlobalProperties()
+    if (isStarting) beforeStart = this.shared?.before ?? this.before
   }
 
-  /** Copies the changes of jest's global object, which the test file uses, to the real one, which loaded modules use. */
+  /** Copies the changes of a sandbox's global object, which the test file uses, to the real one, which loaded modules use. */
   exposeToModules(): void {
     if (this.before.length === 0 || getTestRealm() === globalThis) return
-    for (const { holder, key } of this.before[0].listChanges()) {
+    for (const { holder, key } of [
+      ...this.before[0].listChanges(),
+      ...[...getRequiredChanges().values()].flat(),
+    ]) {
       const descriptor = getOwnPropertyDescriptor(holder, key)
-      if (descriptor !== undefined) Object.defineProperty(globalThis, key, descriptor)
+      if (descriptor !== undefined && holder === getTestRealm())
+        Object.defineProperty(globalThis, key, descriptor)
     }
   }
 
   uninstall(): void {
     if (!this.isInstalled) return
     isMemberStarting = false
-    if (this.before.length > 0) this.addChanges()
+    beforeStart = []
+    const isCompared = this.before.length > 0
+    if (isCompared) this.addChanges()
     this.exchange()
+    if (isCompared && this.slots.length > 0) CheckedGlobals.of(this.env).add(this, this.slots)
   }
 
   private addChanges(): void {

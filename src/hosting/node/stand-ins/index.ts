@@ -5,6 +5,7 @@ import { http2 } from '../../http2/format.js'
 import Module from 'node:module'
 import v8 from 'node:v8'
 import { InputError } from '../../../engine/input/index.js'
+import { mainRealm } from '../../../engine/kernel/guard/host.js'
 import { simulateClocks } from '../../../engine/kernel/guard/simulated-clocks.js'
 import { routeChannels } from './channels.js'
 import { routeClocks } from './clocks.js'
@@ -54,13 +55,14 @@ export function refuseSecondCopy(field: string): void {
  */
 export function standIn(): void {
   const all = globalThis as Record<symbol, unknown>
-  if (all[installed] === true) return
+  // A copy in a test runner's sandbox is unused: its entry loads another one outside.
+  if (all[installed] === true || mainRealm !== globalThis) return
   Object.defineProperty(all, installed, { value: true })
   hasReplaced = true
   registerHttp2(http2)
   registerWaitFinder((site) => new WaitFinder(site))
   simulateClocks(routeAll)
-  // `scripts/needs-node.mjs` writes the file that calls it.
+  // `scripts/needs-node.mjs` writes the files that call it.
   Object.defineProperty(all, Symbol.for('seedbed.route-sandbox'), { value: routeSandbox })
 }
 

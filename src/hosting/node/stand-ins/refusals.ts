@@ -137,7 +137,8 @@ function partOf(whole: object, where: string): object | undefined {
   let found: unknown = whole
   for (const key of where.split('.'))
     if (key !== '') found = (found as Record<string, unknown> | undefined)?.[key]
-  return found as object | undefined
+  // In happy-dom, `navigator.locks` is null.
+  return found ?? undefined
 }
 
 /** Loads a module without printing its warning that it is experimental. The program has not requested it. */

@@ -3,9 +3,12 @@ import realProcess from 'node:process'
 import { isObjectOrArray } from '../../../engine/input/is-object.js'
 import { outsideHandlers, runIgnoringAsyncResources } from '../../../engine/kernel/guard/context.js'
 import { simulateClocks } from '../../../engine/kernel/guard/simulated-clocks.js'
+import type { HostEnv } from '../../../engine/kernel/index.js'
 import { current, type Incarnation } from '../incarnation.js'
 import { warnOfProcessListener } from '../member-modules/member-warnings.js'
+import { getTestRealm, setTestRealm } from '../sandbox.js'
 import { routeOwnGlobals } from './globals.js'
+import { joinClasses, joinClassesDuringRun } from './joined-classes.js'
 import { routeLanguageOf } from './language.js'
 import { type AnyFunction, type Realm, route } from './route.js'
 import { isOrWrapsAnyOf } from '../../../engine/kernel/guard/wrappers.js'
@@ -15,41 +18,20 @@ const TIMERS = ['Timeout', 'Interval', 'Immediate'].flatMap((kind) => [`set${kin
 
 const routed = new WeakSet<object>([globalThis])
 
-/** The sandbox of the test file that is running. jest runs one file at a time. */
-let sandbox: WeakRef<Realm> | undefined
-
-/** Returns the global object of the running test file. */
-export const getTestRealm = (): Realm => sandbox?.deref() ?? globalThis
-
-/** Replaces the clocks, timers and sources of randomness in the global object of a test file of jest. */
+/** Replaces the clocks, timers and sources of randomness in the global object of a sandboxed test file. */
 export function routeSandbox(realm: Realm): void {
   if (routed.has(realm)) return
   routed.add(realm)
-  sandbox = new WeakRef(realm)
+  setTestRealm(realm)
   simulateClocks(() => {
     routeLanguageOf(realm)
-    forward(realm, globalThis, [...TIMERS, 'fetch', 'WebSocket', 'EventSource'])
+    forward(realm, globalThis, [...TIMERS, 'queueMicrotask', 'fetch', 'WebSocket', 'EventSource'])
     // jest gives the test a copy of `process`, and jsdom has its own `performance`.
-    forward(realm.process, realProcess, ['hrtime', 'uptime', 'exit'])
+    if (realm.process !== realProcess) forward(realm.process, realProcess, ['hrtime', 'uptime', 'exit'])
     if (realm.performance !== performance) forward(realm.performance, performance, ['now'])
     routeOwnGlobals(realm)
+    joinClasses(realm)
   }, realm)
-  acceptOuterErrors(realm)
-}
-
-/** Makes `instanceof Error` in a member's function true for the errors of loaded modules, which run outside the sandbox. */
-function acceptOuterErrors(realm: Realm): void {
-  const hasInstance = Function.prototype[Symbol.hasInstance]
-  Reflect.defineProperty(realm.Error, Symbol.hasInstance, {
-    configurable: true,
-    writable: true,
-    value(this: ErrorConstructor, value: unknown): boolean {
-      if (hasInstance.call(this, value)) return true
-      // Subclasses inherit this method.
-      if (current() === null || Reflect.get(realm, this.name) !== this) return false
-      return hasInstance.call(Reflect.get(globalThis, this.name), value)
-    },
-  })
 }
 
 /** Lets programs that call these functions of one object reach the replacements in another. */
@@ -75,13 +57,15 @@ export function routeSavedProcess(): void {
 
 /** Returns the environment of the test, without the time zone and the language of its machine. */
 export function variablesOfTest(): NodeJS.ProcessEnv {
-  const { env } = sandbox?.deref()?.process ?? realProcess
+  const realm = getTestRealm()
+  const { env } = realm === globalThis ? realProcess : realm.process
   return Object.fromEntries(Object.entries(env).filter(([name]) => !/^(TZ|LANG|LC_\w+)$/.test(name)))
 }
 
 /** Wraps the parts of the process that a runner may have replaced since the last call. Call it at each start of a function of the test. */
-export function adaptToRunner(): void {
+export function adaptToRunner(env: HostEnv): void {
   const realm = getTestRealm()
+  if (realm !== globalThis) joinClassesDuringRun(env, realm)
   runIgnoringAsyncResources(() =>
     outsideHandlers(() => {
       routeSavedProcess()

@@ -1,0 +1,2 @@
+// @ts-nocheck
+export const prefixOf = (id) => id

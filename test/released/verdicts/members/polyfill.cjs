@@ -1,0 +1,4 @@
+// @ts-nocheck
+globalThis.Tickets ??= class Tickets {
+  last = 0
+}

@@ -1,0 +1,2 @@
+// @ts-nocheck
+export { prefixOf } from './bounds.mjs'
