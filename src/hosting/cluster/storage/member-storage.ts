@@ -23,15 +23,19 @@ interface KeyValueRecord {
   readonly value?: unknown
 }
 
+interface OpenedStore {
+  readonly file: StoreFile
+  /** The line and column at which the member has opened it last. */
+  readonly position: string
+  readonly persisted: PersistedStore
+}
+
 /** Implements `store` and `persist` on a cluster member's simulated disk. Each restart of the member creates a new instance. */
 export class MemberStorage {
   private values: Map<string, unknown> | undefined
   private readonly openFiles: string[] = []
   private context: CallContext | undefined
-  private readonly opened = new Map<
-    object,
-    { readonly file: StoreFile; readonly position: string; readonly persisted: PersistedStore }
-  >()
+  private readonly opened = new Map<object, OpenedStore>()
   /** The adapter whose `store.set` is not durable yet. */
   private unflushedBy: object | undefined
   private flushCount = 0
@@ -121,15 +125,7 @@ export class MemberStorage {
       for (const call of this.recover<RecordedStoreCall>(name)) await replayLegacyCall(store, call)
       return persistLegacyStore(site, store, listed, name, options.flushedBy)
     }
-    const namesakes = [...this.opened].filter(
-      ([, { file }]) =>
-        behaviour.reopensNamedStores && options.name !== undefined && file.identity.name === options.name,
-    )
-    const isSeparate = behaviour.separatesStoresByLine && site.isStarting
-    const previous =
-      namesakes.findLast(([other, opened]) => other === store || opened.position === position) ??
-      (isSeparate ? undefined : namesakes.at(-1))
-    if (previous === undefined) for (const [, { persisted }] of namesakes) persisted.noteNamesake()
+    const previous = this.findReopened(store, options.name, position)
     if (previous?.[0] === store) return store
     previous?.[1].persisted.close()
     const identity = {
@@ -152,6 +148,22 @@ export class MemberStorage {
     )
     this.opened.set(store, { file, position, persisted })
     return store
+  }
+
+  /** Returns the open store whose data a store with its name takes over. */
+  private findReopened(
+    store: object,
+    name: string | undefined,
+    position: string,
+  ): [object, OpenedStore] | undefined {
+    const { behaviour, site } = this
+    if (name === undefined || !behaviour.reopensNamedStores) return undefined
+    const namesakes = [...this.opened].filter(([, { file }]) => file.identity.name === name)
+    if (!behaviour.separatesStoresByLine) return namesakes.at(-1)
+    const ofLine = namesakes.findLast(([other, opened]) => other === store || opened.position === position)
+    if (ofLine !== undefined || !site.isStarting) return ofLine ?? namesakes.at(-1)
+    for (const [, { persisted }] of namesakes) persisted.noteNamesake()
+    return undefined
   }
 
   private recover<R>(file: string): readonly R[] {
