@@ -80,6 +80,13 @@ const PAIRS: Pair[] = [
     bug: { "new Durable(env, 'count', 0)": 'new Durable(env, `count-${env.now()}`, 0)' },
   },
   {
+    page: guide('clock-scheduler-trace'),
+    text: 'byHand',
+    check: 'story',
+    of: 'byHand',
+    bug: { 'this.pings++': 'this.pings += 2' },
+  },
+  {
     page: guide('stories'),
     text: 'restartAlone',
     check: 'story',
@@ -195,6 +202,24 @@ describe('the examples in stories.md', () => {
       })
       expect(await outcomeOf(story(of, script, options), 1)).toBe(outcome)
     },
+  )
+})
+
+it('the invariant in clock-scheduler-trace.md holds only without duplicates', async () => {
+  const holdsWith = async (edits: Record<string, string>) => {
+    const code = { edits, after: 'export const holds = deliveredOnce([...trace!])' }
+    return (await exampleOf(guide('clock-scheduler-trace'), 'deliveredOnce', code)).holds
+  }
+  expect([await holdsWith({}), await holdsWith({ 'at(0).duplicate(1)': '' })]).toEqual([false, true])
+})
+
+it('the commands in fast-check.md find a write that is lost', async () => {
+  const edits = {
+    "key: 'x', value })": "key: 'x', value: Math.min(value, 99) })",
+    'numRuns: 10': 'numRuns: 30, seed: 1',
+  }
+  await expect(exampleOf(guide('fast-check'), 'fc.commands', { edits })).rejects.toThrow(
+    /Counterexample: \[put\(100\),get/,
   )
 })
 

@@ -2,6 +2,7 @@ import { readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, expect, it } from 'vitest'
 import { entries, root } from '../../scripts/entries.mjs'
+import { snippets } from '../snippets.js'
 import { UserProject } from './user-project.js'
 
 const project = new UserProject()
@@ -69,6 +70,15 @@ it('the arbitraries type-check against fast-check in both ESM and CommonJS', asy
     'property.cts': `import fc = require('fast-check')\nimport own = require('seedbed/fast-check')\n${use}`,
   }
   expect(await complaints(files, { module: 'node16' })).toEqual({ code: 0, text: '' })
+})
+
+it('the examples of the guides on the scheduler and on fast-check compile in strict mode', async () => {
+  const examples = snippets().filter(({ file }) =>
+    /guides\/(clock-scheduler-trace|fast-check)\.md/.test(file),
+  )
+  const files = Object.fromEntries(examples.map(({ code }, i) => [`guide-${i}.mts`, code]))
+  expect(examples).toHaveLength(5)
+  expect(await complaints(files, { module: 'node16', skipLibCheck: true })).toEqual({ code: 0, text: '' })
 })
 
 const fixture = (name: string): string => readFileSync(`${root}test/e2e/fixtures/types/${name}`, 'utf8')

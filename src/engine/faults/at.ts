@@ -7,12 +7,14 @@ import {
 } from './custom/definition.js'
 import type { FaultField } from './custom/fields.js'
 import type { Fault, FaultKind } from './fault.js'
+import type { PartitionShape } from './kinds/partitions.js'
 
 type FaultTimes = Pick<Fault, 'at' | 'until'>
 export type FaultParameters<K extends FaultKind> = Omit<
   Extract<Fault, { fault: K }>,
-  'at' | 'until' | 'fault'
->
+  'at' | 'until' | 'fault' | 'shape'
+> &
+  (K extends 'partition' ? { readonly shape?: PartitionShape } : unknown)
 
 /** A fault in a hand-written plan: plain data, with methods that set its end. By default, it lasts until fault injection ends. @public */
 export type Written = Omit<Fault, 'until'> & {

@@ -182,11 +182,12 @@ export class SimEnv implements ClientEnv, HostEnv, QueueingEnv, EnvWithSettings 
     if (this.world.placesOfCalls) open.caller = new Error('called')
     this.calls.set(id, open as PendingRpc)
     this.send(to, createCallRequest(id, request, options))
-    this.world.timers.wakeAfter(this.node, this.node.clock.duration(timeout), () => {
+    const expire = (): boolean => {
       if (!this.calls.delete(id)) return false
       open.fail(createWithoutStack(() => new CallTimeoutError(to, timeout)))
       return true
-    })
+    }
+    this.world.timers.wakeAfter(this.node, this.node.clock.duration(timeout), expire, id)
     return open.reply
   }
 

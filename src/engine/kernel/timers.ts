@@ -11,6 +11,8 @@ export class TimerScheduler {
   onSet: ((node: SimNode, delay: Micros) => void) | undefined
   /** Collects the names of all timers that are set, if a story (scripted test) needs them. */
   names: Set<string> | undefined
+  /** The id of the call that each timeout belongs to, if a story needs it. */
+  callOfWake: WeakMap<object, number> | undefined
   /** The time at which all faults end; Infinity while a story (scripted test) is running. */
   faultsEnd: Micros = Infinity
 
@@ -67,8 +69,9 @@ export class TimerScheduler {
     )
   }
 
-  wakeAfter(node: SimNode, delay: Micros, action: WakeCallback): void {
+  wakeAfter(node: SimNode, delay: Micros, action: WakeCallback, call?: number): void {
     const { scheduler, turn } = this
+    if (call !== undefined) this.callOfWake?.set(action, call)
     this.onSet?.(node, delay)
     turn.unsettled = true
     const at = scheduler.now + node.elapsed + delay

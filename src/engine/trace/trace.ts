@@ -169,8 +169,16 @@ export interface Wait {
   readonly refused?: boolean
 }
 
-/** Everything recorded of one run, stored in columns. @public */
+/** The events of one run. Iterate over it to read them. `JSON.stringify` writes them as an array. @public */
 export class Trace {
+  // The method is not in the type, so that a subclass with its own `toJSON` still compiles.
+  static {
+    function toJSON(this: Trace): TraceEvent[] {
+      return [...this]
+    }
+    Object.defineProperty(this.prototype, 'toJSON', { value: toJSON, writable: true, configurable: true })
+  }
+
   /** One byte of the run's rolling hash after each event, for locating where two runs diverge. */
   readonly trail = new DigestTrail()
   /** The requests that were queued at a `Service`, keyed by the id of their delivery event. Empty in a partial trace. */

@@ -35,6 +35,23 @@ type AreKnownNodeNames<S, T> =
   string extends NodeNamesIn<T> ? true : NodeNamesIn<T> extends AnyNode<S> ? true : false
 type CheckedNodeRefs<S, T> = AreKnownNodeNames<S, T> extends true ? T : AnyNode<S> | readonly AnyNode<S>[]
 type WithNodeRef<F, N> = F extends { readonly node: string } ? Omit<F, 'node'> & { readonly node: N } : F
+/** The fields of a built-in fault. Each that names nodes also takes node objects. */
+type WithNodeRefs<F, N> = {
+  readonly [K in keyof F]: K extends 'node'
+    ? N
+    : K extends 'client'
+      ? string | NodeView
+      : K extends 'from' | 'to'
+        ? SimNodeRefs
+        : K extends 'groups'
+          ? readonly SimNodeRefs[]
+          : K extends 'rule'
+            ? Omit<F[K], 'from' | 'to'> & {
+                readonly from?: string | NodeView
+                readonly to?: string | NodeView
+              }
+            : F[K]
+}
 
 export type Truthy<T> = Exclude<T, false | 0 | '' | null | undefined>
 
@@ -60,6 +77,15 @@ export type MessageFilter<
       readonly type?: string
       readonly kind?: MessageView['kind']
     }
+
+/** A timer that is set. */
+export interface SimTimer {
+  readonly node: string
+  /** The name given to `env.setTimer`; `env.sleep` for a sleep, and `env.call` for the timeout of a call. */
+  readonly name: string
+  /** The virtual time at which it expires, ms. An overdue timer of a paused node has the current time. */
+  readonly at: number
+}
 
 export interface SimWaitOptions {
   /** The longest wait, ms of virtual time. Default: 30,000. */
@@ -114,6 +140,10 @@ export interface Sim<S = Scenario> {
   advance(ms: number): Promise<void>
   /** Runs the next event, or the next `count` events. Resolves to false if no event happens before the timeout. */
   step(count?: number, options?: SimWaitOptions): Promise<boolean>
+  /** Returns the timers that are set on these nodes, or on all nodes, the earliest first. */
+  timers<const T extends readonly (string | NodeView)[]>(
+    ...nodes: AreKnownNodeNames<S, T> extends true ? T : readonly AnyNode<S>[]
+  ): SimTimer[]
   /**
    * Lets a timer of a node expire at once, as a fast clock would. Resolves to false if the timer is not set now. Not available for nodes
    * that run real programs.
@@ -170,17 +200,14 @@ export interface Sim<S = Scenario> {
   partition<const T extends readonly (readonly (string | NodeView)[])[]>(
     ...groups: AreKnownNodeNames<S, T> extends true ? T : readonly (readonly AnyNode<S>[])[]
   ): FaultHandle
-  /** Begins a fault of any kind, or one from `defineFault`, with the fields that it has in a plan. */
+  /** Begins a fault of any kind, or one from `defineFault`, with the fields that it has in a plan. Nodes may be names or objects. */
   inject<K extends FaultKind | FaultDefinition<any>, T extends string>(
     kind: K,
-    fields: WithNodeRef<
-      K extends FaultKind
-        ? FaultParameters<K>
-        : K extends FaultDefinition<infer F extends Readonly<Record<string, FaultField>>>
-          ? FaultValues<F>
-          : never,
-      SimNodeRef<S, T>
-    >,
+    fields: K extends FaultKind
+      ? WithNodeRefs<FaultParameters<K>, SimNodeRef<S, T>>
+      : K extends FaultDefinition<infer F extends Readonly<Record<string, FaultField>>>
+        ? WithNodeRef<FaultValues<F>, SimNodeRef<S, T>>
+        : never,
   ): FaultHandle
   /** Ends all network faults: partitions, link faults, `sim.hold` and `sim.loseAll`. Node faults, such as crashes, continue. */
   heal(): void

@@ -147,6 +147,13 @@ describe('a trace', () => {
     expect(lab.recorder.trace!.get(write.cause!)).toMatchObject({ kind: 'deliver', node: 'n2' })
   })
 
+  it('is an array of its events in JSON', async () => {
+    const lab = new Lab({ n1: (env) => ({ start: () => env.note('begun', 1) }) })
+    await lab.run(10)
+    const trace = lab.recorder.trace!
+    expect(JSON.parse(JSON.stringify({ trace }))).toEqual({ trace: [trace.get(0), trace.get(1)] })
+  })
+
   it('stores the last two digits of the running digest for each event', () => {
     const kept = new Recorder(() => ['n1'], true)
     const bare = new Recorder(() => ['n1'], false)

@@ -44,7 +44,7 @@ export interface PartitionFault extends FaultSpan {
 export const partitionSpec: FaultSpec<PartitionFault> = {
   fields: {
     ...SPAN_FIELDS,
-    shape: v.picklist(partitionShapes, `one of ${partitionShapes.join(', ')}`),
+    shape: v.optional(v.picklist(partitionShapes, `one of ${partitionShapes.join(', ')}`), 'custom'),
     groups: v.pipe(
       v.array(nodeIdsSchema, 'an array of groups of nodes'),
       v.minLength(2, 'an array of at least two groups of nodes'),
@@ -57,7 +57,7 @@ export const partitionSpec: FaultSpec<PartitionFault> = {
     const apart = groups.map((group) => group.filter((id) => !bridges.includes(id)))
     const isBridged = bridges.length > 0 && apart.every((group) => group.length > 0)
     const sides = (isBridged ? apart : groups).map((group) => group.join(' ')).join(oneWay ? ' -/> ' : ' | ')
-    const named = shape === 'custom' || shape === 'one-way' || shape === 'flapping' ? '' : ` (${shape})`
+    const named = [undefined, 'custom', 'one-way', 'flapping'].includes(shape) ? '' : ` (${shape})`
     const both = isBridged
       ? `, ${bridges.join(' ')} ${bridges.length === 1 ? 'reaches' : 'reach'} both sides`
       : ''

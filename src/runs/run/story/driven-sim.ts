@@ -17,6 +17,7 @@ import type {
   MessageFilter,
   Sim,
   SimMessage,
+  SimTimer,
   Truthy,
   SimWaitOptions,
 } from '../../scenario/sim.js'
@@ -33,8 +34,10 @@ import {
 import { SimCall, ImpossibleCallError } from './sim-call.js'
 import type { StoryControls } from './controls.js'
 import { createMatcher } from './filters.js'
+import { describeMessage } from './messages.js'
 import { NodeResolver, type NodeRef } from './node-resolver.js'
 import { describeServers } from './node-states.js'
+import { isUserTimer, listTimers } from './timers.js'
 
 interface TargetServerOption {
   readonly server?: NodeRef
@@ -42,9 +45,6 @@ interface TargetServerOption {
 
 const EMPTY_ARRAY_WARNING =
   'an empty array counts as true. Write array.length > 0 or array !== undefined in the condition of sim.until()'
-
-/** Matches the names of timers that a program has set itself, as opposed to those of its simulated machine. */
-const PROGRAM_TIMER_PATTERN = /of (?!0 ms)/
 
 /** The `sim` object that a scripted test receives. Its methods validate their arguments, and then act on the simulation. */
 export class DrivenSim implements Sim {
@@ -122,6 +122,12 @@ export class DrivenSim implements Sim {
     })
   }
 
+  timers(...nodes: readonly NodeRef[]): SimTimer[] {
+    const { world } = this.#controls.site
+    const named = nodes.length > 0 && this.#nodes.ids(nodes.flat(), 'timers')
+    return listTimers(world, named ? world.nodes.filter(({ id }) => named.includes(id)) : world.nodes)
+  }
+
   expire(node: NodeRef, name: string): Promise<boolean> {
     const { world } = this.#controls.site
     const own = world.nodeNamed(this.#nodes.one(node, 'expire').id)
@@ -174,8 +180,7 @@ export class DrivenSim implements Sim {
     const call = this.#controls.called('nextTimer')
     if (name !== undefined) this.#controls.spelling.uses('timer', name, () => call)
     const listener = (at: SimNode, expired = ''): void => {
-      const counts =
-        name === undefined ? !at.env?.host || PROGRAM_TIMER_PATTERN.test(expired) : name === expired
+      const counts = name === undefined ? isUserTimer(at, expired) : name === expired
       if (at.id === id && counts) this.#onTimer.delete(listener)
     }
     const missing = (): string => {
@@ -259,9 +264,7 @@ export class DrivenSim implements Sim {
 
   inject(kind: FaultKind | FaultDefinition, fields: object): FaultHandle {
     checkFaultFields(fields)
-    const { node } = fields as { readonly node?: NodeRef }
-    const named = node === undefined ? fields : { ...fields, node: this.#nodes.one(node, 'inject').id }
-    return this.#inject('inject', at(this.now).fault(kind as FaultKind, named))
+    return this.#inject('inject', at(this.now).fault(kind as FaultKind, this.#nodes.inFault(kind, fields)))
   }
 
   heal(): void {
@@ -389,6 +392,3 @@ export class DrivenSim implements Sim {
     return this.#controls.waits.add(call, { within, look, expire })
   }
 }
-
-const describeMessage = ({ type, kind, from, to }: SimMessage): string =>
-  `${type || kind} from ${from} to ${to}`

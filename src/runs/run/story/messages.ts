@@ -155,6 +155,9 @@ export class InFlightMessages {
   }
 }
 
+export const describeMessage = ({ type, kind, from, to }: SimMessage): string =>
+  `${type || kind} from ${from} to ${to}`
+
 function toSimMessage(from: string, to: string, payload: unknown): SimMessage {
   const message = toMessageView(from, to, payload)
   return Object.assign(message, { type: getMessageLabel(message.body) })

@@ -1,5 +1,5 @@
 import type { NodeView } from '../../../checks/check/index.js'
-import { unknownWord } from '../../../engine/input/index.js'
+import { isObject, unknownWord } from '../../../engine/input/index.js'
 import { ImpossibleCallError } from './sim-call.js'
 
 /** A node argument of a `sim` method: a node object or a node name. */
@@ -34,7 +34,31 @@ export class NodeResolver {
     return ids
   }
 
+  /** Returns the fields of a fault with a name for each node. In a fault from `defineFault`, only `node` names one. */
+  inFault(kind: unknown, fields: object): object {
+    const one = (node: NodeRef): string => this.one(node, 'inject').id
+    const many = (nodes: NodeRef | readonly NodeRef[]): string[] => this.ids(nodes, 'inject')
+    if (typeof kind !== 'string') return convertFields(fields, { node: one })
+    // Each group of twins may be empty.
+    const group = (nodes: NodeRef[]): string[] => (kind === 'twins' ? [nodes].flat().map(one) : many(nodes))
+    return convertFields(fields, {
+      node: one,
+      client: one,
+      from: many,
+      to: many,
+      groups: (groups: unknown) => (Array.isArray(groups) ? groups.map(group) : groups),
+      rule: (rule: unknown) => (isObject(rule) ? convertFields(rule, { from: one, to: one }) : rule),
+    })
+  }
+
   withRole(wanted: string): NodeView[] {
     return this.all.filter(({ role, twinOf }) => role === wanted && twinOf === undefined)
   }
+}
+
+function convertFields(fields: object, converters: Record<string, (value: never) => unknown>): object {
+  const converted: Record<string, unknown> = { ...fields }
+  for (const [name, convert] of Object.entries(converters))
+    if (converted[name] !== undefined) converted[name] = convert(converted[name] as never)
+  return converted
 }

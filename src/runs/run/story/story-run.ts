@@ -56,6 +56,7 @@ export class StoryRun implements StoryControls {
       doubt: (sentence) => void site.monitors.storyWarnings.doubts.add(sentence),
       failed: (error) => this.fail(error),
     })
+    site.world.timers.callOfWake = new WeakMap()
     this.spelling = new NameSpellChecker(site.world)
     this.waits = new StoryWaits(site.world, this.guard)
     this.messages = new InFlightMessages(site.world, site.network, (error) => this.fail(error))

@@ -68,6 +68,54 @@ function passes(name: string, script: Script, of = counters) {
   })
 }
 
+describe('sim.timers', () => {
+  passes('lists the timers that are set, the earliest first', async (sim) => {
+    await sim.advance(30)
+    await sim.expire('n1', 'tick')
+    sim.crash('n3')
+    await sim.advance(0)
+    const [second, first] = [
+      { node: 'n1', name: 'tick', at: 130 },
+      { node: 'n2', name: 'tick', at: 100 },
+    ]
+    expect([sim.timers(), sim.timers('n1'), sim.timers(sim.node('n3'))]).toEqual([
+      [first, second],
+      [second],
+      [],
+    ])
+    sim.pause('n2')
+    await sim.advance(90)
+    expect(sim.timers('n2')).toEqual([{ ...first, at: 120 }])
+  })
+
+  const waiter = (env: Env) => ({
+    async start() {
+      if (env.id !== 'n1') return
+      env.setTimer('cancelled', 500)
+      env.cancelTimer('cancelled')
+      await env.call('n2', 'hello', { timeout: 300 })
+      await env.sleep(50)
+    },
+    serve() {},
+  })
+  passes(
+    'lists sleeps, and the timeout of a call until its reply',
+    async (sim) => {
+      expect(sim.timers()).toEqual([{ node: 'n1', name: 'env.call', at: 300 }])
+      await sim.advance(10)
+      expect(sim.timers()).toEqual([{ node: 'n1', name: 'env.sleep', at: 60 }])
+      sim.restart('n1')
+      await sim.advance(0)
+      expect(sim.timers()).toEqual([{ node: 'n1', name: 'env.call', at: 310 }])
+      await sim.advance(10)
+      sim.pause('n1')
+      await sim.advance(80)
+      expect(sim.timers()).toEqual([{ node: 'n1', name: 'env.sleep', at: 100 }])
+    },
+    scenario({ ...parts, servers: { count: 2, process: waiter }, clients: undefined, checks: [] }) as never,
+  )
+})
+
 describe('virtual time in a scripted test', () => {
   passes('begins when the nodes have started, and passes only in waits', async (sim) => {
     expect([sim.now, sim.servers.map(({ up }) => up)]).toEqual([0, [true, true, true]])
@@ -261,6 +309,36 @@ describe('faults in a scripted test', () => {
       begun.end()
     }, all)
     expect([verdict, Object.keys(faults).map((name) => name.split(':')[0])]).toEqual(['pass', [kind]])
+  })
+
+  it.each<[string, (node: (id: string) => any) => object]>([
+    ['partition', (node) => ({ groups: [[node('n1')], [node('n2'), 'n3']], oneWay: true })],
+    ['clog', (node) => ({ from: [node('n1')], to: [node('n2')] })],
+    ['loss', (node) => ({ rate: 1, from: node('n1'), to: node('n2') })],
+    ['rule', (node) => ({ rule: { from: node('n1'), to: node('n2'), action: 'drop' } })],
+    ['twins', (node) => ({ node: node('n1'), groups: [[node('n2')], []] })],
+    ['cut-answers', (node) => ({ node: node('n1'), client: node('c1'), by: 'reset' })],
+  ])('of the kind %s take node objects wherever they take names', async (kind, fields) => {
+    const all = scenario({ ...parts, checks: [], defaultChecks: false, faultModel: { survives: faultKinds } })
+    const faultsWith = async (hasObjects: boolean) => {
+      const { trace } = await play(async (sim) => {
+        sim.inject(kind as never, fields((id) => (hasObjects ? sim.node(id) : id)) as never)
+        await sim.advance(10)
+      }, all)
+      return [...trace!].filter((event) => event.kind === 'fault').map(({ payload }) => payload)
+    }
+    const faults = await faultsWith(true)
+    expect(faults[0]).toMatchObject({ fault: kind })
+    expect(faults).toEqual(await faultsWith(false))
+  })
+
+  passes('can cut one direction without a label', async (sim) => {
+    const [a, b] = sim.servers
+    sim.inject('partition', { groups: [[a], [b]], oneWay: true })
+    sim.inject('latency', { from: a, to: ['n3'], extra: constant(20) })
+    await sim.ask('c1', 1)
+    await sim.advance(100)
+    expect([heard(sim), heard(sim, 'n3')]).toEqual([[], [1]])
   })
 
   it('may be outside the fault model, which the result reports', async () => {
