@@ -50,6 +50,17 @@ interface WrittenValue {
  * @public
  */
 export function checkStaleReads(history: readonly Operation[]): DomainResult<'stale'> {
+  return judgeReads(history)
+}
+
+/** Returns how long the value of each stale read had been overwritten at its invocation, by operation id. */
+export function measureStaleReads(history: readonly Operation[]): Map<number, number> {
+  const ages = new Map<number, number>()
+  judgeReads(history, ages)
+  return ages
+}
+
+function judgeReads(history: readonly Operation[], ages?: Map<number, number>): DomainResult<'stale'> {
   assertHistory(history)
   assertOperationNames('no-stale-read', history, KNOWN_OPERATIONS)
   const keys = new Map<string, { written: WrittenValue[]; read: Operation[] }>()
@@ -73,7 +84,7 @@ export function checkStaleReads(history: readonly Operation[]): DomainResult<'st
   const isAttempted = (value: unknown): boolean =>
     (attempted ??= listAttemptedValues(history)).has(valueKey(value))
   const problems = [...keys.values()].flatMap(({ written, read }) =>
-    findStaleReads(read, written, isAttempted),
+    findStaleReads(read, written, isAttempted, ages),
   )
   return createCheckerResult(problems, observed)
 }
@@ -117,6 +128,7 @@ function findStaleReads(
   read: readonly Operation[],
   written: readonly WrittenValue[],
   isAttempted: (value: unknown) => boolean,
+  ages: Map<number, number> | undefined,
 ): Problem<'stale'>[] {
   const settled = indexWriteCompletions(written)
   // Sweeps the writes in completion order, to track the last one invoked among those that completed before each read.
@@ -134,6 +146,7 @@ function findStaleReads(
     // A value that nobody wrote is taken for the initial value. A delete restores that value, so deletes count as its writes.
     const since = own ?? settled(null, operation.completed!) ?? -Infinity
     if (latest === undefined || latest.invoked <= since) continue
+    ages?.set(operation.id, operation.invoked - inOrder.find(({ invoked }) => invoked > since)!.completed!)
     const remark =
       own === undefined && hasOutput(operation)
         ? ` if it was the initial value${pickWording(isAttempted(operation.output) ? '' : UNWRITTEN, () => UNWRITTEN)}`

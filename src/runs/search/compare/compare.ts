@@ -1,4 +1,4 @@
-import { run } from '../../run/index.js'
+import { run, type RunResult } from '../../run/index.js'
 import { getFixedSettings } from '../../scenario/fixed-settings.js'
 import { configure, type Parameters, type Scenario } from '../../scenario/index.js'
 import { InputError } from '../../../engine/input/index.js'
@@ -21,17 +21,17 @@ import { type ConsistencyLevel, consistencyLevels } from './levels.js'
 import { type Answered, measureRun, type Reach, type RunMeasures } from './measure-run.js'
 import { instantiateScenario } from '../../run/scenario-instance.js'
 
-/** The cost of an operation without faults. @public */
+/** The cost of an operation in the first seed, without faults and before the recovery phase. @public */
 export interface Cost {
-  /** The number of messages that would not have been sent without the operation. */
+  /** The messages beyond those of a run without operations, divided by the operations that have begun. */
   readonly messages: number
-  /** The median duration of the clients' operations, ms. */
+  /** The median duration of the successful operations, ms. */
   readonly wait: number
 }
 
 /**
- * Measures the cost of operations. It runs a seed without faults twice, with and without client operations. Messages that are also sent
- * without operations, such as heartbeats, do not count.
+ * Measures the cost of operations. It runs a seed without faults twice, with and without client operations, so that heartbeats do not
+ * count. The recovery phase is left out: it has requests of its own, and may disconnect servers.
  */
 async function measureOperationCost(
   scenario: Scenario,
@@ -40,25 +40,31 @@ async function measureOperationCost(
 ): Promise<Cost | undefined> {
   const options = { seed, parameters, trace: true, quiet: true }
   const { plan } = await run(scenario, { ...options, strategy: 'swarm', trace: false })
-  const faults = getFixedSettings(scenario.options(configure(scenario, parameters)))
+  const parts = scenario.options(configure(scenario, parameters))
+  const { duration } = parts
+  const faults = getFixedSettings(parts)
   const asking = await run(scenario, { ...options, plan: { operations: plan.operations, faults } })
-  // The run ended at the violation, so it does not show the cost of operations.
-  if (asking.verdict === 'fail') return undefined
   const idle = await run(scenario, { ...options, plan: { operations: [], faults } })
-  const waits = asking.history
-    .slice(0, plan.operations.length)
-    .flatMap(({ outcome, invoked, completed }) => (outcome === 'ok' ? [completed! - invoked] : []))
+  // A run that has ended early does not show the cost of operations.
+  const isCutShort = ({ verdict, virtualMs }: RunResult): boolean =>
+    verdict !== 'pass' && virtualMs < duration
+  if (asking.verdict === 'fail' || isCutShort(asking) || isCutShort(idle)) return undefined
+  const begun = asking.history.filter(({ invoked }) => invoked < duration)
+  const waits = begun
+    .flatMap(({ outcome, invoked, completed }) =>
+      outcome === 'ok' && completed! <= duration ? [completed! - invoked] : [],
+    )
     .sort((a, b) => a - b)
   if (waits.length === 0) return undefined
   return {
-    messages: (countSentMessages(asking) - countSentMessages(idle)) / plan.operations.length,
-    wait: waits[waits.length >> 1],
+    messages: (countSentMessages(asking, duration) - countSentMessages(idle, duration)) / begun.length,
+    wait: (waits[(waits.length - 1) >> 1] + waits[waits.length >> 1]) / 2,
   }
 }
 
-function countSentMessages({ trace }: Awaited<ReturnType<typeof run>>): number {
+function countSentMessages({ trace }: RunResult, before: number): number {
   let sent = 0
-  for (const { kind, node, peer } of trace!) if (kind === 'send' && node !== peer) sent++
+  for (const { kind, node, peer, at } of trace!) if (kind === 'send' && node !== peer && at < before) sent++
   return sent
 }
 
@@ -106,12 +112,13 @@ export interface Side {
   readonly failed: number
   /** The number of runs that violated each check. Checks without violations are absent. */
   readonly violated: Readonly<Record<string, number>>
-  /** The number of operations that got a response in time, grouped by how many servers the client could reach. */
+  /** The planned operations that succeeded in time, under faults, grouped by how many servers the client could reach. */
   readonly answered: Readonly<Partial<Record<Reach, Answered>>>
   /** For each consistency level, the number of runs that satisfied it (`kept`) and in which it could be checked (`judged`). */
   readonly levels: Readonly<
     Partial<Record<ConsistencyLevel, { readonly kept: number; readonly judged: number }>>
   >
+  /** The successful reads among the planned operations; 0 if stale reads cannot be recognised. */
   readonly reads: number
   /** The age of each stale read, ms, in ascending order. */
   readonly stale: readonly number[]

@@ -1,13 +1,14 @@
 import type { Fault } from '../../../engine/faults/index.js'
 import { cutsOf } from '../../../engine/network/index.js'
-import { checkStaleReads } from '../../../checks/check/index.js'
+import { measureStaleReads } from '../../../checks/check/domain/stale-reads.js'
 import type { Operation } from '../../../checks/history/index.js'
 import type { RunResult } from '../../run/index.js'
 import { type ScenarioOptions, serverIds } from '../../scenario/index.js'
 import { checkConsistencyLevels, type KeptLevels } from './levels.js'
 
 /**
- * The number of servers that a client can exchange messages with, and that can do so with each other: all, a majority, or fewer. @public
+ * The servers that partitions leave to a client: all, with all their links; a majority, one of which reaches the others; or fewer. Other
+ * faults, such as crashes, do not count. @public
  */
 export type Reach = 'all' | 'majority' | 'minority'
 
@@ -28,15 +29,16 @@ export class ServerReachability {
     private readonly servers: readonly string[],
     end: number,
   ) {
-    this.cuttings = faults.flatMap((fault) =>
-      fault.fault === 'partition'
-        ? {
-            from: fault.at,
-            to: Math.min(fault.until ?? end, end),
-            cuts: cutsOf(fault.groups, fault.oneWay).map(([from, to]) => formatLink(from, to)),
-          }
-        : [],
-    )
+    this.cuttings = faults.flatMap((fault) => {
+      if (fault.fault !== 'partition') return []
+      const to = Math.min(fault.until ?? end, end)
+      const cuts = cutsOf(fault.groups, fault.oneWay).map((link) => formatLink(...link))
+      const { flap = Infinity } = fault
+      const periods: PartitionPeriod[] = []
+      for (let from = fault.at; from < to; from += 2 * flap)
+        periods.push({ from, to: Math.min(from + flap, to), cuts })
+      return periods
+    })
   }
 
   /** Returns the servers that a client could reach during a period; undefined if they changed within it. */
@@ -54,11 +56,9 @@ export class ServerReachability {
     const together = (a: string, b: string): boolean =>
       !cuts.has(formatLink(a, b)) && !cuts.has(formatLink(b, a))
     const near = this.servers.filter((server) => together(client, server))
-    const most = Math.max(
-      0,
-      ...near.map((one) => this.servers.filter((other) => together(one, other)).length),
-    )
-    if (most === this.servers.length) return 'all'
+    const sizes = near.map((one) => near.filter((other) => together(one, other)).length)
+    const most = Math.max(0, ...sizes)
+    if (most === this.servers.length && sizes.every((size) => size === most)) return 'all'
     return most > this.servers.length / 2 ? 'majority' : 'minority'
   }
 }
@@ -105,9 +105,14 @@ export function measureRun(result: RunResult, parts: ScenarioOptions, within: nu
   const { seed, verdict, plan, history, violations } = result
   const duration = plan.duration ?? parts.duration
   const behind = findStaleReads(history)
-  // A run ends at its first violation. Operations that had too little time before then do not count.
-  const hadTime = ({ at }: Wanted): boolean => verdict !== 'fail' || at + within <= result.virtualMs
-  const wanted = matchPlannedOperations(result, within, behind).filter((one) => one.inTime || hadTime(one))
+  // A run ends at its first violation, and the recovery phase discards the operations that have not begun. Those that had too little
+  // time before then do not count.
+  const hadTime = ({ at, operation }: Wanted): boolean =>
+    (verdict !== 'fail' || at + within <= result.virtualMs) &&
+    (operation !== undefined || at + within <= duration)
+  const wanted = matchPlannedOperations(result, duration, within, behind).filter(
+    (one) => one.inTime || one.behind !== undefined || hadTime(one),
+  )
   const reaches = new ServerReachability(plan.faults, serverIds(parts), duration)
   const answered: Partial<Record<Reach, Answered>> = {}
   for (const { client, at, inTime } of wanted.filter(hadTime)) {
@@ -124,7 +129,7 @@ export function measureRun(result: RunResult, parts: ScenarioOptions, within: nu
     cuts: reaches.cuttings.map(({ from, to }) => ({ from, to })),
     wanted,
     answered,
-    reads: countReads(history),
+    reads: behind === undefined ? 0 : countReads(history.filter(({ invoked }) => invoked < duration)),
     levels: checkConsistencyLevels(history),
   }
 }
@@ -132,11 +137,13 @@ export function measureRun(result: RunResult, parts: ScenarioOptions, within: nu
 /** Matches each planned operation with its result. A client's planned operations are its first operations in the history, in order. */
 function matchPlannedOperations(
   { plan, history }: RunResult,
+  duration: number,
   within: number,
-  behind: ReadonlyMap<number, number>,
+  behind: ReadonlyMap<number, number> | undefined,
 ): Wanted[] {
   const asked = new Map<string, Operation[]>()
   for (const operation of history) {
+    if (operation.invoked >= duration) continue
     const client = String(operation.process).split('.')[0]
     const own = asked.get(client) ?? []
     own.push(operation)
@@ -145,7 +152,7 @@ function matchPlannedOperations(
   return plan.operations.map(({ client, at }) => {
     const operation = asked.get(client)?.shift()
     const inTime = operation?.outcome === 'ok' && operation.completed! <= at + within
-    const late = operation && behind.get(operation.id)
+    const late = operation && behind?.get(operation.id)
     return {
       client,
       at,
@@ -156,17 +163,12 @@ function matchPlannedOperations(
   })
 }
 
-/** Returns the age of each stale read, by operation id. The map is empty if the history does not consist of reads and writes of a store. */
-function findStaleReads(history: readonly Operation[]): ReadonlyMap<number, number> {
+/** Returns the age of each stale read, by operation id; undefined if the history does not consist of reads and writes of a store. */
+function findStaleReads(history: readonly Operation[]): ReadonlyMap<number, number> | undefined {
   try {
-    return new Map(
-      checkStaleReads(history).problems.map(({ operations: [newer, read] }) => [
-        read.id,
-        read.invoked - newer.completed!,
-      ]),
-    )
+    return measureStaleReads(history)
   } catch {
-    return new Map()
+    return undefined
   }
 }
 

@@ -10,8 +10,8 @@ Examples:
   seedbed compare raft-kv --by servers=3,5,7
   seedbed compare ./orders.ts --by retries=0,3 --seeds 200 --report retries.html
 
-Each value runs with the same seeds. An operation counts as answered if its response arrives within --within ms of its planned start. The
-numbers of messages and the response times come from runs without faults.`
+Each value runs with the same seeds. An operation counts as answered if it succeeds within --within ms of its planned start.
+Messages and response times come from the first seed without faults, before the recovery phase.`
 
 export function createCompareCommand(done: (exit: Exit) => void): Command {
   return new Command('compare')

@@ -4,6 +4,7 @@ import { colour, print, printJson } from '../output/print.js'
 import { formatTable, wrapWords } from '../output/table.js'
 import type { Scenario } from 'seedbed'
 import { InputError, unknownWord } from '../../../engine/input/index.js'
+import { describeMeasures } from '../../report/comparison-legend.js'
 import { Exit } from '../exit-code.js'
 import { tryWrite } from '../files/unwritten.js'
 import { assertWritableFile, writeWhole } from '../../files/write-whole.js'
@@ -29,7 +30,8 @@ const OUTCOME_SYMBOLS: Readonly<Record<Met, string>> = {
 
 /** Returns the text of a comparison: the table, a picture of one seed, and the disadvantages of each value. */
 export function formatComparison(found: Comparison): string[] {
-  const { scenario, by, sides, seeds } = found
+  const { scenario, by, sides } = found
+  const seeds = sides[0].runs
   const names = sides.map(({ value }) => String(value))
   const widest = Math.max(...names.map((name) => name.length))
   return [
@@ -37,16 +39,16 @@ export function formatComparison(found: Comparison): string[] {
     '',
     formatMeasuresTable(found, names),
     '',
+    ...describeMeasures(found).flatMap((text) => wrapWords(text.split(' '), 98).map((line) => `  ${line}`)),
+    '',
     ...(sides.length > MAX_TIMELINES ? [] : [...drawTimelines(found), '']),
     ...givenUp(found).flatMap((words, i) => formatParagraph(names[i].padEnd(widest), words)),
   ]
 }
 
-/** Returns a table with one line for each value. If there were partitions, it omits the column for times without one. */
+/** Returns a table with one line for each value. */
 function formatMeasuresTable(found: Comparison, names: readonly string[]): string {
-  const all = measuresOf(found)
-  const partitions = found.sides.some(({ answered }) => answered.minority ?? answered.majority)
-  const shown = partitions ? all.slice(1) : all
+  const shown = measuresOf(found)
   const head = shown.map(({ name }) => wrapWords(name.split(' '), HEADING_WIDTH).join('\n'))
   return formatTable(
     ['', ...head],
@@ -63,14 +65,18 @@ function formatParagraph(name: string, words: string): string[] {
 
 function drawTimelines({ sides }: Comparison): string[] {
   const [{ shown }] = sides
-  const cut = cutIn(shown, TIMELINE_WIDTH).map((is) => (is ? '▔' : ' '))
+  const seconds = new Set(sides.map((side) => side.shown.duration / 1000))
+  const drawCuts = (run: typeof shown): string =>
+    cutIn(run, TIMELINE_WIDTH)
+      .map((is) => (is ? '▔' : ' '))
+      .join('')
   return [
-    `  what clients saw in seed ${shown.seed}, ${shown.duration / 1000} s from left to right`,
-    `  ${OUTCOME_SYMBOLS.answered} answered   ${OUTCOME_SYMBOLS.unanswered} timed out   ${OUTCOME_SYMBOLS.stale} stale read   ▔ partition`,
+    `  what clients saw in seed ${shown.seed}, ${[...seconds].join(' or ')} s from left to right`,
+    `  ${OUTCOME_SYMBOLS.answered} answered   ${OUTCOME_SYMBOLS.unanswered} failed or late   ${OUTCOME_SYMBOLS.stale} stale read   ▔ partition`,
     ...sides.flatMap(({ value, shown: run }) => [
       '',
       `  ${colour.bold(String(value))}`,
-      `${' '.repeat(6)}${cut.join('').trimEnd()}`,
+      `${' '.repeat(6)}${drawCuts(run).trimEnd()}`,
       ...lanesOf(run, TIMELINE_WIDTH).map(
         ({ client, met }) => `  ${client.padEnd(4)}${met.map((one) => OUTCOME_SYMBOLS[one]).join('')}`,
       ),

@@ -7,6 +7,7 @@ import {
   type Wanted,
 } from '../../../runs/search/index.js'
 import type { Operation } from '../../../checks/history/index.js'
+import { describeMeasures } from '../comparison-legend.js'
 import { formatPlain } from '../values.js'
 import { escapeHtml } from './escape.js'
 import { formatCount, renderPage } from './page.js'
@@ -18,7 +19,7 @@ export interface Measure {
 }
 
 const REACHABILITY_LABELS: Readonly<Record<Reach, string>> = {
-  all: 'answered, all servers reached',
+  all: 'answered, no partition',
   majority: 'answered, majority reached',
   minority: 'answered, minority reached',
 }
@@ -48,11 +49,14 @@ function formatResponseRate({ answered }: Side, reach: Reach): string | undefine
   return of && formatPercent(of.answered, of.wanted)
 }
 
-/** Returns the strongest consistency level that all runs satisfied. */
-function findStrongestLevel({ levels }: Side): string | undefined {
-  if (Object.keys(levels).length === 0) return undefined
-  const level = consistencyLevels.find((one) => levels[one]?.kept === levels[one]?.judged && levels[one])
-  return level ?? 'none'
+/** Returns the strongest consistency level that no run violated, or else the weakest that could be checked. */
+function findStrongestLevel({ levels, runs }: Side): string | undefined {
+  const checked = consistencyLevels.filter((one) => levels[one] !== undefined)
+  const level = checked.find((one) => levels[one]!.kept === levels[one]!.judged)
+  if (level === undefined)
+    return checked.length === consistencyLevels.length ? 'none' : checked.map((one) => `not ${one}`).at(-1)
+  const { judged } = levels[level]!
+  return judged === runs ? level : `${level} (${judged} checked)`
 }
 
 function formatStaleReadRate({ reads, stale }: Side): string | undefined {
@@ -89,16 +93,15 @@ export function givenUp({ sides, within }: Comparison): string[] {
 
 const REACHABILITY_PHRASES: Readonly<Record<Reach, string>> = {
   minority: 'where clients reach only a minority of the servers',
-  majority: 'while a minority of the servers is cut off',
-  all: 'while nothing is cut off',
+  majority: 'where clients reach a majority during a partition',
+  all: 'without a partition',
 }
 
 function describeLostAvailability({ answered }: Side, within: number): string[] {
   for (const reach of ['minority', 'majority', 'all'] as const) {
     const { wanted, answered: had } = answered[reach] ?? { wanted: 0, answered: 0 }
     if (wanted - had <= MAX_UNANSWERED_SHARE * wanted) continue
-    const missed =
-      had === 0 ? 'none come' : `${formatPercent(wanted - had, wanted)} do not come within ${within} ms`
+    const missed = `${had === 0 ? 'none succeed' : `${formatPercent(wanted - had, wanted)} do not succeed`} within ${within} ms`
     return [`answers: ${missed} ${REACHABILITY_PHRASES[reach]}`]
   }
   return []
@@ -136,7 +139,7 @@ const TOP_MARGIN = 20
  * seed. @public
  */
 export function comparisonReport(found: Comparison): string {
-  const { scenario, by, sides, seeds, from, within } = found
+  const { scenario, by, sides, from } = found
   const [{ shown }] = sides
   const words = givenUp(found)
   const pictures = sides.map(
@@ -144,10 +147,11 @@ export function comparisonReport(found: Comparison): string {
       `<div><h3>${escapeHtml(String(value))}</h3><p class="sub">${escapeHtml(words[i])}</p><div class="card">${renderClientTimeline(run)}</div></div>`,
   )
   const body = `<h1>${escapeHtml(scenario)} by ${escapeHtml(by)}</h1>
-<p class="sub">${formatCount(seeds, 'seed')} on each side, from seed ${from}; an answer counts within ${within} ms</p>
+<p class="sub">${formatCount(sides[0].runs, 'seed')} on each side, from seed ${from}</p>
 ${renderComparisonTable(found)}
+<p class="sub">${describeMeasures(found).join('<br>')}</p>
 <h2>What clients met in seed ${shown.seed}</h2>
-<p class="sub legend"><span><i style="background:var(--good)"></i>answered in time</span><span><i style="background:var(--unsure)"></i>no answer in time</span><span><i style="background:var(--bad)"></i>read what was out of date</span><span><i style="background:var(--cut)"></i>partition</span></p>
+<p class="sub legend"><span><i style="background:var(--good)"></i>answered in time</span><span><i style="background:var(--unsure)"></i>failed or late</span><span><i style="background:var(--bad)"></i>read what was out of date</span><span><i style="background:var(--cut)"></i>partition</span></p>
 <div class="columns">${pictures.join('')}</div>`
   return renderPage(`${scenario} by ${by}`, body)
 }
@@ -193,7 +197,12 @@ function renderOperationMark(one: Wanted, x: number, y: number): string {
 function describeResult({ at, behind }: Wanted, operation: Wanted['operation']): string {
   if (operation === undefined) return `${at} ms: never asked, the client was busy`
   const { input, output, outcome, completed } = operation as Operation<unknown, unknown>
-  const ended = outcome === 'ok' ? `→ ${formatPlain(output, 60)} at ${completed} ms` : 'no answer'
+  const ended =
+    outcome === 'ok'
+      ? `→ ${formatPlain(output, 60)} at ${completed} ms`
+      : outcome === 'fail'
+        ? 'failed'
+        : 'no answer'
   const late = behind === undefined ? '' : `, out of date by ${Math.round(behind)} ms`
   return `${at} ms: ${formatPlain(input, 60)} ${ended}${late}`
 }
