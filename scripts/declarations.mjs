@@ -6,6 +6,7 @@ import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, posix } from 'node:path'
 import ts from 'typescript'
 import { entries, root } from './entries.mjs'
+import { markInternalExports } from './internal-exports.mjs'
 
 /**
  * Writes the compiler's own declarations of the public entries and their imports into a folder. TypeScript 7 does this several times faster.
@@ -145,6 +146,7 @@ function writeLooseDeclarations(out, compiled) {
 export function writeDeclarations(out) {
   const compiled = `${out}/compiled`
   compileInto(compiled)
+  markInternalExports(compiled)
   const written = new Set()
 
   /**

@@ -274,7 +274,7 @@ function markNondeterministic(outcome: RunOutcome): RunOutcome {
 }
 
 function markUnconfirmed(outcome: RunOutcome): RunOutcome {
-  const reason = `"${outcome.violations[0].check}" failed, but a second run of this seed differed: an installed server was disturbed from outside, or code keeps state between runs, which --verify shows`
+  const reason = `"${outcome.violations[0].check}" failed, but a second run of this seed differed: an installed server was disturbed from outside, or code keeps state between runs, which seedbed run --verify or verifyRun of seedbed/search shows`
   return { ...outcome, verdict: 'undecided', violations: [], undecided: [reason] }
 }
 

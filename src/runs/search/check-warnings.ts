@@ -32,7 +32,7 @@ function getSuccessWarnings(result: CampaignResult): string[] {
   const counted = countOperations(result) - (result.scriptedFailures ?? 0)
   const few = appendWarningCode(
     'few-successes',
-    `only ${getSuccessPercent(result)} % of ${formatCount(countOperations(result), 'operation')} succeeded, so the checks had little to evaluate. \`seedbed run --stats\` lists the errors; clients may need retries or a longer timeout`,
+    `only ${getSuccessPercent(result)} % of ${formatCount(countOperations(result), 'operation')} succeeded, so the checks had little to evaluate. The errors are in the \`history\` of each run, and \`seedbed run --stats\` counts them; clients may need retries or a longer timeout`,
   )
   return [
     ...(ok < MIN_SUCCESS_RATIO * counted ? [few] : []),

@@ -134,7 +134,7 @@ export function readAcceptedCauses(
   if (invalid !== undefined)
     throw new InputError(
       option,
-      `${file} has the line ${formatValue(invalid.id)}, which is not the id of a cause; an id begins with a check and a colon, as --accept writes it`,
+      `${file} has the line ${formatValue(invalid.id)}, which is not the id of a cause; an id begins with a check and a colon, as ${option === OPTION ? '--accept' : 'SEEDBED_ACCEPT=1'} writes it`,
     )
   const lines = all.filter((line) => appliesTo(line, owner))
   // The owner's own counts come last, so they replace the others.

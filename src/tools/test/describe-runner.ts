@@ -55,6 +55,12 @@ export function describeRunner(current: CurrentTest, testFile: string, test: str
   }
 }
 
+/** Returns whether the runner's command needs no options to load the same code. */
+export const needsNoOptions = (runner: TestRunner): boolean =>
+  Object.entries(runner).every(
+    ([field, value]) => value === undefined || ['name', 'title', 'folder', 'project'].includes(field),
+  )
+
 const canCompileTypeScript = (options: Partial<TestRunner>): boolean =>
   Boolean(options.import ?? options.require ?? options.loader ?? Reflect.get(process.features, 'typescript'))
 

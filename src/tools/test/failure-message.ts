@@ -69,7 +69,7 @@ export function formatFailureMessage(details: FailureDetails): string {
       ],
       note: shrunk?.mayBeAnotherBug && formatDifferentBugNote(violation.check),
     }),
-    ...formatExplanationLines(story),
+    ...formatExplanationLines(story, command),
     ...formatSections({ replay: command, file, ...notes }),
   ].join('\n')
 }
@@ -86,8 +86,14 @@ function describeMinimality(
 
 const formatLabel = (heading: string): string => `  ${heading.padEnd(9)}`
 
-const formatExplanationLines = (story: ExplanationLines | undefined): string[] =>
-  story ? formatExplanation(story, formatLabel) : []
+const REPLAY_COMMAND = 'npx seedbed replay '
+
+/** Formats the steps. Only `seedbed replay` has the option that shows all of them, so other commands get no such advice. */
+function formatExplanationLines(story: ExplanationLines | undefined, command: string): string[] {
+  if (story === undefined) return []
+  const stepCount = command.startsWith(REPLAY_COMMAND) ? story.stepCount : story.stepCount?.split(';')[0]
+  return formatExplanation({ ...story, stepCount }, formatLabel)
+}
 
 const formatSections = (parts: NotesByHeading): string[] =>
   Object.entries(parts).flatMap(([heading, lines = []]) =>
@@ -96,9 +102,10 @@ const formatSections = (parts: NotesByHeading): string[] =>
 
 /** Returns a note if shrinking was cut short. If `seedbed replay` can load the scenario, `seedbed shrink` can continue. */
 function describeStoppedShrinking({ shrunk, shrunkMs, file, command }: FailureDetails): string[] {
-  const replays = 'npx seedbed replay '
   const shrinks =
-    file !== undefined && command.startsWith(replays) && command.replace(replays, 'npx seedbed shrink ')
+    file !== undefined &&
+    command.startsWith(REPLAY_COMMAND) &&
+    command.replace(REPLAY_COMMAND, 'npx seedbed shrink ')
   if (shrunkMs !== undefined) {
     const advice = shrinks ? `\`${shrinks}\` continues` : 'a larger `shrinkFor` or `timeout` allows more'
     return [`(shrinking was stopped after ${Math.round(shrunkMs / 100) / 10} s; ${advice})`]

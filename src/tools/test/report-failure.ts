@@ -1,5 +1,6 @@
 /** Turns a campaign's findings into a failing test's error message and files. */
 import inspector from 'node:inspector'
+import { relative } from 'node:path'
 import { appendWarningCode } from '../../engine/input/index.js'
 import { isScriptOnlyFailure, isTypo } from './typos.js'
 import type { RunResult } from 'seedbed'
@@ -17,6 +18,7 @@ import type { Reference } from '../files/reference.js'
 import { isStored as hasLine, regressionsFile } from '../files/regressions.js'
 import { writeWhole } from '../files/write-whole.js'
 import { findCodeFrame } from './code-frame.js'
+import { needsNoOptions } from './describe-runner.js'
 import { formatFailureMessage, type NotesByHeading } from './failure-message.js'
 import type { TestFiles } from './test-files.js'
 import { listNewFindings } from '../campaign/findings.js'
@@ -53,7 +55,24 @@ export function reportCampaign(
   const kept = worst ?? (smoke?.verdict === verdict ? smoke.kept : first)
   const causes = listNewFindings(findings)
   const outage = [...new Set(causes.flatMap(({ outages }) => [...outages]))]
-  return buildOutcome(reasons, kept, place, { outage, cause: causes.flatMap(({ ids }) => [...ids]) })
+  const seed = kept?.failure.seed
+  const isOfSeed = outage.length === 0 && result.failures.some((one) => one.seed === seed)
+  return buildOutcome(reasons, kept, place, {
+    // The reader of a CI log may lack the failure file.
+    rerun: process.env.CI && isOfSeed ? formatSeedCommand(seed!, place) : undefined,
+    outage,
+    cause: causes.flatMap(({ ids }) => [...ids]),
+  })
+}
+
+const RUNNER_COMMANDS = { vitest: 'npx vitest run', jest: 'npx jest --runTestsByPath', node: 'node' }
+
+/** Returns the command or instruction that runs a test with one seed. The shells of Windows have no common syntax for variables. */
+function formatSeedCommand(seed: number, { files }: TestContext): string {
+  const runner = files.runner()
+  if (runner === undefined || !needsNoOptions(runner) || process.platform === 'win32')
+    return `run this test again with SEEDBED_SEED=${seed}`
+  return `SEEDBED_SEED=${seed} ${RUNNER_COMMANDS[runner.name]} ${quotedPath(relative('', files.testFile))}`
 }
 
 /**
@@ -202,7 +221,7 @@ export async function reportReplay(
   // Tracing assignments reruns the failure. Skip it under a debugger, where it would hit each breakpoint again.
   if (inspector.url() === undefined) await traceAssignments(job.code, result)
   const again = { ...failure, ...(result.violations[0] && { violation: result.violations[0] }) }
-  const command = rerun?.(file) ?? `run this test again with SEEDBED_REPLAY=${file}`
+  const command = rerun?.(file) ?? `run this test again with SEEDBED_REPLAY=${quotedPath(file)}`
   return {
     verdict: result.verdict,
     message: formatFailureMessage({ failure: again, result, file, command }),

@@ -6,6 +6,7 @@ import {
   getEventTimeout,
   HEARTBEAT_KEY,
   describeEventTimeout,
+  describeHowToLocate,
 } from '../campaign/threads/heartbeat.js'
 
 /** The source of the watchdog thread. Only a signal can end a process whose main thread is blocked. */
@@ -17,7 +18,7 @@ setInterval(() => {
   events = pulse[0]
   if (checks < ${POLLS_PER_TIMEOUT}) return
   try {
-    require('node:fs').writeSync(2, 'seedbed: seed ' + (pulse[1] - 1) + ' ' + text + '\\n')
+    require('node:fs').writeSync(2, 'seedbed: seed ' + (pulse[1] - 1) + ' ' + text.replace('--seed SEED', '--seed ' + (pulse[1] - 1)) + '\\n')
   } finally {
     process.kill(process.pid, 'SIGKILL')
   }
@@ -36,7 +37,7 @@ export function startWatchdog(): void {
 function startWatchdogThread(): Float64Array {
   const pulse = new Float64Array(new SharedArrayBuffer(16))
   const timeout = getEventTimeout()
-  const text = `${describeEventTimeout(timeout)}. \`seedbed run\` with this seed shows its position`
+  const text = `${describeEventTimeout(timeout)}: ${describeHowToLocate('SEED')}`
   const workerData = { pulse, every: timeout / POLLS_PER_TIMEOUT, text }
   try {
     new Worker(WATCHDOG_SOURCE, { eval: true, workerData, env: {}, execArgv: [] })

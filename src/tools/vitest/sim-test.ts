@@ -11,7 +11,7 @@ import {
 } from '../../runs/run/option-rules.js'
 import { quotedPath, quotedPattern } from '../files/quoted.js'
 import { getCurrentTest, getTestNamePath, type VitestTask } from '../campaign/current-test.js'
-import { describeRunner } from '../test/describe-runner.js'
+import { describeRunner, needsNoOptions } from '../test/describe-runner.js'
 import { TEST_OPTION_RULES } from '../test/options.js'
 import { collectOrphanWarnings } from '../test/orphans.js'
 import { readSimTest } from '../load/sim-test-call.js'
@@ -149,10 +149,12 @@ async function runTest(
   const position = { id: task.id, tests: listTestNames(task.file), task, definition }
   warnOfOrphans(task.file)
   // Suggest an `npx vitest` command only if the runner had no options that this command would lack.
-  const rerun = (failure: string | undefined): string =>
-    describeRunner(getCurrentTest(task), file, names.join(' '))?.partial
+  const rerun = (failure: string | undefined): string => {
+    const runner = describeRunner(getCurrentTest(task), file, names.join(' '))
+    return runner !== undefined && !needsNoOptions(runner)
       ? `run this test again${failure === undefined ? '' : ` with SEEDBED_REPLAY=${quotedPath(failure)}`}`
       : formatVitestCommand(file, names, failure)
+  }
   await assertPasses(scenario, {
     ...options,
     timeout: getTestTimeout(options),

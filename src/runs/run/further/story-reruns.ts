@@ -56,7 +56,7 @@ async function* runFaultVariants(
 }
 
 const NOT_REPRODUCIBLE_REASON =
-  'a run with further faults did not pass, but passed when it was repeated: the code keeps state between runs. Use --verify to find that state'
+  'a run with further faults did not pass, but passed when it was repeated: the code keeps state between runs. Use seedbed run --verify or verifyRun of seedbed/search to find that state'
 
 const NO_ALLOWED_FAULT_REASON =
   'the story has the option furtherFaults, but the scenario allows none at its steps. Widen its nemesis or its faultModel, or remove the option'

@@ -71,3 +71,7 @@ export async function terminateThreads(
   await end()
   stop()
 }
+
+/** Returns advice on finding an endless event, for tests and commands that have no option `--seed`. */
+export const describeHowToLocate = (seed: number | 'SEED'): string =>
+  `if FILE exports the scenario, \`npx seedbed run FILE --seed ${seed}\` shows its position`

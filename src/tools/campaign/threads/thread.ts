@@ -5,7 +5,7 @@ import type { Signal } from 'seedbed/search'
 import { InputError } from '../../../engine/input/index.js'
 import { builtFile } from '../../system/own-package.js'
 import { resourceLimits } from './engine-settings.js'
-import { terminateThreads, shareHeartbeat, watchHeartbeats } from './heartbeat.js'
+import { describeHowToLocate, terminateThreads, shareHeartbeat, watchHeartbeats } from './heartbeat.js'
 
 /** A function that a worker thread offers. It may send progress messages through `onNews`. */
 type WorkerTask = (task: never, onNews: (news: unknown) => void, signal: Signal) => Promise<unknown>
@@ -42,7 +42,7 @@ export class TaskThread {
    * @param file - the compiled entry module of the worker, which must call `serveTasks`
    * @param where - returns advice on how to find the code in which a blocked thread is stuck
    */
-  constructor(file: string, where = (seed: number): string => `\`--seed ${seed}\` shows its position`) {
+  constructor(file: string, where: (seed: number) => string = describeHowToLocate) {
     this.endWatch = watchHeartbeats(1, (seed, text) => {
       // Do not terminate a blocked thread while the inspector is open, because it may only be paused at a breakpoint.
       if (inspector.url() === undefined) void this.end(`${text}: ${where(seed)}`)

@@ -24,6 +24,7 @@ import { colour, toJsonLine } from '../output/print.js'
 import { formatCount, formatThousands, formatTable, wrapWords } from '../output/table.js'
 import { formatSearchDepth } from './depth-output.js'
 import { formatCauses, causesToJson, formatFailureKinds, failureKindsToJson } from './kinds-output.js'
+import { formatRerunInCi, formatSeedCommand } from './seed-command.js'
 import type { RunJob } from './prepare.js'
 import { formatUndecidedReason, formatSmokeFailure, smokeTestToJson } from './smoke-test.js'
 import { collectCampaignWarnings } from '../../../runs/search/campaign-warnings.js'
@@ -213,6 +214,7 @@ function formatFailures(job: RunJob, shown: CampaignOutput): string[] {
       : formatFailureKinds(job, ofSeeds, found, worst)),
     ...formatCauses(result, shown.causes, found),
     ...(worst === undefined ? formatFirstFailure(ofSeeds) : ['', ...formatSavedFailure(worst)]),
+    ...formatRerunInCi(job, worst?.failure.seed, ofSeeds),
     ...(smoke === undefined ? [] : ['', ...formatSmokeFailure(smoke)]),
     '',
     ...formatUndecidedSeeds(ofSeeds, found),
@@ -283,11 +285,16 @@ function formatUndecidedSeeds({ failures }: CampaignResult, { kept }: CampaignOu
   })
 }
 
-function formatClosingNotes({ bail }: RunJob, { result, known, ended, seeds }: CampaignOutput): string[] {
+function formatClosingNotes(
+  { bail, subject, scenario }: RunJob,
+  { result, known, ended, seeds }: CampaignOutput,
+): string[] {
   const { runs, from, failed, silenced } = result
   const after = `after ${formatThousands(runs)}${seeds === undefined ? '' : ` of ${formatThousands(seeds)}`} runs`
   const lines = [
-    silenced > 0 && failed === 0 && `use --seed ${from} to see the console output of handlers`,
+    silenced > 0 &&
+      failed === 0 &&
+      `to see the console output of handlers: ${formatSeedCommand(subject, from, scenario.parameters)}`,
     known.length > 0 && `${formatThousands(known.length)} of these runs were already in the journal`,
     ended === 'interrupt' && `interrupted ${after}; these are the results so far`,
     ended === 'bail' && bail && `ended by --bail ${after}`,

@@ -4,36 +4,20 @@ import type { RunSummary } from 'seedbed/search'
 import type { CampaignOutcome } from '../../campaign/judge.js'
 import type { SavedFailure } from '../../campaign/saved-failure.js'
 import { type ScenarioAndMutant, type RunInput, rerunWithStates } from '../../campaign/rerun-with-states.js'
-import { quoted, quotedPath } from '../../files/quoted.js'
-import { writeReference } from '../../files/reference.js'
+import { quotedPath } from '../../files/quoted.js'
 import { writeWhole } from '../../files/write-whole.js'
 import { tryWriteAsync } from '../files/unwritten.js'
 import { findStudioLink } from '../studio/studio-page.js'
 import type { RunJob } from './prepare.js'
 import { countFailedRuns } from '../../campaign/findings.js'
-import { getExtension } from '../extension.js'
+import { formatSeedCommand } from './seed-command.js'
 
 /** Returns the command that writes the report of one run again, from its failure file if there is one. */
 export function formatReportCommand(job: RunJob, seed: number, kept: SavedFailure | undefined): string {
   const report = `--report ${quotedPath(job.report!)}${job.hasSource === false ? ' --no-source' : ''}`
   const file = kept?.shrunk?.file ?? kept?.file
   if (file !== undefined) return `npx seedbed replay ${quotedPath(file)} ${report}`
-  const { reference, parameters, mutant, strategy } = job.subject
-  if (reference.program !== undefined)
-    return getExtension()!.commandFor(
-      writeReference({ file: reference.program }, process.cwd()),
-      parameters,
-      `--seed ${seed} ${report}`,
-    )
-  const defaults = job.scenario.parameters ?? {}
-  const set = Object.entries(parameters).filter(([key, value]) => value !== defaults[key])
-  return [
-    `npx seedbed run ${quotedPath(writeReference(reference, process.cwd()))} --seed ${seed}`,
-    ...set.map(([key, value]) => `--set ${quoted(`${key}=${value}`)}`),
-    ...(mutant === undefined ? [] : [`--mutant ${quoted(mutant)}`]),
-    ...(strategy === undefined || strategy === 'portfolio' ? [] : [`--strategy ${quoted(strategy)}`]),
-    report,
-  ].join(' ')
+  return formatSeedCommand(job.subject, seed, job.scenario.parameters, report)
 }
 
 /**

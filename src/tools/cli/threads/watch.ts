@@ -3,7 +3,7 @@ import type { Subject } from '../../load/subject.js'
 import { integerParser } from '../options.js'
 import { formatOverdueMessage, supervision } from '../supervised/supervision.js'
 import type { CostlyPackage } from '../../campaign/hooks.js'
-import { getExtension } from '../extension.js'
+import { formatSeedCommand } from '../run/seed-command.js'
 
 const DEFAULT_OVERDUE_MS = 30_000
 const DAY_MS = 86_400_000
@@ -45,21 +45,13 @@ function watchOtherThread(scenario: string, commandOf: (seed: number) => string)
 }
 
 /** Wraps `runSeeds` to report seeds that take too long, and packages that dominate a seed's run time. */
-export function withSeedWatchdog(
-  { reference, parameters }: Subject,
-  runSeeds: RunSeeds,
-  isHere: boolean,
-): RunSeeds {
+export function withSeedWatchdog(subject: Subject, runSeeds: RunSeeds, isHere: boolean): RunSeeds {
   const watch: typeof watchOtherThread = isHere ? watchThisThread : watchOtherThread
   return async (task, onRun, signal) => {
     const { seeds } = task
-    const { name, file, program } = reference
+    const { name, file, program } = subject.reference
     const scenario = name ?? file ?? program!
-    const watching = watch(scenario, (seed) =>
-      program === undefined
-        ? `seedbed run ${scenario} --seed ${seed}`
-        : getExtension()!.commandFor(program, parameters, `--seed ${seed}`),
-    )
+    const watching = watch(scenario, (seed) => formatSeedCommand(subject, seed))
     let ended = 0
     watching(seeds[0])
     try {

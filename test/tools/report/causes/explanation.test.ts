@@ -163,7 +163,7 @@ describe('the events that explain a violation', () => {
       ],
     })
     const lines = (await storyOf(counting)).split('\n')
-    expect(lines.slice(3)).toEqual(['3 of 4 steps; replay with --all-steps to see all'])
+    expect(lines.slice(3)).toEqual(['3 of 4 steps; pass { most: Infinity } to see all'])
     expect(lines[0]).toMatch(/n1 timer tick count 0 → 1 · logs counted \{"count":1\}$/)
   })
 

@@ -107,7 +107,7 @@ describe("the steps in a protocol's failure report", () => {
         "185.5 n1 ← n2 copy {term: 2, log: [entry of n1, entry of n2]} (also n3)",
         "200 n2 timer copy sends copy {term: 2, log: [entry of n1, entry of n2]} to n1 n3",
         "✗ 205.5 n3 ← n1 copy {term: 1, log: [entry of n1]} (sent at 90 ms) term 2 → 1, log − entry of n2 · writes state · notes holds 1",
-        "23 of 37 steps; replay with --all-steps to see all",
+        "23 of 37 steps; pass { most: Infinity } to see all",
       ]
     `)
   })

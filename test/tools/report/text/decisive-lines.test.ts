@@ -66,7 +66,7 @@ describe('decisiveLines(), which summarises the steps that led to a failure', ()
         "  210  payment  ← shop request c1-2                       notes charged c1-2 · answers paid (lost: cut off)",
         "  255  shop     after 50 ms without a reply from payment  logs again, for no reply from payment within 50 ms · sends request to payment",
         "✗ 260  payment  ← shop request c1-2                       notes charged c1-2 · answers paid",
-        "6 of 10 steps; replay with --all-steps to see all",
+        "6 of 10 steps; pass { most: Infinity } to see all",
       ]
     `)
     expect(decisiveLines(result, { most: 3 })).toHaveLength(1 + 3)
