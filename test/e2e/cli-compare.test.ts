@@ -14,7 +14,7 @@ it('seedbed compare tabulates the results for each value of a parameter, and wri
   expect(stderr).toBe('')
   expect(code).toBe(0)
   expect(stdout).toMatch(/^replicated-kv by store · 4 seeds each/)
-  expect(stdout).toMatch(/raft +\d+ % +0 % +linearizable +none/)
+  expect(stdout).toMatch(/raft +[\d.]+ % +\d+ % +0 % +linearizable +none/)
   expect(stdout).toContain('asynchronous  gives up')
   expect(Math.max(...stdout.split('\n').map((line) => line.length))).toBeLessThanOrEqual(100)
   expect(readFileSync(join(cwd, 'both.html'), 'utf8')).toContain('What clients met in seed')

@@ -7,6 +7,25 @@ import { failing, folder, objects, seedbed, struckAt, text, warm } from './comma
 const cwd = folder()
 afterAll(() => rmSync(cwd, { recursive: true, force: true }))
 
+it('in CI, a failed campaign names a command that needs only the seed', async () => {
+  const args = [
+    'run',
+    'work-queue-stalled',
+    '--set',
+    'tolerated=false',
+    '--from',
+    '5',
+    '--seeds',
+    '2',
+    '--no-shrink',
+  ]
+  const { stdout } = await seedbed([...args, '--workers', '1', '--out', 'in-ci'], cwd, { CI: '1' })
+  const [, command] = /^ +rerun +npx seedbed (.*)$/m.exec(stdout)!
+  expect(command).toMatch(/^run work-queue-stalled --seed [56] --set tolerated=false$/)
+  const again = await warm([...command.split(' '), '--no-shrink', '--out', 'in-ci'], cwd)
+  expect([again.code, again.stdout]).toEqual([1, expect.stringContaining('effects-recorded-once')])
+})
+
 describe('seedbed run --seed', () => {
   it.concurrent('prints all details of one run', async () => {
     const { code, stdout } = await warm(['run', 'raft-kv', '--seed', '7'], cwd)

@@ -52,6 +52,18 @@ describe.skipIf(lacksUnix('a POSIX shell'))("a bug in a user's project", () => {
     expect(text).toMatch(/register\.test\.ts:4:/)
   })
 
+  it('is reproduced by the seed in the log of CI, without any file', async () => {
+    const command = /^ +rerun +(.*)$/m.exec(found.text)![1]
+    const seed = /^ +seed +(\d+)$/m.exec(found.text)![1]
+    expect(command).toBe(`SEEDBED_SEED=${seed} npx vitest run register.test.ts`)
+    project.write('fresh.test.ts', test.replace('seeds: 60', 'seeds: 1, from: 999, store: false, shrink: 0'))
+    const { code, text } = await project.shell(command.replace('register.test', 'fresh.test'))
+    rmSync(join(project.folder, 'fresh.test.ts'))
+    expect([code, /^ +seed +(\d+)$/m.exec(text)?.[1]]).toEqual([1, seed])
+    // There is no file for `seedbed replay`.
+    expect(text).not.toContain('--all-steps')
+  })
+
   it('is reproduced by the printed command, in a new shell', async () => {
     const { code, text } = await project.shell(replayOf(found))
     expect(text).toContain('reproduced: same digest, same violation')

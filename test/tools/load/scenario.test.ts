@@ -2,13 +2,29 @@ import { describe, expect, it } from 'vitest'
 import { explorables, mutants, scenarios } from 'seedbed/scenarios'
 import { families } from '../../../scenarios/families-by-name.js'
 import { explorableNamed, mutantNamed, scenarioNamed } from '../../../scenarios/by-name.js'
-import { loadScenario } from '../../../src/tools/load/scenario.js'
+import { loadScenario, settings } from '../../../src/tools/load/scenario.js'
 
 it('all scenarios are listed with their folders in scenarios/names.json', async () => {
   const names: Record<string, string> = {}
   for (const [folder, load] of Object.entries(families))
     for (const { name } of (await load()).family.scenarios) names[name] = folder
   await expect(`${JSON.stringify(names, null, 2)}\n`).toMatchFileSnapshot('../../../scenarios/names.json')
+})
+
+it('each option that the summary of a scenario advises is valid for it', () => {
+  const advised = scenarios.flatMap((scenario) =>
+    Array.from(scenario.summary?.matchAll(/--(set|mutant) ([\w=-]+)/g) ?? [], (found) => ({
+      scenario,
+      found,
+    })),
+  )
+  expect(advised.length).toBeGreaterThan(30)
+  for (const {
+    scenario,
+    found: [, option, value],
+  } of advised)
+    if (option === 'set') settings(scenario, Object.fromEntries([value.split('=')]))
+    else expect(mutants.map(({ name }) => name)).toContain(value)
 })
 
 describe('lookup by name on the command line', () => {

@@ -105,11 +105,8 @@ export function measureRun(result: RunResult, parts: ScenarioOptions, within: nu
   const { seed, verdict, plan, history, violations } = result
   const duration = plan.duration ?? parts.duration
   const behind = findStaleReads(history)
-  // A run ends at its first violation, and the recovery phase discards the operations that have not begun. Those that had too little
-  // time before then do not count.
-  const hadTime = ({ at, operation }: Wanted): boolean =>
-    (verdict !== 'fail' || at + within <= result.virtualMs) &&
-    (operation !== undefined || at + within <= duration)
+  // A run ends at its first violation. Operations that had too little time before then do not count.
+  const hadTime = ({ at }: Wanted): boolean => verdict !== 'fail' || at + within <= result.virtualMs
   const wanted = matchPlannedOperations(result, duration, within, behind).filter(
     (one) => one.inTime || one.behind !== undefined || hadTime(one),
   )
@@ -134,7 +131,7 @@ export function measureRun(result: RunResult, parts: ScenarioOptions, within: nu
   }
 }
 
-/** Matches each planned operation with its result. A client's planned operations are its first operations in the history, in order. */
+/** Matches each planned operation with its result. A client begins them in order, until the recovery phase discards the rest. */
 function matchPlannedOperations(
   { plan, history }: RunResult,
   duration: number,
