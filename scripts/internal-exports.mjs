@@ -73,7 +73,7 @@ function addTags(declarations) {
     const node = ts.isVariableDeclaration(declaration) ? declaration.parent.parent : declaration
     const comment = ts.getJSDocCommentsAndTags(node).findLast(ts.isJSDoc)
     const file = node.getSourceFile()
-    const ofFile = insertions.get(file) ?? new Map()
+    const ofFile = insertions.get(file) ?? /** @type {Map<number, string>} */ (new Map())
     insertions.set(file, ofFile)
     if (comment) ofFile.set(comment.end - '*/'.length, `${TAG} `)
     else ofFile.set(node.getStart(), `\n/** ${TAG} */\n`)

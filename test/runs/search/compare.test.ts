@@ -103,8 +103,8 @@ describe('compare() beside a count of the trace', () => {
     receive({ beat, value }: { beat?: true; value?: unknown }) {
       if (!beat) this.value = value
     },
-    serve({ f, value }: { f: string; value?: unknown }) {
-      if (f === 'get') return this.value
+    serve({ f, key, value }: { f: string; key: string; value?: unknown }) {
+      if (f === 'get') return key === 'k' ? this.value : null
       this.value = value
       for (const peer of env.peers) env.send(peer, { value })
       return null
@@ -131,13 +131,13 @@ describe('compare() beside a count of the trace', () => {
     name: 'store',
     parameters: { fault: 'partition' },
     build: ({ fault }) => ({
-      servers: { count: 3, process: replica },
+      servers: { count: 3, quorum: 3, process: replica },
       clients: {
         count: 2,
         process: client as never,
         workload: {
           draw: ({ client: id }) => operations.filter((one) => one.client === id),
-          probe: () => ({ f: 'get', key: 'k' }),
+          probe: () => ({ f: 'get', key: 'unused' }),
           keepsTimes: true,
         },
       },

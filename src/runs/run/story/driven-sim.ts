@@ -123,9 +123,8 @@ export class DrivenSim implements Sim {
   }
 
   timers(...nodes: readonly NodeRef[]): SimTimer[] {
-    const { world } = this.#controls.site
-    const named = nodes.length > 0 && this.#nodes.ids(nodes.flat(), 'timers')
-    return listTimers(world, named ? world.nodes.filter(({ id }) => named.includes(id)) : world.nodes)
+    const ids = nodes.length === 0 ? undefined : this.#nodes.ids(nodes.flat(), 'timers')
+    return listTimers(this.#controls.site.world, ids)
   }
 
   expire(node: NodeRef, name: string): Promise<boolean> {

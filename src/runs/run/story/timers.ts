@@ -9,8 +9,8 @@ const PROGRAM_TIMER_PATTERN = /of (?!0 ms)/
 export const isUserTimer = (node: SimNode, name = ''): boolean =>
   !node.env?.host || PROGRAM_TIMER_PATTERN.test(name)
 
-/** Returns the pending timers, sleeps and call timeouts of some nodes, the earliest first. */
-export function listTimers({ scheduler, timers }: World, nodes: readonly SimNode[]): SimTimer[] {
+/** Returns the pending timers, sleeps and call timeouts of some nodes or of all, the earliest first. */
+export function listTimers({ scheduler, timers, nodes }: World, ids?: readonly string[]): SimTimer[] {
   const listOf = (node: SimNode): { node: string; name: string; time: number; sequence: number }[] => {
     const named = [...node.timers.values()]
       .filter(({ armed, name }) => armed && isUserTimer(node, name))
@@ -29,7 +29,7 @@ export function listTimers({ scheduler, timers }: World, nodes: readonly SimNode
     return [...named, ...wakes]
   }
   return nodes
-    .filter(({ up }) => up)
+    .filter(({ up, id }) => up && ids?.includes(id) !== false)
     .flatMap(listOf)
     .sort((a, b) => a.time - b.time || a.sequence - b.sequence)
     .map(({ node, name, time }) => ({ node, name, at: toMillis(Math.max(time, scheduler.now)) }))
