@@ -123,7 +123,7 @@ it.each([
       'n1 ← n2 no',
       'n1 final state: term: ',
       'n2 final state',
-      'steps; replay with --all-steps',
+      'steps; pass { most: Infinity }',
     ]
     expect(lines.slice(-parts.length)).toEqual(parts.map((part) => expect.stringContaining(part)))
     expect(lines.join()).not.toContain('✗')

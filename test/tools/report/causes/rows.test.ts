@@ -132,7 +132,7 @@ describe("the steps in a protocol's failure report", () => {
     const result = await traced({ faults: [{ ...late, until: 900 }], operations: [], calm: true })
     const [lines, all] = [rowTexts(result), rowTexts(result, { most: Infinity })]
     expect(lines.filter((line) => line.includes('n2 timer copy')).length).toBeLessThan(4)
-    const [, shown, steps] = /^(\d+) of (\d+) steps.*--all-steps/.exec(lines.at(-1)!)!.map(Number)
+    const [, shown, steps] = /^(\d+) of (\d+) steps.*most: Infinity/.exec(lines.at(-1)!)!.map(Number)
     expect(steps - shown).toBeGreaterThan(80)
     // A broadcast with the same effect on two nodes has one row.
     const further = all.flatMap((line) => /\(also (.*)\)/.exec(line)?.[1].split(' ') ?? [])
