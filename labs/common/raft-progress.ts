@@ -34,8 +34,8 @@ const someLeader = (outages: readonly (readonly string[])[]): Check => ({
   monitor(run) {
     const led = new Set<number>()
     return {
-      sent({ body }): undefined {
-        if (body?.type === 'appendEntries') led.add(Math.floor(run.now() / OUTAGE) - 1)
+      sent({ from, to, body }): undefined {
+        if (from !== to && body?.type === 'appendEntries') led.add(Math.floor(run.now() / OUTAGE) - 1)
       },
       end() {
         const down = outages.find((_, i) => !led.has(i))

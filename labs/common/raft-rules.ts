@@ -1,4 +1,5 @@
 import type { Check, Finding, MessageView } from 'seedbed'
+import { betweenNodes } from './checks'
 
 /** The position of an entry in a log. */
 interface Position {
@@ -20,7 +21,7 @@ function valueOf<K, V>(map: Map<K, V>, key: K, initial: () => V): V {
 }
 
 /** Checks each message against the rules of elections. It reads no field of a solution. */
-export const electionRules: Check = {
+export const electionRules: Check = betweenNodes({
   name: 'rules-of-elections',
   monitor({ nodes }) {
     const servers = new Map(nodes.filter(({ role }) => role === 'server').map((node) => [node.id, node]))
@@ -73,7 +74,7 @@ export const electionRules: Check = {
       },
     }
   },
-}
+})
 
 /** The types of the messages of Raft. */
 export const MESSAGES = ['requestVote', 'vote', 'appendEntries', 'appended', 'installSnapshot']
@@ -247,10 +248,10 @@ class Logs {
 }
 
 /** Checks each message against the rules of the log. It reads no field of a solution. */
-export const logRules: Check = {
+export const logRules: Check = betweenNodes({
   name: 'rules-of-the-log',
   monitor({ nodes }) {
     const logs = new Logs(nodes.filter(({ role }) => role === 'server').length)
     return { received: (message) => logs.received(message), sent: (message) => logs.sent(message) }
   },
-}
+})

@@ -429,6 +429,21 @@ const largeShard = large(
   { crash: seconds(3) },
 )
 
+const ignoresLateMessages: Part = {
+  rule: 'A server keeps the version of a shard that it has passed on, also in a crash. Old handovers and moves may arrive at any time.',
+  seeds: 1,
+  test: conversation(async (talk) => {
+    const { message } = await comesBack(talk)
+    await leaves(talk, 3)
+    await received(talk, 3)
+    await talk.sleep(SETTLED)
+    await talk.crashDuring(() => talk.sleep(1))
+    await arrives(talk, message, ' again')
+    await move(talk, 1)
+    await reads(talk, REFUSED, 'n1 passes a shard on, restarts, gets its old handover and move again', 'handover')
+  }),
+}
+
 const SERVERS = ['n1', 'n2', 'n3']
 
 /** Moves each shard every 400 ms, and repeats all moves. The two shards go round in opposite directions. */
@@ -483,6 +498,7 @@ const together: Property = {
     ...[0, 1].map(handsOverAlone),
     comparesNumbers,
     largeShard,
+    ignoresLateMessages,
     {
       seeds: 60,
       publicSeeds: true,

@@ -1,5 +1,6 @@
 import { at, callers, recovers, scenario, seconds, type Check, type ProcessFactory } from 'seedbed'
 import type { Part, Property } from 'seedbed/lab'
+import { betweenNodes } from '../../common/checks'
 import { manyRestarts, Neighbour } from '../../common/clients'
 import { allComeBack, randomFaults, storm } from '../../common/faults'
 import {
@@ -82,7 +83,7 @@ const stoppedClocks: Part = {
     }),
 }
 
-const differentIds: Check = {
+const differentIds: Check = betweenNodes({
   name: 'different-ids',
   monitor() {
     const firstOf = new Map<unknown, { from: string; text: string }>()
@@ -100,7 +101,7 @@ const differentIds: Check = {
       },
     }
   },
-}
+})
 
 /** n1 sends texts to two servers, and gets texts from both. */
 const threeServers: Part = {

@@ -1,5 +1,5 @@
 import { callers, recovers, scenario, seconds, type ProcessFactory, type Workload } from 'seedbed'
-import type { Part, Property } from 'seedbed/lab'
+import type { Part, Property, Talk } from 'seedbed/lab'
 import { atTheEnd, Neighbour } from '../../common/clients'
 import { allComeBack, randomFaults, storm } from '../../common/faults'
 import { answeringAll, CROWD, ENDLESS, large, LARGE, OUTAGE, sendAll } from '../../common/large'
@@ -150,8 +150,25 @@ const comparesNumbers = large('Ballots are compared as numbers, however large th
   }
 })
 
+/** Lets n1 learn the value that it has accepted, and repeats messages of an earlier ballot. It may ignore all of them. */
+async function ignoresLateMessages(talk: Talk, ballot: number, value: string): Promise<void> {
+  const [older, when] = [ballot - 1, `${value} is chosen with ballot ${ballot}`]
+  for (const from of talk.others) await talk.send(from, accepted(ballot, value))
+  if ((await promiseOf(talk, 'n2', older)) !== undefined)
+    talk.broken(`${when}, a late prepare arrives, and n1 promises ballot ${older}`, 'prepare')
+  if (await isAccepted(talk, older))
+    talk.broken(`${when}, a late accept arrives, and n1 accepts it with ballot ${older}`, 'accept')
+  await talk.send('n3', accepted(older - 1, anyValue(talk)))
+  const answer = await talk.ask({ value: anyValue(talk) }, PROMPT)
+  if (answer?.chosen !== value)
+    talk.broken(`${when}, a late acceptance arrives, and n1 answers ${shown(answer)}`, 'accepted')
+  const later = await promiseOf(talk, 'n3', ballot + 100)
+  if (later !== undefined && later.accepted?.value !== value)
+    talk.broken(`${when}, and n1 promises a higher ballot without it`, 'prepare')
+}
+
 const answersAgain = large(
-  'An acceptor ignores only lower ballots. It answers a prepare or an accept that arrives again, also after a restart.',
+  'An acceptor ignores only lower ballots. It answers a prepare or an accept that arrives again, also after a restart. Late messages change no chosen value.',
   async (talk) => {
     const [ballot, value] = [anyBallot(talk), anyValue(talk)]
     const promisesAgain = async (when: string, reported?: string) => {
@@ -171,6 +188,7 @@ const answersAgain = large(
     await talk.restarted()
     await promisesAgain(`accepts ${value} with ballot ${ballot}, restarts`, value)
     await accepts(talk, ballot, value)
+    await ignoresLateMessages(talk, ballot, value)
   },
   { crash: seconds(1) },
 )

@@ -27,6 +27,10 @@ const answersItsClient = conversation(async (talk) => {
       `n1 and ${other} have accepted ${value}, and n1 does not answer the client that waits`,
       'accepted',
     )
+  for (const from of talk.others) await talk.send(from, promise(ballot))
+  const late = await ever(talk).first((one) => one.type === 'accept' && one.value !== value, SETTLED)
+  if (late !== undefined)
+    talk.broken(`${value} is chosen, promises arrive late, and n1 proposes ${late.value}`, 'promise')
 })
 
 /** Ends the conversation unless n1 tells a new client this value. */

@@ -1,4 +1,5 @@
 import type { Check, Finding, MessageView } from 'seedbed'
+import { betweenNodes } from '../../common/checks'
 
 /** The state of one server, as its messages show it. */
 class Server {
@@ -144,10 +145,10 @@ class Ballots {
 }
 
 /** Checks each message against the rules of Paxos. It reads no field of a solution. */
-export const paxosRules: Check = {
+export const paxosRules: Check = betweenNodes({
   name: 'rules-of-paxos',
   monitor({ nodes }) {
     const ballots = new Ballots(nodes.filter(({ role }) => role === 'server').map(({ id }) => id))
     return { received: (message) => ballots.received(message), sent: (message) => ballots.sent(message) }
   },
-}
+})

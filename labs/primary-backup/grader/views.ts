@@ -69,6 +69,7 @@ function reporting(server: ProcessFactory, env: Env): Process {
     timeout: (name) => store.timeout?.(name),
     serve: (request, from) => store.serve?.(request, from),
     receive(message, from) {
+      if (from === env.id) return store.receive?.(message, from)
       if (message?.type === 'view') env.send(SERVICE, { type: 'knows', number: message.number })
       if (message?.type === 'confirmed' && message.id === null)
         env.send(SERVICE, { type: 'copied', number: message.view })

@@ -1,5 +1,6 @@
 import { scenario, seconds, type Check, type ProcessFactory, type Sometimes } from 'seedbed'
 import type { Property } from 'seedbed/lab'
+import { betweenNodes } from '../../common/checks'
 import { mostComeBack, randomFaults, storm } from '../../common/faults'
 import { askForVote, election, follow, heartbeat, laterTerm, requestVote } from '../../common/raft'
 import { electionsGoOn } from '../../common/raft-progress'
@@ -53,7 +54,7 @@ const manyTerms = large(
   { crash: seconds(5) },
 )
 
-const settles: Check = {
+const settles: Check = betweenNodes({
   name: 'a-lasting-leader',
   monitor(run) {
     let [asked, led] = [0, 0]
@@ -71,7 +72,7 @@ const settles: Check = {
       },
     }
   },
-}
+})
 
 const laterLeader: Sometimes = {
   name: 'a leader after the first term',

@@ -118,6 +118,8 @@ export const voters: Property[] = [
     test: [NEWS.appendEntries, NEWS.vote, NEWS.appended].map((news) => ({
       test: conversation(async (talk) => {
         const term = laterTerm(talk)
+        // The old request may also be a late copy of one that n1 has granted.
+        if (news === NEWS.vote) await askForVote(talk, 'n3', requestVote(term - 1))
         await talk.send('n2', news(term))
         const answer = await askForVote(talk, 'n3', requestVote(term - 1))
         if (answer.granted) talk.broken(`n1 is in term ${term} and votes in term ${term - 1}`, 'requestVote')

@@ -117,6 +117,13 @@ export const followers: Property[] = [
           'n1 has confirmed 3 entries, gets the first one again in a new term, and deletes the others',
           'appendEntries',
         )
+      await follow(talk, 'n2', append(term + 1, log, 3, 3))
+      await follow(talk, 'n2', append(term + 1, log.slice(0, 1), 0))
+      if (!(await has(talk, term + 1, log, 3)))
+        talk.broken(
+          'n1 has committed 3 entries, gets the first one again, and deletes the others',
+          'appendEntries',
+        )
     }),
   },
   {

@@ -28,6 +28,7 @@ import {
   type Sent,
 } from '../../common/talk'
 import { countdown } from '../../common/values'
+import { keepsItsCommit } from './forgetful-coordinator'
 import { atomicity } from './rules'
 import {
   Coordinated,
@@ -401,6 +402,7 @@ export const together: Property[] = [
             checks: [atomicity, recovers({ within: seconds(30) })],
           }),
       },
+      keepsItsCommit,
     ],
   },
 ]

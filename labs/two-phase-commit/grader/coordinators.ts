@@ -84,6 +84,9 @@ export const coordinators: Property[] = [
       await transaction.votes()
       await talk.send(late, inquiry(transaction.id))
       await transaction.keepsOneDecision('n1 has aborted, gets the missing vote', 'vote')
+      for (const message of [{ type: 'done', id: transaction.id }, vote(transaction.id)])
+        for (const from of talk.others) await talk.send(from, message)
+      await transaction.keepsOneDecision('all have confirmed an abort, their votes arrive again', 'vote')
     }),
   },
   {

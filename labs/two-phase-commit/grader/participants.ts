@@ -1,6 +1,6 @@
 import type { Property } from 'seedbed/lab'
 import { conversation, ever, fromNow, reaction, SETTLED } from '../../common/talk'
-import { PATIENCE, SILENT, asks, decision, newId, voteOf } from './messages'
+import { PATIENCE, SILENT, asks, decision, newId, prepare, voteOf } from './messages'
 
 export const participants: Property[] = [
   {
@@ -52,10 +52,11 @@ export const participants: Property[] = [
   {
     name: 'confirms a decision',
     points: 5,
-    rule: 'A participant confirms each decision, also when it arrives again, because the first confirmation may be lost. It then stops asking for it.',
+    rule: 'A participant confirms each decision, also when it arrives again, because the first confirmation may be lost. It then stops asking for it, also if a copy of the prepare arrives late.',
     test: conversation(async (talk) => {
-      for (const commit of [true, false]) {
-        const id = newId(talk)
+      const ids = [newId(talk), newId(talk)]
+      for (const [i, id] of ids.entries()) {
+        const commit = i === 0
         await voteOf(talk, id)
         for (const time of ['', ' when it arrives again'])
           if (!(await reaction(talk, 'n2', decision(id, commit), { type: 'done', to: 'n2', id })))
@@ -66,6 +67,9 @@ export const participants: Property[] = [
       await talk.sleep(PATIENCE)
       if (listener.has({ type: 'inquiry' }))
         talk.broken('n1 confirms a decision, and asks for it again', 'decision')
+      for (const id of ids) await talk.send('n2', prepare(id))
+      if (await listener.first({ type: 'inquiry' }, SILENT))
+        talk.broken('n1 confirms a decision, gets the prepare again, and asks for the decision', 'prepare')
     }),
   },
   {
@@ -82,6 +86,14 @@ export const participants: Property[] = [
           talk.broken(
             `n1 confirms a decision to ${commit ? 'commit' : 'abort'}, restarts, and asks for it again`,
             'decision',
+          )
+        if (!isConfirmed) return
+        const listener = fromNow(talk)
+        await talk.send('n2', prepare(id))
+        if (await listener.first({ type: 'inquiry', id }, SILENT))
+          talk.broken(
+            'n1 confirms a decision, restarts, gets the prepare again, and asks for the decision',
+            'prepare',
           )
       }),
     })),

@@ -1,4 +1,5 @@
 import type { Check, Finding } from 'seedbed'
+import { betweenNodes } from '../../common/checks'
 
 type Decision = 'commit' | 'abort'
 
@@ -29,7 +30,7 @@ function decides(transaction: Transaction, decision: Decision, how: string): Fin
  * Checks that the messages of the coordinator, its answer and the field `decisions` of the participants agree, and that each participant that
  * has voted yes has the decision in that field after the faults.
  */
-export const atomicity: Check = {
+export const atomicity: Check = betweenNodes({
   name: 'atomicity',
   fairPhase: 10_000,
   monitor({ nodes }) {
@@ -93,4 +94,4 @@ export const atomicity: Check = {
       },
     }
   },
-}
+})

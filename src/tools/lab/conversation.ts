@@ -14,7 +14,7 @@ import { constant } from '../../engine/network/index.js'
 import { AwaitTrackingPromise } from '../../runs/run/story/sim-call.js'
 import { scenario, type Scenario } from '../../runs/scenario/index.js'
 import { Names, shiftOf } from './names.js'
-import { type Order, Puppet, type Said } from './puppet.js'
+import { BROKEN, type Order, Puppet, type Said } from './puppet.js'
 
 /** The actions of a conversation. The server under test is `n1`; the script speaks for all other nodes. @public */
 export interface Talk {
@@ -32,7 +32,7 @@ export interface Talk {
   readonly next: (to: NodeId, type: string | readonly string[], within?: number) => Promise<Said | undefined>
   /** Forgets all messages that have arrived, so that `next` waits for later ones. */
   readonly forget: () => Promise<void>
-  /** Returns all messages and answers that n1 has sent so far, in order, also those that `next` and `forget` have forgotten. */
+  /** Returns all messages and answers that n1 has sent to other nodes so far, in order, also those that `next` and `forget` have forgotten. */
   readonly said: () => readonly Line[]
   /** Sends a request to n1 as a client. Returns undefined if there is no answer within this time. Default: 1000 ms. */
   readonly ask: (request: object, within?: number) => Promise<any>
@@ -62,7 +62,7 @@ export interface ConversationOptions {
   readonly servers?: number
   /** The time at which n1 crashes, ms. It restarts at once. Default: no crash. */
   readonly crash?: number
-  /** The time after which a conversation that has not ended is undecided, ms. Default: 10,000. */
+  /** The time after which a conversation that has not ended is undecided, ms. It must be enough for a correct server. Default: 10,000. */
   readonly longest?: number
   /**
    * Whether `judge` also gives the server under test the other names. The script still calls it n1: the names in messages, requests, answers
@@ -253,6 +253,8 @@ interface Timing {
 
 /** Ends a conversation. */
 class BrokenRule extends Error {
+  override readonly name = 'BrokenRule'
+
   constructor(
     readonly what: string,
     readonly handling: string | undefined,
@@ -404,7 +406,8 @@ class Director implements Talk {
   }
 }
 
-const BROKEN = 'rule-broken'
+/** The beginning of the reason for a conversation that has run out of time. */
+export const OVERTIME = 'the conversation has not ended'
 
 /** Fails when the script says that the rule is broken, and keeps the messages to and from n1 until then. */
 const keepsTheRule = (transcript: Transcript, names: Names, longest: number): Check => ({
@@ -422,9 +425,9 @@ const keepsTheRule = (transcript: Transcript, names: Names, longest: number): Ch
       sent(message): undefined {
         if (message.from !== names.tested) return
         add(message)
-        said.push(names.inScript(lines.at(-1)!))
+        if (message.to !== names.tested) said.push(names.inScript(lines.at(-1)!))
       },
-      received: (message) => (message.to === names.tested ? add(message) : undefined),
+      received: (message) => (message.to === names.tested && message.from !== names.tested ? add(message) : undefined),
       changed({ id, up }): undefined {
         if (up) return
         transcript.crashed ??= run.now()
@@ -439,7 +442,7 @@ const keepsTheRule = (transcript: Transcript, names: Names, longest: number): Ch
       end: ({ history: [talk] }) =>
         talk?.outcome === 'ok'
           ? { verdict: 'pass' }
-          : { verdict: 'undecided', reason: `the conversation has not ended after ${longest / 1000} s` },
+          : { verdict: 'undecided', reason: `${OVERTIME} after ${longest / 1000} s` },
     }
   },
 })

@@ -53,7 +53,7 @@ export class FieldWatch {
     return (env: Env) => {
       const send = env.send.bind(env)
       env.send = (to, body) => {
-        this.first ??= this.inMessage(env.id, body)
+        if (to !== env.id) this.first ??= this.inMessage(env.id, body)
         send(to, body)
       }
       const process = createProcess(server, env)

@@ -1,13 +1,15 @@
-import { InputError, warn } from '../../engine/input/index.js'
+import { InputError, unknownWord, warn } from '../../engine/input/index.js'
 import type { ProcessFactory } from '../../engine/kernel/index.js'
 import { run, type RunOptions, type RunResult } from '../../runs/run/index.js'
 import type { Scenario } from '../../runs/scenario/index.js'
 import { checkScenario } from '../../runs/scenario/scenario.js'
 import { shrink, type ShrinkOptions } from '../../runs/search/index.js'
+import { assertLabWorks, causeOf, endsWithError } from './blame.js'
 import { crashingAfter, heard, type Heard, isConversation, renamed, wasInterrupted } from './conversation.js'
 import { FieldWatch } from './fields.js'
-import { checkProperty, type Property } from './lab.js'
+import { checkProperty, type Lab, type Property } from './lab.js'
 import { nameOtherStep, nameStep } from './named-step.js'
+import type { Test } from './observed-run.js'
 import { Witness } from './witness.js'
 
 /** The result of one property. @public */
@@ -61,11 +63,16 @@ export interface JudgeOptions {
   readonly shrink?: boolean
   /** Makes shrinking as thorough as in a test, and is called after each of its runs. @internal */
   readonly onShrinking?: ((runs: number) => void) | undefined
+  /** Loads the solution of the staff. An error that a test also throws with it costs no points. @internal */
+  readonly staff?: Lab['staff']
 }
 
-type Test = Extract<Property['test'], (server: never) => unknown>
-
-/** Tests one property of a solution. @public */
+/**
+ * Tests one property of a solution.
+ *
+ * @throws Error if the test has an error that the solution has not caused. The property is then not judged
+ * @public
+ */
 export async function judge(
   property: Property,
   server: ProcessFactory,
@@ -100,6 +107,8 @@ async function judgeRuns(
   const runOf = (index: number): RunOptions => ({ ...strategy, seed: seedOf(index), quiet: true })
   const reached = new Set<string>()
   const doubts = new Set<string>()
+  /** The first run with an error, if the property seeks a state and so ignores failures. */
+  let ignored: Lost | undefined
 
   /** Returns the first run of a seed that does not pass. */
   async function lostRun(first: LabTrial, index: number): Promise<Lost | undefined> {
@@ -111,8 +120,9 @@ async function judgeRuns(
         doubts.add(doubt)
       }
       for (const state of result.reached) reached.add(state)
-      if (seeks !== undefined) continue
-      if (result.verdict === 'fail' || result.verdict === 'undecided') return { trial, result }
+      if (result.verdict !== 'fail' && result.verdict !== 'undecided') continue
+      if (seeks === undefined) return { trial, result }
+      if (endsWithError(result)) ignored ??= { trial, result }
     }
     return undefined
   }
@@ -129,6 +139,9 @@ async function judgeRuns(
   await assertUsesSolution(property, test, runOf(0))
   if (options.output === true) await run(scenario, { ...strategy, seed: seedOf(0) })
   if (reaches === undefined || reached.has(reaches)) return { property, verdict: 'pass' }
+  if (ignored !== undefined) await assertSolutionHasLost(property, ignored, server, options)
+  const states = (scenario.options(scenario.parameters).sometimes ?? []).map(({ name }) => name)
+  if (!states.includes(reaches)) throw unknownWord(property.name, reaches, states, 'a state of its scenario')
   const message = `no run reached this state: ${reaches}`
   const field = options.explain !== false && (await missingField(property, test, server, runOf(0)))
   return { property, verdict: 'undecided', message, ...(field && field.facts) }
@@ -174,6 +187,19 @@ interface Lost {
   readonly result: RunResult
 }
 
+/** @throws Error if the run is lost through an error of the lab */
+function assertSolutionHasLost(
+  property: Property,
+  { trial: { test }, result }: Lost,
+  server: ProcessFactory,
+  { staff }: JudgeOptions,
+): Promise<void> {
+  const { seed, plan } = result
+  const lacksField = async (): Promise<boolean> =>
+    (await missingField(property, test, server, { seed, plan, quiet: true })) !== undefined
+  return assertLabWorks({ test, server, result, staff, lacksField })
+}
+
 /** Explains a run that has failed or is undecided. */
 async function loss(
   property: Property,
@@ -181,6 +207,7 @@ async function loss(
   server: ProcessFactory,
   options: JudgeOptions,
 ): Promise<Judgement> {
+  await assertSolutionHasLost(property, { trial, result }, server, options)
   const { seed, plan } = result
   let judgement: Judgement =
     result.verdict === 'fail'
@@ -245,10 +272,6 @@ async function failure(
   }
   return wasInterrupted(scenario) ? { ...failed, message: `${failed.message}; ${INTERRUPTED}` } : failed
 }
-
-/** Returns the violation to explain. An error of the solution comes first, because other violations of its run follow from it. */
-const causeOf = ({ violations }: RunResult): RunResult['violations'][number] =>
-  violations.find(({ check }) => check === 'no-uncaught-errors') ?? violations[0]
 
 type Input = Pick<RunResult, 'seed' | 'plan'>
 

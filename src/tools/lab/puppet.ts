@@ -9,6 +9,9 @@ export type Order =
   | { readonly forget: true }
   | { readonly next: readonly string[]; readonly within: number }
 
+/** The kind of the note that ends a conversation with a broken rule. */
+export const BROKEN = 'rule-broken'
+
 /** Another server, which says what the script tells it. */
 export class Puppet {
   private arrived: Said[] = []
@@ -43,7 +46,7 @@ export class Puppet {
     this.isCalled ||= from === this.tested
     // A script that waits for no message leaves the form of messages to the solution.
     if (this.isCalled && (this.waiting.size > 0 || (from !== this.tested && 'next' in order)))
-      throw new TypeError('the lab expects messages that are sent with env.send, not with env.call')
+      this.env.note(BROKEN, { what: 'the lab expects messages that are sent with env.send, not with env.call' })
     if (from === this.tested) return new Promise(() => undefined)
     if ('next' in order) return this.take(order.next) ?? this.wait(order.next, order.within)
     if ('say' in order) this.env.send(this.tested, order.say)

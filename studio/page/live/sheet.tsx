@@ -1,5 +1,5 @@
 import type { JSX } from 'preact'
-import { useState } from 'preact/hooks'
+import { useLayoutEffect, useRef, useState } from 'preact/hooks'
 import type { LabItem } from '../../../src/tools/lab/page-data.js'
 import type { Grader, Row } from './grader.js'
 import { Onward } from './home.js'
@@ -24,8 +24,11 @@ export function Sheet(props: Props): JSX.Element {
   const isChanged = grader.text !== undefined && !grader.hasGraded(text)
   const lost = properties.find(({ name }) => (grader.verdictOf(name) ?? 'pass') !== 'pass')
   const isPartial = isIdle && !error && grader.text !== undefined && unjudged.length > 0
+  const sheet = useRef<HTMLDivElement>(null)
+  // Later results do not move the sheet, so that the student can read while the grading goes on.
+  useLayoutEffect(() => showFirstLost(sheet.current!), [lost?.name])
   return (
-    <div class="sheet">
+    <div class="sheet" ref={sheet}>
       <h2 id="score" aria-live="polite" class={error && 'broken'}>
         {headingOf(grader)}
       </h2>
@@ -58,6 +61,16 @@ export function Sheet(props: Props): JSX.Element {
       {isIdle && unjudged.length === 0 && lost === undefined && <Onward item={item} />}
     </div>
   )
+}
+
+/** Scrolls the panel of the sheet, but not the page, until the first lost property is just below the score. */
+function showFirstLost(sheet: HTMLElement): void {
+  const lost = sheet.querySelector('.fail, .undecided')?.getBoundingClientRect()
+  const panel = sheet.parentElement!
+  if (lost === undefined) return
+  const { top, bottom } = panel.getBoundingClientRect()
+  const below = top + sheet.querySelector('h2')!.offsetHeight
+  if (lost.top < below || lost.bottom > bottom) panel.scrollTop += lost.top - below
 }
 
 function headingOf({ current, error, text, score }: Grader): string {

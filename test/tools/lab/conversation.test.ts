@@ -61,7 +61,7 @@ it('crashDuring does not crash at effects that precede its callback, even at the
 
 it('a lab conversation rejects crashDuring combined with the option "crash"', async () => {
   const test = conversation(({ crashDuring, sleep }) => crashDuring(() => sleep(1)), { crash: 50 })
-  expect((await judge(property({ test }), doing())).message).toContain(
+  await expect(judge(property({ test }), doing())).rejects.toThrow(
     'call crashDuring once, without the option crash',
   )
 })

@@ -1,5 +1,5 @@
 // @module-tag long
-import type { MessageView, ProcessFactory } from 'seedbed'
+import type { Env, MessageView, ProcessFactory } from 'seedbed'
 import { judge, propertiesOf, type Lab, type Part } from 'seedbed/lab'
 import { expect, it } from 'vitest'
 import broadcast from '../../../labs/broadcast/lab.js'
@@ -19,9 +19,12 @@ import { createSeedSource } from '../../../src/tools/cli/lab/seeds.js'
 import { Server as OneByOne } from './fixtures/correct-one-by-one.js'
 import { Server as PresumedAbort } from './fixtures/correct-presumed-abort.js'
 import { Raft as Resends } from './fixtures/correct-resends.js'
+import { Paxos as ToItself } from './fixtures/correct-to-itself.js'
 import { inBatches } from './fixtures/in-batches.js'
+import { lateDuplicates } from './fixtures/late-duplicates.js'
 import { Server as InquiryWhileOpen } from './fixtures/wrong-inquiry-while-open.js'
 import { Raft as SavesAfterSend } from './fixtures/wrong-saves-after-send.js'
+import { judgeMistake } from './lost-property.js'
 
 /** Returns a property or a part with at most so many seeds for each test. */
 const shortened = <P extends Part>(part: P, most: number): P => ({
@@ -57,6 +60,7 @@ it.each([
   { lab: elections, server: Resends, style: 'repeats its requests for votes' },
   { lab: commit, server: OneByOne, style: 'asks one participant after the other' },
   { lab: commit, server: PresumedAbort, style: 'uses presumed abort' },
+  { lab: paxos, server: ToItself, style: 'sends to itself' },
 ])('a correct lab solution that $style gets all points', async ({ lab, server }) => {
   expect(await lostBy(server, lab, 6)).toEqual([])
 })
@@ -145,6 +149,40 @@ const labs = [deliver, breaker, broadcast, backup, paxos, elections, log, store,
 it.each(labs)('the lab $name accepts a solution that works in batches', { tags: 'long' }, async (lab) => {
   const { solution } = await lab.staff!()
   expect(await lostBy(inBatches(20)(solution as never), lab, 8)).toEqual([])
+})
+
+/** Sends each message to itself first, together with a draft of it, and passes it on when it arrives. */
+const throughItself =
+  (Solution: any): ProcessFactory =>
+  (env: Env) => {
+    const send = env.send.bind(env)
+    env.send = (to, message) => {
+      if (message.type?.startsWith('seedbed/') === true) return send(to, message)
+      send(env.id, { type: message.type })
+      send(env.id, { ...message, outgoing: { to, message } })
+    }
+    const server = new Solution(env)
+    const receive = server.receive.bind(server)
+    server.receive = (message: any, from: string) =>
+      from === env.id ? message.outgoing && send(message.outgoing.to, message.outgoing.message) : receive(message, from)
+    return server
+  }
+
+it.each(labs)('the lab $name accepts a solution that sends messages to itself', async (lab) => {
+  const { solution } = await lab.staff!()
+  // The first property is a conversation, and the last parts of the last one run all servers.
+  const all = propertiesOf(lab).filter(({ name }) => !name.startsWith('keeps the rules of'))
+  const last = all.at(-1)!
+  const properties = [all[0], { ...last, test: Array.isArray(last.test) ? last.test.slice(-3) : last.test }]
+  expect(await lostBy(throughItself(solution), { ...lab, stages: [{ name: '', properties }] }, 3)).toEqual([])
+})
+
+it.each(labs)('the lab $name fails solutions that treat a late duplicate as new', async (lab) => {
+  const { solution } = await lab.staff!()
+  for (const [what, loses, change] of lateDuplicates[lab.name]) {
+    const { verdict, message } = await judgeMistake(lab, what, loses, change(solution as never))
+    expect.soft({ what, verdict, message }).toEqual({ what, verdict: 'fail', message: expect.not.stringMatching(/Error\b/) })
+  }
 })
 
 it.each(labs)(

@@ -4,6 +4,7 @@ import { basename, join } from 'node:path'
 import { propertiesOf, type Lab } from 'seedbed/lab'
 import { Exit } from '../exit-code.js'
 import { assertWritableFolder, statOf, writeWhole } from '../../files/write-whole.js'
+import { quotedPath } from '../../files/quoted.js'
 import { print, printJson } from '../output/print.js'
 import { Progress } from '../output/progress.js'
 import { formatTable } from '../output/table.js'
@@ -102,12 +103,16 @@ async function gradeSubmission(job: GradingJob, submission: Submission): Promise
 
 async function evaluateSubmission(
   { file: labFile, lab, secret, folder }: GradingJob,
-  { student, file, archive, siblings }: Submission,
+  { student, file, archive, classFolder, siblings }: Submission,
 ): Promise<Pick<Grade, 'results' | 'problem' | 'inBrowser'>> {
   const properties = propertiesOf(lab)
   const allUnjudged = (reason: string): PropertyResult[] =>
     properties.map((property) => createUngradedResult(property, reason))
-  if (archive !== undefined) return { results: allUnjudged(`unpack ${archive}`) }
+  if (archive !== undefined) return { results: allUnjudged(`unpack ${archive}, and remove it`) }
+  if (classFolder !== undefined) {
+    const remedy = `If they are of several students, use --grade ${quotedPath(classFolder)}. Otherwise keep only one`
+    return { results: allUnjudged(`${classFolder} has several solutions. ${remedy}`) }
+  }
   let seen: Pick<Grade, 'inBrowser'> = {}
   try {
     if (file === undefined) throw new SolutionLoadError(`there is no file ${lab.file} in ${student}`)

@@ -1,9 +1,11 @@
 import { judge, propertiesOf, type Mistake, type Property } from 'seedbed/lab'
 import { InputError, unknownWord } from '../../../engine/input/index.js'
 import { alignBuiltIns } from '../../lab/newer-built-ins.js'
+import { isInputError } from '../../files/bad-input.js'
 import { Exit } from '../exit-code.js'
 import { colour, print, printJson } from '../output/print.js'
 import { Progress } from '../output/progress.js'
+import { formatCliError } from '../sentence.js'
 import type { LabArguments } from './arguments.js'
 import { loadLab } from './labs.js'
 import { createSeedSource } from './seeds.js'
@@ -64,12 +66,14 @@ async function findUnexpectedVerdicts(
   const differences: string[] = []
   for (const property of properties.filter(({ name }) => !mayLose.includes(name))) {
     const { name } = property
-    const { verdict, message } = await judge(property, server, {
-      seedOf: createSeedSource(secret),
-      explain: false,
+    const options = { seedOf: createSeedSource(secret), explain: false }
+    const { verdict, message } = await judge(property, server, options).catch((error: unknown) => {
+      if (isInputError(error)) throw error
+      return { verdict: undefined, message: formatCliError(error) }
     })
+    if (verdict === undefined) differences.push(`${secret}: "${name}" is not judged: ${message}`)
     if (verdict === 'pass' && loses.includes(name)) differences.push(`${secret}: it keeps "${name}"`)
-    if (verdict !== 'pass' && !loses.includes(name))
+    if (verdict !== undefined && verdict !== 'pass' && !loses.includes(name))
       differences.push(`${secret}: it loses "${name}": ${message}`)
   }
   return differences

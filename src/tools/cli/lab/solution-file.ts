@@ -55,8 +55,11 @@ export function parseCopyNumber(name: string, file: string): number | undefined 
   return Math.max(0, ...(name.slice(stem.length).match(/\d+/g) ?? []).map(Number))
 }
 
+/** A file that may be the solution. A greater rank, compared element by element, has precedence. */
+export type Candidate<U extends Upload = Upload> = U & { readonly rank?: readonly number[] }
+
 /** Returns the files that may be the solution, in the order of `FILE_PRECEDENCE_TEXT`. The times of files do not count, because archives and copies change them. */
-export function rankSolutionFiles(files: readonly Upload[], lab: Lab): Upload[] {
+export function rankSolutionFiles<U extends Upload>(files: readonly U[], lab: Lab): Candidate<U>[] {
   const sources = files.filter(
     ({ name }) => isSource(name) && !/\.(d|test|spec|config)$/i.test(stripExtension(name)),
   )
@@ -81,8 +84,7 @@ export function rankSolutionFiles(files: readonly Upload[], lab: Lab): Upload[] 
       name === lab.file,
       copy ?? 0,
     ]
-    return isNamed || hasClass ? [{ file, rank: rank.map(Number) }] : []
+    return isNamed || hasClass ? [{ ...file, rank: rank.map(Number) }] : []
   })
-  ranked.sort((a, b) => b.rank.map((value, i) => value - a.rank[i]).find(Boolean) ?? 0)
-  return ranked.map(({ file }) => file)
+  return ranked.sort((a, b) => b.rank.map((value, i) => value - a.rank[i]).find(Boolean) ?? 0)
 }

@@ -1,5 +1,5 @@
 /** Finds the students in a folder of submissions, and the file to grade for each. */
-import { basename, dirname, join, relative } from 'node:path'
+import { basename, dirname, join, relative, sep } from 'node:path'
 import type { Lab } from 'seedbed/lab'
 import { InputError } from '../../../engine/input/index.js'
 import { statOf } from '../../files/write-whole.js'
@@ -14,9 +14,20 @@ import {
   listFolder,
   stripExtension,
 } from './solution-file.js'
-import type { Upload } from './solution-file.js'
+import type { Candidate, Upload } from './solution-file.js'
 
-const isArchive = (name: string): boolean => /\.(zip|7z|rar|tar|t?gz|bz2|xz)$/i.test(name)
+const ARCHIVE_EXTENSION = /(\.tar)?\.(zip|7z|rar|tar|t?gz|bz2|xz)$/i
+
+const isArchive = (name: string): boolean => ARCHIVE_EXTENSION.test(name)
+
+/** Returns the name of a file without the extension of an archive or a source file. */
+const stemOf = (name: string): string => stripExtension(name.replace(ARCHIVE_EXTENSION, ''))
+
+/** @throws InputError if the path is an archive */
+function rejectArchive(field: string, path: string): void {
+  if (isArchive(path) && statOf(path)?.isFile() === true)
+    throw new InputError(field, `${path} is an archive. Unpack it, and give the folder`)
+}
 
 /** The files of one student. */
 export interface Submission {
@@ -28,6 +39,8 @@ export interface Submission {
   readonly passedOver: readonly string[]
   /** An archive that must be unpacked before the student can get a grade. */
   readonly archive?: string | undefined
+  /** A folder of the submission that seems to hold the solutions of several students. */
+  readonly classFolder?: string | undefined
   /** For a file beside those of other students: the paths of the student's own files, by their uploaded names. */
   readonly siblings?: Readonly<Record<string, string>> | undefined
 }
@@ -44,6 +57,7 @@ type StudentUpload = Upload & { readonly entry: string; readonly isLoose: boolea
 export function findSolutionFile(given: string | undefined, lab: Lab): string {
   const { name, file } = lab
   if (given === undefined) return [file, join(name, file)].find((path) => statOf(path)?.isFile()) ?? file
+  rejectArchive('', given)
   if (!isFolder(given)) return given
   if (statOf(join(given, file))?.isFile() === true) return join(given, file)
   const found = rankSolutionFiles(listUploads(given), lab).at(0)
@@ -54,11 +68,11 @@ export function findSolutionFile(given: string | undefined, lab: Lab): string {
 /** Finds the submission on a platform that grades one student at a time. The file may have a name such as `raft (1).ts`. */
 export function findSingleSubmission(path: string, lab: Lab): Submission {
   const isRenamed = statOf(path) === undefined && basename(path) === lab.file && isFolder(dirname(path))
-  const copies = isRenamed
-    ? listUploads(dirname(path)).filter(({ name }) => parseCopyNumber(name, lab.file) !== undefined)
-    : []
+  const uploads = isRenamed ? listUploads(dirname(path)) : []
+  const copies = uploads.filter(({ name }) => parseCopyNumber(name, lab.file) !== undefined)
+  const archive = copies.length === 0 ? uploads.find(({ name }) => isArchive(name))?.path : undefined
   const [file = path, ...passedOver] = rankSolutionFiles(copies, lab).map((one) => one.path)
-  return { student: stripExtension(basename(path)), file, passedOver }
+  return { student: stripExtension(basename(path)), file, passedOver, archive }
 }
 
 /** Returns the entries of a folder. A folder with the downloads of several students, such as an unpacked archive, is replaced by its entries. */
@@ -82,21 +96,46 @@ function listStudentUploads(path: string): StudentUpload[] {
   })
 }
 
-function buildSubmission(entries: readonly string[], lab: Lab): Submission {
+/**
+ * Returns the innermost folder with all these files, if several of its entries could be students. A file or a folder with the name that
+ * the lab gives it is no student.
+ */
+function findClassFolder(files: readonly Upload[], lab: Lab): string | undefined {
+  if (files.length < 2) return undefined
+  let folder = dirname(files[0].path)
+  const entriesOf = (): string[] => files.map(({ path }) => relative(folder, path).split(sep)[0])
+  while (entriesOf().includes('..')) folder = dirname(folder)
+  const students = entriesOf().filter((name) => parseCopyNumber(name, lab.file) === undefined)
+  return new Set(students.map(stemOf)).size > 1 && !students.includes(lab.name) ? folder : undefined
+}
+
+/** Returns the candidates between which no rule of precedence decides. */
+const listTied = (candidates: readonly Candidate[]): Candidate[] =>
+  candidates.filter(({ rank }) => String(rank) === String(candidates[0].rank))
+
+/** @param isAlone - whether the class has no other submission, as if this one were the top folder of an export */
+function buildSubmission(entries: readonly string[], lab: Lab, isAlone: boolean): Submission {
   const files = entries.flatMap(listStudentUploads)
-  const candidates = rankSolutionFiles(files, lab) as StudentUpload[]
+  const candidates = rankSolutionFiles(files, lab)
+  const rivals = isAlone ? [...candidates, ...files.filter(({ name }) => isArchive(name))] : listTied(candidates)
   const chosen = candidates.at(0)
   const archive = files.find(({ name, attempt = 0 }) => isArchive(name) && attempt > (chosen?.attempt ?? -1))
   const loose = files.filter(({ isLoose, attempt }) => isLoose && attempt === chosen?.attempt)
   const entry = chosen?.entry ?? basename(entries[0])
   return {
-    student: chosen?.isLoose ? stripExtension(entry) : entry,
+    student: chosen?.isLoose ? stripExtension(entry) : entry.replace(ARCHIVE_EXTENSION, ''),
     file: chosen?.path,
     passedOver: candidates.slice(1).map(({ path }) => path),
     archive: archive?.path,
+    classFolder: parseSubmissionName(entry) ? undefined : findClassFolder(rivals, lab),
     siblings: chosen?.isLoose ? Object.fromEntries(loose.map(({ name, path }) => [name, path])) : undefined,
   }
 }
+
+/** Returns whether a folder or a source file with the name of an archive is beside it. */
+const isUnpacked = (archive: string, paths: readonly string[]): boolean =>
+  isFolder(archive.replace(ARCHIVE_EXTENSION, '')) ||
+  paths.some((path) => isSource(path) && stemOf(path) === stemOf(archive))
 
 /**
  * Returns the submissions in a folder, and the names of other files.
@@ -109,20 +148,23 @@ export function findSubmissions(
   out: string,
   lab: Lab,
 ): { found: Submission[]; others: string[] } {
+  rejectArchive('--grade', folder)
   if (!isFolder(folder)) throw new InputError('--grade', `there is no folder ${folder}`)
   const students = new Map<string, string[]>()
   const others: string[] = []
-  for (const path of listSubmissionEntries(folder, out)) {
+  const paths = listSubmissionEntries(folder, out)
+  for (const path of paths) {
     const name = basename(path)
     const owner = parseSubmissionName(name)?.owner
-    const key = owner ?? (isFolder(path) ? name : stripExtension(name))
-    if (owner === undefined && !isFolder(path) && !isSource(name)) others.push(relative(folder, path))
+    const key = owner ?? (isFolder(path) ? name : stemOf(name))
+    const isPacked = isArchive(name) && !isUnpacked(path, paths)
+    if (owner === undefined && !isFolder(path) && !isSource(name) && !isPacked) others.push(relative(folder, path))
     else if (owner === undefined && students.has(key))
       throw new InputError('--grade', `${folder} has two submissions of ${key}`)
     else students.set(key, [...(students.get(key) ?? []), path])
   }
   if (students.size > 0)
-    return { found: [...students.values()].map((paths) => buildSubmission(paths, lab)), others }
+    return { found: [...students.values()].map((own) => buildSubmission(own, lab, students.size === 1)), others }
   throw new InputError(
     '--grade',
     `${folder} has no submissions: neither files such as ann.ts, nor folders such as ann/`,

@@ -23,7 +23,9 @@ function write(names: readonly string[]) {
 function graded(...names: string[]) {
   const folder = write(names)
   const { found } = findSubmissions(folder, 'grades', lab)
-  return found.map(({ file, archive }) => relative(folder, (archive ?? file)!).replaceAll(sep, '/'))
+  return found.map(({ file, archive, classFolder }) =>
+    relative(folder, (archive ?? classFolder ?? file)!).replaceAll(sep, '/'),
+  )
 }
 
 const BLACKBOARD = 'Lab_2_j_roe_attempt_2026-03-'
@@ -41,14 +43,15 @@ describe('seedbed lab --grade', () => {
     'a/b/c/d/shop.ts',
   ])('finds a submission named %s among unrelated files', (name) => {
     const others = ['ann/helper.ts', 'ann/._shop.ts', 'ann/__MACOSX/shop.ts', 'ann/shop.test.ts', 'ann/a.zip']
-    expect(graded(`ann/${name}`, ...others)).toEqual([`ann/${name}`])
+    expect(graded(`ann/${name}`, ...others, 'bob.ts')).toEqual([`ann/${name}`, 'bob.ts'])
   })
 
   it.each([
     ['ann/shop (10).ts', 'ann/shop (9).ts', 'ann/old/shop (11).ts'],
     ['ann/shop.ts', 'ann/shop (1).ts'],
     ['ann/shop.ts', 'ann/shop.js', 'ann/final.ts'],
-    ['ann/z/breaker/shop.ts', 'ann/other/shop.ts'],
+    ['ann/z/breaker/shop.ts', 'ann/z/other/shop.ts', 'ann/z/third/shop.ts'],
+    ['ann/ann/shop.ts', 'ann/ann.zip', 'ann.zip'],
     ['roe_LATE_12_100_shop-2.ts', 'roe_12_99_shop-1.ts', 'roe_12_101_helper.ts'],
     ['Jo Roe_12_assignsubmission_file/shop.ts', 'Jo Roe_12_assignsubmission_onlinetext/onlinetext.html'],
     ['Jo Roe_12_assignsubmission_file_shop (2).ts', 'Jo Roe_12_assignsubmission_file_shop (1).ts'],
@@ -64,6 +67,28 @@ describe('seedbed lab --grade', () => {
   it('keeps the students of an unpacked archive separate', () => {
     const names = ['all/ann_1_10_shop.ts', 'all/ann_2_11_shop.ts', 'bob (1).ts', 'bob.ts']
     expect(graded(...names)).toEqual(names)
+  })
+
+  it.each([
+    ['export', 'export/ann/shop.ts', 'export/bob/shop.ts', '__MACOSX/export/ann/._shop.ts', 'export.zip'],
+    ['export', 'export/ann.ts', 'export/bob.ts', 'export/metadata.yml', 'Thumbs.db'],
+    ['export', 'export/ann/breaker/shop.ts', 'export/bob/shop (1).ts', 'export/shop.ts'],
+    ['export', 'export/ann/shop.ts', 'export/bob.zip'],
+    ['breaker/2026', 'breaker/2026/ann/shop.ts', 'breaker/2026/bob/src/shop.ts'],
+  ])('does not take the class in %s for one student (case %#)', (folder, ...names) => {
+    expect(graded(...names)).toEqual([folder])
+  })
+
+  it('tells a section of a class from a student with several files', () => {
+    const ann = ['ann/z/breaker/shop.ts', 'ann/other/shop.ts', 'ann/dist/shop.js']
+    expect(graded(...ann, 'monday/bob/shop.ts', 'monday/eve/shop.ts')).toEqual([ann[0], 'monday'])
+  })
+
+  it('asks to unpack an archive, unless that has been done', () => {
+    expect(graded('ann.zip', 'bob.tar.gz', 'bob/shop.ts', 'eve.ts', 'eve.ZIP')).toEqual(['ann.zip', 'bob/shop.ts', 'eve.ts'])
+    const folder = write(['all.zip'])
+    expect(() => findSubmissions(join(folder, 'all.zip'), 'grades', lab)).toThrow('Unpack it')
+    expect(findSingleSubmission(join(folder, 'shop.ts'), lab).archive).toBe(join(folder, 'all.zip'))
   })
 
   it("falls back to a numbered copy of the requested file, but not to another student's file", () => {

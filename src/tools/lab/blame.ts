@@ -1,0 +1,96 @@
+/** Tells the mistakes of a solution from the errors of its lab. An error costs points only if repeated runs show that the solution has caused it. */
+import type { Violation } from '../../checks/check/index.js'
+import type { ProcessFactory } from '../../engine/kernel/index.js'
+import { isThrownError } from '../../runs/run/error-origin.js'
+import type { RunResult } from '../../runs/run/index.js'
+import { formatThrown } from '../../runs/run/violations.js'
+import { OVERTIME } from './conversation.js'
+import type { Lab } from './lab.js'
+import { listPositions, ObservedRun, type Test } from './observed-run.js'
+
+/** The number of the last reads of a solution's values that are tested as the cause of an error. */
+const MAX_TESTED_READS = 30
+
+/** The factor by which a conversation that has not ended gets more time. */
+const PATIENCE = 10
+
+/** A run that has not passed. */
+export interface LostRun {
+  readonly test: Test
+  readonly server: ProcessFactory
+  readonly result: RunResult
+  readonly staff: Lab['staff']
+  /** Returns whether the solution lacks a field of the task in this run. */
+  readonly lacksField: () => Promise<boolean>
+}
+
+/** Returns the violation to explain. An error of the solution comes first, because other violations of its run follow from it. */
+export const causeOf = ({ violations }: RunResult): Violation =>
+  violations.find(({ check }) => check === 'no-uncaught-errors') ?? violations[0]
+
+/** Returns whether a run has ended with an error, rather than with the verdict of a check. A failed assertion is a verdict. */
+export function endsWithError(result: RunResult): boolean {
+  if (result.verdict !== 'fail') return false
+  const cause = causeOf(result)
+  if (['determinism', 'handlers-return'].includes(cause.check)) return cause.node !== undefined
+  const isVerdict = / threw:? (\w*AssertionError|BrokenRule|Error: expect\()/.test(cause.message)
+  return isThrownError(cause) && !isVerdict
+}
+
+/** @throws Error if the run is lost through an error of the lab */
+export async function assertLabWorks(lost: LostRun): Promise<void> {
+  const { result } = lost
+  const overtime = result.undecided.find((reason) => reason.startsWith(OVERTIME))
+  if (endsWithError(result) && !(await isCausedBySolution(lost)))
+    throw new Error(`the lab has an error: ${causeOf(result).message}`)
+  if (result.verdict === 'undecided' && overtime !== undefined && !(await isStalledBySolution(lost)))
+    throw new Error(`the lab has an error: ${overtime}. Shorten its script, or raise its option longest`)
+}
+
+async function isCausedBySolution(lost: LostRun): Promise<boolean> {
+  const { test, server, result, staff } = lost
+  const observed = new ObservedRun()
+  await observed.repeat(test, server, result)
+  if (isOwnError(result, observed)) return true
+  const isProvoked =
+    // With faults, even a correct server may not answer.
+    (observed.callErrors.has(observed.labError) && result.plan.faults.length === 0) ||
+    (causeOf(result).message.includes('TypeError') && (await lost.lacksField())) ||
+    (await isThrownAtSolutionValue(lost, observed))
+  if (!isProvoked || staff === undefined) return isProvoked
+  // A test may expect a wrong form, which the staff's solution does not have either.
+  return !endsWithError(await new ObservedRun().repeat(test, (await staff()).solution, result))
+}
+
+/** Returns whether the solution itself has thrown the error, or has sent a message to a node that takes none. */
+function isOwnError(result: RunResult, { nodes, solutionErrors }: ObservedRun): boolean {
+  const cause = causeOf(result)
+  const { check, node = '', message } = cause
+  if ([...solutionErrors].some((error) => message.includes(formatThrown(error)))) return true
+  if (check !== 'no-uncaught-errors' && isThrownError(cause)) return false
+  return nodes.has(node) || nodes.has(/^\S+ got a message from (\S+), but/.exec(message)?.[1] ?? '')
+}
+
+/** Returns whether the expression that has thrown operates on a value of the solution: a stand-in for that value is used at the same position. */
+async function isThrownAtSolutionValue(
+  { test, server, result }: LostRun,
+  { labError, reads }: ObservedRun,
+): Promise<boolean> {
+  const position = listPositions(labError).at(0)
+  if (position === undefined) return false
+  for (let replacedRead = reads; replacedRead > Math.max(0, reads - MAX_TESTED_READS); replacedRead--) {
+    const observed = new ObservedRun({ replacedRead })
+    // A script may also return the stand-in, which ends the run without a result.
+    await observed.repeat(test, server, result).catch(() => undefined)
+    if (observed.standInUse?.includes(position) === true) return true
+  }
+  return false
+}
+
+/** Returns whether, with more time, the script finds a broken rule or keeps waiting for the server. */
+async function isStalledBySolution({ test, server, result }: LostRun): Promise<boolean> {
+  const observed = new ObservedRun({ patience: PATIENCE })
+  const longer = await observed.repeat(test, server, result)
+  if (longer.verdict === 'undecided') return observed.observedUntil > result.virtualMs
+  return longer.verdict === 'fail' && (!endsWithError(longer) || isOwnError(longer, observed))
+}
