@@ -9,7 +9,9 @@ export const betweenNodes = (check: Check): Check => ({
     return {
       ...monitor,
       ...(sent && { sent: (message) => (message.from === message.to ? undefined : sent(message)) }),
-      ...(received && { received: (message) => (message.from === message.to ? undefined : received(message)) }),
+      ...(received && {
+        received: (message) => (message.from === message.to ? undefined : received(message)),
+      }),
     }
   },
 })

@@ -441,26 +441,30 @@ const copiesEverything = large(
   },
 )
 
-const remembersReads = large('The backup remembers the result of each request, also of a read.', async (talk) => {
-  const data = await copyWith(talk, 'b', append(talk, 'a'))
-  await announce(talk, 3, 'n2', 'n1')
-  await answerOf(talk, { type: 'copy', view: 3, data })
-  const read = get(talk)
-  const [first, second] = [append(talk, 'c'), append(talk, 'd')]
-  for (const request of [read, first, second, first]) await answerOf(talk, { type: 'forward', view: 3, request })
-  await announce(talk, 4, 'n1', null)
-  const [result, value] = await resultsOf(talk, [read, get(talk)])
-  if (value !== 'abcd')
-    talk.broken(
-      `the backup n1 has "ab", confirms appends of "c" and "d", gets the first one again, leads, and reads ${shown(value)}`,
-      'forward',
-    )
-  if (result !== 'ab')
-    talk.broken(
-      `the backup n1 confirms a read of "ab" and two appends, leads, gets the read again, and answers ${shown(result)}`,
-      'forward',
-    )
-})
+const remembersReads = large(
+  'The backup remembers the result of each request, also of a read.',
+  async (talk) => {
+    const data = await copyWith(talk, 'b', append(talk, 'a'))
+    await announce(talk, 3, 'n2', 'n1')
+    await answerOf(talk, { type: 'copy', view: 3, data })
+    const read = get(talk)
+    const [first, second] = [append(talk, 'c'), append(talk, 'd')]
+    for (const request of [read, first, second, first])
+      await answerOf(talk, { type: 'forward', view: 3, request })
+    await announce(talk, 4, 'n1', null)
+    const [result, value] = await resultsOf(talk, [read, get(talk)])
+    if (value !== 'abcd')
+      talk.broken(
+        `the backup n1 has "ab", confirms appends of "c" and "d", gets the first one again, leads, and reads ${shown(value)}`,
+        'forward',
+      )
+    if (result !== 'ab')
+      talk.broken(
+        `the backup n1 confirms a read of "ab" and two appends, leads, gets the read again, and answers ${shown(result)}`,
+        'forward',
+      )
+  },
+)
 
 const comparesNumbers = large(
   'Views are compared as numbers. A backup refuses each view except its latest one.',

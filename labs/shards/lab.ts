@@ -440,7 +440,12 @@ const ignoresLateMessages: Part = {
     await talk.crashDuring(() => talk.sleep(1))
     await arrives(talk, message, ' again')
     await move(talk, 1)
-    await reads(talk, REFUSED, 'n1 passes a shard on, restarts, gets its old handover and move again', 'handover')
+    await reads(
+      talk,
+      REFUSED,
+      'n1 passes a shard on, restarts, gets its old handover and move again',
+      'handover',
+    )
   }),
 }
 

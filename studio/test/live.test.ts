@@ -152,6 +152,19 @@ describe.skipIf(installed === undefined)('the live view in a browser', () => {
     expect(found).toEqual([])
   })
 
+  it('shows the logs of figure 8 on a phone without scrolling', async () => {
+    await page.setViewportSize({ width: 360, height: 640 })
+    await open(`${studio}#/lessons/raft-figure-8`)
+    for (let step = 1; step <= 8; step++) {
+      await page.locator('#place', { hasText: `step ${step} of` }).waitFor()
+      const [logs, steps] = await Promise.all(
+        ['.view-logs', '.steps'].map((one) => page.locator(one).boundingBox()),
+      )
+      expect(logs!.y + logs!.height).toBeLessThan(steps!.y)
+      await page.keyboard.press('ArrowRight')
+    }
+  })
+
   it.each(['light', 'dark'] as const)('has no violation in axe-core in the %s theme', async (colorScheme) => {
     await page.emulateMedia({ colorScheme })
     await open(`${studio}#/lessons/raft-stale-read`)

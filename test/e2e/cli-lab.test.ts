@@ -125,7 +125,8 @@ describe('seedbed lab', () => {
         import { renameSync, writeFileSync } from 'node:fs'
         let answer
         const talk = conversation(async ({ ask, broken }) => {
-          if ((answer = await ask('a')) !== 'a') broken('n1 does not answer')
+          if ((answer = await ask('a')) === 'typo') misspelled()
+          if (answer !== 'a') broken('n1 does not answer')
         })
         function test(server) {
           if (answer === 'fail') throw new Error('a mistake of the grader')
@@ -143,6 +144,9 @@ describe('seedbed lab', () => {
       'class/failed.ts': echo("return 'fail'"),
       'waits.ts': echo("return 'wait'"),
       'class/packed/echo.zip': '',
+      'class/typo.ts': echo("return 'typo'"),
+      'class/section/eve.ts': echo('return text'),
+      'class/section/joe.ts': echo(''),
       'out/failed/results.json': '{ "score": 0 }',
     }
     for (const [name, text] of Object.entries(files)) {
@@ -156,6 +160,8 @@ describe('seedbed lab', () => {
       'ann: 5 of 5 points here, but the file says 0 of 5',
     ])
     expect(stdout).toMatch(/failed: not judged: Error: a mistake of the grader[^]*packed: not judged: unpack/)
+    expect(stdout).toMatch(/section: not judged: .* use --grade class.section\b/)
+    expect(stdout).toMatch(/typo: not judged: .*the lab has an error: .*misspelled is not defined/)
     const rows = readFileSync(join(cwd, 'out/canvas.csv'), 'utf8').split('\n').slice(2, -1)
     expect(rows).toEqual(['ann,,,ann,,5', 'bob,1,,,,5'])
     expect(existsSync(join(cwd, 'out/failed/results.json'))).toBe(false)

@@ -1,4 +1,4 @@
-import { execFileSync } from 'node:child_process'
+import { spawnSync } from 'node:child_process'
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { pathToFileURL } from 'node:url'
@@ -71,14 +71,14 @@ export class Probe implements Process {
 }
 export namespace Probe { export const version = 1 }
 `
-const LOST = ['an endless loop', 'the clock', 'a timer', 'a stray error']
-const PROPERTIES = [...Object.keys(FACTS), 'a long loop', 'a crash', ...LOST]
+const LOST = ['an endless loop', 'the clock', 'a timer', 'a stray error', 'a wrong form']
+const PROPERTIES = [...Object.keys(FACTS), 'a long loop', 'a crash', ...LOST, 'a typo']
 
 const FILES = {
   'probe/lab.ts': `import { conversation, lab } from 'seedbed/lab'
     export default lab({ name: 'probe', summary: 'facts', file: 'probe.ts', solution: 'Probe', stages: [{ name: 'all',
       properties: ${JSON.stringify(PROPERTIES)}.map((name) => ({ name, points: 1, rule: 'It is true.', seeds: 1,
-        test: conversation(async ({ ask, broken, crashDuring }) => { if (name === 'a crash') await crashDuring(() => ask(name)); else if ((await ask(name)) !== true) broken('it is false') }) })) }] })`,
+        test: conversation(async ({ ask, broken, crashDuring }) => { if (name === 'a crash') await crashDuring(() => ask(name)); else if (name === 'a typo') (await ask(name)) === crashDuring.typo.a; else if (name === 'a wrong form') (await ask(name)).items.length; else if ((await ask(name)) !== true) broken('it is false') }) })) }] })`,
   'probe/probe.ts': 'export class Probe {}',
   'mine.ts': SOLUTION,
   'probe/README.md': '# Probe\n![the task](../wide.svg) [The guide](../node_modules/other/README.md)',
@@ -152,15 +152,23 @@ describe.skipIf(installed === undefined)('a course published as a web page', () 
       (one) => one !== undefined,
     )) {
       const args = [main, 'lab', 'probe', '--grade', 'mine.ts', '--json']
-      const [{ results }] = JSON.parse(execFileSync(node, args, { cwd, encoding: 'utf8' })).grades
+      const [{ results }] = JSON.parse(spawnSync(node, args, { cwd, encoding: 'utf8' }).stdout).notJudged
       const lost = (results as { name: string; points: number }[]).filter(({ points }) => points === 0)
-      expect.soft(lost).toMatchObject(LOST.map((name) => ({ name })))
+      expect
+        .soft(lost)
+        .toMatchObject([...LOST.map((name) => ({ name, verdict: 'fail' })), { isUnjudged: true }])
     }
     const score = await gradeInBrowser('mine.ts')
     expect(await page.locator('details.fail summary').allInnerTexts()).toEqual(
       LOST.map((name) => expect.stringContaining(name)),
     )
-    expect(score).toContain(`${PROPERTIES.length - LOST.length} of ${PROPERTIES.length} points`)
+    expect(score).toBe(`${PROPERTIES.length - LOST.length - 1} of ${PROPERTIES.length} points, 1 not judged`)
+    expect(await page.textContent('details.unjudged')).toContain('the lab has an error')
+    const [panel, first] = await Promise.all(
+      ['section[aria-label=score]', 'details.fail'].map((one) => page.locator(one).first().boundingBox()),
+    )
+    expect(first!.y).toBeGreaterThan(panel!.y)
+    expect(first!.y + first!.height).toBeLessThan(panel!.y + panel!.height)
   })
 
   it('rejects regular expression syntax that Node 20 lacks, both in the browser and on the command line', async () => {

@@ -54,7 +54,7 @@ async function isCausedBySolution(lost: LostRun): Promise<boolean> {
   if (isOwnError(result, observed)) return true
   const isProvoked =
     // With faults, even a correct server may not answer.
-    (observed.callErrors.has(observed.labError) && result.plan.faults.length === 0) ||
+    (observed.callErrors.has(observed.failure?.error) && result.plan.faults.length === 0) ||
     (causeOf(result).message.includes('TypeError') && (await lost.lacksField())) ||
     (await isThrownAtSolutionValue(lost, observed))
   if (!isProvoked || staff === undefined) return isProvoked
@@ -74,10 +74,11 @@ function isOwnError(result: RunResult, { nodes, solutionErrors }: ObservedRun): 
 /** Returns whether the expression that has thrown operates on a value of the solution: a stand-in for that value is used at the same position. */
 async function isThrownAtSolutionValue(
   { test, server, result }: LostRun,
-  { labError, reads }: ObservedRun,
+  { failure }: ObservedRun,
 ): Promise<boolean> {
-  const position = listPositions(labError).at(0)
-  if (position === undefined) return false
+  const position = listPositions(failure?.error).at(0)
+  if (failure === undefined || position === undefined) return false
+  const { reads } = failure
   for (let replacedRead = reads; replacedRead > Math.max(0, reads - MAX_TESTED_READS); replacedRead--) {
     const observed = new ObservedRun({ replacedRead })
     // A script may also return the stand-in, which ends the run without a result.

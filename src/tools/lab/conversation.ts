@@ -427,7 +427,8 @@ const keepsTheRule = (transcript: Transcript, names: Names, longest: number): Ch
         add(message)
         if (message.to !== names.tested) said.push(names.inScript(lines.at(-1)!))
       },
-      received: (message) => (message.to === names.tested && message.from !== names.tested ? add(message) : undefined),
+      received: (message) =>
+        message.to === names.tested && message.from !== names.tested ? add(message) : undefined,
       changed({ id, up }): undefined {
         if (up) return
         transcript.crashed ??= run.now()

@@ -30,10 +30,10 @@ export class ObservedRun {
   readonly solutionErrors = new Set<unknown>()
   /** The errors with which calls to the solution have failed. */
   readonly callErrors = new Set<unknown>()
-  /** The first error that has left a script, a handler of the lab or a check. */
-  labError: unknown
+  /** The first error that has left a script, a handler of the lab or a check, and the number of reads until then. */
+  failure: { readonly error: unknown; readonly reads: number } | undefined
   /** The number of values of the solution that the lab has read: answers, messages, state and their fields. */
-  reads = 0
+  private reads = 0
   /** The innermost frames of the first use of the stand-in. */
   standInUse: readonly string[] | undefined
   /** The last time at which the script has observed the server, ms. It is Infinity while the script waits for it. */
@@ -52,11 +52,10 @@ export class ObservedRun {
     this.nodes.add(env.id)
     const record = (error: unknown): unknown => this.solutionErrors.add(error)
     const process = observeErrors(() => createProcess(server, env), record) as Process
-    if (Object.isFrozen(process)) return process
     return new Proxy(process, {
       get: (target, name) => {
         const value = observeErrors(() => Reflect.get(target, name), record)
-        if (name === 'constructor') return value
+        if (name === 'constructor' || isFixed(target, name)) return value
         if (typeof value !== 'function') return this.read(value, false)
         return (...given: unknown[]) => observeErrors(() => value.apply(target, given), record)
       },
@@ -150,7 +149,9 @@ export class ObservedRun {
       next: awaited(next),
       said: () => {
         this.observedUntil = Math.max(this.observedUntil, now())
-        return said().map((line) => Object.defineProperty({ ...line }, 'body', { get: () => this.read(line.body) }))
+        return said().map((line) =>
+          Object.defineProperty({ ...line }, 'body', { get: () => this.read(line.body) }),
+        )
       },
     })
   }
@@ -159,7 +160,7 @@ export class ObservedRun {
   private replaceMethod(owner: object, name: string, adapt = (...given: any[]): unknown[] => given): void {
     const method = Reflect.get(owner, name) as Method | undefined
     if (typeof method !== 'function') return
-    const record = (error: unknown): unknown => (this.labError ??= error)
+    const record = (error: unknown): unknown => (this.failure ??= { error, reads: this.reads })
     Reflect.set(owner, name, (...given: unknown[]) => {
       const result = observeErrors(() => method.apply(owner, adapt(...given)), record)
       if (result instanceof Promise) result.catch(record)
@@ -176,12 +177,14 @@ export class ObservedRun {
     if (value === undefined && !isAwaited) return value
     if (++this.reads === this.changes.replacedRead) return this.createStandIn(value, isAwaited)
     if (!Array.isArray(value) && Object.prototype.toString.call(value) !== '[object Object]') return value
-    const copy = Array.isArray(value) ? [...value] : Object.assign(Object.create(Object.getPrototypeOf(value)), value)
+    const copy = Array.isArray(value)
+      ? [...value]
+      : Object.assign(Object.create(Object.getPrototypeOf(value)), value)
     return new Proxy(copy as object, {
       get: (target, name) => {
         const field: unknown = Reflect.get(target, name)
         const isData = typeof name === 'string' && name !== 'then' && typeof field !== 'function'
-        return isData && !Object.isFrozen(target) ? this.read(field, isAwaited) : field
+        return isData && !isFixed(target, name) ? this.read(field, isAwaited) : field
       },
     })
   }
@@ -203,6 +206,10 @@ export class ObservedRun {
     return new Proxy({}, { get: use, has: (target) => use(target), ownKeys: use })
   }
 }
+
+/** Returns whether a proxy must return the property as it is. */
+const isFixed = (target: object, name: PropertyKey): boolean =>
+  Object.getOwnPropertyDescriptor(target, name)?.writable === false
 
 function observeErrors(action: () => unknown, record: (error: unknown) => unknown): any {
   try {

@@ -46,7 +46,9 @@ export class Puppet {
     this.isCalled ||= from === this.tested
     // A script that waits for no message leaves the form of messages to the solution.
     if (this.isCalled && (this.waiting.size > 0 || (from !== this.tested && 'next' in order)))
-      this.env.note(BROKEN, { what: 'the lab expects messages that are sent with env.send, not with env.call' })
+      this.env.note(BROKEN, {
+        what: 'the lab expects messages that are sent with env.send, not with env.call',
+      })
     if (from === this.tested) return new Promise(() => undefined)
     if ('next' in order) return this.take(order.next) ?? this.wait(order.next, order.within)
     if ('say' in order) this.env.send(this.tested, order.say)

@@ -68,9 +68,11 @@ async function ofSolution(
   const wanted = names.find((one) => one === name)
   for (const one of wanted === undefined ? names : []) {
     postMessage({ progress: `grading: ${one}` })
-    await judged(graded, one)
+    // An error of the lab is shown below, unless the solution has lost another property.
+    await judged(graded, one).catch(() => undefined)
   }
-  const chosen = wanted ?? names.find((one) => results.get(one)!.verdict !== 'pass') ?? names[0]
+  const lost = names.find((one) => (results.get(one)?.verdict ?? 'pass') !== 'pass')
+  const chosen = wanted ?? lost ?? names.find((one) => !results.has(one)) ?? names[0]
   const { verdict, property, message, method, scenario: failed, result } = await judged(graded, chosen, true)
   const text = verdict === 'undecided' ? message! : property.rule
   const properties = names.map((one) => ({ name: one, verdict: results.get(one)?.verdict }))

@@ -2,6 +2,7 @@ import assert from 'node:assert'
 import { at, scenario, type Check, type ClientEnv, type Env, type ProcessFactory } from 'seedbed'
 import { createProcess } from 'seedbed/kernel'
 import { conversation, judge, type JudgeOptions, type Part, type Talk } from 'seedbed/lab'
+import { asRaft, logMatching } from 'seedbed/protocols/raft'
 import { describe, expect, it } from 'vitest'
 
 /** Stands for a misspelled name. */
@@ -22,7 +23,11 @@ const answering =
 
 const correct = answering({ items: ['a'] })
 const silent = answering(null, { serve: () => new Promise(() => undefined) })
-const throwing = answering(null, { serve: () => { throw new Error('not written yet') } })
+const throwing = answering(null, {
+  serve: () => {
+    throw new Error('not written yet')
+  },
+})
 
 const talking = (script: (talk: Talk) => Promise<any>): Part => ({ test: conversation(script) })
 
@@ -35,7 +40,13 @@ interface Parts {
 }
 
 /** A client asks one server once. */
-const asking = ({ monitor = () => ({ end: () => undefined }), use = (answer) => answer, draw, probe, faults }: Parts) => ({
+const asking = ({
+  monitor = () => ({ end: () => undefined }),
+  use = (answer) => answer,
+  draw,
+  probe,
+  faults,
+}: Parts) => ({
   test: (process: ProcessFactory) =>
     scenario({
       name: 'asking',
@@ -70,23 +81,55 @@ const readsHistory = asking({
 describe('an error of a lab leaves a correct solution unjudged', () => {
   it.each<[string, Part, string]>([
     ['a script throws before it talks', talking(async () => typo.int()), 'typo is not defined'],
-    ['a script throws beside an answer', talking(async ({ ask }) => (await ask({})).items[0] === nothing.a.b), "reading 'b'"],
-    ['a script throws after a silence', talking(async ({ next }) => (await next('n2', 'a', 5))?.a ?? nothing.a.a), "reading 'a'"],
-    ['a script misspells a method', talking(async ({ ask }) => (await ask({})).items.includs('a')), 'not a function'],
+    [
+      'a script throws beside an answer',
+      talking(async ({ ask }) => (await ask({})).items[0] === nothing.a.b),
+      "reading 'b'",
+    ],
+    [
+      'a script throws after a silence',
+      talking(async ({ next }) => (await next('n2', 'a', 5))?.a ?? nothing.a.a),
+      "reading 'a'",
+    ],
+    [
+      'a script misspells a method',
+      talking(async ({ ask }) => (await ask({})).items.includs('a')),
+      'not a function',
+    ],
     ['a script speaks for an unknown server', talking(({ next }) => next('n9', 'a')), 'n9'],
     ['a puppet times out', talking(({ next }) => next('n2', 'a', 20_000)), 'CallTimeoutError'],
-    ['a script needs more than its time', talking(async ({ sleep, ask }) => void (await sleep(15_000), await ask({}))), 'option longest'],
-    ['a script never continues', talking(({ ask }) => ask({}).then(() => new Promise(() => undefined))), 'has not ended'],
+    [
+      'a script needs more than its time',
+      talking(async ({ sleep, ask }) => void (await sleep(15_000), await ask({}))),
+      'option longest',
+    ],
+    [
+      'a script never continues',
+      talking(({ ask }) => ask({}).then(() => new Promise(() => undefined))),
+      'has not ended',
+    ],
     ['a script is not deterministic', talking(async () => void Math.random()), 'Math.random'],
     ['a check throws', asking({ monitor: () => ({ sent: () => typo }) }), 'typo is not defined'],
     ['a check throws at the end', asking({ monitor: () => ({ end: () => nothing.a.b }) }), "reading 'b'"],
-    ['a check misspells a field', asking({ monitor: () => ({ changed: ({ process }) => process.itms.length > 1 }) }), "reading 'length'"],
+    [
+      'a check misspells a field',
+      asking({ monitor: () => ({ changed: ({ process }) => process.itms.length > 1 }) }),
+      "reading 'length'",
+    ],
     ['a client throws', asking({ use: (answer) => answer.items[nothing.a.b] }), "reading 'b'"],
     ['a client expects answers during a crash', asking({ faults: true }), 'CallTimeoutError'],
     ['a workload throws', asking({ draw: () => typo }), 'typo is not defined'],
     ['a probe throws', asking({ probe: () => typo }), 'typo is not defined'],
-    ['a property names an unknown state', { ...asking({}), reaches: 'a client that was answerd' }, 'did you mean'],
-    ['a check throws while a state is sought', { ...asking({ monitor: () => ({ sent: () => typo }) }), seeks: 'a client that was answered' }, 'typo is not defined'],
+    [
+      'a property names an unknown state',
+      { ...asking({}), reaches: 'a client that was answerd' },
+      'did you mean',
+    ],
+    [
+      'a check throws while a state is sought',
+      { ...asking({ monitor: () => ({ sent: () => typo }) }), seeks: 'a client that was answered' },
+      'typo is not defined',
+    ],
   ])('%s', async (_what, part, error) => {
     expect(await outcomeOf(part, correct)).toContain(error)
   })
@@ -106,10 +149,14 @@ describe('a solution loses the points for an error that it causes', () => {
     expect(await outcomeOf(readsItems, answering(answer))).toBe('fail')
   })
 
-  const sending = (to: string): ProcessFactory => (env: Env) => ({ start: () => env.send(to, { type: 'a' }) })
+  const sending =
+    (to: string): ProcessFactory =>
+    (env: Env) => ({ start: () => env.send(to, { type: 'a' }) })
   const callsSolution: Part = {
     test: (server) =>
-      asking({ monitor: () => ({ sent: () => void createProcess(server, { id: 'own' } as Env).serve!('', '') }) }).test(correct),
+      asking({
+        monitor: () => ({ sent: () => void createProcess(server, { id: 'own' } as Env).serve!('', '') }),
+      }).test(correct),
   }
 
   it.each<[string, Part, ProcessFactory]>([
@@ -117,17 +164,47 @@ describe('a solution loses the points for an error that it causes', () => {
     ['an exception instead of an answer', readsItems, throwing],
     ['an exception in its constructor', readsItems, () => typo],
     ['an answer that is no JSON', talking(async ({ ask }) => void JSON.parse(await ask({}))), answering('{')],
-    ['a message without a field', talking(async ({ next }) => void (await next('n2', 'a'))!.items.length), sending('n2')],
+    [
+      'a message without a field',
+      talking(async ({ next }) => void (await next('n2', 'a'))!.items.length),
+      sending('n2'),
+    ],
     ['a message to a client', readsItems, sending('c1')],
     ['a failed assertion', talking(async ({ ask }) => assert.equal(await ask({}), 1)), answering(2)],
-    ['a rule that a callback finds broken', talking(({ ask, sleep, broken }) => (void ask({}).then(() => broken('no')), sleep(50))), correct],
+    [
+      'a rule that a callback finds broken',
+      talking(({ ask, sleep, broken }) => (void ask({}).then(() => broken('no')), sleep(50))),
+      correct,
+    ],
     ['a malformed answer to a client', asking({ use: (answer) => answer.items }), answering(null)],
     ['no answer to a client', asking({}), silent],
     ['an exception for a client', asking({}), throwing],
     ['a malformed answer in the history', readsHistory, answering({})],
     ['a field of a wrong type', readsState, answering(1, { items: 5 })],
-    ['a getter that throws', readsState, answering(1, { get items() { return typo } })],
-    ['a missing field of the task', { ...readsState, fields: { server: ['items'] } } as Part, () => ({ serve: () => 1 })],
+    [
+      'a field of a wrong type behind a view',
+      { test: (server) => readsState.test(asRaft(server as never, {})) },
+      answering(1, { items: 5 }),
+    ],
+    [
+      'an unreadable field',
+      { test: (server) => asking({ monitor: logMatching.monitor }).test(asRaft(server as never, {})) },
+      answering(1, { log: 5 }),
+    ],
+    [
+      'a getter that throws',
+      readsState,
+      answering(1, {
+        get items() {
+          return typo
+        },
+      }),
+    ],
+    [
+      'a missing field of the task',
+      { ...readsState, fields: { server: ['items'] } } as Part,
+      () => ({ serve: () => 1 }),
+    ],
     ['an exception in a method that a check calls', callsSolution, throwing],
   ])('with %s', async (_what, part, server) => {
     expect(await outcomeOf(part, server)).toBe('fail')
@@ -138,6 +215,11 @@ describe('a solution loses the points for an error that it causes', () => {
       while ((await ask({})) !== 'ready') await sleep(500)
     })
     expect(await outcomeOf(polls, correct)).toBe('undecided')
-    expect(await outcomeOf(talking(({ ask }) => ask({}, 1e6)), silent)).toBe('undecided')
+    expect(
+      await outcomeOf(
+        talking(({ ask }) => ask({}, 1e6)),
+        silent,
+      ),
+    ).toBe('undecided')
   })
 })

@@ -164,7 +164,9 @@ const throughItself =
     const server = new Solution(env)
     const receive = server.receive.bind(server)
     server.receive = (message: any, from: string) =>
-      from === env.id ? message.outgoing && send(message.outgoing.to, message.outgoing.message) : receive(message, from)
+      from === env.id
+        ? message.outgoing && send(message.outgoing.to, message.outgoing.message)
+        : receive(message, from)
     return server
   }
 
@@ -181,7 +183,9 @@ it.each(labs)('the lab $name fails solutions that treat a late duplicate as new'
   const { solution } = await lab.staff!()
   for (const [what, loses, change] of lateDuplicates[lab.name]) {
     const { verdict, message } = await judgeMistake(lab, what, loses, change(solution as never))
-    expect.soft({ what, verdict, message }).toEqual({ what, verdict: 'fail', message: expect.not.stringMatching(/Error\b/) })
+    expect
+      .soft({ what, verdict, message })
+      .toEqual({ what, verdict: 'fail', message: expect.not.stringMatching(/Error\b/) })
   }
 })
 

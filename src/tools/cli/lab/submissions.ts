@@ -117,7 +117,9 @@ const listTied = (candidates: readonly Candidate[]): Candidate[] =>
 function buildSubmission(entries: readonly string[], lab: Lab, isAlone: boolean): Submission {
   const files = entries.flatMap(listStudentUploads)
   const candidates = rankSolutionFiles(files, lab)
-  const rivals = isAlone ? [...candidates, ...files.filter(({ name }) => isArchive(name))] : listTied(candidates)
+  const rivals = isAlone
+    ? [...candidates, ...files.filter(({ name }) => isArchive(name))]
+    : listTied(candidates)
   const chosen = candidates.at(0)
   const archive = files.find(({ name, attempt = 0 }) => isArchive(name) && attempt > (chosen?.attempt ?? -1))
   const loose = files.filter(({ isLoose, attempt }) => isLoose && attempt === chosen?.attempt)
@@ -158,13 +160,17 @@ export function findSubmissions(
     const owner = parseSubmissionName(name)?.owner
     const key = owner ?? (isFolder(path) ? name : stemOf(name))
     const isPacked = isArchive(name) && !isUnpacked(path, paths)
-    if (owner === undefined && !isFolder(path) && !isSource(name) && !isPacked) others.push(relative(folder, path))
+    if (owner === undefined && !isFolder(path) && !isSource(name) && !isPacked)
+      others.push(relative(folder, path))
     else if (owner === undefined && students.has(key))
       throw new InputError('--grade', `${folder} has two submissions of ${key}`)
     else students.set(key, [...(students.get(key) ?? []), path])
   }
   if (students.size > 0)
-    return { found: [...students.values()].map((own) => buildSubmission(own, lab, students.size === 1)), others }
+    return {
+      found: [...students.values()].map((own) => buildSubmission(own, lab, students.size === 1)),
+      others,
+    }
   throw new InputError(
     '--grade',
     `${folder} has no submissions: neither files such as ann.ts, nor folders such as ann/`,

@@ -85,7 +85,11 @@ describe('seedbed lab --grade', () => {
   })
 
   it('asks to unpack an archive, unless that has been done', () => {
-    expect(graded('ann.zip', 'bob.tar.gz', 'bob/shop.ts', 'eve.ts', 'eve.ZIP')).toEqual(['ann.zip', 'bob/shop.ts', 'eve.ts'])
+    expect(graded('ann.zip', 'bob.tar.gz', 'bob/shop.ts', 'eve.ts', 'eve.ZIP')).toEqual([
+      'ann.zip',
+      'bob/shop.ts',
+      'eve.ts',
+    ])
     const folder = write(['all.zip'])
     expect(() => findSubmissions(join(folder, 'all.zip'), 'grades', lab)).toThrow('Unpack it')
     expect(findSingleSubmission(join(folder, 'shop.ts'), lab).archive).toBe(join(folder, 'all.zip'))
