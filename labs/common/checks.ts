@@ -5,7 +5,7 @@ export const betweenNodes = (check: Check): Check => ({
   ...check,
   monitor(run) {
     const monitor = check.monitor(run)
-    const { sent, received } = monitor
+    const [sent, received] = [monitor.sent?.bind(monitor), monitor.received?.bind(monitor)]
     return {
       ...monitor,
       ...(sent && { sent: (message) => (message.from === message.to ? undefined : sent(message)) }),

@@ -1,5 +1,5 @@
 /** Repeats a run of a lab, and observes what passes between the solution and the lab's own code. */
-import type { Check, MessageView } from '../../checks/check/index.js'
+import type { Check, MessageView, RunEnd } from '../../checks/check/index.js'
 import { createProcess, type Env, type Process, type ProcessFactory } from '../../engine/kernel/index.js'
 import { run, type RunResult } from '../../runs/run/index.js'
 import type { Scenario, ScenarioOptions } from '../../runs/scenario/index.js'
@@ -7,7 +7,7 @@ import { isConversation, type Talk } from './conversation.js'
 
 export type Test = (server: ProcessFactory) => Scenario
 
-type Method = (...given: any[]) => unknown
+type Method = (...given: never[]) => unknown
 
 interface Changes {
   /** The number of the read that gets a stand-in instead of the solution's value. */
@@ -17,7 +17,9 @@ interface Changes {
 }
 
 /** Values with all members that data can have. `JSON.stringify` reads the `toJSON` of a date. */
-const DATA: readonly object[] = [Array, String, Number, Map, Set, Date].map(({ prototype }) => prototype)
+const DATA: readonly object[] = [Array, String, Number, Map, Set, Date].map(
+  ({ prototype }) => prototype as object,
+)
 
 /** Returns the innermost frames of an error that have a line and a column. */
 export const listPositions = (error: unknown): string[] =>
@@ -51,13 +53,14 @@ export class ObservedRun {
   private createSolution(server: ProcessFactory, env: Env): Process {
     this.nodes.add(env.id)
     const record = (error: unknown): unknown => this.solutionErrors.add(error)
-    const process = observeErrors(() => createProcess(server, env), record) as Process
+    const process = observeErrors(() => createProcess(server, env), record)
     return new Proxy(process, {
       get: (target, name) => {
-        const value = observeErrors(() => Reflect.get(target, name), record)
+        const value = observeErrors((): unknown => Reflect.get(target, name), record)
         if (name === 'constructor' || isFixed(target, name)) return value
         if (typeof value !== 'function') return this.read(value, false)
-        return (...given: unknown[]) => observeErrors(() => value.apply(target, given), record)
+        return (...given: unknown[]) =>
+          observeErrors((): unknown => Reflect.apply(value, target, given), record)
       },
     })
   }
@@ -89,10 +92,10 @@ export class ObservedRun {
           this.replaceMethod(monitor, name, (message: MessageView) => [
             this.nodes.has(message.from) ? { ...message, body: this.read(message.body, false) } : message,
           ])
-        this.replaceMethod(monitor, 'end', (end) => [
+        this.replaceMethod(monitor, 'end', (end: RunEnd) => [
           {
             ...end,
-            history: end.history.map((operation: { outcome: string; output: unknown }) => {
+            history: end.history.map((operation) => {
               const get = (): unknown => this.read(operation.output)
               return operation.outcome === 'ok'
                 ? Object.defineProperty({ ...operation }, 'output', { get })
@@ -110,7 +113,7 @@ export class ObservedRun {
     if (this.nodes.has(env.id)) return process
     this.replaceMethod(process, 'invoke')
     for (const name of ['receive', 'serve'])
-      this.replaceMethod(process, name, (body, from, ...rest) => [
+      this.replaceMethod(process, name, (body: unknown, from: string, ...rest: unknown[]) => [
         this.nodes.has(from) ? this.read(body) : body,
         from,
         ...rest,
@@ -125,7 +128,7 @@ export class ObservedRun {
     env.call = (to, ...rest) => {
       if (!this.nodes.has(to)) return call(to, ...rest)
       return call(to, ...rest).then(
-        (answer) => this.read(answer),
+        (answer) => this.read(answer) as never,
         (error: unknown) => {
           this.callErrors.add(error)
           throw error
@@ -157,12 +160,12 @@ export class ObservedRun {
   }
 
   /** Changes the arguments of a method of the lab, and records its errors. */
-  private replaceMethod(owner: object, name: string, adapt = (...given: any[]): unknown[] => given): void {
+  private replaceMethod(owner: object, name: string, adapt = (...given: never[]): unknown[] => given): void {
     const method = Reflect.get(owner, name) as Method | undefined
     if (typeof method !== 'function') return
     const record = (error: unknown): unknown => (this.failure ??= { error, reads: this.reads })
-    Reflect.set(owner, name, (...given: unknown[]) => {
-      const result = observeErrors(() => method.apply(owner, adapt(...given)), record)
+    Reflect.set(owner, name, (...given: never[]) => {
+      const result = observeErrors((): unknown => Reflect.apply(method, owner, adapt(...given)), record)
       if (result instanceof Promise) result.catch(record)
       return result
     })
@@ -173,14 +176,14 @@ export class ObservedRun {
    *
    * @param isAwaited - whether the lab has waited for the value. Checks see all messages and states, so they must expect missing fields
    */
-  private read(value: unknown, isAwaited = true): any {
+  private read(value: unknown, isAwaited = true): unknown {
     if (value === undefined && !isAwaited) return value
     if (++this.reads === this.changes.replacedRead) return this.createStandIn(value, isAwaited)
     if (!Array.isArray(value) && Object.prototype.toString.call(value) !== '[object Object]') return value
-    const copy = Array.isArray(value)
-      ? [...value]
-      : Object.assign(Object.create(Object.getPrototypeOf(value)), value)
-    return new Proxy(copy as object, {
+    // A proxy could not replace the fields of a frozen value.
+    const copy = Array.isArray(value) ? [...(value as unknown[])] : { ...(value as object) }
+    Reflect.setPrototypeOf(copy, Reflect.getPrototypeOf(value as object))
+    return new Proxy(copy, {
       get: (target, name) => {
         const field: unknown = Reflect.get(target, name)
         const isData = typeof name === 'string' && name !== 'then' && typeof field !== 'function'
@@ -191,7 +194,7 @@ export class ObservedRun {
 
   /** Returns a value that throws at its first use. */
   private createStandIn(value: unknown, isAwaited: boolean): unknown {
-    const use = (_target: unknown, name?: PropertyKey): any => {
+    const use = (_target: unknown, name?: PropertyKey): unknown => {
       // Promises look for this method in each value.
       if (name === 'then') return undefined
       // Reading a field succeeds, and no value has a misspelled method.
@@ -203,7 +206,10 @@ export class ObservedRun {
       this.standInUse ??= listPositions(error).slice(0, 2)
       throw error
     }
-    return new Proxy({}, { get: use, has: (target) => use(target), ownKeys: use })
+    return new Proxy(
+      {},
+      { get: use, has: (target) => use(target) as never, ownKeys: (target) => use(target) as never },
+    )
   }
 }
 
@@ -211,7 +217,7 @@ export class ObservedRun {
 const isFixed = (target: object, name: PropertyKey): boolean =>
   Object.getOwnPropertyDescriptor(target, name)?.writable === false
 
-function observeErrors(action: () => unknown, record: (error: unknown) => unknown): any {
+function observeErrors<T>(action: () => T, record: (error: unknown) => unknown): T {
   try {
     return action()
   } catch (error) {

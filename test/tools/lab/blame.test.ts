@@ -41,7 +41,7 @@ interface Parts {
 
 /** A client asks one server once. */
 const asking = ({
-  monitor = () => ({ end: () => undefined }),
+  monitor = () => ({ end: () => ({ verdict: 'pass' }) }),
   use = (answer) => answer,
   draw,
   probe,
@@ -75,7 +75,9 @@ const readsState = asking({
 })
 
 const readsHistory = asking({
-  monitor: () => ({ end: ({ history }) => void history.map(({ output }) => output.items.length) }),
+  monitor: () => ({
+    end: ({ history }) => (history.map(({ output }) => output.items.length), { verdict: 'pass' }),
+  }),
 })
 
 describe('an error of a lab leaves a correct solution unjudged', () => {
@@ -113,7 +115,7 @@ describe('an error of a lab leaves a correct solution unjudged', () => {
     ['a check throws at the end', asking({ monitor: () => ({ end: () => nothing.a.b }) }), "reading 'b'"],
     [
       'a check misspells a field',
-      asking({ monitor: () => ({ changed: ({ process }) => process.itms.length > 1 }) }),
+      asking({ monitor: () => ({ changed: ({ process }) => process.itms.length > 1 && 'too many' }) }),
       "reading 'length'",
     ],
     ['a client throws', asking({ use: (answer) => answer.items[nothing.a.b] }), "reading 'b'"],
