@@ -128,8 +128,8 @@ export const voters: Property[] = [
           answer.term > term && (await ever(talk).first({ type: 'requestVote', term: answer.term }))
         if (answer.term !== term && !isOwn)
           talk.broken(`n1 is in term ${term} and answers with term ${answer.term}`, 'requestVote')
-        // A server that knows the leader has no use for its vote.
-        if (news === NEWS.appendEntries) return
+        // A server that knows the leader has no use for its vote. Another property tests a vote that follows an earlier one.
+        if (news !== NEWS.appended) return
         const next = await askForVote(talk, 'n2', requestVote(term))
         if (next.granted !== true && next.term === term)
           talk.broken(

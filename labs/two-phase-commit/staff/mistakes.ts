@@ -66,7 +66,7 @@ const staff: Staff = {
     },
     'forgets all in a crash': {
       server: ForgetsAll,
-      loses: ['keeps its vote', 'remembers its decision'],
+      loses: ['keeps its vote', 'remembers a decision', 'remembers its decision'],
       mayLose: ['all decide alike'],
     },
     'never asks for the decision': {

@@ -155,7 +155,9 @@ function printRemarks(grades: readonly Grade[], others: readonly string[], lab: 
   }
   list(
     `graded files. Of several, the command takes\n  ${FILE_PRECEDENCE_TEXT}:`,
-    ({ student, file, passedOver }) => {
+    (one) => {
+      const { student, file, passedOver } = one
+      if (!isFullyGraded(one)) return false
       if (passedOver !== undefined) return `${file}, not ${passedOver.join(', ')}`
       return file !== undefined && basename(file) !== lab.file && !basename(file).startsWith(student) && file
     },
