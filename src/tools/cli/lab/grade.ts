@@ -153,15 +153,12 @@ function printRemarks(grades: readonly Grade[], others: readonly string[], lab: 
     })
     if (lines.length > 0) print(`\n  ${title}\n${lines.join('\n')}`)
   }
-  list(
-    `graded files. Of several, the command takes\n  ${FILE_PRECEDENCE_TEXT}:`,
-    (one) => {
-      const { student, file, passedOver } = one
-      if (!isFullyGraded(one)) return false
-      if (passedOver !== undefined) return `${file}, not ${passedOver.join(', ')}`
-      return file !== undefined && basename(file) !== lab.file && !basename(file).startsWith(student) && file
-    },
-  )
+  list(`graded files. Of several, the command takes\n  ${FILE_PRECEDENCE_TEXT}:`, (one) => {
+    const { student, file, passedOver } = one
+    if (!isFullyGraded(one)) return false
+    if (passedOver !== undefined) return `${file}, not ${passedOver.join(', ')}`
+    return file !== undefined && basename(file) !== lab.file && !basename(file).startsWith(student) && file
+  })
   list('large differences from the score in the browser, which has other seeds:', (one) => {
     const { points, of, inBrowser } = one
     if (inBrowser === undefined || !isFullyGraded(one)) return false
