@@ -175,8 +175,12 @@ it.each(labs)('the lab $name accepts a solution that sends messages to itself', 
   // The first property is a conversation, and the last parts of the last one run all servers.
   const all = propertiesOf(lab).filter(({ name }) => !name.startsWith('keeps the rules of'))
   const last = all.at(-1)!
+  // Few seeds lead to a second election.
+  const seeds = lab === elections ? 8 : 3
   const properties = [all[0], { ...last, test: Array.isArray(last.test) ? last.test.slice(-3) : last.test }]
-  expect(await lostBy(throughItself(solution), { ...lab, stages: [{ name: '', properties }] }, 3)).toEqual([])
+  expect(
+    await lostBy(throughItself(solution), { ...lab, stages: [{ name: '', properties }] }, seeds),
+  ).toEqual([])
 })
 
 it.each(labs)('the lab $name fails solutions that treat a late duplicate as new', async (lab) => {
