@@ -11,20 +11,21 @@ export type RerunOptions = Pick<SimulationOptions, 'load' | 'ignoredChecks'>
 export type PlanRerunner = (variation: RerunOptions) => Promise<RunOutcome>
 
 /**
- * Runs a plan without continued client traffic after the faults. If a liveness check misses its deadline, reruns the plan with that
- * traffic. If the rerun passes, that one check is excused; the others must still pass without the traffic.
+ * Reruns a plan with continued client traffic if a liveness check has missed its deadline. If the rerun passes, that one check is excused;
+ * the others must still pass without the traffic.
  *
+ * @param quiet - the outcome without that traffic
  * @param load - undefined if the clients cannot send more requests
  * @param excused - the checks that have already passed with added requests
  */
-export async function retryOverdueChecks(
+export async function retryIfOverdue(
+  quiet: RunOutcome,
   attempt: PlanRerunner,
   runs: PlanRuns,
   parts: ScenarioOptions,
   load: RecoveryLoadOptions | undefined,
   excused: readonly string[] = [],
 ): Promise<RunOutcome> {
-  const quiet = await attempt({ ignoredChecks: excused })
   const { overdue, violations } = quiet
   if (overdue === undefined || overdue.check !== violations[0]?.check || overdue.load === false) return quiet
   const { check } = overdue
@@ -50,7 +51,15 @@ export async function retryOverdueChecks(
       )
   }
   runs.exempt(quiet, 'added-load')
-  const ofOtherChecks = await retryOverdueChecks(attempt, runs, parts, load, [...excused, check])
+  const passing = [...excused, check]
+  const ofOtherChecks = await retryIfOverdue(
+    await attempt({ ignoredChecks: passing }),
+    attempt,
+    runs,
+    parts,
+    load,
+    passing,
+  )
   if (ofOtherChecks.verdict === 'fail') return ofOtherChecks
   const passed = (ofOtherChecks.doubts ?? [])
     .filter((text) => !loaded.doubts?.includes(text))

@@ -16,7 +16,7 @@ export type FinalExemption =
   | 'reported'
   /** The user has accepted all its violations. */
   | 'known-failure'
-  /** seedbed has altered the system, for example its variables or its stack traces. */
+  /** seedbed has altered the system, for example its variables or its globals. */
   | 'altered-system'
   /** The plan is outdated, belongs to another test, or exceeds the fault model. */
   | 'outside-scenario'

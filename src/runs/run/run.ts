@@ -2,8 +2,7 @@ import { type RunResult, type RunSummary, summarize } from './run-result.js'
 import { rerunWithExtraFaults } from './further/story-reruns.js'
 import { canAddFaultsDuringRun } from './live-faults.js'
 import { drawTargetedPlan, getPlanFields, type Plan, createPlan, withIgnoredChecks } from './plan.js'
-import { skipsStackTraces } from './stack-sampling.js'
-import { runWithStacksOnDemand, simulate, type SimulateOptions } from './simulate.js'
+import { simulate, type SimulateOptions } from './simulate.js'
 import { chosen, type Lesson, memberOf, type Strategy, type StrategySite } from './strategies/index.js'
 import { adaptStrategy, findPortfolioRow, strategies } from './strategies/portfolio.js'
 import { chooseStartOrder } from './start-order.js'
@@ -216,7 +215,6 @@ interface Planning {
 export class StrategyRunner {
   private readonly lessons = new Map<number, Lesson>()
   private fitted: Strategy | undefined
-  private isIsolated: boolean | undefined
   private hasFurtherFaults = false
   private observed: unknown
   private usage: TrialRunProfile | undefined
@@ -233,11 +231,6 @@ export class StrategyRunner {
      */
     private readonly drawsFrom?: ScenarioOptions,
   ) {}
-
-  /** Whether the nodes run real programs. Stack traces must then stay enabled, because the programs and their dependencies may read them. */
-  private get hostsPrograms(): boolean {
-    return (this.isIsolated ??= getHosting(this.subject().parts).isIsolated)
-  }
 
   private get strategy(): Strategy {
     if (this.fitted !== undefined) return this.fitted
@@ -258,16 +251,7 @@ export class StrategyRunner {
     // State coverage (`situations`) is slow to record, so only two seeds in ten record it.
     const situations = seed % 10 === 3 || seed % 10 === 6
     const all = Object.assign({}, options, { situations, confirms: true }, teaches && { coverage: true })
-    const quick =
-      this.remembers &&
-      !ignoredChecks &&
-      skipsStackTraces(seed) &&
-      !options.trace &&
-      !options.events &&
-      !this.hostsPrograms
-    const runPlan = (stacks: boolean): Promise<RunResult> =>
-      this.planned(seed, planning, stacks ? all : Object.assign({ stacks }, all), ignoredChecks)
-    let result = await (quick ? runWithStacksOnDemand(this.subject, runPlan) : runPlan(true))
+    let result = await this.planned(seed, planning, all, ignoredChecks)
     if (teaches) this.remember(result)
     if (this.hasFurtherFaults && result.verdict === 'pass')
       result = await rerunWithExtraFaults(this.subject, result, all)

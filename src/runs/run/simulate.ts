@@ -1,3 +1,7 @@
+/**
+ * Runs one plan. Most plans need one simulation. The numbered comments give every reason for another one, in order. Each simulation enters
+ * `PlanRuns`, so one that does not pass counts unless a step exempts it.
+ */
 import type { Violation } from '../../checks/check/index.js'
 import { invalidValue } from '../../engine/input/index.js'
 import { canUseLightGuard } from '../../engine/kernel/guard/index.js'
@@ -6,12 +10,12 @@ import type { Scenario, ScenarioOptions } from '../scenario/index.js'
 import { addExtraClients } from '../scenario/node-ids.js'
 import { type OptionsTransform, runBaselines } from './baselines.js'
 import { getHosting } from './hosting.js'
+import { type RerunOptions, retryIfOverdue } from './overdue-checks.js'
 import { type RunOutcome, toRunResult } from './run-outcome.js'
 import type { Plan } from './plan.js'
 import { PlanRuns } from './plan-runs.js'
 import {
   type Exemption,
-  exemptRun,
   getOriginalScenario,
   getRecording,
   isSameResult,
@@ -22,8 +26,8 @@ import { Simulation } from './simulation.js'
 import type { SimulationOptions } from './simulation-options.js'
 import { toStoryRelativeTimes } from './story/plan-times.js'
 import { type ScenarioInstance, instantiateScenario, renewInstance } from './scenario-instance.js'
-import { runWithPlannedLoad } from './under-load.js'
-import { getClusterMetadata, type GlobalsUse } from '../../engine/kernel/member-state.js'
+import { chooseGlobalsUse, hasChangedSharedGlobals } from './shared-globals.js'
+import { combineOutcomes, getLoadOptions, type PlannedRun, runUnderLoad } from './under-load.js'
 
 /** The options of one simulation, plus those for the reruns that detect nondeterminism or confirm a failure. */
 export interface SimulateOptions extends SimulationOptions {
@@ -40,21 +44,14 @@ export interface SimulateOptions extends SimulationOptions {
   readonly adapt?: OptionsTransform
 }
 
-type RecordedSimulation = Pick<Simulation, 'guard' | 'run'>
-
 /**
  * Scenarios for which the cheap (`light`) nondeterminism detection gives false alarms, for example because handlers use the real
  * `process.nextTick`.
  */
 const scenariosNeedingFullGuard = new WeakSet<Scenario>()
 
-const GLOBALS_WRITERS = ['modules', 'starts'] as const
-
-/** For each scenario with a cluster, whether its modules and its start functions have ever changed a global or a built-in object. */
-const changesGlobals = new WeakMap<Scenario, { modules?: boolean; starts?: boolean }>()
-
 /**
- * Runs a plan.
+ * Runs a plan, with and without requests after the faults if it needs both. Each of these variations is one `runAttempt`.
  *
  * @throws InputError for an invalid seed or plan
  */
@@ -64,109 +61,84 @@ export async function simulate(
   seed: number,
   options: SimulateOptions,
 ): Promise<RunResult> {
-  const plan = options.adapt ? given : toStoryRelativeTimes(given, subject.parts)
+  const { scenario, parts } = subject
+  const plan = options.adapt ? given : toStoryRelativeTimes(given, parts)
   const runs = new PlanRuns()
-  const outcome = await runWithPlannedLoad(
-    { subject, plan, seed, runs, run: runWithoutPrematureNotes },
-    options,
-  )
+  const planned = { subject, plan, seed, runs }
+  const attempts: { digest?: string; readonly variation: RerunOptions }[] = []
+  const attempt = async (variation: RerunOptions): Promise<RunOutcome> => {
+    const index = attempts.push({ variation }) - 1
+    const outcome = await runAttempt(
+      index === 0 ? planned : { ...planned, subject: instantiateScenario(scenario, subject) },
+      Object.assign({}, options, index > 0 && { quiet: true, onStep: undefined }, variation),
+    )
+    attempts[index].digest = outcome.digest
+    return outcome
+  }
+
+  // 1. Load. In some plans, clients go on after the faults. If few of their requests succeed, a run without faults gives the usual rate.
+  const order = getLoadOptions(parts, plan, 'before')
+  const loaded = order && (await runUnderLoad({ ...planned, order, run: runAttempt }, attempt))
+  let outcome: RunOutcome
+  if (typeof loaded === 'object' && loaded.verdict === 'fail' && !loaded.hasAddedRequests) outcome = loaded
+  else {
+    // 2. The plan without load, because added requests can hide a violation. For most plans, this is the only attempt.
+    let plain = await attempt({})
+
+    // 3. Overdue checks. A liveness check that has missed its deadline is tried with requests: a circuit breaker needs them to close.
+    if (parts.clients)
+      plain = await retryIfOverdue(plain, attempt, runs, parts, getLoadOptions(parts, plan, 'during'))
+    outcome = runs.conclude(loaded === undefined ? plain : combineOutcomes(plain, loaded))
+
+    // 4. Observers. `observe` and `steering` remember only the last simulation, so an earlier one that decided the result is repeated.
+    if ((options.observe ?? options.steering) && attempts.at(-1)!.digest !== outcome.digest)
+      await attempt(attempts.find(({ digest }) => digest === outcome.digest)?.variation ?? {})
+  }
   runs.record(subject, plan, seed)
-  if (outcome.refusals) getRecording(subject.scenario)?.record.addRefusals(outcome.refusals)
+  if (outcome.refusals) getRecording(scenario)?.record.addRefusals(outcome.refusals)
   return toRunResult(subject, plan, seed, outcome)
 }
 
-/**
- * Runs a plan without stack traces, which is faster, and again with them if it does not pass. If only the first run fails, it still counts,
- * unless it fails each time: then the code reads stack traces.
- */
-export async function runWithStacksOnDemand(
-  subject: () => ScenarioInstance,
-  runPlan: (stacks: boolean) => Promise<RunResult>,
-): Promise<RunResult> {
-  const quick = await runPlan(false)
-  if (quick.verdict === 'pass') return quick
-  const full = await runPlan(true)
-  if (!preventsCampaignPass(quick) || isSameResult(quick, full)) return full
-  if (!isSameResult(quick, await runPlan(false))) return quick
-  exemptRun(subject().scenario, quick, 'altered-system')
-  return full
-}
+/** Runs one variation of a plan, and repeats it if one of seedbed's shortcuts may have changed its result. */
+async function runAttempt(planned: PlannedRun, options: SimulateOptions): Promise<RunOutcome> {
+  const { subject, runs } = planned
+  const again = (changes?: SimulationOptions): Promise<RunOutcome> =>
+    runAndDiagnose({ ...planned, subject: renewInstance(subject) }, { ...options, ...changes })
+  const globalsUse = chooseGlobalsUse(subject, options)
+  let outcome = await runAndDiagnose(planned, globalsUse ? { ...options, globalsUse } : options)
 
-/** Runs a plan. If a check fails after notes that a crash has cancelled, it runs the plan again, and hides these notes from the checks. */
-async function runWithoutPrematureNotes(
-  subject: ScenarioInstance,
-  plan: Plan,
-  seed: number,
-  options: SimulateOptions,
-  runs: PlanRuns,
-): Promise<RunOutcome> {
-  let outcome = await runWithLazyGlobalIsolation(subject, plan, seed, options, runs)
-  const withheldNotes: number[] = []
-  const again = (): Promise<RunOutcome> => {
-    const changed = { ...options, quiet: true, onStep: undefined, withheldNotes }
-    return runWithLazyGlobalIsolation(renewInstance(subject), plan, seed, changed, runs)
+  // 5. Shared globals. For speed, members share their globals until one changes them. That run is repeated with separate globals. Its
+  // failure is exempt only if it repeats with shared ones.
+  if (globalsUse && hasChangedSharedGlobals(subject, globalsUse)) {
+    if (preventsCampaignPass(outcome) && isSameResult(outcome, await again({ globalsUse })))
+      runs.exempt(outcome, 'altered-system')
+    outcome = await again()
   }
-  // The notes explain only a failure that repeats.
-  while (outcome.prematureNotes?.length && isSameResult(outcome, await again())) {
+
+  // 6. Premature notes. A check may have failed after a note that a crash has cancelled. If that repeats, a rerun hides these notes.
+  const withheldNotes: number[] = []
+  const withholding = { quiet: true, onStep: undefined, withheldNotes }
+  while (outcome.prematureNotes?.length && isSameResult(outcome, await again(withholding))) {
     runs.exempt(outcome, 'altered-system')
     withheldNotes.push(...outcome.prematureNotes)
-    outcome = await again()
+    outcome = await again(withholding)
   }
   return outcome
 }
 
-/**
- * Runs a plan. For speed, cluster members share their global objects as long as no run of the scenario has modified one. A run that does is
- * repeated with separate globals, so the result is unaffected.
- */
-async function runWithLazyGlobalIsolation(
-  subject: ScenarioInstance,
-  plan: Plan,
-  seed: number,
+/** Creates every simulation, and repeats it to diagnose or confirm a failure. */
+async function runAndDiagnose(
+  { subject, plan, seed, runs }: PlannedRun,
   options: SimulateOptions,
-  runs: PlanRuns,
-): Promise<RunOutcome> {
-  if (getClusterMetadata(subject.parts.servers.process) === undefined)
-    return runWithDiagnostics(subject, plan, seed, options, runs)
-  const scenario = getOriginalScenario(subject.scenario)
-  const isRepeatable = options.quiet === true && !options.trace && !options.onStep
-  const known = changesGlobals.get(scenario) ?? {}
-  changesGlobals.set(scenario, known)
-  const globalsUse: GlobalsUse = {
-    modules: { skipsIsolation: isRepeatable && known.modules === false },
-    starts: { skipsIsolation: isRepeatable && known.starts === false },
-  }
-  const outcome = await runWithDiagnostics(subject, plan, seed, { ...options, globalsUse }, runs)
-  for (const writer of GLOBALS_WRITERS) known[writer] ||= globalsUse[writer].hasChanges ?? known[writer]
-  if (!GLOBALS_WRITERS.some((writer) => globalsUse[writer].skipsIsolation && globalsUse[writer].hasChanges))
-    return outcome
-  const again = (changes?: SimulationOptions): Promise<RunOutcome> =>
-    runWithDiagnostics(renewInstance(subject), plan, seed, { ...options, ...changes }, runs)
-  // Shared globals explain only a failure that repeats.
-  if (preventsCampaignPass(outcome) && isSameResult(outcome, await again({ globalsUse })))
-    runs.exempt(outcome, 'altered-system')
-  return again()
-}
-
-/**
- * Runs a plan, and repeats it where needed to diagnose or confirm a failure. Most runs need only step 3 below. Every simulation is created
- * here, and added to `runs`.
- */
-async function runWithDiagnostics(
-  subject: ScenarioInstance,
-  plan: Plan,
-  seed: number,
-  options: SimulateOptions,
-  runs: PlanRuns,
 ): Promise<RunOutcome> {
   const { scenario, parts } = subject
   const { guard, onStep } = options
   const hosting = getHosting(parts)
 
-  // 1. Set-up steps, such as migrations. All runs begin with their result, so they run only once.
+  // 7. Set-up steps, such as migrations. All runs begin with their result, so they run only once.
   const beginning = await parts.servers.setUp?.run(subject, plan)
 
-  // 2. Baselines. Some checks compare the run with another one, such as the same requests without faults.
+  // 8. Baselines. Some checks compare the run with another one, such as the same requests without faults.
   const baseline = (other: Plan, adapt: OptionsTransform, exemption: Exemption): Promise<RunResult> =>
     simulate(instantiateScenario(withExemption(scenario, exemption), subject), other, seed, {
       guard,
@@ -176,64 +148,48 @@ async function runWithDiagnostics(
     })
   const adapt = options.adapt ?? (await runBaselines(subject, plan, baseline))
 
-  // 3. The run itself. Nondeterminism is detected in the cheap `light` mode if possible. The thorough `close` mode records each promise's
-  // origin, which takes 25 % more time.
+  // The simulation itself.
   let watch = chooseGuardMode(subject, options)
   const placesOfCalls = options.placesOfCalls ?? (onStep !== undefined || hosting.isCostly)
-  const simulation = (of: ScenarioInstance, changes?: SimulationOptions): RecordedSimulation => {
+  const create = (of: ScenarioInstance, changes?: SimulationOptions): Simulation => {
     const adapted = withPlanDuration(addExtraClients(adapt(of.parts), plan.crowd), plan)
-    const created = new Simulation(
-      adapted,
-      plan,
-      seed,
-      watch,
-      Object.assign({}, options, { beginning, placesOfCalls }, changes),
-    )
-    return { guard: created.guard, run: async () => runs.add(await created.run()) }
+    const all = Object.assign({}, options, { beginning, placesOfCalls }, changes)
+    return new Simulation(adapted, plan, seed, watch, all)
   }
-  const again = (changes?: SimulationOptions): RecordedSimulation =>
-    simulation(renewInstance(subject), { quiet: true, ...changes })
-  const first = simulation(subject)
+  const again = async (changes?: SimulationOptions): Promise<RunOutcome> =>
+    runs.add(await create(renewInstance(subject), { quiet: true, ...changes }).run())
+  const first = create(subject)
   let outcome = await first.run().catch((error: unknown) => {
     if (!first.guard.suspected) throw error
     return undefined
   })
+  if (outcome !== undefined) runs.add(outcome)
 
-  // 4. A rerun in the thorough `close` mode, if the cheap mode suspects nondeterminism. Only the thorough mode can name the cause.
+  // 9. Suspected nondeterminism. The guard's cheap mode cannot name the cause, so the run is repeated in the thorough mode.
   if (outcome === undefined || first.guard.suspected) {
     watch = 'close'
-    const second = again()
+    const second = create(renewInstance(subject), { quiet: true })
     const light = outcome
-    outcome = await second.run()
+    outcome = runs.add(await second.run())
     if (!second.guard.hasStrayError && !outcome.violations.some(isGuardViolation)) {
-      // 5. If no cause was found, compare the hashes of both runs. Only the thorough mode waits for `process.nextTick` callbacks, so a run
-      // that uses them is compared with a second thorough run instead.
-      const other = second.guard.hasDeferred && light?.digest !== outcome.digest ? await again().run() : light
+      // If no cause was found, the digests must be equal. Only the thorough mode waits for `process.nextTick` callbacks, so a run that uses
+      // them is compared with a second thorough run instead.
+      const other = second.guard.hasDeferred && light?.digest !== outcome.digest ? await again() : light
       if (other?.digest !== outcome.digest) return markNondeterministic(outcome)
       if (light && light !== other) runs.exempt(light, 'altered-system')
       scenariosNeedingFullGuard.add(getOriginalScenario(scenario))
     }
   }
 
-  // 6. A rerun that records where each `env.call` was made, if an uncaught error lacks a source line. The errors of failed calls have no
-  // stack, and always recording these lines would slow all runs.
-  if (
-    (options.trace === true || options.events === true) &&
-    !placesOfCalls &&
-    outcome.violations.some(isErrorWithoutLocation)
-  )
-    outcome = await again({ placesOfCalls: true }).run()
+  // 10. An uncaught error without a source line. A rerun records where each `env.call` was made, which would slow all runs.
+  if ((options.trace || options.events) && !placesOfCalls && outcome.violations.some(isErrorWithoutLocation))
+    outcome = await again({ placesOfCalls: true })
 
-  // 7. A rerun to find the source lines at which real programs hang or leak. It needs a stack trace for each promise, which is slow.
-  if (hosting.explain !== undefined)
-    outcome = await hosting.explain(outcome, parts, options, (changes) => again(changes).run())
+  // 11. A real program that hangs or leaks. A rerun finds the source lines, with a stack trace for each promise.
+  if (hosting.explain !== undefined) outcome = await hosting.explain(outcome, parts, options, again)
 
-  // 8. A rerun to confirm a failure with an installed server, such as PostgreSQL, which other processes on the machine may have disturbed.
-  if (
-    options.confirms === true &&
-    isRealServerFailure(outcome) &&
-    (await again().run()).digest !== outcome.digest
-  )
+  // 12. A failure with an installed server, such as PostgreSQL. Other processes may have disturbed it, so a rerun must confirm it.
+  if (options.confirms === true && isRealServerFailure(outcome) && (await again()).digest !== outcome.digest)
     outcome = markUnconfirmed(outcome)
 
   return outcome

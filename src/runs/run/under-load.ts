@@ -14,7 +14,7 @@ import {
   type FailedRecovery,
 } from './recovery-load.js'
 import { type RunOutcome, withWarning, appendToViolation } from './run-outcome.js'
-import { type PlanRerunner, retryOverdueChecks, type RerunOptions } from './overdue-checks.js'
+import type { PlanRerunner } from './overdue-checks.js'
 import { memoiseByScenario } from './memoise-by-scenario.js'
 import { drawPlan, getPlanFields, type Plan, createPlan } from './plan.js'
 import { PlanRuns } from './plan-runs.js'
@@ -24,21 +24,15 @@ import type { SimulationOptions } from './simulation-options.js'
 import { type ScenarioInstance, instantiateScenario, withOverrides } from './scenario-instance.js'
 import { describeSuccesses } from './successes-over-time.js'
 
-type PlanExecutor = (
-  subject: ScenarioInstance,
-  plan: Plan,
-  seed: number,
-  options: SimulationOptions,
-  runs: PlanRuns,
-) => Promise<RunOutcome>
-
-interface PlannedRun {
+/** A plan, and the record of its simulations. */
+export interface PlannedRun {
   readonly subject: ScenarioInstance
   readonly plan: Plan
   readonly seed: number
-  readonly run: PlanExecutor
   readonly runs: PlanRuns
 }
+
+type PlanExecutor = (planned: PlannedRun, options: SimulationOptions) => Promise<RunOutcome>
 
 /** The number of requests from which the success rate after recovery is measured, and the minimum sample for judging one kind of request. */
 const SAMPLE_SIZE = 64
@@ -100,54 +94,10 @@ export function chooseLoadForSeed(parts: ScenarioOptions, seed: number): Plan['l
 }
 
 /**
- * Runs a plan with the extra client traffic after the faults that `plan.load` requests. It also runs the plan without that traffic, which
- * could hide a violation.
- */
-export async function runWithPlannedLoad(
-  planned: PlannedRun,
-  options: SimulationOptions,
-): Promise<RunOutcome> {
-  const { subject, plan, seed, run, runs } = planned
-  const { scenario, parts } = subject
-  const attempts: { readonly digest?: string; readonly variation: RerunOptions }[] = []
-  const attempt: PlanRerunner = async (variation) => {
-    const index = attempts.push({ variation }) - 1
-    const outcome = await (index === 0
-      ? run(subject, plan, seed, Object.assign({}, options, variation), runs)
-      : run(
-          instantiateScenario(scenario, subject),
-          plan,
-          seed,
-          {
-            ...options,
-            quiet: true,
-            onStep: undefined,
-            ...variation,
-          },
-          runs,
-        ))
-    attempts[index] = { variation, digest: outcome.digest }
-    return outcome
-  }
-  const order = getLoadOptions(parts, plan, 'before')
-  const loaded = order && (await runUnderLoad({ ...planned, order }, attempt))
-  // The run failed before any extra request was sent, so a rerun without them would fail in the same way.
-  if (typeof loaded === 'object' && loaded.verdict === 'fail' && !loaded.hasAddedRequests) return loaded
-  const plain = await (parts.clients
-    ? retryOverdueChecks(attempt, runs, parts, getLoadOptions(parts, plan, 'during'))
-    : attempt({}))
-  const outcome = runs.conclude(loaded === undefined ? plain : combineOutcomes(plain, loaded))
-  // The `observe` and `steering` callbacks remember only the latest simulation. If the result comes from an earlier one, repeat that one.
-  if ((options.observe ?? options.steering) && attempts.at(-1)!.digest !== outcome.digest)
-    await attempt(attempts.find(({ digest }) => digest === outcome.digest)?.variation ?? {})
-  return outcome
-}
-
-/**
  * Merges the outcomes of a plan without (`plain`) and with (`loaded`) extra client traffic. `loaded` is a warning text if that run was
  * inconclusive.
  */
-function combineOutcomes(plain: RunOutcome, loaded: RunOutcome | string): RunOutcome {
+export function combineOutcomes(plain: RunOutcome, loaded: RunOutcome | string): RunOutcome {
   if (typeof loaded === 'string') return plain.verdict === 'pass' ? withWarning(plain, loaded) : plain
   if (loaded.verdict === 'pass') return preventsCampaignPass(plain) ? plain : loaded
   return plain.violations[0]?.check === loaded.violations[0].check
@@ -157,10 +107,11 @@ function combineOutcomes(plain: RunOutcome, loaded: RunOutcome | string): RunOut
 
 interface RunUnderLoadContext extends PlannedRun {
   readonly order: RecoveryLoadOptions
+  readonly run: PlanExecutor
 }
 
 /** Runs a plan with steady client traffic after its faults. Returns a warning text instead of an outcome if the run is inconclusive. */
-async function runUnderLoad(
+export async function runUnderLoad(
   loadedRun: RunUnderLoadContext,
   attempt: PlanRerunner,
 ): Promise<RunOutcome | string> {
@@ -228,7 +179,7 @@ async function runWithoutFaults({
   const unchecked = withOverrides(fresh, { checks, sometimes: [] })
   const runs = new PlanRuns()
   const options = { quiet: true, outsideModel: true, load: order }
-  const outcome = await run(unchecked, plan, seed, options, runs).catch(() => undefined)
+  const outcome = await run({ subject: unchecked, plan, seed, runs }, options).catch(() => undefined)
   if (outcome !== undefined && !hasCrashed(outcome)) runs.exempt(outcome, 'added-load')
   const scenario = withExemption(fresh.scenario, outcome && mayLackData(outcome) ? 'similar-plan' : undefined)
   runs.record(
@@ -260,7 +211,7 @@ const createSuccessRateMeasurer = () =>
 const SUCCESS_RATE_MEASURERS = { steady: createSuccessRateMeasurer(), together: createSuccessRateMeasurer() }
 
 /** Returns the rate and deadline of the extra client traffic after the faults; undefined if the plan has no such traffic. */
-function getLoadOptions(
+export function getLoadOptions(
   parts: ScenarioOptions,
   plan: Plan,
   when: RecoveryLoadOptions['when'],

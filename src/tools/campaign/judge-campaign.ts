@@ -10,7 +10,9 @@ import {
 import { checkScenario } from '../../runs/scenario/scenario.js'
 import type { Reason } from '../../runs/search/verdict.js'
 import { findCallingFile } from './scenario-module.js'
-import { CampaignRunner, type CampaignOutcome } from './judge.js'
+import { CampaignSeeds } from './campaign-seeds.js'
+import { runCampaign } from './judge.js'
+import type { CampaignOutcome } from './outcome.js'
 import type { SavedFailure } from './saved-failure.js'
 import { createCampaignJob } from './options.js'
 import { collectTestWarnings } from '../../runs/search/campaign-warnings.js'
@@ -81,7 +83,7 @@ export async function judgeCampaign(scenario: Scenario, options: JudgeOptions = 
   const checked = applyOptionRules('judgeCampaign', options, OPTION_RULES)
   const job = await createCampaignJob(scenario, checked, findCallingFile(judgeCampaign))
   try {
-    const judgement = await (await CampaignRunner.of(job)).run()
+    const judgement = await runCampaign(await CampaignSeeds.of(job))
     await job.source.compareImports()
     const { verdict, reasons, result } = judgement
     return {

@@ -1,11 +1,47 @@
 import { basename } from 'node:path'
 import type { Violation } from 'seedbed'
-import type { RunSummary, Sharing } from 'seedbed/search'
+import type { CampaignResult, RunSummary, Sharing } from 'seedbed/search'
+import { countKeptRuns } from '../../runs/search/campaign-result.js'
 import { SHARED_STATE_CHECK } from '../../runs/search/verify/sharing.js'
+import type { CampaignSeeds } from './campaign-seeds.js'
+import type { SavedOutage } from './findings.js'
+import { removeAccepted } from './outcome.js'
 import type { ScenarioSource } from './source.js'
 
-/** The maximum number of seeds that the shared-state test compares. */
-export const MAX_SHARED_STATE_SEEDS = 50
+/** Tests whether servers exchange data through shared variables. If so, that becomes the campaign's only failure. */
+export async function testSharedState(
+  seeds: CampaignSeeds,
+  whole: CampaignResult,
+  outages: readonly SavedOutage[],
+): Promise<CampaignResult> {
+  const { job, found, repetition, programs, firstRuns } = seeds
+  if (job.signal.aborted) return whole
+  const failed = whole.failures.find(({ verdict }) => verdict === 'fail')
+  const kept =
+    failed && failed.violations[0]?.check !== 'determinism' ? found.kept.get(failed.seed) : undefined
+  const ofMembers = await repetition.$sharing(kept?.failure)
+  if (
+    ofMembers === undefined &&
+    (programs ? whole : removeAccepted({ whole, outages }, seeds).result).failed > 0
+  )
+    return whole
+  const runs = firstRuns.filter(({ seed }) => seed < whole.from + whole.runs).sort((a, b) => a.seed - b.seed)
+  const shared = ofMembers ?? (await findSharedStateFailure(job.source, runs))
+  if (shared === undefined) return whole
+  found.kept.delete(shared.seed)
+  // Downgrade all other failures to undecided, because the variable that servers share may have caused them.
+  const others = whole.failures
+    .filter(({ seed }) => seed !== shared.seed)
+    .map((run) => (run.verdict === 'fail' ? markUndecidedBySharing(run) : run))
+  const failures = [shared, ...others].sort((a, b) => a.seed - b.seed)
+  return {
+    ...whole,
+    failures,
+    failed: 1,
+    undecided: others.length,
+    passed: countKeptRuns(whole) - failures.length,
+  }
+}
 
 /** Detects servers that depend on shared variables, which real machines could not share. Returns the run that reveals this, marked as failed. */
 export async function findSharedStateFailure<Run extends { readonly seed: number }>(
@@ -26,7 +62,7 @@ export async function findSharedStateFailure<Run extends { readonly seed: number
 }
 
 /** Marks a failed run as undecided, because a variable that its servers share may be the cause. */
-export const markUndecidedBySharing = (run: RunSummary): RunSummary => ({
+const markUndecidedBySharing = (run: RunSummary): RunSummary => ({
   ...run,
   verdict: 'undecided',
   violations: [],

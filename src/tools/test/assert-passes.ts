@@ -15,7 +15,9 @@ import { getClusterMetadata } from '../../engine/kernel/member-state.js'
 import { checkScenario } from '../../runs/scenario/scenario.js'
 import type { ParameterOverrides } from '../../runs/scenario/types.js'
 import { findCallingFile, toFilePath } from '../campaign/scenario-module.js'
-import { type CampaignOutcome, CampaignRunner } from '../campaign/judge.js'
+import { CampaignSeeds } from '../campaign/campaign-seeds.js'
+import { runCampaign } from '../campaign/judge.js'
+import type { CampaignOutcome } from '../campaign/outcome.js'
 import { type ApiCampaignJob, createCampaignJob } from '../campaign/options.js'
 import { findImportMismatch } from '../campaign/import-mismatch.js'
 import { formatPassSummary } from '../campaign/pass-line.js'
@@ -353,12 +355,12 @@ async function runRegressionsAndCampaign(
   const reviewer = new RunReviewer(job, (failure, name) => files.write(failure, undefined, name))
   const { outcome, passing } = await runStoredFailures(place, reviewer)
   if (outcome !== undefined) return outcome
-  const campaign = await CampaignRunner.of(job, reviewer)
+  const seeds = await CampaignSeeds.of(job, reviewer)
   progress.beginSeeds(
-    (result) => campaign.estimateSeeds(result),
+    (result) => seeds.estimateSeeds(result),
     passing.some(({ fixed }) => fixed === undefined),
   )
-  const judgement = await campaign.run()
+  const judgement = await runCampaign(seeds)
   await job.source.compareImports()
   for (const warning of collectTestWarnings(files.test, judgement.result, job.source.warnings))
     console.warn(`seedbed: ${warning}`)

@@ -47,7 +47,7 @@ it.each([0, 200])(
   },
 )
 
-it('code that reads stack traces passes, although some seeds first run without them', async () => {
+it('code that reads stack traces passes', async () => {
   const reads = systemOf(() => void new Error('where').stack!.split('\n')[1].trim())
   expect((await campaign(reads, { from: 200, seeds: 10 })).failures).toEqual([])
 })

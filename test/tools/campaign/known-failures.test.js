@@ -9,7 +9,8 @@ import { assertPasses } from 'seedbed/test'
 import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest'
 import { isMoreFrequent } from '../../../src/tools/campaign/failure-rate.js'
 import { getFailureId } from '../../../src/runs/run/failure-id.js'
-import { CampaignRunner } from '../../../src/tools/campaign/judge.js'
+import { CampaignSeeds } from '../../../src/tools/campaign/campaign-seeds.js'
+import { runCampaign } from '../../../src/tools/campaign/judge.js'
 import { createCampaignJob } from '../../../src/tools/campaign/options.js'
 import { addAccepted, readAcceptedCauses } from '../../../src/tools/files/accepted.js'
 
@@ -303,7 +304,7 @@ test('an interrupted test records no known failures', async () => {
   const job = await createCampaignJob(withRivals(), { ...options, signal }, options.file, listener, {
     accepts: true,
   })
-  const { verdict } = await (await CampaignRunner.of(job)).run()
+  const { verdict } = await runCampaign(await CampaignSeeds.of(job))
   expect([verdict, existsSync(options.accepted)]).toEqual(['fail', false])
 })
 

@@ -6,7 +6,7 @@ import type { RunComponents } from '../recovery-phase.js'
 import { getHosting } from '../hosting.js'
 import type { Plan } from '../plan.js'
 import type { RunResult } from '../run-result.js'
-import { runWithStacksOnDemand, simulate, type SimulateOptions } from '../simulate.js'
+import { simulate, type SimulateOptions } from '../simulate.js'
 import type { ScenarioInstance } from '../scenario-instance.js'
 import { DescribedRun } from './described-run.js'
 
@@ -38,28 +38,13 @@ export interface RunObservations {
   readonly untried: ReadonlyMap<string, readonly SettingChoice[]>
 }
 
-/**
- * Runs a plan quietly, and records its events if `events` is set. Stack traces are disabled for speed, unless the scenario runs real
- * programs, whose code may read them.
- */
-export function runPlanVariant(
+/** Runs a plan quietly, and records its events if `events` is set. */
+export const runPlanVariant = (
   { subject, seed }: SeededScenario,
   plan: Plan,
   events: boolean,
   more?: SimulateOptions,
-): Promise<RunResult> {
-  const first = subject()
-  let count = 0
-  const runPlan = (stacks: boolean): Promise<RunResult> =>
-    simulate(count++ === 0 ? first : subject(), plan, seed, {
-      quiet: true,
-      outsideModel: true,
-      events,
-      stacks,
-      ...more,
-    })
-  return getHosting(first.parts).isIsolated ? runPlan(true) : runWithStacksOnDemand(subject, runPlan)
-}
+): Promise<RunResult> => simulate(subject(), plan, seed, { quiet: true, outsideModel: true, events, ...more })
 
 export async function runAndObserve(centre: SeededScenario, plan: Plan): Promise<RunObservations> {
   const timers = new Map<string, Set<number>>()

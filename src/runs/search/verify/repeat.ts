@@ -1,7 +1,6 @@
 /** Tests that passing runs are reproducible. A pass that depends on more than its seed says nothing about the next run of that seed. */
 import { findNondeterministicCall } from '../../../engine/kernel/guard/saved-calls.js'
-import { run, tracingRunner } from '../../run/run.js'
-import { skipsStackTraces } from '../../run/stack-sampling.js'
+import { run } from '../../run/run.js'
 import { type RunSummary, summarize } from '../../run/run-result.js'
 import type { Scenario } from '../../scenario/index.js'
 import type { CampaignResult } from '../campaign-result.js'
@@ -152,16 +151,10 @@ export class Repetition {
       runs.push(await this.run(seed))
       if (runs.every(({ digest, verdict }) => digest === runs[0].digest && verdict === runs[0].verdict))
         continue
-      // This seed first ran with stack traces off, for speed. That alone changes a run that sends or logs a stack, so retry in the same mode.
-      if (skipsStackTraces(seed) && (await this.repeatsWithoutStacks(first))) continue
       const failure = await this.explained(first, origin)
       if (failure !== undefined) return failure
     }
     return undefined
-  }
-
-  private async repeatsWithoutStacks({ seed, digest }: RunSummary): Promise<boolean> {
-    return (await tracingRunner(this.scenario, this.options)(seed)).digest === digest
   }
 
   /** Looks for a handler that calls a real clock or random source through a saved reference. Equal runs do not rule that out: a clock may change the run only once a minute. */

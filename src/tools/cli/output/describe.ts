@@ -33,13 +33,13 @@ export function formatFaultsTable(faults: FaultCounts): string {
 }
 
 /** Returns a table of the errors that service methods threw and their callers received. */
-export function formatThrownErrors(thrown: readonly ThrownError[], isSample = false): string {
+export function formatThrownErrors(thrown: readonly ThrownError[]): string {
   const rows = thrown
     .slice(0, MAX_THROWN_ERRORS)
     .map(({ error, place = '', times }) => [error.slice(0, 80), place, times])
   const more = thrown.length - rows.length
   return formatTable(
-    ['services threw', 'at', isSample ? 'times in a sample' : 'times'],
+    ['services threw', 'at', 'times'],
     more > 0 ? [...rows, [`and ${more} others`, '', '']] : rows,
   )
 }

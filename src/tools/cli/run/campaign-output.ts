@@ -2,12 +2,11 @@ import { type CampaignResult, ENOUGH_RUNS, neverReached, unjudged, unreached } f
 import { DEFAULT_COVERAGE_GOALS } from '../../../runs/scenario/default-checks.js'
 import { describeSkipped } from '../../../runs/scenario/index.js'
 import type { Reason } from '../../../runs/search/verdict.js'
-import type { CampaignOutcome } from '../../campaign/judge.js'
+import type { CampaignOutcome } from '../../campaign/outcome.js'
 import type { SavedFailure } from '../../campaign/saved-failure.js'
 import { SHARED_STATE_CHECK } from '../../../runs/search/verify/sharing.js'
 import type { Cause } from '../causes/find-causes.js'
 import { EXIT_BY_VERDICT, Exit } from '../exit-code.js'
-import { MIN_SEED_WITHOUT_STACK_TRACES } from '../../../runs/run/stack-sampling.js'
 import { savedFailureToJson } from '../files/keep-failures.js'
 import {
   formatVerdict,
@@ -161,7 +160,7 @@ export function formatCampaignText(job: RunJob, shown: CampaignOutput): string {
           `${colour.bold(result.scenario)} · ${formatVerdict(verdict)} · the smoke test without faults did not pass, so no seed was run`,
         ]
       : [
-          ...(hasStatistics ? formatStatistics(job, shown) : []),
+          ...(hasStatistics ? formatStatistics(shown) : []),
           ...(hasStatistics || !hasViolation ? formatSummary(job, shown) : []),
           ...formatFailures(job, shown),
           '',
@@ -177,13 +176,12 @@ export function formatCampaignText(job: RunJob, shown: CampaignOutput): string {
 const formatOutages = (outages: readonly SavedOutage[]): string[] =>
   getExtension()?.outageLines(outages) ?? []
 
-function formatStatistics(job: RunJob, { result, outages }: CampaignOutput): string[] {
+function formatStatistics({ result, outages }: CampaignOutput): string[] {
   const states = Object.entries(result.reached)
-  const isSample = !job.hasPrograms && result.from + result.runs > MIN_SEED_WITHOUT_STACK_TRACES
   return [
     ...formatOutages(outages),
     formatFaultsTable(result.faults),
-    ...(result.thrown.length > 0 ? ['', formatThrownErrors(result.thrown, isSample)] : []),
+    ...(result.thrown.length > 0 ? ['', formatThrownErrors(result.thrown)] : []),
     ...(states.length > 0 ? ['', formatTable(['state reached', 'in runs'], states)] : []),
     ...formatStrategyTable(result),
     ...(getExtension()?.answerLines(result.traffic) ?? []),

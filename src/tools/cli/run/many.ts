@@ -6,7 +6,9 @@ import { getDefaultWorkerCount, type Executor } from '../../campaign/executor.js
 import { MAX_FAILURE_KINDS, type FoundFailures } from '../../campaign/found-failures.js'
 import type { AcceptedFailures } from '../../campaign/findings.js'
 import type { CampaignJob, CampaignListener } from '../../campaign/job.js'
-import { CampaignRunner, type CampaignOutcome } from '../../campaign/judge.js'
+import { CampaignSeeds } from '../../campaign/campaign-seeds.js'
+import { deriveInterimOutcome, runCampaign } from '../../campaign/judge.js'
+import type { CampaignFacts, CampaignOutcome } from '../../campaign/outcome.js'
 import type { SavedFailure } from '../../campaign/saved-failure.js'
 import { addAccepted } from '../../files/accepted.js'
 import type { Exit } from '../exit-code.js'
@@ -61,32 +63,33 @@ export async function runManySeeds(given: RunJob, asked: SeedOptions): Promise<E
   const progress = new Progress()
   const shrinking = new ShrinkProgressDisplay()
   const summaries: RunSummary[] = []
-  let judge: CampaignRunner
+  let campaign: CampaignSeeds
+  let facts: Partial<CampaignFacts> = {}
   let causes: CampaignOutput['causes']
   let allRun = false
   let nextReport = 0
   /** Gives the main thread the text to print if the command is ended in the middle of a run. */
   const saveProgress = (): void => {
-    const now = judge.elapsed
-    const sofar = judge.getInterimOutcome()
+    const now = campaign.elapsed
+    const sofar = deriveInterimOutcome(campaign, facts)
     if (sofar === undefined) return
-    const { timeLeft: within, isUnexplained } = judge.found
+    const { timeLeft: within, isUnexplained } = campaign.found
     saveInterimResult(formatOutput(job, { ...sofar, causes }), getCampaignExitCode(sofar), {
       within,
       isUnexplained,
     })
     // Formatting a large campaign is slow, so limit it to 2 % of the time.
-    nextReport = now + Math.max(REPORT_EVERY_MS, 50 * (judge.elapsed - now))
+    nextReport = now + Math.max(REPORT_EVERY_MS, 50 * (campaign.elapsed - now))
   }
   const listener: CampaignListener = {
     onOutage: ({ outage, node }) => progress.show(() => `standard outages: ${node} ${outage}`),
     onRun(summary, all) {
-      if (judge.elapsed >= nextReport) saveProgress()
+      if (campaign.elapsed >= nextReport) saveProgress()
       journal?.add(summary)
       if (job.report !== undefined) summaries.push(summary)
       // A queue shows its own progress.
       if (!asked.executor?.remote)
-        progress.show(() => formatCampaignProgress(all, judge.requested, judge.elapsed))
+        progress.show(() => formatCampaignProgress(all, campaign.requested, campaign.elapsed))
     },
     onKept: saveProgress,
     onShrinking(partial) {
@@ -94,7 +97,7 @@ export async function runManySeeds(given: RunJob, asked: SeedOptions): Promise<E
       if (allRun || !process.stderr.isTTY) shrinking.show(partial)
     },
     async afterRuns() {
-      if (asked.causes) causes = await findLikelyCauses(job, judge.found, workers, interrupt)
+      if (asked.causes) causes = await findLikelyCauses(job, campaign.found, workers, interrupt)
       allRun = true
       progress.clear()
       progress.show(() => 'writing and shrinking the failures')
@@ -102,7 +105,7 @@ export async function runManySeeds(given: RunJob, asked: SeedOptions): Promise<E
   }
   const examination = createCampaignContext(job, interrupt, listener, workers)
   try {
-    judge = await CampaignRunner.of({
+    campaign = await CampaignSeeds.of({
       ...{ ...examination, seeds, from, shard, budget, outages },
       executor: asked.executor ?? examination.executor,
       known: journal?.known,
@@ -110,8 +113,8 @@ export async function runManySeeds(given: RunJob, asked: SeedOptions): Promise<E
       stopsAt: getStopCondition(job, asked),
       accept: job.accept ? createAcceptedWriter(job.accepted!) : undefined,
     })
-    if (job.json) saveEmptyResult(formatCampaignJson(job, createEmptyOutcome(job, asked, judge)))
-    const judgement = await judge.run()
+    if (job.json) saveEmptyResult(formatCampaignJson(job, createEmptyOutcome(job, asked, campaign)))
+    const judgement = await runCampaign(campaign, (found) => (facts = found))
     asked.onAllDone?.()
     progress.clear()
     // Ctrl-C ends the command at once from here on.
@@ -119,7 +122,7 @@ export async function runManySeeds(given: RunJob, asked: SeedOptions): Promise<E
     const addition = judgement.verdict === 'pass' ? await asked.afterPass?.(job, judgement.result) : undefined
     if (typeof addition === 'number') return addition
     // Grouping by cause is meaningless if runs depend on each other.
-    const shown = { ...judgement, addition, causes: judge.found.areDependent ? undefined : causes }
+    const shown = { ...judgement, addition, causes: campaign.found.areDependent ? undefined : causes }
     const name = shard === undefined ? 'campaign' : `shard ${shard.index}/${shard.count}`
     writeJunit(job, name, shown.reasons, () => formatCampaignText(job, shown))
     await printResults(job, shown, summaries)
@@ -136,7 +139,7 @@ export async function runManySeeds(given: RunJob, asked: SeedOptions): Promise<E
 function createEmptyOutcome(
   { scenario }: RunJob,
   { from, seeds, shard }: SeedOptions,
-  { found, requested, elapsed }: CampaignRunner,
+  { found, requested, elapsed }: CampaignSeeds,
 ): CampaignOutcome {
   const first = shard && typeof seeds === 'number' ? seedsOfShard(shard, { from, seeds }).from : from
   const result = createEmptyResult(scenario.name, first, [])

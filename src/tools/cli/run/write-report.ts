@@ -1,7 +1,7 @@
 import { run, type RunResult } from 'seedbed'
 import { campaignReport, runReport, type RunReportOptions } from 'seedbed/report'
 import type { RunSummary } from 'seedbed/search'
-import type { CampaignOutcome } from '../../campaign/judge.js'
+import type { CampaignOutcome } from '../../campaign/outcome.js'
 import type { SavedFailure } from '../../campaign/saved-failure.js'
 import { type ScenarioAndMutant, type RunInput, rerunWithStates } from '../../campaign/rerun-with-states.js'
 import { quoted, quotedPath } from '../../files/quoted.js'

@@ -1,0 +1,171 @@
+/** Runs the seeds of a campaign, and shows each result to the parts that store failures, repeat runs or report progress. */
+import { performance } from 'node:perf_hooks'
+import {
+  type CampaignResult,
+  campaignRuns,
+  type Repetition,
+  type RunSummary,
+  seedsOfShard,
+} from 'seedbed/search'
+import { InputError } from '../../engine/input/index.js'
+import { getHosting } from '../../runs/run/hosting.js'
+import { withExemption } from '../../runs/run/run-record.js'
+import { countAdditionalSeeds, estimateDefaultSeeds } from '../../runs/search/work.js'
+import { DEFAULT_SEEDS, getDefaultSeedCount } from './declared-options.js'
+import type { AcceptedFailures, SavedOutage } from './findings.js'
+import { FoundFailures } from './found-failures.js'
+import { type CampaignHooks, getCampaignHooks } from './hooks.js'
+import type { CampaignJob } from './job.js'
+import { type CampaignRecords, removeAccepted } from './outcome.js'
+import { createDeterminismCheck } from './repetition.js'
+import { RunReviewer } from './run-reviewer.js'
+import type { AnnotatedRunSummary } from './runs.js'
+import { estimateTotalSeeds } from './shards.js'
+import type { SavedSmokeTest } from './smoke-test.js'
+
+/** The number of seeds when only the time budget ends the campaign. No budget reaches it. */
+const UNLIMITED_SEEDS = 1e9
+
+/** The maximum number of seeds that the shared-state test compares. */
+const MAX_SHARED_STATE_SEEDS = 50
+
+/** Returns the job for the runs that store, shrink and explain a failure. */
+export const withExemptRuns = (job: CampaignJob): CampaignJob => ({
+  ...job,
+  code: { ...job.code, scenario: withExemption(job.code.scenario, 'reported') },
+})
+
+export class CampaignSeeds implements CampaignRecords {
+  readonly found: FoundFailures
+  readonly accepted: AcceptedFailures | undefined
+  readonly programs: CampaignHooks | undefined
+  readonly repetition: Repetition
+  /** The runs that were taken from a resumed journal. */
+  readonly resumed: RunSummary[] = []
+  /** The runs that the test for shared state may repeat. */
+  readonly firstRuns: RunSummary[] = []
+  /** The number of seeds in this shard. It grows during a campaign with `seeds: 'auto'`. */
+  count: number
+  /** The result of the runs that have ended. */
+  partial: CampaignResult | undefined
+  private readonly begun = performance.now()
+  /** The runs of the journal that need not be repeated. */
+  private readonly earlier: readonly RunSummary[]
+  private readonly from: number
+  private isOver = false
+
+  /** @param reviewer - shared with the stored failures of a test */
+  static async of(given: CampaignJob, reviewer = new RunReviewer(given)): Promise<CampaignSeeds> {
+    const job = { ...given, code: { ...given.code, scenario: reviewer.scenario } }
+    const { seeds = UNLIMITED_SEEDS, shard, code } = job
+    if (seeds !== 'auto') return new CampaignSeeds(job, reviewer, seeds)
+    const parts = code.scenario.options(code.parameters)
+    // `'auto'` estimates CPU cost from event counts. That does not work for real programs or `furtherFaults`, so they get a fixed seed
+    // count.
+    if (getHosting(parts).isCostly || parts.story?.furtherFaults)
+      return new CampaignSeeds(job, reviewer, getDefaultSeedCount(parts))
+    return shard === undefined
+      ? new CampaignSeeds(job, reviewer, DEFAULT_SEEDS, true)
+      : new CampaignSeeds(job, reviewer, await estimateTotalSeeds(job))
+  }
+
+  private constructor(
+    readonly job: CampaignJob,
+    readonly reviewer: RunReviewer,
+    readonly allSeeds: number,
+    private readonly grows = false,
+  ) {
+    const own = seedsOfShard(job.shard ?? { index: 1, count: 1 }, { from: job.from, seeds: allSeeds })
+    if (own.seeds === 0)
+      throw new InputError(
+        'shard',
+        `${job.shard!.index}/${job.shard!.count} has none of the ${allSeeds} seeds; give more seeds or fewer shards`,
+      )
+    this.programs = getCampaignHooks(job.code)
+    this.repetition = createDeterminismCheck(job, job.from)
+    this.from = own.from
+    this.count = own.seeds
+    this.accepted = job.accepted
+    this.earlier = (job.known ?? []).filter(
+      ({ verdict }) => verdict !== 'fail' || !reviewer.known?.rules.isActive,
+    )
+    this.found = new FoundFailures(withExemptRuns(job), own.from, reviewer.known)
+  }
+
+  /** The time since the start, ms. */
+  get elapsed(): number {
+    return performance.now() - this.begun
+  }
+
+  get requested(): number | undefined {
+    return this.job.seeds === undefined ? undefined : this.count
+  }
+
+  /** Estimates the final number of seeds from the runs so far. Returns undefined if only the time budget limits it. */
+  estimateSeeds(result: CampaignResult): number | undefined {
+    return this.grows ? Math.max(this.count, estimateDefaultSeeds(result)) : this.requested
+  }
+
+  /** Whether the campaign must stop starting new seeds. */
+  get aborted(): boolean {
+    return this.isOver || this.job.signal.aborted || this.elapsed >= (this.job.budget ?? Infinity)
+  }
+
+  /** @param seeds - `count`, or 0 for a result that has only the smoke test */
+  run(
+    seeds: number,
+    smokeTest: SavedSmokeTest | undefined,
+    outages: readonly SavedOutage[],
+  ): Promise<CampaignResult> {
+    if (seeds > 0) this.resume(this.from)
+    const { code, executor, listener } = this.job
+    const { found, earlier: known } = this
+    return campaignRuns(code.scenario, {
+      seeds,
+      from: this.from,
+      parameters: code.parameters,
+      known,
+      more: this.grows ? (result) => this.grow(result, outages) : undefined,
+      bail: true,
+      tolerates: (summary) => !found.endsCampaign(summary),
+      smokeTest,
+      runner: (these, onRun, signal) => found.runSeeds(these, onRun, signal),
+      concurrency: executor.size,
+      signal: this,
+      onRun: (summary, all) => {
+        this.partial = all
+        listener.onRun?.(summary, all)
+        this.look(summary)
+        this.repetition.look(summary)
+      },
+      confirm: async (failures) => {
+        await found.keepExamples(failures, outages)
+        await listener.afterRuns?.()
+        return found.confirm(failures)
+      },
+      // After an error in one thread, the others must stop too.
+    }).finally(() => (this.isOver = true))
+  }
+
+  private look(summary: AnnotatedRunSummary): void {
+    for (const run of summary.extraRuns ?? []) this.reviewer.record.add(run)
+    if (summary.seed < this.from + MAX_SHARED_STATE_SEEDS) this.firstRuns.push(summary)
+    this.found.addRun(summary)
+  }
+
+  private grow(whole: CampaignResult, outages: readonly SavedOutage[]): number {
+    const more = countAdditionalSeeds(removeAccepted({ whole, outages }, this).result)
+    this.count += more
+    this.resume(this.from + whole.runs)
+    return more
+  }
+
+  private resume(first: number): void {
+    for (const summary of this.earlier) {
+      if (summary.seed < first || summary.seed >= this.from + this.count) continue
+      this.resumed.push(summary)
+      this.look(summary)
+      this.repetition.look(summary, this.job.knownAreCurrent ? 'this-version' : 'any-version')
+    }
+  }
+}

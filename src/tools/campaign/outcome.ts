@@ -1,0 +1,158 @@
+/** Turns the facts that the phases of a campaign have found into its outcome. Nothing here runs a scenario or changes its arguments. */
+import type { RunVerdict } from 'seedbed'
+import type { CampaignResult, Repetition, RunSummary } from 'seedbed/search'
+import { addExtraRefusals, addReview, type Review } from '../../runs/search/review-record.js'
+import { type Reason, getVerdictReasons, deriveVerdict } from '../../runs/search/verdict.js'
+import { withFailure } from '../../runs/search/verify/repeat.js'
+import { SHARED_STATE_CHECK } from '../../runs/search/verify/sharing.js'
+import { hasOnlyAccepted } from './acceptance-rules.js'
+import {
+  type AcceptedFailures,
+  type CauseFindings,
+  listFailedOutages,
+  listNewFindings,
+  type SavedOutage,
+} from './findings.js'
+import type { FoundFailures } from './found-failures.js'
+import type { CampaignHooks } from './hooks.js'
+import type { RunReviewer } from './run-reviewer.js'
+import type { SavedFailure } from './saved-failure.js'
+import type { SavedSmokeTest } from './smoke-test.js'
+
+/** The complete outcome of a campaign, which the CLI, the test adapters and reports display. */
+export interface CampaignOutcome {
+  readonly verdict: RunVerdict
+  readonly reasons: readonly Reason[]
+  /** The runs, without the failures that are accepted. */
+  readonly result: CampaignResult
+  readonly ended: 'seeds' | 'budget' | 'interrupt' | 'bail' | 'smoke-test'
+  /** The requested number of seeds. Absent if only the budget limits it. */
+  readonly seeds: number | undefined
+  /** The runs that were taken from a resumed journal. */
+  readonly known: readonly RunSummary[]
+  readonly outages: readonly SavedOutage[]
+  /** The causes of the failures, if the scenario hosts programs. */
+  readonly findings: CauseFindings | undefined
+  /** The number of runs per accepted failure id, if the scenario hosts no programs. */
+  readonly acceptedCounts?: Readonly<Record<string, number>> | undefined
+  /** The entries of `reasons` that report a known, tolerated failure that has become more frequent or now occurs without faults. */
+  readonly regressions?: readonly Reason[] | undefined
+  /** The initial fault-free run (smoke test), if it did not pass and is listed in `result.failures`. */
+  readonly smoke: SavedSmokeTest | undefined
+  /** The failure to print in full: the example of the worst cause, or else the failure with the lowest seed. */
+  readonly worst: SavedFailure | undefined
+  readonly found: Pick<FoundFailures, 'kept' | 'exampleOf'>
+  readonly wallMs: number
+}
+
+/** What the phases of a campaign have found so far. */
+export interface CampaignFacts extends Pick<CampaignOutcome, 'ended' | 'outages'> {
+  /** The runs, with the failures that are accepted. */
+  readonly whole: CampaignResult
+  /** The ids that this campaign adds to the accepted failures. */
+  readonly addedIds?: readonly string[]
+  /** A run that passed, but gave a different result when it was repeated. */
+  readonly unrepeated?: RunSummary | undefined
+  /** The verdict on the extra runs. */
+  readonly review?: Review
+  /** The runs of all shards, in which the `sometimes` states must have been reached. */
+  readonly coverage?: CampaignResult | undefined
+}
+
+/** The settings of a campaign, and what it has collected during its runs. */
+export interface CampaignRecords {
+  readonly accepted: AcceptedFailures | undefined
+  readonly programs: CampaignHooks | undefined
+  readonly reviewer: Pick<RunReviewer, 'record' | 'known'>
+  readonly repetition: Pick<Repetition, '$warning'>
+  readonly found: Pick<FoundFailures, 'kept' | 'exampleOf' | 'areDependent'>
+  readonly resumed: readonly RunSummary[]
+  readonly requested: number | undefined
+  readonly elapsed: number
+}
+
+export function deriveOutcome(facts: CampaignFacts, records: CampaignRecords): CampaignOutcome {
+  const { whole, ended, outages, addedIds = [], unrepeated, review = { warnings: [] }, coverage } = facts
+  const { found, reviewer, requested: seeds } = records
+  const { result: unaccepted, findings } = removeAccepted(
+    { ...facts, whole: addExtraRefusals(whole, reviewer.record) },
+    records,
+  )
+  const judged =
+    unrepeated === undefined ? addReview(unaccepted, review) : withFailure(unaccepted, unrepeated)
+  const result = addSharingWarning(judged, unrepeated === undefined, records)
+  const fresh = listNewFindings(findings)
+  const regressions = reviewer.known?.listRegressions() ?? []
+  const reasons = [
+    ...regressions,
+    ...getVerdictReasons(result, {
+      outages: [...new Set(fresh.flatMap((one) => [...one.outages]))],
+      cutShort: describeEarlyEnd(result, ended, seeds),
+      coverage,
+    }),
+  ]
+  const acceptedCounts = findings ? undefined : reviewer.known?.countsIn(whole, addedIds, result.failed > 0)
+  const smokeRun = result.failures.find(
+    ({ digest, strategy }) => digest === result.smokeTest?.run?.digest && strategy === undefined,
+  )
+  const recorded = result.failures.filter(
+    (run) => run !== smokeRun && run.verdict === 'fail' && found.kept.has(run.seed),
+  )
+  const worst =
+    fresh.map(found.exampleOf).find(Boolean) ?? found.kept.get(Math.min(...recorded.map(({ seed }) => seed)))
+  return {
+    ...{ verdict: deriveVerdict(reasons), reasons, result, ended, seeds, outages, findings, worst, found },
+    ...{ acceptedCounts, regressions, smoke: smokeRun && result.smokeTest },
+    ...{ known: records.resumed, wallMs: Math.round(records.elapsed) },
+  }
+}
+
+/** Returns the runs without the accepted failures, and for programs the causes of all failures. */
+export function removeAccepted(
+  { whole, outages, addedIds = [] }: Omit<CampaignFacts, 'ended'>,
+  { accepted, programs, reviewer }: CampaignRecords,
+): Pick<CampaignOutcome, 'result' | 'findings'> {
+  if (accepted === undefined) return { result: whole, findings: undefined }
+  const ids = [...accepted.ids, ...addedIds]
+  if (programs === undefined) {
+    const failures = whole.failures.filter((run) => !hasOnlyAccepted(run, ids))
+    const failed = whole.failed - (whole.failures.length - failures.length)
+    return { result: { ...whole, failures, failed }, findings: undefined }
+  }
+  const { result, findings } = programs.judged(whole, listFailedOutages(outages), {
+    ...accepted,
+    ids,
+  })
+  const unseen = findings.unseen.filter((id) => !reviewer.known!.seen.includes(id))
+  return {
+    result,
+    findings: { ...findings, unseen, ...(addedIds.length > 0 && { added: addedIds.length }) },
+  }
+}
+
+/** Returns a message if the campaign ended early, and might have passed with its remaining seeds. */
+function describeEarlyEnd(
+  { runs, failures }: CampaignResult,
+  ended: CampaignOutcome['ended'],
+  requested: number | undefined,
+): string | undefined {
+  const after = `after ${runs}${requested === undefined ? '' : ` of ${requested}`} runs`
+  if (ended === 'interrupt') return `the campaign was interrupted ${after}`
+  if (ended === 'budget' && (requested !== undefined || runs === 0))
+    return `the time limit was reached ${after}`
+  // The failure that stopped the campaign may have turned out to be an accepted one when it was rerun in a new thread.
+  return ended === 'bail' && runs > 0 && failures.length === 0 ? `the campaign ended ${after}` : undefined
+}
+
+/** Adds a warning about module variables that the nodes of a `cluster` scenario mutate, unless they are already reported as a failure. */
+function addSharingWarning(
+  result: CampaignResult,
+  repeats: boolean,
+  { repetition, found }: CampaignRecords,
+): CampaignResult {
+  const { failures, unknownFields = [] } = result
+  const checks = failures.map(({ violations }) => violations[0]?.check)
+  if (checks.includes(SHARED_STATE_CHECK)) return result
+  const message = repetition.$warning(repeats && !checks.includes('determinism') && !found.areDependent)
+  return message === undefined ? result : { ...result, unknownFields: [...unknownFields, message] }
+}
