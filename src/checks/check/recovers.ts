@@ -1,5 +1,5 @@
 import type { Operation } from '../history/index.js'
-import { invalidValue } from '../../engine/input/index.js'
+import { invalidValue, truncate } from '../../engine/input/index.js'
 import {
   PASS,
   type Check,
@@ -160,15 +160,12 @@ function describeRequest({ client, answered, operation, attempts = 1, contacted 
   if (answered !== undefined) return `${client} received a response at ${answered} ms, after the time limit`
   if (operation === undefined) return `${client} invoked no operation at all`
   const { input, invoked, outcome, output } = operation as Operation<unknown, unknown>
-  const what = input === null || input === undefined ? '' : ` for ${truncate(describeCall(input, undefined))}`
+  const what =
+    input === null || input === undefined ? '' : ` for ${truncate(describeCall(input, undefined), 80)}`
   const asked = `${client} asked${attempts === 1 ? '' : ` ${attempts} times, the last time`}${what} at ${invoked} ms`
   const contact = contacted === undefined ? '' : `, and last sent a message to ${contacted}`
-  const reason = output === undefined ? '' : ` with ${truncate(formatHistoryValue(output))}`
+  const reason = output === undefined ? '' : ` with ${truncate(formatHistoryValue(output), 80)}`
   return asked + contact + (outcome === undefined ? '' : `; that ended as "${outcome}"${reason}`)
-}
-
-function truncate(text: string): string {
-  return text.length > 80 ? `${text.slice(0, 79)}…` : text
 }
 
 /** Joins names: `a`, `a and b`, `a, b and c`. */

@@ -13,6 +13,15 @@ export {
   type ErrorOrigin,
   type ThrowLocation,
 } from './thrown-at.js'
+export { formatDuration, truncate } from './short-text.js'
+export {
+  captureCallSites,
+  captureStack,
+  createWithoutStack,
+  findCaller,
+  setStackTraceLimit,
+  withStackFormat,
+} from './capture-stack.js'
 export { parseStackFrame, formatFrameLocation } from './stack-frame.js'
 export { findEmitterClass, appendErrorHint } from './error-hint.js'
 export { parseJson, addLineNumber } from './json-text.js'

@@ -1,4 +1,5 @@
 import { distance } from 'fastest-levenshtein'
+import { truncate } from './short-text.js'
 import { shareClassIdentity } from './copies.js'
 import { isNativePromise, isUint8Array } from './any-realm.js'
 import { CIRCULAR_TEXT } from './show-value.js'
@@ -107,8 +108,7 @@ function formatWordList(words: readonly string[], most: number): string {
 /** Returns a value as short JSON on one line. Errors in runs contain this text, so it is part of digests and ids. Reports use `showValue`. */
 export function formatValue(value: unknown): string {
   if (value === undefined) return 'nothing'
-  const text = stringifyValue(value)
-  return text.length > 60 ? `${text.slice(0, 57)}...` : text
+  return truncate(stringifyValue(value), 60, '...')
 }
 
 const summarizeBytes = (value: unknown): unknown => (isUint8Array(value) ? `${value.length} bytes` : value)

@@ -1,3 +1,5 @@
+import { type CallSite, withStackFormat } from './capture-stack.js'
+
 /** One line of a stack trace. */
 export interface StackFrame {
   readonly call: string | undefined
@@ -35,28 +37,21 @@ function normalizeModulePath(name: string): string {
   }
 }
 
-interface CallSite {
-  getFileName(): string | null | undefined
-  getPosition(): number
-}
-
 /**
  * Returns the file and offset at which an error was created, without formatting its stack. Returns undefined if the stack has been read
  * before, or the engine is not V8.
  */
 export function getErrorPosition(error: unknown): string | undefined {
-  const before: unknown = Reflect.get(Error, 'prepareStackTrace')
   let position: string | undefined
-  Reflect.set(Error, 'prepareStackTrace', (_error: Error, sites: readonly CallSite[]): never => {
+  const format = (_error: Error, sites: readonly CallSite[]): never => {
     const file = sites.at(0)?.getFileName()
     if (file) position = `${file}:${sites[0].getPosition()}`
     throw error
-  })
+  }
   try {
-    void (error as Error).stack
+    withStackFormat(format, () => (error as Error).stack)
   } catch {
     // V8 caches any return value of `prepareStackTrace`. Throwing avoids that, so the next reader gets the normal stack.
   }
-  Reflect.set(Error, 'prepareStackTrace', before)
   return position
 }

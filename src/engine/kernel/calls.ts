@@ -1,3 +1,4 @@
+import { createWithoutStack } from '../input/capture-stack.js'
 import { CRASH_SIGNAL } from './host-env.js'
 import { DiskError } from './disk.js'
 import type { CallOptions, NodeId } from './env.js'
@@ -7,29 +8,6 @@ import { extractErrorCode, type ErrorReplyFields, refusalIn, createRemoteError }
 import { formatCallId, REQUEST_ID } from './request-id.js'
 import type { SimNode, WorldListener } from './sim-node.js'
 import type { Turn } from './turn.js'
-
-/** `Error`, typed with V8's `stackTraceLimit`. Engines without that property always capture a stack trace. */
-const errorConstructor = Error as unknown as { stackTraceLimit?: number }
-
-/**
- * Creates an error without capturing a stack trace, which is the expensive part. Use it for simulated errors, such as RPC timeouts, whose
- * stack would show only the simulator's event loop.
- */
-export function createWithoutStack<E extends Error>(make: () => E): E {
-  const before = setStackTraceLimit(0)
-  try {
-    return make()
-  } finally {
-    setStackTraceLimit(before)
-  }
-}
-
-/** Sets the number of frames in the stack traces of new errors, and returns the number before. */
-export function setStackTraceLimit(frames: number | undefined): number | undefined {
-  const before = errorConstructor.stackTraceLimit
-  if (before !== undefined && before !== frames) errorConstructor.stackTraceLimit = frames
-  return before
-}
 
 /** The request message of an RPC (`env.call`). The network treats it, and the reply, like any other message. */
 interface CallRequest {

@@ -1,5 +1,5 @@
-import { formatValue } from '../input/index.js'
-import { isCallMessage, createCallRequest, createWithoutStack } from './calls.js'
+import { formatValue, createWithoutStack } from '../input/index.js'
+import { isCallMessage, createCallRequest } from './calls.js'
 import {
   CRASH_SIGNAL,
   type ExitOptions,

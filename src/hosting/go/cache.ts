@@ -1,7 +1,7 @@
 /** Stores the builds of Go programs in the cache folder, which several threads and processes share. */
-import { randomUUID } from 'node:crypto'
-import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
+import { replaceFile } from '../../tools/system/replace-file.js'
 import { cacheFolder } from '../../tools/system/own-package.js'
 import { isFresh } from './sources.js'
 import type { Build } from './toolchain.js'
@@ -29,16 +29,9 @@ function read(file: string): Build | undefined {
   return head.size === bytes.length && isFresh(head.stamps) ? { ...head, bytes } : undefined
 }
 
-/** Stores a build. Other processes see either the old file or the new one. */
 function write(file: string, { bytes, ...head }: Build): void {
-  const draft = `${file}.${randomUUID()}`
-  try {
-    const line = `${JSON.stringify({ ...head, size: bytes.length })}\n`
-    writeFileSync(draft, Buffer.concat([Buffer.from(line), bytes]))
-    renameSync(draft, file)
-  } finally {
-    rmSync(draft, { force: true })
-  }
+  const line = `${JSON.stringify({ ...head, size: bytes.length })}\n`
+  replaceFile(file, Buffer.concat([Buffer.from(line), bytes]))
 }
 
 function removeOldest(folder: string): void {

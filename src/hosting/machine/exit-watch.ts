@@ -1,6 +1,5 @@
 import { basename } from 'node:path'
-import { findRunningPackage, findThrowLocation } from '../../engine/input/index.js'
-import { setStackTraceLimit } from '../../engine/kernel/calls.js'
+import { findRunningPackage, findThrowLocation, captureStack } from '../../engine/input/index.js'
 import { outsideHandlers } from '../../engine/kernel/guard/index.js'
 import type { ErrorExit } from '../../runs/run/error-exits.js'
 import type { ProgramOptions } from './options.js'
@@ -31,7 +30,7 @@ export class ExitWatch {
 
   /** Remembers the running line as the cause of the exit. A program may set `process.exitCode` long before it ends. */
   markOrigin(): void {
-    this.origin = createExitError(MAX_STACK_FRAMES)
+    this.origin = captureStack(MAX_STACK_FRAMES)
   }
 
   /** Counts a non-zero exit for the warning. With `failOnExit`, it returns the error of the violation instead. */
@@ -39,7 +38,7 @@ export class ExitWatch {
     if (!NON_ZERO_EXIT.test(reason) || (this.isStopping && SIGTERM_EXITS.includes(reason))) return undefined
     const { failOnExit, mayFail, file } = this.options
     if (mayFail === true && !failOnExit) return undefined
-    const error = Object.assign(this.origin ?? createExitError(0), { message: reason })
+    const error = Object.assign(this.origin ?? captureStack(0), { name: 'ExitError', message: reason })
     // The stack is formatted on its first read, which must happen while the program's source maps apply.
     const place = outsideHandlers(() => findThrowLocation(error)?.place)
     if (failOnExit) return error
@@ -48,12 +47,4 @@ export class ExitWatch {
     this.exits.push({ where, count: 1, node: this.node, reason })
     return undefined
   }
-}
-
-/** Captures the stack, even in a run that has disabled stack traces. */
-function createExitError(frames: number): Error {
-  const before = setStackTraceLimit(frames)
-  const error = Object.assign(new Error(), { name: 'ExitError' })
-  setStackTraceLimit(before)
-  return error
 }

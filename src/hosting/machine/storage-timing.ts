@@ -1,4 +1,5 @@
 /** Decides how long the asynchronous storage calls of a member take. Each step of a call is an event, so other events and crashes can come between. */
+import { truncate } from '../../engine/input/short-text.js'
 import { rarely } from '../../engine/kernel/settings.js'
 import { STORAGE_LABEL_PREFIX, STORAGE_STALLS } from '../../engine/kernel/storage-event.js'
 import type { Effects } from './effects.js'
@@ -91,7 +92,7 @@ export function formatCall(method: PropertyKey, given: readonly unknown[]): stri
 }
 
 function formatArgument(value: unknown): string {
-  if (typeof value === 'string') return JSON.stringify(value.length > 24 ? `${value.slice(0, 23)}…` : value)
+  if (typeof value === 'string') return JSON.stringify(truncate(value, 24))
   if (typeof value === 'object' && value !== null) return Array.isArray(value) ? '[…]' : '{…}'
   return String(value)
 }

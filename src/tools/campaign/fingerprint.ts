@@ -2,6 +2,7 @@
 import { createHash } from 'node:crypto'
 import { dirname } from 'node:path'
 import { inspect, types } from 'node:util'
+import { findScope, getSource, isNative } from '../../runs/search/verify/closures.js'
 import { isObjectOrFunction } from '../../engine/input/is-object.js'
 import { unwrapFunction } from '../../engine/kernel/guard/wrappers.js'
 import { getClusterMetadata } from '../../engine/kernel/member-state.js'
@@ -96,11 +97,8 @@ interface ReachableObject {
   readonly by: CodeAuthor
 }
 
-const getFunctionSource = (code: unknown): string =>
-  typeof code === 'function' ? Function.prototype.toString.call(code) : ''
 const getOwnValue = (object: object | null, key: string): unknown =>
   object && Object.getOwnPropertyDescriptor(object, key)?.value
-const isNative = (code: unknown): boolean => getFunctionSource(code).endsWith('{ [native code] }')
 
 class FingerprintWalker {
   readonly found: [name: string, hash: string][] = []
@@ -167,7 +165,7 @@ class FingerprintWalker {
     if (!isObjectOrFunction(value)) return Object.is(value, -0) ? '-0' : `${typeof value} ${String(value)}`
     // Each test runner installs its own console, which cannot affect a run.
     if (value === console) return 'console'
-    if (this.covered.has(value)) return getFunctionSource(value)
+    if (this.covered.has(value)) return getSource(value)
     if (types.isProxy(value) && !isEsNamespace(value)) this.obstacle ??= `${name} is a proxy`
     if (value === globalThis || value === process) this.obstacle ??= `it uses all of ${name}`
     if (!this.numbers.has(value)) this.numbers.set(value, this.parts.push({ value, name, by }))
@@ -204,7 +202,7 @@ class FingerprintWalker {
       !isEmptyWeakCollection(value)
     )
       this.obstacle ??= `${name} is a ${kind}`
-    const hasPrivate = classes.some((one) => getFunctionSource(one).includes('#'))
+    const hasPrivate = classes.some((one) => getSource(one).includes('#'))
     return [
       readInternalContents(value).map((one) => this.refer(one, name, by)),
       this.fieldsOf(part, hasPrivate),
@@ -229,7 +227,7 @@ class FingerprintWalker {
 
   private ofFunction(part: ReachableObject): unknown {
     const { value, name } = part
-    const source = getFunctionSource(value)
+    const source = getSource(value)
     // A bound function has hidden fields, and is recognised by the missing name in its source.
     if (isNative(value)) return [source, this.fieldsOf(part, source.startsWith('function ()'))]
     const { file, scopes } = this.scopes.closureOf(value)
@@ -248,14 +246,14 @@ class FingerprintWalker {
     for (const { value } of Object.values(
       Object.getOwnPropertyDescriptors(getOwnValue(code, 'prototype') ?? {}),
     ))
-      if (typeof value === 'function' && value !== code && source.includes(getFunctionSource(value)))
+      if (typeof value === 'function' && value !== code && source.includes(getSource(value)))
         this.covered.add(value)
   }
 
   /** Describes the closure variables of a library's function. The module-level variables of seedbed and Node hold per-thread state, and are omitted. */
   private ofLibrary(code: object, scopes: readonly ScopeVariables[], by: CodeAuthor): unknown {
-    return [...new Set(getFunctionSource(code).match(/(?<![\w$]|[^.]\.)[\w$]+/g))].flatMap((word) => {
-      const scope = scopes.find((one) => Object.hasOwn(one, word))
+    return [...new Set(getSource(code).match(/(?<![\w$]|[^.]\.)[\w$]+/g))].flatMap((word) => {
+      const scope = findScope(scopes, word)
       if (scope === undefined) return []
       const value = scope[word]
       if (by === 'package' || (scope !== scopes.at(-1) && !this.ofModules.has(code)))
@@ -273,7 +271,7 @@ class FingerprintWalker {
     scopes: readonly ScopeVariables[],
     file = '',
   ): FreeVariablePath {
-    const scope = scopes.find((one) => Object.hasOwn(one, first))
+    const scope = findScope(scopes, first)
     const isImport = first === 'import.meta' || first.startsWith('__vite_ssr_import_')
     let value: unknown = Reflect.get(scope ?? globalThis, first)
     if (first === 'import.meta')

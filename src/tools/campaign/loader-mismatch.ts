@@ -1,6 +1,7 @@
 /** Detects when seedbed's loader and the test runner have loaded different code. This heuristic tolerates compiler changes; `fingerprint.ts` is the strict comparison. */
 import { existsSync, realpathSync } from 'node:fs'
 import { isAbsolute, relative } from 'node:path'
+import { listWords } from '../../runs/search/verify/closures.js'
 import { isObjectOrFunction } from '../../engine/input/is-object.js'
 import { OuterStateSnapshot } from '../../runs/search/verify/outer-state.js'
 import { ScopeInspector } from '../../runs/search/verify/scopes.js'
@@ -59,12 +60,7 @@ export function findLoaderMismatch(
   )
   const file = files?.find((one) => !there.files.includes(one))
   if (file !== undefined) return `only the test uses code of ${relative('', file)}`
-  const words = new Set(
-    here
-      .sources()
-      .join(' ')
-      .match(/[\w$]+/g),
-  )
+  const words = listWords(here.sources().join(' '))
   const global = [...words].find((name) => isGlobalSetting(name) && !there.globals.includes(name))
   if (global !== undefined) return `only the test has the global variable ${global}`
   // Compilers add and rename variables, so only names in both threads count.

@@ -1,5 +1,6 @@
 /** Summarises what a passing campaign has tested. */
 import type { CampaignResult } from 'seedbed/search'
+import { formatDuration } from '../../engine/input/short-text.js'
 import { formatCount, formatThousands } from '../../engine/input/format-count.js'
 import { type ExtraFaultCounts } from '../../runs/run/further/extra-fault-counts.js'
 import { countEffectiveFaults } from '../../runs/scenario/default-checks.js'
@@ -19,12 +20,6 @@ export function formatPassSummary(result: CampaignResult): string {
     ...(successes === undefined ? [] : [`${successes} % ops ok`]),
     ...(isShallow ? ['try more seeds'] : []),
   ].join(' · ')
-}
-
-export function formatDuration(ms: number): string {
-  const [size, unit] =
-    ms < 2000 ? [1, 'ms'] : ms < 120_000 ? [1000, 's'] : ms < 7_200_000 ? [60_000, 'min'] : [3_600_000, 'h']
-  return `${Math.round(ms / size)} ${unit}`
 }
 
 function formatFaultCount({ faults }: CampaignResult): string {

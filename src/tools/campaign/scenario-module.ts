@@ -1,6 +1,7 @@
 /** Finds the file that has called the library, and the module that exports a scenario. */
 import { dirname, isAbsolute, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { captureCallSites } from '../../engine/input/capture-stack.js'
 import { findPackageFolder, isOwnCode } from '../../engine/kernel/own-code.js'
 import { getCreationFiles } from '../../runs/scenario/origin.js'
 import type { Reference } from '../files/reference.js'
@@ -39,20 +40,10 @@ const isUserFile = (path: string): boolean =>
 
 /** Returns the file of the user's code that called a function; undefined if a test runner made the call. */
 export function findCallingFile(called: (...given: never[]) => unknown): string | undefined {
-  const { stackTraceLimit } = Error
-  const prepareStackTrace: unknown = Reflect.get(Error, 'prepareStackTrace')
-  const calls: { stack?: NodeJS.CallSite[] } = {}
-  try {
-    Error.stackTraceLimit = 50
-    Error.prepareStackTrace = (_error, sites) => sites
-    Error.captureStackTrace(calls, called)
-    // V8 may call `prepareStackTrace` only when `stack` is first read, so read it before the original hook is restored.
-    const files = (calls.stack ?? []).flatMap((site) => site.getFileName() ?? [])
-    const file = files.find(isUserFile)
-    return file && toFilePath(file)
-  } finally {
-    Object.assign(Error, { prepareStackTrace, stackTraceLimit })
-  }
+  const file = captureCallSites(50, called)
+    .flatMap((site) => site.getFileName() ?? [])
+    .find(isUserFile)
+  return file && toFilePath(file)
 }
 
 export function toFilePath(file: string): string {

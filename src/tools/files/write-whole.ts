@@ -3,15 +3,13 @@ import {
   constants,
   mkdirSync,
   openSync,
-  renameSync,
-  rmSync,
   type Stats,
   statSync,
   truncateSync,
   writeFileSync,
 } from 'node:fs'
-import { basename, dirname, join, resolve } from 'node:path'
-import { threadId } from 'node:worker_threads'
+import { dirname, resolve } from 'node:path'
+import { replaceFile } from '../system/replace-file.js'
 import { InputError } from '../../engine/input/index.js'
 import { publicOutput } from './private-text.js'
 
@@ -32,16 +30,8 @@ export function writeWhole(path: string, given: string): void {
   // A failure file has references in their place, and any other change would spoil its replay.
   const text = /^\{\s*"seedbed":\s*"failure"/.test(given) ? given : publicOutput(given)
   if (isDevice(path)) return writeFileSync(path, text)
-  const folder = dirname(path)
-  mkdirSync(folder, { recursive: true })
-  const temporary = join(folder, `.${basename(path)}.${process.pid}-${threadId}.tmp`)
-  try {
-    writeFileSync(temporary, text)
-    renameSync(temporary, path)
-  } catch (error) {
-    rmSync(temporary, { force: true })
-    throw error
-  }
+  mkdirSync(dirname(path), { recursive: true })
+  replaceFile(path, text)
 }
 
 /**

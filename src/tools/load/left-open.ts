@@ -1,5 +1,5 @@
 import { createHook } from 'node:async_hooks'
-import { findThrowLocation } from '../../engine/input/index.js'
+import { findThrowLocation, captureStack } from '../../engine/input/index.js'
 
 /** Types of resources that keep a process alive, as `async_hooks` names them, with their descriptions. */
 const kinds: readonly (readonly [RegExp, what: string])[] = [
@@ -31,10 +31,7 @@ export async function notingWhatStarts<T>(load: () => Promise<T>): Promise<T> {
     init(_id, type, _trigger, resource) {
       const kind = type === 'PROMISE' ? undefined : kinds.find(([types]) => types.test(type))
       if (kind === undefined) return
-      const { stackTraceLimit } = Error
-      Error.stackTraceLimit = ENOUGH_FRAMES
-      const place = findThrowLocation(new Error())?.place
-      Error.stackTraceLimit = stackTraceLimit
+      const place = findThrowLocation(captureStack(ENOUGH_FRAMES))?.place
       started.push({ what: place === undefined ? kind[1] : `${kind[1]} (${place})`, resource })
     },
   }).enable()

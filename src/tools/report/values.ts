@@ -1,3 +1,4 @@
+import { truncate } from '../../engine/input/short-text.js'
 import { showValue } from '../../engine/input/show-value.js'
 import { getValueKind, type ValueKind } from '../../engine/input/value-kind.js'
 
@@ -6,7 +7,7 @@ export function abbreviate(value: unknown, most = 60): string {
   const text = typeof value === 'string' ? value : value === undefined ? 'nothing' : showValue(value, true)
   if (text.length > 2 * most) return `${joinLines(text.slice(0, 2 * most)).slice(0, most - 1)}…`
   const line = joinLines(text)
-  return line.length > most ? `${line.slice(0, most - 1)}…` : line
+  return truncate(line, most)
 }
 
 const joinLines = (text: string): string => text.replace(/\s*[\r\n]\s*/g, ' ').trimEnd()
@@ -29,10 +30,6 @@ export function formatCall(name: string, given: unknown, most = 60): string {
         .join(', ')
     : formatUpTo(given, most)
   return inside === '' ? name : `${name}(${truncate(inside, most)})`
-}
-
-function truncate(text: string, most: number): string {
-  return text.length > most ? `${text.slice(0, most - 1)}…` : text
 }
 
 const CONTAINER_KINDS: readonly ValueKind[] = ['array', 'record', 'map', 'set']

@@ -1,4 +1,5 @@
 /** Finds a spy or a changed setting in a module with many exports. It is much faster than `readExportedState`, because it reads few closures. */
+import { findScope, getSource, listWords } from '../../runs/search/verify/closures.js'
 import { isObjectOrFunction } from '../../engine/input/is-object.js'
 import { isModule, type ScopeInspector } from '../../runs/search/verify/scopes.js'
 import { isSpy } from './exported-state.js'
@@ -47,8 +48,7 @@ function differsOnlyInTest(values: Copies): boolean {
 const hasComparableFields = (value: unknown): boolean =>
   typeof value === 'function' || /Object|Module/.test(Object.prototype.toString.call(value))
 
-const mayAssign = (value: unknown): boolean =>
-  typeof value === 'function' && /[^=!<>]=[^=>]|assign\(/.test(Function.prototype.toString.call(value))
+const mayAssign = (value: unknown): boolean => /[^=!<>]=[^=>]|assign\(/.test(getSource(value))
 
 const listFields = (path: string, holders: Copies, keys: readonly string[]): Entry[] =>
   keys
@@ -66,11 +66,11 @@ function readField(holder: object, key: string): unknown {
 
 /** Lists the objects that a function uses, and the variables that it assigns. Constants may describe the machine, which differs in members. */
 function listVariables(functions: Copies, scopes: ScopeInspector): Entry[] {
-  const source = Function.prototype.toString.call(functions[0])
+  const source = getSource(functions[0])
   const assigned = new Set(source.match(/(?<![\w$.])[\w$]+(?=\s*=[^=>])/g))
   const closures = functions.map((code) => scopes.closureOf(code as object).scopes)
-  return [...new Set(source.match(/[\w$]+/g))].flatMap((name): Entry[] => {
-    const holders = closures.map((all) => all.find((scope) => Object.hasOwn(scope, name)))
+  return [...listWords(source)].flatMap((name): Entry[] => {
+    const holders = closures.map((all) => findScope(all, name))
     if (holders.includes(undefined) || IGNORED_KEYS.test(name)) return []
     const values = holders.map((scope) => scope![name])
     return assigned.has(name) || values.every(isObjectOrFunction) ? [[name, values]] : []

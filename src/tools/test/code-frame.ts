@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { isAbsolute, relative, resolve } from 'node:path'
 import type { RunResult, Scenario } from 'seedbed'
-import { parseStackFrame, formatFrameLocation } from '../../engine/input/index.js'
+import { parseStackFrame, formatFrameLocation, truncate } from '../../engine/input/index.js'
 import { explainRun } from '../report/causes/explanation.js'
 import { findSourceFrames } from '../report/causes/source-lines.js'
 
@@ -60,11 +60,9 @@ export function attachCodeFrame(error: Error, text: string | undefined): void {
   const code = readFileSync(path, 'utf8')
     .split(/\r?\n/)
     .map(
-      (source, i) => `${i + 1 === at ? '  >' : '   '}${String(i + 1).padStart(4)}| ${abbreviateLine(source)}`,
+      (source, i) => `${i + 1 === at ? '  >' : '   '}${String(i + 1).padStart(4)}| ${truncate(source, 160)}`,
     )
     .slice(Math.max(0, at - 1 - CONTEXT_LINES), at + CONTEXT_LINES)
   const value = [` ❯ ${relative('.', path)}:${line}`, ...code].join('\n')
   Object.defineProperty(error, 'frame', { value, writable: true, configurable: true })
 }
-
-const abbreviateLine = (source: string): string => (source.length > 160 ? `${source.slice(0, 159)}…` : source)

@@ -1,4 +1,5 @@
 /** Snapshots the state reachable from an export. Two copies of a module give equal snapshots, even if different compilers loaded them. */
+import { getSource, listMentioned, listWords } from '../../runs/search/verify/closures.js'
 import { isObjectOrFunction } from '../../engine/input/is-object.js'
 import { isMap, isSet } from '../../engine/input/any-realm.js'
 import { isModule, type ScopeInspector } from '../../runs/search/verify/scopes.js'
@@ -67,11 +68,11 @@ function readFunction(
   if (isSpy(code)) return [SPY_MARKER, []]
   const { file, scopes: around } = scopes.closureOf(code)
   if (scopes.authorOf(file) !== 'user') return ['function', []]
-  const words = new Set(Function.prototype.toString.call(code).match(/[\w$]+/g))
+  const words = listWords(getSource(code))
   // Compilers and coverage tools add variables with these names.
   const variables = around
-    .flatMap((scope) => Object.entries(scope))
-    .filter(([name]) => words.has(name) && !/^(_|cov_|(exports|module|require)$)/.test(name))
+    .flatMap((scope) => listMentioned(scope, words).map((name): PathAndValue => [name, scope[name]]))
+    .filter(([name]) => !/^(_|cov_|(exports|module|require)$)/.test(name))
   const statics = listOwnFields(path, code).filter(
     ([key]) => !/\.(name|length|prototype|arguments|caller)$/.test(key),
   )

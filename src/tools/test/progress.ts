@@ -1,11 +1,10 @@
 import { performance } from 'node:perf_hooks'
 import type { CampaignResult } from 'seedbed/search'
 import { escapeUnprintable } from '../report/text/safe-text.js'
-import { appendWarningCode } from '../../engine/input/index.js'
+import { appendWarningCode, formatDuration } from '../../engine/input/index.js'
 import { formatCount, formatThousands } from '../../engine/input/format-count.js'
 import { formatHeadline } from '../campaign/headline.js'
 import type { CampaignListener } from '../campaign/job.js'
-import { formatDuration } from '../campaign/pass-line.js'
 import type { TimeLimit } from './time-limit.js'
 
 const PROGRESS_INTERVAL_MS = 5000

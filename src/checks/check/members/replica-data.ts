@@ -1,4 +1,5 @@
 /** Copies a replica's data, and describes the first field in which two copies differ. */
+import { truncate } from '../../../engine/input/short-text.js'
 import { isObjectOrArray } from '../../../engine/input/is-object.js'
 import { showValue } from '../../../engine/input/show-value.js'
 import { getValueKind, readContents } from '../../../engine/input/value-kind.js'
@@ -56,6 +57,5 @@ function formatAccess({ kind, key }: PathStep): string {
 }
 
 function formatData(value: unknown): string {
-  const text = value === undefined ? 'missing' : showValue(value)
-  return text.length > MAX_VALUE_LENGTH ? `${text.slice(0, MAX_VALUE_LENGTH - 3)}...` : text
+  return truncate(value === undefined ? 'missing' : showValue(value), MAX_VALUE_LENGTH, '...')
 }

@@ -1,3 +1,4 @@
+import { truncate } from '../../../engine/input/short-text.js'
 import { showValue } from '../../../engine/input/show-value.js'
 
 /** One event of a recorded history: the invocation or the completion of an operation. */
@@ -86,6 +87,5 @@ function stripKeywordColon(name: unknown): string {
 /** Formats a value for messages: short, and on one line. */
 export function formatEventValue(value: unknown): string {
   if (value === undefined) return 'nothing'
-  const text = showValue(value)
-  return text.length > 80 ? `${text.slice(0, 77)}...` : text
+  return truncate(showValue(value), 80, '...')
 }

@@ -1,4 +1,10 @@
-import { parseStackFrame, formatFrameLocation, shareClassIdentity } from '../../input/index.js'
+import {
+  parseStackFrame,
+  formatFrameLocation,
+  shareClassIdentity,
+  captureStack,
+  withStackFormat,
+} from '../../input/index.js'
 import { isOwnCode, findPackageFolder } from '../own-code.js'
 
 const MAX_STACK_FRAMES = 100
@@ -16,13 +22,9 @@ export interface CallOrigin {
 
 /** Returns the source location of the current call. Call it within `outsideHandlers`, because source map support may run arbitrary code. */
 export function findCallOrigin(): CallOrigin {
-  const stacks = Error as { stackTraceLimit?: number }
-  const { stackTraceLimit } = stacks
-  Object.assign(stacks, { stackTraceLimit: MAX_STACK_FRAMES })
-  const [here = '', ...frames] = (new Error().stack ?? '')
+  const [here = '', ...frames] = (captureStack(MAX_STACK_FRAMES).stack ?? '')
     .split('\n')
     .filter((frame) => getFrameLocation(frame) !== undefined)
-  Object.assign(stacks, { stackTraceLimit })
   const isOwn = createSeedbedFrameMatcher(here)
   const isOuter = (frame: string): boolean => !isOwn(frame) && !frame.includes('node:')
   const first = frames.findIndex(isOuter)
@@ -45,14 +47,7 @@ const SHORT_STACK_FRAMES = 10
  *
  * @param more - the number of additional frames
  */
-export function captureShortStack(more = 0): Error {
-  const stacks = Error as { stackTraceLimit?: number }
-  const { stackTraceLimit } = stacks
-  stacks.stackTraceLimit = SHORT_STACK_FRAMES + more
-  const call = new Error()
-  stacks.stackTraceLimit = stackTraceLimit
-  return call
-}
+export const captureShortStack = (more = 0): Error => captureStack(SHORT_STACK_FRAMES + more)
 
 /** Returns the frames of the user's code, innermost first, from a stack captured by `captureShortStack`. */
 export function getUserFrames(call: Error): string[] {
@@ -112,12 +107,9 @@ export function findProgramCall(): string | undefined {
 
 /** Returns the current stack trace as lines, including seedbed's own frames. It bypasses any custom `Error.prepareStackTrace`. */
 export function captureFullStack(): string[] {
-  const stacks = Error as { stackTraceLimit?: number; prepareStackTrace?: unknown }
-  const { stackTraceLimit, prepareStackTrace } = stacks
-  Object.assign(stacks, { stackTraceLimit: MAX_STACK_FRAMES, prepareStackTrace: undefined })
-  const frames = new Error().stack!.split('\n').slice(1)
-  Object.assign(stacks, { stackTraceLimit, prepareStackTrace })
-  return frames
+  const stack = withStackFormat(undefined, () => captureStack(MAX_STACK_FRAMES + 2).stack)
+  // The heading and three frames precede this function's.
+  return stack!.split('\n').slice(4)
 }
 
 /**

@@ -2,6 +2,7 @@
  * Detects nondeterministic calls that bypass the patched globals through an earlier reference, as in `const { random } = Math`. It sets
  * debugger breakpoints on the original functions. These deoptimise the code, so they are used only for runs that look nondeterministic.
  */
+import { captureStack } from '../../input/capture-stack.js'
 import { type StackFrame, parseStackFrame, formatFrameLocation } from '../../input/stack-frame.js'
 import { actingHost } from '../active-turn.js'
 import { isOwnCode, findPackageFolder } from '../own-code.js'
@@ -128,11 +129,7 @@ function describeNondeterministicCall(
   byHandler: boolean,
   byMember: boolean,
 ): NondeterministicCall | undefined {
-  const stacks = Error as { stackTraceLimit?: number }
-  const { stackTraceLimit } = stacks
-  stacks.stackTraceLimit = MAX_STACK_FRAMES
-  const lines = (new Error().stack ?? '').split('\n')
-  stacks.stackTraceLimit = stackTraceLimit
+  const lines = (captureStack(MAX_STACK_FRAMES).stack ?? '').split('\n')
   const folder = findPackageFolder(parseStackFrame(lines[1] ?? '')?.path ?? '') ?? ''
   const isOuter = ({ path }: StackFrame): boolean => !isOwnCode(path, folder) && !path.startsWith('node:')
   // Skip the frames of the breakpoint condition and of the original function.

@@ -9,7 +9,7 @@ import process from 'node:process'
 import { fileURLToPath } from 'node:url'
 import v8 from 'node:v8'
 import type vm from 'node:vm'
-import { threadId } from 'node:worker_threads'
+import { replaceFile } from '../../../tools/system/replace-file.js'
 import { outsideHandlers } from '../../../engine/kernel/guard/index.js'
 import { cacheFolder, version, packedFile } from '../../../tools/system/own-package.js'
 import type { Insertion } from '../../../tools/system/loops.js'
@@ -18,7 +18,7 @@ import { stampOf } from './stamps.js'
 import type { Transformed } from './transform.js'
 
 // The original functions, because the loader uses real files.
-const { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } = fs
+const { mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } = fs
 
 /** A value, and the hash of everything from which it was computed. */
 type Entry<T> = readonly [hash: string, value: T]
@@ -109,19 +109,16 @@ export class Cache {
     unsaved.add(this)
   }
 
-  /** Replaces the file in one step, so that other processes read either the old or the new one. */
   save(): void {
     for (const [key, [hash, script]] of this.scripts)
       this.content.bytecode.set(key, [hash, script.createCachedData()])
     this.scripts.clear()
     const bytes = v8.serialize(this.content)
-    const temporary = `${this.file}.${pid}-${threadId}`
-    writeFileSync(temporary, Buffer.concat([Buffer.from(hashOf(bytes)), bytes]))
-    renameSync(temporary, this.file)
+    replaceFile(this.file, Buffer.concat([Buffer.from(hashOf(bytes)), bytes]))
   }
 }
 
-const { pid, env } = process
+const { env } = process
 
 function read(file: string): Content {
   const build = (thisBuild ??= buildOf(fileURLToPath(import.meta.url)))

@@ -1,11 +1,10 @@
 /** Reads the argument of `loadModule`. */
 import { existsSync } from 'node:fs'
 import path from 'node:path'
-import { appendWarningCode, InputError, formatValue } from '../../../engine/input/index.js'
+import { appendWarningCode, InputError, formatValue, findCaller } from '../../../engine/input/index.js'
 import { outsideHandlers } from '../../../engine/kernel/guard/index.js'
 import { onMachine, pathOfUrl } from '../../../tools/system/paths.js'
 import type { By } from '../graph/search.js'
-import { findCaller } from '../caller.js'
 
 export interface ModuleRequest {
   /** The file that has called `loadModule`. */

@@ -1,5 +1,6 @@
 /** Finds out whether a program is prepared for a module that cannot be loaded. */
 import type * as Swc from '@swc/core'
+import { captureCallSites } from '../../../engine/input/capture-stack.js'
 import { outsideHandlers } from '../../../engine/kernel/guard/index.js'
 import { compile, positionInSource } from '../graph/compile.js'
 import { isTypeScript, projectOf, textOf } from '../graph/packages.js'
@@ -14,7 +15,7 @@ import { parseSync } from '../../../tools/system/compiler/swc.js'
 export function hasFallback(isLoaded: (file: string) => boolean): boolean {
   return outsideHandlers(() => {
     let asking: string | undefined
-    return callSites().some((site) => {
+    return captureCallSites<NodeJS.CallSite>(Infinity).some((site) => {
       const file = site.getFileName()
       if (file === null || file === undefined) return false
       if (!isLoaded(file)) {
@@ -26,15 +27,6 @@ export function hasFallback(isLoaded: (file: string) => boolean): boolean {
       return folder === asking && isCaught(file, site)
     })
   })
-}
-
-function callSites(): NodeJS.CallSite[] {
-  const { stackTraceLimit } = Error
-  const prepareStackTrace: unknown = Reflect.get(Error, 'prepareStackTrace')
-  Object.assign(Error, { stackTraceLimit: Infinity, prepareStackTrace: (_: Error, sites: unknown) => sites })
-  const sites = new Error().stack as unknown as NodeJS.CallSite[]
-  Object.assign(Error, { stackTraceLimit, prepareStackTrace })
-  return sites
 }
 
 function isCaught(file: string, site: NodeJS.CallSite): boolean {

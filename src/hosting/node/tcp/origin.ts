@@ -4,6 +4,7 @@ import {
   parseStackFrame,
   attachErrorDetails,
   findThrowingPackage,
+  withStackFormat,
 } from '../../../engine/input/index.js'
 import type { Incarnation } from '../incarnation.js'
 import { portableStack } from '../portable-stack.js'
@@ -24,11 +25,10 @@ export function explainByConnection(error: unknown, { activeConnection, census }
 }
 
 function openerOf(opener: Error): ErrorOrigin & { readonly text: string } {
-  const prepareStackTrace: unknown = Reflect.get(Error, 'prepareStackTrace')
-  // V8 formats a stack when it is first read.
-  Object.assign(Error, { prepareStackTrace: portableStack })
-  const [inPackage, stack = ''] = [findThrowingPackage(opener), opener.stack]
-  Object.assign(Error, { prepareStackTrace })
+  const [inPackage, stack = ''] = withStackFormat(
+    portableStack,
+    () => [findThrowingPackage(opener), opener.stack] as const,
+  )
   if (inPackage !== undefined) return { text: `, opened by ${inPackage.text}`, package: inPackage.name }
   const frame = parseStackFrame(stack.split('\n')[1] ?? '')
   const line = frame && `${frame.path}:${frame.line}`

@@ -1,5 +1,6 @@
 import { AsyncResource, createHook, executionAsyncResource } from 'node:async_hooks'
 import path from 'node:path/posix'
+import { captureCallSites } from '../../../engine/input/capture-stack.js'
 import { outsideHandlers } from '../../../engine/kernel/guard/index.js'
 import { isOwnFile } from '../../../tools/system/callers-folder.js'
 import { positionInSource } from '../graph/compile.js'
@@ -113,15 +114,7 @@ function withCallers(lines: readonly string[], earlier: readonly string[]): stri
 
 /** Returns the frames of the stack that are in the service, and those in the packages that the innermost of them has called. */
 function linesOnStack(needsRunningCode: boolean): Record<'lines' | 'inPackages', string[]> {
-  const { stackTraceLimit } = Error
-  const prepareStackTrace: unknown = Reflect.get(Error, 'prepareStackTrace')
-  Object.assign(Error, {
-    stackTraceLimit: needsRunningCode ? DEPTH_OF_RUNNING : DEPTH,
-    prepareStackTrace: (_: Error, sites: unknown) => sites,
-  })
-  const sites = new Error().stack as unknown
-  Object.assign(Error, { stackTraceLimit, prepareStackTrace })
-  const all = Array.isArray(sites) ? (sites as NodeJS.CallSite[]) : []
+  const all = captureCallSites<NodeJS.CallSite>(needsRunningCode ? DEPTH_OF_RUNNING : DEPTH)
   const lines = new Set<string>()
   const inPackages = new Set<string>()
   for (const site of needsRunningCode ? ofRunningCode(all) : all) {

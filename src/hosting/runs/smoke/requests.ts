@@ -1,3 +1,4 @@
+import { truncate } from '../../../engine/input/short-text.js'
 import { getHttpStatus } from '../../../checks/check/confirmed.js'
 import { formatHistoryValue } from '../../../checks/check/values.js'
 import type { Operation } from '../../../checks/history/index.js'
@@ -118,7 +119,7 @@ export class Requests {
           ? output
           : formatHistoryValue(output)
     const line = text.replace(/\s+/g, ' ').trim()
-    return [`${String(process).split('.')[0]} got: ${line.length > 400 ? `${line.slice(0, 399)}…` : line}`]
+    return [`${String(process).split('.')[0]} got: ${truncate(line, 400)}`]
   }
 }
 

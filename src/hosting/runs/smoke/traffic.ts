@@ -1,3 +1,4 @@
+import { truncate } from '../../../engine/input/short-text.js'
 import type { RouteAnswers } from '../../../runs/run/traffic.js'
 
 /** Returns the route of a request line, such as `GET /orders/7?all HTTP/1.1`. */
@@ -5,7 +6,7 @@ export function routeOf(line: string): string {
   const [method, target] = line.split(' ')
   const parts = target.split(/[?#]/, 1)[0].split('/')
   const path = parts.map((part) => (/\d/.test(part) && !NAME.test(part) ? ':id' : part)).join('/')
-  return `${method} ${path.length > 100 ? `${path.slice(0, 99)}…` : path}`
+  return `${method} ${truncate(path, 100)}`
 }
 
 /** Parts of a path that are no identifiers although they contain a digit. */

@@ -1,5 +1,6 @@
 import { readSync, writeSync } from 'node:fs'
 import { connect, type Socket } from 'node:net'
+import { setStackTraceLimit } from '../../../engine/input/capture-stack.js'
 import { outsideHandlers } from '../../../engine/kernel/guard/index.js'
 import { waitUntil } from './wait-until.js'
 
@@ -24,8 +25,7 @@ function transfer(socket: Socket, act: (fd: number) => number | undefined): numb
   if (fd < 0) return undefined
   return outsideHandlers(() => {
     // Node reports an empty socket with an error, whose stack trace would cost more than the call.
-    const { stackTraceLimit } = Error
-    Error.stackTraceLimit = 0
+    const limit = setStackTraceLimit(0)
     try {
       return act(fd)
     } catch (error) {
@@ -34,7 +34,7 @@ function transfer(socket: Socket, act: (fd: number) => number | undefined): numb
       if (GONE.has(code)) return undefined
       throw error
     } finally {
-      Error.stackTraceLimit = stackTraceLimit
+      setStackTraceLimit(limit)
     }
   })
 }

@@ -1,4 +1,5 @@
 /** Finds the module variables and objects that given functions can reach and have changed, including those in packages. */
+import { getSource, isCoverageCounter, isNative, listMentioned, listWords } from './closures.js'
 import { isObjectOrFunction } from '../../../engine/input/is-object.js'
 import { isClockOrRandomReference } from '../../../engine/kernel/guard/saved-calls.js'
 import { unwrapFunction } from '../../../engine/kernel/guard/wrappers.js'
@@ -223,7 +224,7 @@ export class ModuleState {
     this.readObject(code, own, scopes)
     for (const other of [Object.getPrototypeOf(code) as object, ...methods])
       if (!inside.includes(other)) this.waiting.push([other, own])
-    const words = new Set(source.match(/[\w$]+/g))
+    const words = listWords(source)
     for (const [key, value] of this.globals)
       if (words.has(key)) this.waiting.push([value, { name: `globalThis.${key}`, file: undefined }])
     for (const [i, variables] of around.entries()) {
@@ -239,9 +240,8 @@ export class ModuleState {
   /** Reads the variables whose names a function contains. */
   private readScope(scope: ClosureScope, variables: ScopeVariables, words: ReadonlySet<string>): void {
     const { file } = scope
-    // Sort the names, because V8 lists variables in an order that differs between processes.
-    for (const name of Object.keys(variables).sort()) {
-      if (!words.has(name) || name === 'module' || name === 'require') continue
+    for (const name of listMentioned(variables, words)) {
+      if (name === 'module' || name === 'require') continue
       const value = variables[name]
       const mayChange = typeof value !== 'function' && !isModule(value)
       // Closures from two calls of one function look like the same scope here. Only the first one found is watched for reassignments.
@@ -259,13 +259,6 @@ export class ModuleState {
     this.hasSavedClock ||= unwrapFunction(value) === value && isClockOrRandomReference(value, holder)
   }
 }
-
-const getSource = (code: object): string => Function.prototype.toString.call(code)
-const isNative = (code: object): boolean => getSource(code).endsWith('[native code] }')
-
-/** Recognises the counters that istanbul adds to a file. */
-const isCoverageCounter = (value: object): boolean =>
-  Object.hasOwn(value, 'statementMap') && Object.hasOwn(value, 's')
 
 /** Recognises the object in which jsdom keeps the global variables. `readGlobalVariables` reads those. */
 const isWindow = (value: object): boolean =>

@@ -1,3 +1,4 @@
+import { getSource, isCoverageCounter, isNative, listMentioned, listWords } from './closures.js'
 import { isObjectOrFunction } from '../../../engine/input/is-object.js'
 import { isClockOrRandomReference } from '../../../engine/kernel/guard/saved-calls.js'
 import { getOriginalScenario } from '../../run/run-record.js'
@@ -132,7 +133,7 @@ export class OuterStateSnapshot {
 
   /** Returns the source text of each function that the snapshot has visited. */
   sources(): string[] {
-    return [...this.variables.keys()].map((one) => Function.prototype.toString.call(one))
+    return [...this.variables.keys()].map(getSource)
   }
 
   /** Returns whether a function seems to assign a variable outside of itself. */
@@ -141,7 +142,7 @@ export class OuterStateSnapshot {
       Object.keys(variables).some((variable) => {
         const name = `(?<![\\w$.]|(let|const|var) )${variable.replaceAll('$', '\\$')}(?![\\w$.[])`
         const assigns = new RegExp(`${name}\\s*(\\+\\+|--|[-+*/|&?]*=(?![=>]))|(\\+\\+|--)${name}`)
-        return assigns.test(Function.prototype.toString.call(code))
+        return assigns.test(getSource(code))
       }),
     )
   }
@@ -247,8 +248,8 @@ export class OuterStateSnapshot {
         this.reachesSaved ||= contents.entries.some(([, inner]) => isClockOrRandomReference(inner, value))
         continue
       }
-      const source = Function.prototype.toString.call(value)
-      if (this.variables.size >= MAX_FUNCTIONS || source.includes('[native code]')) continue
+      const source = getSource(value)
+      if (this.variables.size >= MAX_FUNCTIONS || isNative(value)) continue
       this.holders.set(value, { name, by: value, parent, contents: takeSnapshot(value, allowance) })
       const mentioned = findMentionedVariables(source, scopes.around(value))
       this.variables.set(value, mentioned)
@@ -268,32 +269,24 @@ export class OuterStateSnapshot {
 }
 
 /** Returns whether to track an object. Excludes `globalThis`, which Node and the determinism guard change, and istanbul's coverage counters. */
-function isTrackedObject(value: unknown): value is object {
-  return (
-    isObjectOrFunction(value) &&
-    value !== globalThis &&
-    !['statementMap', 'fnMap', 's'].every((key) => Object.hasOwn(value, key))
-  )
-}
+const isTrackedObject = (value: unknown): value is object =>
+  isObjectOrFunction(value) && value !== globalThis && !isCoverageCounter(value)
 
 /** Returns the variables whose names occur in a function, including imports from other modules. */
 function findMentionedVariables(source: string, scopes: readonly ScopeVariables[]): ScopeVariables {
-  const words = new Set(source.match(/[\w$]+/g))
+  const words = listWords(source)
   // `const { Server } = await loadModule(…)` shadows a static import of that name.
   for (const [, names] of source.matchAll(
     /const\s*\{([\w$,\s]+)\}\s*=\s*(?:await|yield) (?:\w+\.)?loadModule\(/g,
   ))
     for (const name of names.split(',')) words.delete(name.trim())
   const mentioned: Record<string, unknown> = {}
-  for (const variables of [...scopes].reverse()) {
-    // Sort the names, because V8 lists variables in an order that differs between processes.
-    for (const name of Object.keys(variables).sort()) {
-      if (!words.has(name)) continue
+  for (const variables of [...scopes].reverse())
+    for (const name of listMentioned(variables, words)) {
       const value = variables[name]
       if (!isModule(value)) mentioned[name] = value
       else for (const member of Object.keys(value)) if (words.has(member)) mentioned[member] = value[member]
     }
-  }
   return mentioned
 }
 

@@ -1,3 +1,4 @@
+import { isNative } from './closures.js'
 import { isMap, isSet } from '../../../engine/input/any-realm.js'
 import { isObjectOrArray } from '../../../engine/input/is-object.js'
 import { formatValue } from '../../../engine/input/index.js'
@@ -105,7 +106,7 @@ export class SharedStateDetector {
   private visitClass(of: unknown): void {
     for (let made = of; typeof made === 'function' && made !== Object; made = Object.getPrototypeOf(made)) {
       const { name } = made
-      if (/\[native code\]/.test(Function.prototype.toString.call(made))) return
+      if (isNative(made)) return
       this.shareStatic(made, name)
       for (const [key, value] of listEntries(made))
         if (typeof value === 'object' && value !== null) this.shareStatic(value, `${name}.${String(key)}`)

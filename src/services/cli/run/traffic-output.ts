@@ -1,4 +1,5 @@
 import type { RouteAnswers, Traffic } from 'seedbed/search'
+import { truncate } from '../../../engine/input/short-text.js'
 import { escapeUnprintable } from '../../../tools/report/text/safe-text.js'
 import { formatThousands, formatTable } from '../../../tools/cli/output/table.js'
 
@@ -49,6 +50,6 @@ function rowOf({ server, route, from, statuses }: RouteAnswers): string[] {
   const texts = all
     .filter((one) => frequent.includes(one))
     .map(([status, times]) => `${status} ×${formatThousands(times)}`)
-  const shown = route.length > LONGEST ? `${route.slice(0, LONGEST - 1)}…` : route
+  const shown = truncate(route, LONGEST)
   return [server, shown, from, [...texts, ...(all.length > texts.length ? ['…'] : [])].join(', ')]
 }

@@ -1,3 +1,4 @@
+import { truncate } from '../../../engine/input/short-text.js'
 import { groupBy } from '../../../tools/report/values.js'
 import { errorText } from '../../requests/index.js'
 import { isRequest, statusText } from '../trials/http.js'
@@ -247,6 +248,6 @@ function focused(texts: readonly string[]): string[] {
   return texts.map((text) => {
     if (text.length <= LONGEST_VALUE) return text
     const rest = start > 0 && start < text.length ? `…${text.slice(start)}` : text
-    return rest.length > LONGEST_VALUE ? `${rest.slice(0, LONGEST_VALUE - 1)}…` : rest
+    return truncate(rest, LONGEST_VALUE)
   })
 }

@@ -1,4 +1,5 @@
 import { relative } from 'node:path'
+import { truncate } from '../../../engine/input/short-text.js'
 import type { UnreachedLines } from './switchboard.js'
 
 /** Formats a source location, such as `raft.ts:12-15`. */
@@ -12,9 +13,6 @@ export const formatLineRange = ({
   lastLine?: number
 }): string => `${relative('', file)}:${line}${lastLine > line ? `-${lastLine}` : ''}`
 
-export const truncateCode = (code: string, most: number): string =>
-  code.length > most ? `${code.slice(0, most - 1)}…` : code
-
 /** Returns a heading, and a line for each piece of code that no run has reached. */
 export function formatUnreachedLines(unreached: readonly UnreachedLines[]): string[] {
   if (unreached.length === 0) return ['each statement of your processes has run at least once']
@@ -23,6 +21,6 @@ export function formatUnreachedLines(unreached: readonly UnreachedLines[]): stri
   const most = Math.min(70, Math.max(20, 94 - width))
   return [
     'no run has reached:',
-    ...unreached.map((one) => `  ${formatLineRange(one).padEnd(width)}  ${truncateCode(one.code, most)}`),
+    ...unreached.map((one) => `  ${formatLineRange(one).padEnd(width)}  ${truncate(one.code, most)}`),
   ]
 }

@@ -1,7 +1,8 @@
 /** The text that `mutants --plant` prints. */
+import { truncate } from '../../../engine/input/short-text.js'
 import { formatCount } from '../../../engine/input/format-count.js'
 import { type MutationKind, MUTATION_KINDS } from '../../campaign/plant/kinds.js'
-import { formatLineRange, truncateCode, formatUnreachedLines } from '../../campaign/plant/lines-text.js'
+import { formatLineRange, formatUnreachedLines } from '../../campaign/plant/lines-text.js'
 import type { PlantedMistake, Planting } from '../../campaign/plant/plant.js'
 import { measureWidth } from '../../report/text/width.js'
 import { colour } from '../output/print.js'
@@ -36,7 +37,7 @@ function formatCatchesTable({ checks, caught }: Planting): string[] {
   for (const { caughtBy } of caught) catches.set(caughtBy!, (catches.get(caughtBy!) ?? 0) + 1)
   const rows = [...catches]
     .sort((a, b) => b[1] - a[1])
-    .map(([name, count]) => [truncateCode(name, 70), count, count === 0 ? 'caught nothing' : ''])
+    .map(([name, count]) => [truncate(name, 70), count, count === 0 ? 'caught nothing' : ''])
   return rows.length > 0 ? [formatTable(['caught by', 'mistakes', ''], rows)] : []
 }
 
@@ -80,12 +81,12 @@ const MUTATION_LABELS: Partial<Record<MutationKind, string>> = {
 /** Formats a mutation as `before → after`. Long code takes two lines, which both start near the first difference. */
 function formatMutation({ kind, before, after }: PlantedMistake, width: number): string {
   const label = MUTATION_LABELS[kind]
-  if (label !== undefined) return truncateCode(`${label}: ${after.replace(/ \/\*[^*]*\*\/$/, '')}`, width)
-  if (after === '' || kind === 'flush') return truncateCode(`without ${before}`, width)
+  if (label !== undefined) return truncate(`${label}: ${after.replace(/ \/\*[^*]*\*\/$/, '')}`, width)
+  if (after === '' || kind === 'flush') return truncate(`without ${before}`, width)
   if (before.length + after.length + 3 <= width) return `${before} → ${after}`
   const same = [...before].findIndex((letter, i) => letter !== after[i])
   const skipped = same > width - 20 ? same - 20 : 0
   const part = (code: string): string =>
-    truncateCode(`${skipped > 0 ? '…' : ''}${code.slice(skipped)}`, width - 2)
+    truncate(`${skipped > 0 ? '…' : ''}${code.slice(skipped)}`, width - 2)
   return `${part(before)}\n→ ${part(after)}`
 }

@@ -1,3 +1,4 @@
+import { formatRemainingTime } from '../../../engine/input/short-text.js'
 import { formatThousands } from '../output/table.js'
 
 /** The rate is measured over the last minute, so that it adapts when workers join or leave. */
@@ -16,11 +17,6 @@ export class ProgressEstimator {
     if (first.done === done) return []
     const perSecond = (1_000 * (done - first.done)) / (at - first.at)
     const rate = perSecond < 10 ? perSecond.toFixed(1) : formatThousands(Math.round(perSecond))
-    return [`${rate} runs/s`, `${formatDuration((all - done) / perSecond)} left`]
+    return [`${rate} runs/s`, `${formatRemainingTime((all - done) / perSecond)} left`]
   }
-}
-
-function formatDuration(seconds: number): string {
-  if (seconds < 100) return `${Math.ceil(seconds)} s`
-  return seconds < 6_000 ? `${Math.round(seconds / 60)} min` : `${(seconds / 3_600).toFixed(1)} h`
 }

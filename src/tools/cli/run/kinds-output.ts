@@ -1,4 +1,5 @@
 import { type CampaignResult, type FailureKind, groupFailures } from 'seedbed/search'
+import { truncate } from '../../../engine/input/short-text.js'
 import { type FoundFailures, MAX_FAILURE_KINDS } from '../../campaign/found-failures.js'
 import type { SavedFailure } from '../../campaign/saved-failure.js'
 import { replayCommand } from '../../files/quoted.js'
@@ -138,7 +139,7 @@ function formatEntry(
   const file = kept?.shrunk?.file ?? kept?.file
   const size = kept?.shrunk === undefined ? '' : `${formatPlanSize(kept.shrunk.after)}: `
   const details = [
-    line.length > MAX_MESSAGE_LENGTH ? `${line.slice(0, MAX_MESSAGE_LENGTH - 1)}…` : line,
+    truncate(line, MAX_MESSAGE_LENGTH),
     colour.dim(`${seeds.length === 1 ? 'seed' : 'seeds'} ${listed}`),
     ...(file === undefined ? [] : [`${size}${replayCommand(file)}`]),
   ]

@@ -1,4 +1,5 @@
 export { formatInteger, formatMs } from '../html/numbers.js'
+export { truncate } from '../../../engine/input/short-text.js'
 
 const SVG_NAMESPACE = 'http://www.w3.org/2000/svg'
 
@@ -30,8 +31,4 @@ export function addHtml<Name extends keyof HTMLElementTagNameMap>(
   if (text !== undefined) element.textContent = text
   parent.appendChild(element)
   return element
-}
-
-export function truncate(text: string, most: number): string {
-  return text.length > most ? `${text.slice(0, most - 1)}…` : text
 }

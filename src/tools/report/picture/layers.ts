@@ -1,6 +1,6 @@
 import type { FaultBar, OperationBar } from '../html/story-events.js'
 import type { DiagramData } from '../html/story-data.js'
-import { formatMs, addSvg } from './dom.js'
+import { formatMs, addSvg, truncate } from './dom.js'
 import { type Frame, assignRows, measureLabel } from './frame.js'
 import { getClipPathId } from './messages.js'
 
@@ -130,12 +130,7 @@ export function drawLanes(frame: Frame): () => void {
     const y = frame.y(node)
     addSvg(root, 'line', { x1: left, x2: width - 4, y1: y, y2: y, class: 'lane' })
     const most = Math.floor((left - 16) / 8)
-    addSvg(
-      root,
-      'text',
-      { x: left - 10, y: y + 4, class: 'node' },
-      id.length > most ? `${id.slice(0, most - 1)}…` : id,
-    )
+    addSvg(root, 'text', { x: left - 10, y: y + 4, class: 'node' }, truncate(id, most))
   })
   const names = story.spans.flatMap((span): (() => void)[] => {
     if (!frame.shows(span.from, span.to)) return []
