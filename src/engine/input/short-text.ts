@@ -17,8 +17,8 @@ export function formatRemainingTime(seconds: number): string {
 }
 
 /** Formats a time in ms with microsecond precision. From 10 s on, uses seconds, with the precision of `step` (default: 1 ms). */
-export function formatMs(at: number, step?: number): string {
+export function formatMs(at: number, step = 1): string {
   if (at < 10_000) return `${Math.round(at * 1000) / 1000} ms`
-  const digits = step === undefined ? 3 : Math.min(6, Math.max(0, Math.ceil(3 - Math.log10(step))))
+  const digits = [1000, 100, 10, 1, 0.1, 0.01].filter((size) => step < size).length
   return `${(at / 1000).toFixed(digits)} s`
 }

@@ -40,6 +40,7 @@ export class CampaignSeeds implements CampaignRecords {
   readonly accepted: AcceptedFailures | undefined
   readonly programs: CampaignHooks | undefined
   readonly repetition: Repetition
+  readonly from: number
   /** The runs that were taken from a resumed journal. */
   readonly resumed: RunSummary[] = []
   /** The runs that the test for shared state may repeat. */
@@ -51,7 +52,6 @@ export class CampaignSeeds implements CampaignRecords {
   private readonly begun = performance.now()
   /** The runs of the journal that need not be repeated. */
   private readonly earlier: readonly RunSummary[]
-  private readonly from: number
   private isOver = false
 
   /** @param reviewer - shared with the stored failures of a test */

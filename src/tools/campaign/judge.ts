@@ -7,12 +7,12 @@ import { listNewFindings } from './findings.js'
 import { type CampaignFacts, type CampaignOutcome, deriveOutcome, removeAccepted } from './outcome.js'
 import { measureTotalCoverage } from './shards.js'
 import { testSharedState } from './shared-state.js'
-import { runAndSaveSmokeTest } from './smoke-test.js'
+import { runAndSaveSmokeTest, type SavedSmokeTest } from './smoke-test.js'
 
 /** @param onFacts - receives the facts after each phase, for `deriveInterimOutcome` */
 export async function runCampaign(
   seeds: CampaignSeeds,
-  onFacts?: (facts: Partial<CampaignFacts>) => void,
+  onFacts = (_: Partial<CampaignFacts>): void => {},
 ): Promise<CampaignOutcome> {
   const { job, reviewer, repetition } = seeds
 
@@ -20,12 +20,9 @@ export async function runCampaign(
   const smokeTest = await runAndSaveSmokeTest(job)
 
   // 2. Outages, for programs: one run for each standard outage of each node. With `bail`, a failure ends the campaign.
-  const { outages, endsCampaign } = smokeTest?.endsCampaign ? NO_OUTAGES : await testOutages(seeds)
-  onFacts?.({ outages })
-  if (smokeTest?.endsCampaign || endsCampaign) {
-    const whole = await seeds.run(0, smokeTest, outages)
-    return deriveOutcome({ whole, outages, ended: endsCampaign ? 'bail' : 'smoke-test' }, seeds)
-  }
+  const { outages, ended } = await testOutages(seeds, smokeTest)
+  onFacts({ outages })
+  if (ended) return deriveOutcome({ whole: await seeds.run(0, smokeTest, outages), outages, ended }, seeds)
 
   // 3. Seeds. Failures are confirmed in isolation, stored and shrunk while other seeds run.
   let whole = await seeds.run(seeds.count, smokeTest, outages)
@@ -38,16 +35,17 @@ export async function runCampaign(
   let facts: CampaignFacts = { whole, outages, ended: findEnd(seeds, whole) }
   const add = (found: Partial<CampaignFacts>): void => {
     facts = { ...facts, ...found }
-    onFacts?.(facts)
+    onFacts(facts)
   }
   if (job.accept) add({ addedIds: listIdsToAccept(seeds, facts) })
 
   const { verdict } = deriveOutcome(facts, seeds)
-  const goesOn = verdict !== 'fail' && facts.ended !== 'bail' && facts.ended !== 'interrupt'
+  const goesOn = verdict !== 'fail' && !['bail', 'interrupt'].includes(facts.ended)
+  const isUnbroken = (): boolean => goesOn && !facts.unrepeated && !facts.review?.failed
 
   // 6. Repetition, after a pass. A few seeds run again, and one that differs violates `determinism`.
-  if (goesOn && verdict === 'pass') add({ unrepeated: await repetition.failure() })
-  if (goesOn && verdict === 'pass' && facts.unrepeated === undefined) {
+  if (verdict === 'pass' && isUnbroken()) add({ unrepeated: await repetition.failure() })
+  if (verdict === 'pass' && isUnbroken()) {
     // 7. Checks get altered data. A check that cannot fail gets a warning.
     add({ whole: await addCheckWarnings(seeds, whole) })
 
@@ -57,7 +55,7 @@ export async function runCampaign(
   }
 
   // 9. Coverage, unless a run has failed. A `sometimes` state that no run has reached fails, and an idle check is undecided.
-  if (goesOn && !facts.unrepeated && !facts.review?.failed) add(await measureCoverage(seeds, facts))
+  if (isUnbroken()) add(await measureCoverage(seeds, facts))
 
   // 10. The file of accepted failures, on request. It is written once and last, so that an interrupted command changes nothing.
   if (job.accept) add(writeAccepted(seeds, facts))
@@ -79,16 +77,16 @@ export function deriveInterimOutcome(
   return isFinal ? complete : endingBy('interrupt')
 }
 
-const NO_OUTAGES = { outages: [], endsCampaign: false }
-
-/** A journal does not include outages, so a resumed campaign repeats them if they can affect the verdict. */
-const testOutages = async ({
-  job,
-  programs,
-}: CampaignSeeds): Promise<Pick<CampaignFacts, 'outages'> & { endsCampaign: boolean }> =>
-  job.outages && programs && (!job.known?.length || programs.countsOutages(job))
-    ? programs.keepOutages(job)
-    : NO_OUTAGES
+async function testOutages(
+  { job, programs }: CampaignSeeds,
+  smokeTest: SavedSmokeTest | undefined,
+): Promise<Pick<CampaignFacts, 'outages'> & Partial<CampaignFacts>> {
+  if (smokeTest?.endsCampaign) return { outages: [], ended: 'smoke-test' }
+  // A journal does not include outages, so a resumed campaign repeats them if they can affect the verdict.
+  if (!job.outages || !programs || (job.known?.length && !programs.countsOutages(job))) return { outages: [] }
+  const { outages, endsCampaign } = await programs.keepOutages(job)
+  return { outages, ended: endsCampaign ? 'bail' : undefined }
+}
 
 function findEnd({ job, found }: CampaignSeeds, { interrupted }: CampaignResult): CampaignFacts['ended'] {
   if (interrupted && found.isOver) return 'bail'

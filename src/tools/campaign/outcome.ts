@@ -137,7 +137,8 @@ function describeEarlyEnd(
   requested: number | undefined,
 ): string | undefined {
   const after = `after ${runs}${requested === undefined ? '' : ` of ${requested}`} runs`
-  if (ended === 'interrupt') return `the campaign was interrupted ${after}`
+  if (ended === 'interrupt')
+    return `the campaign was interrupted ${runs > 0 ? after : 'before its first run had ended'}`
   if (ended === 'budget' && (requested !== undefined || runs === 0))
     return `the time limit was reached ${after}`
   // The failure that stopped the campaign may have turned out to be an accepted one when it was rerun in a new thread.

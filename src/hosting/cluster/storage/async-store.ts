@@ -138,7 +138,7 @@ class OpenStore {
       try {
         site.attempt(method, () => env.disk.assertSpace(FILE))
       } catch (error) {
-        return connection.send(call, undefined, () => reject(error as Error), 'fails')
+        return connection.send(call, undefined, () => reject(error), 'fails')
       } finally {
         env.$traceStorageCall?.(() => call, true, this.openedAt)
       }
@@ -159,7 +159,7 @@ class OpenStore {
   private pack(request: WriteRecord): WriteRecord {
     const { method } = request
     const changes = listChanges(request)
-    if (!Array.isArray(changes) || ![...changes].every(Array.isArray))
+    if (!Array.isArray(changes) || !Array.from(changes).every(Array.isArray))
       throw new TypeError(`changes must be an array of [key, value], but got ${formatValue(changes)}`)
     const packed = (changes as readonly Change[]).map(([key, value]) => {
       assertKey(key)

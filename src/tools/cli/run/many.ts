@@ -1,14 +1,13 @@
 import { run, type RunResult } from 'seedbed'
-import { type CampaignResult, type RunSummary, seedsOfShard } from 'seedbed/search'
+import type { CampaignResult, RunSummary } from 'seedbed/search'
 import { createEmptyResult } from '../../../runs/search/campaign-result.js'
-import { getVerdictReasons } from '../../../runs/search/verdict.js'
 import { getDefaultWorkerCount, type Executor } from '../../campaign/executor.js'
 import { MAX_FAILURE_KINDS, type FoundFailures } from '../../campaign/found-failures.js'
 import type { AcceptedFailures } from '../../campaign/findings.js'
 import type { CampaignJob, CampaignListener } from '../../campaign/job.js'
 import { CampaignSeeds } from '../../campaign/campaign-seeds.js'
 import { deriveInterimOutcome, runCampaign } from '../../campaign/judge.js'
-import type { CampaignFacts, CampaignOutcome } from '../../campaign/outcome.js'
+import { type CampaignFacts, deriveOutcome } from '../../campaign/outcome.js'
 import type { SavedFailure } from '../../campaign/saved-failure.js'
 import { addAccepted } from '../../files/accepted.js'
 import type { Exit } from '../exit-code.js'
@@ -43,7 +42,7 @@ export interface SeedOptions extends Pick<CampaignJob, 'seeds' | 'from' | 'shard
   /** Called when runs and shrinking have ended, before the results are printed. */
   readonly onAllDone?: () => void
   /** An extra step after all seeds have passed. It returns additional output, or prints its own result and returns an exit code. */
-  readonly afterPass?: (job: RunJob, result: CampaignOutcome['result']) => Promise<ExtraOutput | Exit>
+  readonly afterPass?: (job: RunJob, result: CampaignResult) => Promise<ExtraOutput | Exit>
 }
 
 /** The minimum number of runs for which several threads are faster than one. */
@@ -113,7 +112,9 @@ export async function runManySeeds(given: RunJob, asked: SeedOptions): Promise<E
       stopsAt: getStopCondition(job, asked),
       accept: job.accept ? createAcceptedWriter(job.accepted!) : undefined,
     })
-    if (job.json) saveEmptyResult(formatCampaignJson(job, createEmptyOutcome(job, asked, campaign)))
+    const whole = createEmptyResult(job.scenario.name, campaign.from, [])
+    const beforeRuns = { whole, outages: [], ended: 'interrupt' } as const
+    if (job.json) saveEmptyResult(formatCampaignJson(job, deriveOutcome(beforeRuns, campaign)))
     const judgement = await runCampaign(campaign, (found) => (facts = found))
     asked.onAllDone?.()
     progress.clear()
@@ -132,24 +133,6 @@ export async function runManySeeds(given: RunJob, asked: SeedOptions): Promise<E
     interrupt.release()
     journal?.close()
     await examination.source.close()
-  }
-}
-
-/** Returns the outcome of a campaign that is interrupted before its first run has ended. */
-function createEmptyOutcome(
-  { scenario }: RunJob,
-  { from, seeds, shard }: SeedOptions,
-  { found, requested, elapsed }: CampaignSeeds,
-): CampaignOutcome {
-  const first = shard && typeof seeds === 'number' ? seedsOfShard(shard, { from, seeds }).from : from
-  const result = createEmptyResult(scenario.name, first, [])
-  const reasons = getVerdictReasons(result, {
-    cutShort: 'the campaign was interrupted before its first run had ended',
-  })
-  return {
-    ...{ verdict: 'undecided', reasons, result, ended: 'interrupt', seeds: requested, found },
-    ...{ known: [], outages: [], findings: undefined, smoke: undefined, worst: undefined },
-    wallMs: Math.round(elapsed),
   }
 }
 

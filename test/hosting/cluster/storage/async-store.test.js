@@ -176,7 +176,7 @@ describe('asyncStore', () => {
     const servers = alone((member) => {
       const state = { isDone: false }
       const storage = adapt(asyncStore(member))
-      setTimeout(() => two(storage).then(() => (state.isDone = true)), 10)
+      setTimeout(() => void two(storage).then(() => (state.isDone = true)), 10)
       return state
     })
     const { past, lineOf } = explainRun(
