@@ -1,4 +1,4 @@
-/** Captures stack traces, whatever `Error.stackTraceLimit` and `Error.prepareStackTrace` a run, a program or a test runner has set. */
+/** Captures stack traces. Runs, programs and test runners may have changed `Error.stackTraceLimit` and `Error.prepareStackTrace`. */
 
 /** A frame of V8's structured stack trace. The engine compiles without Node's types. */
 export interface CallSite {

@@ -11,7 +11,7 @@ export type RerunOptions = Pick<SimulationOptions, 'load' | 'ignoredChecks'>
 export type PlanRerunner = (variation: RerunOptions) => Promise<RunOutcome>
 
 /**
- * Reruns a plan with continued client traffic if a liveness check has missed its deadline. If the rerun passes, that one check is excused;
+ * Reruns a plan with continued client traffic if a liveness check has missed its deadline. If the rerun passes, only this check is excused;
  * the others must still pass without the traffic.
  *
  * @param quiet - the outcome without that traffic

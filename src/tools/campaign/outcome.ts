@@ -45,7 +45,7 @@ export interface CampaignOutcome {
   readonly wallMs: number
 }
 
-/** What the phases of a campaign have found so far. */
+/** The results of the phases that have run. */
 export interface CampaignFacts extends Pick<CampaignOutcome, 'ended' | 'outages'> {
   /** The runs, with the failures that are accepted. */
   readonly whole: CampaignResult
@@ -59,7 +59,7 @@ export interface CampaignFacts extends Pick<CampaignOutcome, 'ended' | 'outages'
   readonly coverage?: CampaignResult | undefined
 }
 
-/** The settings of a campaign, and what it has collected during its runs. */
+/** The settings of a campaign, and the records of its runs. */
 export interface CampaignRecords {
   readonly accepted: AcceptedFailures | undefined
   readonly programs: CampaignHooks | undefined

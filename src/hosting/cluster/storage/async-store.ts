@@ -138,7 +138,8 @@ class OpenStore {
       try {
         site.attempt(method, () => env.disk.assertSpace(FILE))
       } catch (error) {
-        return connection.send(call, undefined, () => reject(error), 'fails')
+        const diskError = error as Error
+        return connection.send(call, undefined, () => reject(diskError), 'fails')
       } finally {
         env.$traceStorageCall?.(() => call, true, this.openedAt)
       }
