@@ -1,6 +1,6 @@
 /**
- * Runs one plan. Most plans need one simulation. The numbered comments give every reason for another one, in order. Each simulation enters
- * `PlanRuns`, so one that does not pass counts unless a step exempts it.
+ * Runs one plan. Most plans need one simulation. The numbered comments give every reason for another one, in order; `judge.ts` has those of
+ * a campaign. Each simulation enters `PlanRuns`, so one that does not pass counts unless a step exempts it.
  */
 import type { Violation } from '../../checks/check/index.js'
 import { invalidValue } from '../../engine/input/index.js'
@@ -85,7 +85,7 @@ export async function simulate(
     // 2. The plan without load, because added requests can hide a violation. For most plans, this is the only attempt.
     let plain = await attempt({})
 
-    // 3. Overdue checks. A liveness check that has missed its deadline is tried with requests: a circuit breaker needs them to close.
+    // 3. Overdue checks. A liveness check that has missed its deadline is tried with requests. If it then holds, it passes.
     if (parts.clients)
       plain = await retryIfOverdue(plain, attempt, runs, parts, getLoadOptions(parts, plan, 'during'))
     outcome = runs.conclude(loaded === undefined ? plain : combineOutcomes(plain, loaded))
@@ -115,7 +115,8 @@ async function runAttempt(planned: PlannedRun, options: SimulateOptions): Promis
     outcome = await again()
   }
 
-  // 6. Premature notes. A check may have failed after a note that a crash has cancelled. If that repeats, a rerun hides these notes.
+  // 6. Premature notes. Checks see an `env.note` at once, even if a crash then stops its handler in an earlier flush. If a failure after
+  // such a note repeats, a rerun without the note decides.
   const withheldNotes: number[] = []
   const withholding = { quiet: true, onStep: undefined, withheldNotes }
   while (outcome.prematureNotes?.length && isSameResult(outcome, await again(withholding))) {
@@ -135,7 +136,7 @@ async function runAndDiagnose(
   const { guard, onStep } = options
   const hosting = getHosting(parts)
 
-  // 7. Set-up steps, such as migrations. All runs begin with their result, so they run only once.
+  // 7. Set-up steps, such as migrations, have a simulation of their own. All runs begin with its cached result.
   const beginning = await parts.servers.setUp?.run(subject, plan)
 
   // 8. Baselines. Some checks compare the run with another one, such as the same requests without faults.

@@ -39,6 +39,7 @@ export async function runCampaign(
   }
   if (job.accept) add({ addedIds: listIdsToAccept(seeds, facts) })
 
+  // The verdict so far selects the remaining phases. An interrupt or an exhausted budget has made it undecided if seeds are missing.
   const { verdict } = deriveOutcome(facts, seeds)
   const goesOn = verdict !== 'fail' && !['bail', 'interrupt'].includes(facts.ended)
   const isUnbroken = (): boolean => goesOn && !facts.unrepeated && !facts.review?.failed
@@ -49,12 +50,12 @@ export async function runCampaign(
     // 7. Checks get altered data. A check that cannot fail gets a warning.
     add({ whole: await addCheckWarnings(seeds, whole) })
 
-    // 8. Extra runs. Each simulation of any phase that did not pass, and has no exemption, now counts.
+    // 8. Extra runs. A simulation of an earlier phase that failed or was undecided, and has no exemption, gives the campaign its verdict.
     add({ review: await reviewer.review() })
     if (facts.review!.failed) add({ review: await storeExtraFailure(seeds, facts.review!) })
   }
 
-  // 9. Coverage, unless a run has failed. A `sometimes` state that no run has reached fails, and an idle check is undecided.
+  // 9. Coverage, unless the campaign has failed or was interrupted. A `sometimes` state that no run has reached fails, and an idle check is undecided.
   if (isUnbroken()) add(await measureCoverage(seeds, facts))
 
   // 10. The file of accepted failures, on request. It is written once and last, so that an interrupted command changes nothing.
