@@ -48,6 +48,7 @@ it('the seedbed/real bundle contains no simulator code and is smaller than 57 kB
     'refusal',
     'request-id',
     'seal',
+    'short-text',
     'show-value',
     'synonyms',
     'value-kind',
