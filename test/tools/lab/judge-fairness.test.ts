@@ -73,7 +73,8 @@ it.each([
   ({ promised, finding }) => {
     const nodes = ['n1', 'n2', 'n3'].map((id) => ({ id, role: 'server' }))
     const monitor = paxosRules.monitor({ nodes } as never)
-    const message = (from: string, body: object) => ({ from, to: 'n1', body }) as MessageView
+    const message = (from: string, body: object) =>
+      ({ from, to: from === 'n1' ? 'n2' : 'n1', body }) as MessageView
     const old = { ballot: 2, value: 'old' }
     monitor.sent!(message('n2', { type: 'prepare', ballot: 2 }))
     monitor.sent!(message('n2', { type: 'accepted', ...old }))
@@ -89,7 +90,11 @@ it('the Paxos lab reports two values accepted by majorities, even if no learner 
   const nodes = ['n1', 'n2', 'n3'].map((id) => ({ id, role: 'server' }))
   const monitor = paxosRules.monitor({ nodes } as never)
   const accepts = (from: string, ballot: number, value: string) =>
-    monitor.sent!({ from, to: 'n1', body: { type: 'accepted', ballot, value } } as MessageView)
+    monitor.sent!({
+      from,
+      to: from === 'n1' ? 'n2' : 'n1',
+      body: { type: 'accepted', ballot, value },
+    } as MessageView)
   expect([accepts('n1', 1, 'A'), accepts('n2', 1, 'A'), accepts('n2', 2, 'B')].filter(Boolean)).toEqual([])
   expect(accepts('n3', 2, 'B')).toMatch(/^two values are chosen/)
 })

@@ -150,17 +150,19 @@ describe('asyncStore', () => {
     expect((await campaign(counter(queued), { seeds: 3 })).failures).toEqual([])
   })
 
-  it('loses a write that the member has not awaited', async () => {
+  it('loses a write that the member has not awaited, and no read returns that write', async () => {
     const servers = alone(async (member) => {
       const disk = asyncStore(member)
-      member.note('found', (await disk.get('vote')) ?? null)
-      setTimeout(() => void disk.set('vote', 'n2'), 100)
+      member.note('found', (await disk.get('vote')) ?? 'nothing')
+      await sleep(100)
+      void disk.set('vote', 'n2')
+      member.note('read', await disk.get('vote'))
     })
     const faults = [
-      { fault: 'disk-slow', node: 'n1', at: 1, until: 400, by: 200 },
+      { fault: 'disk-slow', node: 'n1', at: 50, until: 160, by: 200 },
       at(150).crash('n1').lasting(10),
     ]
-    expect(await notesOf(servers, { faults })).toEqual([null, null])
+    expect(await notesOf(servers, { faults })).toEqual(['nothing', 'nothing', 'n2'])
   })
 
   it.each([
