@@ -43,7 +43,7 @@ export class CheckedGlobals {
   $unusable: InputError | undefined
   private readonly realm = getTestRealm()
   private readonly copies = new Map<PropertyKey, Map<Slot, Copy>>()
-  /** The functions that undo `show`, for each nested inspection. */
+  /** The functions that undo `show`, with one array per nested inspection. */
   private readonly undo: (() => void)[][] = []
 
   static of(env: HostEnv): CheckedGlobals {

@@ -34,7 +34,7 @@ export function formatSeedCommand(
   ].join(' ')
 }
 
-/** Returns the line that repeats a failed seed for a reader who has only the log of CI. */
+/** Returns the `rerun` line of a CI log. Its command needs no failure file. */
 export function formatRerunInCi(
   { subject, scenario, out }: RunJob,
   seed: number | undefined,
