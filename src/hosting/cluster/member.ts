@@ -63,10 +63,11 @@ export class Member extends Program implements MemberContext {
     const main = (exports: unknown): unknown => this.#start(exports)
     super(env, role.start === undefined ? options : Object.assign({ main, keepsRunning: true }, options))
     this.#role = role
-    if (this.language === 'Node' && getBehaviour(env).timesStorageCalls)
+    const behaviour = this.language === 'Node' ? getBehaviour(env) : undefined
+    if (behaviour?.timesStorageCalls)
       this.threads.storage = new StorageTiming(this.effects, () => current()?.handles)
     this.#run = ClusterRun.of(env)
-    this.#run.choosesByRole = this.language === 'Node' && getBehaviour(env).choosesMembersByRole
+    this.#run.choosesByRole = behaviour?.choosesMembersByRole === true
     if (!this.#run.members.has(env.id)) this.#run.members.set(env.id, { names: role.names })
     this.#transport = role.start && new MemberTransport(this, (name, from) => this.#needs(name, from))
   }
