@@ -29,9 +29,11 @@ type DeferredExemption =
   | 'altered-checks'
   /** The scenario may be unable to draw this plan. The run gets a warning and a failure file. */
   | 'similar-plan'
+  /** The workload runs without its story, and may need what that prepares. A violation gets a warning. */
+  | 'without-story'
 
 export const isDeferred = (exemption: Exemption): exemption is DeferredExemption =>
-  exemption === 'altered-checks' || exemption === 'similar-plan'
+  ['altered-checks', 'similar-plan', 'without-story'].includes(exemption)
 
 /** The fields that identify the result of a run. */
 export type RunIdentity = Pick<RunResult, 'digest' | 'violations' | 'undecided'>

@@ -45,8 +45,7 @@ export async function profileTrialRun(subject: ScenarioInstance): Promise<TrialR
   const faults: Fault[] = isCut ? [{ at, fault: 'partition', shape: 'custom', groups }] : []
   const traffic = new LinkTraffic(parts, isCut ? at : Infinity)
   const plan = createPlan({ faults, operations: getPlanFields(drawPlan(parts, 0)).operations })
-  // The workload of a story may need what the story prepares.
-  const bare = withoutChecks(subject, parts.story && 'altered-system')
+  const bare = withoutChecks(subject, parts.story && 'without-story')
   const unchecked = { ...bare, parts: { ...bare.parts, checks: [traffic.check] } }
   const longest = { server: 0, client: 0 }
   const timers = new Map<number, number>()

@@ -62,11 +62,13 @@ export async function reviewRecord(
 }
 
 function createWarning(run: RecordedRun, rerun: RunResult, { save }: ReviewContext): string {
-  const file = rerun.trace && save?.(rerun)
-  const reason = rerun.trace
-    ? 'the scenario may never draw its plan'
-    : 'its plan passes with the unchanged scenario'
-  const text = `an extra run ${describeResult(rerun.trace ? rerun : run)}. It does not count, because ${reason}`
+  // A rerun includes the story, so it may fail in another way.
+  const repeats = rerun.trace !== null && run.exemption !== 'without-story'
+  const file = repeats && save?.(rerun)
+  const difference =
+    run.exemption === 'without-story' ? 'it lacks the story' : 'its plan passes with the unchanged scenario'
+  const reason = repeats ? 'the scenario may never draw its plan' : difference
+  const text = `an extra run ${describeResult(repeats ? rerun : run)}. It does not count, because ${reason}`
   return appendWarningCode('extra-run-fails', file ? `${text}. Its failure file is ${file}` : text)
 }
 

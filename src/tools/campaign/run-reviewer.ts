@@ -65,9 +65,10 @@ export class RunReviewer {
 
   /** Judges the runs that were recorded since the last call. */
   review(): Promise<Review> {
-    // A similar plan is no reason to accept a failure.
+    // A run that can only cause a warning is no reason to accept a failure.
     if (this.job.accept !== undefined)
-      for (const one of this.record.take()) if (one.exemption !== 'similar-plan') this.record.add(one)
+      for (const one of this.record.take())
+        if (!one.exemption || one.exemption === 'altered-checks') this.record.add(one)
     return reviewRecord(this.record, this.scenario, this.context)
   }
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { callers, ensure, type Env, nemesis, onlyFaults, run, scenario, services } from 'seedbed'
+import { callers, ensure, type Env, nemesis, onlyFaults, run, scenario, services, story } from 'seedbed'
 import { judgeCampaign } from 'seedbed/campaign'
 import { campaign } from 'seedbed/search'
 import { PlanRuns } from '../../../src/runs/run/plan-runs.js'
@@ -94,4 +94,29 @@ it.each([
     'pass',
     count,
   ])
+})
+
+it('a workload that needs what its story prepares passes, with a warning about the run without the story', async () => {
+  function api(env: Env) {
+    let isOpen = false
+    return {
+      serve(request: string) {
+        if (request === 'open') isOpen = true
+        if (!isOpen) env.setTimer('write', 0)
+        return 'ok'
+      },
+      timeout() {
+        throw new Error('not open')
+      },
+    }
+  }
+  const clients = callers('api', { request: () => 'put', requests: 2 })
+  const system = systemOf(() => {}, {
+    servers: services({ api }),
+    clients,
+    faults: nemesis({ only: ['latency'] }),
+  })
+  const told = story(system, async (sim) => void (await sim.ask('c1', 'open')), { handOver: true })
+  const { verdict, warnings } = await judgeCampaign(told, { seeds: 40 })
+  expect([verdict, warnings]).toEqual(['pass', [expect.stringMatching(/not open.*lacks the story/)]])
 })

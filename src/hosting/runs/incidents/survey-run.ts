@@ -31,8 +31,8 @@ export const fullSurveyOf = memoiseByScenario(async (subject): Promise<Survey | 
 
 async function observe(subject: ScenarioInstance, plan: Plan): Promise<Survey> {
   const { parts } = subject
-  // The plan lasts longer than the scenario, and may have more clients. The workload of a story may need what the story prepares.
-  const scenario = withExemption(subject.scenario, parts.story ? 'altered-system' : 'similar-plan')
+  // The plan lasts longer than the scenario, and may have more clients.
+  const scenario = withExemption(subject.scenario, parts.story ? 'without-story' : 'similar-plan')
   const unchecked = { ...subject, scenario, parts: { ...parts, checks: [], sometimes: [], story: undefined } }
   return observedIn(await simulate(unchecked, plan, 0, { quiet: true, observes: 'survey' })).survey!
 }

@@ -236,8 +236,8 @@ export class MemberSharingDetector implements BatchHooks {
       return this.withValues(createProcess(parts.servers.process, env), members.get(env.id)!)
     }
     const servers = { ...parts.servers, process: Object.assign(made, parts.servers.process) }
-    const isAltered = owner !== 'all' || this.subject.parts.story !== undefined
-    const scenario = withExemption(this.subject.scenario, isAltered ? 'altered-system' : 'altered-checks')
+    const ofShared = this.subject.parts.story ? 'without-story' : 'altered-checks'
+    const scenario = withExemption(this.subject.scenario, owner === 'all' ? ofShared : 'altered-system')
     const subject = { ...this.subject, scenario, parts: { ...parts, servers } }
     const options = { quiet: true, outsideModel: true, watchesClosely: true, placesOfCalls: true, trace }
     return runInOwnMacrotasks(() => simulate(subject, plan, seed, options), this)
