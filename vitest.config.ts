@@ -6,6 +6,7 @@ import { pictureScript } from './scripts/picture-script.js'
 import { raceProgram } from './scripts/race-program.js'
 import { BlockedFilesReporter, RecordingReporter } from './test/reporters.js'
 import { Sequencer } from './test/sequencer.js'
+import { V8_FLAGS } from './test/v8-flags.js'
 
 // Public names mean the sources here; exact matches only, so that a name missing from package.json fails.
 const alias = [
@@ -83,17 +84,7 @@ export default defineConfig({
           // Files share a process, as scenarios do in a campaign: what one of them leaves behind fails another.
           // Loading the library anew for each cost more than most of them.
           isolate: false,
-          // Most tests run a function a few times only. V8 optimizes it after more calls than by default, which saves a tenth of the CPU time.
-          // Less inlining saves 5 %. Only Node 20 has the first option, and both were measured with it.
-          // A larger young generation, collected by one thread, saves another 5 %.
-          execArgv: [
-            ...(process.versions.node.startsWith('20.')
-              ? ['--interrupt-budget=600000', '--max-inlined-bytecode-size-cumulative=250']
-              : []),
-            '--min-semi-space-size=64',
-            '--max-semi-space-size=128',
-            '--single-threaded-gc',
-          ],
+          execArgv: V8_FLAGS,
           ...patience,
         },
       },

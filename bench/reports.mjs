@@ -20,7 +20,7 @@ if (values.with === undefined) {
   process.exit(2)
 }
 
-/** The first failing seed of each flaw, from the table of `bench -- campaigns`. */
+/** The first failing seed of each flaw, from the table of `bench -- campaigns`, which was measured with `portfolio-5`. */
 const seeds = new Map(
   [...readFileSync(`${root}bench/measured/campaigns.md`, 'utf8').matchAll(/^\| (\w+) \| (\d+) ·/gm)].map(
     ([, name, seed]) => [name, Number(seed)],
@@ -30,7 +30,7 @@ const seeds = new Map(
 /** Returns the CPU time of a test, s, its failing seed, and the parts of its plan. @param {string} project @param {string} file @param {string} name */
 async function measured(project, file, name) {
   const options = {
-    ...(values.whole ? { seeds: 'auto' } : { from: seeds.get(name), seeds: 1 }),
+    ...(values.whole ? { seeds: 'auto' } : { from: seeds.get(name), seeds: 1, strategy: 'portfolio-5' }),
     parameters: { bug: name },
   }
   const test = `test-${name}.test.ts`

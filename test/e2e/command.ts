@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { inject } from 'vitest'
+import { V8_FLAGS } from '../v8-flags.js'
 
 /** What a command has printed, and its exit code. */
 export interface Printed {
@@ -23,7 +24,7 @@ export function seedbed(
   return new Promise((resolve) => {
     const child = execFile(
       process.execPath,
-      [main, ...args],
+      [...V8_FLAGS, main, ...args],
       { cwd, env: { ...process.env, NO_COLOR: '1', COLUMNS: '80', ...asked }, maxBuffer: 1 << 26 },
       (_error, stdout, stderr) => resolve({ code: child.exitCode ?? -1, stdout, stderr }),
     )
@@ -39,7 +40,7 @@ function startHost(): ChildProcess {
   const inProcess = pathToFileURL(main.replace(/main\.js$/, 'command.js')).href
   const started = fork(join(import.meta.dirname, 'host.mjs'), [inProcess], {
     env,
-    execArgv: [],
+    execArgv: V8_FLAGS,
   })
   started.unref()
   started.channel?.unref()

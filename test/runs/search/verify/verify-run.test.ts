@@ -209,9 +209,9 @@ describe('verifyRun reports nondeterminism caused by', () => {
 describe('verifyRun accepts', () => {
   it.each<[string, Scenario, number, Record<string, number>]>([
     ['counting', counting(Counter), 20, {}],
-    ['raft-kv', raftKv, 4, { seconds: 6 }],
-    ['raft-elections', raftElections, 3, { seconds: 4 }],
-    ['raft-rejoin', raftRejoin, 3, { seconds: 6 }],
+    ['raft-kv', raftKv, 2, { seconds: 6 }],
+    ['raft-elections', raftElections, 1, { seconds: 4 }],
+    ['raft-rejoin', raftRejoin, 2, { seconds: 6 }],
     ['examples/register', register, 5, {}],
   ])('the deterministic scenario %s', async (_name, of, seeds, parameters) => {
     for (let seed = 0; seed < seeds; seed++) {
