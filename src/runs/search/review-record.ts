@@ -49,6 +49,11 @@ export async function reviewRecord(
   const warnings: string[] = []
   for (const run of record.take()) {
     const { exemption, parameters } = run
+    // Its plan does not fit the scenario with the story, so it gets no rerun.
+    if (exemption === 'without-story') {
+      if (run.violations.length > 0) warnings.push(formatWarning(run, 'it lacks the story'))
+      continue
+    }
     const plan = exemption ? withFallbackLoad(run.plan, scenario.options(parameters)) : run.plan
     const failed = await confirmRun({ ...run, plan }, context)
     if (failed === undefined) continue
@@ -62,15 +67,18 @@ export async function reviewRecord(
 }
 
 function createWarning(run: RecordedRun, rerun: RunResult, { save }: ReviewContext): string {
-  // A rerun includes the story, so it may fail in another way.
-  const repeats = rerun.trace !== null && run.exemption !== 'without-story'
-  const file = repeats && save?.(rerun)
-  const difference =
-    run.exemption === 'without-story' ? 'it lacks the story' : 'its plan passes with the unchanged scenario'
-  const reason = repeats ? 'the scenario may never draw its plan' : difference
-  const text = `an extra run ${describeResult(repeats ? rerun : run)}. It does not count, because ${reason}`
-  return appendWarningCode('extra-run-fails', file ? `${text}. Its failure file is ${file}` : text)
+  const file = rerun.trace && save?.(rerun)
+  const reason = rerun.trace
+    ? 'the scenario may never draw its plan'
+    : 'its plan passes with the unchanged scenario'
+  return formatWarning(rerun.trace ? rerun : run, file ? `${reason}. Its failure file is ${file}` : reason)
 }
+
+const formatWarning = (run: RunIdentity, reason: string): string =>
+  appendWarningCode(
+    'extra-run-fails',
+    `an extra run ${describeResult(run)}. It does not count, because ${reason}`,
+  )
 
 /**
  * Reruns a run that did not pass. Returns undefined if it has only known failures. A rerun never erases a result: if the failure does not

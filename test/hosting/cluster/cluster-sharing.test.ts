@@ -156,11 +156,14 @@ describe('a module-level variable shared by cluster members', () => {
   })
 
   it('is tested without the script of a story, and an error in that test gets a warning', async () => {
-    const members = of(() => {
-      setTimeout(() => {
-        throw new Error('too late for the story')
-      }, 400)
-    })
+    const members = of(
+      () => {
+        setTimeout(() => {
+          throw new Error('too late for the story')
+        }, 400)
+      },
+      { faults: nemesis({ only: ['latency'] }) },
+    )
     const told = story(members, (sim) => sim.advance(10))
     const { verdict, warnings } = await judgeCampaign(told, { seeds: 5 })
     expect([verdict, warnings]).toEqual(['pass', [expect.stringMatching(/too late.*lacks the story/)]])

@@ -6,7 +6,7 @@ import { toOneLine } from '../../../tools/report/text/safe-text.js'
 import { savedFailureToJson } from '../../../tools/cli/files/keep-failures.js'
 import { formatLabel } from '../../../tools/cli/output/layout.js'
 import { colour } from '../../../tools/cli/output/print.js'
-import { formatThousands } from '../../../tools/cli/output/table.js'
+import { formatCount, formatThousands } from '../../../tools/cli/output/table.js'
 import { formatPlanSize } from '../../../tools/cli/shrink/shrunk-line.js'
 import {
   type CauseFinding,
@@ -23,8 +23,6 @@ const width = (): number => Math.max(60, Math.min(getTraceWidth(), 160) - INDENT
 
 const ENDS_RUNS =
   '  An accepted uncaught error hides later ones in its run. With mayFail, the program only restarts'
-
-const counted = (n: number, noun: string): string => `${formatThousands(n)} ${noun}${n === 1 ? '' : 's'}`
 
 const cut = (text: string): string => (text.length > width() ? `${text.slice(0, width() - 1)}…` : text)
 
@@ -103,7 +101,7 @@ export function findingLines(
   const more = fresh.length - MOST.causes
   const blocks = [
     fresh.length > 0 && [
-      `  ${counted(fresh.length, known.length > 0 ? 'new cause' : 'cause')}${fresh.length > 1 ? ', the worst first' : ''}`,
+      `  ${formatCount(fresh.length, known.length > 0 ? 'new cause' : 'cause')}${fresh.length > 1 ? ', the worst first' : ''}`,
       ...fresh.slice(0, MOST.causes).flatMap((one) => {
         const kept = exampleOf(one)
         return entry(one, kept, kept !== undefined && kept === full)
@@ -112,7 +110,7 @@ export function findingLines(
       `  --accept adds ${fresh.length === 1 ? 'it' : 'them'} to ${file}; then only other causes fail`,
     ],
     known.length + unseen.length > 0 && [
-      `  ${added === undefined ? 'accepted in' : `added ${counted(added, 'id')} to`} ${file}`,
+      `  ${added === undefined ? 'accepted in' : `added ${formatCount(added, 'id')} to`} ${file}`,
       ...listed(
         'accepted',
         known.map((one) => `${formatThousands(countFailedRuns(one))} × ${[...one.ids][0]}`),
@@ -155,7 +153,7 @@ export function findingsJson(
 export function findingsVerdict(findings: CauseFindings | undefined): string[] {
   const outages = new Set(listNewFindings(findings).flatMap(({ outages }) => [...outages])).size
   return [
-    ...(outages > 0 ? [`${counted(outages, 'standard outage')} failed`] : []),
+    ...(outages > 0 ? [`${formatCount(outages, 'standard outage')} failed`] : []),
     ...(findings?.acceptedRuns
       ? [`${formatThousands(findings.acceptedRuns)} with accepted causes only`]
       : []),

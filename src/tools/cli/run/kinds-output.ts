@@ -5,7 +5,7 @@ import type { SavedFailure } from '../../campaign/saved-failure.js'
 import { replayCommand } from '../../files/quoted.js'
 import type { Cause } from '../causes/find-causes.js'
 import { colour } from '../output/print.js'
-import { formatThousands } from '../output/table.js'
+import { formatCount, formatThousands } from '../output/table.js'
 import { formatPlanSize } from '../shrink/shrunk-line.js'
 import type { RunJob } from './prepare.js'
 
@@ -73,7 +73,7 @@ export function formatCauses(
 ): string[] {
   if (causes === undefined) return []
   const examined = causes.reduce((sum, { failures }) => sum + failures.length, 0)
-  const which = `${examined < failed ? 'the first ' : ''}${formatThousands(examined)} ${examined === 1 ? 'failure' : 'failures'}`
+  const which = `${examined < failed ? 'the first ' : ''}${formatCount(examined, 'failure')}`
   return [
     '',
     `  ${causes.length === 1 ? 'one group' : `${formatThousands(causes.length)} groups`} of ${which}, by suspect line`,
@@ -107,9 +107,7 @@ function countByCheck(failures: Cause['failures']): Record<string, number> {
 
 function formatOmittedCount(all: number, what: string): string[] {
   const more = all - MAX_FAILURE_KINDS
-  return more > 0
-    ? [`  and ${formatThousands(more)} rarer ${what}${more === 1 ? '' : 's'}, which --json lists`]
-    : []
+  return more > 0 ? [`  and ${formatCount(more, `rarer ${what}`)}, which --json lists`] : []
 }
 
 function formatPercent(share: number): string {
