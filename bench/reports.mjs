@@ -1,5 +1,5 @@
-// Measures the CPU time from the start of `simTest` to the explained failure, for the flaws of `bench -- campaigns`, beside another built checkout:
-// `--with DIR`. Both begin with the seed that fails first. `--whole` begins with seed 0 instead, and `--only NAME` selects a flaw; it may be repeated.
+// Measures the CPU time from the start of `simTest` to the explained failure, for the flaws of `bench -- campaigns`. `--with DIR` adds another built
+// checkout. The test begins with the seed that fails first. `--whole` begins with seed 0 instead, and `--only NAME` selects a flaw; it may be repeated.
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { readFileSync, writeFileSync } from 'node:fs'
@@ -15,22 +15,18 @@ const { values } = parseArgs({
     whole: { type: 'boolean' },
   },
 })
-if (values.with === undefined) {
-  console.error('--with: missing; expected the folder of another built checkout')
-  process.exit(2)
-}
 
-/** The first failing seed of each flaw, from the table of `bench -- campaigns`, which was measured with `portfolio-5`. */
+/** The first failing seed of each flaw, from the table of `bench -- campaigns`. */
 const seeds = new Map(
   [...readFileSync(`${root}bench/measured/campaigns.md`, 'utf8').matchAll(/^\| (\w+) \| (\d+) ·/gm)].map(
     ([, name, seed]) => [name, Number(seed)],
   ),
 )
 
-/** Returns the CPU time of a test, s, its failing seed, and the parts of its plan. @param {string} project @param {string} file @param {string} name */
+/** Returns the CPU time of a test, s, and the parts of its plan. @param {string} project @param {string} file @param {string} name */
 async function measured(project, file, name) {
   const options = {
-    ...(values.whole ? { seeds: 'auto' } : { from: seeds.get(name), seeds: 1, strategy: 'portfolio-5' }),
+    ...(values.whole ? { seeds: 'auto' } : { from: seeds.get(name), seeds: 1 }),
     parameters: { bug: name },
   }
   const test = `test-${name}.test.ts`
@@ -58,25 +54,30 @@ afterAll(() => writeFileSync('cpu.json', JSON.stringify(process.cpuUsage(before)
   if (failure === undefined || !/^ +happened /m.test(output))
     throw new Error(`${name} has no explained failure:\n${output}`)
   /** @type {[NodeJS.CpuUsage, import('seedbed/search').Failure]} */
-  const [{ user, system }, { seed, plan }] = [read('cpu.json'), read(failure)]
+  const [{ user, system }, { plan }] = [read('cpu.json'), read(failure)]
   const lists = [plan.faults, plan.operations, plan.delays, plan.losses, plan.overrides]
   return {
     cpu: (user + system) / 1e6,
-    seed,
     parts: lists.reduce((sum, list) => sum + (list?.length ?? 0), 0),
   }
 }
 
-const projects = [projectWith(values.with), projectWith(root)]
+const projects = [values.with ?? [], root].flat().map(projectWith)
 const sums = projects.map(() => ({ cpu: 0, parts: 0 }))
-console.log('| flaw | other: seed · CPU s · parts | this checkout | ratio |\n|---|--:|--:|--:|')
-for (const { name, file } of await flawsIn(projects[1])) {
-  if (!seeds.has(name) || values.only?.includes(name) === false) continue
-  const both = [await measured(projects[0], file, name), await measured(projects[1], file, name)]
-  for (const [i, { cpu, parts }] of both.entries())
-    sums[i] = { cpu: sums[i].cpu + cpu, parts: sums[i].parts + parts }
-  const cells = both.map(({ seed, cpu, parts }) => `${seed} · ${cpu.toFixed(1)} · ${parts}`)
-  console.log(`| ${name} | ${cells.join(' | ')} | ${(both[1].cpu / both[0].cpu).toFixed(2)} |`)
+console.log('| flaw | CPU s | parts of the plan |\n|---|--:|--:|')
+
+/** @param {string} name @param {typeof sums} results */
+function printRow(name, results) {
+  const cells = [results.map(({ cpu }) => cpu.toFixed(1)), results.map(({ parts }) => parts)]
+  console.log(`| ${[name, ...cells.map((cell) => cell.join(' → '))].join(' | ')} |`)
 }
-const cells = sums.map(({ cpu, parts }) => `${cpu.toFixed(1)} · ${parts}`)
-console.log(`| all | ${cells.join(' | ')} | ${(sums[1].cpu / sums[0].cpu).toFixed(2)} |`)
+
+for (const { name, file } of await flawsIn(projects[0])) {
+  if (!seeds.has(name) || values.only?.includes(name) === false) continue
+  const results = []
+  for (const project of projects) results.push(await measured(project, file, name))
+  for (const [i, { cpu, parts }] of results.entries())
+    sums[i] = { cpu: sums[i].cpu + cpu, parts: sums[i].parts + parts }
+  printRow(name, results)
+}
+printRow('all', sums)

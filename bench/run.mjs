@@ -56,7 +56,7 @@ const benchmarks = {
   },
   reports: {
     file: 'bench/reports.mjs',
-    does: 'measures the time from a failing seed to its report, beside another checkout',
+    does: 'measures the time from a failing seed to its report',
   },
   bare: {
     file: 'bench/bare/index.ts',
