@@ -81,7 +81,7 @@ export function pageOf(
   const sources = flaws.map(({ name, protocol, source }) => [name, protocol, source])
   return `# How soon the search finds published flaws
 
-\`npm run bench -- search\` writes this page. Measured with seedbed ${version()}. Machine: ${cpus().at(0)?.model.trim() ?? 'unknown'}, Node ${process.versions.node}.
+\`npm run bench -- search\` wrote this page with seedbed ${version()}. Machine: ${cpus().at(0)?.model.trim() ?? 'unknown'}, Node ${process.versions.node}.
 
 ${markdown(rowsOf(all, selection))}
 
