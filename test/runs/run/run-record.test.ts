@@ -96,7 +96,7 @@ it.each([
   ])
 })
 
-it('a workload that needs what its story prepares passes, with a warning about the run without the story', async () => {
+it('a workload that needs a preparation passes with a warning if its story makes it, and otherwise fails', async () => {
   function api(env: Env) {
     let isOpen = false
     return {
@@ -119,4 +119,8 @@ it('a workload that needs what its story prepares passes, with a warning about t
   const told = story(system, async (sim) => void (await sim.ask('c1', 'open')), { handOver: true })
   const { verdict, warnings } = await judgeCampaign(told, { seeds: 40 })
   expect([verdict, warnings]).toEqual(['pass', [expect.stringMatching(/not open.*lacks the story/)]])
+
+  const unprepared = story(system, (sim) => sim.advance(1), { handOver: true })
+  const { findings } = await judgeCampaign(unprepared, { seeds: 40, shrink: 0 })
+  expect(findings.map(({ violation }) => violation.message)).toEqual([expect.stringContaining('not open')])
 })
