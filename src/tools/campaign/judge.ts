@@ -47,7 +47,7 @@ export async function runCampaign(
   // 6. Repetition, after a pass. A few seeds run again, and one that differs violates `determinism`.
   if (verdict === 'pass' && isUnbroken()) add({ unrepeated: await repetition.failure() })
   if (verdict === 'pass' && isUnbroken()) {
-    // 7. Checks get altered data. A check that cannot fail gets a warning.
+    // 7. Checks get altered data. A check that cannot fail gets a warning. One that fails on real data adds an extra run.
     add({ whole: await addCheckWarnings(seeds, whole) })
 
     // 8. Extra runs. A simulation of an earlier phase that failed or was undecided, and has no exemption, gives the campaign its verdict.

@@ -5,6 +5,7 @@ import {
   type ReadObserver,
 } from '../../../checks/check/altered/read-interceptor.js'
 import { NODE_PATH_DESCRIPTION, PropertyPath } from '../../../checks/check/altered/property-path.js'
+import { getErrorMessage } from '../../../engine/kernel/error-message.js'
 import { isUnusableCheck } from '../../../checks/check/return-values.js'
 import type { Check, Monitor, NodeView, Note, RunEnd, RunView } from '../../../checks/check/index.js'
 
@@ -44,10 +45,12 @@ const CRASH_ERROR_NAMES = new Set(['TypeError', 'RangeError', 'SyntaxError', 'Da
 /** A time beyond every deadline of a check, ms. */
 const FAR_FUTURE_MS = 1e9
 
-/** A copy of a check that reads a run through proxies, which may alter the data. Its results do not affect the verdict. */
+/** A copy of a check that reads a run through proxies, which may alter the data. */
 export class CheckCopy {
   /** `objected` if the copy has reported a violation, and `over` if it has ended without one. */
   state: 'watching' | 'objected' | 'over' = 'watching'
+  /** The message of the violation, or of the error that the check has thrown. */
+  failure: string | undefined
   /** The error message if the check returned an invalid value. */
   wrongAnswer: string | undefined
   /** Whether the check uses an object that other checks may write to. */
@@ -61,7 +64,7 @@ export class CheckCopy {
     private readonly run: RunView,
     private readonly roots: FieldPathRoots,
     viewer: ReadObserver,
-    mostSteps: number,
+    private readonly mostSteps: number,
     isAltered = false,
   ) {
     const lens = (this.lens = new ReadInterceptor(viewer, roots.node, mostSteps, isAltered))
@@ -113,9 +116,9 @@ export class CheckCopy {
       // So for them it counts only if they wait for an event and the run has no recovery phase.
       const counts =
         check.origin === undefined || (monitor.waits !== undefined && run.fairPhase === undefined)
-      return typeof result === 'object'
-        ? result?.verdict === 'fail' || (result?.verdict === 'undecided' && counts)
-        : result
+      if (typeof result !== 'object') return result
+      if (result?.verdict === 'fail') return result.message || true
+      return result?.verdict === 'undecided' && counts && (result.reason || true)
     })
   }
 
@@ -145,9 +148,13 @@ export class CheckCopy {
   private ask(call: () => unknown): void {
     if (this.state !== 'watching') return
     try {
-      if (call()) this.state = 'objected'
+      const answer = call()
+      if (!answer) return
+      this.state = 'objected'
+      this.failure = typeof answer === 'string' ? answer : ''
     } catch (error) {
       if (isUnusableCheck(error)) this.wrongAnswer = error.message
+      else if (this.lens.steps <= this.mostSteps) this.failure = getErrorMessage(error)
       this.state =
         isUnusableCheck(error) || CRASH_ERROR_NAMES.has((error as Error | null)?.name ?? '')
           ? 'over'

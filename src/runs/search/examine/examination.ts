@@ -2,7 +2,7 @@ import { formatCount } from '../../../engine/input/format-count.js'
 import { NO_ALTERATION_HINTS } from '../../../checks/check/altered/alterations.js'
 import type { ReadObserver } from '../../../checks/check/altered/read-interceptor.js'
 import type { PropertyPath } from '../../../checks/check/altered/property-path.js'
-import type { Check, Monitor, NodeView, RunEnd, RunView } from '../../../checks/check/index.js'
+import type { Check, Monitor, NodeView, RunEnd, RunView, Violation } from '../../../checks/check/index.js'
 import { appendWarningCode } from '../../../engine/input/index.js'
 import { RandomStreams } from '../../../engine/kernel/index.js'
 import type { OuterStateSnapshot } from '../verify/outer-state.js'
@@ -44,7 +44,7 @@ export class CheckExamination {
   /** The field paths that the check has read with real data. */
   private readonly read = new Set<PropertyPath>()
   private hasFailed = false
-  /** The copy that has seen the real data of the last run. */
+  /** The copy that has seen the real data of the last plan. Of several simulations, the first one that fails is kept. */
   private unaltered: CheckCopy | undefined
   /** Whether setting a single flag makes the check fail, as in `!node.corrupted`. It is then normal that the check's data never changes. */
   private guardsFlag = false
@@ -88,11 +88,11 @@ export class CheckExamination {
     return !this.hasFailed || this.seemsConstant
   }
 
-  /** Returns whether the check has rejected real data since the last call. */
-  takeViolation(): boolean {
-    const { state } = this.unaltered ?? {}
+  /** Returns the violation if the check has failed on real data since the last call. */
+  takeViolation(): Violation | undefined {
+    const message = this.unaltered?.failure
     this.unaltered = undefined
-    return state === 'objected'
+    return message === undefined ? undefined : { check: this.check.name, message }
   }
 
   private get seemsConstant(): boolean {
@@ -112,7 +112,7 @@ export class CheckExamination {
       used: (...use) => this.misuses.used(...use),
     }
     const plain = new CheckCopy(check, run, this.roots, viewer, MAX_STEPS.unaltered - this.steps.unaltered)
-    this.unaltered = plain
+    if (this.unaltered?.failure === undefined) this.unaltered = plain
     const share = MAX_STEPS.altered / this.mostRuns
     let last: NodeView | undefined
     let events = 0

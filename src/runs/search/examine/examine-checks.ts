@@ -3,9 +3,10 @@
  * data, and shows what the check reads. The others get altered data, until one of them fails. Altered data gives only warnings.
  */
 import type { Check } from '../../../checks/check/index.js'
+import { maskValues } from '../../run/failure-id.js'
 import { getHosting } from '../../run/hosting.js'
 import { drawPlan } from '../../run/plan.js'
-import { withExemption } from '../../run/run-record.js'
+import { getRecording, type RecordedRun, withExemption } from '../../run/run-record.js'
 import { withFallbackLoad } from '../../run/under-load.js'
 import { simulate } from '../../run/simulate.js'
 import { type ScenarioInstance, instantiateScenario, renewInstance } from '../../run/scenario-instance.js'
@@ -50,8 +51,21 @@ export async function examineChecks(
   const outer = getHosting(first.parts).isIsolated
     ? OuterStateSnapshot.of(own.map((i) => getUserFunctions(first.parts.checks[i])))
     : (options.outer ?? OuterStateSnapshot.latest(scenario, options.parameters))
-  const work = (): Promise<CheckExamination[]> => runExaminations(first, own, options)
-  const all = await (outer?.withOriginalState(work) ?? work())
+  const isolate = <T>(work: () => Promise<T>): Promise<T> => outer?.withOriginalState(work) ?? work()
+  const { all, failed } = await isolate(() => runExaminations(first, own, options))
+
+  // The copies report nothing, so the record of the campaign needs a run with the checks themselves.
+  let isConfirmed = true
+  for (const { plan, seed, violations } of failed) {
+    const rerun = await isolate(() => simulate(renewInstance(first), plan, seed, { quiet: true }))
+    isConfirmed &&= rerun.violations.some(({ check }) => check === violations[0].check)
+  }
+  if (!isConfirmed) {
+    // A check may fail only behind proxies, for example if it compares identities. That recurs in a second examination. Any other failure counts.
+    const second = await isolate(() => runExaminations(renewInstance(first), own, options))
+    const unrepeated = [...subtractRuns(failed, second.failed), ...subtractRuns(second.failed, failed)]
+    if (!options.signal?.aborted) for (const run of unrepeated) getRecording(scenario)?.record.add(run)
+  }
   return {
     unknownFields: all.flatMap(({ misuses }) => misuses.warnings()),
     doubts: all.flatMap((one) => one.warnings()),
@@ -65,12 +79,19 @@ export const findUnknownFields = async (
 ): Promise<{ message: string; isBlind: boolean }[]> =>
   (await examineChecks(scenario, options)).unknownFields.map((message) => ({ message, isBlind: false }))
 
-/** @param own - the positions of the checks to examine */
+const getKey = ({ seed, violations: [{ check, message }] }: RecordedRun): string =>
+  `${seed} ${check} ${maskValues(message)}`
+
+const subtractRuns = (runs: readonly RecordedRun[], others: readonly RecordedRun[]): RecordedRun[] =>
+  runs.filter((run) => !others.some((other) => getKey(other) === getKey(run)))
+
+/** Examines the checks at the positions `own`. `failed` has one run for each check that has rejected the real data of a seed. */
 async function runExaminations(
   first: ScenarioInstance,
   own: readonly number[],
   options: ExamineChecksOptions,
-): Promise<CheckExamination[]> {
+): Promise<{ all: CheckExamination[]; failed: RecordedRun[] }> {
+  const failed: RecordedRun[] = []
   const most = MAX_RUNS[getHosting(first.parts).isCostly ? 'programs' : 'processes']
   const system = new SystemCode(first.parts)
   const all = own.map((i) => {
@@ -82,7 +103,7 @@ async function runExaminations(
       seed === 0 || one.misuses.waits || (one.isOpen && seed < most.altered)
     if (!all.some(isOpen)) break
     const subject = seed === 0 ? first : instantiateScenario(first.scenario, options)
-    const { parts } = subject
+    const { parts, parameters } = subject
     const checks = parts.checks.flatMap((check, i): Check[] => {
       const one = all[own.indexOf(i)]
       // Drop a check that is not being tested, unless it sets the length of the fault-free recovery phase at the end of the run.
@@ -96,12 +117,14 @@ async function runExaminations(
     const examined = { ...subject, scenario, parts: { ...parts, checks: [looks, ...checks], sometimes: [] } }
     const plan = drawPlan(parts, seed)
     await simulate(examined, plan, seed, { quiet: true }).catch(() => undefined)
-    for (const one of all) one.afterRun()
-    // The copies report nothing, so the record of the campaign needs a run with the checks themselves.
-    if (all.filter((one) => one.takeViolation()).length > 0)
-      await simulate(renewInstance(subject), withFallbackLoad(plan, parts), seed, { quiet: true })
+    const run = { seed, parameters, plan: withFallbackLoad(plan, parts), digest: '', undecided: [] }
+    for (const one of all) {
+      one.afterRun()
+      const violation = one.takeViolation()
+      if (violation) failed.push({ ...run, violations: [violation] })
+    }
   }
-  return all
+  return { all, failed }
 }
 
 /** Returns the callbacks that the user passed to a built-in check, or the whole check if it is a hand-written object. */
