@@ -36,3 +36,6 @@ export const isObjectPrototype = (prototype: unknown): boolean =>
   (prototype !== null &&
     Object.getPrototypeOf(prototype) === null &&
     Object.hasOwn(prototype as object, 'isPrototypeOf'))
+
+/** Copies a Uint8Array or Buffer, and keeps its class. `Buffer.slice` would share the memory. */
+export const cloneBytes = (bytes: Uint8Array): Uint8Array => Uint8Array.prototype.slice.call(bytes)

@@ -151,3 +151,12 @@ export function addLineNumber(error: InputError, text: string): InputError {
   if (depth === 0 || !/[\r\n]/.test(json.trim())) return error
   return new InputError(error.field, error.message, `line ${getLineNumber(json, position)}`)
 }
+
+/** Parses a text as JSON. Returns any other text as it is. */
+export function parseJsonOrString(text: string): unknown {
+  try {
+    return JSON.parse(text)
+  } catch {
+    return text
+  }
+}

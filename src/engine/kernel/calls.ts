@@ -17,13 +17,13 @@ interface CallRequest {
   readonly [REQUEST_ID]?: string
 }
 
-interface CallReply extends ErrorReplyFields {
+export interface CallReply extends ErrorReplyFields {
   readonly type: 'seedbed/reply'
   readonly id: number
   readonly body?: unknown
 }
 
-type CallMessage = CallRequest | CallReply
+export type CallMessage = CallRequest | CallReply
 
 /** Returns whether a message is the request or the reply of an RPC (`env.call`). @internal */
 export function isCallMessage(message: unknown): message is CallMessage {

@@ -1,4 +1,4 @@
-import { isObjectPrototype, isUint8Array } from '../input/any-realm.js'
+import { cloneBytes, isObjectPrototype, isUint8Array } from '../input/any-realm.js'
 import { hashNumber, hashString, mix, mixAll } from './hash.js'
 
 const MAX_NESTING_DEPTH = 64
@@ -158,9 +158,6 @@ export function copyWithPlainBytes<T>(value: T): T {
 function hasBytes(value: unknown): boolean {
   return hasEverHashedBytes && typeof value === 'object' && value !== null && valuesWithBytes.has(value)
 }
-
-/** Copies a Uint8Array or Buffer, and keeps its class. `Buffer.slice` would share the memory. */
-const cloneBytes = (bytes: Uint8Array): Uint8Array => Uint8Array.prototype.slice.call(bytes)
 
 function copyDeep(value: unknown, copyBytes: typeof cloneBytes): unknown {
   if (typeof value !== 'object' || value === null) return value

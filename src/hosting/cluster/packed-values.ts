@@ -1,6 +1,6 @@
 /** Serialises the messages and disk records of cluster members. The simulator transports only plain data, but user code also sends Maps, Dates and class instances. */
 import { types } from 'node:util'
-import { isObjectPrototype, isUint8Array } from '../../engine/input/any-realm.js'
+import { cloneBytes, isObjectPrototype, isUint8Array } from '../../engine/input/any-realm.js'
 import { current } from '../node/incarnation.js'
 import { warnOfLocalClass } from '../node/member-modules/member-warnings.js'
 
@@ -175,7 +175,7 @@ function packInstance(
   // Recognizes plain objects from another realm, such as jest's sandbox, which has its own `Object.prototype`.
   const isPlain = isObjectPrototype(prototype)
   const kind = isPlain ? undefined : BUILT_IN_CODECS.find(({ is }) => is(value))
-  if (kind === undefined && isUint8Array(value)) return copyBytes(value)
+  if (kind === undefined && isUint8Array(value)) return cloneBytes(value)
   if (kind === undefined && !isPlain && isUnserializableBuiltIn(value)) return value
   const copy = packFields(
     kind?.open(value as never) ?? (value as PackedFields),
@@ -211,9 +211,6 @@ function createClassRestorer(
   }
 }
 
-/** Copies bytes. A Buffer's own `slice` would share the memory. */
-const copyBytes = (bytes: Uint8Array): Uint8Array => Uint8Array.prototype.slice.call(bytes)
-
 /**
  * Returns a shallow copy. It prefers `Object.assign`, because in Node 20 each spread copy gets its own hidden class when it is frozen, which
  * is slow. An own field named `__proto__` needs the spread, because `Object.assign` would lose it.
@@ -242,7 +239,7 @@ function packFields(
 export function unpackValue(value: unknown): unknown {
   if (typeof value !== 'object' || value === null) return value
   if (Array.isArray(value)) return mapArray(value, unpackValue)
-  if (isUint8Array(value)) return copyBytes(value)
+  if (isUint8Array(value)) return cloneBytes(value)
   const copy = copyFields(value as PackedFields)
   for (const key in copy) {
     const field = copy[key]

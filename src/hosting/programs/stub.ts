@@ -1,6 +1,7 @@
 import http from 'node:http'
 import type { RunView } from '../../checks/check/index.js'
 import { InputError, invalidValue, rejectUnknownFields, formatValue } from '../../engine/input/index.js'
+import { parseJsonOrString } from '../../engine/input/json-text.js'
 import type { HostEnv, ProcessFactory } from '../../engine/kernel/index.js'
 import { Program } from '../machine/program.js'
 import { inNode } from '../node/runtime.js'
@@ -119,7 +120,7 @@ export function serve(
       const route = routes.find((one) => one.method === method && one.path.test(path))
       const params = { ...route?.path.exec(path)?.groups }
       const query = Object.fromEntries(searchParams)
-      const request = { method, path, params, query, headers, body: parsed(text) }
+      const request = { method, path, params, query, headers, body: parseJsonOrString(text) }
       requests.push(request)
       const answer = typeof route?.answer === 'function' ? (route.answer(request) as unknown) : route?.answer
       const send = (given: unknown): void => {
@@ -146,12 +147,4 @@ function isResponse(answer: unknown): answer is StubResponse {
   return (
     isStatus && typeof headers === 'object' && !Array.isArray(headers) && Object.keys(others).length === 0
   )
-}
-
-function parsed(text: string): unknown {
-  try {
-    return JSON.parse(text)
-  } catch {
-    return text
-  }
 }

@@ -1,3 +1,4 @@
+import { type CallMessage, type CallReply, isCallMessage } from '../../engine/kernel/calls.js'
 import type { Trace, TraceEvent } from '../../engine/trace/index.js'
 import { formatStartLine } from '../../engine/trace/http-format.js'
 import { getMessageName } from './messages.js'
@@ -124,14 +125,6 @@ function getHttpOutcome(answer: string): string {
   return Number(answer.split(' ')[1]) < 400 ? 'ok' : answer
 }
 
-/** A message of `env.call`. */
-interface CallMessage {
-  readonly type: 'seedbed/request' | 'seedbed/reply'
-  readonly id: number
-  readonly body?: unknown
-  readonly error?: string
-}
-
 /** Returns all calls of a run, in the order in which they were made. */
 export function extractCalls(trace: Trace): Call[] {
   return new CallReader(trace).read()
@@ -202,7 +195,7 @@ class CallReader {
     this.open.set(node!, (this.open.get(node!) ?? new Set()).add(request))
   }
 
-  private answer(request: ServedRequest, event: TraceEvent, { body, error }: CallMessage): void {
+  private answer(request: ServedRequest, event: TraceEvent, { body, error }: CallReply): void {
     const { ok, code, reason } = (body ?? {}) as { ok?: unknown; code?: unknown; reason?: unknown }
     const failed = ok === false && typeof code === 'string' ? code : undefined
     // A request that found the queue full was rejected before any work on it.
@@ -228,9 +221,4 @@ function createCall({ id, at, node, peer }: TraceEvent, { body }: CallMessage): 
     ...(type === 'service/request' && typeof remaining === 'number' && { patience: remaining }),
     requests: [],
   }
-}
-
-function isCallMessage(payload: unknown): payload is CallMessage {
-  const type = (payload as { type?: unknown } | null)?.type
-  return type === 'seedbed/request' || type === 'seedbed/reply'
 }

@@ -147,7 +147,7 @@ function findCyclicConflicts(
   })
 }
 
-function describeAccess({ operation: { process, input, output } }: KeyAccess): string {
+export function describeAccess({ operation: { process, input, output } }: KeyAccess): string {
   return `${process}: ${describeCall(input, output)}`
 }
 

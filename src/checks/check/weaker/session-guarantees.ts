@@ -1,8 +1,8 @@
 import { assertOptions, type OptionRule } from '../assert-options.js'
 import { bisectFirst } from '../../history/bisect.js'
 import type { Operation } from '../../history/operation.js'
-import { describeCall, type Model } from '../model.js'
-import { findImpossibleReads, toConsistencyResult, type WeakerResult } from './causal.js'
+import type { Model } from '../model.js'
+import { describeAccess, findImpossibleReads, toConsistencyResult, type WeakerResult } from './causal.js'
 import {
   type KeyAccess,
   CausalOrder,
@@ -106,10 +106,6 @@ function findMissedWrite(
   for (const write of entitlement)
     if (write !== source && (source === undefined || causal.precedes(source, write))) return write
   return undefined
-}
-
-function describeAccess({ operation: { process, input, output } }: KeyAccess): string {
-  return `${process}: ${describeCall(input, output)}`
 }
 
 /** The last write of each process, by key. */

@@ -1,3 +1,4 @@
+import { truncate } from '../../../engine/input/short-text.js'
 import { BY_SPLIT } from '../../../hosting/campaign/findings/causes-in.js'
 import type { SavedFailure } from '../../../tools/campaign/saved-failure.js'
 import { INDENT, getTraceWidth } from '../../../tools/campaign/explanation-layout.js'
@@ -24,7 +25,7 @@ const width = (): number => Math.max(60, Math.min(getTraceWidth(), 160) - INDENT
 const ENDS_RUNS =
   '  An accepted uncaught error hides later ones in its run. With mayFail, the program only restarts'
 
-const cut = (text: string): string => (text.length > width() ? `${text.slice(0, width() - 1)}…` : text)
+const cut = (text: string): string => truncate(text, width())
 
 function some(items: readonly (string | number)[], most: number, separator: string): string {
   const left = items.length - most

@@ -1,7 +1,7 @@
 import { type Model, modelByName } from 'seedbed/check'
 import type { Operation } from 'seedbed/history'
 import { isUnknownOperation } from '../../../checks/check/model.js'
-import { InputError, invalidValue, formatValue } from '../../../engine/input/index.js'
+import { InputError, invalidValue, formatValue, parseJsonOrString } from '../../../engine/input/index.js'
 
 /** The models that accept `--initial`. */
 export const MODELS_WITH_INITIAL_VALUE: readonly string[] = [
@@ -48,15 +48,6 @@ export function haveKeys(history: readonly Operation<{ key?: unknown }>[], sourc
     `${source}:${without.invoked}`,
     `expected a field key, which other operations have; found ${formatValue(without.input)}`,
   )
-}
-
-/** Parses a value as JSON, which allows numbers and null. Other text is used as it is. */
-function parseJsonOrString(text: string): unknown {
-  try {
-    return JSON.parse(text)
-  } catch {
-    return text
-  }
 }
 
 /**

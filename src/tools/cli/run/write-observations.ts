@@ -8,6 +8,7 @@ import {
   toTraces,
   type ServiceLaws,
 } from 'seedbed/report'
+import { formatThreeDigits } from '../../../engine/input/format-count.js'
 import type { ScenarioAndMutant } from '../../campaign/rerun-with-states.js'
 import { isDevice, writeWhole } from '../../files/write-whole.js'
 import { tryWrite } from '../files/unwritten.js'
@@ -79,6 +80,3 @@ function formatQueueingTable(laws: readonly ServiceLaws[]): string {
 }
 
 const MAX_LISTED_SERVICES = 10
-
-/** Returns a number with three significant digits. */
-const formatThreeDigits = (value: number): string => String(Number(value.toPrecision(3)))

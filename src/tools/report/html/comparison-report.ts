@@ -7,6 +7,7 @@ import {
   type Wanted,
 } from '../../../runs/search/index.js'
 import type { Operation } from '../../../checks/history/index.js'
+import { formatThreeDigits } from '../../../engine/input/format-count.js'
 import { describeMeasures } from '../comparison-legend.js'
 import { formatPlain } from '../values.js'
 import { escapeHtml } from './escape.js'
@@ -72,9 +73,6 @@ function formatPercent(part: number, whole: number): string {
   if (part > 0 && Number(text) === 0) return '< 0.1 %'
   return part < whole && Number(text) === 100 ? '> 99.9 %' : `${text} %`
 }
-
-/** Formats a time in ms with at most three significant digits. */
-const formatThreeDigits = (ms: number): string => String(Number(ms.toPrecision(3)))
 
 /** Above this share of timed-out operations, the report lists availability as a disadvantage. */
 const MAX_UNANSWERED_SHARE = 0.1

@@ -1,3 +1,4 @@
+import { roundToThousandths } from '../../../../engine/faults/kinds/kind.js'
 import type { Plan } from '../../../run/index.js'
 import { countOutOfOrder, sortOperationsByTime } from '../client-order.js'
 import type { ShrinkState } from '../shrink-state.js'
@@ -29,7 +30,7 @@ export async function shortenGaps(reduction: ShrinkState): Promise<void> {
 }
 
 function shiftEarlier({ plan, duration }: ShrinkState, from: number, by: number): Plan {
-  const moved = (time: number): number => (time >= from ? roundToMicroseconds(time - by) : time)
+  const moved = (time: number): number => (time >= from ? roundToThousandths(time - by) : time)
   const faults = plan.faults.map((fault) => ({
     ...fault,
     at: moved(fault.at),
@@ -40,13 +41,8 @@ function shiftEarlier({ plan, duration }: ShrinkState, from: number, by: number)
     ...plan,
     faults: faults.sort((a, b) => a.at - b.at),
     operations: sortOperationsByTime(operations),
-    duration: roundToMicroseconds(duration - by),
+    duration: roundToThousandths(duration - by),
   }
-}
-
-/** Removes the rounding errors of a subtraction. */
-function roundToMicroseconds(time: number): number {
-  return Math.round(time * 1000) / 1000
 }
 
 /**
