@@ -22,7 +22,7 @@ export {
   setStackTraceLimit,
   withStackFormat,
 } from './capture-stack.js'
-export { parseStackFrame, formatFrameLocation } from './stack-frame.js'
+export { parseStackFrame, formatFrameLocation, tryDecodeUri } from './stack-frame.js'
 export { findEmitterClass, appendErrorHint } from './error-hint.js'
 export { parseJson, parseJsonOrString, addLineNumber } from './json-text.js'
 export { toSchemaError } from './schema-error.js'

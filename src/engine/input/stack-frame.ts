@@ -28,12 +28,15 @@ function normalizeModulePath(name: string): string {
       .replace(/^\/(?=[A-Z]:)/, '')
       .replaceAll('\\', '/')
       .replace(/\?[^/]*$/, '')
-  const path = name.replace(/^file:\/\/(\/(?=[A-Za-z]:))?/, '').replace(/\?.*$/, '')
+  // Some loaders put `file://` before a path without encoding it.
+  return tryDecodeUri(name.replace(/^file:\/\/(\/(?=[A-Za-z]:))?/, '').replace(/\?.*$/, ''))
+}
+
+export function tryDecodeUri(text: string): string {
   try {
-    return decodeURIComponent(path)
+    return decodeURIComponent(text)
   } catch {
-    // Some loaders put `file://` before a path without encoding it.
-    return path
+    return text
   }
 }
 

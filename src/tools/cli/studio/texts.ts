@@ -2,6 +2,7 @@
 import { realpathSync } from 'node:fs'
 import { basename, dirname, isAbsolute, join, parse, relative, resolve, sep } from 'node:path'
 import type { Token, Tokens } from 'marked'
+import { tryDecodeUri } from '../../../engine/input/index.js'
 import { statOf } from '../../files/write-whole.js'
 import { ADDRESS, itemAddress, type Page, type Week } from '../../lab/page-data.js'
 import { BUILT_IN_COURSE, BUILT_IN_GUIDE } from '../lab/labs.js'
@@ -26,14 +27,6 @@ function splitRelativePath(folder: string, path: string): string[] | undefined {
   const way = relative(folder, path)
   const names = way.split(sep)
   return isAbsolute(way) || names[0] === '..' || names.includes('node_modules') ? undefined : names
-}
-
-function tryDecodeUri(text: string): string {
-  try {
-    return decodeURIComponent(text)
-  } catch {
-    return text
-  }
 }
 
 /** Returns the title of a task or a page, and its other tokens. */
