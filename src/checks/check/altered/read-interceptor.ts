@@ -68,7 +68,7 @@ export class ReadInterceptor {
   constructor(
     readonly viewer: ReadObserver,
     private readonly nodes: PropertyPath,
-    private readonly mostSteps: number,
+    readonly mostSteps: number,
     private readonly separatesNodes = false,
   ) {}
 

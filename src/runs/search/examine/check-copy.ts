@@ -1,9 +1,4 @@
-import {
-  ObjectCopy,
-  ReadInterceptor,
-  type ObservedRead,
-  type ReadObserver,
-} from '../../../checks/check/altered/read-interceptor.js'
+import { ObjectCopy, ReadInterceptor } from '../../../checks/check/altered/read-interceptor.js'
 import { NODE_PATH_DESCRIPTION, PropertyPath } from '../../../checks/check/altered/property-path.js'
 import { getErrorMessage } from '../../../engine/kernel/error-message.js'
 import { isUnusableCheck } from '../../../checks/check/return-values.js'
@@ -45,7 +40,12 @@ const CRASH_ERROR_NAMES = new Set(['TypeError', 'RangeError', 'SyntaxError', 'Da
 /** A time beyond every deadline of a check, ms. */
 const FAR_FUTURE_MS = 1e9
 
-/** A copy of a check that reads a run through proxies, which may alter the data. */
+/** Passes data to a check without proxies. */
+export class DirectReader extends ReadInterceptor {
+  override show = <T>(value: T): T => value
+}
+
+/** A copy of a check that reads a run through `lens`, which may alter the data. */
 export class CheckCopy {
   /** `objected` if the copy has reported a violation, and `over` if it has ended without one. */
   state: 'watching' | 'objected' | 'over' = 'watching'
@@ -55,7 +55,6 @@ export class CheckCopy {
   wrongAnswer: string | undefined
   /** Whether the check uses an object that other checks may write to. */
   shares = false
-  readonly lens: ReadInterceptor
   monitor: Monitor = {}
   private delay = 0
 
@@ -63,18 +62,16 @@ export class CheckCopy {
     private readonly check: Check,
     private readonly run: RunView,
     private readonly roots: FieldPathRoots,
-    viewer: ReadObserver,
-    private readonly mostSteps: number,
-    isAltered = false,
+    readonly lens: ReadInterceptor,
   ) {
-    const lens = (this.lens = new ReadInterceptor(viewer, roots.node, mostSteps, isAltered))
-    const clock = roots.run.field('now()')
+    const clock = { path: roots.run.field('now()'), holder: run, key: '', node: undefined }
     // Built-in checks with a deadline get the true time. With a falsified clock, `eventually` could fail even if its predicate were always
     // true.
     const keepsTime = (): boolean => check.origin !== undefined && this.monitor.waits !== undefined
     const view: RunView = {
       nodes: run.nodes.map((node) => lens.show(node, roots.node)),
-      now: () => this.delay + (keepsTime() ? run.now() : (this.read(clock, run.now()) as number)),
+      now: () =>
+        this.delay + (keepsTime() ? run.now() : (lens.read({ ...clock, value: run.now() }) as number)),
       get fairPhase() {
         return run.fairPhase
       },
@@ -140,11 +137,6 @@ export class CheckCopy {
     return (monitor.kinds?.includes(note.kind) ?? true) && monitor.noted!(note.node, note.kind, note.data)
   }
 
-  private read(path: PropertyPath, value: unknown): unknown {
-    const read: ObservedRead = { path, holder: this.run, key: '', value, node: undefined }
-    return this.lens.read(read)
-  }
-
   private ask(call: () => unknown): void {
     if (this.state !== 'watching') return
     try {
@@ -154,7 +146,7 @@ export class CheckCopy {
       this.failure = typeof answer === 'string' ? answer : ''
     } catch (error) {
       if (isUnusableCheck(error)) this.wrongAnswer = error.message
-      else if (this.lens.steps <= this.mostSteps) this.failure = getErrorMessage(error)
+      else if (this.lens.steps <= this.lens.mostSteps) this.failure = getErrorMessage(error)
       this.state =
         isUnusableCheck(error) || CRASH_ERROR_NAMES.has((error as Error | null)?.name ?? '')
           ? 'over'

@@ -1,8 +1,8 @@
 import { formatCount } from '../../../engine/input/format-count.js'
 import { NO_ALTERATION_HINTS } from '../../../checks/check/altered/alterations.js'
-import type { ReadObserver } from '../../../checks/check/altered/read-interceptor.js'
+import { ReadInterceptor, type ReadObserver } from '../../../checks/check/altered/read-interceptor.js'
 import type { PropertyPath } from '../../../checks/check/altered/property-path.js'
-import type { Check, Monitor, NodeView, RunEnd, RunView, Violation } from '../../../checks/check/index.js'
+import type { Check, Monitor, NodeView, RunView, Violation } from '../../../checks/check/index.js'
 import { appendWarningCode } from '../../../engine/input/index.js'
 import { RandomStreams } from '../../../engine/kernel/index.js'
 import type { OuterStateSnapshot } from '../verify/outer-state.js'
@@ -14,7 +14,7 @@ import {
   hasUnboundedLoop,
   type SystemCode,
 } from './source-hints.js'
-import { CheckCopy, type EventHookName, FieldPathRoots } from './check-copy.js'
+import { CheckCopy, DirectReader, type EventHookName, FieldPathRoots } from './check-copy.js'
 import { DataMisuseDetector } from './misuses.js'
 
 /**
@@ -26,6 +26,9 @@ const MAX_STEPS = { unaltered: 400_000, altered: 250_000, ofCopy: 30_000 }
 /** The estimated work (calls plus field reads) of one more copy of the check. It is reserved from the budget until that copy ends. */
 const RESERVED_STEPS_PER_COPY = 200
 const MAX_CHECK_COPIES = 48
+
+/** Gives an event to a copy of the check. `isNew` tells whether this is the copy's first event. */
+type Delivery = (copy: CheckCopy, isNew: boolean) => void
 
 interface AlteredCheckCopy {
   readonly copy: CheckCopy
@@ -44,8 +47,8 @@ export class CheckExamination {
   /** The field paths that the check has read with real data. */
   private readonly read = new Set<PropertyPath>()
   private hasFailed = false
-  /** The copy that has seen the real data of the last plan. Of several simulations, the first one that fails is kept. */
-  private unaltered: CheckCopy | undefined
+  /** The copies that have seen the real data of the last plan, with and without proxies. A plan may have several simulations. */
+  private readonly unaltered: [proxied: CheckCopy[], direct: CheckCopy[]] = [[], []]
   /** Whether setting a single flag makes the check fail, as in `!node.corrupted`. It is then normal that the check's data never changes. */
   private guardsFlag = false
   /** Whether to skip altered data for this check, because that would prove nothing or could do harm. */
@@ -88,11 +91,10 @@ export class CheckExamination {
     return !this.hasFailed || this.seemsConstant
   }
 
-  /** Returns the violation if the check has failed on real data since the last call. */
-  takeViolation(): Violation | undefined {
-    const message = this.unaltered?.failure
-    this.unaltered = undefined
-    return message === undefined ? undefined : { check: this.check.name, message }
+  /** Returns the first failure on real data since the last call, and then the first one without proxies. */
+  takeViolations(): Violation[] {
+    const failed = this.unaltered.map((copies) => copies.splice(0).find((one) => one.failure !== undefined))
+    return failed.flatMap((copy) => (copy ? [{ check: this.check.name, message: copy.failure! }] : []))
   }
 
   private get seemsConstant(): boolean {
@@ -111,8 +113,24 @@ export class CheckExamination {
       },
       used: (...use) => this.misuses.used(...use),
     }
-    const plain = new CheckCopy(check, run, this.roots, viewer, MAX_STEPS.unaltered - this.steps.unaltered)
-    if (this.unaltered?.failure === undefined) this.unaltered = plain
+    const { roots } = this
+    const lens = new ReadInterceptor(viewer, roots.node, MAX_STEPS.unaltered - this.steps.unaltered)
+    const plain = new CheckCopy(check, run, roots, lens)
+    this.unaltered[0].push(plain)
+    // The proxies themselves can make a check fail. So after a failure, a copy without them judges that event and the rest of the run.
+    let direct: CheckCopy | undefined
+    const getJudge = (): CheckCopy => {
+      if (plain.failure === undefined) return plain
+      if (direct) return direct
+      const reader = new DirectReader({ read: ({ value }) => value }, roots.node, Infinity)
+      this.unaltered[1].push((direct = new CheckCopy(check, run, roots, reader)))
+      return direct
+    }
+    const deliver = (give: Delivery): void => {
+      const isNew = direct === undefined
+      this.dispatchEvent(check, run, plain, give)
+      if (getJudge() !== plain) give(getJudge(), isNew)
+    }
     const share = MAX_STEPS.altered / this.mostRuns
     let last: NodeView | undefined
     let events = 0
@@ -122,10 +140,10 @@ export class CheckExamination {
     const tell = (hook: EventHookName, given: unknown): undefined => {
       this.unheard.delete(hook)
       if (events++ < this.events) this.credit += share / this.events
-      this.dispatchEvent(check, run, plain, (copy) => copy.tell(hook, given))
+      deliver((copy) => copy.tell(hook, given))
       this.attempts.nextEvent()
     }
-    const has = (hook: keyof Monitor): boolean => plain.monitor[hook] !== undefined
+    const has = (hook: keyof Monitor): boolean => getJudge().monitor[hook] !== undefined
     this.judgesEnd = check.origin === undefined && has('end')
     if (this.runs === 0 && check.origin === undefined)
       this.unheard = new Set((['noted', 'sent', 'received'] as const).filter(has))
@@ -142,11 +160,17 @@ export class CheckExamination {
       ...(has('sent') && { sent: (message) => tell('sent', message) }),
       ...(has('received') && { received: (message) => tell('received', message) }),
       ...(has('operates') && { operates: (isBegun, step) => tell('operates', { isBegun, step }) }),
-      ...(has('waits') && { waits: () => (this.changes.nextEvent(), plain.waits()) }),
+      ...(has('waits') && { waits: () => (this.changes.nextEvent(), getJudge().waits()) }),
       end: (end) => {
         this.credit += share * Math.max(0, 1 - events / this.events)
         this.events = Math.max(1, events)
-        this.end(check, run, plain, end, last!)
+        this.watching.push(...this.resting)
+        deliver((copy, isNew) => {
+          // Give a new copy of the check one event first. Without any, `eventually` would fail even if its predicate were always true.
+          if (isNew) copy.tell('changed', last)
+          copy.end(end)
+          if (copy !== plain && copy.state === 'watching') copy.state = 'over'
+        })
         return { verdict: 'pass' }
       },
     }
@@ -209,12 +233,7 @@ export class CheckExamination {
   }
 
   /** Delivers an event to all copies of the check, and starts additional copies at this event. */
-  private dispatchEvent(
-    check: Check,
-    run: RunView,
-    plain: CheckCopy,
-    give: (copy: CheckCopy, isNew: boolean) => void,
-  ): void {
+  private dispatchEvent(check: Check, run: RunView, plain: CheckCopy, give: Delivery): void {
     const { attempts } = this
     this.changes.nextEvent()
     const before = plain.lens.steps
@@ -230,7 +249,8 @@ export class CheckExamination {
       attempts.onlyFlags = this.hasFailed
       const attempt = attempts.next(this.credit > 0)
       if (attempt === undefined) return
-      const one = { attempt, copy: new CheckCopy(check, run, this.roots, attempt, MAX_STEPS.ofCopy, true) }
+      const lens = new ReadInterceptor(attempt, this.roots.node, MAX_STEPS.ofCopy, true)
+      const one = { attempt, copy: new CheckCopy(check, run, this.roots, lens) }
       this.credit -= RESERVED_STEPS_PER_COPY
       this.steps.altered += 10
       if (this.goesOn(one, give, true)) this.watching.push(one)
@@ -238,11 +258,7 @@ export class CheckExamination {
   }
 
   /** Delivers an event to a check copy with altered data. Returns whether that copy also gets the next event. */
-  private goesOn(
-    one: AlteredCheckCopy,
-    give: (copy: CheckCopy, isNew: boolean) => void,
-    isNew: boolean,
-  ): boolean {
+  private goesOn(one: AlteredCheckCopy, give: Delivery, isNew: boolean): boolean {
     const { copy, attempt } = one
     if (!this.isOpen) return false
     const before = copy.lens.steps
@@ -262,15 +278,5 @@ export class CheckExamination {
     )
       this.resting.push(one)
     return false
-  }
-
-  private end(check: Check, run: RunView, plain: CheckCopy, end: RunEnd, last: NodeView): void {
-    this.watching.push(...this.resting)
-    this.dispatchEvent(check, run, plain, (copy, isNew) => {
-      // Give a newly created copy of the check one event first. Without any, `eventually` would fail even if its predicate were always true.
-      if (isNew) copy.tell('changed', last)
-      copy.end(end)
-      if (copy !== plain && copy.state === 'watching') copy.state = 'over'
-    })
   }
 }

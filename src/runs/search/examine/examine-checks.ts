@@ -79,11 +79,16 @@ export const findUnknownFields = async (
 ): Promise<{ message: string; isBlind: boolean }[]> =>
   (await examineChecks(scenario, options)).unknownFields.map((message) => ({ message, isBlind: false }))
 
-const getKey = ({ seed, violations: [{ check, message }] }: RecordedRun): string =>
-  `${seed} ${check} ${maskValues(message)}`
+const getKeys = ({ seed, violations }: RecordedRun): string[] =>
+  violations.map(({ check, message }, i) => `${seed} ${i} ${check} ${maskValues(message)}`)
 
-const subtractRuns = (runs: readonly RecordedRun[], others: readonly RecordedRun[]): RecordedRun[] =>
-  runs.filter((run) => !others.some((other) => getKey(other) === getKey(run)))
+/** Returns the runs with those of their violations that `others` lack. */
+function subtractRuns(runs: readonly RecordedRun[], others: readonly RecordedRun[]): RecordedRun[] {
+  const known = new Set(others.flatMap(getKeys))
+  return runs
+    .map((run) => ({ ...run, violations: run.violations.filter((_, i) => !known.has(getKeys(run)[i])) }))
+    .filter(({ violations }) => violations.length > 0)
+}
 
 /** Examines the checks at the positions `own`. `failed` has one run for each check that has rejected the real data of a seed. */
 async function runExaminations(
@@ -120,8 +125,8 @@ async function runExaminations(
     const run = { seed, parameters, plan: withFallbackLoad(plan, parts), digest: '', undecided: [] }
     for (const one of all) {
       one.afterRun()
-      const violation = one.takeViolation()
-      if (violation) failed.push({ ...run, violations: [violation] })
+      const violations = one.takeViolations()
+      if (violations.length > 0) failed.push({ ...run, violations })
     }
   }
   return { all, failed }

@@ -1,3 +1,5 @@
+import assert from 'node:assert'
+import { isProxy } from 'node:util/types'
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { type Check, ensure, type Env, nemesis, scenario } from 'seedbed'
@@ -18,6 +20,7 @@ function systemOf(
   let runs = 0
   const process = (env: Env) => ({
     settings: SETTINGS,
+    limits: new Map([['n1', 3]]),
     item: { ok: true } as unknown,
     ticks: 0,
     start() {
@@ -47,6 +50,26 @@ const clonesAtEnd = monitoring('is-ok', (run) => ({
   end: () => (structuredClone(itemOf(run.nodes[0])), { verdict: 'pass' }),
 }))
 
+/** Fails at each event behind a proxy, with the same message for good and bad data. */
+const equalsMap = monitoring('is-ok', () => ({
+  changed(node: any) {
+    assert.deepStrictEqual(node.process.limits, new Map([['n1', 3]]), 'the item is bad')
+    assert(itemOf(node).ok, 'the item is bad')
+  },
+}))
+
+const failsAtStart = monitoring('is-ok', (run) => {
+  assert(!isProxy(run.nodes[0]))
+  return isOk.monitor(run)
+})
+
+const endsWithClone = monitoring('is-ok', ({ nodes }) => ({
+  end: () =>
+    structuredClone(itemOf(nodes[0])).ok
+      ? { verdict: 'pass' }
+      : { verdict: 'fail', message: 'the item is bad' },
+}))
+
 /** Fails only behind a proxy, which is not identical to its target. */
 const isShared = ensure('is-shared', ({ n1 }: any) => n1.settings === SETTINGS)
 
@@ -70,6 +93,9 @@ describe.each(Object.entries(TESTS))('a %s', { tags: ['long'] }, (_, test) => {
     ['a violation at the end', [endsOk], undefined, 'the item is bad'],
     // The two examinations differ, and do not show which of the two failures the proxies have caused.
     ['a violation of a check that also fails behind proxies', [clonesAtEnd], undefined, /is bad|cloned/],
+    ['a violation that proxies hide at each event', [equalsMap], undefined, 'the item is bad'],
+    ['a violation that proxies hide from the start', [failsAtStart], undefined, 'the item is bad'],
+    ['a violation that proxies hide at the end', [endsWithClone], undefined, 'the item is bad'],
     ['a crash of a check', [isOk], null, 'Cannot read properties of null'],
     ['a violation beside such a check', [isShared, isOk], undefined, 'the item is bad'],
   ])('reports a failure that occurs in only one run, in whichever: %s', async (_, checks, bad, message) => {
@@ -85,8 +111,8 @@ describe.each(Object.entries(TESTS))('a %s', { tags: ['long'] }, (_, test) => {
       const { system, countRuns } = systemOf(watched, (run) => run === failing, bad)
       const { passes, text } = await test(system)
       total = Math.max(total, countRuns())
-      // Some runs have no checks.
-      if (!hasSeen) continue
+      // Some runs have no checks, and some are made only after a failure.
+      if (!hasSeen || countRuns() <= failing) continue
       judged++
       expect(passes, `run ${failing}`).toBe(false)
       if (text.includes('an extra run')) expect(text).toMatch(message)
@@ -97,6 +123,22 @@ describe.each(Object.entries(TESTS))('a %s', { tags: ['long'] }, (_, test) => {
   it.each<[string, () => Check]>([
     ['compares objects by identity', () => isShared],
     ['clones its data', () => ensure('clones', ({ n1 }: any) => structuredClone(n1.item).ok)],
+    ['compares maps with node:assert', () => equalsMap],
+    [
+      'needs all events, and clones its data in a later one',
+      () =>
+        monitoring('counts', () => {
+          let previous = 0
+          return {
+            changed({ process }: any) {
+              if (process.ticks === 2) structuredClone(process.item)
+              const hasSkipped = process.ticks > previous + 1
+              previous = process.ticks
+              return hasSkipped && 'a tick was skipped'
+            },
+          }
+        }),
+    ],
     [
       'remembers an object in a map',
       () => {
@@ -135,6 +177,7 @@ it('an examination keeps the violation of an earlier simulation of the same plan
     const node: any = { id: 'n1', process: { item: { ok } } }
     examination.monitor(isOk, { nodes: [node], now: () => 0 }).changed!(node)
   }
-  expect(examination.takeViolation()).toEqual({ check: 'is-ok', message: 'the item is bad' })
-  expect(examination.takeViolation()).toBeUndefined()
+  const violation = { check: 'is-ok', message: 'the item is bad' }
+  expect(examination.takeViolations()).toEqual([violation, violation])
+  expect(examination.takeViolations()).toEqual([])
 })
