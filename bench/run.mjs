@@ -73,6 +73,7 @@ const benchmarks = {
   steps: {
     file: 'bench/steps/index.ts',
     does: 'measures the length of reports, and whether they list the guilty step',
+    built: true,
   },
   causes: {
     file: 'bench/causes.ts',

@@ -30,7 +30,7 @@ export interface Label {
 export interface Entry extends Partial<Label> {
   /** `FAMILY.MUTANT`, or `bench.FLAW`. */
   readonly name: string
-  readonly half: 'tuning' | 'held'
+  readonly half: 'tuning' | 'held' | 'programs'
   /** The shrunk failure of a flaw. That of a mutant is in the `failures.jsonl` of its family. */
   readonly run?: StoredRun
 }
@@ -42,7 +42,7 @@ export interface Failure extends StoredRun {
   readonly mutant?: Mutant
 }
 
-function readJsonLines<T>(file: string): T[] {
+export function readJsonLines<T>(file: string): T[] {
   const lines = readFileSync(file, 'utf8').trim().split('\n')
   return lines.map((line) => JSON.parse(line) as T)
 }

@@ -1,10 +1,10 @@
 /**
- * Measures the lists of steps in the reports of 158 failures: their length, and whether they contain a guilty step.
+ * Measures the lists of steps in the reports of failures: their length, their arrivals without a send, and whether they contain a guilty step.
  *
  * - `--each` also prints one line per failure.
- * - `--half tuning` or `--half held` selects a half, and `--only NAME` single failures.
+ * - `--half tuning`, `held` or `programs` selects a group, and `--only NAME` single failures.
  * - `--show NAME` prints the steps of one failure, and its guilty steps.
- * - `--label` computes the labels of the selected failures again. It shrinks a new failure for a flaw whose stored run no longer fails.
+ * - `--label` computes the labels of the selected failures again. It shrinks a new failure for a flaw whose stored run no longer fails, and for an example.
  *
  * It exits with 1 if a label is stale.
  */
@@ -20,9 +20,9 @@ import {
 } from './failures.js'
 import { computeLabel } from './label.js'
 import { COLUMNS, measure, type Measurement } from './measure.js'
+import { measureProgram, type ProgramEntry, readProgramEntries, storeProgramFailure } from './programs.js'
 
-const HALVES = ['tuning', 'held']
-const ROW_BUDGET = 40
+const HALVES = ['tuning', 'held', 'programs']
 
 const { values } = parseArgs({
   options: {
@@ -40,11 +40,11 @@ function exitWithUsage(message: string): never {
 }
 
 function selectEntries(): Entry[] {
-  const entries = readEntries()
+  const entries = [...readEntries(), ...readProgramEntries()]
   const { half, show } = values
   const names = show === undefined ? values.only : [show]
   if (half !== undefined && !HALVES.includes(half))
-    exitWithUsage(`--half must be tuning or held, but got "${half}".`)
+    exitWithUsage(`--half must be tuning, held or programs, but got "${half}".`)
   const unknown = names?.find((name) => !entries.some((entry) => entry.name === name))
   if (unknown !== undefined) exitWithUsage(`Unknown failure "${unknown}". --each lists the names.`)
   const selected = entries.filter(
@@ -52,6 +52,8 @@ function selectEntries(): Entry[] {
   )
   return selected.length > 0 ? selected : exitWithUsage(`The half "${half}" has none of these failures.`)
 }
+
+const isProgram = (entry: Entry): entry is ProgramEntry => entry.half === 'programs'
 
 async function withFailingRun(entry: Entry): Promise<Entry> {
   const flaw = findFlaw(entry)
@@ -62,6 +64,7 @@ async function withFailingRun(entry: Entry): Promise<Entry> {
 
 /** Labels a failure and stores it at once, so that an interruption loses little. */
 async function relabel(entry: Entry): Promise<void> {
+  if (isProgram(entry)) return storeProgramFailure(entry)
   const failing = await withFailingRun(entry)
   const label = await computeLabel(loadFailure(failing)).catch((error: Error) => {
     console.error(`${entry.name}: no label, because ${error.message}`)
@@ -73,49 +76,34 @@ async function relabel(entry: Entry): Promise<void> {
   if (label !== undefined) console.error(`${name}: rule ${label.rule}, guilty steps ${label.guilty.length}`)
 }
 
-function median(numbers: readonly number[]): number {
-  const sorted = numbers.toSorted((a, b) => a - b)
-  return (sorted[(sorted.length - 1) >> 1] + sorted[sorted.length >> 1]) / 2
-}
-
 function printRow(...cells: readonly (string | number)[]): void {
   console.log(`| ${cells.join(' | ')} |`)
 }
 
 function printSummaryRow(title: string, group: readonly Measurement[]): void {
   if (group.length === 0) return
-  const rows = group.map((one) => one.rows)
-  const short = rows.filter((count) => count <= ROW_BUDGET).length
-  const lines = group.filter(({ entry }) => findFlaw(entry) !== undefined).map((one) => one.lines.length)
+  const sum = (count: (one: Measurement) => number): number => group.reduce((all, one) => all + count(one), 0)
+  const [gaps, arrivals] = [sum((one) => one.gaps), sum((one) => one.arrivals)]
   printRow(
     title,
     group.length,
-    group.filter(({ listed }) => listed === 'yes').length,
-    `${short} (${((100 * short) / group.length).toFixed(1)} %)`,
-    median(rows),
-    Math.max(...rows),
-    lines.length,
-    lines.length === 0 ? '' : median(lines),
+    isProgram(group[0].entry) ? '' : sum(({ listed }) => Number(listed === 'yes')),
+    `${gaps} of ${arrivals} (${((100 * gaps) / arrivals).toFixed(1)} %)`,
+    (sum(({ rows }) => rows) / group.length).toFixed(1),
+    Math.max(...group.map(({ rows }) => rows)),
+    (sum(({ lines }) => lines.length) / group.length).toFixed(1),
   )
 }
 
-function printSummary(all: readonly Measurement[]): void {
-  const ofRows = [`at most ${ROW_BUDGET} rows`, 'median rows', 'largest rows']
-  printRow(
-    'half',
-    'failures',
-    'guilty step listed',
-    ...ofRows,
-    'flaws',
-    `their median lines at ${COLUMNS} columns`,
-  )
-  console.log(`|---|${'--:|'.repeat(7)}`)
-  for (const half of HALVES)
-    printSummaryRow(
-      half,
-      all.filter(({ entry }) => entry.half === half),
-    )
-  if (values.half === undefined) printSummaryRow('total', all)
+function printSummary(measured: readonly Measurement[]): void {
+  const sizes = ['mean rows', 'largest rows', `mean lines at ${COLUMNS} columns`]
+  printRow('group', 'failures', 'guilty step listed', 'arrivals without their send', ...sizes)
+  console.log(`|---|${'--:|'.repeat(6)}`)
+  const ofHalf = (half: string): Measurement[] => measured.filter(({ entry }) => entry.half === half)
+  const all = [...ofHalf('tuning'), ...ofHalf('held')]
+  for (const half of ['tuning', 'held']) printSummaryRow(half, ofHalf(half))
+  if (values.half === undefined) printSummaryRow('both halves', all)
+  printSummaryRow('programs', ofHalf('programs'))
   const titles = { unlabelled: 'No label', stale: 'Stale label (the run has changed; use --label)' }
   for (const [state, title] of Object.entries(titles)) {
     const names = all.filter(({ listed }) => listed === state).map(({ entry }) => entry.name)
@@ -135,9 +123,9 @@ function printFailure({ entry, rows, lines, listed, guilty }: Measurement): void
 }
 
 function printEach(all: readonly Measurement[]): void {
-  console.log(['failure', 'half', 'rows', 'lines', 'guilty listed'].join('\t'))
-  for (const { entry, rows, lines, listed } of all)
-    console.log([entry.name, entry.half, rows, lines.length, listed].join('\t'))
+  console.log(['failure', 'half', 'rows', 'lines', 'gaps', 'guilty listed'].join('\t'))
+  for (const { entry, rows, lines, gaps, listed } of all)
+    console.log([entry.name, entry.half, rows, lines.length, gaps, listed].join('\t'))
   console.log()
 }
 
@@ -146,7 +134,7 @@ const measurements: Measurement[] = []
 const missing: string[] = []
 for (const entry of selectEntries())
   if (findFlaw(entry) !== undefined && entry.run === undefined) missing.push(entry.name)
-  else measurements.push(await measure(entry))
+  else measurements.push(await (isProgram(entry) ? measureProgram(entry) : measure(entry)))
 if (values.each) printEach(measurements)
 if (values.show === undefined) printSummary(measurements)
 else measurements.forEach(printFailure)

@@ -1,7 +1,9 @@
+import type { RunResult } from 'seedbed'
 import { buildExplanation } from '../../src/tools/campaign/failure-record.js'
 import { traceAssignments } from '../../src/tools/campaign/trace-assignments.js'
-import { explainRun } from '../../src/tools/report/causes/explanation.js'
+import { type Explanation, explainRun } from '../../src/tools/report/causes/explanation.js'
 import { buildRows } from '../../src/tools/report/causes/rows.js'
+import type { TraceStep } from '../../src/tools/report/causes/steps.js'
 import { type Entry, loadFailure, replay } from './failures.js'
 
 export const COLUMNS = 100
@@ -16,6 +18,9 @@ export interface GuiltyStep {
 export interface Measurement {
   readonly entry: Entry
   readonly rows: number
+  /** The number of shown steps that receive a message, and of those whose message is sent in no shown step. */
+  readonly arrivals: number
+  readonly gaps: number
   /** The steps as the terminal prints them. */
   readonly lines: readonly string[]
   /** Whether a guilty step is listed. A label is `stale` if the run has changed since it was computed. */
@@ -23,22 +28,42 @@ export interface Measurement {
   readonly guilty: readonly GuiltyStep[]
 }
 
-/** @throws Error if the run does not fail */
 export async function measure(entry: Entry): Promise<Measurement> {
   const failure = loadFailure(entry)
-  const result = await traceAssignments(failure, await replay(failure, true))
+  return measureRun(entry, await traceAssignments(failure, await replay(failure, true)))
+}
+
+/** @throws Error if the run does not fail */
+export function measureRun(entry: Entry, result: RunResult): Measurement {
   const explanation = explainRun(result)
   if (explanation === undefined) throw new Error(`the stored run of ${entry.name} does not fail`)
-  const rows = buildRows(explanation, result.virtualMs).length
-  const lines = buildExplanation(result, COLUMNS).happened
-  if (entry.digest !== undefined && entry.digest !== result.digest)
-    return { entry, rows, lines, listed: 'stale', guilty: [] }
   const shown = new Set([...explanation.shown, ...(explanation.cycle?.steps ?? [])])
+  const senders = [...shown].flatMap(({ received }) => received?.sender ?? [])
+  const counts = {
+    entry,
+    rows: buildRows(explanation, result.virtualMs).length,
+    lines: buildExplanation(result, COLUMNS).happened,
+    arrivals: senders.length,
+    gaps: senders.filter((sender) => !isSendShown(sender, shown, explanation)).length,
+  }
+  if (entry.digest !== undefined && entry.digest !== result.digest)
+    return { ...counts, listed: 'stale', guilty: [] }
   const guilty = (entry.guilty ?? []).flatMap((event) => {
     const step = explanation.run.stepOf(event)
     if (step === undefined) return []
     return { at: step.event.at, node: step.event.node, isListed: shown.has(step) }
   })
-  if (!entry.guilty?.length) return { entry, rows, lines, listed: 'unlabelled', guilty }
-  return { entry, rows, lines, listed: guilty.some(({ isListed }) => isListed) ? 'yes' : 'no', guilty }
+  if (!entry.guilty?.length) return { ...counts, listed: 'unlabelled', guilty }
+  return { ...counts, listed: guilty.some(({ isListed }) => isListed) ? 'yes' : 'no', guilty }
+}
+
+/**
+ * Returns whether a table shows where a message comes from. A program without visible state has no rows for a step that only continues after a
+ * response or a timer. The nearest earlier step that can have a row stands for it.
+ */
+function isSendShown(sender: TraceStep, shown: ReadonlySet<TraceStep>, { run, listed }: Explanation): boolean {
+  let step: TraceStep | undefined = sender
+  while (step && !shown.has(step) && run.isOpaque(step.event.node) && !listed.includes(step))
+    step = step.received?.sender
+  return step === undefined || shown.has(step)
 }

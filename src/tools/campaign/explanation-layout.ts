@@ -8,10 +8,12 @@ export const TABLE_INDENT = 2
 
 /** Returns the maximum length of a trace line: the width of the terminal. */
 export function getTraceWidth(): number {
-  return Math.max(MIN_TRACE_WIDTH, process.stdout.columns || getRunnerTerminalWidth() || 172)
+  return Math.max(MIN_TRACE_WIDTH, process.stdout.columns || getRunnerTerminalWidth() || WIDTH_WITHOUT_TERMINAL)
 }
 
 const MIN_TRACE_WIDTH = 50
+/** The width in a pipe or a file, such as the log of a CI job. */
+const WIDTH_WITHOUT_TERMINAL = 140
 
 /** Returns the terminal width inside a vitest worker, whose stdout is a pipe. `FORCE_TTY` means that vitest itself prints to a terminal. */
 function getRunnerTerminalWidth(): number | undefined {

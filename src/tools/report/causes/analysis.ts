@@ -34,7 +34,7 @@ export function analyzeFailure(
 ): FailureAnalysis {
   const isStuck = isOverdue(violation, trace)
   const past = findCausalPast(run.all, result, violation, isStuck)
-  const list = listSteps(run, past, result.plan)
+  const list = listSteps(run, past, result.plan, violation)
   const end = violation.at ?? result.virtualMs
   const cycle = isStuck
     ? findCycle(list.listed, trace.processes.fairPhase!.from, end, run.serverIds)

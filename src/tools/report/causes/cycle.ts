@@ -26,6 +26,9 @@ export const PERIOD_TOLERANCE = 0.1
 /** The number of last steps of a series from which its period is computed. */
 const PERIOD_SAMPLE_SIZE = 40
 
+/** The factor by which the last wait of a series may exceed its second longest. */
+const MAX_WAIT_FACTOR = 2
+
 const MAX_STEPS = 10
 /** The number of a cycle's listed steps that are reserved for client requests, and again for different responses to them. */
 const RESERVED_CLIENT_STEPS = 3
@@ -50,6 +53,16 @@ const getResponseKey = ({ event, sent }: TraceStep): string =>
 /** Returns the mean time between the steps of a series, in ms. */
 const getMeanInterval = (own: readonly TraceStep[]): number =>
   (own.at(-1)!.event.at - own[0].event.at) / (own.length - 1)
+
+/** Returns whether a series is still going on at a time: the wait for its next step is no longer than earlier ones. One long wait is no evidence. */
+function lastsUntil(series: readonly TraceStep[], end: number): boolean {
+  const times = series.slice(-PERIOD_SAMPLE_SIZE).map(({ event }) => event.at)
+  const [longest, second] = times
+    .slice(1)
+    .map((at, i) => at - times[i])
+    .sort((a, b) => b - a)
+  return end - times.at(-1)! <= Math.min((1 + PERIOD_TOLERANCE) * longest, MAX_WAIT_FACTOR * second)
+}
 
 function findPeriod(series: readonly TraceStep[]): Period {
   const times = series.slice(-PERIOD_SAMPLE_SIZE).map(({ event }) => event.at)
@@ -84,7 +97,7 @@ export function findCycle(
   const calm = all.filter(({ event }) => event.at >= from && event.kind !== 'fault')
   const recurring = [...groupBy(calm, getNodeActionKey).values()].filter(
     (own) =>
-      own.length >= MIN_OCCURRENCES && end - own.at(-1)!.event.at < MIN_OCCURRENCES * getMeanInterval(own),
+      own.length >= MIN_OCCURRENCES && lastsUntil(own, end),
   )
   if (recurring.length === 0) return undefined
   const isAmongServers = ({ event: { node, peer = node } }: TraceStep): boolean =>

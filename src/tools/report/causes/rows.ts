@@ -1,6 +1,5 @@
 import { getStorageLabel } from '../../../engine/kernel/storage-event.js'
 import type { ProcessFields } from '../../../engine/trace/process-log.js'
-import { isSameData } from '../../../engine/input/same-data.js'
 import { groupBy, formatPlain } from '../values.js'
 import { truncateList } from './change-text.js'
 import { getRootField } from './changes.js'
@@ -8,6 +7,7 @@ import { type Cycle, PERIOD_TOLERANCE } from './cycle.js'
 import { type Effect, joinEffects } from './effects.js'
 import type { Explanation } from './explanation.js'
 import { MAX_FINAL_STATES } from './select-steps.js'
+import { canShareRow } from './step-kinds.js'
 import { type DetailLevel, StepFormatter } from './step-text.js'
 import type { SourceLine } from './source-lines.js'
 import type { TraceStep } from './steps.js'
@@ -140,35 +140,6 @@ function buildStepRows(
     }
   }
   return rows
-}
-
-/** Returns whether one broadcast or command has the same effect on two nodes. */
-function canShareRow(a: TraceStep, b: TraceStep): boolean {
-  const factsOf = ({
-    event,
-    received,
-    changes,
-    writes,
-    refusals,
-    results,
-    logs,
-    sent,
-  }: TraceStep): unknown => [
-    received === undefined
-      ? [event.kind, event.at, event.payload]
-      : [received.name, received.content, received.repeat],
-    [changes, writes, refusals, results.map(({ payload }) => payload), logs.map(({ text }) => text)],
-    sent.map(({ name, content, to, arrival }) => [name, content, to, arrival?.kind]),
-  ]
-  const isSoon = b.event.at - a.event.at < 2
-  return (
-    a.event.node !== b.event.node &&
-    a.event.kind !== 'invoke' &&
-    a.cause === b.cause &&
-    ![a, b].some((step) => step.isUnfinished || step.isResumed || step.resumes || step.retransmitsTo) &&
-    isSoon &&
-    isSameData(factsOf(a), factsOf(b))
-  )
 }
 
 /** The maximum number of rows for the calls of a scripted `story`. */

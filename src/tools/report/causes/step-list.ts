@@ -1,7 +1,10 @@
+import type { Violation } from '../../../checks/check/index.js'
 import type { Fault } from '../../../engine/faults/index.js'
 import type { Plan } from '../../../runs/run/index.js'
 import type { Change } from './changes.js'
+import { findLastSteps, findStepsAtNamedTimes } from './named-steps.js'
 import type { CausalPast } from './past.js'
+import { findSetUpSteps } from './start-up.js'
 import { detectClockFields } from './step-kinds.js'
 import type { Message, TraceStep, Steps } from './steps.js'
 
@@ -11,7 +14,9 @@ export interface StepList {
   readonly complete: readonly TraceStep[]
   /** The steps of `complete` that need their own row. */
   readonly listed: readonly TraceStep[]
-  /** Returns whether a step is a fault of a small plan, or is affected by one of its delays or losses. */
+  /** The steps that every table has: the violating steps with their senders, those that the violation and the plan name, and the violating node's last ones. */
+  readonly pinned: ReadonlySet<TraceStep>
+  /** Returns whether a step is a fault of a small plan, or has a message that the plan names. */
   readonly isFault: (step: TraceStep) => boolean
   /** Returns whether a step begins or ends an operation of a small plan, or one that the violation names. */
   readonly isOperation: (step: TraceStep) => boolean
@@ -28,17 +33,16 @@ export const MAX_SMALL_PLAN_SIZE = 20
 const LATE_FACTOR = 8
 const MIN_LATE_MS = 10
 
-export function listSteps(run: Steps, past: CausalPast, plan: Plan): StepList {
-  const { faults, operations, delays = [], losses = [] } = plan
-  const decided = delays.length + losses.length <= MAX_SMALL_PLAN_SIZE ? [...delays, ...losses] : []
-  const planned = new Set(decided.map(({ link, n }) => `${link} ${n}`))
-  const isPlanned = ({ arrival }: Message): boolean =>
-    arrival !== undefined && planned.has(`${arrival.peer}>${arrival.node} ${arrival.n}`)
+export function listSteps(run: Steps, past: CausalPast, plan: Plan, violation: Violation): StepList {
+  const { faults, operations } = plan
+  const planned = listPlannedMessages(plan)
+  const isPlanned = ({ sender, to, arrival, n = arrival?.n }: Message): boolean =>
+    planned.has(`${arrival?.peer ?? sender?.event.node}>${to} ${n}`)
   const isFault = ({ event, received, sent }: TraceStep): boolean =>
     ['fault', 'crash', 'pause'].includes(event.kind)
       ? faults.length <= MAX_SMALL_PLAN_SIZE
       : (received !== undefined && isPlanned(received)) ||
-        sent.some((message) => message.arrival?.kind === 'drop' && isPlanned(message))
+        sent.some((message) => message.arrival?.kind !== 'deliver' && isPlanned(message))
   const isOperation = (step: TraceStep): boolean => {
     const begin = step.event.kind === 'invoke' ? step : step.ends
     if (begin === undefined) return false
@@ -52,9 +56,18 @@ export function listSteps(run: Steps, past: CausalPast, plan: Plan): StepList {
   const lateAfter = Math.max(MIN_LATE_MS, LATE_FACTOR * transits.sort((a, b) => a - b)[transits.length >> 1])
   const isLate = (message: Message): boolean => getTransitTime(message) > lateAfter || isPlanned(message)
   const fatal = new Set(steps.map(({ event, previous }) => (event.kind === 'exit' ? previous : undefined)))
+  const pinned = new Set([
+    ...past.ends,
+    ...past.senders,
+    ...findStepsAtNamedTimes(steps, violation),
+    ...findLastSteps(past.ends.at(-1)),
+    ...steps.filter(isFault),
+  ])
+  const setUp = findSetUpSteps(steps, (step) => !changesSomething(step) && !step.operation && !hasLoss(step))
   const needsRow = (step: TraceStep): boolean => {
     const { event, sent } = step
-    if (past.ends.includes(step) || past.senders.has(step) || hasError(step)) return true
+    if (pinned.has(step) || hasError(step)) return true
+    if (setUp.has(step)) return false
     const isHost = run.hosts.has(event.node)
     // A hosted program logs the same startup lines in every run. Show them only if it exits during startup.
     if (event.kind === 'start' && event.payload === 1) return isHost ? fatal.has(step) : hasEffect(step)
@@ -70,12 +83,23 @@ export function listSteps(run: Steps, past: CausalPast, plan: Plan): StepList {
   return {
     complete,
     listed: listed.length > 0 ? listed : steps,
+    pinned,
     isFault,
     isOperation,
     isShrunk,
     isClock,
     isLate,
   }
+}
+
+/** Returns the link and the number of each message that a small plan delays, hurries or loses. */
+function listPlannedMessages({ delays = [], losses = [], overrides = [] }: Plan): Set<string> {
+  const drawn = overrides.flatMap(({ stream, n }) => {
+    const [kind, link] = stream.split('/')
+    return kind === 'link' ? { link, n } : []
+  })
+  const named = [[...delays, ...losses], drawn].filter(({ length }) => length <= MAX_SMALL_PLAN_SIZE)
+  return new Set(named.flat().map(({ link, n }) => `${link} ${n}`))
 }
 
 /** Adds the sending step of every received message. It may be missing for an operation that completes after the violation. */
@@ -87,7 +111,7 @@ function addSenderSteps(steps: readonly TraceStep[]): TraceStep[] {
 
 /** Returns whether a step only receives a reply, which the row of its request shows. */
 function isShownWithRequest({ received, sent }: TraceStep, isLate: StepList['isLate']): boolean {
-  if (received?.isAnswer !== true || received.sender === undefined || isLate(received)) return false
+  if (received?.isAnswer !== true || received.sender === undefined || isLate(received) || received.isOvertaken) return false
   // The step can be omitted only if each message that it sends appears in the receiver's row.
   return sent.every(
     ({ receiver, isAnswer }) => receiver !== undefined && (!isAnswer || changesSomething(receiver)),
@@ -95,18 +119,20 @@ function isShownWithRequest({ received, sent }: TraceStep, isLate: StepList['isL
 }
 
 /** Returns whether a process gets an error from `env`, or a program gets only a part of a write or cannot connect. */
-export const hasError = ({ received, unknownHosts, refusals }: TraceStep): boolean =>
+const hasError = ({ received, unknownHosts, refusals }: TraceStep): boolean =>
   refusals !== undefined ||
   unknownHosts !== undefined ||
   received?.isSplit === true ||
   (received?.isOfProgram === true && received.name.startsWith('connection refused'))
+
+const hasLoss = ({ sent }: TraceStep): boolean => sent.some(({ arrival }) => arrival?.kind === 'drop')
 
 const getTransitTime = ({ arrival, sentAt }: Message): number => (arrival?.at ?? sentAt) - sentAt
 
 export const changesSomething = ({ changes, writes, results, logs }: TraceStep): boolean =>
   changes.length + writes.length + results.length + logs.length > 0
 
-export const hasEffect = (step: TraceStep): boolean => changesSomething(step) || step.sent.length > 0
+const hasEffect = (step: TraceStep): boolean => changesSomething(step) || step.sent.length > 0
 
 /** Returns whether a hosted program's step is background activity: a timer whose messages other rows show, or closing an idle connection. */
 function isIdle({ event, received, sent, open, operation }: TraceStep, run: Steps): boolean {

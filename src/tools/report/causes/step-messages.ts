@@ -1,6 +1,7 @@
 import type { Trace, TraceEvent } from '../../../engine/trace/index.js'
 import { isSocketMessage, getMessageContent, getMessageName, findSendEvent } from '../messages.js'
 import type { DecodedTraffic } from '../trace-reader.js'
+import { openEnvelope } from './envelopes.js'
 import type { Message, TraceStep } from './step-types.js'
 
 interface Segment {
@@ -20,6 +21,8 @@ export class StepMessages {
   private readonly arrived = new Set<number | undefined>()
   /** The arrival of the unanswered request of each connection. */
   private readonly requests = new Map<string, TraceEvent>()
+  /** The id of the latest send event whose message has arrived, by link. */
+  private readonly latestArrived = new Map<string, number>()
   private readonly calls = new Map<string, Message>()
 
   constructor(
@@ -29,8 +32,8 @@ export class StepMessages {
     private readonly hasPlannedSplits: boolean,
   ) {}
 
-  send({ id, at, node, peer, payload }: TraceEvent, sender: TraceStep): void {
-    const message = { ...toProtocolMessage(payload), sender, to: peer!, sentAt: at }
+  send({ id, at, node, peer, payload, n }: TraceEvent, sender: TraceStep): void {
+    const message = { ...toProtocolMessage(payload), sender, to: peer!, sentAt: at, n }
     this.messages.set(id, [message])
     sender.sent.push(message)
     const call = (payload as { readonly id?: unknown } | null)?.id as number
@@ -66,7 +69,16 @@ export class StepMessages {
     if (known.arrival?.kind === 'deliver') return { ...known, arrival: event, repeat: 'duplicate' }
     // A message is lost only if all its copies are.
     if (known.arrival === undefined || kind === 'deliver') known.arrival = event
+    known.isOvertaken = this.isOvertaken(event, sending!.id)
     return known
+  }
+
+  /** Records the arrival of a message, and returns whether one that was sent later has arrived before it. */
+  private isOvertaken({ kind, node, peer }: TraceEvent, sending: number): boolean {
+    if (kind !== 'deliver') return false
+    const latest = this.latestArrived.get(`${peer} ${node}`) ?? -1
+    this.latestArrived.set(`${peer} ${node}`, Math.max(latest, sending))
+    return latest > sending
   }
 
   /** Describes the arrival of a partial write, but only if the plan contains splits, or the program reacts by logging or exiting. */
@@ -103,6 +115,7 @@ export class StepMessages {
       to: event.node!,
       sentAt: sending === undefined ? event.at : this.trace.get(sending).at,
       arrival: event,
+      isOvertaken: !isDuplicate && sending !== undefined && segment.type !== 'tcp fin' && this.isOvertaken(event, sending),
     }
     if (!isDuplicate) this.addToSender(message, sending)
     return message
@@ -160,11 +173,6 @@ function toProtocolMessage(
   const type = (payload as { readonly type?: unknown } | null)?.type
   const isCall = type === 'seedbed/request' || type === 'member/call'
   const isAnswer = type === 'seedbed/reply' || type === 'member/reply'
-  return {
-    name: getMessageName(payload),
-    content: getMessageContent(payload),
-    isCall,
-    isAnswer,
-    isOfProgram: false,
-  }
+  const [name, content] = [getMessageName(payload), getMessageContent(payload)]
+  return { ...(isAnswer ? { name, content } : openEnvelope(name, content)), isCall, isAnswer, isOfProgram: false }
 }

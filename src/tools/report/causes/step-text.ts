@@ -1,4 +1,5 @@
 import type { Fault } from '../../../engine/faults/index.js'
+import { isSameData } from '../../../engine/input/same-data.js'
 import type { TraceEvent } from '../../../engine/trace/index.js'
 import { isCorrupted } from '../messages.js'
 import { truncateKeepingError } from '../text/log-text.js'
@@ -6,10 +7,11 @@ import { ValueShortener } from '../text/shorten.js'
 import { describeEvent, describeFaultEvent, describeDrop } from '../text/trace-lines.js'
 import { abbreviate, groupBy, formatPlain, roundMs } from '../values.js'
 import { truncateList, describeChanges } from './change-text.js'
-import { type Change, collectScalars } from './changes.js'
+import { type Change, collectScalars, getRootField, isRecord } from './changes.js'
 import type { Explanation } from './explanation.js'
 import { type Effect, joinEffects, Priority, getChangePriority } from './effects.js'
-import { isNameless, getMessageKind } from './step-kinds.js'
+import { isNameless } from './envelopes.js'
+import { getMessageKind } from './step-kinds.js'
 import { changesSomething } from './step-list.js'
 import type { Write } from './disk-contents.js'
 import type { Message, TraceStep } from './steps.js'
@@ -94,20 +96,26 @@ export class StepFormatter {
   private arrival(step: TraceStep, message: Message): string {
     const { trace, wire, isLate } = this.context
     const { event } = step
-    const remarks = [message.repeat, isLate(message) && `sent at ${roundMs(message.sentAt)} ms`].filter(
-      Boolean,
-    )
+    const remarks = [
+      message.repeat ?? (this.isOvertaken(message) && 'overtaken'),
+      isLate(message) && `sent at ${roundMs(message.sentAt)} ms`,
+    ].filter(Boolean)
     const when = remarks.length === 0 ? '' : ` (${remarks.join(', ')})`
     const isDamaged = !message.isOfProgram && isCorrupted(event, trace)
     const text = isDamaged ? describeEvent(event, trace, wire, { show: this.show }) : undefined
     return `${text ?? `← ${this.sender(step)} ${this.isSummarized(step) ? getMessageKind(message) : this.message(message)}`}${when}`
   }
 
+  /** Returns whether to mark a message as overtaken. The connections of a program without visible state are independent of each other. */
+  private isOvertaken({ isOvertaken, to, sender }: Message): boolean {
+    return isOvertaken === true && ![to, sender?.event.node].some((node) => this.context.run.isOpaque(node))
+  }
+
   /** Returns whether a compact row can omit the message's content, because its state changes already show the relevant part. */
   private isSummarized(step: TraceStep): boolean {
     const message = step.received!
     if (this.detail !== 'compact' || message.isOfProgram || this.isViolating(step)) return false
-    if (isNameless(getMessageKind(message)) || message.isAnswer) return false
+    if (isNameless(getMessageKind(message)) || message.isAnswer || message.isOvertaken) return false
     const hasFields = Object.keys(this.context.run.lastFields.get(step.event.node!) ?? {}).length > 0
     return !this.context.isLate(message) && (hasFields || changesSomething(step))
   }
@@ -148,6 +156,7 @@ export class StepFormatter {
       truncateList(texts, this.limits.effects).map((text) => ({ text, priority }))
     const isOutcome = ends !== undefined || this.context.run.hosts.has(event.node)
     return [
+      ...withPriority(Priority.high, this.firstView(step)),
       ...this.changes([...changes.filter((one) => !isClock(one)), ...changes.filter(isClock)]),
       ...withPriority(changes.length > 0 ? Priority.low : Priority.high, this.writes(step)),
       ...withPriority(
@@ -171,6 +180,14 @@ export class StepFormatter {
       ...withPriority(Priority.low, step.retransmitsTo ? [`retransmits to ${step.retransmitsTo}`] : []),
       ...withPriority(Priority.required, step.isUnfinished ? ['goes down before this step ends'] : []),
     ]
+  }
+
+  /** Describes the state with which a node starts, if that state has violated the check. */
+  private firstView(step: TraceStep): string[] {
+    const { isFirstView, fields = {}, changes } = step
+    const isShown = isFirstView && changes.length === 0 && this.isViolating(step)
+    const text = isShown ? this.state(fields, MAX_MESSAGE_LENGTH) : ''
+    return text === '' ? [] : [`has ${text}`]
   }
 
   message({ name, content, isOfProgram }: Message): string {
@@ -226,7 +243,7 @@ export class StepFormatter {
   private writes(step: TraceStep): string[] {
     const isInField = step.changes.some(({ isOnDisk }) => isOnDisk)
     const textOf = (write: Write): string => {
-      if (write.key !== undefined) return this.stored(write)
+      if (write.key !== undefined) return this.stored(write, step)
       const { operation, file, payload, doneAt } = write
       const known = write.isDurable ? undefined : describeRecord(file, payload, this.show)
       if (operation === 'begin') return `begins ${known ?? String(payload)}`
@@ -235,16 +252,22 @@ export class StepFormatter {
       if (!write.isDurable) return this.write(write, step)
       if (write.changes!.length === 0) return `writes ${write.file}`
       const isShown =
-        isInField && write.changes!.every((one) => step.changes.some((other) => isSameChange(one, other)))
+        isInField && write.changes!.every((one) => step.changes.some((other) => other.isOnDisk && isSameChange(one, other)))
       return isShown ? '' : this.changesText(write.changes!)
     }
     return [...new Set(step.writes.map(textOf))].filter(Boolean)
   }
 
-  private stored({ key, payload, changes }: Write): string {
+  /** Describes a call of a member's `store`. Of a change that the row already shows, it has only the path. */
+  private stored({ key, payload, changes }: Write, step: TraceStep): string {
     if (payload === undefined) return `deletes ${key}`
-    if (changes === undefined) return `stores ${key} = ${this.show(payload)}`
-    return changes.length === 0 ? `stores ${key} unchanged` : `stores ${this.changesText(changes)}`
+    if (changes === undefined)
+      return isShownBy(step, key!, payload) ? `stores ${key}` : `stores ${key} = ${this.show(payload)}`
+    if (changes.length === 0) return `stores ${key} unchanged`
+    const isRepeated = (one: Change): boolean => step.changes.some((other) => isSameChange(one, other))
+    const paths = truncateList([...new Set(changes.filter(isRepeated).map(({ path }) => path))], this.limits.changes)
+    const others = this.changesText(changes.filter((one) => !isRepeated(one)))
+    return `stores ${[...paths, others].filter(Boolean).join(', ')}`
   }
 
   /** Describes notes and outcomes. A compact row has only the first and the last of a series of notes. */
@@ -378,9 +401,16 @@ export class StepFormatter {
 const isDropped = ({ arrival }: Message): boolean => arrival?.kind === 'drop'
 
 const isSameChange = (a: Change, b: Change): boolean =>
-  b.isOnDisk === true &&
   formatPlain([a.kind, a.from, a.to], MAX_ERROR_LENGTH) ===
     formatPlain([b.kind, b.from, b.to], MAX_ERROR_LENGTH)
+
+/** Returns whether a step's changes show a value that it stores: as the new value of a field, or field by field. */
+function isShownBy({ changes, fields = {} }: TraceStep, key: string, value: unknown): boolean {
+  if (changes.some(({ to }) => isSameData(to, value))) return true
+  const isChanged = (name: string): boolean => changes.some((change) => getRootField(change) === name)
+  if (isChanged(key) && isSameData(fields[key], value)) return true
+  return isRecord(value) && Object.keys(value).some(isChanged) && isSameData(fields, value)
+}
 
 /** Truncates each protocol frame of a chunk separately. It cuts the middle, because a statement's parameters are at the end. */
 function shortenFrames(text: string, most: number): string {

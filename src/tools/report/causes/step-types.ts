@@ -23,6 +23,10 @@ export interface Message {
   readonly isClosing?: boolean
   /** Set if this delivery is a duplicate or a retransmission. */
   readonly repeat?: 'duplicate' | 'TCP retransmission' | undefined
+  /** Whether a later message of the same sender has arrived before it. */
+  isOvertaken?: boolean
+  /** Its number among the messages of its link, by which a plan names it. */
+  readonly n?: number | undefined
   /** The reply to a call. */
   reply?: Message
   readonly sentAt: number
@@ -49,6 +53,8 @@ export interface TraceStep {
   changes: readonly Change[]
   /** The process's fields after the step, if it changed them. */
   fields?: ProcessSnapshot['fields']
+  /** Whether the process had no visible state before this step. */
+  isFirstView?: boolean
   readonly writes: Write[]
   /** Its calls of `env` that have ended with an error, such as `writes log (refused: the disk is full)`. */
   refusals?: readonly string[]
