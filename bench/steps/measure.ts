@@ -61,7 +61,11 @@ export function measureRun(entry: Entry, result: RunResult): Measurement {
  * Returns whether a table shows where a message comes from. A program without visible state has no rows for a step that only continues after a
  * response or a timer. The nearest earlier step that can have a row stands for it.
  */
-function isSendShown(sender: TraceStep, shown: ReadonlySet<TraceStep>, { run, listed }: Explanation): boolean {
+function isSendShown(
+  sender: TraceStep,
+  shown: ReadonlySet<TraceStep>,
+  { run, listed }: Explanation,
+): boolean {
   let step: TraceStep | undefined = sender
   while (step && !shown.has(step) && run.isOpaque(step.event.node) && !listed.includes(step))
     step = step.received?.sender

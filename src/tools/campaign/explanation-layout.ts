@@ -8,7 +8,10 @@ export const TABLE_INDENT = 2
 
 /** Returns the maximum length of a trace line: the width of the terminal. */
 export function getTraceWidth(): number {
-  return Math.max(MIN_TRACE_WIDTH, process.stdout.columns || getRunnerTerminalWidth() || WIDTH_WITHOUT_TERMINAL)
+  return Math.max(
+    MIN_TRACE_WIDTH,
+    process.stdout.columns || getRunnerTerminalWidth() || WIDTH_WITHOUT_TERMINAL,
+  )
 }
 
 const MIN_TRACE_WIDTH = 50

@@ -30,7 +30,7 @@ export function getMessageName(message: unknown, nameless = 'message'): string {
 
 /** Returns the content of a message without its name. */
 export function getMessageContent(message: unknown): unknown {
-  if (typeof message !== 'object' || message === null) return message
+  if (typeof message !== 'object' || message === null || Array.isArray(message)) return message
   const { type, ...rest } = message as MessageFields & Readonly<Record<string, unknown>>
   if (type === 'seedbed/request') return getMessageContent(rest.body)
   if (type === 'seedbed/reply') return rest.error ?? rest.body

@@ -239,7 +239,6 @@ it.each([
         .findIndex((text) => /ask\('.grant/.test(text)) + 1
     const rows = rowTexts(result, { places: true })
     expect(rows.at(-3)).toMatch(new RegExp(`^200 n1 timer of 200 ms.* :${line}$`))
-    expect(rows.join()).not.toContain('timer of 100 ms')
     const all = explainRun(result, { most: Infinity }).shown.length
     expect(rows.at(-1)).toBe(`${rows.length - 1} of ${all} steps; pass { most: Infinity } to see all`)
   },

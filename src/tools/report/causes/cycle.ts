@@ -96,8 +96,7 @@ export function findCycle(
 ): Cycle | undefined {
   const calm = all.filter(({ event }) => event.at >= from && event.kind !== 'fault')
   const recurring = [...groupBy(calm, getNodeActionKey).values()].filter(
-    (own) =>
-      own.length >= MIN_OCCURRENCES && lastsUntil(own, end),
+    (own) => own.length >= MIN_OCCURRENCES && lastsUntil(own, end),
   )
   if (recurring.length === 0) return undefined
   const isAmongServers = ({ event: { node, peer = node } }: TraceStep): boolean =>

@@ -29,16 +29,23 @@ export function findStepsAtNamedTimes(steps: readonly TraceStep[], { message }: 
   const words = new Set(message.match(/[\w-]+/g))
   const rank = ({ event, changes, results }: TraceStep): number =>
     2 * Number(words.has(event.node!)) + Number(changes.length + results.length > 0)
-  return [...message.matchAll(TIME_PATTERN)].slice(0, MAX_NAMED_TIMES).flatMap(([, digits, decimals = '', unit]) => {
-    const scale = unit === 's' ? 1_000 : 1
-    const time = Number(digits.replaceAll(',', '')) * scale
-    // The message may have rounded or truncated the time.
-    const precision = scale / 10 ** decimals.length
-    const fits = (at: number): boolean => at >= time - precision / 2 && at < time + precision
-    return steps
-      .filter(({ event, results }) => event.node !== undefined && event.kind !== 'start' && [event, ...results].some(({ at }) => fits(at)))
-      .sort((a, b) => rank(b) - rank(a) || Math.abs(a.event.at - time) - Math.abs(b.event.at - time))
-      .filter((step, _, [best]) => rank(step) === rank(best))
-      .slice(0, MAX_STEPS_PER_TIME)
-  })
+  return [...message.matchAll(TIME_PATTERN)]
+    .slice(0, MAX_NAMED_TIMES)
+    .flatMap(([, digits, decimals = '', unit]) => {
+      const scale = unit === 's' ? 1_000 : 1
+      const time = Number(digits.replaceAll(',', '')) * scale
+      // The message may have rounded or truncated the time.
+      const precision = scale / 10 ** decimals.length
+      const fits = (at: number): boolean => at >= time - precision / 2 && at < time + precision
+      return steps
+        .filter(
+          ({ event, results }) =>
+            event.node !== undefined &&
+            event.kind !== 'start' &&
+            [event, ...results].some(({ at }) => fits(at)),
+        )
+        .sort((a, b) => rank(b) - rank(a) || Math.abs(a.event.at - time) - Math.abs(b.event.at - time))
+        .filter((step, _, [best]) => rank(step) === rank(best))
+        .slice(0, MAX_STEPS_PER_TIME)
+    })
 }

@@ -17,7 +17,10 @@ const MIN_SET_UP_STEPS = 4
  *
  * @param isQuiet - returns whether a step has no effect but its messages, and no problem
  */
-export function findSetUpSteps(steps: readonly TraceStep[], isQuiet: (step: TraceStep) => boolean): Set<TraceStep> {
+export function findSetUpSteps(
+  steps: readonly TraceStep[],
+  isQuiet: (step: TraceStep) => boolean,
+): Set<TraceStep> {
   const window = Math.min(SET_UP.ms, SET_UP.share * (steps.at(-1)?.event.at ?? 0))
   const starts = new Map<string | undefined, number>()
   const early = new Set<TraceStep>()

@@ -34,7 +34,9 @@ const isMostlyTrue = (votes: readonly boolean[]): boolean =>
 
 /** Returns the kind of a message. Messages of hosted programs have the same kind if they differ only in numbers, or in the values of a query. */
 export const getMessageKind = ({ name, isOfProgram }: Message): string =>
-  isOfProgram ? normalizeLogLine(name.replace(/(?<=[?&]\w+)=[^&\s]*/g, '')).slice(0, MAX_COMPARED_NAME_LENGTH) : name
+  isOfProgram
+    ? normalizeLogLine(name.replace(/(?<=[?&]\w+)=[^&\s]*/g, '')).slice(0, MAX_COMPARED_NAME_LENGTH)
+    : name
 
 /** Returns a grouping key for what triggered a step: the kind of its message, timer or event. */
 export function getTriggerKey({ event: { kind, payload }, received }: TraceStep): string {

@@ -16,6 +16,8 @@ export interface StepList {
   readonly listed: readonly TraceStep[]
   /** The steps that every table has: the violating steps with their senders, those that the violation and the plan name, and the violating node's last ones. */
   readonly pinned: ReadonlySet<TraceStep>
+  /** The steps in which programs set up their connections without a problem. */
+  readonly setUp: ReadonlySet<TraceStep>
   /** Returns whether a step is a fault of a small plan, or has a message that the plan names. */
   readonly isFault: (step: TraceStep) => boolean
   /** Returns whether a step begins or ends an operation of a small plan, or one that the violation names. */
@@ -84,6 +86,7 @@ export function listSteps(run: Steps, past: CausalPast, plan: Plan, violation: V
     complete,
     listed: listed.length > 0 ? listed : steps,
     pinned,
+    setUp,
     isFault,
     isOperation,
     isShrunk,
@@ -111,7 +114,13 @@ function addSenderSteps(steps: readonly TraceStep[]): TraceStep[] {
 
 /** Returns whether a step only receives a reply, which the row of its request shows. */
 function isShownWithRequest({ received, sent }: TraceStep, isLate: StepList['isLate']): boolean {
-  if (received?.isAnswer !== true || received.sender === undefined || isLate(received) || received.isOvertaken) return false
+  if (
+    received?.isAnswer !== true ||
+    received.sender === undefined ||
+    isLate(received) ||
+    received.isOvertaken
+  )
+    return false
   // The step can be omitted only if each message that it sends appears in the receiver's row.
   return sent.every(
     ({ receiver, isAnswer }) => receiver !== undefined && (!isAnswer || changesSomething(receiver)),

@@ -115,7 +115,11 @@ export class StepMessages {
       to: event.node!,
       sentAt: sending === undefined ? event.at : this.trace.get(sending).at,
       arrival: event,
-      isOvertaken: !isDuplicate && sending !== undefined && segment.type !== 'tcp fin' && this.isOvertaken(event, sending),
+      isOvertaken:
+        !isDuplicate &&
+        sending !== undefined &&
+        segment.type !== 'tcp fin' &&
+        this.isOvertaken(event, sending),
     }
     if (!isDuplicate) this.addToSender(message, sending)
     return message
@@ -174,5 +178,10 @@ function toProtocolMessage(
   const isCall = type === 'seedbed/request' || type === 'member/call'
   const isAnswer = type === 'seedbed/reply' || type === 'member/reply'
   const [name, content] = [getMessageName(payload), getMessageContent(payload)]
-  return { ...(isAnswer ? { name, content } : openEnvelope(name, content)), isCall, isAnswer, isOfProgram: false }
+  return {
+    ...(isAnswer ? { name, content } : openEnvelope(name, content)),
+    isCall,
+    isAnswer,
+    isOfProgram: false,
+  }
 }

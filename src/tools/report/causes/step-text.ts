@@ -1,5 +1,4 @@
 import type { Fault } from '../../../engine/faults/index.js'
-import { isSameData } from '../../../engine/input/same-data.js'
 import type { TraceEvent } from '../../../engine/trace/index.js'
 import { isCorrupted } from '../messages.js'
 import { truncateKeepingError } from '../text/log-text.js'
@@ -7,10 +6,11 @@ import { ValueShortener } from '../text/shorten.js'
 import { describeEvent, describeFaultEvent, describeDrop } from '../text/trace-lines.js'
 import { abbreviate, groupBy, formatPlain, roundMs } from '../values.js'
 import { truncateList, describeChanges } from './change-text.js'
-import { type Change, collectScalars, getRootField, isRecord } from './changes.js'
+import { type Change, collectScalars } from './changes.js'
 import type { Explanation } from './explanation.js'
 import { type Effect, joinEffects, Priority, getChangePriority } from './effects.js'
 import { isNameless } from './envelopes.js'
+import { isChangeShown, isSameChange, isValueShown } from './repeated-changes.js'
 import { getMessageKind } from './step-kinds.js'
 import { changesSomething } from './step-list.js'
 import type { Write } from './disk-contents.js'
@@ -252,7 +252,10 @@ export class StepFormatter {
       if (!write.isDurable) return this.write(write, step)
       if (write.changes!.length === 0) return `writes ${write.file}`
       const isShown =
-        isInField && write.changes!.every((one) => step.changes.some((other) => other.isOnDisk && isSameChange(one, other)))
+        isInField &&
+        write.changes!.every((one) =>
+          step.changes.some((other) => other.isOnDisk && isSameChange(one, other)),
+        )
       return isShown ? '' : this.changesText(write.changes!)
     }
     return [...new Set(step.writes.map(textOf))].filter(Boolean)
@@ -262,10 +265,13 @@ export class StepFormatter {
   private stored({ key, payload, changes }: Write, step: TraceStep): string {
     if (payload === undefined) return `deletes ${key}`
     if (changes === undefined)
-      return isShownBy(step, key!, payload) ? `stores ${key}` : `stores ${key} = ${this.show(payload)}`
+      return isValueShown(step, key!, payload) ? `stores ${key}` : `stores ${key} = ${this.show(payload)}`
     if (changes.length === 0) return `stores ${key} unchanged`
-    const isRepeated = (one: Change): boolean => step.changes.some((other) => isSameChange(one, other))
-    const paths = truncateList([...new Set(changes.filter(isRepeated).map(({ path }) => path))], this.limits.changes)
+    const isRepeated = (one: Change): boolean => isChangeShown(step, one)
+    const paths = truncateList(
+      [...new Set(changes.filter(isRepeated).map(({ path }) => path))],
+      this.limits.changes,
+    )
     const others = this.changesText(changes.filter((one) => !isRepeated(one)))
     return `stores ${[...paths, others].filter(Boolean).join(', ')}`
   }
@@ -399,18 +405,6 @@ export class StepFormatter {
 }
 
 const isDropped = ({ arrival }: Message): boolean => arrival?.kind === 'drop'
-
-const isSameChange = (a: Change, b: Change): boolean =>
-  formatPlain([a.kind, a.from, a.to], MAX_ERROR_LENGTH) ===
-    formatPlain([b.kind, b.from, b.to], MAX_ERROR_LENGTH)
-
-/** Returns whether a step's changes show a value that it stores: as the new value of a field, or field by field. */
-function isShownBy({ changes, fields = {} }: TraceStep, key: string, value: unknown): boolean {
-  if (changes.some(({ to }) => isSameData(to, value))) return true
-  const isChanged = (name: string): boolean => changes.some((change) => getRootField(change) === name)
-  if (isChanged(key) && isSameData(fields[key], value)) return true
-  return isRecord(value) && Object.keys(value).some(isChanged) && isSameData(fields, value)
-}
 
 /** Truncates each protocol frame of a chunk separately. It cuts the middle, because a statement's parameters are at the end. */
 function shortenFrames(text: string, most: number): string {

@@ -4,7 +4,7 @@ import { formatStepTable } from './step-table.js'
 
 /** Options of `decisiveLines`. @public */
 export interface DecisiveLinesOptions {
-  /** The maximum number of steps, or `Infinity` for all. Default: as many as fit into 40 rows, or into 72 for programs, and the key steps. */
+  /** The maximum number of steps, or `Infinity` for all. Default: as many as fit into about 40 rows, or into 72 for programs. */
   readonly most?: number
   /** The maximum number of characters in a line. Default: 160. */
   readonly width?: number
@@ -14,7 +14,7 @@ export interface DecisiveLinesOptions {
 
 /**
  * Returns the steps that lead to a violation as a table: time, node, what reached the node, and what it changed and sent. `✗` marks the
- * violating step. Of a long run, it selects the steps that are near the violation or rare. If it omits steps, the last line counts them. If a liveness check
+ * violating step. Of a long run, it selects the steps that the violation and the plan name, and rare ones, each with its causes. If it omits steps, the last line counts them. If a liveness check
  * has failed, the table ends with one round of what repeats, and the state of the nodes. Returns an empty array for a run without a violation.
  *
  * @throws RangeError if the run has no trace

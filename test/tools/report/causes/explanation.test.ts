@@ -248,8 +248,8 @@ describe('the events that explain a violation', () => {
       ],
     })
     const story = await storyOf(opens)
-    expect(story).toMatch(/415 410 guarded .*notes breaker \{event: admit, state: open\}/)
-    expect(story).toMatch(/435 430 guarded .*notes breaker \{event: reject, state: open\}/)
+    expect(story).toMatch(/415 guarded .*notes breaker \{event: admit, state: open\}/)
+    expect(story).toMatch(/435 guarded .*notes breaker \{event: reject, state: open\}/)
   })
 
   it('keep the fields in which long messages differ, and include all events of a short shrunk run', async () => {

@@ -91,7 +91,6 @@ describe("the steps in a protocol's failure report", () => {
         "20 fault: partition n1 | n3 until 60 ms",
         "30 n1 timer copy sends copy to n2 (to n3 lost: cut off)",
         "35.5 n2 ← n1 copy {term: 1, log: [entry of n1]}",
-        "50 n1 timer copy sends copy {term: 1, log: [entry of n1]} to n2 (to n3 lost: cut off)",
         "62 n3 crashed",
         "64 n3 restarted term 1 → 0, log − entry of n1",
         "70 n1 timer copy sends copy to n2 n3",
@@ -102,12 +101,17 @@ describe("the steps in a protocol's failure report", () => {
         "105.5 n1 ← n2 copy {term: 2, log: [entry of n1, entry of n2]} role leader → follower, term 1 → 2, log + entry of n2 · writes state · notes holds 2",
         "105.5 n3 ← n2 copy {term: 2, log: [entry of n1, entry of n2]} term 1 → 2, log + entry of n2 · writes state · notes holds 2",
         "110 n1 timer copy",
-        "160 n2 timer copy sends copy {term: 2, log: [entry of n1, entry of n2]} to n1 n3",
+        "120 n2 timer copy sends copy to n1 n3",
+        "125.5 n1 ← n2 copy {term: 2, log: [entry of n1, entry of n2]} (also n3)",
+        "140 n2 timer copy sends copy to n1 n3",
+        "145.5 n1 ← n2 copy {term: 2, log: [entry of n1, entry of n2]} (also n3)",
+        "160 n2 timer copy sends copy to n1 n3",
+        "165.5 n1 ← n2 copy {term: 2, log: [entry of n1, entry of n2]} (also n3)",
         "180 n2 timer copy sends copy to n1 n3",
         "185.5 n1 ← n2 copy {term: 2, log: [entry of n1, entry of n2]} (also n3)",
         "200 n2 timer copy sends copy {term: 2, log: [entry of n1, entry of n2]} to n1 n3",
         "✗ 205.5 n3 ← n1 copy {term: 1, log: [entry of n1]} (sent at 90 ms) term 2 → 1, log − entry of n2 · writes state · notes holds 1",
-        "23 of 37 steps; pass { most: Infinity } to see all",
+        "30 of 37 steps; pass { most: Infinity } to see all",
       ]
     `)
   })
@@ -131,7 +135,8 @@ describe("the steps in a protocol's failure report", () => {
   it('omit most repeated rounds with a count, and include all of them on request', async () => {
     const result = await traced({ faults: [{ ...late, until: 900 }], operations: [], calm: true })
     const [lines, all] = [rowTexts(result), rowTexts(result, { most: Infinity })]
-    expect(lines.filter((line) => line.includes('n2 timer copy')).length).toBeLessThan(4)
+    // The first round, and those with the last four steps of the violating node.
+    expect(lines.filter((line) => line.includes('n2 timer copy'))).toHaveLength(5)
     const [, shown, steps] = /^(\d+) of (\d+) steps.*most: Infinity/.exec(lines.at(-1)!)!.map(Number)
     expect(steps - shown).toBeGreaterThan(80)
     // A broadcast with the same effect on two nodes has one row.

@@ -83,7 +83,7 @@ it.each([0, 100])(
     const result = await run(sweep(polls), options)
     const text = textOf(result)
     expect(text).toMatch(/sweeper ← store reply \[draft\] sends erase to store\n.*store +← sweeper erase/)
-    expect(text.split('\n').length).toBeLessThan(10)
+    expect(text.split('\n').length).toBeLessThan(12)
     expect(gapsIn(result)).toEqual([])
     const all = textOf(result, Infinity)
     expect(
@@ -111,9 +111,12 @@ it('the report of a long run includes each response that made up the decisive qu
     scenario({ name: 'votes', servers: { count: 4, process: member }, duration: 5000, checks }),
     options,
   )
-  const last = explainRun(result).shown.slice(-5)
-  expect(last.map(({ event }) => event.node).sort()).toEqual(['n1', 'n1', 'n2', 'n3', 'n4'])
-  expect(last.at(-1).event.at - last[0].event.at).toBeLessThan(30)
+  const { shown } = explainRun(result)
+  const last = shown.slice(shown.findLastIndex(({ event }) => event.kind === 'timeout'))
+  expect(last.flatMap(({ received }) => (received ? `${received.to} ${received.name}` : [])).sort()).toEqual([
+    ...Array(3).fill('n1 reply'),
+    ...['n2 vote', 'n3 vote', 'n4 vote'],
+  ])
 })
 
 it(

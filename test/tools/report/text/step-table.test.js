@@ -14,7 +14,7 @@ it("the report of Raft's Figure 8 bug fits 100 columns, with one line for most s
   const raft = scenarios.find(({ name }) => name === mutant.scenario)
   const result = await run(raft, { ...options, seed, parameters, plan, mutant })
   const [header, ...lines] = decisiveLines(result, { width: 100 })
-  expect(header).toMatch(/^ +ms +sent +node +trigger +change$/)
+  expect(header).toMatch(/^ +ms +node +trigger +change$/)
   expect(lines.filter((line) => line.length > 100)).toEqual([])
   const rows = lines.filter((line) => /^[ ✗] +\d+(\.\d+)? /.test(line))
   expect(rows.length).toBeLessThanOrEqual(40)
@@ -50,7 +50,7 @@ it.each([50, 100, 1000])(
   async (width) => {
     const ids = Object.fromEntries([...'abcdefgh'].map((name) => [name, name.repeat(36)]))
     const result = await run(delivering({ ...ids, body: { ...ids, kind: 'takeover' } }), options)
-    expect(decisiveLines(result, { width }).join('\n')).toMatch(/← n1 message[^]*takeover/)
+    expect(decisiveLines(result, { width }).join('\n')).toMatch(/← n1 takeover/)
   },
 )
 
