@@ -14,7 +14,7 @@ const withFewBranches = [
   'src/hosting/node/native/level',
   'src/tools/{campaign,files,load,real,system,test}',
   'src/services/{cli/init,init,races,requests}',
-  'src/tools/report/causes',
+  'src/tools/report/{causes,figure}',
 ]
 
 const clock = 'Virtual time comes from the environment or the world: nothing here reads the wall clock.'

@@ -16,6 +16,18 @@ export interface ProcessSnapshot {
   readonly fields: ProcessFields
 }
 
+/** What the method `toView` of a process says about its part in a protocol, after an event that has changed it. */
+export interface ViewStatus {
+  /** The number of trace events before this change. */
+  readonly position: number
+  readonly node: string
+  readonly role: string | undefined
+  /** Its term, epoch or ballot, such as `term 2`. */
+  readonly term: string | undefined
+  /** Its field `decision`, or else its last final entry, such as `commits entry 3: x=1`. */
+  readonly decision: string | undefined
+}
+
 /** A send, write, timer or similar action of a handler, with the stack trace that locates it in the source. */
 export interface HandlerCall {
   /** The number of trace events before this action of a handler. If the action is itself traced, as a send is, this is its event id. */
@@ -62,6 +74,13 @@ const TOO_LARGE_PLACEHOLDER = '(too large to follow)'
 export class ProcessLog {
   /** The state of each process after each event that changed it. Unchanged parts are shared between snapshots, so comparing them is fast. */
   readonly snapshots: ProcessSnapshot[] = []
+  readonly $statuses: ViewStatus[] = []
+  /** The result of `toLabel` for each message that has one. */
+  readonly $labels = new Map<unknown, string>()
+  /** The id of the `invoke` event of each operation of the history. */
+  readonly $invocations = new Map<number, number>()
+  /** The number of trace events at the end of the story's script, before its faults end and its held messages arrive. */
+  $storyEnd: number | undefined
   /** The recovery phase after fault injection: its start time, ms, and the servers that can communicate in it (`core`). */
   fairPhase: { readonly from: number; readonly core: readonly string[] } | undefined
   /** The names of the timers that were still pending at the end of the run, by node. */
@@ -93,7 +112,12 @@ export class ProcessLog {
   /** The fault model's limits on clocks, which reports need to reconstruct local times. */
   $clockLimits: { readonly mostDrift?: number; readonly mostOffset?: number } | undefined
   /** The steps of a scripted test, such as `sim.advance(100)`, each with its position in the trace. */
-  readonly story: { readonly position: number; readonly at: number; readonly text: () => string }[] = []
+  readonly story: {
+    readonly position: number
+    readonly at: number
+    readonly method: string
+    readonly text: () => string
+  }[] = []
   /** In a course exercise (lab), the nodes that run the grader's code rather than the student's. Their state is not recorded. */
   grader: readonly string[] = []
   /** The time limit of each liveness check, ms, by its name. */

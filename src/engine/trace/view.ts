@@ -11,6 +11,18 @@ export function readProcessView(process: Process | null): View | undefined {
   }
 }
 
+/** Returns the label that the first of these processes with one gives a message. Errors are caught, because they must not change the run. */
+export function readLabel(body: unknown, ends: readonly (Process | null)[]): string | undefined {
+  for (const process of ends)
+    try {
+      const label: unknown = process?.toLabel?.(body)
+      if (label !== undefined) return String(label as string)
+    } catch (error) {
+      return `toLabel threw ${String(error)}`
+    }
+  return undefined
+}
+
 export type ViewLogEntry = Extract<View[string], readonly object[]>[number]
 export type ViewQuorum = Extract<View[string], { readonly needs: number }>
 export type ViewLease = Extract<View[string], { readonly until: number }>

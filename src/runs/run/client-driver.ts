@@ -42,7 +42,8 @@ export class ClientDriver {
   private request: StoryRequest | undefined
   /** The number of operation ids that the scripted test has used. The ids of planned operations are offset by this number. */
   idsOfStory = 0
-  private open: number | null = null
+  /** The id of the operation in progress, as the history has it. */
+  open: number | null = null
   private nextProbe: (() => unknown) | null = null
   private probing = false
   /** The write-once registers in which this client's probes have lost. */

@@ -126,7 +126,9 @@ export class Simulation implements WorldListener {
       splits: new WriteSplitter(parts.network?.splitWrites, plan.splits),
       startDate,
     })
-    this.look = options.trace ? installTraceHooks(this.world, this.recorder, parts, options) : undefined
+    this.look = options.trace
+      ? installTraceHooks(this.world, this.recorder, parts, options, this.drivers)
+      : undefined
     const disks = addNodes(this.world, this.streams, parts, faults, options.beginning)
     applyFileModel(disks.values(), plan)
     attachGlobalsTracking(this.world, options)

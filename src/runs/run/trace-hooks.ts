@@ -6,8 +6,12 @@ import { STORAGE_LABEL_PREFIX } from '../../engine/kernel/storage-event.js'
 import type { SocketTracer } from '../../engine/kernel/socket-tracer.js'
 import type { FailedEnvCall } from '../../engine/kernel/turn.js'
 import type { Recorder, TraceEvent } from '../../engine/trace/index.js'
+import { readLabel } from '../../engine/trace/view.js'
 import { type HandlerCall, isPlain, ProcessLog } from '../../engine/trace/process-log.js'
+import { StatusRecorder } from '../../engine/trace/status-recorder.js'
 import type { ScenarioOptions } from '../scenario/index.js'
+import type { ClientDriver } from './client-driver.js'
+import { toMessageView } from './node-view.js'
 import { createPrivateFieldReader, readClosureVariables } from './private-fields.js'
 import type { SimulationOptions } from './simulation-options.js'
 import { DEFAULT_RECOVERY_MS, findCustomLivenessCheck } from '../scenario/default-checks.js'
@@ -49,6 +53,7 @@ export function installTraceHooks(
   recorder: Recorder,
   parts: ScenarioOptions,
   { onStep, states: window, traceAround, snapshots = true }: SimulationOptions,
+  drivers: ReadonlyMap<string, ClientDriver>,
 ): (node: SimNode) => void {
   const trace = recorder.trace!
   const { processes } = trace
@@ -140,6 +145,27 @@ export function installTraceHooks(
   }
   Object.assign(turn, { onOutput, onRefusal, onStorageCall, onTimer, onWriteBegun, onDown, onStaleWake })
   if (traceAround === undefined) Object.assign(turn, { onQueued, onSocket })
+  const statuses = new StatusRecorder(processes.$statuses)
+  /** Calls a display method of a process, which cannot affect the run. */
+  const observe = (read: () => void): void => {
+    const acting = turn.beginLooking()
+    outsideHandlers(read)
+    turn.endLooking(acting)
+  }
+  const takeSnapshot = (node: SimNode, position: number): void => {
+    const { id, process } = node
+    processes.look(node, position)
+    if (process?.toView && traceAround === undefined && !processes.grader.includes(id))
+      observe(() => statuses.look(id, process, position))
+  }
+  const recordLabel = ({ node, peer, payload }: TraceEvent): void => {
+    const ends = [node!, peer!].flatMap((id) => world.nodes[world.nodeIds.indexOf(id)]?.process ?? [])
+    if (processes.$labels.has(payload) || !ends.some((process) => process.toLabel)) return
+    observe(() => {
+      const label = readLabel(toMessageView(node!, peer!, payload).body, ends)
+      if (label !== undefined) processes.$labels.set(payload, label)
+    })
+  }
   const mayBeBusy = new Set<SimNode>()
   const onKept = (): void => {
     const event = trace.get(trace.length - 1)
@@ -148,10 +174,13 @@ export function installTraceHooks(
     // Capture three extra frames, because the recorder's own calls are on top of the stack.
     const stack = OUTPUT_EVENT_KINDS.has(event.kind) && captureStack(3)
     if (stack) keep(event.kind === 'log' ? 'other' : 'result', stack)
+    if (event.kind === 'send' && snapshots) recordLabel(event)
     if (!HANDLER_EVENT_KINDS.has(event.kind)) return
+    const operation = event.kind === 'invoke' ? drivers.get(event.node!)?.open : undefined
+    if (typeof operation === 'number') processes.$invocations.set(operation, event.id)
     // If an event is due just when a slow event ends, it precedes the slow event's snapshot.
     for (const node of mayBeBusy) {
-      if (node.busyUntil === world.now && world.now > 0) outsideHandlers(() => processes.look(node, event.id))
+      if (node.busyUntil === world.now && world.now > 0) outsideHandlers(() => takeSnapshot(node, event.id))
       if (node.busyUntil <= world.now) mayBeBusy.delete(node)
     }
     // `nodeNamed` would not find a twin.
@@ -163,7 +192,7 @@ export function installTraceHooks(
   let readsLeft = MAX_CLOSURE_READS
   return function look(node) {
     interruptions.finish(node.id)
-    if (snapshots) processes.look(node, recorder.events)
+    if (snapshots) takeSnapshot(node, recorder.events)
     const { id, role, timers, process, env } = node
     if (!isInWindow() || !isPlain(process) || !env || env.host || processes.grader.includes(id)) return
     const handler = Object.values(Object.getOwnPropertyDescriptors(process)).find(

@@ -1,6 +1,7 @@
 import type { Violation } from '../../checks/check/index.js'
-import type { Operation } from '../../checks/history/index.js'
+import type { Operation, Outcome } from '../../checks/history/index.js'
 import type { Plan } from '../../runs/run/index.js'
+import { findOperationNameField, formatCall, formatPlain, getOperationName } from './values.js'
 
 /** Returns the client node of a process id in a history. After an operation with unknown outcome, client c1 continues as c1.1, c1.2 and so on. */
 export function getClientNode(process: string | number): string {
@@ -32,4 +33,31 @@ export function findRecoveryProbes(history: readonly Operation[], plan: Plan): S
     else left.set(client, planned - 1)
   }
   return probes
+}
+
+const MAX_VALUE_LENGTH = 60
+
+/** Formats an input: `{ f: 'put', key: 'k1', value: 3 }` becomes `put(k1, 3)`. */
+export function formatRequest(input: unknown): string {
+  const { url, method, body } = (input ?? {}) as { url?: unknown; method?: string; body?: unknown }
+  if (typeof url === 'string' && /^https?:/.test(url)) {
+    const path = url.replace(/^https?:\/\/[^/]*/, '') || '/'
+    const content = body === undefined ? '' : ` ${formatPlain(body, MAX_VALUE_LENGTH)}`
+    return `${method ?? (body === undefined ? 'GET' : 'POST')} ${path}${content}`
+  }
+  const verb = findOperationNameField(input)
+  if (verb === undefined) return formatPlain(input, MAX_VALUE_LENGTH)
+  const fields = input as Readonly<Record<string, unknown>>
+  const given = Object.fromEntries(Object.entries(fields).filter(([name]) => name !== verb))
+  return formatCall(fields[verb] as string, given, MAX_VALUE_LENGTH)
+}
+
+/** Formats the outcome of an operation. A `null` result is shown as "nothing" for a read, and as "ok" otherwise. */
+export function formatOutcome(outcome: Outcome, output: unknown, input: unknown): string {
+  if (outcome === 'info') return 'outcome unknown'
+  const isRead = /^(get|read|find|fetch|lookup)/i.test(getOperationName(input, ''))
+  if (output === null && outcome === 'ok') return isRead ? '→ nothing' : '→ ok'
+  const answer = output === undefined ? '' : formatPlain(output, MAX_VALUE_LENGTH)
+  if (outcome === 'fail') return `failed${answer === '' ? '' : `: ${answer}`}`
+  return `→ ${answer === '' ? 'ok' : answer}`
 }

@@ -3,7 +3,13 @@ import type { Process } from 'seedbed'
 import type { SimulatedDisk } from '../../../src/engine/storage/index.js'
 import { findReplicatedLog } from '../../../src/engine/trace/replicated-log.js'
 import { getProcessRole } from '../../../src/engine/trace/state-log.js'
-import { copyView, RoleFieldFinder, type ViewValue, readProcessView } from '../../../src/engine/trace/view.js'
+import {
+  copyView,
+  RoleFieldFinder,
+  type ViewValue,
+  readLabel,
+  readProcessView,
+} from '../../../src/engine/trace/view.js'
 import type { Card } from './film.js'
 
 /** Writes a value without brackets and quotes. Only the outer fields have names. */
@@ -23,15 +29,7 @@ export function words(value: unknown, depth = 0): string {
 
 /** Returns the label that the sender or the receiver gives a message, or else its fields. */
 export function labelOf(body: unknown, content: unknown, ends: readonly (Process | null)[]): string {
-  for (const process of ends) {
-    try {
-      const label = process?.toLabel?.(body)
-      if (label !== undefined) return String(label)
-    } catch (error) {
-      return `toLabel threw ${String(error)}`
-    }
-  }
-  return words(content).replace(/^–$/, '')
+  return readLabel(body, ends) ?? words(content).replace(/^–$/, '')
 }
 
 /** @param fields - returns a copy of the fields of the process */

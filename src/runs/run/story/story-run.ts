@@ -93,6 +93,7 @@ export class StoryRun implements StoryControls {
     if (hasFailed() || this.isDiscarded) return false
     if (this.hasThrown) this.isOver = true
     else this.waits.assertNoneLeft()
+    if (this.recorder) this.recorder.trace!.processes.$storyEnd = this.recorder.events
     this.faults.end(() => true)
     if (hasFailed()) return false
     this.endedAt = this.end.at
@@ -216,6 +217,7 @@ export class StoryRun implements StoryControls {
     recorder?.trace!.processes.story.push({
       position: recorder.events,
       at: toMillis(site.world.now),
+      method,
       text: () => call.withLocation(),
     })
     return call

@@ -33,7 +33,7 @@ export function analyzeFailure(
   violation: Violation,
 ): FailureAnalysis {
   const isStuck = isOverdue(violation, trace)
-  const past = findCausalPast(run.all, result, violation, isStuck)
+  const past = findCausalPast(run, result, violation, isStuck)
   const list = listSteps(run, past, result.plan, violation)
   const end = violation.at ?? result.virtualMs
   const cycle = isStuck

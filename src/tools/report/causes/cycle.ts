@@ -22,7 +22,7 @@ interface Period {
 }
 
 /** The relative difference up to which two periods count as equal. */
-export const PERIOD_TOLERANCE = 0.1
+const PERIOD_TOLERANCE = 0.1
 /** The number of last steps of a series from which its period is computed. */
 const PERIOD_SAMPLE_SIZE = 40
 
@@ -143,4 +143,14 @@ function splitOffRepeatedActions(steps: readonly TraceStep[]): {
 } {
   const different = [...groupBy(steps, getActionKey).values()].map(([first]) => first)
   return { different, alike: steps.filter((step) => !different.includes(step)) }
+}
+
+/** Says how often the steps of a cycle repeat. */
+export function describeCycle({ omitted, periods }: Cycle): string {
+  const lengths = periods.map(({ ms }) => Math.round(ms))
+  const [least, most] = [Math.min(...lengths), Math.max(...lengths)]
+  const range = most - least <= PERIOD_TOLERANCE * most ? lengths[0] : `${least} to ${most}`
+  const average = periods.every(({ isRegular }) => isRegular) ? '' : ' on average'
+  const more = omitted === 0 ? '' : ` (${omitted} more are not shown)`
+  return `these steps repeat every ${range} ms${average} until the end${more}`
 }

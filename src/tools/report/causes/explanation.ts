@@ -19,10 +19,18 @@ export interface Explanation extends FailureAnalysis {
 /** The maximum number of events to read. In a longer trace, those near the violation are read. */
 const MAX_ANALYZED_EVENTS = 100_000
 
-/** Divides a run into steps. @throws RangeError if the run has no trace */
-export function splitIntoSteps(result: RunResult): Pick<Explanation, 'trace' | 'wire' | 'run'> {
+/**
+ * Divides a run into steps.
+ *
+ * @param around - the time near which a very long run is read, ms. Default: that of the violation
+ * @throws RangeError if the run has no trace
+ */
+export function splitIntoSteps(
+  result: RunResult,
+  around?: number,
+): Pick<Explanation, 'trace' | 'wire' | 'run'> {
   const whole = requireTrace(result)
-  const trace = whole.length > MAX_ANALYZED_EVENTS ? Excerpt.of(whole, momentsOf(result)) : whole
+  const trace = whole.length > MAX_ANALYZED_EVENTS ? Excerpt.of(whole, momentsOf(result, around)) : whole
   const wire = decodeTraffic(trace)
   return { trace, wire, run: new Steps(trace, wire, Boolean(result.plan.splits?.length)) }
 }

@@ -1,9 +1,11 @@
 import type { Violation } from '../../../checks/check/index.js'
 import type { Operation } from '../../../checks/history/index.js'
+import type { Trace } from '../../../engine/trace/index.js'
 import type { RunResult } from '../../../runs/run/index.js'
 import { parseStall } from '../html/stall.js'
 import { findCitedOperations, getClientNode, findRecoveryProbes } from '../operations.js'
-import type { TraceStep } from './steps.js'
+import { roundMs } from '../values.js'
+import type { Steps, TraceStep } from './steps.js'
 
 /** The part of a run that can have caused a violation. */
 export interface CausalPast {
@@ -25,25 +27,17 @@ export interface CausalPast {
 
 /** Finds the causal past of a violation, or of the operations of its counterexample. */
 export function findCausalPast(
-  all: readonly TraceStep[],
+  run: Steps,
   result: RunResult,
   violation: Violation,
   isStuck: boolean,
 ): CausalPast {
   const { history, plan } = result
-  const begins = new Map(
-    all.flatMap((step) =>
-      step.event.kind === 'invoke' ? [[`${step.event.node} ${step.event.at}`, step]] : [],
-    ),
-  )
-  const stepsOf = (operations: Iterable<Operation>): Set<TraceStep> =>
-    new Set(
-      [...operations].flatMap(
-        ({ process, invoked }) => begins.get(`${getClientNode(process)} ${invoked}`) ?? [],
-      ),
-    )
+  const { all } = run
+  const stepsOf = createInvocationFinder(run, result.trace!)
   const judged = findCitedOperations(history, violation)
-  const last = findViolatingSteps(all, violation, judged)
+  // A violation cites a single operation when its effect is missing. Any later step may have lost that effect.
+  const last = findViolatingSteps(all, violation, judged.length < 2 ? new Set() : stepsOf(judged))
   // The step in which a time limit is noticed has not caused the violation.
   const ends = isStuck ? [] : last
   // A scripted `story` can inspect any node, so every step may be a cause.
@@ -59,6 +53,20 @@ export function findCausalPast(
   return { ends, senders: findSenders(all, ends), steps, chain, named, probes, lastEvent }
 }
 
+/** Returns a function that finds the first steps of operations. The ids of recorded events are invalid in an excerpt, so it is searched by time. */
+function createInvocationFinder(
+  run: Steps,
+  { processes }: Trace,
+): (operations: Iterable<Operation>) => Set<TraceStep> {
+  const invocations = run.isExcerpt ? run.all.filter(({ event }) => event.kind === 'invoke') : []
+  const byTime = new Map(invocations.map((step) => [`${step.event.node} ${step.event.at}`, step]))
+  const find = ({ id, process, invoked }: Operation): TraceStep | undefined =>
+    run.isExcerpt
+      ? byTime.get(`${getClientNode(process)} ${roundMs(invoked)}`)
+      : run.stepOf(processes.$invocations.get(id) ?? -1)
+  return (operations) => new Set([...operations].flatMap((operation) => find(operation) ?? []))
+}
+
 /** Returns the steps whose messages some steps handle. The data of one read may come from several steps. */
 function findSenders(all: readonly TraceStep[], steps: readonly TraceStep[]): Set<TraceStep> {
   const receivers = new Set<TraceStep | undefined>(steps.map((step) => step.resumes ?? step))
@@ -71,21 +79,14 @@ function findSenders(all: readonly TraceStep[], steps: readonly TraceStep[]): Se
 function findViolatingSteps(
   all: readonly TraceStep[],
   { at, node }: Violation,
-  judged: readonly Operation[],
+  judged: ReadonlySet<TraceStep | undefined>,
 ): TraceStep[] {
   if (at !== undefined) {
     const before = all.filter(({ event }) => event.at <= at)
     const last = before.findLast(({ event }) => node !== undefined && event.node === node) ?? before.at(-1)
     return last === undefined ? [] : [last]
   }
-  // A violation cites a single operation when its effect is missing. Any later step may have lost that effect.
-  if (judged.length < 2) return []
-  const completions = new Set(
-    judged.map(({ process, completed }) => `${getClientNode(process)} ${completed}`),
-  )
-  return all.filter(({ results }) =>
-    results.some((event) => event.kind === 'complete' && completions.has(`${event.node} ${event.at}`)),
-  )
+  return all.filter(({ ends }) => judged.has(ends))
 }
 
 /** Returns the first request of an unanswered client, if the system did not recover. Its later requests end in the same way. */

@@ -3,7 +3,7 @@ import type { ProcessFields } from '../../../engine/trace/process-log.js'
 import { groupBy, formatPlain } from '../values.js'
 import { truncateList } from './change-text.js'
 import { getRootField } from './changes.js'
-import { type Cycle, PERIOD_TOLERANCE } from './cycle.js'
+import { type Cycle, describeCycle } from './cycle.js'
 import { type Effect, joinEffects } from './effects.js'
 import type { Explanation } from './explanation.js'
 import { MAX_FINAL_STATES } from './select-steps.js'
@@ -97,17 +97,8 @@ function expandRow(row: Row, uncut: StepFormatter, { run }: Explanation): Row {
   }
 }
 
-function createCycleHeading({ steps, omitted, periods }: Cycle): Row {
-  const lengths = periods.map(({ ms }) => Math.round(ms))
-  const [least, most] = [Math.min(...lengths), Math.max(...lengths)]
-  const range = most - least <= PERIOD_TOLERANCE * most ? lengths[0] : `${least} to ${most}`
-  const average = periods.every(({ isRegular }) => isRegular) ? '' : ' on average'
-  const more = omitted === 0 ? '' : ` (${omitted} more are not shown)`
-  return createHeadingRow(
-    steps[0].event.at,
-    `these steps repeat every ${range} ms${average} until the end${more}:`,
-  )
-}
+const createCycleHeading = (cycle: Cycle): Row =>
+  createHeadingRow(cycle.steps[0].event.at, `${describeCycle(cycle)}:`)
 
 function buildStepRows(
   steps: readonly TraceStep[],

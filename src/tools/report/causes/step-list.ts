@@ -38,8 +38,8 @@ const MIN_LATE_MS = 10
 export function listSteps(run: Steps, past: CausalPast, plan: Plan, violation: Violation): StepList {
   const { faults, operations } = plan
   const planned = listPlannedMessages(plan)
-  const isPlanned = ({ sender, to, arrival, n = arrival?.n }: Message): boolean =>
-    planned.has(`${arrival?.peer ?? sender?.event.node}>${to} ${n}`)
+  const isPlanned = ({ to, sending, arrival }: Message): boolean =>
+    planned.has(`${arrival?.peer ?? sending?.node}>${to} ${(arrival ?? sending)?.n}`)
   const isFault = ({ event, received, sent }: TraceStep): boolean =>
     ['fault', 'crash', 'pause'].includes(event.kind)
       ? faults.length <= MAX_SMALL_PLAN_SIZE

@@ -32,8 +32,9 @@ export class StepMessages {
     private readonly hasPlannedSplits: boolean,
   ) {}
 
-  send({ id, at, node, peer, payload, n }: TraceEvent, sender: TraceStep): void {
-    const message = { ...toProtocolMessage(payload), sender, to: peer!, sentAt: at, n }
+  send(sending: TraceEvent, sender: TraceStep): void {
+    const { id, at, node, peer, payload } = sending
+    const message = { ...toProtocolMessage(payload), sender, to: peer!, sentAt: at, sending }
     this.messages.set(id, [message])
     sender.sent.push(message)
     const call = (payload as { readonly id?: unknown } | null)?.id as number

@@ -1,5 +1,5 @@
 import type { TraceEvent } from '../../../engine/trace/index.js'
-import type { ProcessSnapshot } from '../../../engine/trace/process-log.js'
+import type { ProcessSnapshot, ViewStatus } from '../../../engine/trace/process-log.js'
 import type { Change } from './changes.js'
 import type { Write } from './disk-contents.js'
 import type { LogEntry } from './log-entries.js'
@@ -25,8 +25,8 @@ export interface Message {
   readonly repeat?: 'duplicate' | 'TCP retransmission' | undefined
   /** Whether a later message of the same sender has arrived before it. */
   isOvertaken?: boolean
-  /** Its number among the messages of its link, by which a plan names it. */
-  readonly n?: number | undefined
+  /** The event of its sending. Absent for a program, and if an excerpt lacks it. */
+  readonly sending?: TraceEvent
   /** The reply to a call. */
   reply?: Message
   readonly sentAt: number
@@ -53,6 +53,8 @@ export interface TraceStep {
   changes: readonly Change[]
   /** The process's fields after the step, if it changed them. */
   fields?: ProcessSnapshot['fields']
+  /** What the process's `toView` shows after the step, if it changed its role or decision. */
+  status?: ViewStatus
   /** Whether the process had no visible state before this step. */
   isFirstView?: boolean
   readonly writes: Write[]

@@ -1,10 +1,16 @@
 import type { RoleChange, TraceEvent } from '../../../engine/trace/index.js'
-import { abbreviate, formatCall, formatPlain, findOperationNameField, getOperationName } from '../values.js'
+import { abbreviate } from '../values.js'
 import { buildRoleSpans, type Span } from './states.js'
 import { describeEffect, familyOf, type Fault, type FaultFamily } from '../../../engine/faults/index.js'
 import { isInstantFault } from '../../../engine/faults/fault.js'
 import { getMessageContent, getMessageName } from '../messages.js'
-import { findCitedOperations, getClientNode, findRecoveryProbes } from '../operations.js'
+import {
+  findCitedOperations,
+  getClientNode,
+  findRecoveryProbes,
+  formatOutcome,
+  formatRequest,
+} from '../operations.js'
 import type { Operation } from '../../../checks/history/index.js'
 import type { RunResult } from '../../../runs/run/index.js'
 
@@ -252,36 +258,9 @@ export function buildOperationBars(
       from: invoked,
       ...(completed !== undefined && { to: completed }),
       outcome,
-      text: `${formatRequest(input)}${formatOutcome(outcome, output, input)}`,
+      text: `${formatRequest(input)}${outcome === 'open' ? '' : ` ${outcome === 'ok' ? '' : '· '}${formatOutcome(outcome, output, input)}`}`,
       bad: named.has(id),
       ...(probes.has(operation) && { probe: true }),
     }
   })
-}
-
-const MAX_VALUE_LENGTH = 60
-/** Formats an input: `{ f: 'put', key: 'k1', value: 3 }` becomes `put(k1, 3)`. */
-function formatRequest(input: unknown): string {
-  const { url, method, body } = (input ?? {}) as { url?: unknown; method?: string; body?: unknown }
-  if (typeof url === 'string' && /^https?:/.test(url)) {
-    const path = url.replace(/^https?:\/\/[^/]*/, '') || '/'
-    const content = body === undefined ? '' : ` ${formatPlain(body, MAX_VALUE_LENGTH)}`
-    return `${method ?? (body === undefined ? 'GET' : 'POST')} ${path}${content}`
-  }
-  const verb = findOperationNameField(input)
-  if (verb === undefined) return formatPlain(input, MAX_VALUE_LENGTH)
-  const fields = input as Readonly<Record<string, unknown>>
-  const given = Object.fromEntries(Object.entries(fields).filter(([name]) => name !== verb))
-  return formatCall(fields[verb] as string, given, MAX_VALUE_LENGTH)
-}
-
-/** Formats the outcome of an operation. A `null` result is shown as "nothing" for a read, and as "ok" otherwise. */
-function formatOutcome(outcome: OperationBar['outcome'], output: unknown, input: unknown): string {
-  if (outcome === 'open') return ''
-  if (outcome === 'info') return ' · outcome unknown'
-  const isRead = /^(get|read|find|fetch|lookup)/i.test(getOperationName(input, ''))
-  if (output === null && outcome === 'ok') return isRead ? ' → nothing' : ' → ok'
-  const answer = output === undefined ? '' : formatPlain(output, MAX_VALUE_LENGTH)
-  if (outcome === 'fail') return ` · failed${answer === '' ? '' : `: ${answer}`}`
-  return ` → ${answer === '' ? 'ok' : answer}`
 }

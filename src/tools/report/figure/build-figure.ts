@@ -1,0 +1,146 @@
+/** Turns the chosen steps of a run into the rows, arrows and lanes of a figure. */
+import type { RunResult } from '../../../runs/run/index.js'
+import { describeCycle } from '../causes/cycle.js'
+import type { Message, TraceStep } from '../causes/steps.js'
+import { describeDrop } from '../text/trace-lines.js'
+import { BoxWriter } from './box-text.js'
+import { writeCaption } from './caption.js'
+import { type Choice, chooseSteps } from './choose-steps.js'
+import { findHandlerStart, findRequest } from './dependencies.js'
+import type { Arrow, Figure, Lane, Line, Row } from './figure.js'
+import { findWalls } from './lanes.js'
+import type { FigureOptions } from './options.js'
+import { findRepetitions } from './repetitions.js'
+import { createScene, getLane, getLife, getSource, isFirstStart, type Scene } from './scene.js'
+
+/** A server without any step keeps its lane if there are at most this many servers, because it counts for a majority. */
+const MAX_IDLE_SERVERS = 7
+
+/** @throws RangeError if the run has no trace. @throws InputError if an option is invalid */
+export function buildFigure(result: RunResult, options: FigureOptions): Figure {
+  const scene = createScene(result, options)
+  const repetitions = findRepetitions(scene)
+  const choice = chooseSteps(scene, options, repetitions)
+  const messages = listMessages(scene, choice)
+  const rowOf = buildStepRows(scene, choice, messages, repetitions)
+  const arrows = messages.map((message) => toArrow(message, scene, rowOf))
+  const losses = arrows.flatMap(({ isLost, end }) => (isLost ? end! : []))
+  const rows = [...listHeadings(scene, rowOf), ...rowOf.values(), ...losses].sort(
+    (a, b) => a.event.id - b.event.id,
+  )
+  const used = new Set([...rows.map(({ node }) => node), ...arrows.flatMap(({ from, to }) => [from, to])])
+  const { serverIds } = scene.run
+  const keepsIdle = serverIds.size <= MAX_IDLE_SERVERS && scene.run.hosts.size === 0
+  const ids = options.nodes ?? choice.lanes.filter((id) => used.has(id) || (keepsIdle && serverIds.has(id)))
+  const [violation] = result.violations
+  return {
+    title: `${result.scenario}, seed ${result.seed}${result.mutant ? `, mutant ${result.mutant}` : ''}`,
+    lanes: describeLanes(ids, scene, rows.at(0)),
+    rows,
+    arrows,
+    walls: findWalls(scene, ids),
+    violation: violation && `${violation.check}: ${violation.message}`,
+    caption: writeCaption(result, scene, { rows, arrows }, choice.cut),
+  }
+}
+
+/** Returns the messages that get an arrow: those between chosen steps, the lost ones, and those that a reader would miss. */
+function listMessages(scene: Scene, { steps }: Choice): Message[] {
+  const { labelOf, from, statuses } = scene
+  const last = scene.steps.at(-1)?.event.id ?? 0
+  const isDrawn = ({ receiver }: Message): boolean => steps.has(receiver!)
+  return scene.steps.flatMap((step) => {
+    if (!steps.has(step)) return []
+    const { event, received, sent } = step
+    const isFromAbove = received !== undefined && received.sentAt < from
+    const isBeginning = !received || statuses.get(step)?.isMinor === false
+    const hasStub = (one: Message): boolean =>
+      sent.some((other) => other.name === one.name && isDrawn(other)) ||
+      (one.to === event.peer && !isBeginning
+        ? (one.arrival?.id ?? Infinity) > last && scene.end !== 'violation'
+        : !sent.some(isDrawn))
+    const undrawn = sent.filter((one) => !isDrawn(one) && (one.arrival?.kind === 'drop' || hasStub(one)))
+    const arriving = received && (steps.has(received.sender!) || isFromAbove) ? [received] : []
+    return [...arriving, ...undrawn].filter((message) => labelOf(message) !== undefined)
+  })
+}
+
+function buildStepRows(
+  scene: Scene,
+  { steps }: Choice,
+  messages: readonly Message[],
+  repetitions: ReadonlyMap<TraceStep, TraceStep[][]>,
+): Map<TraceStep | undefined, Row> {
+  const writer = new BoxWriter(scene)
+  const arrivals = new Set(messages)
+  const senders = new Set(
+    messages.flatMap(({ sender }) => (sender ? [sender, findHandlerStart(sender)] : [])),
+  )
+  const rows = new Map<TraceStep | undefined, Row>()
+  for (const step of scene.steps.filter((one) => steps.has(one))) {
+    const around = { hasArrival: arrivals.has(step.received!), hasDeparture: senders.has(step) }
+    const lines = writer.describe(step, around)
+    const isViolating = scene.violating.has(step)
+    if (lines.length === 0 && !around.hasArrival && !around.hasDeparture && !isViolating) continue
+    const omitted = repetitions.get(step)?.filter(([timer]) => !steps.has(timer)) ?? []
+    const again: Line[] =
+      omitted.length === 0
+        ? []
+        : [{ text: `${omitted.length} more until ${Math.round(omitted.at(-1)![0].event.at)} ms` }]
+    const life = isFirstStart(step) ? undefined : getLife(step)
+    rows.set(step, { event: step.event, node: getLane(step), lines: [...lines, ...again], isViolating, life })
+  }
+  return rows
+}
+
+function toArrow(
+  message: Message,
+  { labelOf, texts, steps }: Scene,
+  rowOf: ReadonlyMap<TraceStep | undefined, Row>,
+): Arrow {
+  const { sender, receiver, arrival, repeat, to } = message
+  // A message that is lost after the period is still on its way.
+  const isLost =
+    arrival?.kind === 'drop' &&
+    arrival.at <= steps.at(-1)!.event.at + (arrival.at === message.sentAt ? Infinity : 0)
+  const from = getSource(message)
+  return {
+    from,
+    to,
+    start: rowOf.get(sender),
+    end: isLost ? { event: arrival, node: to, lines: [] } : rowOf.get(receiver),
+    isLost,
+    text: `${labelOf(message)}${repeat ? ' again' : ''}`,
+    title: `${from} → ${to}: ${texts.message(message)}${isLost ? ` (${describeDrop(arrival)})` : ''}`,
+    request: receiver && findRequest(receiver)?.event.id,
+  }
+}
+
+/** Returns the banner above the steps that a stuck system repeats. */
+function listHeadings({ explanation }: Scene, rowOf: ReadonlyMap<TraceStep | undefined, Row>): Row[] {
+  const cycle = explanation?.cycle
+  const first = cycle?.steps.find((step) => rowOf.has(step))
+  return first ? [{ event: first.event, node: undefined, lines: [{ text: describeCycle(cycle!) }] }] : []
+}
+
+/** Returns the lanes with the role and the life that their nodes have before the first row. */
+function describeLanes(
+  ids: readonly string[],
+  { run, statuses, from }: Scene,
+  first: Row | undefined,
+): Lane[] {
+  const lanes = new Map(
+    ids.map((id): [string | undefined, Lane] => [
+      id,
+      { id, role: run.serverIds.has(id) ? '' : 'client', life: 'up' },
+    ]),
+  )
+  for (const step of run.all) {
+    const { id, at, node } = step.event
+    const lane = lanes.get(node)
+    if (lane === undefined || !(isFirstStart(step) || (first ? id < first.event.id : at < from))) continue
+    const role = statuses.get(step)?.role?.split(', ')[0] ?? lane.role
+    lanes.set(node, { ...lane, role, life: getLife(step) ?? lane.life })
+  }
+  return [...lanes.values()]
+}

@@ -1,0 +1,40 @@
+import type { RunResult } from '../../../runs/run/index.js'
+import type { TraceStep } from '../causes/steps.js'
+import { formatInteger } from '../html/numbers.js'
+import type { Figure } from './figure.js'
+import { getSource, type Scene } from './scene.js'
+
+const END_TEXTS: Partial<Record<Scene['end'], string>> = {
+  script: 'The figure ends with the script.',
+  recovery: 'The recovery phase is omitted.',
+}
+
+/** Says which part of a run a figure shows, how many of its messages, and what its lines mean. @param cut - the first step that did not fit */
+export function writeCaption(
+  { virtualMs }: RunResult,
+  { run, end, explanation }: Scene,
+  { rows, arrows }: Pick<Figure, 'rows' | 'arrows'>,
+  cut: TraceStep | undefined,
+): string {
+  const [first, last] = [rows.at(0)?.event, rows.at(-1)?.event]
+  if (!first || !last) return 'Nothing happens in this period.'
+  const total = run.all
+    .filter(({ event }) => event.id <= last.id && event.id >= first.id)
+    .flatMap(({ sent }) => sent)
+    .filter(
+      (one) => getSource(one) !== one.to && !one.isClosing && !(one.isOfProgram && one.name === 'connects'),
+    ).length
+  const shown = arrows.filter(({ start }) => start).length
+  const time = (ms: number): string => formatInteger(Math.round(ms))
+  const count = `${formatInteger(shown)} of the ${formatInteger(total)} messages in this time`
+  return [
+    `${time(first.at)} to ${time(last.at)} of ${time(virtualMs)} ms, not to scale.`,
+    shown < total && `Shows ${count}${explanation ? ', selected to explain the violation' : ''}.`,
+    run.isExcerpt && 'Parts of this long run were not read.',
+    cut ? 'Later steps are omitted.' : END_TEXTS[end],
+    arrows.some(({ isLost }) => isLost) && 'Dashed: lost.',
+    arrows.some((arrow) => !arrow.end) && 'Dotted: its arrival is not shown.',
+  ]
+    .filter(Boolean)
+    .join(' ')
+}

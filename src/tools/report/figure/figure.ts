@@ -1,0 +1,61 @@
+/** The model of a figure: what it shows, without coordinates. `toSvg` and `toMermaid` print it. */
+import type { TraceEvent } from '../../../engine/trace/index.js'
+
+export interface Line {
+  readonly text: string
+  readonly isBold?: boolean
+}
+
+/** How a lane continues: its node runs, is down or paused, or waits for the outcome of an operation. */
+export type Life = 'up' | 'down' | 'busy'
+
+export interface Lane {
+  readonly id: string
+  /** Its role at the top of the figure. */
+  readonly role: string
+  readonly life: Life
+}
+
+/** A step, the loss of a message, or a fault. Without a node, it is a banner across all lanes. */
+export interface Row {
+  readonly event: TraceEvent
+  readonly node: string | undefined
+  readonly lines: readonly Line[]
+  readonly isViolating?: boolean
+  readonly life?: Life | undefined
+}
+
+export interface Arrow {
+  readonly from: string
+  readonly to: string
+  /** Absent if the message was sent before the period. */
+  readonly start: Row | undefined
+  /** Absent if the figure does not show its arrival. */
+  readonly end: Row | undefined
+  readonly isLost: boolean
+  readonly text: string
+  /** The description of the whole message. */
+  readonly title: string
+  /** The step that has sent the request, if this is its response. Equal responses to one broadcast may share a label. */
+  readonly request: number | undefined
+}
+
+/** A partition between two neighbouring lanes, from one event to another. */
+export interface Wall {
+  /** The index of the lane on its left. */
+  readonly lane: number
+  readonly from: number
+  readonly to: number
+}
+
+export interface Figure {
+  readonly title: string
+  readonly lanes: readonly Lane[]
+  /** In the order of their events. */
+  readonly rows: readonly Row[]
+  readonly arrows: readonly Arrow[]
+  readonly walls: readonly Wall[]
+  readonly violation: string | undefined
+  /** Says what the figure shows, and what it omits. */
+  readonly caption: string
+}

@@ -1,0 +1,81 @@
+/** Orders the lanes of a figure, and finds the partitions between them. */
+import type { Message } from '../causes/steps.js'
+import { groupBy } from '../values.js'
+import type { Wall } from './figure.js'
+import { type FaultPayload, getSource, type Scene } from './scene.js'
+
+/** Another order of the servers must shorten the arrows to this share. */
+const MAX_LENGTH_SHARE = 0.75
+/** More nodes than this stay in their usual order. */
+const MAX_ARRANGED_NODES = 16
+
+interface Partition {
+  readonly groups: readonly (readonly string[])[]
+  readonly from: number
+  readonly to: number
+}
+
+/** Returns the partitions that overlap the period, with the ids of their first and last events. */
+function listPartitions({ run, steps }: Scene): Partition[] {
+  const faults = run.all.flatMap(({ event }) =>
+    event.kind === 'fault' ? { id: event.id, fault: event.payload as FaultPayload } : [],
+  )
+  const ends = new Map<unknown, number>(faults.map(({ id, fault }) => [fault.ended, id]))
+  return faults
+    .flatMap(({ id, fault }) =>
+      fault.fault === 'partition' ? { groups: fault.groups, from: id, to: ends.get(fault) ?? Infinity } : [],
+    )
+    .filter(({ from, to }) => to >= steps[0]?.event.id && from <= steps.at(-1)!.event.id)
+}
+
+/** Returns all nodes from left to right. Servers leave their usual order only for a partition, or for much shorter arrows. Clients stand outside. */
+export function orderLanes(scene: Scene, messages: readonly Message[]): string[] {
+  const ids = scene.trace.nodeIds()
+  const [servers, clients] = [true, false].map((is) => ids.filter((id) => scene.run.serverIds.has(id) === is))
+  const links = [...groupBy(messages, (one) => `${getSource(one)} ${one.to}`).values()]
+  const lengthOf = (order: readonly string[]): number =>
+    links.reduce((sum, own) => {
+      const [from, to] = [getSource(own[0]), own[0].to].map((id) => order.indexOf(id))
+      return from === -1 || to === -1 ? sum : sum + own.length * Math.abs(from - to)
+    }, 0)
+  const shortest = (orders: readonly string[][]): string[] =>
+    orders.reduce((a, b) => (lengthOf(b) < lengthOf(a) ? b : a))
+  const active = new Set(links.flatMap(([one]) => [getSource(one), one.to]))
+  const [asking, idle] = [true, false].map((is) => clients.filter((id) => active.has(id) === is))
+  if (servers.length + asking.length > MAX_ARRANGED_NODES) return [...clients, ...servers]
+  const withClients = (order: string[]): string[] =>
+    asking.reduce((all, id) => shortest([all.toSpliced(all.indexOf(order[0]), 0, id), [...all, id]]), order)
+  const sides = listPartitions(scene).at(0)?.groups ?? []
+  const sideOf = (id: string): number => sides.findIndex((side) => side.includes(id))
+  const usual = servers.toSorted((a, b) => sideOf(a) - sideOf(b))
+  const moved = usual.flatMap((id) =>
+    usual.flatMap((other, i) =>
+      sideOf(other) === sideOf(id) ? [usual.filter((one) => one !== id).toSpliced(i, 0, id)] : [],
+    ),
+  )
+  const [plain, best] = [withClients(usual), shortest([usual, ...moved].map(withClients))]
+  return [...idle, ...(lengthOf(best) < MAX_LENGTH_SHARE * lengthOf(plain) ? best : plain)]
+}
+
+/** Returns the walls between neighbouring lanes. A partition has none if a wall would also stand between nodes that can communicate. */
+export function findWalls(scene: Scene, lanes: readonly string[]): Wall[] {
+  const walls = listPartitions(scene).flatMap(({ groups, from, to }) => {
+    const sides = lanes.map((id) => groups.flatMap((group, i) => (group.includes(id) ? i : [])))
+    const named = sides.flatMap((own, lane) => (own.length > 0 ? { own, lane } : []))
+    const borders = named.filter(({ own }, i) => i > 0 && own[0] !== named[i - 1].own[0])
+    const [first, last] = [named.at(0)?.lane ?? 0, named.at(-1)?.lane ?? 0]
+    const isPlain =
+      sides.slice(first, last + 1).every(({ length }) => length === 1) &&
+      borders.length === new Set(sides.flat()).size - 1
+    return isPlain ? borders.map(({ lane }) => ({ lane: lane - 1, from, to })) : []
+  })
+  // Partitions that overlap share their wall.
+  const merged: Wall[] = []
+  for (const wall of walls.sort((a, b) => a.lane - b.lane || a.from - b.from)) {
+    const last = merged.at(-1)
+    if (last?.lane === wall.lane && wall.from <= last.to)
+      merged[merged.length - 1] = { ...last, to: Math.max(last.to, wall.to) }
+    else merged.push(wall)
+  }
+  return merged
+}

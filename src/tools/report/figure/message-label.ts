@@ -1,0 +1,81 @@
+/** Words a message for its arrow, such as `accept(ballot 1.n1, red)`. */
+import type { Trace } from '../../../engine/trace/index.js'
+import { isRecord } from '../causes/changes.js'
+import type { Message } from '../causes/steps.js'
+import { abbreviate, formatPlain } from '../values.js'
+
+const MAX_LABEL_LENGTH = 40
+const MAX_PARTS = 40
+const MAX_DEPTH = 6
+
+/** Fields that order the rounds of a protocol, fields that only match a response to its request, and fields whose value needs no name. */
+const EPOCH_FIELD = /^(?:term|ballot|view|epoch|promised|version|slot|zxid)$/i
+const BOOKKEEPING_FIELD = /^(?:id|request|serial|client|transaction|branch|at|era)$|Id$/
+const RESULT_FIELD = /^(?:value|result|)$/
+
+/** Parts of a lower rank are kept first. */
+const enum Rank {
+  word,
+  epoch,
+  number,
+  bookkeeping,
+}
+
+interface Part {
+  readonly text: string
+  readonly rank: Rank
+}
+
+const plain = (value: unknown): string => formatPlain(value, 24)
+
+function describeScalar(value: unknown, field: string, nodes: readonly string[]): Part {
+  const named = `${field} ${plain(value)}`
+  if (RESULT_FIELD.test(field)) return { text: plain(value), rank: Rank.word }
+  if (BOOKKEEPING_FIELD.test(field) || value === null) return { text: named, rank: Rank.bookkeeping }
+  if (typeof value === 'boolean') return { text: value ? field : `${field}: false`, rank: Rank.word }
+  const isWord = typeof value === 'string' && !nodes.includes(value)
+  return isWord ? { text: plain(value), rank: Rank.word } : { text: named, rank: Rank.number }
+}
+
+function listParts(content: unknown, nodes: readonly string[]): Part[] {
+  const parts: Part[] = []
+  const visit = (value: unknown, field: string, depth: number): void => {
+    if (value === undefined || parts.length >= MAX_PARTS) return
+    const isContainer = (isRecord(value) || Array.isArray(value)) && depth < MAX_DEPTH
+    if (EPOCH_FIELD.test(field) && value !== null) {
+      const text = isRecord(value) ? Object.values(value).map(plain).join('.') : plain(value)
+      parts.push({ text: `${field} ${text}`, rank: Rank.epoch })
+    } else if (!isContainer) parts.push(describeScalar(value, field, nodes))
+    else
+      for (const [name, part] of Object.entries(value).slice(0, MAX_PARTS))
+        visit(part, Array.isArray(value) ? field : name, depth + 1)
+  }
+  visit(content, '', 0)
+  return parts.filter(({ text }, i) => parts.findIndex((other) => other.text === text) === i)
+}
+
+/** Returns a name with as many of its most telling fields as fit. Ids appear only if nothing else does. An ellipsis stands for other data. */
+export function formatLabel(name: string, content: unknown, nodes: readonly string[]): string {
+  const all = listParts(content, nodes).filter(({ text }) => text !== name)
+  const telling = all.filter(({ rank }) => rank < Rank.bookkeeping)
+  const parts = telling.length > 0 ? telling : all
+  const kept = new Set<Part>()
+  let length = name.length
+  for (const part of parts.toSorted((a, b) => a.rank - b.rank))
+    if (length + part.text.length + 2 <= MAX_LABEL_LENGTH) {
+      kept.add(part)
+      length += part.text.length + 2
+    }
+  const texts = parts.flatMap((part) => (kept.has(part) ? part.text : []))
+  return withDetails(name, [...texts, ...(kept.size < parts.length ? ['…'] : [])].join(', '))
+}
+
+const withDetails = (name: string, details: string): string =>
+  abbreviate(details === '' ? name : `${name}(${details})`, MAX_LABEL_LENGTH + 8)
+
+/** Returns the name of a message with what `toLabel` has said about it, or else with its fields. */
+export function labelMessage({ name, content, isOfProgram, sending }: Message, trace: Trace): string {
+  if (isOfProgram) return abbreviate(name, MAX_LABEL_LENGTH + 8)
+  const label = sending && trace.processes.$labels.get(sending.payload)
+  return label === undefined ? formatLabel(name, content, trace.nodeIds()) : withDetails(name, label)
+}

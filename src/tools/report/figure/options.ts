@@ -1,0 +1,51 @@
+import { invalidValue } from '../../../engine/input/index.js'
+import { isRecord } from '../causes/changes.js'
+
+/** Options of `toSvg`. @public */
+export interface FigureOptions {
+  /** The time at which the figure begins, ms. Default: the start of the run, or the first step that explains its violation. */
+  readonly from?: number | undefined
+  /** The time at which the figure ends, ms. Default: the violation, the end of a story's script, or the start of the recovery phase. */
+  readonly to?: number | undefined
+  /** The nodes to draw, from left to right. Default: the nodes that take part. */
+  readonly nodes?: readonly string[] | undefined
+  /**
+   * Returns the text of a message's arrow, `false` to omit the message, or undefined for the default text. For a program, `type` is the
+   * whole request or response, such as `GET /orders/7`.
+   */
+  readonly label?:
+    | ((message: {
+        readonly from: string
+        readonly to: string
+        readonly type: string
+        readonly content: unknown
+      }) => string | false | undefined)
+    | undefined
+  /** The number of messages at which the selection stops. `Infinity` draws every message of the period. Default: about one page. */
+  readonly most?: number | undefined
+}
+
+const OPTION_NAMES = ['from', 'to', 'nodes', 'label', 'most']
+
+/** @param ids - the nodes of the run. @throws InputError */
+export function validateFigureOptions(options: FigureOptions, ids: readonly string[]): void {
+  if (!isRecord(options as unknown)) throw invalidValue('options', 'an object', options)
+  const unknown = Object.keys(options).find((name) => !OPTION_NAMES.includes(name))
+  if (unknown !== undefined)
+    throw invalidValue('an option of a figure', `one of ${OPTION_NAMES.join(', ')}`, unknown)
+  const { from = 0, to = Infinity, nodes, label, most = 1 } = options
+  if (!isAtLeast(from, 0)) throw invalidValue('from', 'a number of milliseconds, 0 or more', from)
+  if (!isAtLeast(to, from)) throw invalidValue('to', `a number of milliseconds, ${from} or more`, to)
+  if (!isAtLeast(most, 1)) throw invalidValue('most', 'a positive number, or Infinity', most)
+  if (label !== undefined && typeof label !== 'function') throw invalidValue('label', 'a function', label)
+  if (nodes !== undefined) validateNodes(nodes, ids)
+}
+
+const isAtLeast = (value: unknown, least: number): boolean => typeof value === 'number' && value >= least
+
+function validateNodes(nodes: readonly string[], ids: readonly string[]): void {
+  if (!Array.isArray(nodes as unknown) || nodes.length === 0 || new Set(nodes).size < nodes.length)
+    throw invalidValue('nodes', 'a non-empty array of different nodes', nodes)
+  const i = nodes.findIndex((node) => !ids.includes(node))
+  if (i !== -1) throw invalidValue(`nodes[${i}]`, `one of ${ids.slice(0, 20).join(', ')}`, nodes[i])
+}

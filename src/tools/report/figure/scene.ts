@@ -1,0 +1,126 @@
+/** Collects what the parts of a figure need to know about a run. */
+import type { Fault } from '../../../engine/faults/index.js'
+import type { Trace } from '../../../engine/trace/index.js'
+import { invalidValue } from '../../../engine/input/index.js'
+import type { RunResult } from '../../../runs/run/index.js'
+import { type Explanation, explainRun, splitIntoSteps } from '../causes/explanation.js'
+import { detectClockFields } from '../causes/step-kinds.js'
+import { StepFormatter } from '../causes/step-text.js'
+import type { Message, Steps, TraceStep } from '../causes/steps.js'
+import type { Life } from './figure.js'
+import { labelMessage } from './message-label.js'
+import { type FigureOptions, validateFigureOptions } from './options.js'
+import { findStatusChanges, type StatusChange } from './statuses.js'
+
+export interface Scene {
+  readonly trace: Trace
+  readonly run: Steps
+  /** Absent if the run has no violation, or if the options choose a period. */
+  readonly explanation: Explanation | undefined
+  /** The steps in which a check was violated. */
+  readonly violating: ReadonlySet<TraceStep>
+  /** The steps of the period on the chosen nodes, in chronological order. */
+  readonly steps: readonly TraceStep[]
+  /** What ends the period. */
+  readonly end: 'violation' | 'script' | 'recovery' | 'option' | 'run'
+  readonly from: number
+  readonly statuses: ReadonlyMap<TraceStep, StatusChange>
+  readonly texts: StepFormatter
+  /** Returns the text of a message's arrow; undefined if the figure has no place for this message. */
+  readonly labelOf: (message: Message) => string | undefined
+}
+
+export type FaultPayload = Fault & { readonly ended?: Fault }
+
+const LIFE_AFTER: Partial<Record<string, Life>> = {
+  crash: 'down',
+  exit: 'down',
+  pause: 'down',
+  start: 'up',
+  resume: 'up',
+  invoke: 'busy',
+}
+
+/** Returns how the lane of a node continues after a step; undefined if that does not change. A `resume` with a payload leaves it paused. */
+export const getLife = ({ event: { kind, payload }, ends }: TraceStep): Life | undefined =>
+  kind === 'resume' && payload ? undefined : ends && LIFE_AFTER[kind] !== 'down' ? 'up' : LIFE_AFTER[kind]
+
+export const isFirstStart = ({ event }: TraceStep): boolean => event.kind === 'start' && event.payload === 1
+
+/** Returns the node on whose lane a step is drawn; undefined for a fault of the network. */
+export function getLane({ event }: TraceStep): string | undefined {
+  if (event.kind !== 'fault') return event.node
+  const payload = event.payload as FaultPayload
+  const fault = payload.ended ?? payload
+  return 'node' in fault ? fault.node : undefined
+}
+
+export const getSource = ({ sender, arrival }: Message): string => sender?.event.node ?? arrival!.peer!
+
+/** @throws RangeError if the run has no trace. @throws InputError if an option is invalid */
+export function createScene(result: RunResult, options: FigureOptions): Scene {
+  const failure = explainRun(result)
+  validateFigureOptions(options, result.trace!.nodeIds())
+  const { from = 0, nodes } = options
+  const hasPeriod = options.from !== undefined || options.to !== undefined
+  const isReusable = failure !== undefined && !(hasPeriod && failure.run.isExcerpt)
+  const context = isReusable ? failure : splitIntoSteps(result, from)
+  const { trace, run } = context
+  const explanation = hasPeriod ? undefined : failure
+  const { end, includes } = findPeriod(trace, options, explanation, failure !== undefined)
+  const hasLane = (node: string | undefined): boolean => node === undefined || (nodes?.includes(node) ?? true)
+  const isClock = failure?.isClock ?? detectClockFields(run.all)
+  const labels = new Map<Message, string | undefined>()
+  return {
+    trace,
+    run,
+    explanation,
+    violating: new Set(isReusable ? failure.past.ends : []),
+    steps: run.all.filter((step) => step.event.at >= from && includes(step) && hasLane(getLane(step))),
+    end,
+    from,
+    statuses: findStatusChanges(run),
+    texts: new StepFormatter({ ...context, isClock, isLate: () => false }, [], 'compact'),
+    labelOf(message) {
+      if (!labels.has(message))
+        labels.set(
+          message,
+          [getSource(message), message.to].every(hasLane) ? chooseLabel(message, trace, options) : undefined,
+        )
+      return labels.get(message)
+    },
+  }
+}
+
+function findPeriod(
+  { processes: { $storyEnd, fairPhase }, gaps }: Trace,
+  { from = 0, to }: FigureOptions,
+  explanation: Explanation | undefined,
+  hasFailed: boolean,
+): Pick<Scene, 'end'> & { readonly includes: (step: TraceStep) => boolean } {
+  if (to !== undefined) return { end: 'option', includes: ({ event }) => event.at <= to }
+  if (explanation !== undefined) {
+    const { shown, cycle, past } = explanation
+    // The table also has the faults and operations of the plan that follow the violation.
+    const last =
+      past.ends.at(-1)?.event.id ??
+      Math.max(...[...shown, ...(cycle?.steps ?? [])].map(({ event }) => event.id))
+    return { end: 'violation', includes: ({ event }) => event.id <= last }
+  }
+  if (hasFailed || from > 0) return { end: 'run', includes: () => true }
+  if ($storyEnd !== undefined && gaps.length === 0)
+    return { end: 'script', includes: ({ event }) => event.id < $storyEnd }
+  if (fairPhase === undefined || fairPhase.from === 0) return { end: 'run', includes: () => true }
+  return { end: 'recovery', includes: ({ event }) => event.at < fairPhase.from }
+}
+
+function chooseLabel(message: Message, trace: Trace, { label }: FigureOptions): string | undefined {
+  const { to, name: type, content, isOfProgram, isClosing } = message
+  const from = getSource(message)
+  // The opening and the orderly end of a connection are no messages of the program.
+  if (from === to || (isOfProgram && (isClosing || type === 'connects'))) return undefined
+  const chosen: unknown = label?.({ from, to, type, content })
+  if (chosen === undefined) return labelMessage(message, trace)
+  if (chosen === false || typeof chosen === 'string') return chosen === false ? undefined : chosen
+  throw invalidValue('the result of label', 'a string, false or undefined', chosen)
+}

@@ -1,0 +1,232 @@
+import type { RunResult } from '../../../runs/run/index.js'
+import { abbreviate } from '../values.js'
+import { buildFigure } from './build-figure.js'
+import type { Arrow, Figure, Life, Row } from './figure.js'
+import { GUTTER, MIN_LANE_GAP, type Place, TOP } from './frame.js'
+import {
+  along,
+  fit,
+  FONT_SIZE,
+  lengthOf,
+  LINE_HEIGHT,
+  measure,
+  type Point,
+  type Segment,
+  VerticalIndex,
+  wrap,
+} from './geometry.js'
+import type { Label } from './labels.js'
+import { type Layout, layOut } from './layout.js'
+import type { FigureOptions } from './options.js'
+import {
+  COLOUR,
+  DARK_STYLE,
+  escapeText,
+  FIGURE_CLASS,
+  path,
+  round,
+  tag,
+  write,
+  writeCentred,
+} from './svg-elements.js'
+
+const { paper, ink, soft, tint, bad } = COLOUR
+const MAX_VIOLATION_LENGTH = 400
+/** The height of one stroke of the zigzag of a partition, px. */
+const ZIGZAG = 12
+
+/**
+ * Returns a sequence diagram of a run as an SVG file, for a slide, a handout or a pull request. It shows messages, faults, operations and
+ * changes of role, and its caption says what it omits. Of a failure, it shows the steps that explain the violation.
+ *
+ * @throws RangeError if the run has no trace
+ * @throws InputError if an option is invalid
+ *
+ * @example
+ * ```ts
+ * import { run } from 'seedbed'
+ * import { toSvg } from 'seedbed/report'
+ * import { raftKv } from 'seedbed/scenarios'
+ * const svg = toSvg(await run(raftKv, { seed: 7, trace: true }), { to: 300 })
+ * svg.startsWith('<svg') // => true
+ * ```
+ * @public
+ */
+export function toSvg(result: RunResult, options: FigureOptions = {}): string {
+  const figure = buildFigure(result, options)
+  const layout = layOut(figure)
+  const { width, labels } = layout
+  const footer = drawFooter(figure, layout)
+  const parts = [
+    tag('title', {}, escapeText([figure.title, figure.violation ?? []].flat().join(': '))),
+    tag('style', {}, DARK_STYLE),
+    tag('rect', { width, height: footer.height, fill: paper }),
+    write(16, 22, fit(figure.title, width - 32, true), ink, true),
+    drawLaneNames(figure, layout),
+    ...drawTimes(figure, layout),
+    ...drawLifelines(figure, layout),
+    ...drawWalls(figure, layout),
+    // A label hides the lifelines behind it, but no arrow.
+    ...labels.map(({ line }) => path(line, paper, LINE_HEIGHT - 2)),
+    ...figure.arrows.map((arrow) => drawArrow(arrow, layout.routes.get(arrow)!)),
+    ...labels.map(drawLabel),
+    ...[...layout.places].map(([row, place]) => drawBox(row, place, layout)),
+    ...footer.parts,
+  ]
+  const root = {
+    xmlns: 'http://www.w3.org/2000/svg',
+    class: FIGURE_CLASS,
+    role: 'img',
+    width,
+    height: footer.height,
+    viewBox: `0 0 ${width} ${footer.height}`,
+    'font-family': 'Arial, Helvetica, Liberation Sans, sans-serif',
+    'font-size': FONT_SIZE,
+  }
+  return `${tag('svg', root, `\n${parts.filter(Boolean).join('\n')}\n`)}\n`
+}
+
+/** The HTML report keeps this group in view. */
+function drawLaneNames({ lanes }: Figure, { x }: Layout): string {
+  const names = lanes.map(({ id, role }, i) => {
+    const gaps = [lanes[i - 1], lanes[i + 1]].map((other) =>
+      other ? Math.abs(x(other.id) - x(id)) : 1.5 * MIN_LANE_GAP,
+    )
+    const room = Math.min(...gaps) - 8
+    return (
+      writeCentred(x(id), TOP - 34, fit(id, room, true), ink, true) +
+      writeCentred(x(id), TOP - 14, fit(role, room), soft)
+    )
+  })
+  const unit = write(GUTTER - 14 - measure('ms'), TOP - 14, 'ms', soft)
+  return tag('g', { class: 'lane-names', 'data-top': TOP - 48, 'data-bottom': TOP }, unit + names.join(''))
+}
+
+function drawLifelines({ lanes, rows }: Figure, { x, places, bottom }: Layout): string[] {
+  const changes = new Map(lanes.map(({ id, life }) => [id, [{ y: TOP, life }]]))
+  for (const row of rows)
+    if (row.life) changes.get(row.node!)?.push({ y: places.get(row)!.top, life: row.life })
+  const draw = (at: number, from: number, to: number, life: Life): string =>
+    life === 'busy'
+      ? tag('rect', { x: at - 3, y: from, width: 6, height: to - from, fill: tint, stroke: soft })
+      : path(
+          [
+            [at, from],
+            [at, to],
+          ],
+          COLOUR.lane,
+          life === 'down' ? 2 : 1.5,
+          { 'stroke-dasharray': life === 'down' ? '2 7' : undefined },
+        )
+  return [...changes].flatMap(([id, own]) =>
+    own.map(({ y, life }, i) => draw(x(id), y, own[i + 1]?.y ?? bottom, life)),
+  )
+}
+
+function drawWalls({ lanes, rows, walls }: Figure, { x, places, bottom }: Layout): string[] {
+  const yOf = (id: number): number =>
+    id < rows[0]?.event.id ? TOP : (places.get(rows.find(({ event }) => event.id >= id)!)?.y ?? bottom)
+  return walls.flatMap(({ lane, from, to }) => {
+    const middle = (x(lanes[lane].id) + x(lanes[lane + 1].id)) / 2
+    const [top, end] = [yOf(from), yOf(to)]
+    const length = Math.floor((end - top) / ZIGZAG) + 1
+    const points = Array.from({ length }, (_, i): Point => [middle + (i % 2 ? 5 : -5), top + ZIGZAG * i])
+    return length > 1 ? path(points, soft, 2.5) : []
+  })
+}
+
+function drawArrow({ start, end, isLost, title }: Arrow, route: readonly Segment[]): string {
+  const last = route.at(-1)!
+  const [[x1, y1], [x, y]] = last
+  const [dx, dy] = [(x - x1) / lengthOf(last), (y - y1) / lengthOf(last)]
+  const barbs = [4.5, -4.5].map((side): Point => [x - 12 * dx - side * dy, y - 12 * dy + side * dx])
+  const head = isLost
+    ? [6, -6]
+        .map((side) =>
+          path(
+            [
+              [x - 6, y - side],
+              [x + 6, y + side],
+            ],
+            bad,
+            2.5,
+          ),
+        )
+        .join('')
+    : end && path([[x, y], ...barbs], 'none', 0, { fill: ink })
+  const line = path([route[0][0], ...route.map(([, point]) => point)], isLost ? bad : ink, 1.5, {
+    'stroke-dasharray': isLost ? '7 4' : end ? undefined : '2 4',
+  })
+  const step = (isLost ? start : (end ?? start))?.event.id
+  return tag(
+    'g',
+    { class: 'arrow', 'data-step': step },
+    tag('title', {}, escapeText(title)) + line + (head ?? ''),
+  )
+}
+
+function drawLabel({ text, line }: Label): string {
+  const [x, y] = along(line, 0.5)
+  // A matrix needs no trigonometric function, whose rounding differs between engines.
+  const [cos, sin] = [0, 1].map((i) => ((line[1][i] - line[0][i]) / lengthOf(line)).toFixed(3))
+  const transform = `matrix(${Number(cos)} ${Number(sin)} ${-Number(sin) || 0} ${Number(cos)} ${round(x)} ${round(y)})`
+  return tag('g', { class: 'label', transform }, writeCentred(0, 0, text))
+}
+
+function drawBox(
+  { node, event, isViolating, life }: Row,
+  { top, lines, width: own }: Place,
+  layout: Layout,
+): string {
+  const width = node === undefined ? layout.width - GUTTER - 8 : own
+  const x = node === undefined ? GUTTER + width / 2 : layout.x(node)
+  const outline = { stroke: isViolating ? bad : soft, 'stroke-width': isViolating ? 3.5 : 0.8 }
+  if (lines.length === 0)
+    return isViolating
+      ? tag('circle', { 'data-step': event.id, cx: x, cy: top, r: 9, fill: 'none', ...outline })
+      : ''
+  const isInverse = life === 'down'
+  const fill = isInverse ? ink : lines.some(({ isBold }) => isBold) ? tint : paper
+  const box = { x: x - width / 2, y: top, width, height: lines.length * LINE_HEIGHT + 4, rx: 4, fill }
+  const texts = lines.map(({ text, isBold }, i) =>
+    writeCentred(x, top + 2 + (i + 0.5) * LINE_HEIGHT, text, isInverse ? paper : isBold ? ink : soft, isBold),
+  )
+  return tag('g', { 'data-step': event.id }, tag('rect', { ...box, ...outline }) + texts.join(''))
+}
+
+/** Writes the times of rows, first those with a box, wherever there is room. */
+function drawTimes({ rows }: Figure, { places }: Layout): string[] {
+  const taken = new VerticalIndex<number>()
+  const written = new Set<string>()
+  return rows
+    .toSorted((a, b) => Number(b.lines.length > 0) - Number(a.lines.length > 0))
+    .flatMap((row) => {
+      const y = places.get(row)!.top + (row.lines.length > 0 ? 11 : 0)
+      const text = String(Math.round(row.event.at))
+      const isNear = (other: number): boolean => Math.abs(other - y) < LINE_HEIGHT
+      if (written.has(text) || taken.find(y - LINE_HEIGHT, y + LINE_HEIGHT).some(isNear)) return []
+      taken.add(y, y, y)
+      written.add(text)
+      return write(Math.max(2, GUTTER - 14 - measure(text)), y, text, soft)
+    })
+}
+
+/** Draws the violation and the caption, and returns the height of the whole figure. */
+function drawFooter(
+  { violation, caption }: Figure,
+  { width, bottom, unplaced }: Layout,
+): { parts: string[]; height: number } {
+  const verdict =
+    violation === undefined ? [] : wrap(`✗ ${abbreviate(violation, MAX_VIOLATION_LENGTH)}`, width - 56, true)
+  const box = { x: 16, y: bottom + 8, width: width - 32, height: verdict.length * LINE_HEIGHT + 14, rx: 4 }
+  const top = bottom + 18 + (verdict.length === 0 ? 0 : box.height + 12)
+  const lines = wrap(caption + (unplaced > 0 ? ` No room for ${unplaced} of the labels.` : ''), width - 32)
+  return {
+    parts: [
+      verdict.length === 0 ? '' : tag('rect', { ...box, fill: paper, stroke: bad, 'stroke-width': 3.5 }),
+      ...verdict.map((text, i) => write(28, bottom + 24 + i * LINE_HEIGHT, text, bad, true)),
+      ...lines.map((text, i) => write(16, top + i * LINE_HEIGHT, text, soft)),
+    ],
+    height: Math.ceil(top + lines.length * LINE_HEIGHT),
+  }
+}
