@@ -64,6 +64,7 @@ export class Synod extends Proposer implements Process<PaxosMessage> {
   toLabel(message: PaxosMessage): string {
     if (!('ballot' in message)) return 'value' in message ? formatValue(message) : ''
     const ballot = formatBallot(message.ballot)
+    if (message.type === 'refused') return `${ballot}, promised ${formatBallot(message.promised)}`
     if ('proposal' in message) return `${formatValue(message.proposal)} in ${ballot}`
     return 'accepted' in message && message.accepted
       ? `${ballot}, has ${formatValue(message.accepted.proposal)}`

@@ -16,7 +16,7 @@ export interface ProcessSnapshot {
   readonly fields: ProcessFields
 }
 
-/** What the method `toView` of a process says about its part in a protocol, after an event that has changed it. */
+/** What the method `toView` of a process returns after an event that has changed it. */
 export interface ViewStatus {
   /** The number of trace events before this change. */
   readonly position: number
@@ -26,6 +26,8 @@ export interface ViewStatus {
   readonly term: string | undefined
   /** Its field `decision`, or else its last final entry, such as `commits entry 3: x=1`. */
   readonly decision: string | undefined
+  /** Its other values as text, without quorums. */
+  readonly values: Readonly<Record<string, string>>
 }
 
 /** A send, write, timer or similar action of a handler, with the stack trace that locates it in the source. */

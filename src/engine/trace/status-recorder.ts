@@ -1,11 +1,18 @@
 import type { Process } from '../kernel/process.js'
 import type { ViewStatus } from './process-log.js'
 import { getProcessTerm } from './state-log.js'
-import { copyView, isLogEntryList, readProcessView, type ViewCopy } from './view.js'
+import {
+  copyView,
+  formatViewValue,
+  isLogEntryList,
+  isQuorum,
+  readProcessView,
+  type ViewCopy,
+} from './view.js'
 
-/** Records the changes of role and decision that processes show with `toView`. */
+/** Records the roles, decisions and values that processes show with `toView`. */
 export class StatusRecorder {
-  private readonly last = new Map<string, ViewStatus>()
+  private readonly last = new Map<string, string>()
 
   constructor(private readonly statuses: ViewStatus[]) {}
 
@@ -18,11 +25,15 @@ export class StatusRecorder {
     const term = epoch && `${epoch.name} ${epoch.number}`
     const decision =
       typeof view.decision === 'string' ? `decides ${view.decision}` : describeLastFinalEntry(values)
-    const before = this.last.get(node)
-    if (before && before.role === role && before.term === term && before.decision === decision) return
-    const status = { position, node, role, term, decision }
-    this.last.set(node, status)
-    this.statuses.push(status)
+    const texts = Object.entries(values).flatMap(([name, value]) =>
+      isQuorum(value) || name === epoch?.name || name === 'decision'
+        ? []
+        : [[name, formatViewValue(value)] as const],
+    )
+    const key = JSON.stringify([role, term, decision, texts])
+    if (this.last.get(node) === key) return
+    this.last.set(node, key)
+    this.statuses.push({ position, node, role, term, decision, values: Object.fromEntries(texts) })
   }
 }
 

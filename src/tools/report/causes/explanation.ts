@@ -10,6 +10,8 @@ import { type TraceStep, Steps } from './steps.js'
 export interface Explanation extends FailureAnalysis {
   /** The steps to show, in chronological order. */
   readonly shown: readonly TraceStep[]
+  /** The same steps, the most important first. */
+  readonly ranked: readonly TraceStep[]
   /** The steps whose rows are not shortened. Empty if the caller has chosen the number of steps. */
   readonly keySteps: ReadonlySet<TraceStep>
   /** Whether to show all steps and effects instead of a selection. */
@@ -58,12 +60,9 @@ export function explainRun(
     analysisCache.set(result, (analysis = analyzeFailure(splitIntoSteps(result), result, violation)))
   const hasAll = most === Infinity
   const keySteps = most === undefined ? findKeySteps(analysis) : new Set<TraceStep>()
-  return {
-    ...analysis,
-    keySteps,
-    shown: hasAll ? analysis.complete : selectSteps(analysis, keySteps, most),
-    hasAll,
-  }
+  const ranked = hasAll ? analysis.complete : selectSteps(analysis, keySteps, most)
+  const shown = ranked.toSorted((a, b) => a.event.id - b.event.id)
+  return { ...analysis, keySteps, ranked, shown, hasAll }
 }
 
 /** Returns the number of steps that the rows show. */

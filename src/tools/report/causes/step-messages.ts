@@ -43,8 +43,9 @@ export class StepMessages {
     if (request !== undefined) request.reply = message
   }
 
-  sendOnSocket({ id, at, peer, payload }: TraceEvent, name: string, sender: TraceStep): void {
-    const message = { ...toProgramMessage(payload as Segment, name), sender, to: peer!, sentAt: at }
+  sendOnSocket(sending: TraceEvent, name: string, sender: TraceStep): void {
+    const { id, at, peer, payload } = sending
+    const message = { ...toProgramMessage(payload as Segment, name), sender, to: peer!, sentAt: at, sending }
     this.messages.set(id, [...(this.messages.get(id) ?? []), message])
     this.unlisted.add(message)
   }
@@ -114,7 +115,9 @@ export class StepMessages {
       repeat: isDuplicate ? 'duplicate' : wire.isRetransmission(copy) ? 'TCP retransmission' : undefined,
       sender: origin?.event.node === event.peer ? origin : undefined,
       to: event.node!,
-      sentAt: sending === undefined ? event.at : this.trace.get(sending).at,
+      ...(sending === undefined
+        ? { sentAt: event.at }
+        : { sentAt: this.trace.get(sending).at, sending: this.trace.get(sending) }),
       arrival: event,
       isOvertaken:
         !isDuplicate &&

@@ -25,7 +25,7 @@ export interface Message {
   readonly repeat?: 'duplicate' | 'TCP retransmission' | undefined
   /** Whether a later message of the same sender has arrived before it. */
   isOvertaken?: boolean
-  /** The event of its sending. Absent for a program, and if an excerpt lacks it. */
+  /** The event of its sending. Absent if an excerpt lacks it. */
   readonly sending?: TraceEvent
   /** The reply to a call. */
   reply?: Message

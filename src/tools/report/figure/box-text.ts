@@ -2,18 +2,21 @@
 import { describeEffect } from '../../../engine/faults/index.js'
 import type { Outcome } from '../../../checks/history/index.js'
 import { getStorageLabel } from '../../../engine/kernel/storage-event.js'
+import type { ViewStatus } from '../../../engine/trace/process-log.js'
+import { isRecord } from '../causes/changes.js'
 import { fitEffects, Priority } from '../causes/effects.js'
 import type { TraceStep } from '../causes/steps.js'
 import { formatOutcome, formatRequest } from '../operations.js'
 import { abbreviate } from '../values.js'
 import type { Line } from './figure.js'
-import { formatLabel } from './message-label.js'
+import { formatFields, formatLabel } from './message-label.js'
 import { type FaultPayload, getLife, isFirstStart, type Scene } from './scene.js'
 
 const MAX_LINE_LENGTH = 56
 const MAX_BANNER_LENGTH = 200
-/** A request that is longer than this, and has no name, is left to the label of its arrow. */
-const MAX_NAMELESS_LENGTH = 28
+/** The maximum lengths of a request without a name or an ordinary change, and of a change with a value that the violation names. */
+const MAX_SHORT_LENGTH = 28
+const MAX_KEY_CHANGE_LENGTH = 40
 /** The faults that have a box of their own effect, such as `crashed`. */
 const FAULTS_WITH_EVENTS = new Set(['crash', 'kill', 'pause', 'operate'])
 /** The notes of a circuit breaker that its messages show anyway. */
@@ -28,11 +31,16 @@ export interface Surroundings {
 }
 
 export class BoxWriter {
-  /** Whether nodes show their roles. Otherwise their changes are all that a figure can show. */
-  private readonly hasRoles: boolean
+  /** The values that each node's `toView` has shown before each step that changes them. */
+  private readonly viewsBefore = new Map<TraceStep, ViewStatus['values']>()
+  private readonly withViews = new Map<string | undefined, ViewStatus['values']>()
 
   constructor(private readonly scene: Scene) {
-    this.hasRoles = [...scene.statuses.keys()].some((step) => !isFirstStart(step))
+    for (const step of scene.run.all) {
+      if (!step.status) continue
+      this.viewsBefore.set(step, this.withViews.get(step.event.node) ?? {})
+      this.withViews.set(step.event.node, step.status.values)
+    }
   }
 
   describe(step: TraceStep, around: Surroundings): Line[] {
@@ -50,29 +58,37 @@ export class BoxWriter {
       this.describeTrigger(step, around, hasContent),
       { text: detail },
       ...strong.map((text = '') => ({ text, isBold: true })),
-    ].flatMap((line) => (line.text === '' ? [] : { ...line, text: abbreviate(line.text, MAX_LINE_LENGTH) }))
+    ].flatMap((line) =>
+      line.text === '' ? [] : { ...line, text: abbreviate(line.text, 2 * MAX_LINE_LENGTH) },
+    )
   }
 
   private describeFault(step: TraceStep): Line[] {
     const fault = step.event.payload as FaultPayload
     const { ended } = fault
-    const waits = fault.fault === 'crash' && fault.afterEffects !== undefined
-    if (FAULTS_WITH_EVENTS.has((ended ?? fault).fault) || waits) return []
-    // The end of a fault has its own row, or follows the figure.
-    const text = ended ? `end of: ${describeEffect(ended)}` : describeEffect(fault)
+    if (FAULTS_WITH_EVENTS.has((ended ?? fault).fault) || ended?.until !== undefined) return []
+    const text = ended
+      ? `end of: ${describeEffect(ended)}`
+      : this.scene.texts.trigger(step).replace(/^fault: /, '')
     return [{ text: abbreviate(text, MAX_BANNER_LENGTH), isBold: true }]
   }
 
   private describeOperation({ event, ends, results }: TraceStep, { hasDeparture }: Surroundings): string[] {
     const input = (ends?.event ?? event).payload
     const request = formatRequest(input)
-    const isData = /^[{[]/.test(request) && request.length > MAX_NAMELESS_LENGTH && hasDeparture
+    const isData = /^[{[]/.test(request) && request.length > MAX_SHORT_LENGTH && hasDeparture
     const completion = results.find(({ kind }) => kind === 'complete')
     const { outcome, output } = Object(completion?.payload) as { outcome: Outcome; output?: unknown }
     return [
       event.kind !== 'invoke' ? '' : isData ? 'request' : request,
-      ends && completion ? formatOutcome(outcome, output, input) : '',
-    ]
+      ends && completion ? this.describeOutcome(outcome, output, input) : '',
+    ].map((text) => abbreviate(text, MAX_LINE_LENGTH))
+  }
+
+  private describeOutcome(outcome: Outcome, output: unknown, input: unknown): string {
+    if (outcome !== 'ok' || !isRecord(output)) return formatOutcome(outcome, output, input)
+    const isHttp = typeof output.status === 'number' && 'body' in output
+    return `→ ${(isHttp ? String(output.status) : formatFields(output, [], MAX_SHORT_LENGTH)) || 'ok'}`
   }
 
   private describeTrigger(step: TraceStep, { hasArrival }: Surroundings, hasContent: boolean): Line {
@@ -84,43 +100,74 @@ export class BoxWriter {
       (getLife(step) && !received && event.kind !== 'timeout' && event.kind !== 'wake')
     )
       return {
-        text: texts.trigger(step).replace(/, and (?:lost|kept) .*/s, ', and lost writes'),
+        text: texts.trigger(step),
         isBold: true,
       }
     if (!hasContent && !violating.has(step)) return { text: '' }
     // A step must not seem to happen by itself.
-    if (received) return { text: hasArrival ? '' : `on ${abbreviate(received.name, 28)} from ${event.peer}` }
+    if (received)
+      return { text: hasArrival ? '' : `← ${event.peer} ${abbreviate(received.name, MAX_SHORT_LENGTH)}` }
     const isInternal =
       event.kind === 'deliver' || step.resumes || getStorageLabel(event.payload) !== undefined
-    return { text: isInternal ? '' : texts.trigger(step) }
+    const text = isInternal ? '' : texts.trigger(step)
+    // A sleep that ends only simulates work, unless a response is missing.
+    return { text: event.kind === 'wake' && !text.includes('without') ? '' : text }
   }
 
   private describeChange(step: TraceStep): string {
-    const { run, texts, statuses, trace } = this.scene
+    const { run, statuses, trace, hasRoles } = this.scene
     const policy = step.results.flatMap((event) => run.policyNotes.textOf(event) ?? []).filter(Boolean)
     // A policy's change of state follows its event, and is already the role of some nodes.
     const events = policy.flatMap((text) => text.split(' · ').slice(0, statuses.has(step) ? 1 : 2))
     if (events.length > 0) return events.findLast((text) => !ROUTINE_NOTE.test(text)) ?? ''
-    const role = statuses.get(step)?.role?.split(', ')[0]
-    const changes = step.changes.filter(({ to }) => role === undefined || to !== role)
-    const least = this.chooseLeastPriority(step)
-    const effects = texts
-      .listEffects({ ...step, changes, sent: [], results: [] })
-      .filter(({ group, priority, isLog }) => (group !== undefined || isLog) && priority <= least)
-    if (effects.length > 0) return fitEffects(effects, MAX_LINE_LENGTH - 6)
-    const note = this.hasRoles ? undefined : step.results.findLast(({ kind }) => kind === 'note')
+    if (this.withViews.has(step.event.node)) return this.isExplaining(step) ? this.describeView(step) : ''
+    const note = hasRoles ? undefined : step.results.findLast(({ kind }) => kind === 'note')
     const { kind, data } = Object(note?.payload) as { readonly kind: string; readonly data?: unknown }
-    return note ? formatLabel(kind, data, trace.nodeIds()) : ''
+    return this.describeFields(step) || (note ? formatLabel(kind, data, trace.nodeIds()) : '')
   }
 
-  /** Beside roles, a box has only the changes that explain a violation. */
-  private chooseLeastPriority(step: TraceStep): number {
-    const { explanation, violating, run, statuses } = this.scene
-    if (violating.has(step)) return Priority.normal
-    if (!run.serverIds.has(step.event.node) && !run.devices.has(step.event.node)) return -1
-    if (!this.hasRoles || explanation?.followed.includes(step)) return Priority.normal
-    const isExplaining =
-      explanation?.shown.includes(step) && (step.event.kind === 'start' || !statuses.has(step))
-    return isExplaining ? Priority.high : -1
+  /** Returns whether the change of a step helps to explain the violation: it is the violation, is lost in a restart, or is lost data. */
+  private isExplaining(step: TraceStep): boolean {
+    const { explanation, violating } = this.scene
+    if (violating.has(step)) return true
+    if (!explanation?.shown.includes(step)) return false
+    const losesData = step.changes.some((change) => change.kind !== 'add' && change.index !== undefined)
+    return (
+      step.event.kind === 'start' || losesData || (step.received !== undefined && explanation.isFault(step))
+    )
+  }
+
+  /** Describes the changes of what `toView` returns. */
+  private describeView(step: TraceStep): string {
+    const before = this.viewsBefore.get(step) ?? {}
+    const texts = Object.entries(step.status?.values ?? {}).flatMap(([name, value]) => {
+      const [from, to] = [before[name], value].map((text = '') =>
+        text === '' || text === '–' ? 'none' : text,
+      )
+      if (from === to) return []
+      return from.length + to.length > MAX_SHORT_LENGTH ? `${name}: ${to}` : `${name} ${from} → ${to}`
+    })
+    return abbreviate(texts.join(', '), MAX_LINE_LENGTH)
+  }
+
+  /** Describes the changes of fields. A step that explains no violation shows only a short one, and only if its node has no roles. */
+  private describeFields(step: TraceStep): string {
+    const { run, texts, statuses, hasRoles, explanation } = this.scene
+    const role = statuses.get(step)?.role?.split(', ')[0]
+    const changes = step.changes.filter(({ to }) => role === undefined || to !== role)
+    const effects = texts
+      .listEffects({ ...step, changes, sent: [], results: [] })
+      .filter(({ group, priority, isLog }) => (group !== undefined || isLog) && priority <= Priority.normal)
+    if (effects.length === 0) return ''
+    if (this.isExplaining(step)) return abbreviate(fitEffects(effects, MAX_LINE_LENGTH - 6), MAX_LINE_LENGTH)
+    const isServer = run.serverIds.has(step.event.node) || run.devices.has(step.event.node)
+    if (!isServer || (hasRoles && !explanation?.shown.includes(step))) return ''
+    const isKey = explanation?.followed.includes(step) === true
+    const short = effects.filter(
+      ({ text, priority }) =>
+        text.length <= (isKey ? MAX_KEY_CHANGE_LENGTH : MAX_SHORT_LENGTH) &&
+        (isKey || !hasRoles || priority <= Priority.high),
+    )
+    return short.length === 0 ? '' : fitEffects(short, MAX_KEY_CHANGE_LENGTH).replace(/ \(\+\d+\)$/, ', …')
   }
 }

@@ -3,10 +3,11 @@ import type { RunResult } from '../../../runs/run/index.js'
 import { describeCycle } from '../causes/cycle.js'
 import type { Message, TraceStep } from '../causes/steps.js'
 import { describeDrop } from '../text/trace-lines.js'
+import { groupBy } from '../values.js'
 import { BoxWriter } from './box-text.js'
 import { writeCaption } from './caption.js'
 import { type Choice, chooseSteps } from './choose-steps.js'
-import { findHandlerStart, findRequest } from './dependencies.js'
+import { findHandlerStart, findRequest, listOtherCopies } from './dependencies.js'
 import type { Arrow, Figure, Lane, Line, Row } from './figure.js'
 import { findWalls } from './lanes.js'
 import type { FigureOptions } from './options.js'
@@ -15,6 +16,8 @@ import { createScene, getLane, getLife, getSource, isFirstStart, type Scene } fr
 
 /** A server without any step keeps its lane if there are at most this many servers, because it counts for a majority. */
 const MAX_IDLE_SERVERS = 7
+/** A message that leaves at most this long after its step began, such as after a flush, is drawn from that step. */
+const MAX_DEPARTURE_DELAY_MS = 20
 
 /** @throws RangeError if the run has no trace. @throws InputError if an option is invalid */
 export function buildFigure(result: RunResult, options: FigureOptions): Figure {
@@ -23,9 +26,12 @@ export function buildFigure(result: RunResult, options: FigureOptions): Figure {
   const choice = chooseSteps(scene, options, repetitions)
   const messages = listMessages(scene, choice)
   const rowOf = buildStepRows(scene, choice, messages, repetitions)
-  const arrows = messages.map((message) => toArrow(message, scene, rowOf))
+  const departures = buildDepartureRows(messages, rowOf)
+  const arrows = messages.map((message) =>
+    toArrow(message, scene, rowOf, departures.get(message.sending?.id)),
+  )
   const losses = arrows.flatMap(({ isLost, end }) => (isLost ? end! : []))
-  const rows = [...listHeadings(scene, rowOf), ...rowOf.values(), ...losses].sort(
+  const rows = [...listHeadings(scene, rowOf), ...rowOf.values(), ...departures.values(), ...losses].sort(
     (a, b) => a.event.id - b.event.id,
   )
   const used = new Set([...rows.map(({ node }) => node), ...arrows.flatMap(({ from, to }) => [from, to])])
@@ -54,11 +60,11 @@ function listMessages(scene: Scene, { steps }: Choice): Message[] {
     const { event, received, sent } = step
     const isFromAbove = received !== undefined && received.sentAt < from
     const isBeginning = !received || statuses.get(step)?.isMinor === false
-    const hasStub = (one: Message): boolean =>
-      sent.some((other) => other.name === one.name && isDrawn(other)) ||
-      (one.to === event.peer && !isBeginning
-        ? (one.arrival?.id ?? Infinity) > last && scene.end !== 'violation'
-        : !sent.some(isDrawn))
+    const hasStub = (one: Message): boolean => {
+      if (listOtherCopies(one).some(isDrawn)) return true
+      const isUnderWay = scene.end !== 'violation' && (one.arrival?.id ?? Infinity) > last
+      return isUnderWay || (!sent.some(isDrawn) && (isBeginning || one.to !== event.peer))
+    }
     const undrawn = sent.filter((one) => !isDrawn(one) && (one.arrival?.kind === 'drop' || hasStub(one)))
     const arriving = received && (steps.has(received.sender!) || isFromAbove) ? [received] : []
     return [...arriving, ...undrawn].filter((message) => labelOf(message) !== undefined)
@@ -93,10 +99,32 @@ function buildStepRows(
   return rows
 }
 
+/** Returns rows for the messages that leave long after their step began, or after another step of their node, by the id of their sending. */
+function buildDepartureRows(
+  messages: readonly Message[],
+  rowOf: ReadonlyMap<TraceStep | undefined, Row>,
+): Map<number | undefined, Row> {
+  const following = new Map<Row | undefined, Row>()
+  for (const own of groupBy(rowOf.values(), ({ node }) => node).values())
+    for (const [i, row] of own.entries()) following.set(own[i - 1], row)
+  const departures = new Map<number | undefined, Row>()
+  for (const { sending, sender } of messages) {
+    const row = rowOf.get(sender)
+    if (!row || !sending) continue
+    if (
+      sending.at - row.event.at > MAX_DEPARTURE_DELAY_MS ||
+      sending.id > (following.get(row)?.event.id ?? Infinity)
+    )
+      departures.set(sending.id, { event: sending, node: row.node, lines: [] })
+  }
+  return departures
+}
+
 function toArrow(
   message: Message,
   { labelOf, texts, steps }: Scene,
   rowOf: ReadonlyMap<TraceStep | undefined, Row>,
+  departure: Row | undefined,
 ): Arrow {
   const { sender, receiver, arrival, repeat, to } = message
   // A message that is lost after the period is still on its way.
@@ -107,11 +135,12 @@ function toArrow(
   return {
     from,
     to,
-    start: rowOf.get(sender),
+    start: departure ?? rowOf.get(sender),
     end: isLost ? { event: arrival, node: to, lines: [] } : rowOf.get(receiver),
     isLost,
     text: `${labelOf(message)}${repeat ? ' again' : ''}`,
     title: `${from} → ${to}: ${texts.message(message)}${isLost ? ` (${describeDrop(arrival)})` : ''}`,
+    step: (isLost || !rowOf.has(receiver) ? sender : receiver)?.event.id,
     request: receiver && findRequest(receiver)?.event.id,
   }
 }

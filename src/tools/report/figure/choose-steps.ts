@@ -3,18 +3,21 @@ import type { Explanation } from '../causes/explanation.js'
 import { findSetUpSteps } from '../causes/start-up.js'
 import { changesSomething } from '../causes/step-list.js'
 import type { TraceStep } from '../causes/steps.js'
+import { listOtherCopies } from './dependencies.js'
 import { orderLanes } from './lanes.js'
 import type { FigureOptions } from './options.js'
 import { listRound } from './repetitions.js'
 import { getLife, isFirstStart, type Scene } from './scene.js'
 import { Selection } from './selection.js'
 
-/** The default numbers of arrows: of a page, and at most of a script or a chosen period. */
-const MAX_ARROWS = { page: 48, period: 120 }
+/** The default sizes, in arrows and boxes: of a failure, of the beginning of a passing run, and at most of a script or a chosen period. */
+const MAX_SIZE = { failure: 72, beginning: 50, period: 200 }
 /** A period with at most this many messages is drawn completely, even if its arrows cross. */
 const MAX_UNFILTERED_MESSAGES = 20
 /** The numbers of messages that causes are followed back: from what the run is about, and from other steps. */
 const DEPTH = { notable: 12, other: 2 }
+/** The maximum number of violating steps that are drawn in any case. A counterexample may have hundreds of operations. */
+const MAX_WITNESSES = 6
 /** The calls of a story that decide on one message or timer. */
 const STEERING_METHODS = new Set(['deliver', 'lose', 'expire'])
 
@@ -32,32 +35,41 @@ export function chooseSteps(
 ): Choice {
   const { steps, explanation, end } = scene
   const selection = new Selection(scene)
-  const arrange = (): readonly string[] => (selection.lanes = nodes ?? orderLanes(scene, selection.messages))
-  const count = steps.filter(({ received }) => received && scene.labelOf(received) !== undefined).length
-  const limit = most ?? MAX_ARROWS[end === 'script' || end === 'option' ? 'period' : 'page']
-  if (most === Infinity || count <= Math.min(limit, MAX_UNFILTERED_MESSAGES)) {
-    for (const step of steps) selection.add([step], { depth: 0 })
-    return { steps: selection.steps, lanes: arrange(), cut: undefined }
+  const page = explanation ? MAX_SIZE.failure : MAX_SIZE.beginning
+  const limit = most ?? (end === 'script' || end === 'option' ? MAX_SIZE.period : page)
+  const isComplete = most === Infinity || isSmall(scene, limit)
+  let cut: TraceStep | undefined
+  if (isComplete) for (const step of steps) selection.add([step], { depth: 0 })
+  else if (explanation) addExplainingSteps(scene, explanation, selection, limit)
+  else cut = addNotableSteps(scene, selection, limit)
+  selection.lanes = nodes ?? orderLanes(scene, selection.messages)
+  if (!isComplete) {
+    addBroadcasts(selection, cut)
+    const others = listOtherSteps(scene, selection, repetitions).filter((step) => isBefore(step, cut))
+    addOtherSteps(others, selection, most ?? page, explanation ? undefined : repetitions)
+    addBroadcasts(selection, cut)
   }
-  const folded = new Set([...repetitions.values()].flat(2))
-  const cut = explanation ? undefined : addNotableSteps(scene, selection, limit)
-  if (explanation) addTable(scene, explanation, selection, limit, folded)
-  arrange()
-  addBroadcasts(selection, cut)
-  if (!explanation) {
-    const setUp = findSetUpSteps(steps, (step) => !changesSomething(step) && !step.operation)
-    const others = steps.filter((step) => isBefore(step, cut) && !folded.has(step) && !setUp.has(step))
-    addOtherSteps(others, selection, most ?? MAX_ARROWS.page, repetitions)
-  }
-  return { steps: selection.steps, lanes: selection.lanes, cut }
+  return { steps: new Set(selection.steps.keys()), lanes: selection.lanes, cut }
+}
+
+function isSmall({ steps, labelOf }: Scene, most: number): boolean {
+  if (steps.length > 2 * most) return false
+  const messages = steps.flatMap(({ sent }) => sent).filter((message) => labelOf(message) !== undefined)
+  return messages.length <= Math.min(most, MAX_UNFILTERED_MESSAGES)
 }
 
 const isBefore = ({ event }: TraceStep, cut: TraceStep | undefined): boolean =>
   event.id < (cut?.event.id ?? Infinity)
 
-/** Returns a function that recognises what a run is about: faults, operations, and changes of role or decision. Without roles, any change counts. */
-function createNotableTest({ statuses, violating, run }: Scene): (step: TraceStep) => boolean {
-  const hasRoles = [...statuses].some(([step]) => !isFirstStart(step))
+/** Returns a function that recognises what a run is about: faults, operations, and changes of role or decision. Without roles and operations, any change counts. */
+function createNotableTest({
+  statuses,
+  violating,
+  run,
+  steps,
+  hasRoles,
+}: Scene): (step: TraceStep) => boolean {
+  const hasOnlyChanges = !hasRoles && !steps.some(({ ends }) => ends)
   return (step) =>
     !isFirstStart(step) &&
     (violating.has(step) ||
@@ -65,7 +77,7 @@ function createNotableTest({ statuses, violating, run }: Scene): (step: TraceSte
       step.event.kind === 'operate' ||
       getLife(step) !== undefined ||
       statuses.get(step)?.isMinor === false ||
-      (!hasRoles && run.serverIds.has(step.event.node) && step.changes.length > 0))
+      (hasOnlyChanges && run.serverIds.has(step.event.node) && step.changes.length > 0))
 }
 
 /** Adds the notable steps and those that a script has steered, in their order. Returns the first one that does not fit. */
@@ -73,9 +85,12 @@ function addNotableSteps(scene: Scene, selection: Selection, most: number): Trac
   const isNotable = createNotableTest(scene)
   const steered = findSteeredSteps(scene)
   for (const step of scene.steps.filter((one) => isNotable(one) || steered.has(one))) {
-    const isFull = selection.steps.size > 3 * most
-    const limits = { depth: DEPTH.notable, most: selection.messages.length === 0 ? Infinity : most }
-    if (isFull || !selection.add([step], limits)) return step
+    // The first operation or change is drawn even if it alone needs more room.
+    const limits = {
+      depth: DEPTH.notable,
+      most: selection.messages.length === 0 && selection.size < most ? Infinity : most,
+    }
+    if (!selection.add([step], limits)) return step
   }
   return undefined
 }
@@ -95,62 +110,95 @@ function findSteeredSteps({ trace, run }: Scene): Set<TraceStep> {
   return steered
 }
 
-/** Adds the steps of the table. Those that are only there because they are rare come last, and only as far as there is room. */
-function addTable(
+/** Returns a step with the arrivals of its responses, which the table shows in its row. */
+const withResponses = (step: TraceStep): TraceStep[] => [
+  step,
+  ...step.sent.flatMap(({ isAnswer, receiver }) => (isAnswer ? (receiver ?? []) : [])),
+]
+
+/** Adds the steps of the table that the violation and the plan point to, and its notable ones. */
+function addExplainingSteps(
   scene: Scene,
-  { shown, cycle, past, pinned, keySteps, isFault }: Explanation,
+  { ranked, cycle, past, keySteps, isFault, isStuck }: Explanation,
   selection: Selection,
   most: number,
-  folded: ReadonlySet<TraceStep>,
 ): void {
-  const isNotable = createNotableTest(scene)
   const add = (steps: readonly TraceStep[], depth: number, limit = most): void => {
-    for (const step of steps.toReversed()) {
-      const responses = step.sent.flatMap(({ isAnswer, receiver }) => (isAnswer ? (receiver ?? []) : []))
-      selection.add([step, ...responses], { depth, most: limit })
-    }
+    for (const step of steps) selection.add(withResponses(step), { depth, most: limit })
   }
-  add([...past.ends, ...shown.filter(isFault)], DEPTH.other, Infinity)
-  add([...past.ends], DEPTH.notable)
-  add([...keySteps, ...shown.filter((step) => past.named.has(step.ends ?? step))], DEPTH.notable)
-  add(cycle?.steps ?? [], 1)
-  add(shown.filter(isNotable), DEPTH.other)
+  const isNotable = createNotableTest(scene)
+  add([...past.ends.slice(-MAX_WITNESSES), ...ranked.filter(isFault)], DEPTH.other, Infinity)
   add(
-    shown.filter((step) => changesSomething(step) && !folded.has(step)),
+    [...past.ends, ...ranked.filter((step) => past.named.has(step.ends ?? step))].toReversed(),
+    DEPTH.notable,
+  )
+  add(cycle?.steps ?? [], 1)
+  // In a protocol with roles, the other servers only learn the values that the first one has decided.
+  add(
+    [...keySteps].filter((step) => !scene.hasRoles || isNotable(step)),
     DEPTH.other,
   )
-  add([...pinned], 1)
+  // The requests that only test the recovery have caused nothing.
+  const isProbe = ({ operation }: TraceStep): boolean =>
+    past.probes.has(operation!) && !past.named.has(operation!)
   add(
-    shown.filter((step) => step.received && !folded.has(step)),
-    1,
+    ranked.filter((step) => isNotable(step) && !(isStuck && isProbe(step))),
+    DEPTH.other,
   )
 }
 
 /** Adds the other receivers of each broadcast, unless their arrows cross many others. The figure then shows only that these were sent. */
 function addBroadcasts(selection: Selection, cut: TraceStep | undefined): void {
-  for (const { sender, name, isOfProgram } of [...selection.messages])
-    for (const { receiver, name: other } of isOfProgram ? [] : (sender?.sent ?? []))
-      if (receiver && other === name && isBefore(receiver, cut))
-        selection.add([receiver], { depth: 1, crossings: 1 })
+  for (const message of [...selection.messages])
+    for (const { receiver } of listOtherCopies(message))
+      if (receiver && isBefore(receiver, cut)) selection.add([receiver], { depth: 1, crossings: 2 })
 }
 
-/** Adds the steps whose arrows cross no others. The first round of a timer comes as a whole, or not at all. */
+/** Returns the steps that may fill a figure: the rest of the table, or else of the period. Repetitions, set-up and surplus responses are left out. */
+function listOtherSteps(
+  { steps, explanation, hasRoles }: Scene,
+  { dependencies }: Selection,
+  repetitions: ReadonlyMap<TraceStep, TraceStep[][]>,
+): TraceStep[] {
+  const folded = new Set([...repetitions.values()].flat(2))
+  const setUp =
+    explanation?.setUp ?? findSetUpSteps(steps, (step) => !changesSomething(step) && !step.operation)
+  const isRoutine = (step: TraceStep): boolean =>
+    folded.has(step) || setUp.has(step) || dependencies.isSurplus(step)
+  if (explanation === undefined) return steps.filter((step) => !isRoutine(step))
+  const { ranked, pinned, isLate, isStuck, past } = explanation
+  const isNews = (step: TraceStep): boolean =>
+    hasRoles ? step.writes.length > 0 : step.received !== undefined || changesSomething(step)
+  return ranked.filter((step) => {
+    if (step.received && isLate(step.received)) return true
+    return (
+      !isRoutine(step) && (isNews(step) || pinned.has(step)) && !(isStuck && past.probes.has(step.operation!))
+    )
+  })
+}
+
+/**
+ * Adds steps whose arrows cross few others.
+ *
+ * @param repetitions - given if the steps are those of a period. Each must then continue what is drawn, and the round of a timer comes as a whole
+ */
 function addOtherSteps(
   steps: readonly TraceStep[],
   selection: Selection,
   most: number,
-  repetitions: ReadonlyMap<TraceStep, unknown>,
+  repetitions: ReadonlyMap<TraceStep, unknown> | undefined,
 ): void {
   const decided = new Set<TraceStep>()
   for (const step of steps) {
-    if (selection.messages.length >= most) return
+    if (selection.size >= most) return
     if (decided.has(step) || selection.steps.has(step)) continue
-    const group = repetitions.has(step) ? listRound(step)! : [step]
+    const group = repetitions?.has(step) ? listRound(step)! : withResponses(step)
     for (const one of group) decided.add(one)
-    // A step must continue what is drawn, or begin something.
-    const isConnected = step.received
-      ? selection.steps.has(step.received.sender!) || !step.received.sender
-      : step.sent.length > 0
-    if (isConnected || step.received?.isOfProgram) selection.add(group, { depth: 1, most, crossings: 0 })
+    const cause = selection.dependencies.findCause(step)
+    if (repetitions === undefined) selection.add(group, { depth: DEPTH.other, most, crossings: 2 })
+    else if (
+      cause ? selection.steps.has(cause) || step.received?.isOfProgram : step.received || step.sent.length > 0
+    )
+      selection.add(group, { depth: DEPTH.other, most, crossings: 0 })
   }
 }

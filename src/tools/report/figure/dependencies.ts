@@ -1,7 +1,7 @@
 /** Finds the steps without which a step of a figure would mislead. */
 import { findOutageStart, isContinuation } from '../causes/select-steps.js'
-import type { TraceStep } from '../causes/steps.js'
-import { getLife, isFirstStart, type Scene } from './scene.js'
+import type { Message, TraceStep } from '../causes/steps.js'
+import { type FaultPayload, getLife, isFirstStart, type Scene } from './scene.js'
 
 /** The maximum number of earlier steps of a node that are searched for a quorum. */
 const MAX_QUORUM_STEPS = 60
@@ -26,35 +26,68 @@ export function findRequest({ event, received }: TraceStep): TraceStep | undefin
   return request?.event.node === event.node ? request : undefined
 }
 
+/** Returns the messages of the same kind that the sender of a message has sent to other nodes in the same step. */
+export const listOtherCopies = ({ sender, name, to, isOfProgram }: Message): Message[] =>
+  isOfProgram ? [] : (sender?.sent.filter((other) => other.name === name && other.to !== to) ?? [])
+
 export class Dependencies {
   /** For each step, the last earlier step that has changed the role or the life of its node. */
   private readonly lastRole = new Map<TraceStep, TraceStep>()
   private readonly lastLife = new Map<TraceStep, TraceStep>()
-  /** The step that ends an operation or an outage, by its first step. */
+  /** The step that ends an operation, an outage or a fault, by its first step. */
   private readonly endings = new Map<TraceStep, TraceStep>()
+  /** For each step that sends requests, the first step that acts on a response. */
+  private readonly decisive = new Map<TraceStep, TraceStep>()
 
   constructor(private readonly scene: Scene) {
     const roles = new Map<string | undefined, TraceStep>()
     const lives = new Map<string | undefined, TraceStep>()
+    const faults = new Map<unknown, TraceStep>()
     for (const step of scene.steps) {
-      const { node } = step.event
+      const { node, kind, payload } = step.event
+      if (kind === 'fault') faults.set(payload, step)
       if (roles.has(node)) this.lastRole.set(step, roles.get(node)!)
       if (lives.has(node)) this.lastLife.set(step, lives.get(node)!)
       const status = scene.statuses.get(step)
       if (isFirstStart(step)) continue
       if (status?.role !== undefined && !status.isMinor) roles.set(node, step)
       if (getLife(step) && scene.run.serverIds.has(node)) lives.set(node, step)
-      const begin = step.ends ?? findOutageStart(step)
+      const request = this.acts(step) ? findRequest(step) : undefined
+      if (request && !this.decisive.has(request)) this.decisive.set(request, step)
+      const begin =
+        kind === 'fault' ? faults.get((payload as FaultPayload).ended) : (step.ends ?? findOutageStart(step))
       if (begin) this.endings.set(begin, step)
     }
   }
 
-  /** Returns the steps that make the lane of a step true: its role, whether it is down, and both ends of an operation or an outage. */
-  listContext(step: TraceStep): TraceStep[] {
-    const isFault = step.event.kind === 'fault'
-    const before = isFault ? [] : [this.lastRole.get(step), this.lastLife.get(step)]
-    return [...before, step.ends, findOutageStart(step), this.endings.get(step)].filter(
-      (one) => one !== undefined,
+  /** Returns the earlier steps that make the lane of a step true: its role, whether it is down, and the start of its operation. */
+  listContext(step: TraceStep): (TraceStep | undefined)[] {
+    if (step.event.kind === 'fault') return []
+    const status = this.scene.statuses.get(step)
+    const hasRole = status?.role !== undefined && !status.isMinor
+    const life = getLife(step) ? findOutageStart(step) : this.lastLife.get(step)
+    return [hasRole || getLife(step) ? undefined : this.lastRole.get(step), life, step.ends]
+  }
+
+  /** Returns the step that ends the operation, the outage or the fault that a step begins. */
+  findEnding(step: TraceStep): TraceStep | undefined {
+    return this.endings.get(step)
+  }
+
+  /** Returns whether a step only gets a response after its node has acted on those of others, such as a vote beyond the majority. */
+  isSurplus(step: TraceStep): boolean {
+    const request = findRequest(step)
+    const decisive = request && this.decisive.get(request)
+    return decisive !== undefined && decisive.event.id < step.event.id && !this.acts(step)
+  }
+
+  /** Returns whether a step does more than to count a message, or to respond to it. */
+  private acts(step: TraceStep): boolean {
+    const { event, sent, ends } = step
+    return (
+      this.scene.statuses.get(step)?.isMinor === false ||
+      ends !== undefined ||
+      sent.some(({ to }) => to !== event.peer)
     )
   }
 
@@ -67,7 +100,7 @@ export class Dependencies {
 
   /** Returns the earlier steps in which a node has received the same kind of message from other nodes, such as the other votes of a majority. */
   listQuorum(last: TraceStep): TraceStep[] {
-    if (!last.received || last.received.isOfProgram) return []
+    if (!last.received || last.received.isOfProgram || !this.acts(last)) return []
     const request = findRequest(last)
     const peers = new Set([last.event.peer])
     const quorum: TraceStep[] = []

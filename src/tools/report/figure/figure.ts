@@ -36,6 +36,8 @@ export interface Arrow {
   readonly text: string
   /** The description of the whole message. */
   readonly title: string
+  /** The id of the step that it selects in a report: the receiving one if that is drawn. */
+  readonly step: number | undefined
   /** The step that has sent the request, if this is its response. Equal responses to one broadcast may share a label. */
   readonly request: number | undefined
 }

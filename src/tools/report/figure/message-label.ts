@@ -54,28 +54,32 @@ function listParts(content: unknown, nodes: readonly string[]): Part[] {
   return parts.filter(({ text }, i) => parts.findIndex((other) => other.text === text) === i)
 }
 
-/** Returns a name with as many of its most telling fields as fit. Ids appear only if nothing else does. An ellipsis stands for other data. */
-export function formatLabel(name: string, content: unknown, nodes: readonly string[]): string {
-  const all = listParts(content, nodes).filter(({ text }) => text !== name)
+/** Returns as many of the most telling fields of a value as fit. Ids appear only if nothing else does. An ellipsis stands for other data. */
+export function formatFields(content: unknown, nodes: readonly string[], most: number): string {
+  const all = listParts(content, nodes)
   const telling = all.filter(({ rank }) => rank < Rank.bookkeeping)
   const parts = telling.length > 0 ? telling : all
   const kept = new Set<Part>()
-  let length = name.length
+  let length = 0
   for (const part of parts.toSorted((a, b) => a.rank - b.rank))
-    if (length + part.text.length + 2 <= MAX_LABEL_LENGTH) {
+    if (length + part.text.length <= most) {
       kept.add(part)
       length += part.text.length + 2
     }
   const texts = parts.flatMap((part) => (kept.has(part) ? part.text : []))
-  return withDetails(name, [...texts, ...(kept.size < parts.length ? ['…'] : [])].join(', '))
+  return [...texts, ...(kept.size < parts.length ? ['…'] : [])].join(', ')
 }
+
+export const formatLabel = (name: string, content: unknown, nodes: readonly string[]): string =>
+  withDetails(name, formatFields(content, nodes, MAX_LABEL_LENGTH - name.length - 2))
 
 const withDetails = (name: string, details: string): string =>
   abbreviate(details === '' ? name : `${name}(${details})`, MAX_LABEL_LENGTH + 8)
 
 /** Returns the name of a message with what `toLabel` has said about it, or else with its fields. */
 export function labelMessage({ name, content, isOfProgram, sending }: Message, trace: Trace): string {
-  if (isOfProgram) return abbreviate(name, MAX_LABEL_LENGTH + 8)
+  if (isOfProgram)
+    return abbreviate(name.replace(/\b([\da-f]{8})[\da-f]{12,}\b/g, '$1…'), MAX_LABEL_LENGTH + 8)
   const label = sending && trace.processes.$labels.get(sending.payload)
   return label === undefined ? formatLabel(name, content, trace.nodeIds()) : withDetails(name, label)
 }

@@ -21,7 +21,7 @@ export interface FigureOptions {
         readonly content: unknown
       }) => string | false | undefined)
     | undefined
-  /** The number of messages at which the selection stops. `Infinity` draws every message of the period. Default: about one page. */
+  /** The approximate maximum number of arrows and boxes. `Infinity` draws every message of the period. Default: about one page, or three for a script or with `to`. */
   readonly most?: number | undefined
 }
 

@@ -25,6 +25,8 @@ export interface Scene {
   readonly end: 'violation' | 'script' | 'recovery' | 'option' | 'run'
   readonly from: number
   readonly statuses: ReadonlyMap<TraceStep, StatusChange>
+  /** Whether nodes change their roles. Otherwise their fields are all that a figure can show. */
+  readonly hasRoles: boolean
   readonly texts: StepFormatter
   /** Returns the text of a message's arrow; undefined if the figure has no place for this message. */
   readonly labelOf: (message: Message) => string | undefined
@@ -70,6 +72,7 @@ export function createScene(result: RunResult, options: FigureOptions): Scene {
   const { end, includes } = findPeriod(trace, options, explanation, failure !== undefined)
   const hasLane = (node: string | undefined): boolean => node === undefined || (nodes?.includes(node) ?? true)
   const isClock = failure?.isClock ?? detectClockFields(run.all)
+  const statuses = findStatusChanges(run)
   const labels = new Map<Message, string | undefined>()
   return {
     trace,
@@ -79,7 +82,8 @@ export function createScene(result: RunResult, options: FigureOptions): Scene {
     steps: run.all.filter((step) => step.event.at >= from && includes(step) && hasLane(getLane(step))),
     end,
     from,
-    statuses: findStatusChanges(run),
+    statuses,
+    hasRoles: [...statuses.keys()].some((step) => !isFirstStart(step)),
     texts: new StepFormatter({ ...context, isClock, isLate: () => false }, [], 'compact'),
     labelOf(message) {
       if (!labels.has(message))

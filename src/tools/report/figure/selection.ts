@@ -1,25 +1,34 @@
 /** Keeps the steps of a figure while it grows. Each step brings what it depends on, and optional steps must not tangle the arrows. */
 import type { Message, TraceStep } from '../causes/steps.js'
 import { Dependencies } from './dependencies.js'
-import { getSource, type Scene } from './scene.js'
+import { type FaultPayload, getSource, isFirstStart, type Scene } from './scene.js'
 
-interface Limits {
+/** The share of the room of an arrow that a lost message needs, and the share of a message that an earlier part of a handler counts as. */
+const LOSS_SIZE = 0.4
+const CONTINUATION_DEPTH = 0.25
+/** The number of messages that the causes of a quorum, or of the role of a node, are followed back. */
+const CONTEXT_DEPTH = 2
+
+export interface Limits {
   /** The number of messages that the causes of a step are followed back. */
   readonly depth: number
-  /** The maximum number of arrows afterwards. Default: any. */
+  /** The maximum size of the figure afterwards. Default: any. */
   readonly most?: number
   /** The maximum number of other arrows that each new arrow may cross. Default: any. */
   readonly crossings?: number
 }
 
 export class Selection {
-  readonly steps = new Set<TraceStep>()
+  /** The selected steps, each with the depth to which its causes are selected. */
+  readonly steps = new Map<TraceStep, number>()
   /** The messages whose sending and arrival are both selected, and the lost ones. */
   readonly messages: Message[] = []
+  /** The room that the steps need: about the number of their arrows and boxes. */
+  size = 0
   /** The order of the lanes, on which crossings depend. */
   lanes: readonly string[] = []
+  readonly dependencies: Dependencies
   private readonly inPeriod: ReadonlySet<TraceStep>
-  private readonly dependencies: Dependencies
 
   constructor(private readonly scene: Scene) {
     this.inPeriod = new Set(scene.steps)
@@ -28,40 +37,44 @@ export class Selection {
 
   /** Adds some steps with their dependencies, or nothing if that exceeds a limit. Returns whether they are selected. */
   add(seeds: readonly TraceStep[], { depth, most = Infinity, crossings }: Limits): boolean {
-    const added = this.close(seeds, depth)
+    const reached = this.close(seeds, depth)
+    const added = new Set([...reached.keys()].filter((step) => !this.steps.has(step)))
+    const size = [...added].reduce((sum, step) => sum + this.measure(step), 0)
+    if (size > 0 && this.size + size > most) return false
     const messages = this.listNewMessages(added)
-    if (messages.length > 0 && this.messages.length + messages.length > most) return false
     if (crossings !== undefined && messages.some((one) => this.countCrossings(one) > crossings)) return false
-    for (const step of added) this.steps.add(step)
+    for (const [step, left] of reached) this.steps.set(step, left)
     for (const message of messages) this.messages.push(message)
+    this.size += size
     return true
   }
 
-  /** Returns the steps that some steps need and that are not yet selected, with themselves. */
-  private close(seeds: readonly TraceStep[], depth: number): Set<TraceStep> {
+  /** Returns some steps with those that they need, as far as these are not yet selected to that depth. */
+  private close(seeds: readonly TraceStep[], depth: number): Map<TraceStep, number> {
     const { dependencies } = this
-    const depths = new Map<TraceStep, number>()
+    const reached = new Map<TraceStep, number>()
     const queue = seeds.map((step): [TraceStep | undefined, number] => [step, depth])
     for (const [step, left] of queue) {
-      if (!step || !this.inPeriod.has(step) || (depths.get(step) ?? -1) >= left) continue
-      if (this.steps.has(step) && !seeds.includes(step)) continue
-      depths.set(step, left)
-      // The context of a step comes with the message that has caused it, and with its quorum.
-      for (const other of dependencies.listContext(step)) queue.push([other, Math.min(2, depth)])
-      const cost = step.received ? 1 : 0
+      if (!step || !this.inPeriod.has(step) || (reached.get(step) ?? this.steps.get(step) ?? -1) >= left)
+        continue
+      reached.set(step, left)
+      for (const other of dependencies.listContext(step)) queue.push([other, Math.min(CONTEXT_DEPTH, depth)])
+      queue.push([dependencies.findEnding(step), depth])
+      const cost = step.received ? 1 : CONTINUATION_DEPTH
       if (left < cost) continue
       queue.push([dependencies.findCause(step), left - cost])
-      if (this.acts(step))
-        for (const other of dependencies.listQuorum(step)) queue.push([other, Math.min(2, left)])
+      for (const other of dependencies.listQuorum(step)) queue.push([other, Math.min(CONTEXT_DEPTH, left)])
     }
-    return new Set([...depths.keys()].filter((step) => !this.steps.has(step)))
+    return reached
   }
 
-  /** Returns whether a step does more than to count a response, or to respond itself. */
-  private acts(step: TraceStep): boolean {
-    const { event, sent, ends } = step
-    const status = this.scene.statuses.get(step)
-    return status?.isMinor === false || ends !== undefined || sent.some(({ to }) => to !== event.peer)
+  private measure(step: TraceStep): number {
+    const { received, sent, ends, event } = step
+    if (isFirstStart(step) || (event.kind === 'fault' && (event.payload as FaultPayload).ended)) return 0
+    const losses = sent.filter(({ arrival }) => arrival?.kind === 'drop').length
+    const isBeginning = !received && this.dependencies.findCause(step) === undefined
+    const hasBox = isBeginning || ends !== undefined || this.scene.statuses.get(step)?.isMinor === false
+    return Number(received !== undefined || event.kind === 'wake') + 1.5 * Number(hasBox) + LOSS_SIZE * losses
   }
 
   private listNewMessages(added: ReadonlySet<TraceStep>): Message[] {

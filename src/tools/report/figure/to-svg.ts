@@ -135,7 +135,7 @@ function drawWalls({ lanes, rows, walls }: Figure, { x, places, bottom }: Layout
   })
 }
 
-function drawArrow({ start, end, isLost, title }: Arrow, route: readonly Segment[]): string {
+function drawArrow({ end, isLost, title, step }: Arrow, route: readonly Segment[]): string {
   const last = route.at(-1)!
   const [[x1, y1], [x, y]] = last
   const [dx, dy] = [(x - x1) / lengthOf(last), (y - y1) / lengthOf(last)]
@@ -157,7 +157,6 @@ function drawArrow({ start, end, isLost, title }: Arrow, route: readonly Segment
   const line = path([route[0][0], ...route.map(([, point]) => point)], isLost ? bad : ink, 1.5, {
     'stroke-dasharray': isLost ? '7 4' : end ? undefined : '2 4',
   })
-  const step = (isLost ? start : (end ?? start))?.event.id
   return tag(
     'g',
     { class: 'arrow', 'data-step': step },
