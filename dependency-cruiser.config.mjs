@@ -230,8 +230,9 @@ const alsoImported = {
   node: ['^src/index\\.ts$'],
   'hosting/campaign': [
     ...publicSources,
-    '^src/runs/run/(run-record|liveness-hints|violation-identity)\\.ts$',
+    '^src/runs/run/(run-record|liveness-hints|violation-identity|late-findings)\\.ts$',
   ],
+  'fast-check': ['^src/tools/report/text/safe-text\\.ts$'],
   machine: ['^src/runs/run/error-exits\\.ts$'],
   ...Object.fromEntries(['programs', 'maelstrom', 'sync', 'server', 'races'].map((name) => [name, [plugIn]])),
   // A test does the work of `replay` and `shrink` if the command has started its runner.

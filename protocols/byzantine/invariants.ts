@@ -10,6 +10,7 @@ import { written } from 'seedbed/protocols/journal'
 import type { Block, Committed } from './block-replica.js'
 import type { Stored, Vote } from './tendermint-messages.js'
 import { guarantee } from '../common/kinds.js'
+import { attributed } from '../common/late-findings.js'
 
 /** Returns whether a server is correct. A server with a twin is Byzantine, because the two instances contradict each other. */
 export function correctServers({ nodes }: RunView, others: readonly string[] = []): (id: string) => boolean {
@@ -176,7 +177,10 @@ export const precommitsNeedPrevotes: Check = {
         if (vote.type !== 'precommit' || vote.block === null || !isCorrect(from)) return undefined
         const { size } = votersOf(vote)
         if (size < quorum)
-          message ??= `${from} precommitted ${vote.block} in round ${vote.round}, where it had ${size} of ${quorum} prevotes`
+          message ??= attributed(
+            run,
+            `${from} precommitted ${vote.block} in round ${vote.round}, where it had ${size} of ${quorum} prevotes`,
+          )
         return undefined
       },
       // The run continues, so that `agreement` can show a fork.

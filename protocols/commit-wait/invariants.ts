@@ -16,6 +16,7 @@ import { requestsAreAnswered } from '../common/answers.js'
 import { noted } from '../common/noted.js'
 import { conformance, guarantee } from '../common/kinds.js'
 import { nodeOf } from '../common/nodes.js'
+import { attributed, type Step } from '../common/late-findings.js'
 
 /** Noted by a client when its transaction is answered. */
 interface Acknowledged {
@@ -96,11 +97,11 @@ const checkOfReads = (
 ): Check => ({
   name,
   monitor(run: RunView) {
-    const reads: AnsweredRead[] = []
+    const reads: (AnsweredRead & { readonly step: Step })[] = []
     return {
       kinds: ['snapshot-read'],
       noted({ id }: NodeView, _kind, read: Pick<AnsweredRead, 'key' | 'at' | 'value'>) {
-        reads.push({ ...read, client: id, answered: run.now() })
+        reads.push({ ...read, client: id, answered: run.now(), step: run.currentStep?.() })
         return undefined
       },
       end(): CheckResult {
@@ -109,7 +110,7 @@ const checkOfReads = (
           const known = writes.filter(({ key, timestamp }) => key === read.key && timestamp <= read.at)
           const newest = known.at(-1)
           const before = known.findLast(({ transaction }) => transaction !== newest!.transaction)
-          const message = judge(read, newest, before)
+          const message = attributed(run, judge(read, newest, before), read.step)
           if (message !== undefined) return { verdict: 'fail', message }
         }
         return { verdict: 'pass' }

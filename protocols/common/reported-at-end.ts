@@ -1,15 +1,16 @@
 import type { Check, CheckResult, Finding, Monitor, RunView } from 'seedbed'
+import { attributed } from './late-findings.js'
 
 /** The functions of a monitor that judge single events. */
 type Judges = Pick<Monitor, 'sent' | 'received' | 'changed' | 'wrote' | 'kinds' | 'noted'>
 
 /** Returns the same functions, but they pass their first finding to `keep` instead of ending the run. After it, they judge nothing more. */
-export function withheld(judges: Judges, keep: (finding: string) => void): Judges {
+export function withheld(run: RunView, judges: Judges, keep: (finding: string) => void): Judges {
   let hasFound = false
   const take = (finding: Finding): undefined => {
     if (!finding) return
     hasFound = true
-    keep(finding)
+    keep(attributed(run, finding))
   }
   const { sent, received, changed, wrote, kinds, noted } = judges
   return {
@@ -43,7 +44,11 @@ export const reportedAtEnd = (
   monitor(run) {
     let message: string | undefined
     return {
-      ...withheld(begin(run), (finding) => (message = addsTime ? `at ${run.now()} ms, ${finding}` : finding)),
+      ...withheld(
+        run,
+        begin(run),
+        (finding) => (message = addsTime ? `at ${run.now()} ms, ${finding}` : finding),
+      ),
       end: ({ faults }): CheckResult =>
         message === undefined || (ofTimers && MOVE_TIMERS.some((kind) => kind in faults))
           ? { verdict: 'pass' }

@@ -14,11 +14,14 @@ import {
 import { isFast, same } from './fast-paxos.js'
 import { noted } from '../common/noted.js'
 import { checkList, guarantee } from '../common/kinds.js'
+import { attributed, laterStep, type Step } from '../common/late-findings.js'
 
 /** The voters for a value under a ballot. */
 interface Tally {
   readonly vote: Acceptance
   readonly voters: Set<string>
+  /** The step of the last vote. */
+  step?: Step
 }
 
 const show = ({ proposal: { client, id, value }, ballot }: Acceptance): string =>
@@ -46,13 +49,14 @@ export const fastVotesSafe = guarantee(
         const order = compareBallots(other.vote.ballot, changed.vote.ballot)
         const [low, high] = order < 0 ? [other, changed] : [changed, other]
         if (order === 0 ? isFast(low.vote.ballot) : low.voters.size < enough(low)) continue
-        return `${[...low.voters].join(', ')} have voted for ${show(low.vote)}, and ${[...high.voters].join(', ')} for ${show(high.vote)}`
+        const found = `${[...low.voters].join(', ')} have voted for ${show(low.vote)}, and ${[...high.voters].join(', ')} for ${show(high.vote)}`
+        return attributed(run, found, laterStep(low.step, high.step))
       }
       return undefined
     }
 
     return (node): string | void => {
-      for (const [register, { accepted: vote }] of written.update(node)) {
+      for (const [register, { accepted: vote, step }] of written.update(node, run)) {
         const tallies = registers.get(register) ?? []
         registers.set(register, tallies)
         let tally = tallies.find(
@@ -61,6 +65,7 @@ export const fastVotesSafe = guarantee(
         )
         if (tally === undefined) tallies.push((tally = { vote, voters: new Set() }))
         tally.voters.add(node.id)
+        tally.step = laterStep(tally.step, step)
         const found = conflict(tallies, tally)
         if (found !== undefined) return `of ${register}, ${found}`
       }

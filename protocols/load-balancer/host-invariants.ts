@@ -4,6 +4,7 @@ import type { Result, ServiceCancel, ServiceRequest } from 'seedbed/protocols/se
 import { type HereIAm, ANNOUNCE_EVERY, SILENCE } from './front-end.js'
 import { type OutlierOptions, outlierSettings } from './outlier-detector.js'
 import { CLOCK_GRAIN, nodeOf } from '../common/nodes.js'
+import { attributed } from '../common/late-findings.js'
 
 /** By host: the time of its last announcement, by the clock of the front end, ms. */
 type Announcements = Map<NodeId, number>
@@ -301,7 +302,10 @@ export function failingHostsAreSpared(options: OutlierOptions): Check {
           const hadOthers = host.since - (short.get(from) ?? -Infinity) > 2 * ANNOUNCE_EVERY
           const mayEject = hadOthers && (alwaysEjectOne || 1 / announcements.of(from)!.size <= maxEjected)
           if (host.inARow > 0 && ++host.requests > tolerated && isAlone && mayEject)
-            found ??= `${from} sent ${host.requests} more requests to ${to} within ${(run.now() - host.since).toFixed(0)} ms after ${consecutiveFailures} failures in a row; such a host is ejected for ${baseEjection} ms`
+            found ??= attributed(
+              run,
+              `${from} sent ${host.requests} more requests to ${to} within ${(run.now() - host.since).toFixed(0)} ms after ${consecutiveFailures} failures in a row; such a host is ejected for ${baseEjection} ms`,
+            )
           return undefined
         },
         end: (): CheckResult => (found === undefined ? PASS : { verdict: 'fail', message: found }),

@@ -36,6 +36,7 @@ import { checkList, conformance, guarantee } from '../common/kinds.js'
 import { byOptionsOfServers } from '../common/options-of-servers.js'
 import { perIncarnation } from '../common/per-incarnation.js'
 import { CLOCK_GRAIN, nodeOf } from '../common/nodes.js'
+import { attributed } from '../common/late-findings.js'
 
 /** Checks that the number of ejected hosts, including the last one, stays within the limit. @internal */
 export function ejectionsAreLimited(options: OutlierOptions): Check {
@@ -327,7 +328,7 @@ export const notesMatchMessages: Check = {
         if (place >= 0) return undefined
         const wrong = `${from} sent a request to ${to}, but had chosen ${expected ?? 'no host'} for it`
         if (noting.has(from)) return wrong
-        if (!unexplained.has(from)) unexplained.set(from, wrong)
+        if (!unexplained.has(from)) unexplained.set(from, attributed(run, wrong))
         return undefined
       },
       received({ to, kind, call }: MessageView) {

@@ -8,6 +8,7 @@ import { Configurations, isMembershipChange, type MembershipChange } from './con
 import { guarantee } from '../common/kinds.js'
 import { byOptionsOfServers } from '../common/options-of-servers.js'
 import { type Quorums } from './options.js'
+import { attributed, laterStep, type Step } from '../common/late-findings.js'
 
 export { PerNode }
 
@@ -368,6 +369,8 @@ export function votesSafe(options: ElectorateOptions = {}): Check {
       const written = new BallotBox()
       const cast = new BallotBox()
       const chosen: (Tally | undefined)[] = []
+      /** The step of the last vote of each tally, and of each node. */
+      const steps = new Map<Tally | string, Step>()
 
       const findUnsafeVote = (slot: number): string | undefined => {
         const choice = chosen[slot]
@@ -375,11 +378,11 @@ export function votesSafe(options: ElectorateOptions = {}): Check {
         for (const other of cast.talliesIn(slot)) {
           if (compareBallots(other.ballot, choice.ballot) <= 0 || isSameValue(other.value, choice.value))
             continue
-          return (
+          const found =
             `in slot ${slot}, ${[...choice.voters].join(', ')} have chosen ${formatSlotValue(choice.value)} under ballot ` +
             `${showBallot(choice.ballot)}, and ${[...other.voters].join(', ')} voted for ${formatSlotValue(other.value)} under ` +
             showBallot(other.ballot)
-          )
+          return attributed(run, found, laterStep(steps.get(choice), steps.get(other)))
         }
         return undefined
       }
@@ -389,6 +392,7 @@ export function votesSafe(options: ElectorateOptions = {}): Check {
         const { cast: fresh, firm } = votes.update(node)
         for (const vote of firm) {
           const tally = written.add(node.id, vote)
+          steps.set(tally, laterStep(steps.get(tally), steps.get(node.id)))
           if (!electorate.chooses(vote.slot, tally.voters)) continue
           const known = chosen[vote.slot]
           if (known !== undefined && compareBallots(known.ballot, tally.ballot) <= 0) continue
@@ -396,8 +400,9 @@ export function votesSafe(options: ElectorateOptions = {}): Check {
           const found = findUnsafeVote(vote.slot)
           if (found !== undefined) return found
         }
+        if (fresh.length > 0) steps.set(node.id, run.currentStep?.())
         for (const vote of fresh) {
-          cast.add(node.id, vote)
+          steps.set(cast.add(node.id, vote), steps.get(node.id))
           const found = findUnsafeVote(vote.slot)
           if (found !== undefined) return found
         }

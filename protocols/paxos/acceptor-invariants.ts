@@ -13,6 +13,7 @@ import {
 } from './paxos-view.js'
 import type { Check, MessageView, RunView } from 'seedbed'
 import { guarantee } from '../common/kinds.js'
+import { laterStep, type Step } from '../common/late-findings.js'
 
 const compareBallots = compareBy<Ballot>('round', 'node')
 
@@ -156,7 +157,10 @@ export const oneValuePerBallot = guarantee(
  * @internal
  */
 export class Votes {
-  private readonly ballots = new Map<string, { readonly vote: Acceptance; readonly voters: Set<string> }>()
+  private readonly ballots = new Map<
+    string,
+    { readonly vote: Acceptance; readonly voters: Set<string>; step?: Step }
+  >()
   private chosen: Acceptance | null = null
   private readonly quorum: number
 
@@ -165,11 +169,12 @@ export class Votes {
   }
 
   /** Counts a vote. Returns an error message if the votes violate P2a. */
-  add({ node, accepted }: Vote): string | undefined {
+  add({ node, accepted, step }: Vote, run?: RunView): string | undefined {
     const key = ballotKey(accepted.ballot)
     const ballot = this.ballots.get(key) ?? { vote: accepted, voters: new Set() }
     this.ballots.set(key, ballot)
     ballot.voters.add(node)
+    ballot.step = laterStep(ballot.step, step)
     const { chosen } = this
     const lower = chosen === null || compareBallots(accepted.ballot, chosen.ballot) < 0
     if (lower && ballot.voters.size >= this.quorum) this.chosen = accepted
@@ -177,10 +182,11 @@ export class Votes {
     for (const other of this.ballots.values()) {
       if (compareBallots(other.vote.ballot, this.chosen.ballot) <= 0) continue
       if (isSameProposal(other.vote.proposal, this.chosen.proposal)) continue
-      return (
+      const found =
         `a majority has accepted ${formatProposal(this.chosen.proposal)} under ballot ${showBallot(this.chosen.ballot)}, and ` +
         `${[...other.voters].join(', ')} ${formatProposal(other.vote.proposal)} under ${showBallot(other.vote.ballot)}`
-      )
+      run?.attribute?.(found, laterStep(this.ballots.get(ballotKey(this.chosen.ballot))!.step, other.step))
+      return found
     }
     return undefined
   }
@@ -193,10 +199,10 @@ export const votesSafe = guarantee(
     const registers = new Map<string, Votes>()
     const written = new WrittenVotes()
     return (node): string | void => {
-      for (const [register, vote] of written.update(node)) {
+      for (const [register, vote] of written.update(node, run)) {
         const votes = registers.get(register) ?? new Votes(servers)
         registers.set(register, votes)
-        const found = votes.add(vote)
+        const found = votes.add(vote, run)
         if (found !== undefined) return `of ${register}, ${found}`
       }
     }

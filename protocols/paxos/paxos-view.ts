@@ -1,11 +1,12 @@
 import { isMember } from '../common/nodes.js'
-import type { NodeView } from 'seedbed'
+import type { NodeView, RunView } from 'seedbed'
 import { sameValue } from 'seedbed/check'
 import { type Expected, fieldsOf, ProcessReader } from 'seedbed/protocols/view'
 import { Acceptor, type AcceptorState } from './acceptor.js'
 import type { AnyBallot } from './as-paxos.js'
 import { type Acceptance, type Ballot, LOWEST, type Proposal } from './messages.js'
 import { asNumber, toJson } from '../common/views.js'
+import type { Step } from '../common/late-findings.js'
 
 /** The registers of a server by name, with the state that every correct acceptor and learner must have. @internal */
 export type RegistersView = ReadonlyMap<string, AcceptorState>
@@ -102,6 +103,8 @@ export const formatProposal = ({ client, id, value }: Proposal): string =>
 export interface Vote {
   readonly node: string
   readonly accepted: Acceptance
+  /** The step in which the acceptor voted. */
+  readonly step?: Step
 }
 
 /**
@@ -113,13 +116,14 @@ export class WrittenVotes {
   private readonly before = new Map<string, { incarnation: number; votes: [string, Vote][] }>()
   private readonly known = new WeakSet<Acceptance>()
 
-  update(node: NodeView): readonly [register: string, vote: Vote][] {
+  update(node: NodeView, run?: RunView): readonly [register: string, vote: Vote][] {
     const before = this.before.get(node.id)
     const written = before?.incarnation === node.incarnation && node.up ? before.votes : []
     for (const [, { accepted }] of written) this.known.add(accepted)
     const votes: [string, Vote][] = []
     for (const [register, { accepted }] of registersOn(node))
-      if (accepted !== null && !this.known.has(accepted)) votes.push([register, { node: node.id, accepted }])
+      if (accepted !== null && !this.known.has(accepted))
+        votes.push([register, { node: node.id, accepted, step: run?.currentStep?.() }])
     this.before.set(node.id, { incarnation: node.incarnation, votes })
     return written
   }

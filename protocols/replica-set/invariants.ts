@@ -16,6 +16,7 @@ import { restrictedTo } from '../common/workloads.js'
 import { isBefore, type ReplicaSetCommand, type ReplicaSetMember, type WriteConcern } from './member.js'
 import type { ReplicaSetOperation } from './driver.js'
 import { guarantee } from '../common/kinds.js'
+import { attributed } from '../common/late-findings.js'
 
 /** The file with the oplog. */
 export const OPLOG = 'log'
@@ -161,7 +162,10 @@ export const readsAskAMajority: Check = {
         if (since === undefined) return undefined
         const reached = servers.filter((id) => id === from || (heard.get(`${from} ${id}`) ?? -1) >= since)
         if (reached.length < majorityOf(run.nodes))
-          message ??= `${from} answered a linearizable read of ${to}, but had not heard from a majority since it arrived at ${since} ms`
+          message ??= attributed(
+            run,
+            `${from} answered a linearizable read of ${to}, but had not heard from a majority since it arrived at ${since} ms`,
+          )
         return undefined
       },
       // The run continues, so that other checks can show a stale result.

@@ -126,7 +126,7 @@ export function reportedLast(check: Check): Check {
       let found: string | undefined
       return {
         ...copyMonitor(watching),
-        ...withheld(watching, (finding) => (found = finding)),
+        ...withheld(run, watching, (finding) => (found = finding)),
         // Findings about writes and notes end the run at once.
         ...(watching.wrote && { wrote: watching.wrote.bind(watching) }),
         ...(watching.noted && { noted: watching.noted.bind(watching) }),

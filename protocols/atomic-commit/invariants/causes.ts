@@ -7,6 +7,7 @@ import type { RecordsWork } from '../records.js'
 import { parseTransactionId, getRecords, getTransactions } from './records.js'
 import { guarantee } from '../../common/kinds.js'
 import { nodeOf } from '../../common/nodes.js'
+import { attributed, laterStep, type Step } from '../../common/late-findings.js'
 
 /**
  * The servers that must vote in a transaction, from the notes of its coordinator or the fields that `asCommit`
@@ -85,7 +86,7 @@ export function objection(vote: Vote | undefined): string | undefined {
 export const commitOnlyIfAllVotedYes: Check = guarantee(
   withDerivedNotes({
     name: 'commit-only-if-all-voted-yes',
-    monitor: () => {
+    monitor: (run) => {
       const tracker = new ParticipantTracker()
       const votes = new Map<string, Vote>()
       /** The commits whose votes are not all known yet, by transaction. */
@@ -109,12 +110,12 @@ export const commitOnlyIfAllVotedYes: Check = guarantee(
       }
       const reconsider = (): string | undefined => {
         for (const decided of open.values()) {
-          const wrong = checkDecision(decided)
+          const wrong = attributed(run, checkDecision(decided), decided.step)
           if (wrong !== undefined) return wrong
         }
         return
       }
-      const decisions = createDecisionMonitor(checkDecision)
+      const decisions = createDecisionMonitor(run, checkDecision)
       return {
         ...decisions,
         noted(node, kind, data: VoteNote) {
@@ -152,11 +153,13 @@ export const isCause = (kind: string, vote?: Vote): boolean =>
 export const abortOnlyForCause: Check = guarantee(
   withDerivedNotes({
     name: 'abort-only-for-cause',
-    monitor: () => {
-      const aborted = new Set<string>()
+    monitor: (run) => {
+      const aborted = new Map<string, Step>()
       const causes = new Set<string>()
-      const decisions = createDecisionMonitor(({ transaction, outcome }) => {
-        if (outcome === 'abort') aborted.add(transaction)
+      const decisions = createDecisionMonitor(run, ({ transaction, outcome, step }) => {
+        // A decision that was held back arrives here after those that followed from it.
+        const first = aborted.get(transaction)
+        if (outcome === 'abort' && laterStep(first, step) === (first ?? step)) aborted.set(transaction, step)
         return undefined
       })
       return {
@@ -165,14 +168,18 @@ export const abortOnlyForCause: Check = guarantee(
           if (isCause(kind, data.vote)) causes.add(data.transaction)
           return decisions.noted!(node, kind, data)
         },
-        end(run) {
-          decisions.end!(run)
-          if (Object.values(run.faults).some(({ effective }) => effective > 0)) return { verdict: 'pass' }
-          for (const transaction of aborted)
+        end(end) {
+          decisions.end!(end)
+          if (Object.values(end.faults).some(({ effective }) => effective > 0)) return { verdict: 'pass' }
+          for (const [transaction, step] of aborted)
             if (!causes.has(transaction))
               return {
                 verdict: 'fail',
-                message: `transaction ${transaction} was aborted, although no participant had voted no and nothing had failed`,
+                message: attributed(
+                  run,
+                  `transaction ${transaction} was aborted, although no participant had voted no and nothing had failed`,
+                  step,
+                ),
               }
           return { verdict: 'pass' }
         },

@@ -1,4 +1,4 @@
-import type { Check, CheckResult, MessageView, Monitor, NodeView } from 'seedbed'
+import type { Check, CheckResult, MessageView, Monitor, NodeView, RunView } from 'seedbed'
 import type { Outcome, Vote } from '../messages.js'
 import { readingMonitor } from 'seedbed/protocols/view'
 import {
@@ -12,6 +12,7 @@ import {
 import { isInDoubt } from '../resource-manager.js'
 import { guarantee } from '../../common/kinds.js'
 import { nodeOf } from '../../common/nodes.js'
+import { attributed, laterStep, type Step } from '../../common/late-findings.js'
 
 /** The outcome of a transaction in a note. @internal */
 export interface Decision {
@@ -22,6 +23,8 @@ export interface Decision {
 /** A decision and its server. @internal */
 export interface Decided extends Decision {
   readonly node: string
+  /** The step that made the decision. */
+  readonly step?: Step
 }
 
 /**
@@ -82,9 +85,13 @@ export class HeldFacts<F> {
 /**
  * Creates a monitor of decisions. A `decided` note counts when its write is complete, a `learned` note at once.
  *
- * @param judge - returns an error message for a wrong decision
+ * @param findWrong - returns an error message for a wrong decision
  */
-export function createDecisionMonitor(judge: (decided: Decided) => string | undefined): Monitor {
+export function createDecisionMonitor(
+  run: RunView,
+  findWrong: (decided: Decided) => string | undefined,
+): Monitor {
+  const judge = (decided: Decided): string | undefined => attributed(run, findWrong(decided), decided.step)
   const held = new HeldFacts<Decided>()
   const votes = new Map<string, Vote>()
   const release = (node: NodeView): string | undefined => {
@@ -102,8 +109,8 @@ export function createDecisionMonitor(judge: (decided: Decided) => string | unde
       const part = `${transaction} ${node.id}`
       if (kind === 'voted') votes.set(part, countedVote(votes.get(part), vote!))
       if (!isDecision(kind, votes.get(part))) return
-      const decided = { transaction, outcome, node: node.id }
-      if (kind === 'learned') return judge(decided)
+      const decided = { transaction, outcome, node: node.id, step: run.currentStep?.() }
+      if (kind === 'learned') return findWrong(decided)
       held.hold(node, decided)
       return
     },
@@ -124,15 +131,16 @@ export function createDecisionMonitor(judge: (decided: Decided) => string | unde
 
 /** Creates a monitor that compares each decision with the first one that has the same key. */
 export function createComparingMonitor(
+  run: RunView,
   keyOf: (decided: Decided) => string,
   contradiction: (first: Decided, decided: Decided) => string | undefined,
 ): Monitor {
   const firsts = new Map<string, Decided>()
-  return createDecisionMonitor((decided) => {
+  return createDecisionMonitor(run, (decided) => {
     const key = keyOf(decided)
     const first = firsts.get(key) ?? decided
     firsts.set(key, first)
-    return contradiction(first, decided)
+    return attributed(run, contradiction(first, decided), laterStep(first.step, decided.step))
   })
 }
 
@@ -194,7 +202,8 @@ export function decidedAnew(before: Decided, now: Decided): string | undefined {
 export const decisionsAreFinal: Check = guarantee(
   withDerivedNotes({
     name: 'decisions-are-final',
-    monitor: () => createComparingMonitor(({ transaction, node }) => `${transaction} ${node}`, decidedAnew),
+    monitor: (run) =>
+      createComparingMonitor(run, ({ transaction, node }) => `${transaction} ${node}`, decidedAnew),
   }),
 )
 
@@ -208,7 +217,7 @@ export function decidedOtherwise(one: Decided, other: Decided): string | undefin
 export const decidersAgree: Check = guarantee(
   withDerivedNotes({
     name: 'deciders-agree',
-    monitor: () => createComparingMonitor(({ transaction }) => transaction, decidedOtherwise),
+    monitor: (run) => createComparingMonitor(run, ({ transaction }) => transaction, decidedOtherwise),
   }),
 )
 
@@ -222,15 +231,16 @@ export function toldOtherwise(answer: Decision, decision: Decision): string | un
 export const answersHold: Check = guarantee(
   withDerivedNotes({
     name: 'answers-hold',
-    monitor: () => {
-      const answers = new Map<string, Decision>()
-      const latest = new Map<string, Decision>()
+    monitor: (run) => {
+      const answers = new Map<string, Decision & { readonly step: Step }>()
+      const latest = new Map<string, Decided>()
       const contradiction = (transaction: string): string | undefined => {
         const answer = answers.get(transaction)
         const decision = latest.get(transaction)
-        return answer && decision && toldOtherwise(answer, decision)
+        if (answer === undefined || decision === undefined) return undefined
+        return attributed(run, toldOtherwise(answer, decision), laterStep(answer.step, decision.step))
       }
-      const decisions = createDecisionMonitor((decided) => {
+      const decisions = createDecisionMonitor(run, (decided) => {
         latest.set(decided.transaction, decided)
         return contradiction(decided.transaction)
       })
@@ -238,7 +248,7 @@ export const answersHold: Check = guarantee(
         ...decisions,
         noted(node, kind, data: Decision) {
           if (kind !== 'answered') return decisions.noted!(node, kind, data)
-          answers.set(data.transaction, data)
+          answers.set(data.transaction, { ...data, step: run.currentStep?.() })
           return contradiction(data.transaction)
         },
       }

@@ -4,6 +4,7 @@ import { bodyOf, branchesOn, exposesCommitFields, type CommitView } from './fact
 import { withDerivedNotes, HeldFacts, past } from './decisions.js'
 import { guarantee } from '../../common/kinds.js'
 import type { Outcome } from '../messages.js'
+import { attributed } from '../../common/late-findings.js'
 
 const FINAL_STATUSES = new Set(['committed', 'aborted', 'read-only'])
 
@@ -211,7 +212,10 @@ export const toldUnasked: Check = {
           run.now() - known.since < MAX_ANNOUNCEMENT_DELAY
         )
           return undefined
-        wrong ??= `${to} has sent the outcome of transaction ${transaction} to ${[...known.to].join(', ')}, but not to ${from}, which had to ask`
+        wrong ??= attributed(
+          run,
+          `${to} has sent the outcome of transaction ${transaction} to ${[...known.to].join(', ')}, but not to ${from}, which had to ask`,
+        )
         return undefined
       },
       end({ faults }) {

@@ -65,7 +65,7 @@ export const recordsAddUp: Check = {
     const committed = new Set<string>()
     /** The outcomes that participants report as their heuristic decisions, by transaction and participant. */
     const heuristicOutcomes = new Map<string, Outcome>()
-    const decisions = createDecisionMonitor(({ transaction, outcome }) => {
+    const decisions = createDecisionMonitor(run, ({ transaction, outcome }) => {
       if (outcome === 'commit') committed.add(transaction)
       return undefined
     })

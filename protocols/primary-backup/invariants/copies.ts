@@ -13,6 +13,7 @@ import type { Position, PrimaryBackupMessage } from '../messages.js'
 import type { ViewService } from '../view-service.js'
 import { compareBy } from '../../common/compare-by.js'
 import { guarantee } from '../../common/kinds.js'
+import { attributed } from '../../common/late-findings.js'
 
 const comparePositions = compareBy<Position>('view', 'index')
 
@@ -49,7 +50,8 @@ const isWrite = (body: { readonly type: string }): body is ClientRequest =>
 export const inSyncHoldAcknowledged: Check = {
   name: 'in-sync-hold-acknowledged',
   kind: 'guarantee',
-  monitor({ nodes }) {
+  monitor(run) {
+    const { nodes } = run
     const writes = new Map<string, number>()
     const acknowledged = new Map<string, number>()
     const lacking = (ids: readonly string[]): string | undefined => {
@@ -73,11 +75,11 @@ export const inSyncHoldAcknowledged: Check = {
       sent({ to, body }: MessageView<PrimaryBackupMessage>) {
         if (body.type !== 'clientReply' || writes.get(to) !== body.serial) return
         acknowledged.set(to, body.serial)
-        found ??= lacking(listed())
+        found ??= attributed(run, lacking(listed()))
       },
       changed({ id }: NodeView) {
         const now = listed()
-        found ??= lacking(now === before ? now.filter((one) => one === id) : now)
+        found ??= attributed(run, lacking(now === before ? now.filter((one) => one === id) : now))
         before = now
       },
       end: (): CheckResult =>

@@ -4,6 +4,7 @@ import { settles } from 'seedbed/protocols/journal'
 import { retriesAnswered } from 'seedbed/protocols/replicated-log'
 import { settingOf } from '../../common/setting-of.js'
 import { guarantee } from '../../common/kinds.js'
+import { attributed } from '../../common/late-findings.js'
 
 /**
  * Checks that a view has one primary forever, because its number distinguishes the old primary from the new one.
@@ -61,7 +62,8 @@ export const viewsFollowPings = ({
 }: { readonly silence?: number; readonly automatic?: boolean } = {}): Check => ({
   name: 'views-follow-pings',
   kind: 'conformance',
-  monitor({ nodes }) {
+  monitor(run) {
+    const { nodes } = run
     const heard = new Map<string, number>()
     let incarnation = -1
     let started = 0
@@ -104,7 +106,10 @@ export const viewsFollowPings = ({
         const { view } = node.process
         const head = headOf(view)
         if (!node.process.inSync.includes(head))
-          unfit ??= `${service} made ${head} primary of view ${view.number}, which was not in sync`
+          unfit ??= attributed(
+            run,
+            `${service} made ${head} primary of view ${view.number}, which was not in sync`,
+          )
         const present = serversOf(view)
         if (node.incarnation !== incarnation) {
           incarnation = node.incarnation

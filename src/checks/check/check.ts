@@ -69,6 +69,16 @@ export interface OperationStep {
   readonly output?: unknown
 }
 
+/** A step of a node: the handling of one event. @internal */
+export interface RunStep {
+  readonly at: number
+  readonly node: string
+  /** The number of events of the run up to this step. */
+  readonly order: number
+  /** The id of an event of this step in the trace. Set only if tracing is on. */
+  readonly event?: number | undefined
+}
+
 /** The read-only view of a running simulation that checks receive. @public */
 export interface RunView {
   /** All nodes, in a fixed order. */
@@ -83,6 +93,10 @@ export interface RunView {
    * @internal
    */
   overdue?(check: string, load: boolean | undefined): void
+  /** Returns the step for which a hook is being called. @internal */
+  currentStep?(): RunStep
+  /** Makes the violation with this finding name a step, although the check reports it later. Default: the current step. @internal */
+  attribute?(finding: string, step?: RunStep): void
   /** Present only while a copy of the check runs on mutated data, to test whether the check can fail. @internal */
   readonly examiner?: {
     /** Wraps a predicate's argument in a proxy that may alter the values read. */
@@ -346,6 +360,10 @@ export interface Violation {
   /** The virtual time of the violation, ms; absent for a property of the whole run. */
   readonly at?: number
   readonly node?: string
+  /** When and where the check reported the violation, if `at` and `node` name an earlier step. It is empty for the end of the run. @internal */
+  readonly detected?: { readonly at?: number; readonly node?: string }
+  /** With `detected`: the id of an event of the earlier step in the trace. Set only if tracing was on. @internal */
+  readonly event?: number
   readonly details?: unknown
   /** The `file:line` that threw, if the violation is an error of the user's code. */
   readonly place?: string

@@ -30,6 +30,7 @@ import {
   appendToMessage,
   createCheckErrorViolation,
   createErrorViolation,
+  isRepetition,
   reportRefusedConnection,
   UNREACHABLE_NOTE,
   type RefusedConnection,
@@ -42,6 +43,8 @@ import { createWaitPredicate } from './wait-predicate.js'
 import { ActiveCheck } from './active-check.js'
 import type { DefinitionSite } from '../../checks/check/definition-site.js'
 import { formatLivenessHints } from './liveness-hints.js'
+import { LateFindings } from './late-findings.js'
+import type { RunStep } from '../../checks/check/check.js'
 
 /** Whether a check's callback is running. The test runner adapters read it to tell whether an assertion was made inside a check. */
 export const currentCheck = { isRunning: false }
@@ -80,6 +83,12 @@ export class Monitors {
   unusable: InputError | undefined
   overdue: RunOutcome['overdue']
   hasRequestThrown = false
+  /** The trace of the run, to which the steps of late findings refer. */
+  trace: { readonly length: number } | null = null
+  private readonly late = new LateFindings()
+  /** The node for whose event the hooks were last called. */
+  private observed: SimNode | undefined
+  private called: MonitorHook | undefined
   private readonly vacuousChecks: string[] = []
   private readonly views: CurrentNodeView[]
   /** Each node's `version` when the checks last saw it. A different value means that its disk has changed or it has restarted. */
@@ -116,7 +125,15 @@ export class Monitors {
     this.versions = this.views.map(() => -1)
     const run = (this.run = { nodes: this.views, now: () => toMillis(world.now), fairPhase: undefined })
     const overdue: RunView['overdue'] = (check, load) => void (this.overdue ??= { check, load })
-    this.run.overdue = overdue
+    const currentStep = (): RunStep => ({
+      at: toMillis(world.now),
+      node: this.observed!.id,
+      order: world.events,
+      event: this.trace === null ? undefined : this.trace.length - 1,
+    })
+    const attribute: RunView['attribute'] = (finding, step = currentStep()) =>
+      this.late.add(this.called!.watcher.name, finding, step)
+    Object.assign(run, { overdue, currentStep, attribute })
     for (const check of checks) {
       const watcher = new ActiveCheck<Monitor>('checks', check, run, origin)
       const { monitor } = watcher
@@ -194,9 +211,11 @@ export class Monitors {
     data?: unknown,
   ): void {
     const acting = this.world.turn.beginLooking()
+    this.observed = node
     for (const hook of hooks) {
       try {
         currentCheck.isRunning = true
+        this.called = hook
         hook.calls++
         const answer = kind === undefined ? hook.call(given) : hook.call(given, kind, data)
         if (answer !== undefined) this.read(hook, answer, node)
@@ -304,8 +323,14 @@ export class Monitors {
       this.errorStack = (error as Error | undefined)?.stack
     const { check, message, ...thrown } = violation
     const at = toMillis(this.world.now)
-    this.violations.push({ check, message, at, ...(node && { node: node.id }), ...thrown })
+    this.list({ check, message, at, ...(node && { node: node.id }), ...thrown })
     this.world.stop()
+  }
+
+  /** Lists a violation once. A check may learn the same fact in several ways, such as from a note and from a message. */
+  private list(violation: Violation): void {
+    if (!this.violations.some((one) => isRepetition(one, violation)))
+      this.violations.push(this.late.locate(violation, this.world.events))
   }
 
   /** Calls the end-of-run checks, unless a violation has ended the run early. */
@@ -330,6 +355,7 @@ export class Monitors {
     const { watcher } = hook
     try {
       currentCheck.isRunning = true
+      this.called = hook
       const answer = hook.call(run)
       if (answer === undefined) return
       if (hook.isOfState || answer === false) return this.read(hook, answer)
@@ -337,7 +363,7 @@ export class Monitors {
       if (result.verdict === 'undecided') this.undecided.push(result.reason)
       if (result.verdict === 'undecided' && result.isVacuous) this.vacuousChecks.push(watcher.name)
       if (result.verdict === 'fail')
-        this.violations.push(this.withLivenessHints(watcher, createEndOfRunViolation(watcher.name, result)))
+        this.list(this.withLivenessHints(watcher, createEndOfRunViolation(watcher.name, result)))
     } catch (error) {
       this.threw(watcher, error)
     } finally {

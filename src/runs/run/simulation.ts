@@ -195,6 +195,7 @@ export class Simulation implements WorldListener {
 
   /** @throws InputError if a check returns a value of the wrong type */
   async run(): Promise<RunOutcome> {
+    this.monitors.trace = this.recorder.trace
     this.options.observe?.(this.site(), this.recorder.trace)
     await this.guard.attend(() => this.drive())
     this.states?.end(this.world.now)

@@ -13,6 +13,7 @@ import {
 import type { SimNode, World } from '../../engine/kernel/index.js'
 import type { Check } from '../../checks/check/check.js'
 import { removeLivenessHints } from './liveness-hints.js'
+import { getEagerMessage } from './error-origin.js'
 
 /** Formats a thrown value for a message. */
 export function formatThrown(error: unknown): string {
@@ -120,6 +121,10 @@ export function appendToMessage(violation: Violation, text: string): Violation {
   const message = { ...fields.message, ...('get' in fields.message ? { get } : { value: get() }) }
   return Object.defineProperties({}, { ...fields, message }) as Violation
 }
+
+/** Returns whether two violations say the same. Lazy messages are not compared. */
+export const isRepetition = (one: Violation, other: Violation): boolean =>
+  one.check === other.check && getEagerMessage(one) !== '' && getEagerMessage(one) === getEagerMessage(other)
 
 /** The kind of the `env.note` that a server emits when it refuses a connection because it listens only on `localhost`. */
 export const UNREACHABLE_NOTE = 'seedbed/unreachable'

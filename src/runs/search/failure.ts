@@ -18,6 +18,7 @@ import { withPlanDuration } from '../run/simulate.js'
 import { toStoryRelativeTimes, readFurtherFaults } from '../run/story/plan-times.js'
 import { type FailingTestInfo, failingTestSchema } from './failing-test.js'
 import { run } from '../run/run.js'
+import { getDetection } from '../run/late-findings.js'
 
 /** The version of the failure file. Files of other versions are rejected. @public */
 export const FAILURE_VERSION = 1
@@ -77,6 +78,12 @@ const failureSchema = v.strictObject({
     message: v.string('a string'),
     at: v.optional(v.number('a number of milliseconds')),
     node: v.optional(v.string('the name of a node')),
+    detected: v.optional(
+      v.object({
+        at: v.optional(v.number('a number of milliseconds')),
+        node: v.optional(v.string('the name of a node')),
+      }),
+    ),
     place: v.optional(v.string('a file and a line')),
     stack: v.optional(v.string('a stack trace')),
     waiting: v.optional(v.array(v.string('a line of text'), 'an array of lines')),
@@ -102,8 +109,11 @@ export function failureOf(result: RunResult, scenario: string): Failure {
   if (violation === undefined || trace === null)
     throw new RangeError(`the run of seed ${seed} was not traced, or passed`)
   const { software = {}, nodeDefaults = {}, ...others } = plan
-  const { check, kind, message, at, node, place, stack, waiting } = violation
-  const situation = result.verdict === 'fail' && extractFailurePattern(trace, violation)
+  const { check, kind, message, at, node, detected, place, stack, waiting } = violation
+  // Similar plans must follow the steps up to the detection.
+  const situation =
+    result.verdict === 'fail' &&
+    extractFailurePattern(trace, { check, message, at: getDetection(violation).at })
   return {
     seedbed: 'failure',
     version: FAILURE_VERSION,
@@ -120,6 +130,7 @@ export function failureOf(result: RunResult, scenario: string): Failure {
       message,
       ...(at !== undefined && { at }),
       ...(node !== undefined && { node }),
+      ...(detected !== undefined && { detected }),
       ...(place !== undefined && { place }),
       ...(stack !== undefined && { stack }),
       ...(waiting !== undefined && { waiting }),

@@ -6,6 +6,7 @@ import { withExemption } from '../../../runs/run/run-record.js'
 import { Wire } from '../../report/wire/wire.js'
 import { causesOfRun, groupOf } from './causes-of-run.js'
 import type { RunCause } from '../../../tools/campaign/findings.js'
+import { getDetection } from '../../../runs/run/late-findings.js'
 
 /** Returns the causes of a failed run of a scenario with programs. The run needs a trace. */
 export async function causesIn(result: RunResult, given: Scenario, mutant?: Mutant): Promise<RunCause[]> {
@@ -46,7 +47,7 @@ const SOON = 100
 
 /** Returns whether a node has received the first part of a write just before its violation. Only then an experiment is worth a run. */
 function followsSplit({ trace, violations }: RunResult): boolean {
-  const { node, at } = violations.at(0) ?? {}
+  const { node, at } = violations.length > 0 ? getDetection(violations[0]) : {}
   if (trace === null || at === undefined) return false
   const wire = new Wire(trace)
   return [...trace].some(

@@ -4,6 +4,7 @@ import type { Trace, TraceEvent } from '../../../../engine/trace/index.js'
 import type { ShrinkAttempts } from '../attempts.js'
 import { getStartTimes, getClientName } from '../start-times.js'
 import { getCounterexample, type ShrinkState, getViolationTime } from '../shrink-state.js'
+import { getDetection } from '../../../run/late-findings.js'
 
 /** Up to this many faults and operations, removing them one by one is about as fast as causal analysis. */
 const MAX_SMALL_PLAN_SIZE = 6
@@ -54,7 +55,7 @@ export async function keepOnlyCauses(reduction: ShrinkState, attempts: ShrinkAtt
 function findCausingOperations(trace: Trace, violation: Violation): ReadonlySet<string> {
   const core = getCounterexample(violation)
   if (core !== undefined) return new Set(core.map((one) => `${getClientName(one)} ${one?.invoked}`))
-  const { at = -1, node } = violation
+  const { at = -1, node } = getDetection(violation)
   let event = [...trace].findLast((one) => one.node === node && one.at <= at)
   while (event !== undefined && event.kind !== 'invoke')
     event = event.cause === undefined ? undefined : trace.get(event.cause)
@@ -84,7 +85,7 @@ function findLastCauseTimes(trace: Trace, violation: Violation): Map<string, num
  * involved.
  */
 function getViolationNodes(violation: Violation): ReadonlySet<string> | undefined {
-  const nodes =
-    violation.node === undefined ? getCounterexample(violation)?.map(getClientName) : [violation.node]
+  const { node } = getDetection(violation)
+  const nodes = node === undefined ? getCounterexample(violation)?.map(getClientName) : [node]
   return nodes && new Set(nodes)
 }

@@ -5,6 +5,7 @@ import { minimise, listRounderTimes } from '../minimise.js'
 import type { PlanPatch, ShrinkState } from '../shrink-state.js'
 import { isNodeStream } from '../walk/tape.js'
 import { cutAfterViolation } from './large-pieces.js'
+import { getDetection } from '../../../run/late-findings.js'
 
 /**
  * The most per-message delays or pinned random values that a shrunk plan may list. If more are needed, the plan keeps its random timing,
@@ -46,7 +47,7 @@ export async function reduceSplitWrites(reduction: ShrinkState): Promise<void> {
   if (reduction.plan.splits !== undefined || reduction.parts.network?.splitWrites === false) return
   if ((await reduction.takePlan({ splits: [] })) || reduction.isOver) return
   const { splits = [] } = await recordDecisions(reduction)
-  const last = splits.findLast(({ link }) => link.endsWith(`>${reduction.violation.node}`))
+  const last = splits.findLast(({ link }) => link.endsWith(`>${getDetection(reduction.violation).node}`))
   const single = last ? [{ ...last, after: 1 + (last.after % 16) }, last] : []
   if (await reduction.takeFirst(single.map((split) => ({ splits: [split] })))) return
   if (await reduction.takePlan({ splits })) await reduction.without('splits')
