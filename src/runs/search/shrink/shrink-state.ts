@@ -15,8 +15,9 @@ import type { ShrinkCandidate } from './candidate-runner.js'
 import { run } from '../../run/run.js'
 import { countUnorderedCommands, isCommand, dropIncompleteTasks } from './operator-tasks.js'
 import { minimise } from './minimise.js'
-import { countPlanEntries } from './plan-size.js'
+import { countPlanEntries, planSize, type PlanSize } from './plan-size.js'
 import { findFirstMatch, mapLazily, type LookaheadPredicate } from './lookahead.js'
+import { getDetection } from '../../run/late-findings.js'
 
 /** The number of other seeds to try when a schedule or random latencies are removed. */
 const ALTERNATIVE_SEEDS = 16
@@ -43,6 +44,8 @@ export class ShrinkState {
   steps = 0
   /** The smallest failure so far. The current plan may be temporarily larger, while decisions are being reduced. */
   smallest: FailingCandidate
+  /** The smallest plan that has failed with recorded random numbers. It becomes `smallest` only when a seed can replace them. */
+  private draft: Plan | undefined
   /** The configuration values in the original plan that the scenario sets explicitly. Shrinking never removes them. */
   readonly fixed: readonly SettingFault[]
   /** Whether all candidates omit the requests of the recovery phase; undefined until that is decided. */
@@ -91,6 +94,25 @@ export class ShrinkState {
   get shownAt(): number | undefined {
     const at = getViolationTime(this.violation)
     return at !== undefined && at < this.duration ? at : undefined
+  }
+
+  /** The size of the smallest failing plan so far, which may still need recorded random numbers. */
+  get leastSize(): PlanSize {
+    const kept = planSize(this.smallest.current.plan)
+    const draft = this.draft === undefined ? kept : planSize(this.draft)
+    return draft.faults + draft.operations < kept.faults + kept.operations ? draft : kept
+  }
+
+  /** Counts a plan that fails with recorded random numbers as progress. */
+  noteDraft(plan: Plan): void {
+    if (this.draft === undefined || countPlanEntries(plan) < countPlanEntries(this.draft)) this.draft = plan
+  }
+
+  /** Calls a pass that finds drafts. They no longer count as progress unless the pass has taken a smaller plan. */
+  async withDrafts(pass: () => Promise<void>): Promise<void> {
+    const { steps, draft } = this
+    await pass()
+    if (this.steps === steps) this.draft = draft
   }
 
   partsWith(parameters: ShrinkCandidate['parameters']): ScenarioOptions {
@@ -173,6 +195,7 @@ export class ShrinkState {
         else bad = middle
       }
       this.smallest = fallbacks[good]
+      this.draft = undefined
       this.backToSmallest()
       this.taken = new Set([JSON.stringify(this.current)])
     }
@@ -304,7 +327,8 @@ export class ShrinkState {
 
 /** Returns when a violation was seen, ms. For checks of histories, that is when the last operation of the violation ended. */
 export function getViolationTime(violation: Violation): number | undefined {
-  if (violation.at !== undefined) return violation.at
+  const { at } = getDetection(violation)
+  if (at !== undefined) return at
   const ends = getCounterexample(violation)?.map((operation) => operation?.completed ?? NaN) ?? []
   return ends.length > 0 && ends.every((end) => end >= 0) ? Math.max(...ends) : undefined
 }

@@ -28,7 +28,7 @@ export interface ShrinkProgress {
   readonly runs: number
   /** The size of the smallest failing plan so far. */
   readonly size: PlanSize
-  /** The smallest failing plan, with its seed and parameters. */
+  /** The smallest plan that can be replayed, with its seed and parameters. It exceeds `size` until a seed is found for a smaller plan. */
   readonly smallest?: Pick<Failing, 'seed' | 'parameters' | 'plan'>
 }
 
@@ -168,7 +168,7 @@ export async function shrinkTraced(
     others: options.others,
     onRun: () => {
       const smallest = reduction?.smallest.current ?? first
-      const progress = { runs: attempts.runs, size: planSize(smallest.plan), smallest }
+      const progress = { runs: attempts.runs, size: reduction?.leastSize ?? planSize(plan), smallest }
       return onRun?.(progress, (detail) => record(smallest, STOPPED_STATUS, detail))
     },
   })

@@ -1,6 +1,16 @@
 // @module-tag long
 import { beforeAll, describe, expect, it } from 'vitest'
-import { configure, onlyFaults, type Plan, run, type RunResult } from 'seedbed'
+import {
+  configure,
+  ensure,
+  type Env,
+  nemesis,
+  onlyFaults,
+  type Plan,
+  run,
+  type RunResult,
+  scenario,
+} from 'seedbed'
 import type { Fault } from 'seedbed/faults'
 import { failureOf, shrink, type ShrinkProgress, type Shrunk } from 'seedbed/search'
 import { RandomStreams } from '../../../../src/engine/kernel/index.js'
@@ -62,6 +72,41 @@ describe('shrinking a plan with more than 50 faults', () => {
     expect((await run(elections, { seed, plan })).violations[0].check).toBe('one-leader')
   })
 })
+
+it('reports the progress of a walk whose plan is still large', async () => {
+  // A checksum of the order of messages changes with each removed fault, so plain removals soon stop helping.
+  const process = (env: Env) => ({
+    sum: 0,
+    isLate: false,
+    start: () => env.setTimer('send', 150),
+    timeout() {
+      for (const peer of env.peers) env.send(peer, this.sum)
+      env.setTimer('send', 150)
+    },
+    receive(sum: number, from: string) {
+      this.sum = (this.sum * 31 + sum + Number(from[1])) % 211
+      this.isLate = env.now() > 4500
+    },
+  })
+  const order = scenario({
+    name: 'order',
+    servers: { count: 3, process },
+    faults: nemesis({ except: ['crash'] }),
+    duration: 5000,
+    checks: [ensure('no-rare-sum', ({ n1 }) => !(n1.isLate && n1.sum === 7))],
+  })
+  const ahead = new Set<number>()
+  const signal = { aborted: false }
+  const onRun = ({ size, smallest }: ShrinkProgress): void => {
+    if (size.faults < smallest!.plan.faults.length) signal.aborted = ahead.add(size.faults).size >= 3
+  }
+  for (let seed = 0; seed < 500 && !signal.aborted; seed++) {
+    const result = await run(order, { seed, quiet: true })
+    if (result.verdict === 'fail' && result.plan.faults.length > 24)
+      await shrink({ ...result, violation: result.violations[0] }, order, { onRun, signal })
+  }
+  expect(ahead.size).toBe(3)
+}, 60_000)
 
 describe('makeFaultsDeterministic', () => {
   it.each([1, 2, 3])(

@@ -27,7 +27,7 @@ const MAX_RENUMBERINGS = 3
 export async function removeIdleEvents(reduction: ShrinkState, attempts: ShrinkAttempts): Promise<void> {
   for (const list of ['operations', 'faults'] as const)
     if (reduction.plan[list].length > 0 && !reduction.isOver)
-      await removeIdleEntries(list, reduction, attempts)
+      await reduction.withDrafts(() => removeIdleEntries(list, reduction, attempts))
 }
 
 async function removeIdleEntries(
@@ -52,6 +52,7 @@ async function removeIdleEntries(
     const kept = list === 'faults' ? reduction.completeFaults(rest as Plan['faults']) : rest
     if (kept.length < best.plan[list].length)
       best = (await runWithRecording({ ...best.plan, [list]: kept }, best, reduction, attempts)) ?? best
+    reduction.noteDraft(best.plan)
   }
   const removed = items.length - best.plan[list].length
   if (removed === 0) return

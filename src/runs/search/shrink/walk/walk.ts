@@ -75,6 +75,11 @@ export class RandomWalkShrinker {
     attempts.grant(BUDGET_SHARES.steps)
     if (reduction.shownAt === undefined) await reduction.excludeProbes()
     await attempts.screenIfUseful(reduction.current)
+    await reduction.withDrafts(() => this.walk())
+  }
+
+  private async walk(): Promise<void> {
+    const { reduction, attempts } = this
     const { smallest } = reduction
     const first = attempts.hasBudget ? await this.firstStep() : undefined
     const last = first && (await this.descend(first))
@@ -148,6 +153,7 @@ export class RandomWalkShrinker {
       if (countEntriesAndLinks(step.draft) < countEntriesAndLinks(best.draft)) lastGain = attempts.work
       best = step
       if (isReadable(step.draft)) await this.keepAsInterim(step.plan)
+      reduction.noteDraft(step.draft)
     }
     return best
   }
