@@ -86,6 +86,7 @@ class SettlesMonitor {
   private answer: boolean | string | undefined
   private trueSince: number | undefined
   private wasTrue = false
+  private answeredAt = 0
 
   constructor(
     private readonly run: RunView,
@@ -105,6 +106,7 @@ class SettlesMonitor {
     const answer = this.condition.ask()
     if (!run.fairPhase?.core.length) return undefined
     this.answer = answer
+    this.answeredAt = run.now()
     this.trueSince = answer === true ? (this.trueSince ?? run.now()) : undefined
     this.wasTrue ||= answer === true
     return late ?? this.violation()
@@ -127,6 +129,8 @@ class SettlesMonitor {
     if (run.now() < start + within) return undefined
     this.onOverdue()
     const what = answer || (this.wasTrue ? DEFAULT_MESSAGES.isFalseAgain : DEFAULT_MESSAGES.neverTrue)
-    return `${what}, ${Math.round(run.now() - faultsEnded)} ms after the faults had ended at ${faultsEnded} ms`
+    // Without events, the missed deadline is noticed only when the run ends, which a longer check postpones.
+    const missed = Math.max(start + within, this.answeredAt)
+    return `${what}, ${Math.round(missed - faultsEnded)} ms after the faults had ended at ${faultsEnded} ms`
   }
 }

@@ -7,6 +7,7 @@ import {
   unreached,
   findUnreachedDatabases,
 } from './campaign-result.js'
+import { getDisplayedMessage } from '../run/displayed-message.js'
 
 /** A reason why a campaign has not passed. @public */
 export interface Reason {
@@ -79,7 +80,10 @@ export function getRunReasons(
       violation?.check,
       violation === undefined
         ? createUndecidedReason('undecided-run', `seed ${seed}: ${why}`)
-        : createFailReason('violation', `seed ${seed} violates ${violation.check}: ${violation.message}`),
+        : createFailReason(
+            'violation',
+            `seed ${seed} violates ${violation.check}: ${getDisplayedMessage(violation)}`,
+          ),
     )
   }
   return [...byCheck.values()]

@@ -8,6 +8,7 @@ import { raceLines } from '../report/text/race-lines.js'
 import { formatDuplicateRequestHint } from '../report/text/repeat-lines.js'
 import { formatStepTable } from '../report/text/step-table.js'
 import { INDENT, TABLE_INDENT, type ExplanationLines, getTraceWidth } from './explanation-layout.js'
+import { findSendTimes, type TimedExplanation } from './plan-lines.js'
 
 /** A run that did not pass, as plain data that can be sent to another thread. */
 export interface FailureRecord {
@@ -32,10 +33,11 @@ export function buildExplanation(
   result: RunResult,
   width = getTraceWidth(),
   most?: number,
-): ExplanationLines {
+): TimedExplanation {
   const log = getGoTestLog(result)
   if (log !== undefined) return { race: [], happened: most === Infinity ? log.log : log.excerpt }
   const explanation = explainRun(result, { most })
+  const sendTimes = findSendTimes(result)
   const hint = formatDuplicateRequestHint(result)
   return {
     race: raceLines(result, { width: width - INDENT }),
@@ -43,6 +45,7 @@ export function buildExplanation(
     ...(explanation && { stepCount: describeStepCount(explanation) }),
     ...(explanation?.isStuck && { isOverdue: true }),
     ...(hint.length > 0 && { hint }),
+    ...(Object.keys(sendTimes).length > 0 && { sendTimes }),
   }
 }
 

@@ -1,11 +1,15 @@
 import type { Violation } from 'seedbed'
 import { publicMessage } from '../files/private-text.js'
 import { toOneLine } from '../report/text/safe-text.js'
+import { getDisplayedMessage } from '../../runs/run/displayed-message.js'
+import { removeAddedRequestsHint } from '../../runs/run/recovery-load.js'
 
 const MAX_HEADLINE_LENGTH = 400
 
 /** Returns the message of a violation as one line, which is printed before shrinking. */
-export function formatHeadline({ message }: Pick<Violation, 'message'>): string {
+export function formatHeadline(violation: Pick<Violation, 'message' | 'at'>): string {
+  // Shrinking may still find a plan that fails without the added requests.
+  const message = removeAddedRequestsHint(getDisplayedMessage(violation))
   // Remove private values first, because a cut one would not be recognised.
   const line = toOneLine(publicMessage(message))
   return line.length > MAX_HEADLINE_LENGTH ? `${line.slice(0, MAX_HEADLINE_LENGTH)}…` : line

@@ -14,6 +14,8 @@ import { hasMethod, requiredRule } from '../../runs/run/option-rules.js'
 import { run, type RunOptions } from '../../runs/run/run.js'
 import { ReviewedRuns, runReviewed } from './reviewed-runs.js'
 import { reviewTrial } from './warnings.js'
+import { getDisplayedMessage } from '../../runs/run/displayed-message.js'
+import { sanitizeText } from '../report/text/safe-text.js'
 
 /**
  * Checks that all checks of a scenario pass. Use it as the property of `fc.asyncProperty`. Like a test, it warns of checks that cannot fail,
@@ -35,7 +37,11 @@ export async function holds(trial: Trial): Promise<void> {
   if (verdict === 'pass') return
   const [violation] = violations
   throw new Error(
-    violation === undefined ? `undecided: ${undecided[0]}` : `${violation.check}: ${violation.message}`,
+    sanitizeText(
+      violation === undefined
+        ? `undecided: ${undecided[0]}`
+        : `${violation.check}: ${getDisplayedMessage(violation)}`,
+    ),
   )
 }
 
@@ -90,7 +96,7 @@ function withOrigin(run: RunResult): RunResult {
   const [violation] = run.violations
   const origin = [
     `It occurred in an extra run with seed ${run.seed}, not in this trial:`,
-    ...describePlan(run.plan),
+    ...describePlan(run.plan, { byTime: true }),
   ]
   return { ...run, violations: [{ ...violation, message: `${violation.message}\n${origin.join('\n  ')}` }] }
 }
@@ -135,9 +141,9 @@ export class Trial {
 
   /** Returns the text that fast-check prints for a counterexample. */
   [toStringMethod](): string {
-    const lines = describePlan(this.plan)
+    const lines = describePlan(this.plan, { byTime: true })
     const shownLines = lines.length === 0 ? ['no faults and no operations'] : lines
-    return [formatTrialHeading(this), ...shownLines].join('\n  ')
+    return sanitizeText([formatTrialHeading(this), ...shownLines].join('\n  '))
   }
 }
 

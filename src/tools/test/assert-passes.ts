@@ -59,6 +59,7 @@ import { describeKnownFailures } from '../campaign/known-failures.js'
 import { skipUnusedHandleStacks } from './open-handles.js'
 import { TestProgress } from './progress.js'
 import type { CampaignListener } from '../campaign/job.js'
+import { escapeForRunner, throwEscaped } from './safe-error.js'
 
 followVitestTests()
 
@@ -168,10 +169,10 @@ export async function assertPasses(scenario: Scenario, given: AssertPassesOption
           ),
       ),
     ),
-  )
+  ).catch(throwEscaped)
   if (outcome === undefined) return
-  const { verdict } = outcome
-  const message = verdict === 'undecided' ? limit.withAdvice(outcome.message) : outcome.message
+  const { verdict, message: text } = outcome
+  const message = escapeForRunner(verdict === 'undecided' ? limit.withAdvice(text) : text)
   // After a timeout, the runner has already shown its own error. Use stderr, because jest rejects `console` calls after a test.
   if (limit.isLate) process.stderr.write(`seedbed: "${name}": ${message}\n`)
   const failure = Object.assign(new SimulationFailure(message), { verdict })
@@ -363,7 +364,7 @@ async function runRegressionsAndCampaign(
   const judgement = await runCampaign(seeds)
   await job.source.compareImports()
   for (const warning of collectTestWarnings(files.test, judgement.result, job.source.warnings))
-    console.warn(`seedbed: ${warning}`)
+    console.warn(escapeForRunner(`seedbed: ${warning}`))
   const searches = judgement.verdict === 'pass' && job.accept === undefined
   const ofSearch =
     searches && (await searchNearFixes(passing, place, { reviewer, result: judgement.result, progress }))
@@ -382,7 +383,7 @@ async function reportOutcome(
     (line) => `known failure ${line.replaceAll('\n', '\n  ')}`,
   )
   for (const text of [judgement.result.offer, passes, ...known, unreached])
-    if (text) console.log(`seedbed: "${files.test}": ${text}`)
+    if (text) console.log(escapeForRunner(`seedbed: "${files.test}": ${text}`))
   if (judgement.verdict === 'pass') return undefined
   const outcome = await reportCampaign(judgement, place)
   if (judgement.ended !== 'budget' || outcome.verdict !== 'undecided') return outcome

@@ -1,5 +1,5 @@
 import type { RunResult } from 'seedbed'
-import { describePlan, type Failure, type Shrunk } from 'seedbed/search'
+import type { Failure, Shrunk } from 'seedbed/search'
 import type { TraceEvent } from 'seedbed/trace'
 import { formatValue } from '../../engine/input/index.js'
 import {
@@ -15,6 +15,8 @@ import { describePlace } from '../report/text/violation-place.js'
 import { isZeroDelayTimer } from '../report/timer-names.js'
 import { abbreviate } from '../report/values.js'
 import { getStorageLabel } from '../../engine/kernel/storage-event.js'
+import { getDisplayedMessage } from '../../runs/run/displayed-message.js'
+import { describeFailingPlan } from '../campaign/plan-lines.js'
 
 /** The data from which a failing test's message is built. */
 interface FailureDetails {
@@ -52,14 +54,14 @@ export function formatFailureMessage(details: FailureDetails): string {
   } = details
   const { violation, plan, seed, verdict, scenario, mutant } = failure
   const what = verdict === 'undecided' ? 'is undecided' : `violates ${violation.check}`
-  const lines = describePlan(plan, violation.at === undefined ? {} : { until: violation.at })
+  const lines = describeFailingPlan(plan, violation, story)
   return [
     `${result?.scenario ?? scenario}${mutant === undefined ? '' : ` with the mutant ${mutant}`} ${what}`,
-    `  ${violation.message.replaceAll('\n', '\n  ')}`,
+    `  ${getDisplayedMessage(violation).replaceAll('\n', '\n  ')}`,
     ...(violation.stack === undefined ? [] : [`    ${violation.stack.replaceAll('\n', '\n    ')}`]),
     '',
     ...formatSections({
-      event: describeViolatingEvent(failure, result?.trace ?? null, story),
+      event: describeViolatingEvent(failure, result, story),
       waiting: violation.waiting,
       seed: String(seed),
       plan: [
@@ -121,14 +123,17 @@ function describeStoppedShrinking({ shrunk, shrunkMs, file, command }: FailureDe
 /** Returns the event during which the check was first violated. */
 function describeViolatingEvent(
   { violation }: Failure,
-  trace: RunResult['trace'],
+  result: RunResult | undefined,
   { isOverdue }: Partial<ExplanationLines> = {},
 ): string {
   const { at, node } = violation
   if (at === undefined) return 'found at the end of the run'
   const when = `at ${at} ms${describePlace(node, isOverdue)}`
   if (isOverdue) return when
-  const event = trace === null || node === undefined ? undefined : findLastStepStart([...trace], at, node)
+  // Several steps of a node may have the same time.
+  const { event: last = Infinity } = result?.violations.find(({ check }) => check === violation.check) ?? {}
+  const events = [...(result?.trace ?? [])].filter(({ id }) => id <= last)
+  const event = node === undefined ? undefined : findLastStepStart(events, at, node)
   // For a socket or a queued callback, only the table of steps knows the message that has caused the event.
   const isInternal =
     event === undefined ||

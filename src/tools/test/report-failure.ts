@@ -170,7 +170,10 @@ const createCommitNote = ({ testFile }: TestFiles, { known }: NotesByHeading): N
 function createAdoptNote(file: string | undefined, isLeftOut: boolean): NotesByHeading {
   if (file === undefined) return {}
   const command = `npx seedbed adopt ${quotedPath(file)}`
-  if (isLeftOut) return { keep: `it looks like a typo, and is not stored. To store it anyway: ${command}` }
+  if (isLeftOut)
+    return {
+      keep: `the failure is not stored, because the next test run finds it again. To store it anyway: ${command}`,
+    }
   return process.env.CI ? { keep: `download the file, and run: ${command}` } : {}
 }
 

@@ -3,6 +3,9 @@ import { checkLinearizability, drawHistory, type Model } from 'seedbed/check'
 import { describePlan, type CampaignResult } from 'seedbed/search'
 import { isObject, unknownWord } from '../../engine/input/index.js'
 import { getField, requiredRule } from '../../runs/run/option-rules.js'
+import { getDisplayedMessage } from '../../runs/run/displayed-message.js'
+import { escapeForRunner } from '../test/safe-error.js'
+import { findSendTimes } from '../campaign/plan-lines.js'
 
 /** The matchers that `seedbed/vitest` adds to `expect`. @public */
 export interface SimMatchers<R = unknown> {
@@ -28,6 +31,11 @@ interface MatcherResult {
   readonly message: () => string
 }
 
+const createResult = (pass: boolean, describe: () => string): MatcherResult => ({
+  pass,
+  message: () => escapeForRunner(describe()),
+})
+
 // These validators throw, so that `.not` cannot turn an invalid argument into a pass.
 const requireRunResult = requiredRule('the result of a run', (found) =>
   Array.isArray(getField(found, 'violations')),
@@ -50,31 +58,28 @@ export const matchers = {
     if (verdict === 'unknown')
       throw new Error(`linearizability is undecided: the search reached its limit of ${steps} steps`)
     const where = partition === undefined ? '' : ` of key ${JSON.stringify(partition)}`
-    return {
-      pass: verdict === 'ok',
-      message: () =>
-        counterexample === undefined
-          ? 'the history is linearizable'
-          : `the history${where} is not linearizable: ${counterexample.summary}\n` +
-            // The first line identifies an accepted failure of a story, so the description follows it.
-            (counterexample.description === counterexample.summary
-              ? '\n'
-              : `${counterexample.description}\n\n`) +
-            drawHistory(counterexample.operations, { model, blocked: counterexample.blocked }),
-    }
+    return createResult(verdict === 'ok', () =>
+      counterexample === undefined
+        ? 'the history is linearizable'
+        : `the history${where} is not linearizable: ${counterexample.summary}\n` +
+          // The first line identifies an accepted failure of a story, so the description follows it.
+          (counterexample.description === counterexample.summary
+            ? '\n'
+            : `${counterexample.description}\n\n`) +
+          drawHistory(counterexample.operations, { model, blocked: counterexample.blocked }),
+    )
   },
 
   toPass(found: RunResult): MatcherResult {
     requireRunResult(found, 'toPass')
     const { scenario, seed, verdict, violations, undecided, plan } = found
-    const reasons = [...violations.map(({ check, message }) => `${check}: ${message}`), ...undecided]
-    return {
-      pass: verdict === 'pass',
-      message: () =>
-        verdict === 'pass'
-          ? `${scenario} passes with seed ${seed}`
-          : [`${scenario}, seed ${seed}: ${verdict}`, ...reasons, ...describePlan(plan)].join('\n  '),
-    }
+    const reasons = [...violations.map((one) => `${one.check}: ${getDisplayedMessage(one)}`), ...undecided]
+    const planLines = (): string[] => describePlan(plan, { byTime: true, sendTimes: findSendTimes(found) })
+    return createResult(verdict === 'pass', () =>
+      verdict === 'pass'
+        ? `${scenario} passes with seed ${seed}`
+        : [`${scenario}, seed ${seed}: ${verdict}`, ...reasons, ...planLines()].join('\n  '),
+    )
   },
 
   toHaveReached(found: RunResult | CampaignResult, state: string): MatcherResult {
@@ -86,10 +91,10 @@ export const matchers = {
     const states = Array.isArray(reached)
       ? (reached as string[])
       : Object.entries(reached).flatMap(([name, runs]) => (runs > 0 ? [name] : []))
-    return {
-      pass: states.includes(state),
-      message: () =>
+    return createResult(
+      states.includes(state),
+      () =>
         `"${state}" was ${states.includes(state) ? '' : 'not '}reached; reached were: ${states.join(', ') || 'none'}`,
-    }
+    )
   },
 }

@@ -87,7 +87,7 @@ describe.each([1, 2, 3])('a fast-check counterexample (seed %i) shrinks and repl
   it('if it violates a check of the scenario', async () => {
     const [trial] = await replayed(fc.asyncProperty(planFor(bank), holds), seed)
     expect([trial.plan.faults.length, trial.plan.operations.length]).toEqual([1, 2])
-    expect(fc.stringify(trial)).toContain(describePlan(trial.plan).join('\n  '))
+    expect(fc.stringify(trial)).toContain(describePlan(trial.plan, { byTime: true }).join('\n  '))
   })
 
   it('if a custom property combines planFor with other arbitraries', async () => {

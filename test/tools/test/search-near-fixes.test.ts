@@ -224,7 +224,9 @@ it('in watch mode, a real bug is stored as a regression, but an error that looks
   await expect(assertPasses(paying(), { file: 'pay.js', report: false })).rejects.toThrow('violates once')
   const lines = readRegressions('pay.js')
   expect(lines).toHaveLength(1)
-  expect(await tested({ remembers: 'dsik' })).toContain('it looks like a typo, and is not stored')
+  expect(await tested({ remembers: 'dsik' })).toContain(
+    'is not stored, because the next test run finds it again',
+  )
   expect(readRegressions('pay.js')).toEqual(lines)
 })
 

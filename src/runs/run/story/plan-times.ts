@@ -42,7 +42,9 @@ export function toStoryRelativeTimes(plan: Plan, parts: ScenarioOptions): Plan {
   const { story } = parts
   const { storyEnd } = plan
   if (story === undefined) readFurtherFaults(plan, parts)
-  if (story === undefined || storyEnd === undefined) return plan
+  if (story === undefined) return plan
+  assertFaultsInRun(plan, parts)
+  if (storyEnd === undefined) return plan
   for (const list of ['faults', 'operations'] as const) {
     const items: readonly ({ readonly at: number; readonly fault?: string } | null)[] = plan[list]
     const i = items.findIndex((one) => one !== null && one.at < storyEnd && one.fault !== 'setting')
@@ -54,6 +56,20 @@ export function toStoryRelativeTimes(plan: Plan, parts: ScenarioOptions): Plan {
       )
   }
   return shiftPlan(plan, -storyEnd)
+}
+
+/** @throws InputError if a fault begins after the time that follows the story. The general error would name times that users never see */
+function assertFaultsInRun({ faults, storyEnd = 0, duration: end }: Plan, parts: ScenarioOptions): void {
+  const duration = end === undefined ? parts.duration : shiftTime(end, -storyEnd)
+  const i = Array.isArray(faults)
+    ? faults.findIndex((one: Fault | null) => one !== null && shiftTime(one?.at, -storyEnd) > duration)
+    : -1
+  if (i === -1) return
+  throw new InputError(
+    `plan.faults[${i}].at`,
+    `this fault begins ${shiftTime(faults[i].at, -storyEnd)} ms after the story, but faults end ${duration} ms after it. ` +
+      'List a fault during the story in plan.furtherFaults, or give the story the option handOver',
+  )
 }
 
 /** Validates and returns the faults that a plan injects while the test script is still running. @throws InputError */

@@ -7,19 +7,33 @@ import { isCommand } from './operator-tasks.js'
 import { describePowerLoss, findImpairment, formatNodes, groupAcrossNodes } from './power-loss.js'
 
 const DEFAULT_LINES = 12
+/** The time of the lines that precede all others. */
+const FIRST = -1
 /** Each fault of a shrunk plan is a cause of its failure, so none may be hidden. Plans with more lines are rarely shrunk. */
 const MAX_COMPLETE_FAULT_LINES = 40
 
 /** Options of `describePlan`. @public */
 export interface DescribePlanOptions {
   /** The time after which faults and operations are omitted, ms. Default: none are omitted. */
-  readonly until?: number
+  readonly until?: number | undefined
   /**
    * The largest number of lines for each of faults, operations and decisions. If there are more faults, the last ones are described.
    * Default: 12, but up to 40 lines of faults are listed completely.
    */
   readonly most?: number
+  /** Whether the lines with a time form one list, in the order of time. Default: faults come first, then operations. @internal */
+  readonly byTime?: boolean
+  /** The times at which delayed and lost messages were sent, ms, by keys such as `n1>n2 0`. @internal */
+  readonly sendTimes?: Readonly<Record<string, number>> | undefined
 }
+
+/** A line of a description. `at` is its place in the order of time, ms; lines without it come last. */
+interface Line {
+  readonly text: string
+  readonly at?: number | undefined
+}
+
+const toLines = (texts: readonly string[], at?: number): Line[] => texts.map((text) => ({ text, at }))
 
 /**
  * Describes a plan: a line for each fault, one for each client operation if there are few, and the decisions about single messages.
@@ -37,21 +51,27 @@ export function describePlan(plan: Plan, options: DescribePlanOptions = {}): str
   const { until = Infinity, most = DEFAULT_LINES } = options
   const { storyEnd, furtherFaults = [] } = plan
   const faults = [...plan.faults, ...furtherFaults]
-  return [
-    ...(storyEnd === undefined ? [] : [until < storyEnd ? 'the story' : `the story, until ${storyEnd} ms`]),
+  const lines = [
+    ...toLines(
+      storyEnd === undefined ? [] : [until < storyEnd ? 'the story' : `the story, until ${storyEnd} ms`],
+      FIRST,
+    ),
     ...(storyEnd !== undefined && faults.length === 0
       ? []
       : describeFaults({ ...plan, faults }, until, options.most)),
-    ...describeSplitWrites(plan, most),
-    ...describeFaultsEnd(plan, until),
+    ...toLines(describeSplitWrites(plan, most)),
+    ...toLines(describeFaultsEnd(plan, until), plan.duration),
     ...describeOperations(plan, until, most),
-    ...describeLoad(plan, until),
-    ...describeDecisions(plan, most),
+    ...toLines(describeLoad(plan, until)),
+    ...toLines(describeDecisions(plan, most)),
+    ...describeMessageFates(plan, most, options.sendTimes),
   ]
+  if (options.byTime) lines.sort(({ at: a = Number.MAX_VALUE }, { at: b = Number.MAX_VALUE }) => a - b)
+  return lines.map(({ text }) => text)
 }
 
-function describeFaults({ faults, splits }: Plan, until: number, most?: number): string[] {
-  if (faults.length === 0) return splits?.length ? [] : ['no fault']
+function describeFaults({ faults, splits }: Plan, until: number, most?: number): Line[] {
+  if (faults.length === 0) return splits?.length ? [] : toLines(['no fault'], FIRST)
   const groups = groupAcrossNodes(sortByTime(faults).filter(({ at }) => at <= until))
   const impairments = new Map(groups.map((group) => [group, findImpairment(group, groups)]))
   const merged = new Set(impairments.values())
@@ -61,13 +81,14 @@ function describeFaults({ faults, splits }: Plan, until: number, most?: number):
   const earlier = groups.filter((group) => !described.has(group)).flat().length
   const lines = shown.map((group) => {
     const [fault] = group
-    if (group.length === 1 || !('node' in fault)) return describeFault(fault)
-    return (
+    const { at } = fault
+    if (group.length === 1 || !('node' in fault)) return { text: describeFault(fault), at }
+    const text =
       describePowerLoss(group, impairments.get(group)) ??
       describeFault({ ...fault, node: formatNodes(group) })
-    )
+    return { text, at }
   })
-  return earlier > 0 ? [formatCount(earlier, 'earlier fault'), ...lines] : lines
+  return earlier > 0 ? [{ text: formatCount(earlier, 'earlier fault'), at: FIRST }, ...lines] : lines
 }
 
 function describeSplitWrites({ splits = [] }: Plan, most: number): string[] {
@@ -94,17 +115,17 @@ function describeLoad({ load, probes, duration = 0 }: Plan, until: number): stri
   return [`after the faults the clients go on${load === 'together' ? ', all at the same moments' : ''}`]
 }
 
-function describeOperations({ operations }: Plan, until: number, most: number): string[] {
+function describeOperations({ operations }: Plan, until: number, most: number): Line[] {
   const asked = sortByTime(operations).filter(({ at }) => at <= until)
-  if (asked.length > most) return [formatCount(asked.length, 'client operation')]
-  return asked.map(
-    ({ at, client, server, input }) =>
-      `at ${at} ms ${client}${server === undefined ? '' : ` to ${server}`}: ${describeCall(input, undefined)}`,
-  )
+  if (asked.length > most) return toLines([formatCount(asked.length, 'client operation')])
+  return asked.map(({ at, client, server, input }) => ({
+    text: `at ${at} ms ${client}${server === undefined ? '' : ` to ${server}`}: ${describeCall(input, undefined)}`,
+    at,
+  }))
 }
 
 function describeDecisions(
-  { startDate, calm, chanceOf, schedule, overrides = [], delays = [], losses = [] }: Plan,
+  { startDate, calm, chanceOf, schedule, overrides = [] }: Plan,
   most: number,
 ): string[] {
   const lines: string[] = []
@@ -115,11 +136,27 @@ function describeDecisions(
     lines.push(`messages wait up to ${schedule.window} ms more, as the schedule "${schedule.kind}" decides`)
   if (overrides.length > most) lines.push(formatCount(overrides.length, 'single decision'))
   else for (const { stream, n, value } of overrides) lines.push(describeOverride(stream, n, value))
-  if (delays.length > most) lines.push(formatCount(delays.length, 'delayed message'))
-  else for (const { link, n, ms } of delays) lines.push(`${describeMessage(link, n)} takes ${ms} ms more`)
-  if (losses.length > most) lines.push(formatCount(losses.length, 'lost message'))
-  else for (const { link, n } of losses) lines.push(`${describeMessage(link, n)} is lost`)
   return lines
+}
+
+/** Describes the delayed and the lost messages, each with the time of its send if that is known. */
+function describeMessageFates(
+  { delays = [], losses = [] }: Plan,
+  most: number,
+  sendTimes: DescribePlanOptions['sendTimes'] = {},
+): Line[] {
+  const describe = (link: string, n: number, fate: string): Line => {
+    const at = sendTimes[`${link} ${n}`] as number | undefined
+    return { text: `${at === undefined ? '' : `at ${at} ms `}${describeMessage(link, n)} ${fate}`, at }
+  }
+  return [
+    ...(delays.length > most
+      ? toLines([formatCount(delays.length, 'delayed message')])
+      : delays.map(({ link, n, ms }) => describe(link, n, `takes ${ms} ms more`))),
+    ...(losses.length > most
+      ? toLines([formatCount(losses.length, 'lost message')])
+      : losses.map(({ link, n }) => describe(link, n, 'is lost'))),
+  ]
 }
 
 /** Describes a decision, such as `the 4th message from n1 to n2 is slower than 75 % of messages`. */

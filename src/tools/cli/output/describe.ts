@@ -16,6 +16,8 @@ import { formatLabel, formatLabelledExplanation } from './layout.js'
 import { colour } from './print.js'
 import { formatThousands, formatTable } from './table.js'
 import { withRelativePaths } from '../../files/relative-paths.js'
+import { getDisplayedMessage } from '../../../runs/run/displayed-message.js'
+import { describeFailingPlan } from '../../campaign/plan-lines.js'
 
 /** Returns a table of faults: how often each was injected, and how often it had an effect. */
 export function formatFaultsTable(faults: FaultCounts): string {
@@ -107,10 +109,9 @@ const MISSING_EXPLANATION: ExplanationLines = {
 export function formatFailure(failure: PrintedFailure, shrunk?: SavedShrunkFailure): string[] {
   const { seed, file } = failure
   const { violation, plan } = shrunk?.failure ?? failure
-  const { at: until = Infinity } = violation
   const [first = 'nothing happens', ...rest] = [
     ...(shrunk === undefined ? [] : [formatShrinkSummary(shrunk)]),
-    ...describePlan(plan, { until }),
+    ...describeFailingPlan(plan, violation, (shrunk ?? failure).story),
   ]
   const doubt = (shrunk ?? failure).mayBeAnotherBug ? formatDifferentBugNote(violation.check) : []
   return [
@@ -158,7 +159,7 @@ export function formatViolation(
     at === undefined ? 'found at the end of the run' : `at ${formatTime(at)}${describePlace(node, isOverdue)}`
   return [
     `${formatLabel('violated')}${colour.bold(check.replaceAll('\n', '\\n'))}${kind === 'conformance' ? ' (a conformance rule, not a guarantee)' : ''}`,
-    ...formatMessage(message),
+    ...formatMessage(getDisplayedMessage({ message, at })),
     ...(stack === undefined
       ? []
       : stack.split('\n').map((line) => `${formatLabel('')}  ${colour.dim(line)}`)),

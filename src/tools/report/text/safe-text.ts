@@ -39,10 +39,17 @@ function escapeCharacter(character: string): string {
   return character === '\t' ? character : `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`
 }
 
-/** Joins lines into one, without the trailing full stop. */
+/** Matches the end of a line that has its punctuation or opens a bracket, and the start of one that continues a value or a stack trace. */
+const PUNCTUATED_END_PATTERN = /[.,;:!?([{]$/
+const CONTINUATION_PATTERN = /^(?:[()\]}]|at \S.*:\d+\)?$)/
+
+/** Joins lines into one, without the trailing full stop. A full stop separates lines that have no punctuation between them. */
 export function toOneLine(text: string): string {
-  return text
-    .trim()
-    .replace(/\s*\n\s*/g, ' ')
+  const lines = text.trim().split(/\s*\n\s*/)
+  const needsStop = (line: string, next: string | undefined): boolean =>
+    next !== undefined && !PUNCTUATED_END_PATTERN.test(line) && !CONTINUATION_PATTERN.test(next)
+  return lines
+    .map((line, i) => (needsStop(line, lines.at(i + 1)) ? `${line}.` : line))
+    .join(' ')
     .replace(/\.$/, '')
 }

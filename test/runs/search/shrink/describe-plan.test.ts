@@ -6,6 +6,17 @@ const get = (id: number, at: number) => ({ id, client: 'c1', at, input: { f: 'ge
 const crash = (at: number) => ({ fault: 'crash', node: 'n1', at }) as const
 
 describe('describePlan', () => {
+  it('merges faults and operations in the order of time for a failure', () => {
+    const plan: Plan = { faults: [crash(20), crash(10)], operations: [get(1, 15)], duration: 30, storyEnd: 5 }
+    expect(describePlan(plan, { byTime: true })).toEqual([
+      'the story, until 5 ms',
+      'at 10 ms crash n1',
+      'at 15 ms c1: get "k"',
+      'at 20 ms crash n1',
+      'at 30 ms the faults end',
+    ])
+  })
+
   it('lists the faults in time order, the operations and the decisions of a small plan', () => {
     const plan: Plan = {
       faults: [crash(20), crash(10)],

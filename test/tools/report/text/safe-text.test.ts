@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { sanitizeText } from '../../../../src/tools/report/text/safe-text.js'
+import { sanitizeText, toOneLine } from '../../../../src/tools/report/text/safe-text.js'
 
 it.each([
   ['a \u001b[2J screen', 'a \\u001b[2J screen'],
@@ -20,4 +20,13 @@ it('sanitizeText truncates long lines, and keeps colour codes if they are allowe
     `${'x'.repeat(1_000)}… and 999000 more characters\nshort`,
   )
   expect(sanitizeText('\u001b[31mred\u001b[39m\u001b[2J', true)).toBe('\u001b[31mred\u001b[39m\\u001b[2J')
+})
+
+it.each([
+  ['n1 is stuck\nn2 is down\n\nIts disk is full.', 'n1 is stuck. n2 is down. Its disk is full'],
+  ['n1 is stuck.\nIt holds:\n  a lock', 'n1 is stuck. It holds: a lock'],
+  ['got {\n  a: 1,\n  b: 2\n}\nexpected 3', 'got { a: 1, b: 2 }. expected 3'],
+  ['Error: no\n    at f (a.js:1:2)', 'Error: no at f (a.js:1:2)'],
+])('toOneLine() joins %j as %j', (text, line) => {
+  expect(toOneLine(text)).toBe(line)
 })
