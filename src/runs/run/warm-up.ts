@@ -6,7 +6,7 @@ import type { Fault } from '../../engine/faults/index.js'
 import type { NemesisOptions } from '../../engine/faults/nemesis.js'
 import type { ScenarioOptions } from '../scenario/index.js'
 
-const WARM_UP_CHECK_NAME = 'nemesis.after'
+export const WARM_UP_CHECK_NAME = 'nemesis.after'
 
 type WarmUpCondition = NonNullable<NemesisOptions['after']>
 

@@ -6,6 +6,7 @@ import type { Mutant, Scenario, ScenarioOptions } from '../scenario/index.js'
 import { run, type RunOptions } from '../run/run.js'
 import { partingOf, type TraceEvent } from '../../engine/trace/index.js'
 import { storedPlan, validateFailure, type Failure } from './failure.js'
+import { excuseIdleChecks, hasCheck } from './idle-checks.js'
 import { instantiateScenario } from '../run/scenario-instance.js'
 import type { OnStep } from '../run/simulation-options.js'
 
@@ -23,7 +24,8 @@ export interface Replay {
 }
 
 /**
- * Runs a failure's plan again, and returns whether it fails in the same way.
+ * Runs a failure's plan again, and returns whether it fails in the same way. If the violated check now holds, other checks that have
+ * nothing to judge do not make the run undecided.
  *
  * @param mutant - the mutant with which the failure was found; omit it to test whether the correct protocol passes
  * @throws InputError if the failure does not fit the scenario
@@ -90,11 +92,10 @@ export async function replayOnce(
     outsideModel: true,
     ...(mutant && { mutant }),
   }
-  const result = await simulate(instantiateScenario(scenario, options), options.plan, seed, {
-    outsideModel: true,
-    trace: true,
-    onStep,
-  })
+  const subject = instantiateScenario(scenario, options)
+  const plain = await simulate(subject, options.plan, seed, { outsideModel: true, trace: true, onStep })
+  // If the check has a new name, it may be among those that had nothing to judge.
+  const result = hasCheck(subject.parts, violation.check) ? excuseIdleChecks(plain, violation.check) : plain
   // Failures that a test stores have no per-event hashes (`trail`).
   const index = trail === '' ? undefined : partingOf(trail, result.trace!.trail.toString())
   const isSame =

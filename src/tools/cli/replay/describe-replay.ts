@@ -3,6 +3,7 @@ import type { RunResult, RunVerdict } from 'seedbed'
 import type { Failure, Replay } from 'seedbed/search'
 import { formatValue } from '../../../engine/input/index.js'
 import { describeSkipped } from '../../../runs/scenario/index.js'
+import { findIdleReason } from '../../../runs/search/idle-checks.js'
 import { isOverdue } from '../../report/html/stall.js'
 import { version } from '../../system/own-package.js'
 import {
@@ -133,17 +134,20 @@ function describeOutcome(
   if (failure.verdict === 'undecided') return describeUndecidedOutcome(result.verdict, sameDigest)
   const then = `"${check}" failed`
   if (result.skippedRules?.includes(check)) return `${then} before; now this conformance rule is skipped`
-  if (result.verdict === 'pass') {
-    return withoutMutant
-      ? `${then} with the mutant; without it, all checks pass`
-      : `${then} before; now all checks pass`
-  }
-  if (result.verdict === 'undecided') return `${then} before; now the run is undecided`
+  const change = `${then} ${withoutMutant ? 'with the mutant; without it,' : 'before; now'}`
+  if (result.verdict === 'pass') return `${change} ${describePass(result)}`
+  if (result.verdict === 'undecided')
+    return `${change} the run is undecided: ${(findIdleReason(result, check) ?? result.undecided[0]).split('\n')[0]}`
   if (later !== undefined)
     return `"${check}" fails again if the run goes on, but another check now fails first`
   if (reproduced && sameDigest) return 'reproduced: same digest, same violation'
   if (reproduced) return `"${check}" fails again, but after different events`
   return `${then} before; now it fails differently`
+}
+
+function describePass({ vacuousChecks }: RunResult): string {
+  if (vacuousChecks === undefined) return 'all checks pass'
+  return `it holds, and no check fails. This plan does not exercise ${vacuousChecks.map((name) => `"${name}"`).join(', ')}`
 }
 
 function describeUndecidedOutcome(verdict: RunVerdict, sameDigest: boolean): string {

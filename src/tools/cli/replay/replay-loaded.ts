@@ -1,6 +1,7 @@
 import type { Violation } from 'seedbed'
 import { type Failure, replay, type Replay, replayOnce } from 'seedbed/search'
 import { InputError } from '../../../engine/input/index.js'
+import { excuseIdleChecks } from '../../../runs/search/idle-checks.js'
 import { detectOutdatedRegression } from '../../campaign/outdated-plan.js'
 import { traceAssignments } from '../../campaign/trace-assignments.js'
 import { type ScenarioAndMutant, rerunWithStates } from '../../campaign/rerun-with-states.js'
@@ -59,10 +60,10 @@ export async function replayFailure(
     const command = `${replayCommand(file)}${withoutMutant ? ' --without-mutant' : ''} --report ${quotedPath(report)}${source === false ? ' --no-source' : ''}`
     const isWritten = await tryWriteAsync('--report', report, async () => {
       const studio = await played.studio?.(report)
-      writeWhole(
-        report,
-        runReport(await rerunWithStates(played, result, around), { command, around, source, ...studio }),
-      )
+      const withStates = await rerunWithStates(played, result, around)
+      const shown =
+        result.verdict === 'pass' ? excuseIdleChecks(withStates, failure.violation.check) : withStates
+      writeWhole(report, runReport(shown, { command, around, source, ...studio }))
     })
     if (isWritten) observed.push(`report to open: ${report}`)
   }
@@ -78,11 +79,13 @@ export async function replayFailure(
   const canSearch = search === undefined && !hasSecrets && !isDebugged()
   const isDoubtful = canSearch && !withoutMutant && mayDifferByVersion(failure, again)
   const isAsked = options.nearby === true
-  const searches = (isAsked || isDoubtful) && result.verdict === 'pass' && failure.verdict === undefined
+  // Similar plans may still test a check that has nothing to judge in the stored one.
+  const holds = result.verdict === 'pass' || result.vacuousChecks !== undefined
+  const searches = (isAsked || isDoubtful) && holds && failure.verdict === undefined
   const nearby = searches
     ? await (await import('./nearby-plans.js')).tryNearbyPlans(stored, played, { records: isAsked, json })
     : undefined
-  const exit = nearby?.exit ?? getRunExitCode(result)
+  const exit = nearby === undefined || nearby.exit === Exit.passed ? getRunExitCode(result) : nearby.exit
   saveInterimResult('', exit)
   if (json) printJson({ ...replayToJson(file, failure, again), ...(nearby && { nearby: nearby.json }) })
   else {
@@ -105,7 +108,7 @@ export async function replayFailure(
     if (isOpen && search !== undefined)
       print(`${formatLabel('hint')}this is another run, so the bug may still be there; ${search}`)
     else if (isOpen && !withoutMutant && nearby === undefined) {
-      print(`${formatLabel('hint')}the run has changed, which may only hide the bug; to try similar plans:`)
+      print(`${formatLabel('hint')}to test the fix with similar plans too:`)
       print(`${formatLabel('')}${replayCommand(file)} --nearby`)
     }
     if (observed.length > 0) print(`\n${observed.join('\n')}`)

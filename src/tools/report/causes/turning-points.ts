@@ -2,6 +2,7 @@ import { describeEffect } from '../../../engine/faults/index.js'
 import { toOrdinal } from '../../../engine/faults/kinds/links.js'
 import type { Plan, run as runOnce, RunResult } from '../../../runs/run/index.js'
 import type { Mutant, Scenario } from '../../../runs/scenario/index.js'
+import { excuseIdleChecks, findIdleReason } from '../../../runs/search/idle-checks.js'
 import { createViolationMatcher } from '../../../runs/search/shrink/same-violation.js'
 import { isCorrupted } from '../messages.js'
 import { wrapWithIndent } from '../text/width.js'
@@ -54,7 +55,7 @@ export async function describeFaultRemovals(
     const other = await run(scenario, { ...options, plan }).catch(() => undefined)
     if (other === undefined) continue
     const outcome =
-      other.verdict === 'pass'
+      excuseIdleChecks(other, result.violations[0].check).verdict === 'pass'
         ? ['the run passes', describeDivergence(failing, other)].filter(Boolean).join('; ')
         : describeNonPassingRun(other, result)
     lines.push(...wrapWithIndent('', `${without}: ${outcome}`, width))
@@ -88,8 +89,10 @@ function listExperiments(plan: Plan): Experiment[] {
   ]
 }
 
-function describeNonPassingRun({ violations }: RunResult, { violations: [own], plan }: RunResult): string {
-  if (violations.length === 0) return 'the run is undecided'
+function describeNonPassingRun(other: RunResult, { violations: [own], plan }: RunResult): string {
+  const { violations, undecided } = other
+  if (violations.length === 0)
+    return `the run is undecided: ${(findIdleReason(other, own.check) ?? undecided[0]).split('\n')[0]}`
   if (violations.some(createViolationMatcher(own, plan.operations))) return 'the run still fails'
   const [{ check, message }] = violations
   return `the run violates ${check}${check === own.check ? ` in another way: ${abbreviate(message, MAX_EFFECTS_LENGTH)}` : ''}`
