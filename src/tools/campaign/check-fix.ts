@@ -54,22 +54,30 @@ export async function checkFix(
 }
 
 /** Describes the result of a search for similar failing plans. */
-export function describeNearbyResult(nearby: Nearby, { situation, violation }: Failure): string {
-  const { answer, missing = 0 } = nearby
+export function describeNearbyResult(nearby: Nearby, failure: Failure): string {
+  const { answer, failed } = nearby
+  const { violation, situation } = failure
+  if (answer === 'fails')
+    return `${hasSameCheck(failed, violation) ? 'still fails: ' : ''}${describeFailedAttempt(nearby, violation)}`
+  if (answer === 'unchecked')
+    return `is not tested: the scenario has no check "${violation.check}". If the check has a new name, write it into the field "violation"`
   const passes = `passes "${violation.check}" with ${describeAttempts(nearby)}`
-  const steps = situation?.steps ?? []
-  switch (answer) {
-    case 'fails':
-      return `${hasSameCheck(nearby.failed, violation) ? 'still fails: ' : ''}${describeFailedAttempt(nearby, violation)}`
-    case 'survived':
-      return `its situation occurred again, and your code ${passes}. This does not prove the fix`
-    case 'no-longer-occurs':
-      return `no longer occurs: the closest run lacks step ${missing + 1} of ${steps.length}, "${steps[missing].text}". It ${passes}. A fix may prevent that step; any other change only hides the bug`
-    case 'unchecked':
-      return `is not tested: the scenario has no check "${violation.check}". If the check has a new name, write it into the field "violation"`
-    default:
-      return `${passes}. It has no stored steps that show whether its situation still occurs`
-  }
+  const doubt = describeDoubt(nearby, failure)
+  if (doubt !== undefined) return `your code ${passes}. But ${doubt}`
+  if (situation === undefined)
+    return `${passes}. It has no stored steps that show whether its situation still occurs`
+  return `${answer === 'survived' ? 'its situation occurred again, and ' : ''}your code ${passes}. This does not prove the fix`
+}
+
+/** Describes the evidence that a stored failure passes without a fix; undefined if there is none. */
+export function describeDoubt(
+  { idle, missing, compared = 0 }: Nearby,
+  { situation }: Failure,
+): string | undefined {
+  if (idle !== undefined) return `the stored plan is undecided: ${idle}`
+  if (missing === undefined) return undefined
+  const step = situation!.steps[missing].text.replace(/ late$/, '').replace(/ again$/, '$& in one operation')
+  return `the failure had the step "${step}", which occurs neither with its plan nor with ${formatCount(compared - 1, 'similar plan')}. Unless your fix prevents that step, the change may only hide the bug`
 }
 
 const hasSameCheck = (failed: Nearby['failed'], { check }: Violation): boolean =>
@@ -77,8 +85,11 @@ const hasSameCheck = (failed: Nearby['failed'], { check }: Violation): boolean =
 
 /** Describes the run that has ended a search. */
 export function describeFailedAttempt({ failed, runs }: Nearby, stored: Violation): string {
-  const other = failed?.verdict === 'fail' ? 'violates another check' : 'is undecided'
-  return `${hasSameCheck(failed, stored) ? 'a similar plan fails' : `a run of the search ${other}`} (attempt ${formatThousands(runs)})`
+  const attempt = `(attempt ${formatThousands(runs)})`
+  if (hasSameCheck(failed, stored)) return `a similar plan fails ${attempt}`
+  return failed!.verdict === 'fail'
+    ? `a run of the search violates another check ${attempt}`
+    : `a run of the search is undecided ${attempt}: ${failed!.undecided[0].split('\n')[0]}`
 }
 
 function describeAttempts({ runs, tried, seeds = 0 }: Nearby): string {

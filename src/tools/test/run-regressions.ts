@@ -15,13 +15,32 @@ export type RegressionToSearch = Regression & { readonly outdated?: OutdatedFail
 export const describeStoredFailure = (failure: Failure): string =>
   `the stored failure ${idOf(failure)} (${failure.violation.check}, seed ${failure.seed})`
 
-export const warnAboutRegression = ({ test, failure }: Regression, text: string): void =>
-  console.warn(`seedbed: "${test}": ${describeStoredFailure(failure)} ${text}`)
+/** Collects the warnings about stored failures, so that those with the same text take one line. */
+class RegressionWarnings {
+  private readonly byText = new Map<string, Regression[]>()
+
+  add(line: Regression, text: string): void {
+    this.byText.set(text, [...(this.byText.get(text) ?? []), line])
+  }
+
+  print(): void {
+    for (const [text, [{ test, failure }, ...others]] of this.byText) {
+      const like = others.length > 0 ? `, like ${others.map((one) => idOf(one.failure)).join(', ')},` : ''
+      console.warn(`seedbed: "${test}": ${describeStoredFailure(failure)}${like} ${text}`)
+    }
+  }
+}
 
 /** Runs the stored failures of a test. Returns the outcome of the first that fails the test, and those whose fix needs a search. */
-export async function runStoredFailures(
+export function runStoredFailures(place: TestContext, reviewer: RunReviewer): ReturnType<typeof runEach> {
+  const warnings = new RegressionWarnings()
+  return runEach(place, reviewer, warnings).finally(() => warnings.print())
+}
+
+async function runEach(
   place: TestContext,
   reviewer: RunReviewer,
+  warnings: RegressionWarnings,
 ): Promise<{ outcome: FailedTestOutcome | undefined; passing: RegressionToSearch[] }> {
   const { code } = place.job
   const file = regressionsFile(place.files.testFile)
@@ -31,7 +50,7 @@ export async function runStoredFailures(
   for (const line of own.filter(({ failure }) => failure.mutant === code.mutant?.name)) {
     const { failure } = line
     if (!isSameConfiguration(failure, code.scenario, code)) {
-      warnAboutRegression(
+      warnings.add(
         line,
         appendWarningCode(
           'stored-parameters-differ',
@@ -47,23 +66,33 @@ export async function runStoredFailures(
     }
     const { last, failed, isExcused } = await reviewer.runStored(line)
     if (failed) return { outcome: await reportStoredFailure(failed, line, place, file), passing }
-    if (isExcused) warnIfFixExcused(line, reviewer, file)
-    else if (isTested(line, last, file) && failure.verdict === undefined) passing.push(line)
+    if (isExcused) warnIfFixExcused(line, reviewer, file, warnings)
+    else if (isTested(line, last, file, warnings) && failure.verdict === undefined) passing.push(line)
   }
-  return { outcome: await runAmbiguousRegressions(doubtful, place, reviewer), passing }
+  return { outcome: await runAmbiguousRegressions(doubtful, place, reviewer, warnings), passing }
 }
 
-function warnIfFixExcused(line: Regression, { known }: RunReviewer, file: string): void {
+function warnIfFixExcused(
+  line: Regression,
+  { known }: RunReviewer,
+  file: string,
+  warnings: RegressionWarnings,
+): void {
   if (line.fixed === undefined || known!.rules.hasAccepted(line)) return
   const text = `is marked as fixed in ${file}, but fails again. A known failure that belongs to no test excuses it. Accept that failure again while only its own bug is present`
-  warnAboutRegression(line, appendWarningCode('fixed-failure-excused', text))
+  warnings.add(line, appendWarningCode('fixed-failure-excused', text))
 }
 
 /** Returns whether a run has applied the check of a stored failure. Warns if it has not. */
-function isTested(line: Regression, { discarded, skippedRules = [] }: RunResult, file: string): boolean {
+function isTested(
+  line: Regression,
+  { discarded, skippedRules = [] }: RunResult,
+  file: string,
+  warnings: RegressionWarnings,
+): boolean {
   const isSkipped = skippedRules.includes(line.failure.violation.check)
   if (discarded)
-    warnAboutRegression(
+    warnings.add(
       line,
       appendWarningCode(
         'stored-seed-discarded',
@@ -71,7 +100,7 @@ function isTested(line: Regression, { discarded, skippedRules = [] }: RunResult,
       ),
     )
   else if (isSkipped)
-    warnAboutRegression(
+    warnings.add(
       line,
       appendWarningCode(
         'stored-rule-skipped',
@@ -86,6 +115,7 @@ async function runAmbiguousRegressions(
   doubtful: readonly AmbiguousRegression[],
   place: TestContext,
   reviewer: RunReviewer,
+  warnings: RegressionWarnings,
 ): Promise<FailedTestOutcome | undefined> {
   const { files, job } = place
   for (const ambiguous of doubtful) {
@@ -100,7 +130,7 @@ async function runAmbiguousRegressions(
     if (failed) return reportRun(failed, place, under + remove, 0)
     // Stored failures whose test no longer exists get a separate warning.
     if (!isElsewhere)
-      warnAboutRegression(
+      warnings.add(
         line,
         appendWarningCode(
           'duplicate-test-name',
@@ -108,7 +138,7 @@ async function runAmbiguousRegressions(
         ),
       )
     else if (testFile !== files.testFile && existsSync(testFile))
-      warnAboutRegression(
+      warnings.add(
         line,
         appendWarningCode(
           'stored-test-moved',

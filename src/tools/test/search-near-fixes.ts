@@ -4,7 +4,12 @@ import { appendWarningCode } from '../../engine/input/index.js'
 import { getHosting } from '../../runs/run/hosting.js'
 import { MAX_WORK } from '../../runs/run/work.js'
 import { getSharedWork } from '../../runs/search/work.js'
-import { checkFix, describeFailedAttempt, describeNearbyResult } from '../campaign/check-fix.js'
+import {
+  checkFix,
+  describeDoubt,
+  describeFailedAttempt,
+  describeNearbyResult,
+} from '../campaign/check-fix.js'
 import type { OutdatedFailure } from '../campaign/outdated-plan.js'
 import type { RunReviewer } from '../campaign/run-reviewer.js'
 import { replayCommand } from '../files/quoted.js'
@@ -12,21 +17,39 @@ import { idOf, type Regression, regressionsFile } from '../files/regressions.js'
 import { isEnvFlagSet } from './env-variables.js'
 import type { TestProgress } from './progress.js'
 import { type FailedTestOutcome, reportRun, type TestContext } from './report-failure.js'
-import { describeStoredFailure, type RegressionToSearch, warnAboutRegression } from './run-regressions.js'
+import { describeStoredFailure, type RegressionToSearch } from './run-regressions.js'
 
-/**
- * Searches near each stored failure that now passes. Returns undefined if no run fails the test.
- *
- * @param result - the result of the test's seeds
- */
+interface FinishedCampaign {
+  readonly reviewer: RunReviewer
+  /** The result of the test's seeds. */
+  readonly result: CampaignResult
+  readonly progress: TestProgress
+}
+
+/** Searches near each stored failure that now passes. Returns undefined if no run fails the test. */
 export async function searchNearFixes(
   lines: readonly RegressionToSearch[],
   place: TestContext,
-  { reviewer, result, progress }: { reviewer: RunReviewer; result: CampaignResult; progress: TestProgress },
+  campaign: FinishedCampaign,
+): Promise<FailedTestOutcome | undefined> {
+  const isDeep = isEnvFlagSet('SEEDBED_NEARBY')
+  const passed: PassedSearch[] = []
+  const outcome = await searchEach(lines, place, campaign, isDeep, (search) =>
+    passed.push({ ...search, isRecorded: recordSearch(search, place.files, isDeep) }),
+  )
+  reportSearches(passed, place.files, isDeep)
+  return outcome
+}
+
+async function searchEach(
+  lines: readonly RegressionToSearch[],
+  place: TestContext,
+  { reviewer, result, progress }: FinishedCampaign,
+  isDeep: boolean,
+  onPassed: (search: Omit<PassedSearch, 'isRecorded'>) => void,
 ): Promise<FailedTestOutcome | undefined> {
   const { job, files } = place
   const file = regressionsFile(files.testFile)
-  const isDeep = isEnvFlagSet('SEEDBED_NEARBY')
   const searched = lines
     // Skip a failure whose bug is still there, although a change of the code has made its plan pass.
     .filter((line) => !reviewer.known?.isStillPresent(line))
@@ -67,67 +90,107 @@ export async function searchNearFixes(
       const text = [
         `${job.code.scenario.name} is undecided`,
         `the search near ${describeStoredFailure(failure)} was interrupted after ${runs} runs`,
-        `Run this command once to shorten later searches: ${formatDeepSearchCommand(file, failure)}`,
+        `Run this command once to shorten later searches: ${formatDeepSearchCommand(file, [failure])}`,
       ]
       return { verdict: 'undecided', message: text.join('\n  ') }
     }
     const regression = reviewer.known?.listRegressions().at(0)
     if (regression !== undefined) return regression
-    recordSearch(line, outdated, nearby, files, isDeep)
+    onPassed({ line, outdated, nearby })
   }
   return undefined
 }
 
-const formatDeepSearchCommand = (file: string, failure: Failure): string =>
-  `${replayCommand(`${file}#${idOf(failure)}`)} --nearby`
+/** Returns the command for a deep search near one failure, or near all of a file. */
+const formatDeepSearchCommand = (file: string, failures: readonly Failure[]): string =>
+  `${replayCommand(failures.length === 1 ? `${file}#${idOf(failures[0])}` : file)} --nearby`
 
-/**
- * Reports that no variant of a stored failure fails any more. A first or deep search is saved in the regression file, to shorten later
- * ones.
- */
+/** A search that has found no failure. */
+interface PassedSearch {
+  readonly line: Regression
+  readonly outdated: OutdatedFailure | undefined
+  readonly nearby: Nearby
+  /** Whether its result was written to the regression file. */
+  readonly isRecorded: boolean
+}
+
+/** Saves a first or deep search in the regression file, to shorten later ones. Returns whether it was saved. */
 function recordSearch(
-  line: Regression,
-  outdated: OutdatedFailure | undefined,
-  nearby: Nearby,
+  { line, outdated, nearby: { fix } }: Omit<PassedSearch, 'isRecorded'>,
   files: TestContext['files'],
   isDeep: boolean,
+): boolean {
+  if (fix === undefined) return false
+  if (outdated) return isDeep && files.mark(line, { retired: true })
+  return (isDeep || line.fixed === undefined) && files.mark(line, { fixed: fix })
+}
+
+/** Prints one line for the failures that pass, and one for the outdated ones. A fix whose record still applies needs none. */
+function reportSearches(
+  all: readonly PassedSearch[],
+  { test, testFile }: TestContext['files'],
+  isDeep: boolean,
 ): void {
-  const { fix } = nearby
-  const file = regressionsFile(files.testFile)
-  const command = formatDeepSearchCommand(file, line.failure)
-  const answer = outdated ? `is outdated: ${outdated.reason}` : summarizeSearch(nearby, line.failure)
-  if (isDeep && fix !== undefined) {
-    if (files.mark(line, outdated ? { retired: true } : { fixed: fix }))
-      warnAboutRegression(
-        line,
-        appendWarningCode('stored-search-recorded', `${answer}. This is recorded in ${file}`),
-      )
-  } else if (outdated)
-    warnAboutRegression(
-      line,
-      appendWarningCode(
-        'stored-plan-outdated',
-        `${answer}.\n  To find its bug again, or to retire it: \`${command}\``,
-      ),
-    )
-  else if (fix === undefined || line.fixed === undefined) {
-    const isRecorded = fix !== undefined && files.mark(line, { fixed: fix })
-    const advice = isRecorded ? 'Commit its file. Search deeper' : 'Search deeper'
-    console.warn(
-      appendWarningCode(
-        'stored-failure-passes',
-        `seedbed: "${line.test}": the stored failure ${answer}. ${advice}: \`${command}\``,
-      ),
-    )
+  const file = regressionsFile(testFile)
+  const outdated = all.filter((one) => one.outdated)
+  const passing = all.filter(
+    (one) => !one.outdated && (isDeep || one.nearby.fix === undefined || one.line.fixed === undefined),
+  )
+  for (const group of [outdated, passing].filter(({ length }) => length > 0)) {
+    const isOne = group.length === 1
+    const text = `seedbed: "${test}": ${group === outdated ? summarizeOutdated(group) : summarizeSearches(group)}`
+    const command = `\`${formatDeepSearchCommand(
+      file,
+      group.map(({ line }) => line.failure),
+    )}\``
+    if (isDeep && group.every(({ isRecorded }) => isRecorded))
+      console.warn(appendWarningCode('stored-search-recorded', `${text}. This is recorded in ${file}`))
+    else if (group === outdated) {
+      const goal = isOne ? 'its bug again, or to retire it' : 'their bugs again, or to retire them'
+      console.warn(appendWarningCode('stored-plan-outdated', `${text}. To find ${goal}: ${command}`))
+    } else {
+      const commit = group.some(({ isRecorded }) => isRecorded)
+        ? `Commit ${isOne ? 'its' : 'their'} file. `
+        : ''
+      console.warn(appendWarningCode('stored-failure-passes', `${text}. ${commit}Search deeper: ${command}`))
+    }
   }
 }
 
-/** Summarises a search for similar plans that found no failure. `seedbed replay --nearby` prints the details. */
-function summarizeSearch(nearby: Nearby, failure: Failure): string {
-  const { answer, runs, missing = 0 } = nearby
-  if (answer === 'unchecked') return describeNearbyResult(nearby, failure)
-  const passes = `passes ${formatCount(runs, 'nearby run')}`
-  if (answer === 'no-longer-occurs')
-    return `${passes}, but "${failure.situation!.steps[missing].text}" no longer occurs, which may only hide the bug`
-  return `${passes} (${answer === 'survived' ? 'its situation occurred again; ' : ''}no proof of a fix)`
+function summarizeOutdated(all: readonly PassedSearch[]): string {
+  const subject =
+    all.length === 1
+      ? `${describeStoredFailure(all[0].line.failure)} is`
+      : `${all.length} stored failures are`
+  return `${subject} outdated: ${[...new Set(all.map(({ outdated }) => outdated!.reason))].join('; ')}`
+}
+
+function describeConcern({ nearby, line: { failure } }: PassedSearch): string | undefined {
+  return nearby.answer === 'unchecked'
+    ? `it ${describeNearbyResult(nearby, failure)}`
+    : describeDoubt(nearby, failure)
+}
+
+/** Summarises the searches in one line, with the first concern. `seedbed replay --nearby` prints the details. */
+function summarizeSearches(all: readonly PassedSearch[]): string {
+  const runs = formatCount(
+    all.reduce((sum, { nearby }) => sum + nearby.runs, 0),
+    'nearby run',
+  )
+  // A missing check comes first, because its failure is not tested at all.
+  const [first, ...others] = all
+    .filter(describeConcern)
+    .sort((a, b) => Number(b.nearby.answer === 'unchecked') - Number(a.nearby.answer === 'unchecked'))
+  if (all.length === 1) {
+    const [{ nearby, line }] = all
+    if (nearby.answer === 'unchecked')
+      return `the stored failure ${describeNearbyResult(nearby, line.failure)}`
+    if (first) return `the stored failure passes ${runs}, but ${describeConcern(first)}`
+    return `the stored failure passes ${runs} (${nearby.answer === 'survived' ? 'its situation occurred again; ' : ''}no proof of a fix)`
+  }
+  const passes = `${all.length} stored failures pass ${runs} (no proof of a fix)`
+  if (first === undefined) return passes
+  const more =
+    others.length > 0 ? `. Also check ${others.map(({ line }) => idOf(line.failure)).join(', ')}` : ''
+  return `${passes}. Check ${idOf(first.line.failure)}: ${describeConcern(first)}${more}`
 }

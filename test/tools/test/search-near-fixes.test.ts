@@ -4,13 +4,22 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 import { callers, type Env, nemesis, run, scenario, services } from 'seedbed'
-import { recordedOnce } from 'seedbed/check'
+import { type Check, recordedOnce } from 'seedbed/check'
 import { drawPlan, failureOf, parseFailure, replay, searchNearby } from 'seedbed/search'
 import { assertPasses } from 'seedbed/test'
-import { keepRegression, readRegressions } from '../../../src/tools/files/regressions.js'
+import { keepRegression, readRegressions, type Regression } from '../../../src/tools/files/regressions.js'
 
 /** A bank that charges again for a repeated order, unless it remembers the order. */
-const paying = ({ remembers = 'nothing', retries = 1, timeout = 100, check = 'once', faults = {} } = {}) =>
+const paying = ({
+  remembers = 'nothing',
+  retries = 1,
+  timeout = 100,
+  check = 'once',
+  faults = {},
+  extra = {},
+  file = 'charges',
+  checks = [] as Check[],
+} = {}) =>
   scenario({
     name: 'paying',
     servers: services({
@@ -21,11 +30,11 @@ const paying = ({ remembers = 'nothing', retries = 1, timeout = 100, check = 'on
             const known = {
               nothing: [],
               memory: paid,
-              last: env.disk.read('charges').slice(-1),
-              disk: env.disk.read('charges'),
+              last: env.disk.read(file).slice(-1),
+              disk: env.disk.read(file),
             }
             if (Reflect.get(known, remembers).includes(order)) return
-            env.disk.append('charges', order)
+            env.disk.append(file, order)
             env.disk.flush()
             paid.push(order)
           },
@@ -37,11 +46,11 @@ const paying = ({ remembers = 'nothing', retries = 1, timeout = 100, check = 'on
       requests: 3,
       retries,
       timeout,
-      request: ({ client, n }) => ({ order: client + n, amount: 1 }),
+      request: ({ client, n }) => ({ order: client + n, amount: 1, ...extra }),
     }),
     faults: nemesis({ only: ['loss', 'crash'], ...faults }),
     duration: 1000,
-    checks: [{ ...recordedOnce('charges', (order: string) => order), name: check }],
+    checks: [{ ...recordedOnce(file, (order: string) => order), name: check }, ...checks],
   })
 
 const first = drawPlan(paying().options({}), 0).operations.find(({ client }) => client === 'c1')!
@@ -67,9 +76,17 @@ afterEach(() => {
 async function tested(code: Parameters<typeof paying>[0], seeds = 1): Promise<string> {
   const warn = vi.spyOn(console, 'warn').mockClear().mockReturnValue()
   return assertPasses(paying(code), { file: 'pay.js', seeds, report: false }).then(
-    () => warn.mock.calls.join(),
+    () => warn.mock.calls.join('\n'),
     ({ message }) => message,
   )
+}
+
+async function storeFailures(count: number, marks: Partial<Regression> = {}): Promise<void> {
+  rmSync('pay.js.seedbed.json', { force: true })
+  for (let seed = 0; seed < count; seed++) {
+    const result = await run(paying(), { seed, plan: { ...plan, duration: 200 + seed }, trace: true })
+    keepRegression('pay.js', { test: 'paying', failure: failureOf(result, 'paying'), ...marks })
+  }
 }
 
 it('a recorded failure lists its steps in causal order', () => {
@@ -104,23 +121,87 @@ it.each([
 it('a test warns once if its stored failure passes because one of its steps no longer occurs', async () => {
   keepRegression('pay.js', { test: 'paying', failure })
   expect(await tested({ retries: 0 })).toMatch(
-    /^[^\n]*"bank gets a request from c1 again" no longer occurs, which may only hide the bug\. Commit its file\. [^\n]* --nearby` \[stored-failure-passes\]$/,
+    /^[^\n]*the step "bank gets a request from c1 again in one operation", which occurs neither with its plan nor with \d+ similar plans\. [^\n]* may only hide the bug\. Commit its file\. [^\n]* --nearby` \[stored-failure-passes\]$/,
   )
   // The first search is recorded, so later tests are silent.
   expect(readRegressions('pay.js')[0].fixed).toBeDefined()
   expect(await tested({ retries: 0 })).toBe('')
 })
 
+it.each([
+  ['occurs in another order', 'c1 begins an operation', undefined],
+  ['differs only by its latency', 'bank gets a request from c1 late', undefined],
+  ['has got a name', 'bank gets a message from c1', undefined],
+  ['names a timer', 'bank handles its timer renamed', undefined],
+  ['names a file', 'bank writes renamed', undefined],
+  ['occurs in no run', 'bank gets refund from c1', 9],
+])('a step that %s (%s) has the index %s as missing', async (_, text, missing) => {
+  // No run has ten such steps in a row.
+  const texts = [...Array<string>(9).fill('bank writes charges'), text]
+  const steps = texts.map((one, i) => ({ text: one, after: i === 0 ? [] : [i - 1] }))
+  const search = (maxWork: number) =>
+    searchNearby({ ...failure, situation: { steps, waits: {} } }, paying({ remembers: 'disk' }), undefined, {
+      maxWork,
+    })
+  expect(await search(50_000)).toMatchObject({ answer: 'no-longer-occurs', missing })
+  // A few runs are no evidence.
+  if (missing) expect((await search(3000)).missing).toBeUndefined()
+})
+
+it('fixed failures take one line together, also after a refactoring', async () => {
+  await storeFailures(3)
+  expect(await tested({ remembers: 'disk' })).toMatch(
+    /^seedbed: "paying": 3 stored failures pass \d+ nearby runs \(no proof of a fix\)\. Commit their file\. Search deeper: `npx seedbed replay pay\.js\.seedbed\.json --nearby` \[stored-failure-passes\]$/,
+  )
+  expect(await tested({ remembers: 'disk' })).toBe('')
+  // The file gets another name, so no run has all stored steps.
+  expect(await tested({ remembers: 'disk', file: 'payments' })).toMatch(
+    /^seedbed: "paying": 3 stored failures pass \d+ nearby runs \(no proof of a fix\)\. Search deeper: .*$/,
+  )
+  expect(await tested({ retries: 0 }, 100)).toMatch(
+    /^.* Check \w{8}: the failure had .*\. Also check \w{8}, \w{8}\. .*$/,
+  )
+  expect(await tested({ remembers: 'disk', check: 'single' })).toMatch(/^.* Check \w{8}: it is not tested.*$/)
+})
+
+it('outdated failures, and those with the same warning, take one line together', async () => {
+  await storeFailures(3, { uses: ['requests {amount, order}'] })
+  expect(await tested({ remembers: 'disk', extra: { currency: 1 } })).toMatch(
+    /^seedbed: "paying": 3 stored failures are outdated: the scenario no longer has requests \{amount, order\}\. .*$/,
+  )
+  rmSync('pay.js.seedbed.json')
+  for (const seed of [0, 1])
+    keepRegression('pay.js', { test: 'paying', failure: { ...failure, seed, parameters: { size: 1 } } })
+  expect(await tested({ remembers: 'disk' })).toMatch(/^.*seed 0\), like \w{8}, was not run.*$/)
+})
+
+/** A check that has nothing to judge in a run with fewer requests. */
+const needingRequests = (name: string, least: number): Check => ({
+  name,
+  monitor: () => ({
+    end: ({ history }) =>
+      history.length >= least
+        ? { verdict: 'pass' }
+        : { verdict: 'undecided', reason: `${name} judged nothing`, isVacuous: true },
+  }),
+})
+
+it('a test says so if the check of a stored failure has nothing to judge, but not if another check has', async () => {
+  await storeFailures(1)
+  const other = { remembers: 'disk', checks: [needingRequests('other', 6)] }
+  expect(await tested(other)).toContain('its situation occurred again')
+  expect(readRegressions('pay.js')[0].fixed).not.toHaveProperty('plan')
+  expect(await tested({ ...other, timeout: 110 })).toBe('')
+  await storeFailures(1)
+  expect(
+    await tested({ remembers: 'disk', check: 'single', checks: [needingRequests('once', 6)] }),
+  ).toContain('but the stored plan is undecided: once judged nothing')
+})
+
 it('all stored failures of a test share one budget, which grows with its seeds', async () => {
   const countRuns = async (failures: number, seeds: number) => {
-    rmSync('pay.js.seedbed.json', { force: true })
-    for (let seed = 0; seed < failures; seed++) {
-      const result = await run(paying(), { seed, plan: { ...plan, duration: 200 + seed }, trace: true })
-      keepRegression('pay.js', { test: 'paying', failure: failureOf(result, 'paying') })
-    }
-    const counts = (await tested({ remembers: 'disk' }, seeds)).match(/\d+(?= nearby runs)/g)!
-    expect(counts).toHaveLength(failures)
-    return counts.reduce((sum, count) => sum + Number(count), 0)
+    await storeFailures(failures)
+    return Number(/\d+(?= nearby runs)/.exec(await tested({ remembers: 'disk' }, seeds))![0])
   }
   const ofOne = await countRuns(1, 100)
   expect(ofOne).toBeLessThan(130)

@@ -25,6 +25,9 @@ export interface FailurePattern {
 /** The maximum number of stored steps. Sets of steps are bit masks, with one bit per step. */
 const MAX_STEPS = 30
 
+/** The number of runs that must lack a step before it counts as absent. A few runs may miss it by chance. */
+const MIN_RUNS_WITHOUT_STEP = 20
+
 export const failurePatternSchema = v.strictObject({
   steps: v.pipe(
     v.array(
@@ -123,6 +126,35 @@ export function matchFailurePattern(run: DescribedRun, { steps }: FailurePattern
     missing: missing.at(0),
     due: run.events[ids[missing[0]]]?.at ?? 0,
     last: run.events[Math.max(...ids)]?.at,
+  }
+}
+
+/** Finds a step of a stored failure that no run has, in any order. A user can verify this in the trace of the stored plan. */
+export class AbsentSteps {
+  runs = 0
+  private hasUnknownEvents = false
+  private readonly texts = new Set<string>()
+
+  add(run: DescribedRun, trace: Trace): void {
+    for (const { text } of run.all) this.texts.add(text)
+    this.hasUnknownEvents ||= trace.gaps.length > 0 || trace.length > MAX_EVENTS
+    this.runs++
+  }
+
+  /** Returns the index of the first such step; undefined if the runs do not show one. */
+  findFirst({ steps }: FailurePattern): number | undefined {
+    if (this.runs < MIN_RUNS_WITHOUT_STEP || this.hasUnknownEvents) return undefined
+    const index = steps.findIndex(({ text }) => this.lacks(text))
+    return index < 0 ? undefined : index
+  }
+
+  private lacks(step: string): boolean {
+    // Timers and files are details of the code, which a fix or a refactoring often renames.
+    if (/^\S+ (handles its timer|writes) /.test(step)) return false
+    // A trace does not show whether a message counts as late, and one without a name may have got one since.
+    const [before, after] = step.replace(/ late$/, '').split(/\b(?:a message|a request|an operation)\b/)
+    if (after === undefined) return !this.texts.has(before)
+    return ![...this.texts].some((text) => text.startsWith(before) && text.endsWith(after))
   }
 }
 

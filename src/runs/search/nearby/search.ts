@@ -13,10 +13,9 @@ import { simulate } from '../../run/simulate.js'
 import { chosen, strategies, type Strategy } from '../../run/strategies/index.js'
 import { FILE_MODEL } from '../../../engine/kernel/disk.js'
 import { STORAGE_MODEL } from '../../../engine/kernel/host-env.js'
-import { keepsRecoversForDecisions } from '../../scenario/default-checks.js'
-import { IMPLICIT_CHECKS } from '../../run/violations.js'
 import type { Mutant, Parameters, Scenario, ScenarioOptions } from '../../scenario/index.js'
 import { type Failure, storedPlan } from '../failure.js'
+import { excuseIdleChecks, findIdleReason, hasCheck } from '../idle-checks.js'
 import { createViolationMatcher } from '../shrink/same-violation.js'
 import { digestOf } from '../../../engine/trace/index.js'
 import { getExtraFaultContext } from '../../run/further/allowed-faults.js'
@@ -29,7 +28,7 @@ import { DEFAULT_CAMPAIGN_WORK } from '../work.js'
 import { extendPlan } from './extend-plan.js'
 import { DescribedRun } from '../../run/further/described-run.js'
 import { SimilarPlans, type TriedPlan } from './similar-plans.js'
-import { matchFailurePattern } from './failure-pattern.js'
+import { AbsentSteps, matchFailurePattern } from './failure-pattern.js'
 import { type ScenarioInstance, instantiateScenario } from '../../run/scenario-instance.js'
 import { getHosting } from '../../run/hosting.js'
 
@@ -73,8 +72,12 @@ export interface Nearby {
   readonly failed?: RunResult
   /** `unknown` if the failure has no stored steps, and `unchecked` if the scenario no longer has its check. */
   readonly answer?: 'fails' | 'survived' | 'no-longer-occurs' | 'unknown' | 'unchecked'
-  /** The index of the first step of the stored failure that even the most similar run did not reproduce. */
+  /** The index of the first step of the stored failure that occurs neither with its plan nor with a similar one, in any order. */
   readonly missing?: number | undefined
+  /** The number of plans whose steps were compared with those of the failure. */
+  readonly compared?: number
+  /** The reason why the stored plan does not test its check, if that has nothing to judge. */
+  readonly idle?: string | undefined
   /**
    * The record to store so that later searches finish sooner. It is new after a first or deep search that found no failure, and otherwise
    * `options.fix` if that is still valid.
@@ -173,6 +176,8 @@ class RegressionSearch {
   private best: TriedPlan | undefined
   private confirming = 0
   private seeds = 0
+  private idle: string | undefined
+  private readonly absent = new AbsentSteps()
   private readonly around = new Map<TriedPlan, ExtraFaultStage | undefined>()
 
   constructor(
@@ -182,10 +187,7 @@ class RegressionSearch {
   ) {
     this.parts = subject().parts
     this.isCostly = getHosting(this.parts).isCostly
-    const { check } = failure.violation
-    this.hasCheck =
-      [...this.parts.checks.map(({ name }) => name), ...IMPLICIT_CHECKS].includes(check) ||
-      (check === 'recovers' && keepsRecoversForDecisions(this.parts))
+    this.hasCheck = hasCheck(this.parts, failure.violation.check)
   }
 
   async run(): Promise<Nearby> {
@@ -201,7 +203,7 @@ class RegressionSearch {
       (sum, one) => (one?.faults.tally.singles ? addExtraFaultCounts(sum, one.faults.tally) : sum),
       undefined,
     )
-    const { runs, work, seeds, best } = this
+    const { runs, work, seeds } = this
     const applies = isUnchanged || this.isConfirmed
     const recorded =
       fix === undefined && !this.options.signal?.aborted
@@ -211,9 +213,17 @@ class RegressionSearch {
           : undefined
     if (this.failed !== undefined) return { runs, failed: this.failed, answer: 'fails' }
     if (!this.hasCheck) return { runs, work, answer: 'unchecked' }
-    const isKnown = best !== undefined && this.failure.situation !== undefined
-    const answer = !isKnown ? 'unknown' : best.missing === undefined ? 'survived' : 'no-longer-occurs'
-    return { runs, work, tried: tally, seeds, answer, missing: best?.missing, fix: recorded }
+    // A check that no similar plan has exercised gives no reason to record a fix.
+    const isUntested = this.idle !== undefined && this.best === undefined
+    return { runs, work, tried: tally, seeds, ...this.compareSteps(), fix: isUntested ? undefined : recorded }
+  }
+
+  private compareSteps(): Pick<Nearby, 'answer' | 'missing' | 'compared' | 'idle'> {
+    const { best, idle, absent } = this
+    const { situation } = this.failure
+    if (best === undefined || situation === undefined) return { answer: 'unknown', idle }
+    if (best.missing === undefined) return { answer: 'survived', idle }
+    return { answer: 'no-longer-occurs', missing: absent.findFirst(situation), compared: absent.runs, idle }
   }
 
   private get fix(): TestedFix | undefined {
@@ -404,21 +414,24 @@ class RegressionSearch {
   }
 
   private async attempt(plan: Plan): Promise<TriedPlan> {
-    const { seed, situation = { steps: [], waits: {} } } = this.failure
+    const { seed, violation, situation = { steps: [], waits: {} } } = this.failure
     const result = await simulate(this.subject('similar-plan'), plan, seed, {
       outsideModel: true,
       quiet: true,
       events: true,
     })
+    // The first run is that of the stored plan.
+    if (this.runs === 0) this.idle = findIdleReason(result, violation.check)
     await this.evaluate(result, 'similar-plan')
     const run = new DescribedRun(result.trace!)
+    this.absent.add(run, result.trace!)
     const tried = {
       plan: { ...plan, duration: plan.duration ?? this.parts.duration },
       run,
       digest: result.digest,
       ...matchFailurePattern(run, situation),
     }
-    if (result.verdict !== 'pass') return tried
+    if (excuseIdleChecks(result, violation.check).verdict !== 'pass') return tried
     if (tried.followed > (this.best?.followed ?? -1)) this.best = tried
     const needed = this.fix?.followed ?? Infinity
     if (tried.followed >= (needed === situation.steps.length ? needed : MIN_REPRODUCED_RATIO * needed))
