@@ -110,7 +110,7 @@ describe.skipIf(lacksUnix('a POSIX shell'))("a bug in a user's project", () => {
     expect(green.text).toMatch(/Tests +1 passed/)
     expect(green.code).toBe(0)
     expect(green.text).toMatch(
-      /passes [\d,]+ nearby runs \(its situation occurred again; no proof of a fix\)\. Commit its file\. Search deeper: .* --nearby/,
+      /2 stored failures pass [\d,]+ nearby runs \(no proof of a fix\)\. Commit their file\. Search deeper: .* --nearby/,
     )
     const { code, text } = await project.shell(quickReplayOf(found))
     expect(text).toContain('"linearizable" failed before; now all checks pass')
