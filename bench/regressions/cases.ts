@@ -122,3 +122,6 @@ export const deep: readonly Case[] = [
     ],
   },
 ]
+
+/** The flaws of `bench/members/flaws` that 200 seeds find, for `--fixes`. */
+export const classes: readonly string[] = ['retry', 'monotonic', 'figure8']

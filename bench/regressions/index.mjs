@@ -4,6 +4,7 @@
 //     --only NAME   selects a flaw, `tuned`, `later` or `deep`. It can be repeated
 //     --with DIR    also measures the built checkout in this folder, which has no deep search
 //     --quick       leaves out the deep searches
+//     --fixes       counts the correct and incomplete fixes that are told that they may only hide the bug instead
 //     --stages      compares the stages of the search at equal CPU time instead
 //     --cost        measures the CPU time of 50 fixed failures instead
 import { execFileSync } from 'node:child_process'
@@ -13,25 +14,31 @@ import { parseArgs } from 'node:util'
 import { buildSync } from 'esbuild'
 import { createJiti } from 'jiti'
 import { root } from '../../scripts/entries.mjs'
-import { projectWith } from '../flaws-project.mjs'
+import { flawsIn, projectWith } from '../flaws-project.mjs'
 
 /** @import { Case } from './cases.js' */
-/** @import { Answers, Measured } from './measure.js' */
+/** @import { Answers, Measured, Responses } from './measure.js' */
 
 const { values } = parseArgs({
   options: {
     with: { type: 'string' },
     only: { type: 'string', multiple: true },
     cost: { type: 'boolean' },
+    fixes: { type: 'boolean' },
     quick: { type: 'boolean' },
     stages: { type: 'boolean' },
   },
 })
 /** @type {typeof import('./cases.js')} */
-const { tuned, later, deep } = await createJiti(import.meta.url).import('./cases.ts')
+const { tuned, later, deep, classes } = await createJiti(import.meta.url).import('./cases.ts')
 
-/** Calls a function of measure.ts in a new process. @param {string} checkout @param {Case} flaw @param {string} call @returns {unknown} */
-function measured(checkout, { name, file, incomplete: [from, to, patched = file] }, call) {
+/**
+ * @typedef {Omit<Case, 'incomplete'> & Partial<Case> & { failing?: object, port?: true }} Subject
+ * A flaw, perhaps with a known failing run. A `port` is the version of `bench/members/flaws`.
+ */
+
+/** Calls a function of measure.ts in a new process. @param {string} checkout @param {Subject} flaw @param {string} call @returns {unknown} */
+function measured(checkout, { name, file, incomplete, failing, port }, call) {
   const cwd = projectWith(checkout)
   cpSync(import.meta.dirname, cwd, { recursive: true })
   /** @param {string} entry @param {string} outfile */
@@ -48,14 +55,18 @@ function measured(checkout, { name, file, incomplete: [from, to, patched = file]
   // It imports a file of src/, so it is bundled from the checkout.
   bundle(join(import.meta.dirname, 'measure.ts'), 'measure.mjs')
   bundle(file, 'flawed.mjs')
-  const parts = readFileSync(join(cwd, patched), 'utf8').split(from)
-  if (parts.length !== 2) throw new Error(`${patched} must have this text once: ${from}`)
-  writeFileSync(join(cwd, patched), parts.join(to))
-  bundle(file, 'patched.mjs')
+  if (incomplete !== undefined) {
+    const [from, to, patched = file] = incomplete
+    const parts = readFileSync(join(cwd, patched), 'utf8').split(from)
+    if (parts.length !== 2) throw new Error(`${patched} must have this text once: ${from}`)
+    writeFileSync(join(cwd, patched), parts.join(to))
+    bundle(file, 'patched.mjs')
+  }
   const code = `import { ${call} } from './measure.mjs'
-import flawed from './flawed.mjs'
-import patched from './patched.mjs'
-console.log(JSON.stringify(await ${call}('${name}', flawed, patched, ${checkout === root && !values.quick})))`
+import * as all from './flawed.mjs'
+${incomplete ? "import patched from './patched.mjs'" : 'const patched = undefined'}
+const flawed = ${port ? `all.ports.find(({ ported }) => ported.name === '${name}').ported` : 'all.default'}
+console.log(JSON.stringify(await ${call}('${name}', flawed, patched, ${checkout === root && !values.quick}, ${JSON.stringify(failing)})))`
   writeFileSync(join(cwd, 'main.mjs'), code)
   // Each test that passes prints a line before the result.
   const lines = execFileSync(process.execPath, ['main.mjs'], { cwd, encoding: 'utf8' }).trim().split('\n')
@@ -115,6 +126,45 @@ function printCost(checkout) {
   }
 }
 
+/** Returns the cases, the other flaws whose shrunk failure `bench -- steps` has stored, and the flaws as ordinary classes. */
+async function listFixes() {
+  /** @type {Subject[]} */
+  const cases = [...tuned, ...later, ...deep]
+  const runs = new Map(
+    readFileSync(`${root}bench/steps/labels.jsonl`, 'utf8')
+      .trim()
+      .split('\n')
+      .map((line) => /** @type {{ name: string, run?: { seed: number, plan: object } }} */ (JSON.parse(line)))
+      .map(({ name, run }) => [name, run && { seed: run.seed, plan: run.plan }]),
+  )
+  const others = (await flawsIn(projectWith(root)))
+    .map((flaw) => ({ ...flaw, failing: runs.get(`bench.${flaw.name}`) }))
+    .filter(({ name, failing }) => failing && !cases.some((one) => one.name === name))
+  const file = `${root}bench/members/flaws/scenarios.ts`
+  /** @type {Subject[]} */
+  const ports = classes.map((name) => ({ name, file, port: true }))
+  return /** @type {Subject[]} */ ([...cases, ...others, ...ports])
+}
+
+/** @param {string} checkout */
+async function printFixes(checkout) {
+  console.log(`| flaw | repair | incomplete fix |\n${'|---'.repeat(3)}|`)
+  const chosen = (await listFixes()).filter(({ name }) => values.only?.includes(name) ?? true)
+  const results = chosen.map((flaw) => {
+    const result = /** @type {Responses} */ (measured(checkout, flaw, 'fixes'))
+    console.log(
+      `| ${flaw.name}${flaw.port ? ' as a class' : ''} | ${result.repair} | ${result.incomplete ?? ''} |`,
+    )
+    return result
+  })
+  for (const response of ['fails', 'warns', 'passes']) {
+    const counts = [results.map((one) => one.repair), results.flatMap((one) => one.incomplete ?? [])].map(
+      (all) => `${all.filter((one) => one === response).length} of ${all.length}`,
+    )
+    console.log(`| **${response}** | ${counts.join(' | ')} |`)
+  }
+}
+
 function printStages() {
   console.log(`| flaws | code | cases | further faults | similar plans | fresh seeds |\n${'|---'.repeat(6)}|`)
   for (const [group, cases] of Object.entries({ tuned, later, deep })) {
@@ -132,6 +182,7 @@ function printStages() {
 for (const checkout of values.with === undefined ? [root] : [root, values.with]) {
   console.log(`\n${checkout === root ? 'This checkout' : 'The other checkout'}:\n`)
   if (values.cost) printCost(checkout)
+  else if (values.fixes) await printFixes(checkout)
   else if (values.stages) printStages()
   else printTable(checkout)
 }

@@ -1,10 +1,10 @@
 /** Stores a failure of one flaw with a test, and searches near it with changed code. index.mjs loads this file in a project of its own. */
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { configure, type Scenario } from 'seedbed'
-import { campaign, type Failure, type Nearby, parseFailure, searchNearby } from 'seedbed/search'
+import { configure, type Plan, run, type Scenario } from 'seedbed'
+import { campaign, type Failure, failureOf, type Nearby, parseFailure, searchNearby } from 'seedbed/search'
 import { assertPasses, type AssertPassesOptions } from 'seedbed/test'
 import { getSharedWork } from '../../src/runs/search/work.js'
-import { readRegressions } from '../../src/tools/files/regressions.js'
+import { keepRegression, readRegressions } from '../../src/tools/files/regressions.js'
 import { type Edit, edits } from './edits.js'
 
 type Answer = 'fails' | 'occurred again' | 'no longer occurs' | 'passes'
@@ -80,6 +80,48 @@ export async function measure(
     returned.push(toAnswer(await searchNearby(failure, edited, undefined, { maxWork, fix })))
   }
   return { edits: answers, incomplete, failsTest, repair, returned }
+}
+
+/** What a test says about changed code: it fails, warns that the change may only hide the bug, or passes without that warning. */
+export type Response = 'fails' | 'warns' | 'passes'
+
+/** Runs a test with 100 seeds, as after a change of the code. The file of stored failures stays as it is. */
+async function respond(changed: Scenario): Promise<Response> {
+  const stored = readFileSync(FILE)
+  let warnings = ''
+  console.warn = (text: string) => void (warnings += text)
+  return test(changed, { seeds: 100, shrink: 0, report: false })
+    .then(
+      (): Response => (warnings.includes('hide the bug') ? 'warns' : 'passes'),
+      (error: Error): Response => {
+        if (!error.message.includes(' violates ')) throw error
+        return 'fails'
+      },
+    )
+    .finally(() => writeFileSync(FILE, stored))
+}
+
+export interface Responses {
+  readonly repair: Response
+  readonly incomplete?: Response | undefined
+}
+
+/** Returns the responses of a test to the repair and the incomplete fix. With a known `failing` run, no seeds have to find the flaw. */
+export async function fixes(
+  bug: string,
+  scenario: Scenario,
+  patched: Scenario | undefined,
+  _hasDeep: boolean,
+  failing?: { readonly seed: number; readonly plan: Plan },
+): Promise<Responses> {
+  const flawed = version(scenario, bug, false)
+  if (failing === undefined) await store(flawed)
+  else {
+    const result = await run(flawed, { ...failing, trace: true, outsideModel: true, quiet: true })
+    keepRegression('flaw.test.ts', { test: 'flaw', failure: failureOf(result, flawed.name) })
+  }
+  const repair = await respond(version(scenario, bug, true))
+  return { repair, incomplete: patched && (await respond(version(patched, bug, true))) }
 }
 
 /** Returns the CPU times of 50 tests with one fixed failure and one seed each, s: for the repair, and after a later edit of it. */
