@@ -18,7 +18,12 @@ export function rejectCombination(
 }
 
 /** The formats of `--export`, by the ending of the file name. */
-export const EXPORT_FORMATS = { '.mmd': 'Mermaid', '.log': 'ShiViz', '.json': 'Perfetto' } as const
+export const EXPORT_FORMATS = {
+  '.svg': 'SVG',
+  '.mmd': 'Mermaid',
+  '.log': 'ShiViz',
+  '.json': 'Perfetto',
+} as const
 
 /** Returns the format of a file for `--export`; undefined if its name has another ending. */
 export function getExportFormat(

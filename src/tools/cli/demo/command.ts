@@ -10,13 +10,13 @@ Examples:
 
 Exit codes:
   0  the demonstration found the expected failure
-  2  the report or the failure file cannot be written`
+  2  the report, the figure or the failure file cannot be written`
 
 export function createDemoCommand(done: (exit: Exit) => void): Command {
   return new Command('demo')
     .description('find, shrink and draw a bug in Raft')
     .option('--report <file>', 'the file for the report', 'seedbed-demo.html')
-    .option('--out <dir>', 'the folder for the failure file', FAILURES)
+    .option('--out <dir>', 'the folder for the failure file and its figure', FAILURES)
     .option('--no-open', 'do not open the browser')
     .addHelpText('after', HELP_FOOTER)
     .action(async (options: DemoArguments) => {

@@ -1,14 +1,16 @@
-import { relative, resolve } from 'node:path'
+import { join, relative, resolve } from 'node:path'
 import { run, type RunResult } from 'seedbed'
+import { toSvg } from 'seedbed/report'
 import { type Failure, hunt, recordFailure, shrink } from 'seedbed/search'
 import { mutantNamed, scenarioNamed } from '../../../../scenarios/by-name.js'
 import { INDENT } from '../../campaign/explanation-layout.js'
 import { buildExplanation } from '../../campaign/failure-record.js'
 import { replayCommand } from '../../files/quoted.js'
-import { assertWritableFile, assertWritableFolder } from '../../files/write-whole.js'
+import { assertWritableFile, assertWritableFolder, writeWhole } from '../../files/write-whole.js'
 import { packedFile } from '../../system/own-package.js'
 import { Exit } from '../exit-code.js'
 import { saveFailure } from '../files/keep-failures.js'
+import { tryWrite } from '../files/unwritten.js'
 import { formatLabel, formatLabelledExplanation } from '../output/layout.js'
 import { colour, print } from '../output/print.js'
 import { Progress } from '../output/progress.js'
@@ -18,6 +20,7 @@ import { formatShrinkProgress, formatShrinkSummary } from '../shrink/shrunk-line
 import { openPage } from './open-page.js'
 
 const WIDTH = 100
+const FIGURE_NAME = 'figure.svg'
 const CORRECT_RUNS = 25
 /** The maximum number of listed steps, so that the output fits on one screen. */
 const MAX_STEPS = 8
@@ -71,13 +74,16 @@ export async function runDemo({ report, out, open }: DemoArguments): Promise<Exi
     run(scenario, { seed, parameters, plan, mutant, trace: true })
   printSection('', wrapText(failure.violation.message))
   printSection('plan', wrapText(formatShrinkSummary(small).replace(/;.*/, '')))
-  print(formatLabelledExplanation(buildExplanation(await traced(failure), WIDTH, MAX_STEPS)).join('\n'))
+  const result = await traced(failure)
+  print(formatLabelledExplanation(buildExplanation(result, WIDTH, MAX_STEPS)).join('\n'))
   printSection('in short', ['The old leader is cut off, misses the write, and answers with the old value.'])
 
   const isDrawn = await writeRunReport(report, { scenario, mutant }, failure)
   const file = saveFailure(failure, { name: scenario.name }, out)
   print()
-  if (isDrawn) printSection('picture', [report])
+  const figure = join(out, FIGURE_NAME)
+  if (tryWrite('--out', figure, () => writeWhole(figure, toSvg(result)))) printSection('figure', [figure])
+  if (isDrawn) printSection('report', [report])
   if (file !== undefined) printSection('replay', [replayCommand(file)])
   printSection('next', [
     `test a protocol of your own: ${relative('', packedFile('docs/tutorials/protocol.md'))}`,

@@ -14,7 +14,7 @@ const HELP_FOOTER = `
 Examples:
   seedbed replay seedbed-failures/raft-kv-seed-7.json
   seedbed replay failure.json --report failure.html
-  seedbed replay failure.json --export failure.mmd
+  seedbed replay failure.json --export failure.svg
   seedbed replay failure.json --trace 200         its last 200 events, as text
   seedbed replay failure.json --nearby            tests a fix with additional faults
   seedbed replay pay.test.ts.seedbed.json         all failures that these tests have stored
@@ -53,7 +53,7 @@ export function createReplayCommand(done: (exit: Exit) => void): Command {
     .option('--traces <file>', 'write the operations and calls of the run as OTLP traces in JSON')
     .option(
       '--export <file>',
-      'write the run for another tool: .mmd for Mermaid, .log for ShiViz, .json for Perfetto; may be given several times',
+      'write the run to a file: .svg for a figure, .mmd for Mermaid, .log for ShiViz, .json for Perfetto; may be given several times',
       exportFileParser('--export'),
     )
     .option('--all-steps', 'list every step that leads to the violation')

@@ -91,7 +91,7 @@ export function createRunCommand(done: (exit: Exit) => void): Command {
     .option('--traces <file>', 'write the operations and calls of that run as OTLP traces in JSON')
     .option(
       '--export <file>',
-      'write that run for another tool, shrunk if it failed: .mmd for Mermaid, .log for ShiViz, .json for Perfetto; may be given several times',
+      'write that run to a file, shrunk if it failed: .svg for a figure, .mmd for Mermaid, .log for ShiViz, .json for Perfetto; may be given several times',
       exportFileParser('--export'),
     )
     .option(

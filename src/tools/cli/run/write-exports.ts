@@ -1,11 +1,12 @@
 import { run, type RunResult } from 'seedbed'
-import { toMermaid, toPerfetto, toShiViz } from 'seedbed/report'
+import { toMermaid, toPerfetto, toShiViz, toSvg } from 'seedbed/report'
 import type { ScenarioAndMutant, RunInput } from '../../campaign/rerun-with-states.js'
 import { writeWhole } from '../../files/write-whole.js'
 import { tryWrite } from '../files/unwritten.js'
 import { getExportFormat } from '../options.js'
 
 const formats = {
+  SVG: { what: 'figure', text: toSvg },
   Mermaid: { what: 'sequence diagram for Mermaid', text: toMermaid },
   ShiViz: { what: 'log for ShiViz', text: toShiViz },
   Perfetto: {

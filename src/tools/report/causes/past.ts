@@ -78,11 +78,11 @@ function findSenders(all: readonly TraceStep[], steps: readonly TraceStep[]): Se
 
 function findViolatingSteps(
   all: readonly TraceStep[],
-  { at, node }: Violation,
+  { at, node, event: lastId = Infinity }: Violation,
   judged: ReadonlySet<TraceStep | undefined>,
 ): TraceStep[] {
   if (at !== undefined) {
-    const before = all.filter(({ event }) => event.at <= at)
+    const before = all.filter(({ event }) => event.at <= at && event.id <= lastId)
     const last = before.findLast(({ event }) => node !== undefined && event.node === node) ?? before.at(-1)
     return last === undefined ? [] : [last]
   }

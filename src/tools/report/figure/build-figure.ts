@@ -1,5 +1,6 @@
 /** Turns the chosen steps of a run into the rows, arrows and lanes of a figure. */
 import type { RunResult } from '../../../runs/run/index.js'
+import { getDisplayedMessage } from '../../../runs/run/displayed-message.js'
 import { describeCycle } from '../causes/cycle.js'
 import type { Message, TraceStep } from '../causes/steps.js'
 import { describeDrop } from '../text/trace-lines.js'
@@ -45,7 +46,7 @@ export function buildFigure(result: RunResult, options: FigureOptions): Figure {
     rows,
     arrows,
     walls: findWalls(scene, ids),
-    violation: violation && `${violation.check}: ${violation.message}`,
+    violation: violation && `${violation.check}: ${getDisplayedMessage(violation)}`,
     caption: writeCaption(result, scene, { rows, arrows }, choice.cut),
   }
 }

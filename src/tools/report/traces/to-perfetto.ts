@@ -1,4 +1,5 @@
 import type { RunResult } from '../../../runs/run/index.js'
+import { getDisplayedMessage } from '../../../runs/run/displayed-message.js'
 import type { Trace, TraceEvent } from '../../../engine/trace/index.js'
 import { buildFaultBars, buildNodeSpans } from '../html/story-events.js'
 import { getMessageName } from '../messages.js'
@@ -77,7 +78,12 @@ export function toPerfetto(result: RunResult): PerfettoTrace {
   for (const period of collectPeriods(result, trace)) tracks.addPeriod(period)
   addInstantEvents(trace, tracks)
   for (const { check, message, at = end } of violations)
-    tracks.add(undefined, 'notes', { ph: 'i', s: 'g', name: `VIOLATION ${check}: ${message}`, at })
+    tracks.add(undefined, 'notes', {
+      ph: 'i',
+      s: 'g',
+      name: `VIOLATION ${check}: ${getDisplayedMessage({ message, at })}`,
+      at,
+    })
   return {
     displayTimeUnit: 'ms',
     otherData: { scenario, seed: String(seed), digest },
