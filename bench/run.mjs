@@ -131,7 +131,6 @@ const benchmarks = {
     file: 'scripts/record-servers.mjs',
     does: 'records the answers of real servers to the probes',
   },
-  'draw-failure': { file: 'scripts/draw-failure.mjs', does: 'draws the picture of the README' },
   'draw-retry-storm': { file: 'bench/retry-storm.ts', does: 'draws docs/pictures/retry-storm.svg' },
 }
 

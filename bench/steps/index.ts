@@ -104,6 +104,10 @@ function printSummary(measured: readonly Measurement[]): void {
   for (const half of ['tuning', 'held']) printSummaryRow(half, ofHalf(half))
   if (values.half === undefined) printSummaryRow('both halves', all)
   printSummaryRow('programs', ofHalf('programs'))
+  if (all.length > 0)
+    console.log(
+      `\nThe figure has a guilty step in ${all.filter(({ guilty }) => guilty.some(({ isDrawn }) => isDrawn)).length} of ${all.length} failures.`,
+    )
   const titles = { unlabelled: 'No label', stale: 'Stale label (the run has changed; use --label)' }
   for (const [state, title] of Object.entries(titles)) {
     const names = all.filter(({ listed }) => listed === state).map(({ entry }) => entry.name)

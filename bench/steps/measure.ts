@@ -4,6 +4,7 @@ import { traceAssignments } from '../../src/tools/campaign/trace-assignments.js'
 import { type Explanation, explainRun } from '../../src/tools/report/causes/explanation.js'
 import { buildRows } from '../../src/tools/report/causes/rows.js'
 import type { TraceStep } from '../../src/tools/report/causes/steps.js'
+import { buildFigure } from '../../src/tools/report/figure/build-figure.js'
 import { type Entry, loadFailure, replay } from './failures.js'
 
 export const COLUMNS = 100
@@ -12,6 +13,8 @@ export interface GuiltyStep {
   readonly at: number
   readonly node: string | undefined
   readonly isListed: boolean
+  /** Whether the default figure has a row for it. */
+  readonly isDrawn: boolean
 }
 
 /** The report of one failure. */
@@ -48,10 +51,16 @@ export function measureRun(entry: Entry, result: RunResult): Measurement {
   }
   if (entry.digest !== undefined && entry.digest !== result.digest)
     return { ...counts, listed: 'stale', guilty: [] }
+  const drawn = new Set(buildFigure(result, {}).rows.map(({ event }) => event.id))
   const guilty = (entry.guilty ?? []).flatMap((event) => {
     const step = explanation.run.stepOf(event)
     if (step === undefined) return []
-    return { at: step.event.at, node: step.event.node, isListed: shown.has(step) }
+    return {
+      at: step.event.at,
+      node: step.event.node,
+      isListed: shown.has(step),
+      isDrawn: drawn.has(step.event.id),
+    }
   })
   if (!entry.guilty?.length) return { ...counts, listed: 'unlabelled', guilty }
   return { ...counts, listed: guilty.some(({ isListed }) => isListed) ? 'yes' : 'no', guilty }

@@ -7,6 +7,7 @@ import {
   type Process,
   type ProcessFactory,
   type RandomStream,
+  type View,
 } from 'seedbed'
 import type { PaxosMessage } from './messages.js'
 import {
@@ -160,6 +161,42 @@ export class PaxosRegisters implements Process<AboutRegister> {
   }
 }
 
+/** The number of last registers that reports show. */
+const MAX_SHOWN_REGISTERS = 4
+
+/** Words the messages and the states of the registers as a single one does. */
+class LabelledRegisters extends PaxosRegisters {
+  toView(): View {
+    const views = [...this.registers]
+      .slice(-MAX_SHOWN_REGISTERS)
+      .map(([name, one]) => [name, one.toView()] as const)
+    const phases = views.flatMap(([name, { role }]) =>
+      role?.startsWith('phase') ? `${role} of ${name}` : [],
+    )
+    const chosen = views.flatMap(([name, view]) =>
+      ((view.chosen ?? []) as readonly { text: string }[]).map(({ text }) => ({
+        text: `${name}=${text}`,
+        isFinal: true,
+      })),
+    )
+    const stored = Object.fromEntries(
+      views.flatMap(([name, view]) =>
+        ['promised', 'accepted'].map((field) => [`${name} ${field}`, view[field]]),
+      ),
+    ) as View
+    return {
+      ...stored,
+      role: phases.at(-1) ?? 'acceptor',
+      chosen,
+      onDisk: [...Object.keys(stored), 'chosen'],
+    }
+  }
+
+  toLabel(message: AboutRegister): string | undefined {
+    return this.registers.get(message.register)?.toLabel(message)
+  }
+}
+
 /**
  * Creates servers of many registers, each of which is written once.
  *
@@ -177,7 +214,7 @@ export const paxosRegisters = readyFactory(
   'paxosRegisters',
   (options: PaxosOptions = {}, server: PaxosClass = Paxos): ProcessFactory<AboutRegister> => {
     const filled = resolvePaxosSettings(options)
-    return (env: Env<AboutRegister>) => new PaxosRegisters(env, filled, server)
+    return (env: Env<AboutRegister>) => new LabelledRegisters(env, filled, server)
   },
   { options: PAXOS_OPTION_RULES },
 )

@@ -33,16 +33,18 @@ traces: seen/traces.json`)
     expect(text(here, 'again')).toMatch(/^seedbed_violations_total\{.*check="few-pings"\} 1 /m)
   })
 
-  it('select the Mermaid, ShiViz or Perfetto format by the file extension', async () => {
-    const files = ['--export', 'failure.mmd', '--export', 'failure.log', '--export', 'failure.json']
+  it('select the SVG, Mermaid, ShiViz or Perfetto format by the file extension', async () => {
+    const files = ['svg', 'mmd', 'log', 'json'].flatMap((ending) => ['--export', `failure.${ending}`])
     const failing = ['run', 'pings.ts', '--seed', '5', '--set', 'limit=5', '--out', 'exported']
     const { code, stdout } = await warm([...failing, ...files], here)
     expect(code).toBe(1)
     expect(stdout).toContain(`
+figure: failure.svg
 sequence diagram for Mermaid: failure.mmd
 log for ShiViz: failure.log
 trace for Perfetto: failure.json`)
     expect(text(here, 'failure.mmd')).toMatch(/^sequenceDiagram\n[^]* VIOLATION few-pings: .*\n$/)
+    expect(text(here, 'failure.svg')).toMatch(/^<svg [^]*✗ few-pings: [^]*<\/svg>\n$/)
     expect(text(here, 'failure.log')).toMatch(/\nn1 \{"n1":1\} started\n/)
     expect(JSON.parse(text(here, 'failure.json'))).toMatchObject({ otherData: { scenario: 'pings' } })
     await warm(['replay', 'exported/pings-seed-5.min.json', '--export', 'again.mmd'], here)
@@ -62,7 +64,7 @@ trace for Perfetto: failure.json`)
     ],
     [
       ['--export', 'a.txt'],
-      /^seedbed: --export must be a file name that ends in \.mmd \(Mermaid\), \.log \(ShiViz\) or \.json \(Perfetto\), but got "a\.txt"$/m,
+      /^seedbed: --export must be a file name that ends in \.svg \(SVG\), \.mmd \(Mermaid\), \.log \(ShiViz\) or \.json \(Perfetto\), but got "a\.txt"$/m,
     ],
     [
       ['--traces', 'a.json', '--export', 'a.json'],

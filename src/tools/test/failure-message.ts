@@ -72,7 +72,12 @@ export function formatFailureMessage(details: FailureDetails): string {
       note: shrunk?.mayBeAnotherBug && formatDifferentBugNote(violation.check),
     }),
     ...formatExplanationLines(story, command),
-    ...formatSections({ replay: command, file, ...notes }),
+    ...formatSections({
+      replay: command,
+      file,
+      ...notes,
+      rerun: notes?.rerun === command ? undefined : notes?.rerun,
+    }),
   ].join('\n')
 }
 

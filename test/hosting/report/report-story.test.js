@@ -87,7 +87,7 @@ it('a row names a stored change once', async () => {
     /stores.*/g,
   )
   expect(first).toBe('stores state = {currentTerm: 1, writes: 1} · stores votes')
-  expect(second).toBe('stores state.currentTerm, state.writes 1 → 2 · stores votes')
+  expect(second).toBe('stores state.writes 1 → 2, state.currentTerm · stores votes')
 })
 
 it.each([

@@ -1,10 +1,11 @@
 import { groupBy } from '../values.js'
 import { type Change, getRootField } from './changes.js'
+import { getChangePriority } from './effects.js'
 
 /** A common path prefix that is longer than this is printed only once. */
 const MAX_REPEATED_PREFIX_LENGTH = 6
 
-/** The description of a group of changes, and the first change of that group. */
+/** The description of a group of changes, and the most important change of that group. */
 export interface ChangeEntry {
   readonly text: string
   readonly first: Change
@@ -50,7 +51,10 @@ export function describeChanges(
     ...nested.map((own) => {
       const prefix = findCommonPrefix(own)
       const texts = listed(own, prefix.length + 1).map(({ text }) => text)
-      return { text: `${prefix} (${truncateList(texts, most).join(', ')})`, first: own[0] }
+      return {
+        text: `${prefix} (${truncateList(texts, most).join(', ')})`,
+        first: own.toSorted((a, b) => getChangePriority(a) - getChangePriority(b))[0],
+      }
     }),
   ]
 }

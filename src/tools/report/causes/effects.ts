@@ -21,7 +21,9 @@ export interface Effect {
 /** Prefers the changes that most often explain a violation: another role or state, lost or overwritten data, and a number that falls. */
 export function getChangePriority({ kind, from, to, index, isOnDisk }: Change): Priority {
   const isTransition = typeof from === 'string' && typeof to === 'string'
-  const losesData = (kind !== 'add' && index !== undefined) || (typeof to === 'number' && Number(from) > to)
+  const isErased = kind === 'set' && (to ?? null) === null && typeof from === 'object' && from !== null
+  const losesData =
+    isErased || (kind !== 'add' && index !== undefined) || (typeof to === 'number' && Number(from) > to)
   return isTransition || losesData || isOnDisk ? Priority.high : Priority.normal
 }
 
@@ -47,11 +49,9 @@ export function fitEffects(effects: readonly Effect[], width: number): string {
   const ranked = effects.filter((one) => !logs.includes(one)).sort((a, b) => a.priority - b.priority)
   const fits = (effect: Effect): boolean => textOf([effect]).length <= width
   const kept = [ranked.find((one) => one.priority === ranked[0].priority && fits(one)) ?? ranked[0]]
-  // A row always shows a change of state, even if its required effects fill the line.
-  const change =
-    kept[0].priority === Priority.required &&
-    ranked.find(({ group, priority }) => group && priority < Priority.low)
-  if (change && change !== kept[0]) kept.push(change)
+  // A row always shows its most important change of state, even if that needs another line.
+  const change = ranked.find(({ group, priority }) => group && priority < Priority.low)
+  if (change && (kept[0].group === undefined || change.priority < kept[0].priority)) kept.push(change)
   for (const effect of [...ranked, ...logs].filter((one) => !kept.includes(one)))
     if (effect.priority === Priority.required || textOf([...kept, effect]).length <= width) kept.push(effect)
   return textOf(kept)

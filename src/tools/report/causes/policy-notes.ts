@@ -57,6 +57,7 @@ const NOTE_FORMATS = new Map<unknown, readonly [fields: string, (data: NoteData)
 
 /** Describes the notes that the built-in resilience policies emit for checks, such as `breaker closed → open`. */
 export class PolicyNotes {
+  private readonly newStates = new Map<number, string>()
   private readonly texts = new Map<number, string>()
 
   constructor(trace: Trace) {
@@ -70,11 +71,19 @@ export class PolicyNotes {
       if (!isRecord(data) || !fields?.split(' ').every((field) => field in data)) continue
       const text = textOf!(data)
       if (text === undefined) continue
+      const before = states.get(node)?.get(data.breaker)?.state ?? 'closed'
+      if (name === 'circuit-breaker' && data.state !== before)
+        this.newStates.set(id, `${formatPlain(data.breaker)} ${formatPlain(data.state)}`)
       this.texts.set(
         id,
         name === 'circuit-breaker' ? text + describeBreakerTransition(data, states.get(node)) : text,
       )
     }
+  }
+
+  /** Returns the state to which a breaker moves with a note, such as `breaker open`; undefined for any other event. */
+  stateOf({ id }: TraceEvent): string | undefined {
+    return this.newStates.get(id)
   }
 
   /** Returns the description of a policy's note; undefined for any other event. */

@@ -273,7 +273,7 @@ export class StepFormatter {
       this.limits.changes,
     )
     const others = this.changesText(changes.filter((one) => !isRepeated(one)))
-    return `stores ${[...paths, others].filter(Boolean).join(', ')}`
+    return `stores ${[others, ...paths].filter(Boolean).join(', ')}`
   }
 
   /** Describes notes and outcomes. A compact row has only the first and the last of a series of notes. */

@@ -9,7 +9,7 @@ import type { TraceStep } from '../causes/steps.js'
 import { formatOutcome, formatRequest } from '../operations.js'
 import { abbreviate } from '../values.js'
 import type { Line } from './figure.js'
-import { formatFields, formatLabel } from './message-label.js'
+import { formatFields, formatLabel, labelProgramMessage } from './message-label.js'
 import { type FaultPayload, getLife, isFirstStart, type Scene } from './scene.js'
 
 const MAX_LINE_LENGTH = 56
@@ -19,8 +19,8 @@ const MAX_SHORT_LENGTH = 28
 const MAX_KEY_CHANGE_LENGTH = 40
 /** The faults that have a box of their own effect, such as `crashed`. */
 const FAULTS_WITH_EVENTS = new Set(['crash', 'kill', 'pause', 'operate'])
-/** The notes of a circuit breaker that its messages show anyway. */
-const ROUTINE_NOTE = / (?:admits a call|gets a success)$/
+/** The notes of policies that their messages show anyway. */
+const ROUTINE_NOTE = / (?:admits a call|gets a success|(?:gives|frees) a place)$/
 
 /** What the figure shows around a step. */
 export interface Surroundings {
@@ -34,8 +34,10 @@ export class BoxWriter {
   /** The values that each node's `toView` has shown before each step that changes them. */
   private readonly viewsBefore = new Map<TraceStep, ViewStatus['values']>()
   private readonly withViews = new Map<string | undefined, ViewStatus['values']>()
+  private readonly withRoles: ReadonlySet<string | undefined>
 
   constructor(private readonly scene: Scene) {
+    this.withRoles = new Set([...scene.statuses.keys()].map(({ event }) => event.node))
     for (const step of scene.run.all) {
       if (!step.status) continue
       this.viewsBefore.set(step, this.withViews.get(step.event.node) ?? {})
@@ -106,7 +108,11 @@ export class BoxWriter {
     if (!hasContent && !violating.has(step)) return { text: '' }
     // A step must not seem to happen by itself.
     if (received)
-      return { text: hasArrival ? '' : `← ${event.peer} ${abbreviate(received.name, MAX_SHORT_LENGTH)}` }
+      return {
+        text: hasArrival
+          ? ''
+          : `← ${event.peer} ${abbreviate(received.isOfProgram ? labelProgramMessage(received.name) : received.name, MAX_SHORT_LENGTH)}`,
+      }
     const isInternal =
       event.kind === 'deliver' || step.resumes || getStorageLabel(event.payload) !== undefined
     const text = isInternal ? '' : texts.trigger(step)
@@ -115,12 +121,15 @@ export class BoxWriter {
   }
 
   private describeChange(step: TraceStep): string {
-    const { run, statuses, trace, hasRoles } = this.scene
-    const policy = step.results.flatMap((event) => run.policyNotes.textOf(event) ?? []).filter(Boolean)
-    // A policy's change of state follows its event, and is already the role of some nodes.
-    const events = policy.flatMap((text) => text.split(' · ').slice(0, statuses.has(step) ? 1 : 2))
-    if (events.length > 0) return events.findLast((text) => !ROUTINE_NOTE.test(text)) ?? ''
-    if (this.withViews.has(step.event.node)) return this.isExplaining(step) ? this.describeView(step) : ''
+    const { run, trace, statuses, hasRoles } = this.scene
+    // The new state of a breaker is the role of its node, so the box has only the event that led to it.
+    const transition = step.results.findLast((event) => run.policyNotes.stateOf(event) !== undefined)
+    const events = (transition ? [transition] : step.results).flatMap(
+      (event) => run.policyNotes.textOf(event)?.split(' · ')[0] || [],
+    )
+    if (events.length > 0) return events.findLast((text) => transition || !ROUTINE_NOTE.test(text)) ?? ''
+    if (this.withViews.has(step.event.node))
+      return this.isExplaining(step) && !statuses.get(step)?.decision ? this.describeView(step) : ''
     const note = hasRoles ? undefined : step.results.findLast(({ kind }) => kind === 'note')
     const { kind, data } = Object(note?.payload) as { readonly kind: string; readonly data?: unknown }
     return this.describeFields(step) || (note ? formatLabel(kind, data, trace.nodeIds()) : '')
@@ -153,8 +162,10 @@ export class BoxWriter {
   /** Describes the changes of fields. A step that explains no violation shows only a short one, and only if its node has no roles. */
   private describeFields(step: TraceStep): string {
     const { run, texts, statuses, hasRoles, explanation } = this.scene
-    const role = statuses.get(step)?.role?.split(', ')[0]
-    const changes = step.changes.filter(({ to }) => role === undefined || to !== role)
+    const [role, term] = statuses.get(step)?.role?.split(', ') ?? []
+    const changes = step.changes.filter(
+      ({ path, to }) => role === undefined || (to !== role && `${path} ${String(to)}` !== term),
+    )
     const effects = texts
       .listEffects({ ...step, changes, sent: [], results: [] })
       .filter(({ group, priority, isLog }) => (group !== undefined || isLog) && priority <= Priority.normal)
@@ -163,10 +174,13 @@ export class BoxWriter {
     const isServer = run.serverIds.has(step.event.node) || run.devices.has(step.event.node)
     if (!isServer || (hasRoles && !explanation?.shown.includes(step))) return ''
     const isKey = explanation?.followed.includes(step) === true
+    const isLoss = (priority: Priority): boolean =>
+      priority <= Priority.high && this.withRoles.has(step.event.node)
     const short = effects.filter(
       ({ text, priority }) =>
         text.length <= (isKey ? MAX_KEY_CHANGE_LENGTH : MAX_SHORT_LENGTH) &&
-        (isKey || !hasRoles || priority <= Priority.high),
+        !text.includes('…') &&
+        (isKey || !hasRoles || isLoss(priority)),
     )
     return short.length === 0 ? '' : fitEffects(short, MAX_KEY_CHANGE_LENGTH).replace(/ \(\+\d+\)$/, ', …')
   }

@@ -3,17 +3,19 @@ import type { RunResult } from '../../../runs/run/index.js'
 import { getDisplayedMessage } from '../../../runs/run/displayed-message.js'
 import { describeCycle } from '../causes/cycle.js'
 import type { Message, TraceStep } from '../causes/steps.js'
+import { toOneLine } from '../text/safe-text.js'
 import { describeDrop } from '../text/trace-lines.js'
 import { groupBy } from '../values.js'
 import { BoxWriter } from './box-text.js'
 import { writeCaption } from './caption.js'
 import { type Choice, chooseSteps } from './choose-steps.js'
-import { findHandlerStart, findRequest, listOtherCopies } from './dependencies.js'
-import type { Arrow, Figure, Lane, Line, Row } from './figure.js'
-import { findWalls } from './lanes.js'
+import { findHandlerStart, findRequest, listOtherCopies, MAX_COPIES } from './dependencies.js'
+import type { Arrow, Figure, Line, Row } from './figure.js'
+import { describeLanes, findWalls } from './lanes.js'
+import { createInstanceMarker } from './message-label.js'
 import type { FigureOptions } from './options.js'
 import { findRepetitions } from './repetitions.js'
-import { createScene, getLane, getLife, getSource, isFirstStart, type Scene } from './scene.js'
+import { createScene, getLane, getLife, getSource, type Scene } from './scene.js'
 
 /** A server without any step keeps its lane if there are at most this many servers, because it counts for a majority. */
 const MAX_IDLE_SERVERS = 7
@@ -28,9 +30,11 @@ export function buildFigure(result: RunResult, options: FigureOptions): Figure {
   const messages = listMessages(scene, choice)
   const rowOf = buildStepRows(scene, choice, messages, repetitions)
   const departures = buildDepartureRows(messages, rowOf)
-  const arrows = messages.map((message) =>
-    toArrow(message, scene, rowOf, departures.get(message.sending?.id)),
-  )
+  const mark = createInstanceMarker(options.label ? [] : messages)
+  const arrows = messages.map((message) => {
+    const arrow = toArrow(message, scene, rowOf, departures.get(message.sending?.id))
+    return { ...arrow, text: mark(message, arrow.text) }
+  })
   const losses = arrows.flatMap(({ isLost, end }) => (isLost ? end! : []))
   const rows = [...listHeadings(scene, rowOf), ...rowOf.values(), ...departures.values(), ...losses].sort(
     (a, b) => a.event.id - b.event.id,
@@ -42,33 +46,42 @@ export function buildFigure(result: RunResult, options: FigureOptions): Figure {
   const [violation] = result.violations
   return {
     title: `${result.scenario}, seed ${result.seed}${result.mutant ? `, mutant ${result.mutant}` : ''}`,
-    lanes: describeLanes(ids, scene, rows.at(0)),
+    lanes: describeLanes(ids, scene, rows),
     rows,
     arrows,
     walls: findWalls(scene, ids),
-    violation: violation && `${violation.check}: ${getDisplayedMessage(violation)}`,
+    violation: violation && `${violation.check}: ${toOneLine(getDisplayedMessage(violation))}`,
     caption: writeCaption(result, scene, { rows, arrows }, choice.cut),
   }
 }
 
 /** Returns the messages that get an arrow: those between chosen steps, the lost ones, and those that a reader would miss. */
-function listMessages(scene: Scene, { steps }: Choice): Message[] {
+function listMessages(scene: Scene, { steps, isComplete }: Choice): Message[] {
   const { labelOf, from, statuses } = scene
   const last = scene.steps.at(-1)?.event.id ?? 0
   const isDrawn = ({ receiver }: Message): boolean => steps.has(receiver!)
+  // TCP repeats a lost segment until it arrives.
+  const isLoss = ({ arrival, repeat }: Message): boolean =>
+    arrival?.kind === 'drop' && repeat !== 'TCP retransmission'
   return scene.steps.flatMap((step) => {
     if (!steps.has(step)) return []
     const { event, received, sent } = step
     const isFromAbove = received !== undefined && received.sentAt < from
     const isBeginning = !received || statuses.get(step)?.isMinor === false
     const hasStub = (one: Message): boolean => {
-      if (listOtherCopies(one).some(isDrawn)) return true
+      if (isComplete || listOtherCopies(one).some(isDrawn)) return true
+      // Of a burst of messages, only the first kind is named.
+      if (sent.find(({ to }) => to === one.to) !== one) return false
       const isUnderWay = scene.end !== 'violation' && (one.arrival?.id ?? Infinity) > last
       return isUnderWay || (!sent.some(isDrawn) && (isBeginning || one.to !== event.peer))
     }
-    const undrawn = sent.filter((one) => !isDrawn(one) && (one.arrival?.kind === 'drop' || hasStub(one)))
+    const undrawn = sent.filter(
+      (one) => !isDrawn(one) && (isLoss(one) || (one.arrival?.kind !== 'drop' && hasStub(one))),
+    )
     const arriving = received && (steps.has(received.sender!) || isFromAbove) ? [received] : []
-    return [...arriving, ...undrawn].filter((message) => labelOf(message) !== undefined)
+    return [...arriving, ...undrawn.slice(0, isComplete ? undefined : MAX_COPIES)].filter(
+      (message) => labelOf(message) !== undefined,
+    )
   })
 }
 
@@ -91,11 +104,17 @@ function buildStepRows(
     if (lines.length === 0 && !around.hasArrival && !around.hasDeparture && !isViolating) continue
     const omitted = repetitions.get(step)?.filter(([timer]) => !steps.has(timer)) ?? []
     const again: Line[] =
-      omitted.length === 0
+      omitted.length === 0 || lines.length === 0
         ? []
         : [{ text: `${omitted.length} more until ${Math.round(omitted.at(-1)![0].event.at)} ms` }]
-    const life = isFirstStart(step) ? undefined : getLife(step)
-    rows.set(step, { event: step.event, node: getLane(step), lines: [...lines, ...again], isViolating, life })
+    const goesDown = getLife(step) === 'down'
+    rows.set(step, {
+      event: step.event,
+      node: getLane(step),
+      lines: [...lines, ...again],
+      isViolating,
+      goesDown,
+    })
   }
   return rows
 }
@@ -151,26 +170,4 @@ function listHeadings({ explanation }: Scene, rowOf: ReadonlyMap<TraceStep | und
   const cycle = explanation?.cycle
   const first = cycle?.steps.find((step) => rowOf.has(step))
   return first ? [{ event: first.event, node: undefined, lines: [{ text: describeCycle(cycle!) }] }] : []
-}
-
-/** Returns the lanes with the role and the life that their nodes have before the first row. */
-function describeLanes(
-  ids: readonly string[],
-  { run, statuses, from }: Scene,
-  first: Row | undefined,
-): Lane[] {
-  const lanes = new Map(
-    ids.map((id): [string | undefined, Lane] => [
-      id,
-      { id, role: run.serverIds.has(id) ? '' : 'client', life: 'up' },
-    ]),
-  )
-  for (const step of run.all) {
-    const { id, at, node } = step.event
-    const lane = lanes.get(node)
-    if (lane === undefined || !(isFirstStart(step) || (first ? id < first.event.id : at < from))) continue
-    const role = statuses.get(step)?.role?.split(', ')[0] ?? lane.role
-    lanes.set(node, { ...lane, role, life: getLife(step) ?? lane.life })
-  }
-  return [...lanes.values()]
 }

@@ -3,7 +3,7 @@ import type { Explanation } from '../causes/explanation.js'
 import { findSetUpSteps } from '../causes/start-up.js'
 import { changesSomething } from '../causes/step-list.js'
 import type { TraceStep } from '../causes/steps.js'
-import { listOtherCopies } from './dependencies.js'
+import { listOtherCopies, MAX_COPIES } from './dependencies.js'
 import { orderLanes } from './lanes.js'
 import type { FigureOptions } from './options.js'
 import { listRound } from './repetitions.js'
@@ -13,7 +13,7 @@ import { Selection } from './selection.js'
 /** The default sizes, in arrows and boxes: of a failure, of the beginning of a passing run, and at most of a script or a chosen period. */
 const MAX_SIZE = { failure: 72, beginning: 50, period: 200 }
 /** A period with at most this many messages is drawn completely, even if its arrows cross. */
-const MAX_UNFILTERED_MESSAGES = 20
+const MAX_UNFILTERED_MESSAGES = { failing: 12, passing: 20 }
 /** The numbers of messages that causes are followed back: from what the run is about, and from other steps. */
 const DEPTH = { notable: 12, other: 2 }
 /** The maximum number of violating steps that are drawn in any case. A counterexample may have hundreds of operations. */
@@ -24,6 +24,8 @@ const STEERING_METHODS = new Set(['deliver', 'lose', 'expire'])
 export interface Choice {
   readonly steps: ReadonlySet<TraceStep>
   readonly lanes: readonly string[]
+  /** Whether these are all steps of the period. */
+  readonly isComplete: boolean
   /** The first step of the period that did not fit. */
   readonly cut: TraceStep | undefined
 }
@@ -46,16 +48,16 @@ export function chooseSteps(
   if (!isComplete) {
     addBroadcasts(selection, cut)
     const others = listOtherSteps(scene, selection, repetitions).filter((step) => isBefore(step, cut))
-    addOtherSteps(others, selection, most ?? page, explanation ? undefined : repetitions)
+    addOtherSteps(others, selection, most ?? page, explanation === undefined)
     addBroadcasts(selection, cut)
   }
-  return { steps: new Set(selection.steps.keys()), lanes: selection.lanes, cut }
+  return { steps: new Set(selection.steps.keys()), lanes: selection.lanes, cut, isComplete }
 }
 
-function isSmall({ steps, labelOf }: Scene, most: number): boolean {
+function isSmall({ steps, labelOf, explanation }: Scene, most: number): boolean {
   if (steps.length > 2 * most) return false
   const messages = steps.flatMap(({ sent }) => sent).filter((message) => labelOf(message) !== undefined)
-  return messages.length <= Math.min(most, MAX_UNFILTERED_MESSAGES)
+  return messages.length <= Math.min(most, MAX_UNFILTERED_MESSAGES[explanation ? 'failing' : 'passing'])
 }
 
 const isBefore = ({ event }: TraceStep, cut: TraceStep | undefined): boolean =>
@@ -138,11 +140,12 @@ function addExplainingSteps(
     [...keySteps].filter((step) => !scene.hasRoles || isNotable(step)),
     DEPTH.other,
   )
-  // The requests that only test the recovery have caused nothing.
-  const isProbe = ({ operation }: TraceStep): boolean =>
-    past.probes.has(operation!) && !past.named.has(operation!)
+  // Other operations matter only if the violation is about operations. Those that test the recovery have caused nothing.
+  const isAside = ({ event, ends }: TraceStep): boolean =>
+    (ends !== undefined || event.kind === 'invoke') &&
+    ((scene.hasRoles && past.named.size === 0) || (isStuck && past.probes.has(ends!)))
   add(
-    ranked.filter((step) => isNotable(step) && !(isStuck && isProbe(step))),
+    ranked.filter((step) => isNotable(step) && !isAside(step) && !(isStuck && past.probes.has(step))),
     DEPTH.other,
   )
 }
@@ -150,13 +153,13 @@ function addExplainingSteps(
 /** Adds the other receivers of each broadcast, unless their arrows cross many others. The figure then shows only that these were sent. */
 function addBroadcasts(selection: Selection, cut: TraceStep | undefined): void {
   for (const message of [...selection.messages])
-    for (const { receiver } of listOtherCopies(message))
+    for (const { receiver } of listOtherCopies(message).slice(0, MAX_COPIES))
       if (receiver && isBefore(receiver, cut)) selection.add([receiver], { depth: 1, crossings: 2 })
 }
 
-/** Returns the steps that may fill a figure: the rest of the table, or else of the period. Repetitions, set-up and surplus responses are left out. */
+/** Returns the steps that may fill a figure: the rest of the table, or else of the period. Repetitions, set-up, surplus responses and the background traffic of databases are left out. */
 function listOtherSteps(
-  { steps, explanation, hasRoles }: Scene,
+  { steps, explanation, hasRoles, run }: Scene,
   { dependencies }: Selection,
   repetitions: ReadonlyMap<TraceStep, TraceStep[][]>,
 ): TraceStep[] {
@@ -164,7 +167,10 @@ function listOtherSteps(
   const setUp =
     explanation?.setUp ?? findSetUpSteps(steps, (step) => !changesSomething(step) && !step.operation)
   const isRoutine = (step: TraceStep): boolean =>
-    folded.has(step) || setUp.has(step) || dependencies.isSurplus(step)
+    folded.has(step) ||
+    setUp.has(step) ||
+    dependencies.isSurplus(step) ||
+    (run.servers.has(step.event.node) && !step.operation && !changesSomething(step))
   if (explanation === undefined) return steps.filter((step) => !isRoutine(step))
   const { ranked, pinned, isLate, isStuck, past } = explanation
   const isNews = (step: TraceStep): boolean =>
@@ -180,22 +186,26 @@ function listOtherSteps(
 /**
  * Adds steps whose arrows cross few others.
  *
- * @param repetitions - given if the steps are those of a period. Each must then continue what is drawn, and the round of a timer comes as a whole
+ * @param isPeriod - whether the steps are those of a period. Each must then continue what is drawn, and the round of a timer comes as a whole
  */
 function addOtherSteps(
   steps: readonly TraceStep[],
   selection: Selection,
   most: number,
-  repetitions: ReadonlyMap<TraceStep, unknown> | undefined,
+  isPeriod: boolean,
 ): void {
   const decided = new Set<TraceStep>()
   for (const step of steps) {
     if (selection.size >= most) return
     if (decided.has(step) || selection.steps.has(step)) continue
-    const group = repetitions?.has(step) ? listRound(step)! : withResponses(step)
+    const group =
+      (isPeriod &&
+        step.event.kind === 'timeout' &&
+        listRound(step)?.filter((one) => !selection.dependencies.isSurplus(one))) ||
+      withResponses(step)
     for (const one of group) decided.add(one)
     const cause = selection.dependencies.findCause(step)
-    if (repetitions === undefined) selection.add(group, { depth: DEPTH.other, most, crossings: 2 })
+    if (!isPeriod) selection.add(group, { depth: DEPTH.other, most, crossings: 2 })
     else if (
       cause ? selection.steps.has(cause) || step.received?.isOfProgram : step.received || step.sent.length > 0
     )

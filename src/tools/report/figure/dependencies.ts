@@ -6,6 +6,9 @@ import { type FaultPayload, getLife, isFirstStart, type Scene } from './scene.js
 /** The maximum number of earlier steps of a node that are searched for a quorum. */
 const MAX_QUORUM_STEPS = 60
 
+/** The maximum number of messages of one step that are drawn only because they belong to a broadcast, or are lost. */
+export const MAX_COPIES = 8
+
 /** Returns the step in which a handler began. */
 export function findHandlerStart(last: TraceStep): TraceStep {
   let step = last
@@ -93,6 +96,8 @@ export class Dependencies {
 
   /** Returns the step that has sent the message of a step, or the earlier part of its handler. */
   findCause(step: TraceStep): TraceStep | undefined {
+    // A program exits after the step in which it has thrown.
+    if (step.event.kind === 'exit' && step.previous?.event.at === step.event.at) return step.previous
     if (step.received)
       return this.scene.labelOf(step.received) === undefined ? undefined : step.received.sender
     return continuesCause(step) && step.cause?.event.node === step.event.node ? step.cause : undefined

@@ -6,14 +6,20 @@ export interface Line {
   readonly isBold?: boolean
 }
 
-/** How a lane continues: its node runs, is down or paused, or waits for the outcome of an operation. */
-export type Life = 'up' | 'down' | 'busy'
+/** A part of a run, by the ids of its first and last events. */
+export interface Span {
+  readonly from: number
+  readonly to: number
+}
 
 export interface Lane {
   readonly id: string
   /** Its role at the top of the figure. */
   readonly role: string
-  readonly life: Life
+  /** The times in which its node is down or paused, whether or not rows show their ends. */
+  readonly outages: readonly Span[]
+  /** The times in which its client waits for an operation that a row begins or ends. */
+  readonly operations: readonly Span[]
 }
 
 /** A step, the loss of a message, or a fault. Without a node, it is a banner across all lanes. */
@@ -22,7 +28,8 @@ export interface Row {
   readonly node: string | undefined
   readonly lines: readonly Line[]
   readonly isViolating?: boolean
-  readonly life?: Life | undefined
+  /** Whether its node crashes, exits or is paused. */
+  readonly goesDown?: boolean
 }
 
 export interface Arrow {
@@ -42,12 +49,10 @@ export interface Arrow {
   readonly request: number | undefined
 }
 
-/** A partition between two neighbouring lanes, from one event to another. */
-export interface Wall {
+/** A partition between two neighbouring lanes. */
+export interface Wall extends Span {
   /** The index of the lane on its left. */
   readonly lane: number
-  readonly from: number
-  readonly to: number
 }
 
 export interface Figure {

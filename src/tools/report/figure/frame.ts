@@ -78,6 +78,13 @@ export function placeRows(
       if (!isApart || (!isArrival && other.event.at < event.at)) return place.bottom + 6
       return other.event.at + 1 < event.at ? place.y + LINE_HEIGHT : 0
     })
+  /** An arrow must pass below the boxes of the lanes between that begin before it does. */
+  const passBoxes = ({ from, to, start }: Arrow): number[] =>
+    [...lastBoxes].map(([node, other]) => {
+      const { top, bottom } = places.get(other)!
+      const isBetween = node !== undefined && (x(node) - x(from)) * (x(node) - x(to)) < 0
+      return isBetween && top - 8 < (places.get(start!)?.out ?? TOP) ? bottom + 12 : 0
+    })
   const findTop = (row: Row, own: number, y: number): number => {
     const [arrow] = arriving.get(row) ?? []
     const lane = row.node === undefined ? Math.max(y + 12, ...free.values()) : (free.get(row.node) ?? 0)
@@ -89,7 +96,7 @@ export function placeRows(
     if (arrow === undefined) return Math.max(least, y + (row.event.kind === 'invoke' ? 0 : 10))
     const sent =
       (places.get(arrow.start!)?.out ?? TOP) + MIN_DROP + Math.abs(x(arrow.to) - x(arrow.from)) / 60
-    return Math.max(least, sent, y + 8) + (extra.get(row) ?? 0) / 2
+    return Math.max(least, sent, y + 8, ...passBoxes(arrow)) + (extra.get(row) ?? 0) / 2
   }
   let y = TOP + 8
   for (const row of rows) {

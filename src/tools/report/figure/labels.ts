@@ -101,7 +101,7 @@ class Surface {
     const [{ text }] = group
     let best: Candidate | undefined
     for (const own of group.flatMap((arrow) => this.frame.routes.get(arrow)!))
-      for (const { line, cost } of listCandidates(own, measure(text))) {
+      for (const { line, cost } of listCandidates(own, measure(text), group[0].end === undefined)) {
         const sum =
           cost < (best?.cost ?? Infinity) ? cost + this.rate(line, { segment: own, text }) : Infinity
         if (sum < (best?.cost ?? Infinity)) best = { line, cost: sum }
@@ -130,7 +130,7 @@ class Surface {
 }
 
 /** Returns the places for a text: along its arrow, or level beside an arrow that is steep. A lower cost is better. */
-function listCandidates(segment: Segment, width: number): Candidate[] {
+function listCandidates(segment: Segment, width: number, isStub: boolean): Candidate[] {
   const [[x1, y1], [x2, y2]] = segment
   const length = lengthOf(segment)
   const [dx, dy] = [Math.abs(x2 - x1) / length, (Math.sign(x2 - x1) * (y2 - y1)) / length]
@@ -148,7 +148,7 @@ function listCandidates(segment: Segment, width: number): Candidate[] {
       [left + width, y],
     ]
     return [
-      ...(Math.abs(dy) < 0.7 && overhang < width / 2 ? [10, -11] : []).map((above) => ({
+      ...(!isStub && Math.abs(dy) < 0.7 && overhang < width / 2 ? [10, -11] : []).map((above) => ({
         line: sloped(above),
         cost: cost + overhang / 12 + (above > 0 ? 0 : 1.5),
       })),

@@ -1,18 +1,16 @@
-/** Orders the lanes of a figure, and finds the partitions between them. */
-import type { Message } from '../causes/steps.js'
+/** Orders and describes the lanes of a figure, and finds the partitions between them. */
+import type { Message, TraceStep } from '../causes/steps.js'
 import { groupBy } from '../values.js'
-import type { Wall } from './figure.js'
-import { type FaultPayload, getSource, type Scene } from './scene.js'
+import type { Lane, Row, Span, Wall } from './figure.js'
+import { type FaultPayload, getLife, getSource, isFirstStart, type Scene } from './scene.js'
 
 /** Another order of the servers must shorten the arrows to this share. */
 const MAX_LENGTH_SHARE = 0.75
 /** More nodes than this stay in their usual order. */
 const MAX_ARRANGED_NODES = 16
 
-interface Partition {
+interface Partition extends Span {
   readonly groups: readonly (readonly string[])[]
-  readonly from: number
-  readonly to: number
 }
 
 /** Returns the partitions that overlap the period, with the ids of their first and last events. */
@@ -65,8 +63,11 @@ export function findWalls(scene: Scene, lanes: readonly string[]): Wall[] {
     const borders = named.filter(({ own }, i) => i > 0 && own[0] !== named[i - 1].own[0])
     const [first, last] = [named.at(0)?.lane ?? 0, named.at(-1)?.lane ?? 0]
     const isPlain =
-      sides.slice(first, last + 1).every(({ length }) => length === 1) &&
-      borders.length === new Set(sides.flat()).size - 1
+      sides.every(
+        ({ length }, lane) =>
+          length === 1 ||
+          (length === 0 && (lane < first || lane > last) && !scene.run.serverIds.has(lanes[lane])),
+      ) && borders.length === new Set(sides.flat()).size - 1
     return isPlain ? borders.map(({ lane }) => ({ lane: lane - 1, from, to })) : []
   })
   // Partitions that overlap share their wall.
@@ -78,4 +79,36 @@ export function findWalls(scene: Scene, lanes: readonly string[]): Wall[] {
     else merged.push(wall)
   }
   return merged
+}
+
+/** Returns the lanes, with the roles that their nodes have before the first row. */
+export function describeLanes(
+  ids: readonly string[],
+  { run, statuses, from }: Scene,
+  rows: readonly Row[],
+): Lane[] {
+  const byNode = groupBy(run.all, ({ event }) => event.node)
+  const drawn = new Set(rows.map(({ event }) => event.id))
+  const isEarlier = (step: TraceStep): boolean =>
+    isFirstStart(step) || (rows.length > 0 ? step.event.id < rows[0].event.id : step.event.at < from)
+  return ids.map((id) => {
+    const own = byNode.get(id) ?? []
+    const role = own
+      .filter(isEarlier)
+      .flatMap((step) => statuses.get(step)?.role ?? [])
+      .at(-1)
+    return {
+      id,
+      role: run.serverIds.has(id) ? (role?.split(', ')[0] ?? '') : 'client',
+      outages: listSpans(own, 'down'),
+      operations: listSpans(own, 'busy').filter((span) => drawn.has(span.from) || drawn.has(span.to)),
+    }
+  })
+}
+
+function listSpans(steps: readonly TraceStep[], life: ReturnType<typeof getLife>): Span[] {
+  const changes = steps.filter((step) => getLife(step) !== undefined)
+  return changes.flatMap((step, i) =>
+    getLife(step) === life ? { from: step.event.id, to: changes[i + 1]?.event.id ?? Infinity } : [],
+  )
 }

@@ -76,10 +76,37 @@ export const formatLabel = (name: string, content: unknown, nodes: readonly stri
 const withDetails = (name: string, details: string): string =>
   abbreviate(details === '' ? name : `${name}(${details})`, MAX_LABEL_LENGTH + 8)
 
+/** Shortens the text of a program's message: hashes keep their first digits, and words in JSON lose their quotes. */
+export const labelProgramMessage = (text: string): string =>
+  abbreviate(
+    text
+      .slice(0, 4 * MAX_LABEL_LENGTH)
+      .replace(/\b([\da-f]{8})[\da-f]{12,}\b/g, '$1…')
+      .replace(/(?<=[{[,:])"([\w.-]+)"/g, '$1'),
+    MAX_LABEL_LENGTH,
+  )
+
+/** The fields that tell the instances of a protocol apart. */
+const INSTANCE_FIELDS = ['transaction', 'register']
+
+/** Returns a function that adds the transaction or register of a message to its label, if some messages belong to different ones. */
+export function createInstanceMarker(
+  messages: readonly Message[],
+): (message: Message, label: string) => string {
+  const instanceOf = ({ content }: Message): string | undefined =>
+    INSTANCE_FIELDS.map((name) => isRecord(content) && content[name]).find(
+      (value) => typeof value === 'string',
+    )
+  const isMixed = new Set(messages.flatMap((one) => instanceOf(one) ?? [])).size > 1
+  return (message, label) => {
+    const instance = isMixed ? instanceOf(message) : undefined
+    return instance === undefined || label.includes(instance) ? label : `${label} of ${plain(instance)}`
+  }
+}
+
 /** Returns the name of a message with what `toLabel` has said about it, or else with its fields. */
 export function labelMessage({ name, content, isOfProgram, sending }: Message, trace: Trace): string {
-  if (isOfProgram)
-    return abbreviate(name.replace(/\b([\da-f]{8})[\da-f]{12,}\b/g, '$1…'), MAX_LABEL_LENGTH + 8)
+  if (isOfProgram) return labelProgramMessage(name)
   const label = sending && trace.processes.$labels.get(sending.payload)
   return label === undefined ? formatLabel(name, content, trace.nodeIds()) : withDetails(name, label)
 }

@@ -7,7 +7,6 @@ import { type Explanation, explainRun, splitIntoSteps } from '../causes/explanat
 import { detectClockFields } from '../causes/step-kinds.js'
 import { StepFormatter } from '../causes/step-text.js'
 import type { Message, Steps, TraceStep } from '../causes/steps.js'
-import type { Life } from './figure.js'
 import { labelMessage } from './message-label.js'
 import { type FigureOptions, validateFigureOptions } from './options.js'
 import { findStatusChanges, type StatusChange } from './statuses.js'
@@ -33,6 +32,9 @@ export interface Scene {
 }
 
 export type FaultPayload = Fault & { readonly ended?: Fault }
+
+/** How a lane continues: its node runs, is down or paused, or waits for the outcome of an operation. */
+type Life = 'up' | 'down' | 'busy'
 
 const LIFE_AFTER: Partial<Record<string, Life>> = {
   crash: 'down',

@@ -22,7 +22,7 @@ const MAX_VIOLATION_LENGTH = 200
  * @public
  */
 export function toMermaid(result: RunResult): string {
-  const { lanes, rows, arrows, violation, caption } = buildFigure(result, {})
+  const { title, lanes, rows, arrows, violation, caption } = buildFigure(result, {})
   const names = lanes.length === 0 ? ['run'] : lanes.map(({ id }) => id)
   const ids = new Map(names.map((name, i) => [name, `p${i + 1}`]))
   const all = names.length > 1 ? `p1,p${names.length}` : 'p1'
@@ -53,8 +53,14 @@ export function toMermaid(result: RunResult): string {
   const lines = [
     ...names.map((name) => `participant ${ids.get(name)} as ${escapeMermaid(name)}`),
     ...rows.flatMap(print),
-    ...note(all, violation === undefined ? '' : abbreviate(`VIOLATION ${violation}`, MAX_VIOLATION_LENGTH)),
     ...note(all, caption.replace('Dashed: lost.', 'Crossed: lost.')),
+    ...note(
+      all,
+      abbreviate(
+        violation ? `VIOLATION ${violation}` : `${title}: no check was violated`,
+        MAX_VIOLATION_LENGTH,
+      ),
+    ),
   ]
   return `sequenceDiagram\n${lines.map((line) => `  ${line}\n`).join('')}`
 }

@@ -1,7 +1,7 @@
 import type { RunResult } from '../../../runs/run/index.js'
 import { abbreviate } from '../values.js'
 import { buildFigure } from './build-figure.js'
-import type { Arrow, Figure, Life, Row } from './figure.js'
+import type { Arrow, Figure, Row, Span } from './figure.js'
 import { GUTTER, MIN_LANE_GAP, type Place, TOP } from './frame.js'
 import {
   along,
@@ -102,33 +102,63 @@ function drawLaneNames({ lanes }: Figure, { x }: Layout): string {
   return tag('g', { class: 'lane-names', 'data-top': TOP - 48, 'data-bottom': TOP }, unit + names.join(''))
 }
 
-function drawLifelines({ lanes, rows }: Figure, { x, places, bottom }: Layout): string[] {
-  const changes = new Map(lanes.map(({ id, life }) => [id, [{ y: TOP, life }]]))
-  for (const row of rows)
-    if (row.life) changes.get(row.node!)?.push({ y: places.get(row)!.top, life: row.life })
-  const draw = (at: number, from: number, to: number, life: Life): string =>
-    life === 'busy'
-      ? tag('rect', { x: at - 3, y: from, width: 6, height: to - from, fill: tint, stroke: soft })
-      : path(
-          [
-            [at, from],
-            [at, to],
-          ],
-          COLOUR.lane,
-          life === 'down' ? 2 : 1.5,
-          { 'stroke-dasharray': life === 'down' ? '2 7' : undefined },
-        )
-  return [...changes].flatMap(([id, own]) =>
-    own.map(({ y, life }, i) => draw(x(id), y, own[i + 1]?.y ?? bottom, life)),
-  )
+/** Returns the heights between which a part of the run is drawn. An event without a row lies before the next row. */
+function findExtent(
+  { from, to }: Span,
+  rows: readonly Row[],
+  { places, bottom }: Layout,
+): [top: number, end: number] {
+  const yOf = (id: number): number => {
+    const next = countLeading(rows, ({ event }) => event.id < id)
+    if (next === rows.length) return bottom
+    const { y, top } = places.get(rows[next])!
+    return rows[next].event.id === id ? top : next === 0 ? TOP : y - 4
+  }
+  return [yOf(from), yOf(to)]
 }
 
-function drawWalls({ lanes, rows, walls }: Figure, { x, places, bottom }: Layout): string[] {
-  const yOf = (id: number): number =>
-    id < rows[0]?.event.id ? TOP : (places.get(rows.find(({ event }) => event.id >= id)!)?.y ?? bottom)
-  return walls.flatMap(({ lane, from, to }) => {
-    const middle = (x(lanes[lane].id) + x(lanes[lane + 1].id)) / 2
-    const [top, end] = [yOf(from), yOf(to)]
+/** Returns the number of first items that match, by binary search. */
+function countLeading<T>(items: readonly T[], matches: (item: T) => boolean): number {
+  let [low, high] = [0, items.length]
+  while (low < high) {
+    const middle = (low + high) >> 1
+    if (matches(items[middle])) low = middle + 1
+    else high = middle
+  }
+  return low
+}
+
+function drawLifelines({ lanes, rows }: Figure, layout: Layout): string[] {
+  return lanes.flatMap(({ id, outages, operations }) => {
+    const x = layout.x(id)
+    const extentsOf = (spans: readonly Span[]): [number, number][] =>
+      spans.map((span) => findExtent(span, rows, layout)).filter(([top, end]) => top < end)
+    // The line alternates between solid and dotted.
+    const ends = [TOP, ...extentsOf(outages).flat(), layout.bottom]
+    const line = ends.slice(1).map((end, i) =>
+      end > ends[i]
+        ? path(
+            [
+              [x, ends[i]],
+              [x, end],
+            ],
+            COLOUR.lane,
+            i % 2 ? 2 : 1.5,
+            { 'stroke-dasharray': i % 2 ? '2 7' : undefined },
+          )
+        : '',
+    )
+    const bars = extentsOf(operations).map(([y, end]) =>
+      tag('rect', { x: x - 3, y, width: 6, height: end - y, fill: tint, stroke: soft }),
+    )
+    return [...line, ...bars]
+  })
+}
+
+function drawWalls({ lanes, rows, walls }: Figure, layout: Layout): string[] {
+  return walls.flatMap((wall) => {
+    const middle = (layout.x(lanes[wall.lane].id) + layout.x(lanes[wall.lane + 1].id)) / 2
+    const [top, end] = findExtent(wall, rows, layout)
     const length = Math.floor((end - top) / ZIGZAG) + 1
     const points = Array.from({ length }, (_, i): Point => [middle + (i % 2 ? 5 : -5), top + ZIGZAG * i])
     return length > 1 ? path(points, soft, 2.5) : []
@@ -173,7 +203,7 @@ function drawLabel({ text, line }: Label): string {
 }
 
 function drawBox(
-  { node, event, isViolating, life }: Row,
+  { node, event, isViolating, goesDown }: Row,
   { top, lines, width: own }: Place,
   layout: Layout,
 ): string {
@@ -184,11 +214,10 @@ function drawBox(
     return isViolating
       ? tag('circle', { 'data-step': event.id, cx: x, cy: top, r: 9, fill: 'none', ...outline })
       : ''
-  const isInverse = life === 'down'
-  const fill = isInverse ? ink : lines.some(({ isBold }) => isBold) ? tint : paper
+  const fill = goesDown ? ink : lines.some(({ isBold }) => isBold) ? tint : paper
   const box = { x: x - width / 2, y: top, width, height: lines.length * LINE_HEIGHT + 4, rx: 4, fill }
   const texts = lines.map(({ text, isBold }, i) =>
-    writeCentred(x, top + 2 + (i + 0.5) * LINE_HEIGHT, text, isInverse ? paper : isBold ? ink : soft, isBold),
+    writeCentred(x, top + 2 + (i + 0.5) * LINE_HEIGHT, text, goesDown ? paper : isBold ? ink : soft, isBold),
   )
   return tag('g', { 'data-step': event.id }, tag('rect', { ...box, ...outline }) + texts.join(''))
 }

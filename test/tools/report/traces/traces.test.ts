@@ -75,7 +75,7 @@ describe('toMermaid', () => {
     expect(lines.length).toBeGreaterThan(8)
     const text = String.raw`(?:[^#;<>&%$\\\p{Cc}\p{Surrogate}\u2028\u2029]|#\d+;)+`
     const line = new RegExp(
-      `^  (?:participant p\\d as ${text}|Note over p\\d(?:,p\\d)?: ${text}|p\\d(?:->>|--x)p\\d: ${text})$`,
+      `^  (?:participant p\\d as ${text}|Note over p\\d(?:,p\\d)?: ${text}|p\\d(?:->>|--x|--\\))p\\d: ${text})$`,
       'u',
     )
     expect(lines.filter((one) => !line.test(one) || /style|classDef/.test(one))).toEqual([])
@@ -102,9 +102,9 @@ describe('toMermaid', () => {
     expect(lines.at(-1)).toContain('VIOLATION')
   })
 
-  it('draws only a "no check was violated" note for a passing run', async () => {
+  it('says so if nothing happens in a passing run', async () => {
     expect(toMermaid(await run(nothing, { seed: 1, trace: true }))).toBe(
-      'sequenceDiagram\n  participant p1 as run\n  Note over p1: nothing, seed 1: no check was violated\n',
+      'sequenceDiagram\n  participant p1 as n1\n  Note over p1: Nothing happens in this period.\n  Note over p1: nothing, seed 1: no check was violated\n',
     )
   })
 })

@@ -1,0 +1,219 @@
+import fc from 'fast-check'
+import { callers, ensure, nemesis, run, scenario, story } from 'seedbed'
+import { toMermaid, toSvg } from 'seedbed/report'
+import { describe, expect, it } from 'vitest'
+import { buildFigure } from '../../../../src/tools/report/figure/build-figure.js'
+import { isWithin, LINE_HEIGHT } from '../../../../src/tools/report/figure/geometry.js'
+import { layOut } from '../../../../src/tools/report/figure/layout.js'
+
+/** Servers campaign at random, and serve requests after telling a peer. Each message has a number of its own. */
+const voter = (word) => (env) => {
+  let count = 0
+  const send = (to, type) =>
+    env.send(to, { type, word, serial: `${env.id}/${env.uptime()}/${env.now()}/${count++}` })
+  const wait = () => env.setTimer(word, env.random('wait').int(20, 120))
+  return {
+    role: 'follower',
+    term: 0,
+    votes: 0,
+    start: wait,
+    timeout() {
+      Object.assign(this, { role: 'candidate', term: this.term + 1, votes: 1 })
+      for (const peer of env.peers) send(peer, 'ask')
+      wait()
+    },
+    receive({ type }, from) {
+      if (type === 'ask') send(from, 'vote')
+      if (type === 'vote' && this.role === 'candidate' && 2 * ++this.votes > env.peers.length + 1)
+        this.role = 'leader'
+    },
+    serve() {
+      send(env.peers[0], 'copy')
+      return word
+    },
+  }
+}
+
+const elections = ({ count = 3, lastTerm = Infinity, word = 'a', faults = nemesis() }) =>
+  scenario({
+    name: 'elections',
+    servers: { count, process: voter(word) },
+    clients: callers(['n1', 'n2'], { count: 2, requests: 3, request: () => word }),
+    faults,
+    duration: 400,
+    checks: [ensure('early', (nodes) => !(nodes.n1?.role === 'leader' && nodes.n1.term >= lastTerm) || word)],
+  })
+
+const traced = (subject, seed = 1) => run(subject, { seed, trace: true, quiet: true })
+const quiet = nemesis({ only: ['latency'] })
+
+/** Returns what is untrue in a figure. It reads only the events of the trace. */
+function findUntruths({ rows, arrows, lanes }, trace) {
+  const events = [...trace]
+  const isInStep = (send, { event }) =>
+    send.id === event.id || (send.id > event.id && send.at - event.at <= 20)
+  const wrong = arrows.filter(({ from, to, start, end, isLost }) => {
+    const sends = events.filter(
+      (one) =>
+        one.kind === 'send' && one.node === from && one.peer === to && (!start || isInStep(one, start)),
+    )
+    if (start && start.node !== from) return true
+    if (!end) return sends.length === 0
+    const { kind, node, peer, payload, cause } = events[end.event.id]
+    const isSent = sends.some((one) => one.id === cause || one.payload === payload)
+    return kind !== (isLost ? 'drop' : 'deliver') || node !== to || peer !== from || !isSent
+  })
+  const isDownAt = (node, id) =>
+    ['crash', 'exit', 'pause'].includes(
+      events.findLast(
+        (one) =>
+          one.id <= id &&
+          one.node === node &&
+          (['crash', 'exit', 'pause', 'start'].includes(one.kind) || (one.kind === 'resume' && !one.payload)),
+      )?.kind,
+    )
+  const lives = lanes.flatMap(({ id, outages }) =>
+    rows.flatMap(({ event }) =>
+      outages.some(({ from, to }) => from <= event.id && event.id < to) === isDownAt(id, event.id)
+        ? []
+        : `${id} ${event.id}`,
+    ),
+  )
+  return [...wrong.map(({ title }) => title), ...lives]
+}
+
+describe('the figure of a generated run', () => {
+  const options = fc.record(
+    {
+      from: fc.integer({ min: 0, max: 200 }),
+      to: fc.integer({ min: 200, max: 400 }),
+      nodes: fc.constant(['n2', 'c1', 'n1']),
+      most: fc.constantFrom(10, 30, Infinity),
+    },
+    { requiredKeys: [] },
+  )
+  const shape = fc.record({
+    count: fc.integer({ min: 2, max: 6 }),
+    lastTerm: fc.constantFrom(2, 4, Infinity),
+  })
+
+  it('has only real messages with their ends and fates, in the order of their events', async () => {
+    let [arrows, losses, failures] = [0, 0, 0]
+    const property = fc.asyncProperty(shape, fc.nat(), options, async (parts, seed, chosen) => {
+      const result = await traced(elections(parts), seed)
+      const figure = buildFigure(result, chosen.most === Infinity ? { ...chosen, to: 200 } : chosen)
+      expect(findUntruths(figure, result.trace)).toEqual([])
+      const { places, routes, labels } = layOut(figure)
+      const byEvent = [...places].sort(([a], [b]) => a.event.id - b.event.id).map(([, { y }]) => y)
+      expect(byEvent).toEqual(byEvent.toSorted((a, b) => a - b))
+      expect([...routes.values()].flat().filter(([[, y1], [, y2]]) => y2 < y1)).toEqual([])
+      const touches = ({ line }, i) =>
+        labels.slice(0, i).some((other) => isWithin(line, other.line, LINE_HEIGHT))
+      expect(labels.filter(touches)).toEqual([])
+      arrows += figure.arrows.length
+      losses += figure.arrows.filter(({ isLost }) => isLost).length
+      failures += Number(result.verdict === 'fail')
+    })
+    await fc.assert(property, { seed: 153, numRuns: Number(process.env.FIGURE_CASES ?? 30) })
+    expect(Math.min(arrows / 100, losses, failures)).toBeGreaterThan(2)
+  })
+
+  it('is caught by this judge if an arrow has another fate or end', async () => {
+    const result = await traced(elections({ faults: quiet }))
+    const figure = buildFigure(result, {})
+    const real = figure.arrows.find(({ end }) => end)
+    for (const change of [{ isLost: true }, { to: real.from }, { start: figure.rows.at(-1) }])
+      expect(findUntruths({ ...figure, arrows: [{ ...real, ...change }] }, result.trace)).toHaveLength(1)
+  })
+})
+
+describe('a figure', () => {
+  const textsOf = (svg) => [...svg.matchAll(/<text [^>]*>([^<]*)<\/text>/g)].map(([, text]) => text)
+
+  it('keeps markup in names and values as text', async () => {
+    const word = '</text><script>&"\'\u0000\u202e\ud800]]>'
+    const result = await traced(elections({ word, lastTerm: 1, faults: quiet }))
+    const svg = toSvg(result, { label: ({ type }) => (type === 'vote' ? word : undefined) })
+    const tags = new Set([...svg.matchAll(/<\/?([^\s/>]*)/g)].map(([, name]) => name))
+    expect([...tags].sort()).toEqual(['g', 'path', 'rect', 'style', 'svg', 'text', 'title'])
+    expect(svg).toContain('&lt;/text&gt;&lt;script&gt;&amp;&quot;')
+    expect(svg).not.toMatch(/&(?!(?:lt|gt|amp|quot|#39);)|[^\P{Cc}\n]|\p{Cs}|\u202e/u)
+  })
+
+  it('shows the whole majority of a leader, and says how many messages it omits', async () => {
+    const result = await traced(elections({ count: 7, lastTerm: 3, faults: quiet }))
+    const { rows, arrows, caption } = buildFigure(result, {})
+    const leader = rows.find(({ isViolating }) => isViolating)
+    const candidate = rows.findLast(({ node, event }) => node === 'n1' && event.kind === 'timeout')
+    const votes = arrows.filter(
+      ({ to, text, end }) => to === 'n1' && text.startsWith('vote') && end?.event.id > candidate.event.id,
+    )
+    expect(leader.lines.at(-1).text).toMatch(/^leader, term \d$/)
+    expect(votes).toHaveLength(3)
+    expect(caption).toMatch(/Shows \d+ of the \d+ messages in this time, selected to explain the violation/)
+    expect(toMermaid(result)).toContain(caption.split('.')[1])
+  })
+
+  it('of a passing story ends with its script, before its held messages arrive', async () => {
+    const script = story(elections({}), async (sim) => {
+      sim.hold({ type: 'vote' })
+      await sim.until(() => sim.messages({ type: 'vote' }).length > 1)
+    })
+    const result = await traced(script)
+    const { arrows, caption } = buildFigure(result, {})
+    expect(arrows.filter(({ text }) => text.startsWith('vote')).map(({ end }) => end)).toEqual([
+      undefined,
+      undefined,
+    ])
+    expect(caption).toContain('The figure ends with the script. Dotted: its arrival is not shown.')
+  })
+
+  it('has the message that a script delivers, although it changes nothing', async () => {
+    const script = story(elections({ count: 5 }), async (sim) => {
+      sim.hold({ type: 'vote', from: 'n5' })
+      await sim.advance(300)
+      await sim.deliver(sim.messages({ type: 'vote', from: 'n5' })[0])
+      await sim.advance(5)
+    })
+    const { arrows } = buildFigure(await traced(script), { most: 400 })
+    const late = arrows.filter(({ from, text, end }) => from === 'n5' && text.startsWith('vote') && end)
+    expect(late.map(({ end }) => end.event.at)).toEqual([300])
+  })
+
+  it('has the period, the lanes and the labels that its options choose', async () => {
+    const result = await traced(elections({ faults: quiet }))
+    const label = ({ type, from }) => type !== 'vote' && `${type} of ${from}`
+    const { rows, lanes, arrows } = buildFigure(result, { from: 100, to: 250, nodes: ['n2', 'n1'], label })
+    expect(lanes.map(({ id }) => id)).toEqual(['n2', 'n1'])
+    expect(rows.filter(({ event }) => event.at < 100 || event.at > 250)).toEqual([])
+    expect(new Set(arrows.map(({ text }) => text).filter((text) => !text.startsWith('copy')))).toEqual(
+      new Set(['ask of n1', 'ask of n2']),
+    )
+    expect(textsOf(toSvg(result, { from: 1e9 })).at(-1)).toBe('Nothing happens in this period.')
+  })
+
+  it('is the same for the same run, which its recording does not change', async () => {
+    const subject = elections({})
+    const [one, other, untraced] = [
+      await traced(subject),
+      await traced(subject),
+      await run(subject, { seed: 1 }),
+    ]
+    expect(toSvg(one)).toBe(toSvg(other))
+    expect(one.digest).toBe(untraced.digest)
+    expect(() => toSvg(untraced)).toThrow('need its trace: run(scenario, { seed, trace: true })')
+  })
+
+  it.each([
+    [{ from: -1 }, 'from must be a number of milliseconds, 0 or more, but got -1.'],
+    [{ from: 5, to: 2 }, 'to must be a number of milliseconds, 5 or more, but got 2.'],
+    [{ nodes: ['n9'] }, 'nodes[0] must be one of n1, n2, n3, c1, c2, but got "n9".'],
+    [{ nodes: 'n1' }, 'nodes must be a non-empty array of different nodes, but got "n1".'],
+    [{ most: 0 }, 'most must be a positive number, or Infinity, but got 0.'],
+    [{ form: 1 }, 'an option of a figure must be one of from, to, nodes, label, most, but got "form".'],
+    [{ label: () => 1 }, 'the result of label must be a string, false or undefined, but got 1.'],
+  ])('rejects the options %j', async (options, message) => {
+    const result = await traced(elections({ faults: quiet }))
+    expect(() => toSvg(result, options)).toThrow(message)
+  })
+})
