@@ -5,6 +5,7 @@ import { getStorageLabel } from '../../../engine/kernel/storage-event.js'
 import type { ViewStatus } from '../../../engine/trace/process-log.js'
 import { isRecord } from '../causes/changes.js'
 import { fitEffects, Priority } from '../causes/effects.js'
+import { findStepsAtNamedTimes } from '../causes/named-steps.js'
 import type { TraceStep } from '../causes/steps.js'
 import { formatOutcome, formatRequest } from '../operations.js'
 import { abbreviate } from '../values.js'
@@ -14,9 +15,9 @@ import { type FaultPayload, getLife, isFirstStart, type Scene } from './scene.js
 
 const MAX_LINE_LENGTH = 56
 const MAX_BANNER_LENGTH = 200
-/** The maximum lengths of a request without a name or an ordinary change, and of a change with a value that the violation names. */
+/** The maximum lengths of an ordinary change or outcome, and of a change with a value that the violation names. */
 const MAX_SHORT_LENGTH = 28
-const MAX_KEY_CHANGE_LENGTH = 40
+const MAX_KEY_CHANGE_LENGTH = 48
 /** The faults that have a box of their own effect, such as `crashed`. */
 const FAULTS_WITH_EVENTS = new Set(['crash', 'kill', 'pause', 'operate'])
 /** The notes of policies that their messages show anyway. */
@@ -35,8 +36,12 @@ export class BoxWriter {
   private readonly viewsBefore = new Map<TraceStep, ViewStatus['values']>()
   private readonly withViews = new Map<string | undefined, ViewStatus['values']>()
   private readonly withRoles: ReadonlySet<string | undefined>
+  /** The steps at the times that the violation names. */
+  private readonly named: readonly TraceStep[]
 
   constructor(private readonly scene: Scene) {
+    const { explanation } = scene
+    this.named = explanation ? findStepsAtNamedTimes(explanation.shown, explanation.violation) : []
     this.withRoles = new Set([...scene.statuses.keys()].map(({ event }) => event.node))
     for (const step of scene.run.all) {
       if (!step.status) continue
@@ -78,7 +83,7 @@ export class BoxWriter {
   private describeOperation({ event, ends, results }: TraceStep, { hasDeparture }: Surroundings): string[] {
     const input = (ends?.event ?? event).payload
     const request = formatRequest(input)
-    const isData = /^[{[]/.test(request) && request.length > MAX_SHORT_LENGTH && hasDeparture
+    const isData = /^[{[]/.test(request) && hasDeparture
     const completion = results.find(({ kind }) => kind === 'complete')
     const { outcome, output } = Object(completion?.payload) as { outcome: Outcome; output?: unknown }
     return [
@@ -135,10 +140,10 @@ export class BoxWriter {
     return this.describeFields(step) || (note ? formatLabel(kind, data, trace.nodeIds()) : '')
   }
 
-  /** Returns whether the change of a step helps to explain the violation: it is the violation, is lost in a restart, or is lost data. */
+  /** Returns whether the change of a step helps to explain the violation: the violation names it, it loses data, or the plan names its message. */
   private isExplaining(step: TraceStep): boolean {
     const { explanation, violating } = this.scene
-    if (violating.has(step)) return true
+    if (violating.has(step) || this.named.includes(step)) return true
     if (!explanation?.shown.includes(step)) return false
     const losesData = step.changes.some((change) => change.kind !== 'add' && change.index !== undefined)
     return (
@@ -168,7 +173,7 @@ export class BoxWriter {
     )
     const effects = texts
       .listEffects({ ...step, changes, sent: [], results: [] })
-      .filter(({ group, priority, isLog }) => (group !== undefined || isLog) && priority <= Priority.normal)
+      .filter(({ priority }) => priority <= Priority.normal)
     if (effects.length === 0) return ''
     if (this.isExplaining(step)) return abbreviate(fitEffects(effects, MAX_LINE_LENGTH - 6), MAX_LINE_LENGTH)
     const isServer = run.serverIds.has(step.event.node) || run.devices.has(step.event.node)

@@ -129,7 +129,8 @@ function addExplainingSteps(
     for (const step of steps) selection.add(withResponses(step), { depth, most: limit })
   }
   const isNotable = createNotableTest(scene)
-  add([...past.ends.slice(-MAX_WITNESSES), ...ranked.filter(isFault)], DEPTH.other, Infinity)
+  add(past.ends.slice(-MAX_WITNESSES), DEPTH.other, Infinity)
+  add(ranked.filter(isFault), DEPTH.other, 1.5 * most)
   add(
     [...past.ends, ...ranked.filter((step) => past.named.has(step.ends ?? step))].toReversed(),
     DEPTH.notable,

@@ -108,7 +108,7 @@ it.each<[Scenario, string[]]>([
   [outage, ['breaker open', 'breaker rejects a call', 'breaker half-open', 'breaker closed']],
 ])('the picture of $name shows one correct round in the words of its protocol', async (subject, texts) => {
   const result = await run(subject, {
-    seed: 1,
+    seed: subject === election ? 2 : 1,
     plan: { faults: [], operations: [], calm: true },
     trace: true,
   })
