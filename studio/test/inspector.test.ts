@@ -1,4 +1,5 @@
 // @module-tag long
+import { readFileSync } from 'node:fs'
 import axe from 'axe-core'
 import type { Browser, Page } from 'playwright-core'
 import { type Env, run, scenario, services } from 'seedbed'
@@ -46,6 +47,24 @@ const discounts = scenario({
   checks: [{ name: 'cheaper', monitor: () => ({ noted: () => 'the price has risen' }) }],
 })
 
+/** A passing run whose figure is higher than a screen, and omits its last steps. */
+const relay = scenario({
+  name: 'relay',
+  servers: {
+    count: 3,
+    process: (env: Env<{ type: string }>) => {
+      const pass = (hop: number) => env.send(`n${(hop % 3) + 1}`, { type: `hop${hop}` })
+      return {
+        start: () => void (env.id === 'n1' && pass(1)),
+        receive: ({ type }: { type: string }) => void (type !== 'hop300' && pass(Number(type.slice(3)) + 1)),
+      }
+    },
+  },
+  faults: [],
+  duration: 10_000,
+  checks: [],
+})
+
 describe.skipIf(installed === undefined)('the page of a failure', () => {
   let browser: Browser
   let page: Page
@@ -64,7 +83,7 @@ describe.skipIf(installed === undefined)('the page of a failure', () => {
     await page.route('http://127.0.0.1/', (route) =>
       route.fulfill({ contentType: 'text/html', body: runReport(result) }),
     )
-    await page.goto('http://127.0.0.1/')
+    await page.goto('http://127.0.0.1/#&view=timeline')
   })
   afterAll(() => browser?.close())
 
@@ -137,7 +156,7 @@ describe.skipIf(installed === undefined)('the page of a failure', () => {
       expect(await title()).toMatch(`0 ms · ${node} `)
       expect(await page.getByLabel('all steps').isChecked()).toBe(true)
     }
-    await page.goto('http://127.0.0.1/#at=4990')
+    await page.goto('http://127.0.0.1/#at=4990&view=timeline')
     await expect.poll(title).toBe('5000 ms · shop timer quote')
   })
 
@@ -161,10 +180,152 @@ describe.skipIf(installed === undefined)('the page of a failure', () => {
     expect((await page.locator('.message.decisive').last().boundingBox())!.width).toBeGreaterThan(60)
   })
 
-  it.each(['light', 'dark'] as const)('passes axe in %s mode', async (colorScheme) => {
+  it.each(['light', 'dark'] as const)('passes axe in all views in %s mode', async (colorScheme) => {
     await page.emulateMedia({ colorScheme })
     await page.evaluate(axe.source)
-    const { violations } = await page.evaluate(() => (globalThis as unknown as { axe: typeof axe }).axe.run())
-    expect(violations.map(({ id, nodes }) => `${id}: ${nodes[0].html}`)).toEqual([])
+    for (const name of ['Figure', 'Steps', 'Timeline']) {
+      await page.getByRole('button', { name, exact: true }).click()
+      const { violations } = await page.evaluate(() =>
+        (globalThis as unknown as { axe: typeof axe }).axe.run(),
+      )
+      expect(violations.map(({ id, nodes }) => `${name}, ${id}: ${nodes[0].html}`)).toEqual([])
+    }
+  })
+
+  describe('the figure', () => {
+    /** The ids of the drawn steps, in order. */
+    let ids: number[]
+    const button = (name: string) => page.getByRole('button', { name, exact: true })
+    const selectedId = () => Number(/step=(\d+)/.exec(page.url())![1])
+    /** Returns whether an element is inside the visible part of the figure. */
+    const isInView = (selector: string) =>
+      page.$$eval(`#figure ${selector}`, (all) => {
+        const view = document.querySelector('.scroller')!.getBoundingClientRect()
+        return all
+          .map((one) => one.getBoundingClientRect())
+          .some(
+            (box) =>
+              box.top >= view.top - 1 &&
+              box.bottom <= view.bottom &&
+              box.left >= view.left &&
+              box.right <= view.right,
+          )
+      })
+
+    beforeAll(async () => {
+      const body = runReport(await run(relay, { seed: 0, trace: true }))
+      await page.route('http://127.0.0.1/relay', (route) => route.fulfill({ contentType: 'text/html', body }))
+      await page.emulateMedia({ colorScheme: 'light' })
+      await page.setViewportSize({ width: 1280, height: 720 })
+      await page.goto('http://127.0.0.1/relay')
+      const all = await page.$$eval('#figure [data-step]', (marks) =>
+        marks.map((one) => Number(one.dataset.step)),
+      )
+      ids = [...new Set(all)].sort((a, b) => a - b)
+    })
+
+    it('is the first view, beside an inspector with room, and the other views are one click away', async () => {
+      const visible = () => Promise.all(['#figure', '.list', '.space-time'].map((one) => page.isVisible(one)))
+      expect([await visible(), await isInView('.halo')]).toEqual([[true, false, false], true])
+      const { width, height } = (await page.locator('#step').boundingBox())!
+      expect([width > 500, height > 300]).toEqual([true, true])
+      await button('Steps').click()
+      await page.reload()
+      expect(await visible()).toEqual([false, true, false])
+      await button('Timeline').click()
+      expect(await visible()).toEqual([false, true, true])
+      await button('Figure').click()
+    })
+
+    it('selects a step with a click on or beside its mark, and with the arrow keys', async () => {
+      const mark = page.locator(`#figure [data-step="${ids[4]}"]`).first()
+      const { x, y, width, height } = (await mark.boundingBox())!
+      await page.mouse.click(x + width / 2, y + height / 2 - 4)
+      expect([selectedId(), await title()]).toEqual([ids[4], expect.stringContaining('receives')])
+      await page.keyboard.press('ArrowDown')
+      expect(selectedId()).toBe(ids[5])
+      for (const key of ['ArrowUp', 'ArrowUp']) await page.keyboard.press(key)
+      expect(selectedId()).toBe(ids[3])
+    })
+
+    it('scrolls to a step of the address, the table or the inspector, and keeps the names of the lanes in view', async () => {
+      const last = `[data-step="${ids.at(-1)}"]`
+      expect(await isInView(last)).toBe(false)
+      await page.goto(`http://127.0.0.1/relay#step=${ids.at(-1)}`)
+      await expect.poll(() => isInView(last)).toBe(true)
+      expect(await isInView('.lane-names text')).toBe(true)
+
+      await button('Steps').click()
+      await page.locator(`.list tr[data-step="${ids[2]}"]:visible`).click()
+      await button('Figure').click()
+      expect([await isInView(`[data-step="${ids[2]}"] .halo`), await isInView(last)]).toEqual([true, false])
+
+      await page.$eval('.scroller', (scroller) => scroller.scrollTo(0, scroller.scrollHeight))
+      await button('next ›').click()
+      expect(await isInView(`[data-step="${selectedId()}"] .halo`)).toBe(true)
+    })
+
+    it('says that it lacks a step, and highlights no other one', async () => {
+      expect(await page.innerText('#figure [role=status]')).toBe('')
+      await page.goto('http://127.0.0.1/relay#at=1e9')
+      await expect.poll(() => page.innerText('#figure [role=status]')).toMatch(/has no box/)
+      expect(await page.locator('.halo').count()).toBe(0)
+    })
+
+    it('comes first on a phone, with legible text, and in print', async () => {
+      const top = async (selector: string) => (await page.locator(selector).boundingBox())!.y
+      await page.setViewportSize({ width: 390, height: 800 })
+      await page.reload()
+      expect(await top('#figure')).toBeLessThan(Math.min(200, await top('#step')))
+      expect(await page.$eval('html', ({ scrollWidth }) => scrollWidth)).toBe(390)
+      expect((await page.locator('#figure text').first().boundingBox())!.height).toBeGreaterThan(8)
+      await button('Timeline').click()
+      await page.emulateMedia({ media: 'print' })
+      expect(await top('#figure')).toBeLessThan(await top('h1'))
+      expect(await page.$eval('.scroller', (one) => one.scrollHeight - one.clientHeight)).toBe(0)
+      await page.emulateMedia({ media: 'screen' })
+    })
+
+    it('downloads as a file without the selection, which looks the same outside the page', async () => {
+      await page.goto('http://127.0.0.1/relay')
+      const [download] = await Promise.all([
+        page.waitForEvent('download'),
+        page.getByRole('link', { name: 'Download' }).click(),
+      ])
+      const body = readFileSync(await download.path(), 'utf8')
+      expect([download.suggestedFilename(), body.includes('halo')]).toEqual(['relay-seed-0.svg', false])
+      const listStyles = () =>
+        page.$$eval('.seedbed-figure:not(.sticky) :not(.halo, title)', (all) =>
+          all.map((one) => {
+            const {
+              fill,
+              stroke,
+              strokeWidth,
+              strokeDasharray,
+              fontSize,
+              fontFamily,
+              fontWeight,
+              textAnchor,
+            } = getComputedStyle(one)
+            return [
+              fill,
+              stroke,
+              strokeWidth,
+              strokeDasharray,
+              fontSize,
+              fontFamily,
+              fontWeight,
+              textAnchor,
+            ].join()
+          }),
+        )
+      const inPage = await listStyles()
+      await page.route('http://127.0.0.1/file', (route) =>
+        route.fulfill({ contentType: 'image/svg+xml', body }),
+      )
+      await page.goto('http://127.0.0.1/file')
+      expect(await listStyles()).toEqual(inPage)
+      expect(problems).toEqual([])
+    })
   })
 })

@@ -7,6 +7,9 @@ export type DiagramSteps = Pick<DiagramData, 'steps' | 'omitted' | 'chain' | 'de
 
 const MAX_NOTABLE_EVENTS = 12
 
+/** The label of a leader's span is a role, such as `leader, term 1`, or already has a verb: `leads term 1`. */
+const describeElection = (label: string): string => `becomes ${label.replace(/^leads /, 'leader, ')}`
+
 /**
  * Lists the events to show for a run without a violation: the faults, crashes and elections nearest to the selected time, and
  * the operations if there are few.
@@ -29,7 +32,7 @@ export function listNotableEvents(story: Omit<DiagramData, keyof DiagramSteps>):
       .map(({ at, node, text }) => row(at, node, text)),
     ...spans
       .filter(({ kind }) => kind === 'leads')
-      .map(({ from, node, text }) => row(from, node, `becomes ${abbreviate(text, 40)}`)),
+      .map(({ from, node, text }) => row(from, node, describeElection(abbreviate(text, 40)))),
     ...operations
       .filter(({ probe }) => asked <= MAX_NOTABLE_EVENTS && probe !== true)
       .map(({ from, to, node, text }) =>
@@ -40,6 +43,6 @@ export function listNotableEvents(story: Omit<DiagramData, keyof DiagramSteps>):
     (a, b) => a.at - b.at,
   )
   const left = all.length - steps.length
-  const omitted = `The picture has ${formatCount(left, 'more event')} of these kinds.`
+  const omitted = `The timeline has ${formatCount(left, 'more event')} of these kinds.`
   return { steps, ...(left > 0 && { omitted }), chain: [], decisive: [] }
 }

@@ -12,7 +12,7 @@ import type { Effect, InspectorData, InspectedStep, InspectedChange } from './in
 import { type SourceReader, SourceFileTable } from './sources.js'
 import { diffStates, prettyPrint } from './whole-values.js'
 
-/** The limit on steps near the selected time, and again on their senders. Steps that explain the violation do not count. */
+/** The limit on steps near the selected time, and again on their senders. Steps that explain the violation, or that the figure shows, do not count. */
 const MAX_STEPS = 1_000
 const MAX_EFFECTS = 200
 /** The maximum number of characters of all values. Beyond it, only the steps that explain a violation have whole values. */
@@ -20,9 +20,12 @@ const MAX_CHARACTERS = 1_000_000
 const PREVIEW_LENGTH = 140
 
 type InspectedRun = Pick<Explanation, 'trace' | 'wire' | 'run'> &
-  Partial<Pick<Explanation, 'shown' | 'lineOf'>>
+  Partial<Pick<Explanation, 'shown' | 'lineOf'>> & {
+    /** The steps that the figure shows. */
+    readonly drawn?: readonly TraceStep[]
+  }
 
-/** Builds the data of the step inspector. For a long run, it includes the steps nearest to `moment` (ms), and those that explain the violation. */
+/** Builds the data of the step inspector. For a long run, it includes the steps nearest to `moment` (ms), those that explain the violation, and those of the figure. */
 export const buildInspectorData = (run: InspectedRun, moment: number, code: SourceReader): InspectorData =>
   new InspectorDataBuilder(run, moment, new SourceFileTable(code)).data()
 
@@ -48,11 +51,11 @@ class InspectorDataBuilder {
     moment: number,
     private readonly sources: SourceFileTable,
   ) {
-    const { run, shown = [] } = context
+    const { run, shown = [], drawn = [] } = context
     this.all = run.all.filter(({ event }) => event.node !== undefined)
     this.decisive = new Set([...shown, ...shown.map(({ cause }) => cause)])
     const near = new Set(selectNearest(this.all, MAX_STEPS, ({ event }) => Math.abs(event.at - moment)))
-    const wanted = new Set([...this.decisive, ...near])
+    const wanted = new Set([...this.decisive, ...drawn, ...near])
     const limit = wanted.size + MAX_STEPS
     // The loop also visits the senders that it adds, so a reader can follow messages back to a timer or a client.
     for (const step of wanted) if (step?.received && wanted.size < limit) wanted.add(step.received.sender)

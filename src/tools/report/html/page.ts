@@ -20,7 +20,7 @@ export const reportStyle = `
   --cut: rgba(138, 90, 168, .12); --down: #3d3a36; --paused: #b9b4a8; --leads: #e2b93b; --role: #9db7d4; --chain: #00b4d8;
   --t0: #3b6ea8; --t1: #5b9a6f; --t2: #a0729f; --t3: #c98f3d; --t4: #5a8f9e; --t5: #a86b5b; --t6: #7d8a3c; --t7: #7a78b8;
 }
-@media (prefers-color-scheme: dark) {
+@media screen and (prefers-color-scheme: dark) {
   :root {
     --ground: #16191a; --card: #1e2223; --ink: #e6e4dc; --soft: #969d94; --line: #31373a;
     --good: #63b583; --bad: #f0756a; --unsure: #dcab4c; --accent: #7fb0e6;
@@ -157,7 +157,7 @@ function renderRow(name: string, numbers: readonly number[], share: number, neve
 }
 
 function renderTable([first = '', ...numbers]: readonly string[], rows: readonly string[]): string {
-  const head = `<th>${escapeHtml(first)}</th>${numbers.map((name) => `<th class="number">${escapeHtml(name)}</th>`).join('')}<th></th>`
+  const head = `<th>${escapeHtml(first)}</th>${numbers.map((name) => `<th class="number">${escapeHtml(name)}</th>`).join('')}<td></td>`
   return `<div class="card"><table><tr>${head}</tr>${rows.join('')}</table></div>`
 }
 

@@ -14,5 +14,5 @@ export function renderRaceCard(result: RunResult): string {
     const cells = side === 0 ? `${cell}<td></td>` : `<td></td>${cell}`
     return `<tr data-at="${at}" tabindex="0"><td class="number time">${formatMs(at)}</td>${cells}</tr>`
   })
-  return `<p>${escapeHtml(race.text)}</p><table class="race"><tr><th></th>${titles}</tr>${rows.join('')}</table>`
+  return `<p>${escapeHtml(race.text)}</p><table class="race"><tr><td></td>${titles}</tr>${rows.join('')}</table>`
 }

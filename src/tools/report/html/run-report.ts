@@ -7,6 +7,7 @@ import { buildInspectorData } from './inspected.js'
 import type { InspectorData } from './inspected-data.js'
 import { createDiskSourceReader } from './sources.js'
 import { escapeHtml } from './escape.js'
+import { type FigureCard, renderFigureCard } from './figure-card.js'
 import {
   formatCount,
   embedJson,
@@ -27,7 +28,8 @@ import { renderSuccessesCard } from './successes-card.js'
 import { renderViewsCard } from './views-card.js'
 
 /**
- * Returns one screen with the violation, the steps, the diagram and the inspector of a run. The script of the page fills the last two.
+ * Returns one screen with the violation, the figure, the steps, the timeline and the inspector of a run. The script of the page fills the
+ * last two.
  *
  * @param heading - the HTML with which the header begins
  */
@@ -36,7 +38,12 @@ export function renderRunSection(result: RunResult, heading: string, options: Ru
   const story = buildDiagramData(result, explainForDiagram(result), around)
   const explanation = explainRun(result)
   const context = explanation ?? splitIntoSteps(result)
-  const data = buildInspectorData(context, story.moment, createDiskSourceReader(source))
+  const figure = renderFigureCard(result, story, context.run.all, around)
+  const data = buildInspectorData(
+    { ...context, drawn: figure.drawn },
+    story.moment,
+    createDiskSourceReader(source),
+  )
   const total = context.run.all.filter(({ event }) => event.node !== undefined).length
   const isComplete = data.steps.length === total && context.trace.gaps.length === 0
   const all = {
@@ -45,7 +52,10 @@ export function renderRunSection(result: RunResult, heading: string, options: Ru
       ? ''
       : `Long run: only ${formatInteger(data.steps.length)} steps, most near ${formatMs(story.moment)}.`,
   }
-  const first = explanation && around === undefined ? findFirstStep(explanation, story) : undefined
+  const opening = explanation
+    ? findFirstStep(explanation, story)
+    : figure.drawn.find(({ event }) => event.node !== undefined)?.event.id
+  const first = around === undefined ? opening : undefined
   const uncut = explanation && listUncutRows(explanation, story.end)
   const panels = {
     Source: '<div class="source"></div>',
@@ -54,13 +64,21 @@ export function renderRunSection(result: RunResult, heading: string, options: Ru
     Nodes: `<div class="logs"></div><div id="moment"${isComplete ? ' class="states-only"' : ''}></div>`,
     Plan: renderPlanPanel(result),
   }
-  return `<div class="screen" data-first-step="${first ?? ''}">
+  return `<div class="screen" data-view="figure" data-first-step="${first ?? ''}">
 <header>${heading}<p class="sub">digest <span class="digest">${escapeHtml(result.digest)}</span></p>${studio === undefined ? '' : renderStudioLink(result, studio)}</header>
-${renderViolationCard(result)}
-<div class="panes"><div>${renderStepsCard(story, all, uncut)}<div id="picture" class="card"></div></div>
+<div class="panes"><div>${renderViolationCard(result)}${renderViewSwitch(result)}${figure.html}
+${renderStepsCard(explanation ? story : addDrawnSteps(story, all.steps, figure), all, uncut)}<div id="picture" class="card"></div></div>
 <div><div id="step" class="card"></div>${renderTabsCard(panels)}</div></div></div>
 ${embedJson('story', { ...story, numbers: undefined, ...(command !== undefined && { command }) })}
 ${embedJson('inspected', data)}`
+}
+
+/** Returns the buttons that choose a view of the run, and the link to the figure's file. The script of the page adds its address. */
+function renderViewSwitch({ scenario, seed }: RunResult): string {
+  const buttons = ['Figure', 'Steps', 'Timeline'].map(
+    (name) => `<button type="button" value="${name.toLowerCase()}">${name}</button>`,
+  )
+  return `<nav class="switch" aria-label="Views of the run">${buttons.join('')}<button type="button" class="fit">Fit</button><a download="${escapeHtml(scenario)}-seed-${seed}.svg">Download</a></nav>`
 }
 
 /** Returns the rows of a run without a violation, which has no explanation. */
@@ -69,6 +87,13 @@ const listInspectedSteps = ({ steps }: InspectorData): DiagramData['steps'] =>
     ...{ at, ids: [id], nodes: [node], trigger: title },
     change: effects.map(({ text }) => text).join(' · '),
   }))
+
+/** Adds the steps of the figure to the few notable events of a run without a violation. */
+function addDrawnSteps(story: DiagramData, all: DiagramData['steps'], { drawn }: FigureCard): DiagramData {
+  const wanted = new Set(drawn.map(({ event }) => event.id))
+  const rows = all.filter(({ ids }) => ids!.some((id) => wanted.has(id)))
+  return { ...story, steps: [...story.steps, ...rows].sort((a, b) => a.at - b.at) }
+}
 
 /** Returns the id of the step that is selected when the page opens; undefined for the step nearest to the violation. */
 function findFirstStep(explanation: Explanation, story: DiagramData): number | undefined {
@@ -138,7 +163,7 @@ export interface RunReportOptions {
    * with `--around` and the time in view.
    */
   readonly command?: string
-  /** The time to show, in ms. Default: the events that explain the violation, or the most eventful part. */
+  /** The time to show, in ms. The figure begins there. Default: the events that explain the violation, or the most eventful part. */
   readonly around?: number
   /**
    * The address of the studio, in which a reader can change this run. Give it only for scenarios of the package, because the studio knows no
@@ -150,7 +175,7 @@ export interface RunReportOptions {
 }
 
 /**
- * Returns the report of a run with a trace, as a page in one file. It shows the messages between nodes, and the violation.
+ * Returns the report of a run with a trace, as a page in one file. It opens on the figure of the run, and has its steps and its timeline.
  *
  * @example
  * ```ts

@@ -1,6 +1,7 @@
-// The browser script of a report. It keeps the selected step in sync across the table, the diagram, the inspector and the URL.
+// The browser script of a report. It keeps the selected step in sync across the figure, the table, the timeline, the inspector and the URL.
 import type { InspectorData } from '../html/inspected-data.js'
 import type { DiagramData } from '../html/story-data.js'
+import { FigureView } from './figure-view.js'
 import { Inspector } from './inspector.js'
 import { type SharedRun, toHash } from './link.js'
 import { SelectedTimePanel } from './moment.js'
@@ -15,6 +16,11 @@ const { steps } = inspectorData
 /** False during initialization, so that the URL changes only when the user selects a step. */
 let hasStarted = false
 const screen = findElement('.screen')
+/** The event id of the selected step. */
+let selected: number | undefined
+const figure = new FigureView(findElement('#figure'), (id) => selectStep(id))
+figure.addFitButton(findElement('.switch .fit'))
+findElement('.switch a').setAttribute('href', URL.createObjectURL(figure.file))
 const table = new StepTable(findElement('.steps'))
 const isShown = (type: string): boolean => !picture.hidden.has(type)
 const timePanel = new SelectedTimePanel(findElement('#moment'), story, {
@@ -23,7 +29,7 @@ const timePanel = new SelectedTimePanel(findElement('#moment'), story, {
 })
 const picture = new Picture(findElement('#picture'), story, {
   // The rest of the diagram's pane is for its buttons, the overview, the axis and the faults.
-  lanesHeight: () => Math.min(innerHeight, findElement('.panes').clientHeight) * 0.47 - 192,
+  lanesHeight: () => Math.min(innerHeight, findElement('.panes').clientHeight) * 0.55 - 192,
   select: (at, message) => timePanel.show(at, isShown, message),
   pick({ at, node, messages: [message], isStep }) {
     if (message === undefined || isStep) return selectStep(findNearestStep(at, node), at)
@@ -52,23 +58,45 @@ function findNearestStep(at: number, node?: string): number | undefined {
 /** Selects a step in the inspector and all other panes. For a row without a node's step, such as a fault, the inspector shows only a title. */
 function selectStep(id: number | undefined, at?: number, row?: HTMLElement): void {
   const index = steps.findIndex((step) => step.id === id)
+  const fault = figure.findFault(id)
   if (index >= 0) inspector.show(index)
-  else inspector.showTitle(row?.querySelector('.trigger')?.textContent ?? 'No step is selected')
-  markStep(id, at, row)
+  else
+    inspector.showTitle(row?.querySelector('.trigger')?.textContent ?? fault?.text ?? 'No step is selected')
+  markStep(id, at ?? fault?.at, row)
 }
 
-/** Highlights a step in the table and the diagram, and writes it to the URL. */
+/** Highlights a step in the figure, the table and the timeline, and writes it to the URL. */
 function markStep(id: number | undefined, at?: number, row?: HTMLElement): void {
   const step = steps.find((one) => one.id === id)
+  selected = id
+  figure.select(id)
   table.select(id, row)
   picture.select(at ?? step?.at ?? story.moment, undefined, step?.node)
   if (hasStarted) writeUrlHash(id === undefined ? `#at=${picture.at()}` : `#step=${id}`)
 }
 
-function writeUrlHash(step = location.hash.replace('&all', '') || '#'): void {
-  history.replaceState(null, '', step + (table.showsAll.checked ? '&all' : ''))
+function writeUrlHash(step = /^#(?:step|at)=[^&]*/.exec(location.hash)?.[0] ?? '#'): void {
+  const { view } = screen.dataset
+  const options = (table.showsAll.checked ? '&all' : '') + (view === 'figure' ? '' : `&view=${view}`)
+  history.replaceState(null, '', step + options)
 }
 table.showsAll.addEventListener('change', () => writeUrlHash())
+
+const viewButtons = [...screen.querySelectorAll<HTMLButtonElement>('.switch [value]')]
+/** Shows the figure, the steps or the timeline. An unknown name means the figure. */
+function openView(name: string | null): void {
+  const wanted = viewButtons.find(({ value }) => value === name) ?? viewButtons[0]
+  for (const button of viewButtons) button.ariaPressed = String(button === wanted)
+  screen.dataset.view = wanted.value
+}
+for (const button of viewButtons)
+  button.addEventListener('click', () => {
+    openView(button.value)
+    // A hidden view could not scroll to the selection.
+    figure.select(selected)
+    table.scrollToCurrent()
+    writeUrlHash()
+  })
 
 /** @param target - the clicked element. In a row with several nodes, each name selects the step of its node */
 function selectRow(row: HTMLElement, target = row): void {
@@ -80,17 +108,19 @@ function selectRow(row: HTMLElement, target = row): void {
   selectStep(id, steps.some((step) => step.id === own) ? undefined : at, isInTable ? row : undefined)
 }
 
-/** Selects the step or time given in the URL fragment, or else the step of the violation. */
+/** Opens the view, and selects the step or time, given in the URL fragment. By default, it selects the step of the violation. */
 function readUrlHash(): void {
   const parameters = new URLSearchParams(location.hash.slice(1))
   const [id, time] = ['step', 'at'].map((name) => Number.parseFloat(parameters.get(name) ?? ''))
-  if (hasStarted && Number.isNaN(id) && Number.isNaN(time)) return
+  if (hasStarted && Number.isNaN(id) && Number.isNaN(time) && !parameters.has('view')) return
+  openView(parameters.get('view'))
   table.showsAll.checked = parameters.has('all') || story.steps.length === 0
   const first = Number.isNaN(time) ? Number.parseInt(screen.dataset.firstStep!) : Number.NaN
   for (const wanted of [id, first]) {
     if (steps.some((step) => step.id === wanted)) return selectStep(wanted)
     const row = table.findRow(wanted)
     if (row) return selectRow(row)
+    if (figure.findFault(wanted)) return selectStep(wanted)
   }
   const at = Number.isNaN(time) ? story.moment : Math.min(time, story.end)
   selectStep(findNearestStep(at, at === story.violation?.at ? story.violation.node : undefined), at)
@@ -110,8 +140,15 @@ addEventListener('keydown', (event) => {
   const by = ({ ArrowUp: -1, ArrowDown: 1 } as const)[event.key]
   const target = event.target as Element
   // Elsewhere, the arrow keys scroll a pane or the page.
-  const isForTable = target.closest('.steps') ?? (scrollY === 0 && !target.closest('[role=group]'))
-  if (by === undefined || !isForTable || event.altKey || event.ctrlKey || event.metaKey) return
+  const isForSteps = target.closest('.steps, #figure') ?? (scrollY === 0 && !target.closest('[role=group]'))
+  if (by === undefined || !isForSteps || event.altKey || event.ctrlKey || event.metaKey) return
+  if (screen.dataset.view === 'figure') {
+    const id = figure.findNeighbour(by)
+    // Beyond the first and the last step, the key scrolls to the title or the footer.
+    if (id === undefined) return
+    event.preventDefault()
+    return selectStep(id)
+  }
   event.preventDefault()
   const row = table.findNeighbour(by)
   if (row) selectRow(row)

@@ -44,6 +44,11 @@ export class StepTable {
     if (this.current === undefined) return
     this.current.ariaCurrent = 'step'
     if (hadFocus) this.current.focus({ preventScroll: true })
+    this.scrollToCurrent()
+  }
+
+  scrollToCurrent(): void {
+    if (this.current === undefined) return
     const { offsetTop, offsetHeight } = this.current
     const { scrollTop, clientHeight } = this.list
     // The margin keeps the neighbouring rows in view, and clears the sticky header.

@@ -1,7 +1,7 @@
 /** The style of the diagram and of the details of the selected time. The colours are variables of the page. */
 export const pictureStyle = `
 .detail { min-height: 3em; margin: 8px 0 10px; font: 13px/1.5 ui-monospace, monospace; color: var(--soft); overflow-wrap: anywhere }
-svg { display: block; width: 100% } svg text { font: 11px ui-sans-serif, system-ui, sans-serif; fill: var(--ink); pointer-events: none }
+svg { display: block; width: 100% } svg:where(:not(.seedbed-figure)) text { font: 11px ui-sans-serif, system-ui, sans-serif; fill: var(--ink); pointer-events: none }
 .space-time { cursor: grab; touch-action: pan-y; user-select: none } .space-time:active { cursor: grabbing }
 .overview { cursor: ew-resize; margin-bottom: 10px; background: var(--ground); border-radius: 6px; touch-action: none }
 .window { fill: color-mix(in srgb, var(--accent) 22%, transparent); stroke: var(--accent) }

@@ -51,6 +51,25 @@ describe('the HTML report of a long run', () => {
     expect(runReport(long).length).toBeLessThan(half.length * 1.1)
   })
 
+  it.each([undefined, 700])(
+    'has each step of the figure in the inspector, with around: %s',
+    async (around) => {
+      const html = runReport(
+        await run(chatter, { seed: 1, trace: true }),
+        around === undefined ? {} : { around },
+      )
+      const { steps } = JSON.parse(/id="inspected">([^<]*)/.exec(html)![1]) as {
+        steps: { id: number; at: number }[]
+      }
+      const faults = JSON.parse(/data-faults="(.*?)"/.exec(html)![1]) as [number, number][]
+      const timeOf = new Map([...steps.map(({ id, at: time }) => [id, time] as const), ...faults])
+      const marks = /<svg[^]*?<\/svg>/.exec(html)![0].matchAll(/data-step="(\d+)"/g)
+      const times = Array.from(marks, ([, id]) => timeOf.get(Number(id)))
+      expect(times).not.toContain(undefined)
+      expect(Math.min(...(times as number[]))).toBeCloseTo(around ?? 0, -2)
+    },
+  )
+
   it('counts the omitted messages, and includes the command that shows them', () => {
     const { missing, messages, command, faults } = storyOf(runReport(long, { command: 'npx seedbed run x' }))
     const counts = missing.map(({ what }: { what: string }) =>

@@ -86,3 +86,10 @@ describe('traceLines', () => {
     expect(() => traceLines(null)).toThrow('need its trace')
   })
 })
+
+it('words an election that a note reports like a change of role', async () => {
+  const process = (env: Env) => ({ start: () => env.note('leader-elected', { term: 1 }) })
+  const elected = scenario({ name: 'elected', servers: { count: 1, process }, duration: 10, checks: [] })
+  const { steps } = storyIn(runReport(await run(elected, { seed: 0, trace: true })))
+  expect(steps).toMatchObject([{ trigger: 'becomes leader, term 1' }])
+})

@@ -1,0 +1,163 @@
+/** The distance from a box or an arrow within which a click selects it, in px. It covers the label of an arrow. */
+const MAX_CLICK_DISTANCE = 24
+/** The space that stays visible around the selection, in px. */
+const SCROLL_MARGIN = 48
+/** The smallest scale at which the page opens with the whole width of the figure. */
+const MIN_FITTED_SCALE = 0.55
+/** The space below the baseline of a lane's name, in units of the figure. */
+const DESCENT = 7
+const SHAPES = 'path, line, polyline, polygon, rect, circle, ellipse'
+
+/** A shape of a box or an arrow, and the event id of its step. */
+interface Mark {
+  readonly id: number
+  readonly shape: SVGGeometryElement
+}
+
+/** The figure in a report. It highlights the selected step, scrolls to it, and keeps the names of the lanes in view. */
+export class FigureView {
+  /** The figure as a standalone file. */
+  readonly file: Blob
+  private readonly svg: SVGSVGElement
+  private readonly scroller: HTMLElement
+  private readonly laneNames: SVGSVGElement
+  private readonly marks: readonly Mark[]
+  /** The time of each drawn fault, by its event id. */
+  private readonly faultTimes: ReadonlyMap<number, number>
+  /** The event id of the selected step. */
+  private id: number | undefined
+
+  constructor(
+    private readonly root: HTMLElement,
+    onSelect: (id: number) => void,
+  ) {
+    const svg = (this.svg = root.querySelector('svg')!)
+    this.file = new Blob([new XMLSerializer().serializeToString(svg)], { type: 'image/svg+xml' })
+    this.scroller = root.querySelector('.scroller')!
+    this.faultTimes = new Map(JSON.parse(root.dataset.faults!) as [number, number][])
+    this.marks = [...svg.querySelectorAll<SVGGeometryElement>(SHAPES)]
+      .map((shape) => ({ id: readStepId(shape), shape }))
+      .filter(({ id }) => !Number.isNaN(id))
+      .sort((a, b) => a.id - b.id)
+    const { width, height } = svg.viewBox.baseVal
+    root.style.cssText = `--width: ${width}px; --ratio: ${width / height}`
+    this.laneNames = copyLaneNames(svg)
+    this.scroller.addEventListener('scroll', () =>
+      root.classList.toggle('scrolled', this.scroller.scrollTop > 0),
+    )
+    // As a title, this text would be a tooltip that covers the figure wherever the pointer rests.
+    const title = svg.querySelector(':scope > title')!
+    svg.ariaLabel = title.textContent
+    title.remove()
+    svg.addEventListener('click', ({ target, clientX, clientY }) => {
+      const own = readStepId(target as Element)
+      const id = Number.isNaN(own) ? this.findStepNear(clientX, clientY) : own
+      if (id !== undefined) onSelect(id)
+    })
+  }
+
+  /** Returns the time and the text of a drawn fault. */
+  findFault(id: number | undefined): { readonly at: number; readonly text: string } | undefined {
+    const at = this.faultTimes.get(id!)
+    if (at === undefined) return undefined
+    const texts = this.svg.querySelectorAll(`[data-step="${id}"] text`)
+    return { at, text: Array.from(texts, ({ textContent }) => textContent).join(' ') }
+  }
+
+  /** Returns the drawn step before or after the selected one, which itself may not be drawn. */
+  findNeighbour(by: -1 | 1): number | undefined {
+    const { marks, id: current = -by * Infinity } = this
+    return (by > 0 ? marks.find(({ id }) => id > current) : marks.findLast(({ id }) => id < current))?.id
+  }
+
+  /** Highlights a step and scrolls to it. If it is not drawn, the figure says so, and scrolls to the drawn step before it. */
+  select(id: number | undefined): void {
+    this.id = id
+    for (const old of this.svg.querySelectorAll('.halo')) old.remove()
+    const own = this.listShapes(id)
+    for (const shape of own) {
+      const halo = shape.cloneNode() as Element
+      halo.setAttribute('class', 'halo')
+      shape.before(halo)
+    }
+    this.root.querySelector('[role=status]')!.textContent =
+      own.length > 0 ? '' : 'The figure has no box or incoming arrow for the selected step.'
+    if (id === undefined) return
+    const shapes = own.length > 0 ? own : this.listShapes(this.findNeighbour(-1) ?? this.findNeighbour(1))
+    // If not all shapes fit, the last one stays in view: the box of the step, or else the head of its first arrow.
+    const main = (shapes.find(({ localName }) => localName === 'rect') ?? shapes.at(0))?.closest(
+      '[data-step]',
+    )
+    for (const shape of [...shapes, ...shapes.filter((one) => main!.contains(one))]) this.scrollTo(shape)
+  }
+
+  /** Makes a button switch between the whole width of the figure and larger text. The figure begins whole if its text is then legible. */
+  addFitButton(button: HTMLElement): void {
+    const scale = this.root.parentElement!.clientWidth / this.svg.viewBox.baseVal.width
+    const fit = (isWanted?: boolean): void => {
+      button.ariaPressed = String(this.root.classList.toggle('fitted', isWanted))
+    }
+    fit(scale >= MIN_FITTED_SCALE)
+    button.addEventListener('click', () => {
+      fit()
+      this.select(this.id)
+    })
+  }
+
+  private listShapes(wanted: number | undefined): SVGGeometryElement[] {
+    return this.marks.flatMap(({ id, shape }) => (id === wanted ? shape : []))
+  }
+
+  private scrollTo(shape: Element): void {
+    const { scroller } = this
+    const [box, view] = [shape, scroller].map((one) => one.getBoundingClientRect())
+    const distance = (start: number, end: number, size: number): number => {
+      const margin = Math.max(0, Math.min(SCROLL_MARGIN, (size - (end - start)) / 2))
+      return Math.min(start - margin, Math.max(0, end + margin - size))
+    }
+    const covered = this.laneNames.getBoundingClientRect().height
+    const top = view.top + covered
+    scroller.scrollTop += distance(box.top - top, box.bottom - top, scroller.clientHeight - covered)
+    scroller.scrollLeft += distance(box.left - view.left, box.right - view.left, scroller.clientWidth)
+  }
+
+  /** Returns the step whose outline is nearest to a point of the window. Arrows are too thin to hit, above all with a finger. */
+  private findStepNear(x: number, y: number): number | undefined {
+    let nearest: number | undefined
+    let least = MAX_CLICK_DISTANCE
+    for (const { id, shape } of this.marks) {
+      const { top, bottom } = shape.getBoundingClientRect()
+      if (y < top - least || y > bottom + least) continue
+      const matrix = shape.getScreenCTM()!
+      for (let along = shape.getTotalLength(); along >= 0; along -= 4) {
+        const point = shape.getPointAtLength(along).matrixTransform(matrix)
+        const distance = Math.hypot(point.x - x, point.y - y)
+        if (distance < least) [nearest, least] = [id, distance]
+      }
+    }
+    return nearest
+  }
+}
+
+/** Returns NaN for an element that belongs to no step. */
+const readStepId = (element: Element): number =>
+  Number.parseInt(element.closest('[data-step]')?.getAttribute('data-step') ?? '')
+
+/** Lays a sticky copy of the names of the lanes over the original ones. It omits the roles below them, which hold only at the start. */
+function copyLaneNames(svg: SVGSVGElement): SVGSVGElement {
+  const names = svg.querySelector<SVGGElement>('.lane-names')!
+  const top = Number(names.dataset.top)
+  const baselines = Array.from(names.querySelectorAll('text[y]'), (text) => Number(text.getAttribute('y')))
+  const bottom = Math.min(Number(names.dataset.bottom), ...baselines.map((y) => y + DESCENT))
+  const { width } = svg.viewBox.baseVal
+  const copy = svg.cloneNode() as SVGSVGElement
+  copy.append(names.cloneNode(true))
+  copy.classList.add('sticky')
+  copy.ariaHidden = 'true'
+  copy.setAttribute('viewBox', `0 ${top} ${width} ${bottom - top}`)
+  copy.setAttribute('height', String(bottom - top))
+  // A percentage in a margin refers to the width, so the copy stays in place at every scale.
+  copy.style.margin = `${(100 * top) / width}% 0 ${(-100 * bottom) / width}%`
+  svg.before(copy)
+  return copy
+}
