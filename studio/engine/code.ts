@@ -5,6 +5,7 @@ import { IMPORTS } from '../../src/tools/lab/advice.js'
 import type { LabFiles, LessonFiles, SourceFile } from '../../src/tools/lab/page-data.js'
 import { newGlobals, type RunModule, solutionModule } from '../../src/tools/lab/solution-module.js'
 import { isAsyncCode, Steps } from '../../src/tools/lab/steps.js'
+import type { ScenarioOrigin } from '../../src/tools/report/picture/link.js'
 
 type Exports = { default?: unknown } & Record<string, unknown>
 type Module = { exports: Exports }
@@ -117,10 +118,18 @@ const withField = <T>(exports: Exports, field: keyof T): T | undefined =>
 /** Returns the lesson or the scenario that a module exports. @throws Error if there is none */
 export async function compile(
   text: string,
+  { files, exported }: ScenarioOrigin = { files: [{ name: 'scenario.ts', text, imports: {} }] },
 ): Promise<{ readonly scenario: Scenario; readonly lesson: Lesson | undefined }> {
-  const exports = (await loaderOf([{ name: 'scenario.ts', text, imports: {} }], 0))()
+  const exports = (await loaderOf(files.with(0, { ...files[0], text }), 0))()
+  const named = Object.values(exports)
+
+    .find((one) => (one as Partial<Scenario> | null)?.name === exported)
+  const wanted =
+    exported === undefined ? undefined : withField<Scenario>({ default: exports[exported], named }, 'options')
+  if (wanted !== undefined) return { scenario: wanted, lesson: undefined }
   const lesson = withField<Lesson>(exports, 'play')
-  const scenario = lesson?.scenario ?? withField<Scenario>(exports, 'options')
+  // In CommonJS, the exports may be the scenario itself.
+  const scenario = lesson?.scenario ?? withField<Scenario>({ ...exports, exports }, 'options')
   if (scenario === undefined)
     throw new Error('the module exports no scenario: write export default scenario({ … })')
   return { scenario, lesson }

@@ -12,9 +12,9 @@ type RequestOf<Kind extends Request['kind']> = Extract<Request, { readonly kind:
 
 /** The run without changes, which changed runs are compared with. */
 let original: { readonly key: string; readonly result: RunResult } | undefined
-let compiled: { readonly code: string; readonly scenario: Scenario } | undefined
+let compiled: { readonly key: string; readonly scenario: Scenario } | undefined
 
-async function scenarioOf({ scenario: name, code }: RunSpec): Promise<Scenario> {
+async function scenarioOf({ scenario: name, code, origin }: RunSpec): Promise<Scenario> {
   if (code === undefined) {
     const found = await scenarioNamed(name)
     if (found !== undefined) return found
@@ -22,10 +22,11 @@ async function scenarioOf({ scenario: name, code }: RunSpec): Promise<Scenario> 
       `The studio has no scenario "${name}". If it is in a file of yours, paste its text into the code editor.`,
     )
   }
+  const key = JSON.stringify([code, origin])
   // A build without the editor contains no code of this branch.
-  if (EDITOR && compiled?.code !== code) {
+  if (EDITOR && compiled?.key !== key) {
     const { compile } = await import('./code.js')
-    compiled = { code, scenario: (await compile(code)).scenario }
+    compiled = { key, scenario: (await compile(code, origin)).scenario }
   }
   return compiled!.scenario
 }

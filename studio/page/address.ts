@@ -1,5 +1,5 @@
 /** Says what the page opens. Addresses of the live view begin with `#/`, and no released link does. */
-import { encodeForUrl, decodeFromUrl } from '../../src/tools/report/picture/link.js'
+import { encodeForUrl, decodeFromUrl, type ScenarioOrigin } from '../../src/tools/report/picture/link.js'
 import { ADDRESS, type Course, itemAddress, type Page } from '../../src/tools/lab/page-data.js'
 import type { Play } from '../engine/live/film.js'
 
@@ -18,6 +18,7 @@ export interface Given {
   /** The texts of a failure file, and of a module with a scenario. */
   readonly failure?: string
   readonly code?: string
+  readonly origin?: ScenarioOrigin
   readonly course?: Course
   readonly play?: Kept
   /** The script beside the page that has the newest version of the files, and the number that allows it. */

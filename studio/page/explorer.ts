@@ -24,6 +24,8 @@ const first: RunSpec = { scenario: 'raft-stale-reads', mutant: 'reads-without-ro
 const engine = new Engine((text) => showStatus(text))
 const runs = new Comparison(engine, { work, showStatus, moved: share })
 let editor: { text(): string; set(text: string): void } | undefined
+/** The files that the code in the editor can import. */
+let origin: RunSpec['origin']
 
 function showStatus(text: string, isError = false): void {
   status.textContent = text
@@ -57,7 +59,8 @@ function chosen(): RunSpec {
   if (!Number.isSafeInteger(number) || number < 0)
     throw new Error(`seed: found "${seed.value}"; expected a whole number from 0 on`)
   const parameters = Object.fromEntries(settings.value.split(/\s+/).filter(Boolean).map(parameter))
-  if (!element('code').hidden) return { scenario: 'code', code: editor!.text(), seed: number, parameters }
+  if (!element('code').hidden)
+    return { scenario: 'code', code: editor!.text(), origin, seed: number, parameters }
   const mutant = mistakes.value === '' ? {} : { mutant: mistakes.value }
   return { scenario: scenarios.value, seed: number, parameters, ...mutant }
 }
@@ -78,7 +81,8 @@ async function search(): Promise<void> {
   showStatus(`Seed ${found.seed} fails: ${check}. Shrunk to ${plan.join(' · ')}`)
 }
 
-async function openGiven({ failure, code }: Given): Promise<void> {
+async function openGiven({ failure, code, origin: files }: Given): Promise<void> {
+  origin = files
   if (code !== undefined) await toggleEditor(code)
   if (failure !== undefined) await openFile(failure, code)
   else await begin(chosen())
@@ -86,12 +90,12 @@ async function openGiven({ failure, code }: Given): Promise<void> {
 
 async function openFile(text: string, code?: string): Promise<void> {
   const { subject: failed, digest } = await engine.ask({ kind: 'open', text })
-  const stored = { ...failed, ...(code !== undefined && { code }) }
+  const stored = { ...failed, ...(code !== undefined && { code, origin }) }
   await choose(stored)
   await begin(stored)
   if (runs.original.digest !== digest)
     showStatus(
-      `This run differs from the one in the file (digest ${digest}): another version of seedbed wrote it.`,
+      `This run differs from the one in the file (digest ${digest}): the code has changed, or another version of seedbed wrote it.`,
     )
 }
 
@@ -158,6 +162,7 @@ async function openLink({
   version: made = 'of another version',
 }: SharedRun<Change>): Promise<void> {
   const go = async (): Promise<void> => {
+    origin = linked.origin
     await choose(linked)
     await begin(linked, edits, at)
     if (digest !== undefined && runs.original.digest !== digest)
@@ -176,6 +181,8 @@ async function openLink({
     '',
     'This link contains code from somebody else. Read it before you run it. It cannot use the network.',
   )
+  for (const { name, text } of linked.origin?.files.slice(1) ?? [])
+    addHtml(question, 'pre', '', `// ${name}\n${text}`).tabIndex = 0
   addHtml(question, 'button', '', 'run this code').addEventListener('click', () => {
     question.hidden = true
     void work(go)

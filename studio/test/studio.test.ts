@@ -1,5 +1,6 @@
 // @module-tag long
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { spawnSync } from 'node:child_process'
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { deflateRawSync } from 'node:zlib'
@@ -11,6 +12,8 @@ import { runReport } from 'seedbed/report'
 import { failureOf } from 'seedbed/search'
 import { mutantNamed, scenarioNamed } from '../../scenarios/by-name.js'
 import type { Request } from '../engine/requests.js'
+import { root } from '../../scripts/entries.mjs'
+import { linkFolder } from '../../test/host.js'
 import { writeStudioFolder } from '../../scripts/studio.mjs'
 import { idle, installed, open, serve, startBrowser, studio } from './browser.js'
 
@@ -173,6 +176,37 @@ describe.skipIf(installed === undefined)('the studio in a browser', () => {
     expect([...problems, ...linked.problems]).toEqual([])
     await Promise.all([page.close(), linked.page.close()])
     site.close()
+    rmSync(folder, { recursive: true })
+  })
+
+  it('runs the named export of a module with imports, and shows all files of a link before it runs them', async () => {
+    const folder = mkdtempSync(join(tmpdir(), 'seedbed-studio-'))
+    mkdirSync(join(folder, 'node_modules'))
+    linkFolder(root, join(folder, 'node_modules/seedbed'))
+    writeFileSync(join(folder, 'lamp.mts'), 'export class Lamp { isOn: boolean = true; start() {} }')
+    writeFileSync(
+      join(folder, 'lamps.mts'),
+      `import { ensure, scenario } from 'seedbed'
+import { Lamp } from './lamp.mts'
+const parts = { servers: { count: 1, process: Lamp }, duration: 10 }
+export default scenario({ ...parts, name: 'bright', checks: [] })
+export const dark = scenario({ ...parts, name: 'night', checks: [ensure('is-off', ({ n1 }) => !n1.isOn)] })`,
+    )
+    const seedbed = (...args: string[]) =>
+      spawnSync(process.execPath, [`${root}dist/cli/main.js`, ...args], { cwd: folder })
+    seedbed('run', 'lamps.mts#dark', '--seed', '0', '--no-shrink')
+    seedbed('studio', 'seedbed-failures/night-seed-0.json', '--no-open', '--out', 'page.html')
+    const { page, problems } = await open(context, `file://${folder}/page.html`)
+    await page.locator('#original .broken', { hasText: 'is-off' }).waitFor()
+    expect(await idle(page)).not.toMatch(/differs/)
+    await page.click('#share')
+    await page.waitForURL(/#./)
+    const linked = await open(context, studio + new URL(page.url()).hash)
+    expect(await linked.page.innerText('#confirm')).toContain('export class Lamp')
+    await linked.page.click('#confirm button')
+    await linked.page.locator('#original .broken', { hasText: 'is-off' }).waitFor()
+    expect([...problems, ...linked.problems]).toEqual([])
+    await Promise.all([page.close(), linked.page.close()])
     rmSync(folder, { recursive: true })
   })
 

@@ -9,8 +9,8 @@ import { UserProject } from './user-project.js'
 
 const PRICES = `import { callers, scenario, services } from 'seedbed'
 import { eachAnswer } from 'seedbed/check'
-export const prices = (price, field = 'cents') => scenario({
-  name: 'prices',
+export const prices = (price, field = 'cents', name = 'prices') => scenario({
+  name,
   servers: services({ till: class { serve(input) { return price(input[field].valueOf()) } } }),
   clients: callers('till', { count: 1, requests: 3, request: ({ n }) => ({ [field]: n - 1 }) }),
   duration: 1000,
@@ -246,4 +246,67 @@ await test('a', () => {})\n`
   project.write('a.test.js', start)
   expect(await sh(`seedbed replay ${STORED}`)).toEqual(ends(2, 'without a result'))
   expect((await sh('rm beats && sleep 0.3 && test ! -e beats')).code).toBe(0)
+})
+
+it('the studio opens the failure of a test whose scenario a module exports, and otherwise says why it cannot', async () => {
+  project.write(
+    'tills.js',
+    `import { prices, right, wrong } from './prices.js'
+export default prices(right)
+export const [named, guessed] = [1, 2].map((cents) => prices((price) => price || cents, 'cents', 'till' + cents))`,
+  )
+  project.write(
+    'a.test.js',
+    `${VITEST}import { guessed, named } from './tills.js'
+const options = { seeds: 1, workers: 1 }
+simTest(named, { ...options, module: './tills.js' })
+test('guessed', () => assertPasses(guessed, options))
+test('inline', () => assertPasses(prices(wrong), options))`,
+  )
+  expect(await sh('vitest run')).toEqual(ends(1, 'charged 2'))
+  const studio = (file: string) => sh(`seedbed studio '${file}' --no-open --out page.html`)
+  const open = async (file: string) => {
+    expect(await studio(file)).toEqual(ends(0, 'page to open'))
+    const { failure, origin } = JSON.parse(/id="given">(.*?)<\/script>/.exec(project.read('page.html'))![1])
+    return [
+      JSON.parse(failure).violation.message,
+      origin.exported,
+      origin.files.map(({ name }: { name: string }) => name),
+    ]
+  }
+  const files = ['tills.js', 'prices.js']
+  expect(await open('seedbed-failures/till1-seed-0.json')).toEqual([
+    expect.stringContaining('charged 1'),
+    'named',
+    files,
+  ])
+  const several = await studio(STORED)
+  expect(several).toEqual(ends(2, 'has 3 failures; '))
+  project.write(
+    STORED,
+    JSON.stringify({
+      ...JSON.parse(project.read(STORED)),
+      regressions: lines().filter((line: object) => JSON.stringify(line).includes('till2')),
+    }),
+  )
+  expect(await open(STORED)).toEqual([expect.stringContaining('charged 2'), 'guessed', files])
+  const inline = await studio('seedbed-failures/prices-seed-0.json')
+  expect(inline).toEqual(ends(2, 'because no module exports the scenario'))
+  expect(await sh(/npx (seedbed replay .*html)/.exec(inline.text)![1])).toEqual(
+    ends(1, 'report to open: run.html'),
+  )
+})
+
+it('the studio rejects the failure of a test that only a mock causes', async () => {
+  project.write('price.js', "export { right as default } from './prices.js'")
+  project.write(
+    'till.js',
+    "import price from './price.js'\nimport { prices } from './prices.js'\nexport default prices(price)",
+  )
+  const mock = "import { vi } from 'vitest'\nvi.mock('./price.js', () => ({ default: () => 100 }))"
+  project.write('a.test.js', `${VITEST}import till from './till.js'\n${mock}\nsimTest(till)`)
+  await sh('vitest run')
+  expect(await sh(`seedbed studio ${STORED} --no-open`)).toEqual(
+    ends(2, 'runs differently without the test runner'),
+  )
 })

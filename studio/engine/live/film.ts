@@ -7,12 +7,14 @@ import type { InspectorData } from '../../../src/tools/report/html/inspected-dat
 import type { HistoryLayout } from '../../../src/tools/report/views/history.js'
 import type { CutLink, ReplicationProgress } from '../../../src/tools/report/views/scene.js'
 import type { Move } from './moves.js'
+import type { ScenarioOrigin } from '../../../src/tools/report/picture/link.js'
 
 /** The subject of a play: a lesson or a scenario of the package, a module that exports one, or the solution of a lab. */
 export interface Source {
   readonly lesson?: string
   readonly scenario?: string
   readonly code?: string
+  readonly origin?: ScenarioOrigin | undefined
   readonly module?: LessonFiles | undefined
   readonly lab?: LabFiles
   readonly property?: string | undefined

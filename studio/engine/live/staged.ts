@@ -42,7 +42,7 @@ async function load(source: Source): Promise<Staged> {
   if (EDITOR && source.lab !== undefined)
     return ofSolution(await import('../grade.js'), source.lab, source.property)
   if (EDITOR && code !== undefined) {
-    const { scenario, lesson } = await (await import('../code.js')).compile(code)
+    const { scenario, lesson } = await (await import('../code.js')).compile(code, source.origin)
     return lesson ? ofLesson(lesson) : { title: scenario.name, scenario, seed }
   }
   const scenario = await scenarioNamed(source.scenario ?? '')

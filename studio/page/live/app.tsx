@@ -21,10 +21,12 @@ let lab: OpenLab | undefined
 /** The play of a link whose code has not been confirmed. */
 let unconfirmed: Kept | undefined
 
-const codeIn = ({ code, lab: solved, module }: Source): string =>
+const codeIn = ({ code, origin, lab: solved, module }: Source): string =>
   [
     code === undefined ? [] : `${code}\n`,
-    [solved, module].flatMap((one) => one?.files.map(({ name, text }) => `// ${name}\n${text}`) ?? []),
+    [origin?.files.slice(1), solved?.files, module?.files].flatMap((files = []) =>
+      files.map(({ name, text }) => `// ${name}\n${text}`),
+    ),
   ]
     .flat()
     .join('\n')

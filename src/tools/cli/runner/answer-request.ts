@@ -7,6 +7,7 @@ import { type Failure, replay, validateFailure } from 'seedbed/search'
 import type { StoredTestMetadata } from '../../../runs/search/failing-test.js'
 import type { CampaignContext } from '../../campaign/job.js'
 import { isSameConfiguration } from '../../campaign/check-fix.js'
+import type { InMemorySource } from '../../campaign/in-memory-source.js'
 import { runIsolatedTask } from '../../campaign/runs.js'
 import { isInputError } from '../../files/bad-input.js'
 import { errorText } from '../../files/error-text.js'
@@ -23,6 +24,7 @@ import {
 } from './request.js'
 
 export interface RunningTest extends Pick<CampaignContext, 'code' | 'accepted'> {
+  readonly source: InMemorySource
   readonly testFile: string
   readonly name: string
   readonly marksOf: (failure: Failure) => StoredTestMetadata
@@ -51,11 +53,12 @@ export async function handleRunnerRequest(folder: string, test: RunningTest): Pr
     const stored = all.find((one) => one.test?.name === test.name) ?? all[0]
     const isWanted = test.name === request.test && test.code.mutant?.name === stored.failure.mutant
     const number = isWanted ? claimTestNumber(folder) : undefined
+    const module = isWanted && request.findsModule && { module: await findModule(test.source) }
     const facts =
       work === undefined &&
       (isWanted || request.test === undefined) &&
       (await matchFailureToTest(stored, test, isWanted))
-    send({ test: { name: test.name, scenario: test.code.scenario.name, number, ...facts } })
+    send({ test: { name: test.name, scenario: test.code.scenario.name, number, ...module, ...facts } })
     if (work === undefined || work.by !== number)
       return facts !== false && facts.run?.digest === stored.failure.digest && facts.run.verdict !== 'pass'
     const exit = await runRequestedCommand(work, stored, test, request, send)
@@ -68,6 +71,10 @@ export async function handleRunnerRequest(folder: string, test: RunningTest): Pr
     send({ pid: 0 })
   }
 }
+
+/** Returns the module that exports the scenario, or the reason why there is none. */
+const findModule = async (source: InMemorySource): Promise<NonNullable<ListedTest['module']>> =>
+  (await source.exported())?.reference ?? source.obstacle
 
 /** Makes a path from the command line absolute if the runner has a different working directory. */
 const resolveCommandPath = (path: string, { cwd }: RunnerRequest): string =>

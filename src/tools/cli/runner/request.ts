@@ -1,5 +1,6 @@
 /** The messages between the command and the tests of a runner that it has started. Both are files in a temporary folder. */
 import type { StoredTestMetadata } from '../../../runs/search/failing-test.js'
+import type { Reference } from '../../files/reference.js'
 import type { Exit } from '../exit-code.js'
 import type { ReplayArguments } from '../replay/replay-loaded.js'
 import type { ShrinkArguments } from '../shrink/shrink-loaded.js'
@@ -22,6 +23,8 @@ export interface RunnerRequest {
   readonly test?: string
   /** The command to run. `by` is the index of the test that runs it, among those with that name. If absent, each of them replays the plan. */
   readonly work?: RequestedCommand & { readonly by: number }
+  /** Whether the wanted test also looks for the module that exports its scenario. */
+  readonly findsModule?: true
   /** The width of the command's terminal, if it has one. */
   readonly columns?: number
   readonly debugPort: number
@@ -39,6 +42,8 @@ export interface ListedTest {
   readonly marks?: StoredTestMetadata
   /** The reason why the plan does not fit its scenario. */
   readonly misfit?: string
+  /** With `findsModule`: the module that exports its scenario, or the reason why there is none. */
+  readonly module?: Reference | string
 }
 
 export interface RunnerResponse {

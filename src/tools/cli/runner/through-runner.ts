@@ -50,6 +50,21 @@ export async function runInTestRunner(
   return printRunnerOutput(await first.again({ ...question, work: { ...work, by: number! } }), test)
 }
 
+/**
+ * Asks the test of a failure for the module that exports its scenario, and for the result of the plan.
+ *
+ * @throws InputError if the test cannot be started
+ */
+export async function findModuleOfTest(
+  stored: StoredFailure,
+  test: FailingTestInfo,
+): Promise<Pick<ListedTest, 'module' | 'run'>> {
+  const question: RunnerQuery = { file: stored.file, testFile: test.file, test: test.name, findsModule: true }
+  const answers = existsSync(test.file) ? await RunnerSession.find(question, test.runner) : undefined
+  if (!answers?.wanted.length) throw createMissingTestError(answers, stored, test)
+  return selectTest(answers.wanted, stored, test)
+}
+
 function printRunnerOutput(answers: RunnerSession, { file, runner }: FailingTestInfo): Exit {
   const { exit, stdout } = answers
   saveInterimResult('', exit ?? Exit.badInput)

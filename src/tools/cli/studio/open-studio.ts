@@ -5,7 +5,6 @@ import { basename, dirname, join, resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { propertiesOf } from 'seedbed/lab'
 import { InputError, unknownWord } from '../../../engine/input/index.js'
-import { readFailureFile } from '../../files/stored-failures.js'
 import { assertWritableFile, statOf, writeWhole } from '../../files/write-whole.js'
 import type { Course, LabFiles, LessonFiles } from '../../lab/page-data.js'
 import { formatCount } from '../../report/html/page.js'
@@ -15,8 +14,9 @@ import { resolveLabFile, loadLab, BUILT_IN_COURSE } from '../lab/labs.js'
 import { findSolutionFile } from '../lab/submissions.js'
 import { print, printNote } from '../output/print.js'
 import { type PublishedCourse, readCourse } from './course.js'
+import { type ExplorerContent, loadFailureContent, toEditorContent } from './explorer-content.js'
 import { loadLessons, mayHaveLessons, loadBuiltInLessons } from './lessons.js'
-import { collectSourceFiles, listImports, joinLabFiles, runsInBrowser } from './source-files.js'
+import { collectSourceFiles, joinLabFiles } from './source-files.js'
 import { getStudioPath } from './studio-page.js'
 
 /** The options of `seedbed studio`. */
@@ -29,9 +29,7 @@ export interface StudioArguments {
 }
 
 /** The data with which the page opens. `studio/page/address.ts` reads it. */
-interface PageData {
-  readonly failure?: string
-  readonly code?: string
+interface PageData extends ExplorerContent {
   readonly course?: Course
   readonly play?: { readonly source: object }
   readonly watch?: { readonly script: string; readonly nonce: string } | undefined
@@ -129,45 +127,11 @@ async function loadContent(file: string | undefined): Promise<StudioContent> {
   if (!/\.[cm]?[jt]s$/.test(file)) return loadFailureContent(file)
   const files = collectSourceFiles(file)
   const items = mayHaveLessons(files) ? await loadLessons(file, files) : []
-  if (items.length === 0) return { code: readScenarioSource(file) }
+  if (items.length === 0) return toEditorContent(files)
   return {
     course: { title: basename(file), text: '', weeks: [{ title: '', text: '', items }] },
     play: { source: { lesson: items[0].name, module: items[0].module } },
     reread: () => ({ files: collectSourceFiles(file) }),
-  }
-}
-
-/** Reads a scenario file. It must not import other files, because the studio's editor holds only one. */
-function readScenarioSource(file: string): string {
-  const text = readTextFile(file)
-  const other = listImports(text).find((specifier) => !runsInBrowser(specifier))
-  if (other === undefined) return text
-  throw new InputError(
-    file,
-    `it imports ${other}, but a scenario in the studio must be one file that imports only seedbed; --report of seedbed run and replay draws any run`,
-  )
-}
-
-function loadFailureContent(file: string): PageData {
-  const { file: source, program, goPackage, test } = readFailureFile(file).reference
-  if (test !== undefined)
-    throw new InputError(
-      file,
-      'the studio cannot load a test; export its scenario from a module, or use seedbed replay with --report',
-    )
-  if ((program ?? goPackage) !== undefined)
-    throw new InputError(
-      file,
-      'the studio cannot run programs; use seedbed replay with --report to see this run',
-    )
-  return { failure: readTextFile(file), ...(source !== undefined && { code: readScenarioSource(source) }) }
-}
-
-function readTextFile(file: string): string {
-  try {
-    return readFileSync(file, 'utf8')
-  } catch (error) {
-    throw new InputError(file, `it cannot be read: ${(error as Error).message}`)
   }
 }
 

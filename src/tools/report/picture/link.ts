@@ -1,6 +1,17 @@
 import type { Parameters } from '../../../runs/scenario/index.js'
 import type { Plan } from '../../../runs/run/index.js'
 
+/** A module with the files that it imports, each with the positions of its own imports. */
+export interface ScenarioOrigin {
+  readonly files: readonly {
+    readonly name: string
+    readonly text: string
+    readonly imports: Readonly<Record<string, number>>
+  }[]
+  /** The name of the export, or of its scenario. Default: the default export, or else the first scenario. */
+  readonly exported?: string | undefined
+}
+
 /** The input of a run: a built-in scenario or a module's source code, and a seed. */
 export interface RunSpec {
   readonly scenario: string
@@ -13,6 +24,8 @@ export interface RunSpec {
   readonly parameters?: Parameters
   /** The text of a TypeScript module that exports a scenario. It replaces `scenario`. */
   readonly code?: string
+  /** The files of a user's module, and the name of its scenario. `code` replaces the text of the first file. */
+  readonly origin?: ScenarioOrigin | undefined
 }
 
 const LINK_FORMAT_VERSION = 6
