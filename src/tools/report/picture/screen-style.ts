@@ -40,7 +40,8 @@ main { max-width: none; padding: 0 10px } main > :not(.screen) { max-width: 1320
   #figure { flex: 1; max-height: none } #picture { flex: none; max-height: 55%; overflow: hidden auto; scrollbar-gutter: stable } #step { flex: 0 0 48%; min-height: 0 } .tabs { flex: 1; max-height: none; min-height: 0 }
 }
 @media print {
-  .panes, .panes > div { display: contents } .switch, #step, .tabs, #studio, .sheet .sticky, #figure :is(.halo, p), .toolbar :is(input, label), #picture :is(.controls, .detail, .types) { display: none }
+  /* Any space above a figure that is higher than a page would leave the first page empty. */
+  .screen { padding: 0 } .panes, .panes > div { display: contents } .switch, #step, .tabs, #studio, .sheet .sticky, #figure :is(.halo, p), .toolbar :is(input, label), #picture :is(.controls, .detail, .types) { display: none }
   :root { color-scheme: light } body { background: none } .verdict, i.number { print-color-adjust: exact } .screen .list table { font-size: 10.5px }
   #figure { order: -1; display: block; max-height: none; overflow: visible; border: 0 } .scroller { overflow: visible }
   #figure .sheet { width: min(100%, var(--width), max(var(--width) * ${MIN_PRINT_SCALE}, 96vh * var(--ratio))) }
