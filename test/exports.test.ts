@@ -161,6 +161,7 @@ describe('compatibility with earlier releases', () => {
     'exports-9d0333df.json',
     'exports-abd0ec63.json',
     'exports-684f63f6.json',
+    'exports-be962ecb.json',
   ])('each name in %s is still exported', (file) => {
     const released = JSON.parse(read(`test/released/${file}`)) as Names
     const missing = Object.entries(released).flatMap(([specifier, { values, types }]) => {

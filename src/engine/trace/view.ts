@@ -15,8 +15,8 @@ export function readProcessView(process: Process | null): View | undefined {
 export function readLabel(body: unknown, ends: readonly (Process | null)[]): string | undefined {
   for (const process of ends)
     try {
-      const label: unknown = process?.toLabel?.(body)
-      if (label !== undefined) return String(label as string)
+      const label = process?.toLabel?.(body)
+      if (label !== undefined) return String(label)
     } catch (error) {
       return `toLabel threw ${String(error)}`
     }

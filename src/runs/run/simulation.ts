@@ -126,9 +126,7 @@ export class Simulation implements WorldListener {
       splits: new WriteSplitter(parts.network?.splitWrites, plan.splits),
       startDate,
     })
-    this.look = options.trace
-      ? installTraceHooks(this.world, this.recorder, parts, options, this.drivers)
-      : undefined
+    if (options.trace) this.look = installTraceHooks(this.world, this.recorder, parts, options, this.drivers)
     const disks = addNodes(this.world, this.streams, parts, faults, options.beginning)
     applyFileModel(disks.values(), plan)
     attachGlobalsTracking(this.world, options)

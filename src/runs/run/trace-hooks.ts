@@ -160,7 +160,7 @@ export function installTraceHooks(
   }
   const recordLabel = ({ node, peer, payload }: TraceEvent): void => {
     const ends = [node!, peer!].flatMap((id) => world.nodes[world.nodeIds.indexOf(id)]?.process ?? [])
-    if (processes.$labels.has(payload) || !ends.some((process) => process.toLabel)) return
+    if (processes.$labels.has(payload) || !ends.some((process) => 'toLabel' in process)) return
     observe(() => {
       const label = readLabel(toMessageView(node!, peer!, payload).body, ends)
       if (label !== undefined) processes.$labels.set(payload, label)

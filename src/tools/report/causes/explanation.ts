@@ -33,8 +33,12 @@ export function splitIntoSteps(
 ): Pick<Explanation, 'trace' | 'wire' | 'run'> {
   const whole = requireTrace(result)
   const trace = whole.length > MAX_ANALYZED_EVENTS ? Excerpt.of(whole, momentsOf(result, around)) : whole
+  const known = splitCache.get(result)
+  if (known?.trace === trace) return known
   const wire = decodeTraffic(trace)
-  return { trace, wire, run: new Steps(trace, wire, Boolean(result.plan.splits?.length)) }
+  const split = { trace, wire, run: new Steps(trace, wire, Boolean(result.plan.splits?.length)) }
+  splitCache.set(result, split)
+  return split
 }
 
 function requireTrace({ trace }: RunResult): Trace {
@@ -71,3 +75,4 @@ export const countShownSteps = ({ shown, cycle }: Explanation): number =>
 
 /** Caches the analysis of each run. The step table, the fault-removal runs and the diagrams all need it, and it takes far longer than the run. */
 const analysisCache = new WeakMap<RunResult, FailureAnalysis>()
+const splitCache = new WeakMap<RunResult, ReturnType<typeof splitIntoSteps>>()

@@ -36,8 +36,7 @@ export function findCausalPast(
   const { all } = run
   const stepsOf = createInvocationFinder(run, result.trace!)
   const judged = findCitedOperations(history, violation)
-  // A violation cites a single operation when its effect is missing. Any later step may have lost that effect.
-  const last = findViolatingSteps(all, violation, judged.length < 2 ? new Set() : stepsOf(judged))
+  const last = findViolatingSteps(all, violation, stepsOf(judged))
   // The step in which a time limit is noticed has not caused the violation.
   const ends = isStuck ? [] : last
   // A scripted `story` can inspect any node, so every step may be a cause.
@@ -86,7 +85,8 @@ function findViolatingSteps(
     const last = before.findLast(({ event }) => node !== undefined && event.node === node) ?? before.at(-1)
     return last === undefined ? [] : [last]
   }
-  return all.filter(({ ends }) => judged.has(ends))
+  // A violation cites a single operation when its effect is missing. Any later step may have lost that effect.
+  return judged.size < 2 ? [] : all.filter(({ ends }) => judged.has(ends))
 }
 
 /** Returns the first request of an unanswered client, if the system did not recover. Its later requests end in the same way. */

@@ -115,18 +115,22 @@ export class StepMessages {
       repeat: isDuplicate ? 'duplicate' : wire.isRetransmission(copy) ? 'TCP retransmission' : undefined,
       sender: origin?.event.node === event.peer ? origin : undefined,
       to: event.node!,
-      ...(sending === undefined
-        ? { sentAt: event.at }
-        : { sentAt: this.trace.get(sending).at, sending: this.trace.get(sending) }),
+      ...this.describeSending(event, sending, isDuplicate || segment.type === 'tcp fin'),
       arrival: event,
-      isOvertaken:
-        !isDuplicate &&
-        sending !== undefined &&
-        segment.type !== 'tcp fin' &&
-        this.isOvertaken(event, sending),
     }
     if (!isDuplicate) this.addToSender(message, sending)
     return message
+  }
+
+  /** @param isUnordered - whether its place among other messages means nothing, as for a duplicate or the end of a connection */
+  private describeSending(
+    arrival: TraceEvent,
+    id: number | undefined,
+    isUnordered: boolean,
+  ): Pick<Message, 'sentAt' | 'sending' | 'isOvertaken'> {
+    if (id === undefined) return { sentAt: arrival.at }
+    const sending = this.trace.get(id)
+    return { sentAt: sending.at, sending, isOvertaken: !isUnordered && this.isOvertaken(arrival, id) }
   }
 
   /** Adds a message to its sender's step. If it combines the writes of several steps, each step lists its own part. */

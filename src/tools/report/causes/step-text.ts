@@ -10,6 +10,7 @@ import { type Change, collectScalars } from './changes.js'
 import type { Explanation } from './explanation.js'
 import { type Effect, joinEffects, Priority, getChangePriority } from './effects.js'
 import { isNameless } from './envelopes.js'
+import { shortenFrames } from './frames.js'
 import { isChangeShown, isSameChange, isValueShown } from './repeated-changes.js'
 import { getMessageKind } from './step-kinds.js'
 import { changesSomething } from './step-list.js'
@@ -31,7 +32,6 @@ const LIMITS = {
 /** The maximum numbers of characters of a program's message and of a log line. */
 const MAX_MESSAGE_LENGTH = 160
 const MAX_ERROR_LENGTH = 240
-const MAX_FRAMES = 8
 /** The maximum number of scalars of a process's state to search when testing whether a written record only copies them. */
 const MAX_COMPARED_SCALARS = 2_000
 
@@ -191,7 +191,8 @@ export class StepFormatter {
   }
 
   message({ name, content, isOfProgram }: Message): string {
-    if (isOfProgram) return shortenFrames(abbreviate(name, Infinity), this.limit(MAX_MESSAGE_LENGTH))
+    if (isOfProgram)
+      return shortenFrames(abbreviate(name, Infinity), this.limit(MAX_MESSAGE_LENGTH), MAX_MESSAGE_LENGTH)
     const text = content === undefined ? '{}' : this.show(content)
     return text === '{}' ? name : `${name} ${text}`
   }
@@ -405,13 +406,3 @@ export class StepFormatter {
 }
 
 const isDropped = ({ arrival }: Message): boolean => arrival?.kind === 'drop'
-
-/** Truncates each protocol frame of a chunk separately. It cuts the middle, because a statement's parameters are at the end. */
-function shortenFrames(text: string, most: number): string {
-  if (text.length <= most) return text
-  const frames = truncateList(text.split('; '), MAX_FRAMES)
-  const length = Math.max(MAX_MESSAGE_LENGTH / frames.length, MAX_MESSAGE_LENGTH / 2)
-  const shorten = (frame: string): string =>
-    frame.length <= length ? frame : `${frame.slice(0, length * 0.6)} … ${frame.slice(-length * 0.4)}`
-  return frames.map(shorten).join('; ')
-}

@@ -1,17 +1,18 @@
 /** Words the box of a step: its trigger, what it has changed, and the new role or decision of its node. */
 import { describeEffect } from '../../../engine/faults/index.js'
 import type { Outcome } from '../../../checks/history/index.js'
-import { getStorageLabel } from '../../../engine/kernel/storage-event.js'
 import type { ViewStatus } from '../../../engine/trace/process-log.js'
 import { isRecord } from '../causes/changes.js'
 import { fitEffects, Priority } from '../causes/effects.js'
 import { findStepsAtNamedTimes } from '../causes/named-steps.js'
+import { isContinuation, LIFECYCLE_KINDS } from '../causes/select-steps.js'
 import type { TraceStep } from '../causes/steps.js'
 import { formatOutcome, formatRequest } from '../operations.js'
 import { abbreviate } from '../values.js'
+import { continuesCause } from './dependencies.js'
 import type { Line } from './figure.js'
 import { formatFields, formatLabel, labelProgramMessage } from './message-label.js'
-import { type FaultPayload, getLife, isFirstStart, type Scene } from './scene.js'
+import { type FaultPayload, isFirstStart, type Scene } from './scene.js'
 
 const MAX_LINE_LENGTH = 56
 const MAX_BANNER_LENGTH = 200
@@ -101,28 +102,17 @@ export class BoxWriter {
   private describeTrigger(step: TraceStep, { hasArrival }: Surroundings, hasContent: boolean): Line {
     const { event, received } = step
     const { texts, violating } = this.scene
-    if (event.kind === 'invoke') return { text: '' }
-    if (
-      event.kind === 'operate' ||
-      (getLife(step) && !received && event.kind !== 'timeout' && event.kind !== 'wake')
-    )
-      return {
-        text: texts.trigger(step),
-        isBold: true,
-      }
-    if (!hasContent && !violating.has(step)) return { text: '' }
+    if (LIFECYCLE_KINDS.has(event.kind)) return { text: texts.trigger(step), isBold: true }
+    if (event.kind === 'invoke' || hasArrival || (!hasContent && !violating.has(step))) return { text: '' }
     // A step must not seem to happen by itself.
-    if (received)
-      return {
-        text: hasArrival
-          ? ''
-          : `← ${event.peer} ${abbreviate(received.isOfProgram ? labelProgramMessage(received.name) : received.name, MAX_SHORT_LENGTH)}`,
-      }
-    const isInternal =
-      event.kind === 'deliver' || step.resumes || getStorageLabel(event.payload) !== undefined
-    const text = isInternal ? '' : texts.trigger(step)
-    // A sleep that ends only simulates work, unless a response is missing.
-    return { text: event.kind === 'wake' && !text.includes('without') ? '' : text }
+    if (received) {
+      const name = received.isOfProgram ? labelProgramMessage(received.name) : received.name
+      return { text: `← ${event.peer} ${abbreviate(name, MAX_SHORT_LENGTH)}` }
+    }
+    const text = isContinuation(step) ? '' : texts.trigger(step)
+    // A short sleep only simulates work, unless a response is missing.
+    const isWork = event.kind === 'wake' && continuesCause(step) && !text.includes('without a reply')
+    return { text: isWork ? '' : text }
   }
 
   private describeChange(step: TraceStep): string {
@@ -155,7 +145,7 @@ export class BoxWriter {
   private describeView(step: TraceStep): string {
     const before = this.viewsBefore.get(step) ?? {}
     const texts = Object.entries(step.status?.values ?? {}).flatMap(([name, value]) => {
-      const [from, to] = [before[name], value].map((text = '') =>
+      const [from, to] = [before[name] ?? '', value].map((text) =>
         text === '' || text === '–' ? 'none' : text,
       )
       if (from === to) return []

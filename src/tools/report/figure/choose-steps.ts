@@ -18,8 +18,12 @@ const MAX_UNFILTERED_MESSAGES = { failing: 12, passing: 20 }
 const DEPTH = { notable: 12, other: 2 }
 /** The maximum number of violating steps that are drawn in any case. A counterexample may have hundreds of operations. */
 const MAX_WITNESSES = 6
-/** The calls of a story that decide on one message or timer. */
-const STEERING_METHODS = new Set(['deliver', 'lose', 'expire'])
+/** The calls of a story that decide on one message or timer, with the kind of their event. */
+const STEERED_EVENTS = new Map([
+  ['deliver', 'deliver'],
+  ['lose', 'drop'],
+  ['expire', 'timeout'],
+])
 
 export interface Choice {
   readonly steps: ReadonlySet<TraceStep>
@@ -48,7 +52,10 @@ export function chooseSteps(
   if (!isComplete) {
     addBroadcasts(selection, cut)
     const others = listOtherSteps(scene, selection, repetitions).filter((step) => isBefore(step, cut))
-    addOtherSteps(others, selection, most ?? page, explanation === undefined)
+    if (explanation === undefined) addRounds(others, selection, most ?? page)
+    else
+      for (const step of others)
+        selection.add(withResponses(step), { depth: DEPTH.other, most: limit, crossings: 2 })
     addBroadcasts(selection, cut)
   }
   return { steps: new Set(selection.steps.keys()), lanes: selection.lanes, cut, isComplete }
@@ -98,16 +105,15 @@ function addNotableSteps(scene: Scene, selection: Selection, most: number): Trac
 }
 
 /** Returns the steps whose messages or timers the calls of a story have delivered, lost or ended. Each is the last one before the next call. */
-function findSteeredSteps({ trace, run }: Scene): Set<TraceStep> {
+function findSteeredSteps({ trace, run }: Scene): Set<TraceStep | undefined> {
   const { story, $storyEnd = trace.length } = trace.processes
-  const steered = new Set<TraceStep>()
+  const steered = new Set<TraceStep | undefined>()
   for (const [i, { method, position }] of run.isExcerpt ? [] : story.entries()) {
-    const kind = method === 'expire' ? 'timeout' : method === 'lose' ? 'drop' : 'deliver'
+    const kind = STEERED_EVENTS.get(method)
+    if (kind === undefined) continue
     let id = (story[i + 1]?.position ?? $storyEnd) - 1
-    while (STEERING_METHODS.has(method) && id >= position && trace.get(id).kind !== kind) id--
-    if (!STEERING_METHODS.has(method) || id < position) continue
-    const step = run.stepOf(kind === 'drop' ? (trace.get(id).cause ?? -1) : id)
-    if (step) steered.add(step)
+    while (id >= position && trace.get(id).kind !== kind) id--
+    if (id >= position) steered.add(run.stepOf(kind === 'drop' ? trace.get(id).cause! : id))
   }
   return steered
 }
@@ -184,32 +190,24 @@ function listOtherSteps(
   })
 }
 
-/**
- * Adds steps whose arrows cross few others.
- *
- * @param isPeriod - whether the steps are those of a period. Each must then continue what is drawn, and the round of a timer comes as a whole
- */
-function addOtherSteps(
-  steps: readonly TraceStep[],
-  selection: Selection,
-  most: number,
-  isPeriod: boolean,
-): void {
+/** Adds the steps that begin something or continue what is drawn, if their arrows cross no others. The round of a timer comes as a whole. */
+function addRounds(steps: readonly TraceStep[], selection: Selection, most: number): void {
+  const { dependencies } = selection
   const decided = new Set<TraceStep>()
   for (const step of steps) {
     if (selection.size >= most) return
     if (decided.has(step) || selection.steps.has(step)) continue
-    const group =
-      (isPeriod &&
-        step.event.kind === 'timeout' &&
-        listRound(step)?.filter((one) => !selection.dependencies.isSurplus(one))) ||
-      withResponses(step)
+    const round = step.event.kind === 'timeout' ? listRound(step) : undefined
+    const group = round?.filter((one) => !dependencies.isSurplus(one)) ?? withResponses(step)
     for (const one of group) decided.add(one)
-    const cause = selection.dependencies.findCause(step)
-    if (!isPeriod) selection.add(group, { depth: DEPTH.other, most, crossings: 2 })
-    else if (
-      cause ? selection.steps.has(cause) || step.received?.isOfProgram : step.received || step.sent.length > 0
-    )
-      selection.add(group, { depth: DEPTH.other, most, crossings: 0 })
+    if (isConnected(step, selection)) selection.add(group, { depth: DEPTH.other, most, crossings: 0 })
   }
+}
+
+function isConnected(step: TraceStep, { dependencies, steps }: Selection): boolean {
+  const { received, sent } = step
+  const cause = dependencies.findCause(step)
+  return cause
+    ? steps.has(cause) || received?.isOfProgram === true
+    : received !== undefined || sent.length > 0
 }

@@ -5,23 +5,26 @@ import { type FaultPayload, getLife, isFirstStart, type Scene } from './scene.js
 
 /** The maximum number of earlier steps of a node that are searched for a quorum. */
 const MAX_QUORUM_STEPS = 60
-
+const MAX_HANDLER_PARTS = 16
+/** A sleep of at most this time simulates work. */
+const MAX_WORK_MS = 20
 /** The maximum number of messages of one step that are drawn only because they belong to a broadcast, or are lost. */
 export const MAX_COPIES = 8
 
-/** Returns the step in which a handler began. */
+/** Returns the step in which a handler began, or an early part of a very long one. */
 export function findHandlerStart(last: TraceStep): TraceStep {
   let step = last
-  while (!step.received && step.cause && step.cause.event.node === step.event.node && continuesCause(step))
-    step = step.cause
+  for (let n = 0; n < MAX_HANDLER_PARTS && continuesCause(step); n++) step = step.cause!
   return step
 }
 
-/** Returns whether a step without a message goes on with the work of its cause, which a periodic timer does not. */
-const continuesCause = (step: TraceStep): boolean =>
-  isContinuation(step) ||
-  step.event.kind === 'wake' ||
-  (step.operation !== undefined && step.operation !== step && step.operation === step.cause?.operation)
+/** Returns whether a step without a message goes on with the work of its cause, which a periodic timer or sleep does not. */
+export function continuesCause(step: TraceStep): boolean {
+  const { event, received, cause, operation } = step
+  if (received || cause === undefined || cause.event.node !== event.node) return false
+  if (isContinuation(step) || (event.kind === 'wake' && event.at - cause.event.at <= MAX_WORK_MS)) return true
+  return operation !== undefined && operation === cause.operation
+}
 
 /** Returns the step that has sent the request to which a step receives the response. */
 export function findRequest({ event, received }: TraceStep): TraceStep | undefined {
@@ -33,43 +36,51 @@ export function findRequest({ event, received }: TraceStep): TraceStep | undefin
 export const listOtherCopies = ({ sender, name, to, isOfProgram }: Message): Message[] =>
   isOfProgram ? [] : (sender?.sent.filter((other) => other.name === name && other.to !== to) ?? [])
 
+/** Returns the steps that end an operation, an outage or a fault, by the step that has begun it. */
+function findEndings(steps: readonly TraceStep[]): Map<TraceStep | undefined, TraceStep> {
+  const faults = new Map(
+    steps.flatMap((step) => (step.event.kind === 'fault' ? [[step.event.payload, step]] : [])),
+  )
+  const beginOf = (step: TraceStep): TraceStep | undefined =>
+    step.event.kind === 'fault'
+      ? faults.get((step.event.payload as FaultPayload).ended)
+      : (step.ends ?? findOutageStart(step))
+  return new Map(steps.map((step) => [beginOf(step), step]))
+}
+
 export class Dependencies {
   /** For each step, the last earlier step that has changed the role or the life of its node. */
-  private readonly lastRole = new Map<TraceStep, TraceStep>()
-  private readonly lastLife = new Map<TraceStep, TraceStep>()
-  /** The step that ends an operation, an outage or a fault, by its first step. */
-  private readonly endings = new Map<TraceStep, TraceStep>()
+  private readonly lastRole = new Map<TraceStep, TraceStep | undefined>()
+  private readonly lastLife = new Map<TraceStep, TraceStep | undefined>()
+  private readonly endings: ReadonlyMap<TraceStep | undefined, TraceStep>
   /** For each step that sends requests, the first step that acts on a response. */
   private readonly decisive = new Map<TraceStep, TraceStep>()
 
   constructor(private readonly scene: Scene) {
     const roles = new Map<string | undefined, TraceStep>()
     const lives = new Map<string | undefined, TraceStep>()
-    const faults = new Map<unknown, TraceStep>()
-    for (const step of scene.steps) {
-      const { node, kind, payload } = step.event
-      if (kind === 'fault') faults.set(payload, step)
-      if (roles.has(node)) this.lastRole.set(step, roles.get(node)!)
-      if (lives.has(node)) this.lastLife.set(step, lives.get(node)!)
-      const status = scene.statuses.get(step)
-      if (isFirstStart(step)) continue
-      if (status?.role !== undefined && !status.isMinor) roles.set(node, step)
+    for (const step of scene.steps.filter((one) => !isFirstStart(one))) {
+      const { node } = step.event
+      this.lastRole.set(step, roles.get(node))
+      this.lastLife.set(step, lives.get(node))
+      if (this.changesRole(step)) roles.set(node, step)
       if (getLife(step) && scene.run.serverIds.has(node)) lives.set(node, step)
       const request = this.acts(step) ? findRequest(step) : undefined
       if (request && !this.decisive.has(request)) this.decisive.set(request, step)
-      const begin =
-        kind === 'fault' ? faults.get((payload as FaultPayload).ended) : (step.ends ?? findOutageStart(step))
-      if (begin) this.endings.set(begin, step)
     }
+    this.endings = findEndings(scene.steps)
+  }
+
+  private changesRole(step: TraceStep): boolean {
+    const status = this.scene.statuses.get(step)
+    return status?.role !== undefined && !status.isMinor
   }
 
   /** Returns the earlier steps that make the lane of a step true: its role, whether it is down, and the start of its operation. */
   listContext(step: TraceStep): (TraceStep | undefined)[] {
     if (step.event.kind === 'fault') return []
-    const status = this.scene.statuses.get(step)
-    const hasRole = status?.role !== undefined && !status.isMinor
     const life = getLife(step) ? findOutageStart(step) : this.lastLife.get(step)
-    return [hasRole || getLife(step) ? undefined : this.lastRole.get(step), life, step.ends]
+    return [this.changesRole(step) || getLife(step) ? undefined : this.lastRole.get(step), life, step.ends]
   }
 
   /** Returns the step that ends the operation, the outage or the fault that a step begins. */
@@ -100,7 +111,7 @@ export class Dependencies {
     if (step.event.kind === 'exit' && step.previous?.event.at === step.event.at) return step.previous
     if (step.received)
       return this.scene.labelOf(step.received) === undefined ? undefined : step.received.sender
-    return continuesCause(step) && step.cause?.event.node === step.event.node ? step.cause : undefined
+    return continuesCause(step) ? step.cause : undefined
   }
 
   /** Returns the earlier steps in which a node has received the same kind of message from other nodes, such as the other votes of a majority. */

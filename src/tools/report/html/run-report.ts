@@ -1,4 +1,5 @@
 import type { RunResult } from '../../../runs/run/index.js'
+import { getDisplayedMessage } from '../../../runs/run/displayed-message.js'
 import { describePlan } from '../../../runs/search/shrink/describe-plan.js'
 import { explainRun, type Explanation, splitIntoSteps } from '../causes/explanation.js'
 import { screenStyle } from '../picture/screen-style.js'
@@ -38,7 +39,13 @@ export function renderRunSection(result: RunResult, heading: string, options: Ru
   const story = buildDiagramData(result, explainForDiagram(result), around)
   const explanation = explainRun(result)
   const context = explanation ?? splitIntoSteps(result)
-  const figure = renderFigureCard(result, story, context.run.all, around)
+  // The figure must read the same excerpt of a long trace, because its steps have the ids of that excerpt.
+  const figure = renderFigureCard(
+    context.trace === result.trace ? result : { ...result, trace: context.trace },
+    story,
+    context.run.all,
+    around,
+  )
   const data = buildInspectorData(
     { ...context, drawn: figure.drawn },
     story.moment,
@@ -122,7 +129,7 @@ function renderTabsCard(panels: Readonly<Record<string, string>>): string {
 /** Returns the totals and the plan of a run, with at most 300 lines for each of faults, operations and decisions. */
 function renderPlanPanel({ plan, events, virtualMs, history, reached, faults }: RunResult): string {
   const answered = history.filter(({ outcome }) => outcome === 'ok').length
-  const lines = describePlan(plan, { most: 300 }).map((line) => `<li>${escapeHtml(line)}</li>`)
+  const lines = describePlan(plan, { most: 300, byTime: true }).map((line) => `<li>${escapeHtml(line)}</li>`)
   return `<p class="sub">${formatCount(events, 'event')} in ${formatMs(virtualMs)} · ${formatInteger(answered)} of ${formatCount(history.length, 'operation')} answered · ${formatCount(reached.length, 'state')} reached</p>
 <ul class="plan">${lines.join('')}</ul>${Object.keys(faults).length === 0 ? '' : renderFaultsTable(faults)}`
 }
@@ -137,7 +144,7 @@ function renderStudioLink(result: RunResult, studio: string): string {
 /** Returns the violations and the reasons why checks are undecided. */
 function renderViolationCard({ violations, undecided, trace }: RunResult): string {
   const broken = violations.map((violation) => {
-    const { check, message, at, node, stack, waiting } = violation
+    const { check, at, node, stack, waiting } = violation
     const when =
       at === undefined
         ? 'judged at the end of the run'
@@ -145,7 +152,7 @@ function renderViolationCard({ violations, undecided, trace }: RunResult): strin
     const calls = [stack, waiting?.join('\n')]
       .map((text) => (text === undefined ? '' : `<pre class="sub">${escapeHtml(text)}</pre>`))
       .join('')
-    return `<div><b>${escapeHtml(check)}</b> <p>${escapeHtml(message)}</p> <span class="sub">${escapeHtml(when)}</span>${calls}</div>`
+    return `<div><b>${escapeHtml(check)}</b> <p>${escapeHtml(getDisplayedMessage(violation))}</p> <span class="sub">${escapeHtml(when)}</span>${calls}</div>`
   })
   const all = [
     ...broken,
