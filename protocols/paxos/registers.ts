@@ -164,7 +164,7 @@ export class PaxosRegisters implements Process<AboutRegister> {
 /** The number of last registers that reports show. */
 const MAX_SHOWN_REGISTERS = 4
 
-/** Words the messages and the states of the registers as a single one does. */
+/** Shows the messages and the states of the registers in reports, as a single one does. */
 class LabelledRegisters extends PaxosRegisters {
   toView(): View {
     const views = [...this.registers]

@@ -16,7 +16,7 @@ export interface ProcessSnapshot {
   readonly fields: ProcessFields
 }
 
-/** What the method `toView` of a process returns after an event that has changed it. */
+/** The result of a process's method `toView` after an event that has changed it. */
 export interface ViewStatus {
   /** The number of trace events before this change. */
   readonly position: number

@@ -7,7 +7,8 @@ import { toOneLine, sanitizeText } from '../report/text/safe-text.js'
 export function formatCliError(error: unknown): string {
   // Keep the line breaks in the output of a program or compiler.
   const [first, ...output] = getErrorMessage(error).split(BLOCK)
-  const text = toOneLine(first) + output.join('')
+  // In an error, a line that begins in lower case continues a wrapped sentence.
+  const text = toOneLine(first.replace(/\s*\n\s*(?=\p{Ll})/gu, ' ')) + output.join('')
   return sanitizeText(process.env.SEEDBED_STACK && error instanceof Error ? `${text}\n${error.stack}` : text)
 }
 

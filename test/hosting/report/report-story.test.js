@@ -155,7 +155,7 @@ describe('a liveness failure', () => {
         const [store, state] = [asyncStore(member), { last: '' }]
         member.onCall(async ({ sale }) => void (await store.set(sale, 'sold'), (state.last = sale)))
         for (let n = 1; member.id === 'n1' && n <= sales; n++)
-          setTimeout(() => member.call('n2', { type: 'sell', sale: `s${n}` }), 100 * n)
+          setTimeout(() => void member.call('n2', { type: 'sell', sale: `s${n}` }), 100 * n)
         return state
       },
       { count: 2 },

@@ -53,7 +53,7 @@ export interface TraceStep {
   changes: readonly Change[]
   /** The process's fields after the step, if it changed them. */
   fields?: ProcessSnapshot['fields']
-  /** What the process's `toView` shows after the step, if it changed its role or decision. */
+  /** The result of the process's `toView` after the step, if it has changed. */
   status?: ViewStatus
   /** Whether the process had no visible state before this step. */
   isFirstView?: boolean

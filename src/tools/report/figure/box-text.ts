@@ -1,4 +1,4 @@
-/** Words the box of a step: its trigger, what it has changed, and the new role or decision of its node. */
+/** Writes the text of a step's box: its trigger, what it has changed, and the new role or decision of its node. */
 import { describeEffect } from '../../../engine/faults/index.js'
 import type { Outcome } from '../../../checks/history/index.js'
 import type { ViewStatus } from '../../../engine/trace/process-log.js'
@@ -24,7 +24,7 @@ const FAULTS_WITH_EVENTS = new Set(['crash', 'kill', 'pause', 'operate'])
 /** The notes of policies that their messages show anyway. */
 const ROUTINE_NOTE = / (?:admits a call|gets a success|(?:gives|frees) a place)$/
 
-/** What the figure shows around a step. */
+/** The arrows at a step. */
 export interface Surroundings {
   /** Whether an arrow ends at the step. */
   readonly hasArrival: boolean

@@ -1,4 +1,4 @@
-/** Words a message for its arrow, such as `accept(ballot 1.n1, red)`. */
+/** Writes the label of a message, such as `accept(ballot 1.n1, red)`. */
 import type { Trace } from '../../../engine/trace/index.js'
 import { isRecord } from '../causes/changes.js'
 import type { Message } from '../causes/steps.js'

@@ -47,7 +47,7 @@ const ZIGZAG = 12
  * import { run } from 'seedbed'
  * import { toSvg } from 'seedbed/report'
  * import { raftKv } from 'seedbed/scenarios'
- * const svg = toSvg(await run(raftKv, { seed: 7, trace: true }), { to: 300 })
+ * const svg = toSvg(await run(raftKv, { seed: 7, trace: true }))
  * svg.startsWith('<svg') // => true
  * ```
  * @public
