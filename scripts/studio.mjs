@@ -76,15 +76,22 @@ const lateFurtherFaults = {
 }
 
 /**
- * Leaves out the orchestrator of clusters, which need Node.
+ * Leaves out what needs Node: the orchestrator of clusters, the inspector, and the guard's table of asynchronous resources.
  *
  * @type {import('esbuild').Plugin}
  */
-const withoutClusters = {
-  name: 'without-clusters',
+const withoutNode = {
+  name: 'without-node',
   setup(bundler) {
     bundler.onLoad({ filter: /runs[\\/]run[\\/]orchestrator\.ts$/ }, () => ({
       contents: 'export const createOrchestrator = () => undefined',
+    }))
+    bundler.onLoad({ filter: /guard[\\/]inspector-session\.ts$/ }, () => ({
+      contents:
+        'export class InspectorSession { static tryOpen() {} constructor() { throw new Error("a browser has no inspector") } }',
+    }))
+    bundler.onLoad({ filter: /guard[\\/]real-work\.ts$/ }, () => ({
+      contents: 'export const classifyAsyncResource = () => undefined',
     }))
   },
 }
@@ -98,7 +105,7 @@ const shared = {
   tsconfig: `${root}studio/tsconfig.json`,
   define: { PICTURE_SCRIPT: '""', EDITOR: 'true' },
   loader: { '.css': 'text' },
-  plugins: [mnemonistPlugin, modules, withoutClusters],
+  plugins: [mnemonistPlugin, modules, withoutNode],
   logLevel: 'error',
 }
 
@@ -151,6 +158,7 @@ export async function writeStudioFolder(folder) {
     outdir: folder,
     format: 'esm',
     splitting: true,
+    charset: 'utf8',
     // The licences of libraries are in files beside their code.
     legalComments: 'linked',
     plugins: [...(shared.plugins ?? []), lateFurtherFaults],
