@@ -66,6 +66,8 @@ export interface CampaignResult {
   statesOfFaults?: readonly string[]
   /** Warnings about checks that read nonexistent fields, or misuse their data in other ways. @internal */
   unknownFields?: readonly string[]
+  /** Messages about checks that read a member's field only in the wrong place. They make the campaign undecided. @internal */
+  misplacedFields?: readonly string[]
   /** Warnings about calls in a scripted test (`story`) that matched nothing in any run, and so had no effect. @internal */
   idleRules?: readonly string[]
   /** Warnings about checks, from any run and from testing the checks with altered data. @internal */

@@ -69,12 +69,13 @@ export const collectRunWarnings = (run: RunResult): string[] => [
 export function collectTrialWarnings(
   result: CampaignResult,
   run: RunResult,
-  examined?: Readonly<Record<'unknownFields' | 'doubts', readonly string[]>>,
+  examined?: Readonly<Record<'unknownFields' | 'misplacedFields' | 'doubts', readonly string[]>>,
 ): string[] {
   return [
     ...(run.doubts ?? []),
     ...listExits(run).map(formatExitWarning),
     ...formatRefusalWarnings(result.refusals),
+    ...(examined?.misplacedFields ?? []).map((text) => appendWarningCode('check-unknown-field', text)),
     ...(examined ? [...examined.unknownFields, ...examined.doubts] : []),
     ...(result.runs === PORTFOLIO_CYCLE_SEEDS ? collectCheckWarnings(result) : []),
     ...(result.runs === ENOUGH_RUNS ? findCoverageGaps(result).map(formatGapWarning) : []),

@@ -11,7 +11,7 @@ import { getDisplayedMessage } from '../run/displayed-message.js'
 
 /** A reason why a campaign has not passed. @public */
 export interface Reason {
-  /** `unknown-field` no longer occurs: such a field gets a warning. */
+  /** `unknown-field`: a check reads a member's field only in the wrong place, such as `n1.leads` for `n1.view.leads`. */
   readonly kind:
     | 'violation'
     | 'outage'
@@ -51,6 +51,7 @@ export function getVerdictReasons(
     ...failures,
     // Report unreached `sometimes` states only if nothing failed. A failing run ends early, which alone may explain a missing state.
     ...(coverage === undefined || deriveVerdict(failures) === 'fail' ? [] : findCoverageGaps(coverage)),
+    ...(result.misplacedFields ?? []).map((text) => createUndecidedReason('unknown-field', text)),
     ...(cutShort === undefined ? [] : [createUndecidedReason('cut-short', cutShort)]),
   ]
   if (all.length === 0 && result.runs === 0)

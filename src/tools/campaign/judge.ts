@@ -47,7 +47,7 @@ export async function runCampaign(
   // 6. Repetition, after a pass. A few seeds run again, and one that differs violates `determinism`.
   if (verdict === 'pass' && isUnbroken()) add({ unrepeated: await repetition.failure() })
   if (verdict === 'pass' && isUnbroken()) {
-    // 7. Checks get altered data. A check that cannot fail gets a warning. One that fails on real data adds an extra run.
+    // 7. Checks get altered data. A check that cannot fail gets a warning, and one that misses a member's field is undecided. One that fails on real data adds an extra run.
     add({ whole: await addCheckWarnings(seeds, whole) })
 
     // 8. Extra runs. A simulation of an earlier phase that failed or was undecided, and has no exemption, gives the campaign its verdict.
@@ -105,7 +105,7 @@ function listIdsToAccept(seeds: CampaignSeeds, facts: CampaignFacts): string[] {
 
 async function addCheckWarnings({ job }: CampaignSeeds, whole: CampaignResult): Promise<CampaignResult> {
   const { code, signal, source } = job
-  const { unknownFields, doubts } = await examineChecks(code.scenario, {
+  const { unknownFields, misplacedFields, doubts } = await examineChecks(code.scenario, {
     ...code,
     signal,
     outer: source.outer,
@@ -113,6 +113,7 @@ async function addCheckWarnings({ job }: CampaignSeeds, whole: CampaignResult): 
   return {
     ...whole,
     ...(unknownFields.length > 0 && { unknownFields }),
+    ...(misplacedFields.length > 0 && { misplacedFields }),
     ...(doubts.length > 0 && { doubts: [...(whole.doubts ?? []), ...doubts] }),
   }
 }

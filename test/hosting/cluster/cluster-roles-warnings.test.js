@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest'
-import { ensure, scenario } from 'seedbed'
+import { always, ensure, scenario } from 'seedbed'
+import { judgeCampaign } from 'seedbed/campaign'
 import { cluster } from 'seedbed/node'
 import { examineChecks } from 'seedbed/search'
 
@@ -17,10 +18,64 @@ it.each([
       view: ({ worker }) => ({ ...worker }),
     })
     const checks = [ensure('c', (all) => Object.values(all).every(holds))]
-    const { unknownFields } = await examineChecks(
+    const { unknownFields, misplacedFields } = await examineChecks(
       scenario({ name: 'roles', servers, duration: 50, checks }),
       {},
     )
-    expect(unknownFields.length > 0).toBe(warns)
+    expect(unknownFields.length + misplacedFields.length > 0).toBe(warns)
   },
 )
+
+class Elected {
+  leads = false
+  error = undefined
+  constructor() {
+    setTimeout(() => Object.assign(this, { leads: true, phase2: true }), 10)
+  }
+  get isLeader() {
+    return this.leads
+  }
+  hasLease() {
+    return this.leads
+  }
+}
+
+const judge = (check, view) => {
+  const servers = cluster(() => new Elected(), { names: ['n1', 'n2'], view })
+  return judgeCampaign(scenario({ name: 'elected', servers, duration: 50, checks: [check] }), { seeds: 1 })
+}
+const renamed = ({ leads, error }) => ({ active: leads, ...(error && { error }) })
+
+it.each([
+  ['view.leads', ensure('c', ({ n1 }) => !n1.leads)],
+  ['view.phase2', ensure('c', ({ n1 }) => !n1.phase2)],
+  ['view.isLeader', ensure('c', ({ n1 }) => !n1.isLeader)],
+  ['view.hasLease', ensure('c', ({ n1 }) => !n1.hasLease?.())],
+  ['process.view.leads', always('c', ({ nodes }) => !nodes.some((node) => node.leads))],
+  ['view.active', ensure('c', ({ n1 }) => !n1.active), renamed],
+  ['view.active', ensure('c', ({ n1 }) => !n1.exports.active), renamed],
+  ['exports.leads', ensure('c', ({ n1 }) => !n1.leads), renamed],
+  ['exports.leads', ensure('c', ({ n1 }) => !n1.view?.leads), renamed],
+])('a check that misses "%s" of a member makes the campaign undecided (case %#)', async (path, check, view) => {
+  expect(await judge(check, view)).toMatchObject({
+    verdict: 'undecided',
+    reasons: [{ kind: 'unknown-field', message: expect.stringContaining(`Read "${path}" instead`) }],
+    warnings: [],
+  })
+})
+
+it.each([
+  ['also reads the field in the view', ({ n1 }) => (n1.leads ?? n1.view.leads) !== 'both'],
+  ['also calls the method of the view', ({ n1 }) => (n1.hasLease?.() ?? n1.view.hasLease()) !== 'both'],
+  ['reads a field that is never set', ({ n1 }) => !n1.view.broken],
+  ['reads a field that the view omits while it has no value', ({ n1 }) => !n1.view?.error, renamed],
+])('a check that %s passes', async (_, holds, view) => {
+  expect((await judge(ensure('c', holds), view)).verdict).toBe('pass')
+})
+
+it('a check that reads the view of one member, and misses that of another, gets a warning', async () => {
+  expect(await judge(ensure('c', ({ n1, n2 }) => !(n1.view.leads && n2.leads)))).toMatchObject({
+    verdict: 'pass',
+    warnings: [expect.stringContaining('Read "view.leads" instead [check-unknown-field]')],
+  })
+})

@@ -108,6 +108,7 @@ export class CheckExamination {
       read: (read) => {
         this.read.add(read.path)
         this.attempts.read(read)
+        this.misuses.members.read(read)
         this.changes.read(read, this.system.isUnderWay)
         return read.value
       },
@@ -178,7 +179,7 @@ export class CheckExamination {
 
   /** Called after each run, while module and closure variables still have their final values. */
   afterRun(): void {
-    this.hasMisuse = this.misuses.warnings().length > 0
+    this.hasMisuse = this.misuses.warnings().length + this.misuses.listMisplacedFields().length > 0
     if (this.runs++ > 0 || this.isExempt || (this.hasFailed && !this.seemsConstant)) return
     // If the run changed a module or closure variable that the check uses, the check gets data that no proxy can falsify. Stop testing it.
     this.isExempt = this.code!.changed().length > 0

@@ -35,6 +35,8 @@ interface ExamineChecksOptions {
 export interface CheckWarnings {
   /** Warnings about unknown fields and other misuses of data. */
   readonly unknownFields: readonly string[]
+  /** The reasons why the campaign is undecided: a check reads a member's field only in the wrong place. */
+  readonly misplacedFields: readonly string[]
   /** Warnings about checks that never failed, or whose data never changed. */
   readonly doubts: readonly string[]
 }
@@ -46,7 +48,7 @@ export async function examineChecks(
 ): Promise<CheckWarnings> {
   const first = instantiateScenario(scenario, options)
   const own = findUserChecks(first.parts.checks)
-  if (own.length === 0) return { unknownFields: [], doubts: [] }
+  if (own.length === 0) return { unknownFields: [], misplacedFields: [], doubts: [] }
   // A check may collect values for its test, and the test must not see the values from these extra runs.
   const outer = getHosting(first.parts).isIsolated
     ? OuterStateSnapshot.of(own.map((i) => getUserFunctions(first.parts.checks[i])))
@@ -68,6 +70,7 @@ export async function examineChecks(
   }
   return {
     unknownFields: all.flatMap(({ misuses }) => misuses.warnings()),
+    misplacedFields: all.flatMap(({ misuses }) => misuses.listMisplacedFields()),
     doubts: all.flatMap((one) => one.warnings()),
   }
 }
@@ -76,8 +79,10 @@ export async function examineChecks(
 export const findUnknownFields = async (
   scenario: Scenario,
   options: ExamineChecksOptions,
-): Promise<{ message: string; isBlind: boolean }[]> =>
-  (await examineChecks(scenario, options)).unknownFields.map((message) => ({ message, isBlind: false }))
+): Promise<{ message: string; isBlind: boolean }[]> => {
+  const { unknownFields, misplacedFields } = await examineChecks(scenario, options)
+  return [...unknownFields, ...misplacedFields].map((message) => ({ message, isBlind: misplacedFields.includes(message) }))
+}
 
 const getKeys = ({ seed, violations }: RecordedRun): string[] =>
   violations.map(({ check, message }, i) => `${seed} ${i} ${check} ${maskValues(message)}`)

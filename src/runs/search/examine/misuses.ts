@@ -13,6 +13,7 @@ import {
   appendWarningCode,
 } from '../../../engine/input/index.js'
 import { isOwnCode, findPackageFolder } from '../../../engine/kernel/own-code.js'
+import { MemberReads, type MisplacedRead } from './member-fields.js'
 import { OPTIONAL_FIELDS, type SystemCode } from './source-hints.js'
 
 const NODE_FIELDS_HINT =
@@ -31,6 +32,7 @@ interface DataAccess {
 export class DataMisuseDetector {
   /** Whether the check used data in a way that proxies cannot intercept, so that this data cannot be falsified. */
   isOpaque = false
+  readonly members: MemberReads
   /** The data accesses so far, as `use key`, by field path. Only the first occurrence of each needs a stack trace. */
   private readonly seen = new Map<PropertyPath, Set<string>>()
   private readonly found: DataAccess[] = []
@@ -40,10 +42,13 @@ export class DataMisuseDetector {
   constructor(
     private readonly check: string,
     private readonly system: SystemCode,
-  ) {}
+  ) {
+    this.members = new MemberReads(system.members)
+  }
 
   used(use: SpecialAccessKind, path: PropertyPath, holder: object, key: string, trap: object): void {
     if (use === 'opaque') return void (this.isOpaque = true)
+    if (use === 'method') this.members.readMethod(path, key)
     let seen = this.seen.get(path)
     if (seen === undefined) this.seen.set(path, (seen = new Set()))
     const id = path.key === ANY_ITEM_PATH_SEGMENT && use === 'missing' ? use : `${use} ${key}`
@@ -64,9 +69,24 @@ export class DataMisuseDetector {
 
   /** Whether the check has read a field or file that has not existed so far. More runs may show that it does exist. */
   get waits(): boolean {
-    return this.found.some(
-      (one) => ['missing', 'disk'].includes(one.use) && this.problemOf(one) !== undefined,
+    return (
+      this.listMisplacedFields().length > 0 ||
+      this.found.some((one) => ['missing', 'disk'].includes(one.use) && this.problemOf(one) !== undefined)
     )
+  }
+
+  /** Returns a message for each field of a member that the check reads only in the wrong place. */
+  listMisplacedFields(): string[] {
+    return this.found.flatMap((one) => {
+      const misplaced = this.findMisplaced(one)
+      if (misplaced?.foundAt !== 'none') return []
+      const [what, advice] = describeMisplaced(one, misplaced)
+      return `the check ${this.check} ${what} at ${one.place}${advice}`
+    })
+  }
+
+  private findMisplaced({ use, path, key }: DataAccess): MisplacedRead | undefined {
+    return use === 'missing' && !path.exists ? this.members.findMisplaced(path, key) : undefined
   }
 
   warnings(): string[] {
@@ -83,7 +103,7 @@ export class DataMisuseDetector {
     const name = path.isProcess ? 'a process' : (path.what ?? `"${path.text}"`)
     switch (use) {
       case 'missing':
-        return this.problemOfField(found)
+        return this.problemOfMissing(found)
       case 'disk':
         if (this.written.has(key) || this.system.hasText(key)) return undefined
         return [`reads "${key}"`, appendWarningCode('check-unknown-file', '. No node has written this file')]
@@ -121,6 +141,14 @@ export class DataMisuseDetector {
     }
   }
 
+  private problemOfMissing(found: DataAccess): [string, string] | undefined {
+    const misplaced = this.findMisplaced(found)
+    if (misplaced === undefined) return this.problemOfField(found)
+    if (misplaced.foundAt !== 'some') return undefined
+    const [what, advice] = describeMisplaced(found, misplaced)
+    return [what, appendWarningCode('check-unknown-field', advice)]
+  }
+
   private problemOfField({ path, key, others }: DataAccess): [string, string] | undefined {
     const parent = path.parent!
     if (path.exists || path.key === ANY_ITEM_PATH_SEGMENT) return undefined
@@ -137,13 +165,13 @@ export class DataMisuseDetector {
     if (!this.system.isProcess(parent)) {
       // A dictionary lacks most keys, so only a name that is similar to an existing one counts.
       const near = /^[A-Za-z_]{4,}$/.test(key) && !OPTIONAL_FIELDS.has(key) && findSimilarWord(key, others)
-      if (!near || this.system.maySet(path)) return undefined
+      if (!near) return undefined
       return [
         `reads the unknown field "${path.text}"`,
         appendWarningCode('check-unknown-field', `. Did you mean "${near}"?`),
       ]
     }
-    if (this.system.hasField(path) || this.system.maySet(path)) return undefined
+    if (this.system.hasField(path)) return undefined
     const known = [...this.system.fieldsOfServers].slice(0, 12).join(', ')
     return [
       `reads "${path.text}"`,
@@ -153,6 +181,14 @@ export class DataMisuseDetector {
       ),
     ]
   }
+}
+
+/** Returns the parts of a message before and after the source location. */
+function describeMisplaced({ path, key }: DataAccess, { rightPath }: MisplacedRead): [string, string] {
+  const parent = path.parent!
+  const advise = (right: string): string => `, which is always undefined. Read "${right}" instead`
+  if (parent.what === NODE_PATH_DESCRIPTION) return [`reads "${key}" of a node`, advise(`process.${rightPath}`)]
+  return [`reads "${parent.isProcess ? key : `${parent.key}.${key}`}" of a member`, advise(rightPath)]
 }
 
 /** Returns the source location that triggered a proxy trap. Built-in checks and packages are ignored, because they test for fields on purpose. */

@@ -5,6 +5,7 @@ import type { NodeView } from '../../../checks/check/index.js'
 import { isObjectPrototype } from '../../../engine/input/any-realm.js'
 import type { ScenarioOptions } from '../../scenario/index.js'
 import { OuterStateSnapshot } from '../verify/outer-state.js'
+import { MemberFields } from './member-fields.js'
 import { isHosted } from '../../../engine/kernel/member-state.js'
 
 /** The strings that seedbed itself passes to checks, and the optional fields of its objects. */
@@ -46,6 +47,7 @@ export class SystemCode {
   /** The fields that any process has had, such as `leads` or `exports.stock`. */
   private readonly fields = new Set<string>()
   readonly fieldsOfServers = new Set<string>()
+  readonly members = new MemberFields()
   /** Whether a server has handled any event besides its start. */
   hasActed = false
   /** Like `hasActed`, but only for the current run. */
@@ -60,7 +62,7 @@ export class SystemCode {
   constructor(private readonly parts: ScenarioOptions) {}
 
   /** Records the fields of a node after one of its events. */
-  look({ process: given, role, events = 0, incarnation }: NodeView): void {
+  look({ id, process: given, role, events = 0, incarnation }: NodeView): void {
     const process = given as object | null
     if (process === null) return
     // Starts and crashes alone account for `2 * incarnation - 1` events. With more, the server has handled something else.
@@ -68,6 +70,7 @@ export class SystemCode {
     this.hasActed ||= this.isUnderWay
     if (!isHosted(process)) return this.lookAt(process, '', role)
     this.hasPrograms = true
+    this.members.look(id, process)
     if (!this.seen.has(process)) this.sources.add(process.readSource() ?? '')
     this.seen.add(process)
     // A check may look for these fields at all nodes, also at clients and simulated servers.

@@ -47,12 +47,16 @@ it('a check that reads an unknown field along with known ones gets a warning', a
   expect([verdict, warnings]).toEqual(['pass', [expect.stringMatching(UNKNOWN)]])
 })
 
-it.each(['broken', 'rare'])(
-  'a check gets no unknown-field warning for "%s", which processes set only sometimes',
-  async (field) => {
-    expect(await judged(ensure('c', ({ n1 }) => !n1[field]))).toMatchObject({ verdict: 'pass', warnings: [] })
-  },
-)
+it('a check gets no warning for a field that processes set only in some runs', async () => {
+  expect(await judged(ensure('c', ({ n1 }) => !n1.rare))).toMatchObject({ verdict: 'pass', warnings: [] })
+})
+
+it('a check of a field that is never set passes with a warning, although the source assigns it', async () => {
+  expect(await judged(ensure('c', ({ n1 }) => !n1.broken))).toMatchObject({
+    verdict: 'pass',
+    warnings: [expect.stringMatching(/reads "broken" .*\[check-unknown-field\]$/)],
+  })
+})
 
 it('typed() checks see only servers, and an untyped check that throws on a client says that it is a client', async () => {
   const watch =
