@@ -190,14 +190,19 @@ export const abdInvariants: readonly Check[] = [answersAreKept, replicasNeverGoB
 
 /**
  * Checks that a server answers each request once a majority can be reached, even if many messages were lost or the client has
- * given up. A repeated put may stay unanswered.
+ * given up. A put may stay unanswered if it is repeated, or arrives after a later put of its client.
  * @internal
  */
 export const requestsAreAnswered: Check = answersTo<AbdMessage>({
   within: 2_000,
   request: ({ from, body }) =>
     body.type === 'put' || body.type === 'get'
-      ? { id: `${body.id}`, answeredOnce: body.type === 'put', text: `${from}/${body.id}` }
+      ? {
+          id: `${body.id}`,
+          answeredOnce: body.type === 'put',
+          text: `${from}/${body.id}`,
+          ...(body.type === 'put' && { sequence: body.id }),
+        }
       : undefined,
   answered: ({ body }) => (body.type === 'putOk' || body.type === 'getOk' ? `${body.id}` : undefined),
 })

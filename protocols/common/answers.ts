@@ -7,6 +7,8 @@ interface ReceivedRequest {
   readonly id: string
   /** Whether the server need not answer later copies. */
   readonly answeredOnce: boolean
+  /** The position among its client's requests, if a server may ignore it after it has received one with a higher position. */
+  readonly sequence?: number
   /** A description of the request for an error message. */
   readonly text: string
 }
@@ -42,6 +44,8 @@ export const requestsAreAnswered = <B>({
   monitor(run) {
     const open = new Map<string, OpenRequest>()
     const known = new Set<string>()
+    /** The highest `sequence` so far, by server and client. */
+    const latest = new Map<string, number>()
     const incarnations = new Map<string, number>()
     const owed = (): readonly OpenRequest[] => {
       const core = run.fairPhase?.core ?? []
@@ -52,7 +56,12 @@ export const requestsAreAnswered = <B>({
       received(message: MessageView<B>) {
         const received = request(message)
         if (received === undefined) return
-        const key = `${message.to} ${message.from} ${received.id}`
+        const link = `${message.to} ${message.from}`
+        if (received.sequence !== undefined) {
+          if (received.sequence < (latest.get(link) ?? -Infinity)) return
+          latest.set(link, received.sequence)
+        }
+        const key = `${link} ${received.id}`
         if (known.has(key) || open.has(key)) return
         if (received.answeredOnce) known.add(key)
         open.set(key, { server: message.to, text: received.text, since: run.now() })

@@ -1,5 +1,14 @@
 import { describe, expect, it } from 'vitest'
-import { at, run, scenario, type Fault, type TraceEvent } from 'seedbed'
+import {
+  at,
+  run,
+  scenario,
+  type Fault,
+  type MessageView,
+  type RunEnd,
+  type RunView,
+  type TraceEvent,
+} from 'seedbed'
 import { linearizable, register } from 'seedbed/check'
 import { constant } from 'seedbed/network'
 import { abdInvariants, abdRegister, type AbdOptions } from 'seedbed/protocols/abd-register'
@@ -9,6 +18,7 @@ import {
   type RegisterClientOptions,
   type RegisterMessage,
 } from 'seedbed/protocols/register'
+import { requestsAreAnswered } from '../invariants.js'
 
 interface Asked {
   readonly client: string
@@ -175,4 +185,27 @@ describe('a register through majorities', () => {
       'resend must be a positive, finite number of milliseconds',
     )
   })
+})
+
+it.each([
+  ['a write that arrives after a later write of its client', 'pass', 'c1 put 2', 'c1 put 1'],
+  ['a write that arrives after a later read', 'fail', 'c1 get 2', 'c1 put 1'],
+  ['a write that arrives after a write of another client', 'fail', 'c2 put 2', 'c1 put 1'],
+  ['a read that arrives after a later write', 'fail', 'c1 put 2', 'c1 get 1'],
+  ['the latest write', 'fail', 'c1 put 1', 'c1 put 2'],
+])('requests-are-answered judges no response to %s as: %s', (_, verdict, answered, ignored) => {
+  let now = 0
+  const monitor = requestsAreAnswered.monitor({
+    nodes: [],
+    now: () => now,
+    fairPhase: { core: ['n1'], from: 0, length: 2_000 },
+  } satisfies RunView)
+  for (const request of [answered, ignored]) {
+    const [client, type, id] = request.split(' ')
+    monitor.received!({ from: client, to: 'n1', body: { type, id: Number(id) } } as MessageView)
+    if (request === answered)
+      monitor.sent!({ from: 'n1', to: client, body: { type: `${type}Ok`, id: Number(id) } } as MessageView)
+  }
+  now = 3_000
+  expect(monitor.end!({} as RunEnd)).toMatchObject({ verdict })
 })
