@@ -2,6 +2,7 @@ import type { Check, CheckResult, Disk, NodeView } from 'seedbed'
 import type { Operation } from 'seedbed/history'
 import type { Json } from 'seedbed/protocols/state-machines'
 import { structureKey } from 'seedbed/check'
+import { eachEnds } from '../common/settling.js'
 
 /** Options of `settles`. @public */
 export interface SettlesOptions {
@@ -11,7 +12,8 @@ export interface SettlesOptions {
 
 /**
  * Makes a liveness check: after the faults, and without new requests, everything under way must end. The check judges
- * the end of the fair phase, and is undecided without one.
+ * the end of the fair phase, and is undecided without one. While clients still send requests, it fails only if `unsettled` has
+ * returned the same clause at least `within` ms earlier, and is undecided otherwise.
  *
  * @param name - in kebab case
  * @param unsettled - returns a clause about something that is still under way on these nodes, or undefined
@@ -29,27 +31,10 @@ export function settles(
   { within }: SettlesOptions,
   unsettled: (nodes: readonly NodeView[]) => string | undefined,
 ): Check {
-  return {
-    name,
-    fairPhase: within,
-    monitor: (run) => {
-      const rest = (core: readonly string[]): string | undefined =>
-        unsettled(run.nodes.filter(({ id, process }) => core.includes(id) && process !== null))
-      return {
-        waits: () => rest(run.fairPhase?.core ?? []) !== undefined,
-        end({ recovery }) {
-          if (recovery === undefined)
-            return { verdict: 'undecided', reason: `${name}: the run had no recovery phase` }
-          const { core, from, until } = recovery
-          if (core.length === 0)
-            return { verdict: 'undecided', reason: `${name}: no quorum of servers was left` }
-          const left = rest(core)
-          if (left === undefined) return { verdict: 'pass' }
-          return { verdict: 'fail', message: `faults ended at ${from} ms, yet at ${until} ms ${left}` }
-        },
-      }
-    },
-  }
+  return eachEnds(name, { within, listsFirstOnly: true }, (nodes) => {
+    const clause = unsettled(nodes)
+    return clause === undefined ? [] : [[clause, clause]]
+  })
 }
 
 /** A change that a server must make for an operation. @internal */

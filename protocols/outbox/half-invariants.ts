@@ -1,5 +1,5 @@
 import type { Check, MessageView } from 'seedbed'
-import { settles } from 'seedbed/protocols/journal'
+import { eachEnds } from '../common/settling.js'
 import type {
   BrokerEntry,
   CheckBack,
@@ -130,11 +130,11 @@ export const checkBacksAreCounted = ({
  */
 export const halvesEnd = (within: number): Check =>
   guarantee(
-    settles('halves-end', { within }, (nodes) => {
+    eachEnds('halves-end', { within }, function* (nodes) {
       const open = new Set<string>()
       for (const { type, transaction } of nodes.flatMap((node) => node.readDisk<BrokerEntry>('halves')))
         if (type === 'ended') open.delete(transaction)
         else open.add(transaction)
-      return open.size === 0 ? undefined : `transaction ${[...open][0]} was still open at the broker`
+      for (const id of open) yield [id, `transaction ${id} was still open at the broker`]
     }),
   )

@@ -17,7 +17,7 @@ import {
   formatProposal,
 } from './paxos-view.js'
 import type { Check, MessageView } from 'seedbed'
-import { settles } from 'seedbed/protocols/journal'
+import { eachEnds } from '../common/settling.js'
 import type { RegisterRequest } from 'seedbed/protocols/register'
 import { oneValuePerBallot, promisesKept, votesKept, votesSafe } from './acceptor-invariants.js'
 import { checkList, guarantee } from '../common/kinds.js'
@@ -141,6 +141,8 @@ type KeyedMessage = PaxosMessage & { readonly register?: string }
 
 /** A request that a server has received and not answered. */
 interface PendingRequest {
+  /** The arrival of the first unanswered copy, ms. */
+  readonly since: number
   readonly server: string
   readonly incarnation: number
   readonly text: string
@@ -159,12 +161,11 @@ export const requestsPursued: Check = {
   monitor(run) {
     const servers = new Map(run.nodes.filter(isMember).map((node) => [node.id, node]))
     const open = new Map<string, PendingRequest>()
-    const settled = settles('requests-pursued', { within: 5_000 }, (nodes) => {
+    const settled = eachEnds('requests-pursued', { within: 5_000 }, function* (nodes) {
       const running = new Set(nodes.map(({ id }) => id))
-      for (const [key, { server, incarnation, text }] of open)
+      for (const [key, { server, incarnation, since, text }] of open)
         if (servers.get(server)!.incarnation !== incarnation) open.delete(key)
-        else if (running.has(server)) return text
-      return undefined
+        else if (running.has(server)) yield [`${key} ${since}`, text]
     }).monitor(run)
     return {
       ...settled,
@@ -173,7 +174,11 @@ export const requestsPursued: Check = {
         if (server === undefined || (body?.type !== 'put' && body?.type !== 'get')) return
         const { register } = body
         const text = `${to} had sent no response to ${from}, which asked for ${register ?? 'the register'} at ${Math.round(run.now())} ms`
-        open.set(`${to} ${from} ${register}`, { server: to, incarnation: server.incarnation, text })
+        const key = `${to} ${from} ${register}`
+        const { incarnation } = server
+        // A repeated request continues the wait of the first one.
+        const since = open.get(key)?.incarnation === incarnation ? open.get(key)!.since : run.now()
+        open.set(key, { server: to, incarnation, since, text })
       },
       sent({ from, to, body }: MessageView<KeyedMessage | undefined>) {
         if (open.size > 0) open.delete(`${from} ${to} ${body?.register}`)

@@ -7,6 +7,7 @@ import {
   type RunView,
 } from 'seedbed'
 import { settles, written } from 'seedbed/protocols/journal'
+import { eachEnds } from '../common/settling.js'
 import type { ResultsTransaction } from './results.js'
 import type { AppendRecord } from './source.js'
 import type { Restore, StreamRecord, TaskMessage } from './task.js'
@@ -82,14 +83,14 @@ export const resultsKeepOrder: Check = guarantee(
  */
 export const recordsGetResults = (within: number): Check =>
   guarantee(
-    settles('records-get-results', { within }, (nodes) => {
+    eachEnds('records-get-results', { within }, function* (nodes) {
       const read = <E>(file: string): readonly E[] =>
         nodes.flatMap((node: NodeView) => node.readDisk<E>(file))
       const known = new Set(
         read<ResultsTransaction>('results').flatMap(({ results }) => results.map(({ id }) => id)),
       )
-      const lacking = read<StreamRecord>('input').find(({ id }) => !known.has(id))
-      return lacking && `${lacking.id} had no committed result`
+      for (const { id } of read<StreamRecord>('input'))
+        if (!known.has(id)) yield [id, `${id} had no committed result`]
     }),
   )
 

@@ -1,5 +1,6 @@
 import { type NodeView, type RunView, type Check, type MessageView, recordInvariant } from 'seedbed'
-import { written, type WrittenReader, doneAsAsked, settles, JournalReader } from 'seedbed/protocols/journal'
+import { written, type WrittenReader, doneAsAsked, JournalReader } from 'seedbed/protocols/journal'
+import { eachEnds } from '../common/settling.js'
 import { TimedCalls } from '../common/timed-calls.js'
 import { branchKey, type FenceRecord, type TccResource } from './resource.js'
 import type { Branch, BranchReply, BranchRequest, LogEntry, Outcome, TccTransaction } from './messages.js'
@@ -143,22 +144,23 @@ export const branchesAgree: Check = guarantee(
 
 /** Checks that after the faults nothing stays reserved. @internal */
 export const noOrphanReservation: Check = guarantee(
-  settles('no-orphan-reservation', { within: 5_000 }, (nodes) => {
+  eachEnds('no-orphan-reservation', { within: 5_000 }, function* (nodes) {
     for (const node of nodes)
       for (const fence of participantOn(node)?.fences.values() ?? [])
         if (fence.status === 'tried')
-          return `${node.id} still holds the reservation of branch ${branchKey(fence)}`
-    return undefined
+          yield [
+            `${node.id} ${branchKey(fence)}`,
+            `${node.id} still holds the reservation of branch ${branchKey(fence)}`,
+          ]
   }),
 )
 
 /** Checks that after the faults every transaction has ended in all branches. @internal */
 export const everyTransactionEnds: Check = guarantee(
-  settles('every-transaction-ends', { within: 5_000 }, (nodes) => {
+  eachEnds('every-transaction-ends', { within: 5_000 }, function* (nodes) {
     for (const node of nodes)
       for (const { id, decision, ended } of coordinatorOn(node)?.transactions.values() ?? [])
-        if (!ended) return `transaction ${id} has not ended (${decision ?? 'undecided'})`
-    return undefined
+        if (!ended) yield [id, `transaction ${id} has not ended (${decision ?? 'undecided'})`]
   }),
 )
 

@@ -1,5 +1,6 @@
 import type { Check, MessageView, NodeView } from 'seedbed'
-import { JournalReader, settles } from 'seedbed/protocols/journal'
+import { JournalReader } from 'seedbed/protocols/journal'
+import { eachEnds, type OpenItem } from '../common/settling.js'
 import {
   bodyOf,
   branchesOn,
@@ -16,12 +17,14 @@ import { conformance, guarantee } from '../common/kinds.js'
 
 /** Checks that the coordinator keeps no ended transactions after the faults. For servers with presumptions. @internal */
 export const allIsForgotten: Check = conformance(
-  settles('all-is-forgotten', { within: 5_000 }, (nodes) => {
+  eachEnds('all-is-forgotten', { within: 5_000 }, function* (nodes) {
     for (const { id, process } of nodes)
       for (const transaction of (process as Coordinator).transactions?.values() ?? [])
         if (transaction.outcome !== null)
-          return `${id} still remembered transaction ${transaction.id}, because not all participants had acknowledged it`
-    return undefined
+          yield [
+            `${id} ${transaction.id}`,
+            `${id} still remembered transaction ${transaction.id}, because not all participants had acknowledged it`,
+          ]
   }),
 )
 
@@ -184,24 +187,27 @@ export const heuristicsAreReported: Check = {
   fairPhase: MAX_RECOVERY_TIME,
   monitor(run) {
     const made = new HeuristicDecisionTracker()
-    const findUnreported = (nodes: readonly NodeView[]): string | undefined => {
+    function* listUnreported(nodes: readonly NodeView[]): Iterable<OpenItem> {
       for (const { reports, transactions } of nodes.flatMap((node) => getHeuristicCoordinator(node) ?? []))
         for (const { id } of nodes)
           for (const { transaction, outcome } of made.of(id)) {
             // Unknown transactions were not committed.
             const decided = transactions.get(transaction)?.outcome ?? 'abort'
             if (decided !== outcome && reports.get(`${transaction}/${id}`)?.code !== heuristicCode(outcome))
-              return `${id} had ${past[outcome]} transaction ${transaction} heuristically while the others have ${past[decided]} it, and the coordinator has no record of that`
+              yield [
+                `${id} ${transaction}`,
+                `${id} had ${past[outcome]} transaction ${transaction} heuristically while the others have ${past[decided]} it, and the coordinator has no record of that`,
+              ]
           }
-      return
     }
-    const settled = settles('heuristics-are-reported', { within: MAX_RECOVERY_TIME }, findUnreported).monitor(
-      run,
-    )
+    const settled = eachEnds(
+      'heuristics-are-reported',
+      { within: MAX_RECOVERY_TIME },
+      listUnreported,
+    ).monitor(run)
     return {
+      ...settled,
       changed: (node) => void made.look(node),
-      waits: () => settled.waits!(),
-      end: (end) => settled.end!(end),
     }
   },
 }
@@ -212,10 +218,12 @@ export const heuristicsAreReported: Check = {
  * @internal
  */
 export const nothingStaysInDoubt: Check = guarantee(
-  settles('nothing-stays-in-doubt', { within: 5_000 }, (nodes) => {
+  eachEnds('nothing-stays-in-doubt', { within: 5_000 }, function* (nodes) {
     for (const node of nodes)
       for (const { global } of getResourceManager(node)?.recover() ?? [])
-        return `${node.id} still has transaction ${global} in doubt, or has not received "forget" for it`
-    return undefined
+        yield [
+          `${node.id} ${global}`,
+          `${node.id} still has transaction ${global} in doubt, or has not received "forget" for it`,
+        ]
   }),
 )

@@ -1,6 +1,6 @@
 import type { MessageView, NodeView, Check } from 'seedbed'
 import { leadsToRecord, recordedOnce } from 'seedbed/check'
-import { settles } from 'seedbed/protocols/journal'
+import { eachEnds } from '../common/settling.js'
 import { reportedLast } from 'seedbed/protocols/view'
 import type {
   JobDone,
@@ -30,15 +30,16 @@ export const confirmedMessagesKept: Check = {
     const owed = new Set<string>()
     /** The messages that a worker has received under a tag. A broker may use a tag again after a restart. */
     const received = new Map<string, string[]>()
-    const lost = settles('confirmed-messages-kept', { within: KEPT_WITHIN }, (nodes) => {
+    const lost = eachEnds('confirmed-messages-kept', { within: KEPT_WITHIN }, function* (nodes) {
       const broker = nodes.find(({ id }) => id === findBroker(run))
-      if (broker === undefined || owed.size === 0) return undefined
+      if (broker === undefined || owed.size === 0) return
       for (const { message } of broker.readDisk<{ readonly message: string }>('dead-letters'))
         owed.delete(message)
-      const [message] = owed
-      return (
-        message && `no worker had acknowledged the confirmed message ${message}, and it was not a dead letter`
-      )
+      for (const message of owed)
+        yield [
+          message,
+          `no worker had acknowledged the confirmed message ${message}, and it was not a dead letter`,
+        ]
     })
     return {
       ...lost.monitor(run),

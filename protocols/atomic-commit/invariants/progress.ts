@@ -1,5 +1,5 @@
 import type { Check, MessageView, NodeView } from 'seedbed'
-import { settles } from 'seedbed/protocols/journal'
+import { eachEnds, type OpenItem } from '../../common/settling.js'
 import { bodyOf, branchesOn, exposesCommitFields, type CommitView } from './facts.js'
 import { withDerivedNotes, HeldFacts, past } from './decisions.js'
 import { guarantee } from '../../common/kinds.js'
@@ -52,24 +52,32 @@ export const participantsDecide: Check = guarantee(
         const known = yes.get(node) ?? new Set<string>()
         yes.set(node, known.add(transaction))
       }
-      const undecided = (nodes: readonly NodeView[]): string | undefined => {
+      function* listUndecided(nodes: readonly NodeView[]): Iterable<OpenItem> {
         for (const node of nodes) {
           const branches = branchesOn(node)
           for (const { transaction, status } of branches.values())
             if (!FINAL_STATUSES.has(status))
-              return `${node.id} was ${status} in transaction ${transaction}, and knew no outcome`
+              yield [
+                `${transaction} ${node.id}`,
+                `${node.id} was ${status} in transaction ${transaction}, and knew no outcome`,
+              ]
           for (const transaction of yes.get(node.id) ?? []) {
             if (branches.has(transaction)) continue
             const part = `${transaction} ${node.id}`
-            if (mismatches.has(part)) return mismatches.get(part)
-            if (!decided.has(part))
-              return `${node.id}, which had voted yes, knew ${exposesCommitFields(node) ? 'no outcome' : 'nothing'} of transaction ${transaction}`
+            if (mismatches.has(part)) yield [part, mismatches.get(part)!]
+            else if (!decided.has(part))
+              yield [
+                part,
+                `${node.id}, which had voted yes, knew ${exposesCommitFields(node) ? 'no outcome' : 'nothing'} of transaction ${transaction}`,
+              ]
           }
         }
-        return
       }
-      const settled = settles('participants-decide', { within: MAX_RECOVERY_TIME }, undecided).monitor(run)
+      const settled = eachEnds('participants-decide', { within: MAX_RECOVERY_TIME }, listUndecided).monitor(
+        run,
+      )
       return {
+        ...settled,
         sent(message: MessageView) {
           const body = bodyOf(message)
           if (body?.type !== 'heuristic') return undefined
@@ -101,7 +109,6 @@ export const participantsDecide: Check = guarantee(
           votes.over(node)
           return undefined
         },
-        waits: () => settled.waits!(),
         end(end) {
           const result = settled.end!(end)
           if (result.verdict !== 'fail' || !run.nodes.some(hasLongTimeout)) return result

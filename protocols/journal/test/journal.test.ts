@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest'
-import { at, run, scenario, type Env, type NodeView, type RunView } from 'seedbed'
+import { at, callers, run, scenario, type Env, type NodeView, type RunView } from 'seedbed'
 import type { Recovery } from 'seedbed/check'
 import type { Operation } from 'seedbed/history'
+import { eachEnds } from '../../common/settling.js'
 import {
   doneAsAsked,
   Journal,
@@ -214,6 +215,44 @@ describe('settles', () => {
   it('fails what does not, and says what is under way', async () => {
     const { violations } = await run(works(10_000), { seed: 1 })
     expect(violations).toEqual([{ check: 'idle', message: 'faults ended at 50 ms, yet at 250 ms it works' }])
+  })
+})
+
+describe('liveness checks of a system that is never idle', () => {
+  /** Each request replaces the job of the previous one, and fails, so the client keeps sending. */
+  const createServer = (stuck: string[]) => () => ({
+    jobs: ['job 0', ...stuck],
+    count: 0,
+    serve() {
+      this.jobs[0] = `job ${++this.count}`
+      throw new Error('busy')
+    },
+  })
+  const listJobs = (nodes: readonly NodeView[]): string[] =>
+    nodes.flatMap(({ process }) => (process as { jobs: string[] }).jobs)
+  const each = eachEnds('ends', { within: 2_000 }, (nodes) => listJobs(nodes).map((job) => [job, job]))
+  const first = settles('ends', { within: 2_000 }, (nodes) => listJobs(nodes)[0])
+  const last = settles('ends', { within: 2_000 }, (nodes) => listJobs(nodes).at(-1))
+
+  it.each([
+    ['pass if each item ends', each, [], 'pass'],
+    ['fail if an item stays open behind newer ones', each, ['stuck'], 'fail'],
+    ['are undecided if a new clause may hide an old one', first, ['stuck'], 'undecided'],
+    ['fail if a clause stays the same', last, ['stuck'], 'fail'],
+  ])('%s', async (_, check, stuck, expected) => {
+    const servers = { count: 1, process: createServer(stuck) }
+    const clients = callers('n1', { request: () => ({}) })
+    const busy = scenario({
+      name: 'busy',
+      servers,
+      clients,
+      duration: 50,
+      checks: [check],
+      defaultChecks: false,
+    })
+    const { verdict, violations } = await run(busy, { seed: 1, quiet: true })
+    expect(verdict).toBe(expected)
+    for (const { message } of violations) expect(message).toMatch(/ ms stuck/)
   })
 })
 

@@ -3,7 +3,8 @@ import type { SagaOutcome } from '../messages.js'
 import { stepKey, type StepRecord } from '../participant.js'
 import { orchestratorOn, participantOn, recordsOf, stepsOnRecord, type StepsOnRecord } from './evidence.js'
 import { TimedCalls } from '../../common/timed-calls.js'
-import { JournalReader, settles } from 'seedbed/protocols/journal'
+import { JournalReader } from 'seedbed/protocols/journal'
+import { eachEnds } from '../../common/settling.js'
 import type { SagaLogEntry } from '../orchestrator.js'
 import { conformance, guarantee } from '../../common/kinds.js'
 
@@ -93,25 +94,26 @@ function tally(nodes: readonly NodeView[]): Map<string, Tally> {
 
 /** Checks that after the faults every saga has been carried out completely, or nothing of it is left. @internal */
 export const allForwardOrCompensated: Check = guarantee(
-  settles('all-forward-or-compensated', { within: 5_000 }, (nodes) => {
+  eachEnds('all-forward-or-compensated', { within: 5_000 }, function* (nodes) {
     for (const [saga, { done, steps }] of tally(nodes)) {
       if (done.length === steps) continue
       const of = steps === Infinity ? 'an unknown number' : steps
-      return `only step ${done.sort((a, b) => a - b).join(', ')} of ${of} steps of saga ${saga} is done`
+      yield [
+        saga,
+        `only step ${done.sort((a, b) => a - b).join(', ')} of ${of} steps of saga ${saga} is done`,
+      ]
     }
-    return undefined
   }),
 )
 
 /** Checks that after the faults every saga has ended. @internal */
 export const everySagaEnds: Check = guarantee(
-  settles('every-saga-ends', { within: 5_000 }, (nodes) => {
+  eachEnds('every-saga-ends', { within: 5_000 }, function* (nodes) {
     for (const node of nodes) {
       for (const { id, outcome } of orchestratorOn(node)?.sagas.values() ?? [])
-        if (outcome === null) return `saga ${id} has not ended`
-      for (const saga of participantOn(node)?.open ?? []) return `saga ${saga} has not ended`
+        if (outcome === null) yield [id, `saga ${id} has not ended`]
+      for (const saga of participantOn(node)?.open ?? []) yield [saga, `saga ${saga} has not ended`]
     }
-    return undefined
   }),
 )
 
