@@ -221,6 +221,11 @@ const outcome = (path: string, options: CheckArguments): Promise<string> =>
 describe('validation of responses in seedbed check', () => {
   it.each([
     ['register', 'write', '1', '2', 'expected the same value'],
+    ['register', 'write', 'nil', '"tea"', 'was invoked without one'],
+    ['register', 'write', '[1 nil]', '[1 5]', 'was invoked without one'],
+    ['kv', 'put', 'nil :key 1', '{:a 1}', 'was invoked without one'],
+    ['set', 'add', 'nil', '2', 'was invoked without one'],
+    ['queue', 'enqueue', 'nil', '2', 'was invoked without one'],
     ['register', 'read', '[1 nil]', '[2 nil]', 'expected the same key'],
     ['register', 'write', '[1 5]', '[2 5]', 'expected the same value'],
     ['register', 'write', '[1 5]', '[1 6]', 'expected the same value'],
@@ -261,6 +266,10 @@ describe('validation of responses in seedbed check', () => {
   it.each([
     ['register', 'write', '1', 'nil'],
     ['register', 'write', '"a"', '"OK"'],
+    ['register', 'write', 'nil', '"OK"'],
+    ['register', 'write', 'nil', 'true'],
+    ['register', 'write', 'nil', 'nil :output 7'],
+    ['register', 'write', 'nil', '7; invoke write "a"; ok write 8'],
     ['register', 'write', '[1 5]', '[1 true]'],
     ['register', 'write', '{:a 1 :b 2}', '{:b 2 :a 1}'],
     ['counter', 'add', '1', '1 :output 8'],

@@ -145,11 +145,12 @@ export class HistoryReader {
    * Returns the operations read so far. Operations without a completion are open.
    *
    * @param order - replaces the option `order`
-   * @throws HistoryFormatError if the text read so far ends within an event, `auto` cannot detect whether keys are independent, a time
-   * cannot be read, or times contradict the lines and cannot order the events either
+   * @throws HistoryFormatError if the text read so far ends within an event, `auto` cannot detect whether keys are independent, a write
+   * has its value only in its completion, a time cannot be read, or times contradict the lines and cannot order the events either
    */
   operations(order = this.options.order): readonly Operation[] {
     this.cutter?.assertWhole()
+    this.$assertWrittenValues()
     const history = this.$withKeys(this.pairs.operations())
     const { times } = this.pairs
     if (order !== 'lines') this.$assertTimes()
@@ -183,6 +184,16 @@ export class HistoryReader {
   /** The first place where timestamps contradict the line order; undefined if they agree. @internal */
   get timeConflict(): TimeConflict | undefined {
     return this.pairs.times.conflict(this.pairs.operations())
+  }
+
+  private $assertWrittenValues(): void {
+    const late = this.pairs.lateValues?.found
+    if (late === undefined) return
+    throw new HistoryFormatError(
+      this.source,
+      late.line,
+      `${late.f} completes with the value ${formatEventValue(late.value)}, but was invoked without one; expected the same value in the invocation. If it is a response, record it in the field output`,
+    )
   }
 
   /** Splits `[key value]` pairs, if `independent: 'auto'` detects them. */

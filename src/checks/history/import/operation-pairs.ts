@@ -1,6 +1,6 @@
 import { type Operation, type Outcome, UNNAMED_PROCESS as UNNAMED } from '../operation.js'
 import { sameValue } from '../same-value.js'
-import { isWrittenValueMismatch } from './completion-mismatch.js'
+import { isWrittenValueMismatch, LateValueDetector } from './completion-mismatch.js'
 import { type HistoryEvent, formatEventValue } from './history-event.js'
 import { hasResponseValue } from './operation-names.js'
 import { RecordedTimes } from './recorded-times.js'
@@ -27,6 +27,7 @@ const WRITE_OPERATIONS = new Set(['write', 'put', 'enqueue', 'push', 'append'])
 /** Combines invocations and completions into operations. */
 export class OperationPairs {
   readonly times = new RecordedTimes()
+  readonly lateValues: LateValueDetector | undefined
   /** Whether the completion of any read has a field for its response; undefined before the first one. */
   readsHaveValues: boolean | undefined
   private readonly recorded: Operation<RecordedInput, unknown>[] = []
@@ -52,7 +53,9 @@ export class OperationPairs {
   constructor(
     private readonly independent: boolean | 'auto',
     private readonly model?: string,
-  ) {}
+  ) {
+    this.lateValues = model === undefined ? undefined : new LateValueDetector(model)
+  }
 
   /** Whether times are sequence numbers of events, because a line has several events. */
   get countsEvents(): boolean {
@@ -127,8 +130,7 @@ export class OperationPairs {
         `process ${process} completes ${f} with the ${field} ${formatEventValue(found)}, but invoked it with ${formatEventValue(asked)} on ${this.at(open.place)}; expected the same ${field}`,
       )
     }
-    if (outcome === 'ok' && (f === 'read' || f === 'get'))
-      this.readsHaveValues ||= event.value !== undefined || event.output !== undefined
+    if (outcome === 'ok') this.observeValue(event, input, place)
     const unexplained = event.unexplained && f === 'cas'
     // Some tools record a failed comparison as `fail` with `output: false`. It becomes a completed operation that returned false.
     const refused = unexplained || (f === 'cas' && outcome === 'fail' && event.output === false)
@@ -146,6 +148,15 @@ export class OperationPairs {
     this.numbers[2 * open.id + 1] = place.number
     this.times.add(2 * id + 1, process, event.time, place.line)
     this.open.delete(process)
+  }
+
+  /** Records where the recorder has put the value of a successful operation. */
+  private observeValue(event: HistoryEvent, input: RecordedInput, { line }: EventPosition): void {
+    const { f, output } = event
+    if (f === 'read' || f === 'get')
+      this.readsHaveValues ||= event.value !== undefined || output !== undefined
+    if (event.isOfRun || output !== undefined) return
+    this.lateValues?.add(f, ...this.withoutSameKey(input, this.keyed(event).value), line)
   }
 
   /** Returns the field in which a completion contradicts its invocation. */
