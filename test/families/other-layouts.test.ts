@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { createProcess, invariant, run, variant, type Check, type Env, type Scenario } from 'seedbed'
+import { judgeCampaign } from 'seedbed/campaign'
 import { reachesAll } from 'seedbed/check'
 import { flashSale, mutants, sagaOrders, streamLateData } from 'seedbed/scenarios'
 import { describeSkipped } from '../../src/runs/scenario/index.js'
@@ -40,6 +41,20 @@ describe('checks that read the disk files of the built-in servers', () => {
     expect(describeSkipped(skippedRules!)).toMatch(
       /^\d+ guarantees, because the servers use other files: .*answers-hold reads "records".*; and \d+ conformance rules/,
     )
+  })
+
+  it('get a warning if they are skipped, unlike conformance rules', async () => {
+    const listWarnings = async (nameOf: (file: string) => string): Promise<string[]> => {
+      const { warnings } = await judgeCampaign(withFiles(sagaOrders, nameOf), {
+        seeds: 1,
+        parameters: short.parameters,
+      })
+      return warnings.filter((text) => text.endsWith('[skipped-rules]'))
+    }
+    expect(await listWarnings((file) => file)).toEqual([])
+    expect(await listWarnings(other)).toEqual([
+      expect.stringMatching(/skips \d+ guarantees(?!.*conformance)/),
+    ])
   })
 
   it('make their coverage goals optional if the servers use other file names', async () => {

@@ -84,10 +84,14 @@ function validateConformance(field: string, choice: unknown, checks: readonly Ch
   }
 }
 
+/** Returns the skipped checks that are guarantees, and no conformance rules. */
+export const listSkippedGuarantees = (skipped: readonly string[]): string[] =>
+  skipped.filter((entry) => entry.includes(SKIPPED_FILE_SEPARATOR))
+
 /** Returns a line that names the skipped checks, and says how to enable them. */
 export function describeSkipped(skipped: readonly string[]): string {
   const rules = skipped.filter((entry) => !entry.includes(SKIPPED_FILE_SEPARATOR))
-  const guarantees = skipped.filter((entry) => entry.includes(SKIPPED_FILE_SEPARATOR))
+  const guarantees = listSkippedGuarantees(skipped)
   if (guarantees.length === 0) return describeRules(rules)
   const count = guarantees.length === 1 ? '1 guarantee' : `${guarantees.length} guarantees`
   const line = `${count}, because the servers use other files: ${guarantees.join(', ')}`

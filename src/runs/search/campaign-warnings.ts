@@ -5,7 +5,7 @@ import { type ErrorExit, formatExitWarning, listExits } from '../run/error-exits
 import { formatRefusalWarnings } from '../run/refusals.js'
 import type { Traffic } from '../run/traffic.js'
 import { DEFAULT_COVERAGE_GOALS } from '../scenario/default-checks.js'
-import { describeSkipped } from '../scenario/index.js'
+import { describeSkipped, listSkippedGuarantees } from '../scenario/index.js'
 import { type CampaignResult, ENOUGH_RUNS, neverReached } from './campaign-result.js'
 import { collectCheckWarnings, PORTFOLIO_CYCLE_SEEDS } from './check-warnings.js'
 import { listViewWarnings } from './cluster-warnings.js'
@@ -30,7 +30,7 @@ export function collectCampaignWarnings(result: CampaignResult, isMaelstrom = fa
 }
 
 /**
- * Returns the warnings of a test or of `judgeCampaign`. They include skipped rules and unreached states, which the CLI lists separately.
+ * Returns the warnings of a test or of `judgeCampaign`. They include skipped guarantees and unreached states, which the CLI lists separately.
  *
  * @param name - the name of the test or scenario, with which each warning begins
  * @param ofSource - warnings from loading the scenario. Each continues the sentence that begins with `name`
@@ -40,10 +40,17 @@ export function collectTestWarnings(
   result: CampaignResult,
   ofSource: Iterable<string>,
 ): string[] {
-  const { skippedRules } = result
-  const skipped = skippedRules
-    ? [appendWarningCode('skipped-rules', `skips ${describeSkipped(skippedRules)}`)]
-    : []
+  // Skipped conformance rules need no action: they describe our implementation, and the guarantees still apply.
+  const guarantees = listSkippedGuarantees(result.skippedRules ?? [])
+  const skipped =
+    guarantees.length > 0
+      ? [
+          appendWarningCode(
+            'skipped-rules',
+            `skips ${describeSkipped(guarantees)}. Add checks of your own for these properties`,
+          ),
+        ]
+      : []
   return [
     ...[...skipped, ...ofSource].map((text) => `"${name}" ${text}`),
     ...[...collectCampaignWarnings(result), ...collectStateWarnings(result)].map(

@@ -56,13 +56,16 @@ it.each([
   ['view.active', ensure('c', ({ n1 }) => !n1.exports.active), renamed],
   ['exports.leads', ensure('c', ({ n1 }) => !n1.leads), renamed],
   ['exports.leads', ensure('c', ({ n1 }) => !n1.view?.leads), renamed],
-])('a check that misses "%s" of a member makes the campaign undecided (case %#)', async (path, check, view) => {
-  expect(await judge(check, view)).toMatchObject({
-    verdict: 'undecided',
-    reasons: [{ kind: 'unknown-field', message: expect.stringContaining(`Read "${path}" instead`) }],
-    warnings: [],
-  })
-})
+])(
+  'a check that misses "%s" of a member makes the campaign undecided (case %#)',
+  async (path, check, view) => {
+    expect(await judge(check, view)).toMatchObject({
+      verdict: 'undecided',
+      reasons: [{ kind: 'unknown-field', message: expect.stringContaining(`Read "${path}" instead`) }],
+      warnings: [],
+    })
+  },
+)
 
 it.each([
   ['also reads the field in the view', ({ n1 }) => (n1.leads ?? n1.view.leads) !== 'both'],

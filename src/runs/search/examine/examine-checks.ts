@@ -81,7 +81,10 @@ export const findUnknownFields = async (
   options: ExamineChecksOptions,
 ): Promise<{ message: string; isBlind: boolean }[]> => {
   const { unknownFields, misplacedFields } = await examineChecks(scenario, options)
-  return [...unknownFields, ...misplacedFields].map((message) => ({ message, isBlind: misplacedFields.includes(message) }))
+  return [...unknownFields, ...misplacedFields].map((message) => ({
+    message,
+    isBlind: misplacedFields.includes(message),
+  }))
 }
 
 const getKeys = ({ seed, violations }: RecordedRun): string[] =>

@@ -11,7 +11,8 @@ type StateHolder = (typeof STATE_HOLDERS)[number]
 const isStateHolder = ({ key, parent }: PropertyPath): boolean =>
   parent?.isProcess === true && (key === 'view' || key === 'exports')
 
-const isAboveState = ({ isProcess, what }: PropertyPath): boolean => isProcess || what === NODE_PATH_DESCRIPTION
+const isAboveState = ({ isProcess, what }: PropertyPath): boolean =>
+  isProcess || what === NODE_PATH_DESCRIPTION
 
 /** The fields that the views and instances of members have had. */
 export class MemberFields {
@@ -28,7 +29,11 @@ export class MemberFields {
       if (typeof state !== 'object' || state === null) continue
       this.add(node, holder, state)
       const seen = this.prototypes[holder]
-      for (let one = Reflect.getPrototypeOf(state); one && !seen.has(one); one = Reflect.getPrototypeOf(one)) {
+      for (
+        let one = Reflect.getPrototypeOf(state);
+        one && !seen.has(one);
+        one = Reflect.getPrototypeOf(one)
+      ) {
         seen.add(one)
         if (!isObjectPrototype(one)) this.add(ANY_NODE, holder, one)
       }
@@ -40,8 +45,7 @@ export class MemberFields {
    * @param nodes - the nodes at which the check has missed it
    */
   locate({ parent }: PropertyPath, key: string, nodes: Iterable<string>): StateHolder | undefined {
-    if (isAboveState(parent!))
-      return STATE_HOLDERS.find((holder) => this.owners.has(`${holder}.${key}`))
+    if (isAboveState(parent!)) return STATE_HOLDERS.find((holder) => this.owners.has(`${holder}.${key}`))
     if (!isStateHolder(parent!) || this.owners.has(`${parent!.key}.${key}`)) return undefined
     // A view may omit an optional field while it has no value, and another role may use the same name.
     const other = parent!.key === 'view' ? 'exports' : 'view'
@@ -98,7 +102,10 @@ export class MemberReads {
     const found = this.found.get(key)
     const rightPath = `${holder}.${key}`
     if (found === undefined) return { rightPath, foundAt: 'none' }
-    return { rightPath, foundAt: found.has(ANY_NODE) || missed.every((node) => found.has(node)) ? 'all' : 'some' }
+    return {
+      rightPath,
+      foundAt: found.has(ANY_NODE) || missed.every((node) => found.has(node)) ? 'all' : 'some',
+    }
   }
 }
 

@@ -187,7 +187,8 @@ export class DataMisuseDetector {
 function describeMisplaced({ path, key }: DataAccess, { rightPath }: MisplacedRead): [string, string] {
   const parent = path.parent!
   const advise = (right: string): string => `, which is always undefined. Read "${right}" instead`
-  if (parent.what === NODE_PATH_DESCRIPTION) return [`reads "${key}" of a node`, advise(`process.${rightPath}`)]
+  if (parent.what === NODE_PATH_DESCRIPTION)
+    return [`reads "${key}" of a node`, advise(`process.${rightPath}`)]
   return [`reads "${parent.isProcess ? key : `${parent.key}.${key}`}" of a member`, advise(rightPath)]
 }
 
