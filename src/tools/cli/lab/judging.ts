@@ -38,6 +38,8 @@ export interface PropertyResult {
   readonly helpers?: readonly string[]
   /** The calls that led to an error of the solution, innermost first. */
   readonly thrown?: readonly string[]
+  /** The error of a script, a check or a client that has cost the points. */
+  readonly testError?: string
   readonly change?: string
   readonly happened?: readonly string[]
   /** The file with the report of this failure. */
