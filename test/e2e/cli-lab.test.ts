@@ -126,6 +126,7 @@ describe('seedbed lab', () => {
         let answer
         const talk = conversation(async ({ ask, broken }) => {
           if ((answer = await ask('a')) === 'typo') misspelled()
+          if (answer === 'odd') throw new Error('an odd answer')
           if (answer !== 'a') broken('n1 does not answer')
         })
         function test(server) {
@@ -136,7 +137,9 @@ describe('seedbed lab', () => {
           Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0)
         }
         export default lab({ name: 'echo', summary: 'echo', file: 'echo.ts', solution: 'Echo',
+          staff: async () => ({ solution: () => ({ serve: (text) => text }), mistakes: {} }),
           stages: [{ name: 'all', properties: [{ name: 'answers', points: 5, rule: 'It answers.', test }] }] })`,
+      'class/odd.ts': echo("return 'odd'"),
       'class/ann/echo (1).ts': echo(''),
       'class/ann/echo (2).ts.txt': `${echo('return text')}// seedbed: 0 of 5 points in the browser\r\n`,
       'class/bob_1_2_echo-1.ts': `import { same } from './same.js'\n${echo('return same(text)')}// seedbed: 5 of 5 points in the browser`,
@@ -163,7 +166,8 @@ describe('seedbed lab', () => {
     expect(stdout).toMatch(/section: not judged: .* use --grade class.section\b/)
     expect(stdout).toMatch(/typo: not judged: .*the lab has an error: .*misspelled is not defined/)
     const rows = readFileSync(join(cwd, 'out/canvas.csv'), 'utf8').split('\n').slice(2, -1)
-    expect(rows).toEqual(['ann,,,ann,,5', 'bob,1,,,,5'])
+    expect(rows).toEqual(['ann,,,ann,,5', 'bob,1,,,,5', 'odd,,,odd,,0'])
+    expect(stdout).toMatch(/odd +0 +answers \(a test has an error\)[^]*odd: "answers": .*an odd answer/)
     expect(existsSync(join(cwd, 'out/failed/results.json'))).toBe(false)
     const alone = seedbed(['lab', 'echo', 'waits.ts'], cwd)
     await expect.poll(() => existsSync(join(cwd, 'pid'))).toBe(true)

@@ -1,8 +1,8 @@
-/** Tells the mistakes of a solution from the errors of its lab. An error costs points only if repeated runs show that the solution has caused it. */
+/** Tells the mistakes of a solution from the errors of its lab. An error costs points only if further runs show that the solution has caused it. */
 import type { Violation } from '../../checks/check/index.js'
 import type { ProcessFactory } from '../../engine/kernel/index.js'
 import { isThrownError } from '../../runs/run/error-origin.js'
-import type { RunResult } from '../../runs/run/index.js'
+import { run, type RunResult } from '../../runs/run/index.js'
 import { formatThrown } from '../../runs/run/violations.js'
 import { OVERTIME } from './conversation.js'
 import type { Lab } from './lab.js'
@@ -37,29 +37,49 @@ export function endsWithError(result: RunResult): boolean {
   return isThrownError(cause) && !isVerdict
 }
 
-/** @throws Error if the run is lost through an error of the lab */
-export async function assertLabWorks(lost: LostRun): Promise<void> {
-  const { result } = lost
-  const overtime = result.undecided.find((reason) => reason.startsWith(OVERTIME))
-  if (endsWithError(result) && !(await isCausedBySolution(lost)))
-    throw new Error(`the lab has an error: ${causeOf(result).message}`)
-  if (result.verdict === 'undecided' && overtime !== undefined && !(await isStalledBySolution(lost)))
-    throw new Error(`the lab has an error: ${overtime}. Shorten its script, or raise its option longest`)
-}
+/** Returns whether a run has ended with an undefined name, which no solution can cause in the code of a lab. */
+const endsWithReferenceError = (result: RunResult): boolean =>
+  endsWithError(result) && / threw:? (\w+)/.exec(causeOf(result).message)?.[1] === 'ReferenceError'
 
-async function isCausedBySolution(lost: LostRun): Promise<boolean> {
-  const { test, server, result, staff } = lost
+/**
+ * Returns the error of a script, a check or a client that counts against the solution, if the run is lost through one.
+ *
+ * @throws Error if the run is lost through an error of the lab
+ */
+export async function findTestError(lost: LostRun): Promise<string | undefined> {
+  const { test, server, result } = lost
+  if (!endsWithError(result)) return findOvertimeError(lost)
   const observed = new ObservedRun()
   await observed.repeat(test, server, result)
-  if (isOwnError(result, observed)) return true
-  const isProvoked =
+  if (isOwnError(result, observed)) return undefined
+  const { message } = causeOf(result)
+  if (!endsWithReferenceError(result) && (await isCausedBySolution(lost, observed))) return message
+  throw new Error(`the lab has an error: ${message}`)
+}
+
+/** Repeats a run with the staff's solution. Returns undefined if there is none: students and browsers do not get its files. */
+async function runStaffSolution({ test, staff, result }: LostRun): Promise<RunResult | undefined> {
+  let solution: ProcessFactory | undefined
+  try {
+    solution = (await staff?.())?.solution
+  } catch {
+    return undefined
+  }
+  return solution && run(test(solution), { seed: result.seed, plan: result.plan, quiet: true })
+}
+
+/** The same run with the staff's solution decides. Without it, the error must come from a value or a silence of the solution. */
+async function isCausedBySolution(lost: LostRun, observed: ObservedRun): Promise<boolean> {
+  const { result } = lost
+  const ofStaff = await runStaffSolution(lost)
+  if (ofStaff?.verdict === 'pass') return true
+  if (ofStaff !== undefined && endsWithError(ofStaff)) return false
+  return (
     // With faults, even a correct server may not answer.
     (observed.callErrors.has(observed.failure?.error) && result.plan.faults.length === 0) ||
     (causeOf(result).message.includes('TypeError') && (await lost.lacksField())) ||
-    (await isThrownAtSolutionValue(lost, observed))
-  if (!isProvoked || staff === undefined) return isProvoked
-  // A test may expect a wrong form, which the staff's solution does not have either.
-  return !endsWithError(await new ObservedRun().repeat(test, (await staff()).solution, result))
+    isThrownAtSolutionValue(lost, observed)
+  )
 }
 
 /** Returns whether the solution itself has thrown the error, or has sent a message to a node that takes none. */
@@ -88,10 +108,17 @@ async function isThrownAtSolutionValue(
   return false
 }
 
-/** Returns whether, with more time, the script finds a broken rule or keeps waiting for the server. */
-async function isStalledBySolution({ test, server, result }: LostRun): Promise<boolean> {
+/** Like `findTestError`, for a conversation that has not ended. A solution that passes with more time is only slow. */
+async function findOvertimeError(lost: LostRun): Promise<string | undefined> {
+  const { test, server, result } = lost
+  const overtime = result.undecided.find((reason) => reason.startsWith(OVERTIME))
+  if (result.verdict !== 'undecided' || overtime === undefined) return undefined
   const observed = new ObservedRun({ patience: PATIENCE })
   const longer = await observed.repeat(test, server, result)
-  if (longer.verdict === 'undecided') return observed.observedUntil > result.virtualMs
-  return longer.verdict === 'fail' && (!endsWithError(longer) || isOwnError(longer, observed))
+  const keepsWaiting = longer.verdict === 'undecided' && observed.observedUntil > result.virtualMs
+  const breaksRule = longer.verdict === 'fail' && (!endsWithError(longer) || isOwnError(longer, observed))
+  if (keepsWaiting || breaksRule) return undefined
+  const mayBeWrong = longer.verdict !== 'pass' && !endsWithReferenceError(longer)
+  if (mayBeWrong && (await runStaffSolution(lost))?.verdict === 'pass') return overtime
+  throw new Error(`the lab has an error: ${overtime}. Shorten its script, or raise its option longest`)
 }

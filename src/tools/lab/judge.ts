@@ -4,10 +4,10 @@ import { run, type RunOptions, type RunResult } from '../../runs/run/index.js'
 import type { Scenario } from '../../runs/scenario/index.js'
 import { checkScenario } from '../../runs/scenario/scenario.js'
 import { shrink, type ShrinkOptions } from '../../runs/search/index.js'
-import { assertLabWorks, causeOf, endsWithError } from './blame.js'
+import { causeOf, endsWithError, findTestError } from './blame.js'
 import { crashingAfter, heard, type Heard, isConversation, renamed, wasInterrupted } from './conversation.js'
 import { FieldWatch } from './fields.js'
-import { checkProperty, type Lab, type Property } from './lab.js'
+import { checkProperty, getStaffOf, type Lab, type Property } from './lab.js'
 import { nameOtherStep, nameStep } from './named-step.js'
 import type { Test } from './observed-run.js'
 import { Witness } from './witness.js'
@@ -27,6 +27,8 @@ export interface Judgement {
   readonly helpers?: readonly string[]
   /** The calls that led to an error of the solution, innermost first. */
   readonly thrown?: string
+  /** The error of a script, a check or a client that has cost the points. @internal */
+  readonly testError?: string
   /** The last change of the part that the property shows. */
   readonly change?: string
   /** The messages to and from the server under test, if the test was a conversation. */
@@ -63,7 +65,7 @@ export interface JudgeOptions {
   readonly shrink?: boolean
   /** Makes shrinking as thorough as in a test, and is called after each of its runs. @internal */
   readonly onShrinking?: ((runs: number) => void) | undefined
-  /** Loads the solution of the staff. An error that a test also throws with it costs no points. @internal */
+  /** Loads the solution of the staff. An error of a test costs points if this solution passes the same run. Default: that of the property's lab. @internal */
   readonly staff?: Lab['staff']
 }
 
@@ -80,11 +82,12 @@ export async function judge(
 ): Promise<Judgement> {
   checkProperty(property)
   const { name, points, test, fields } = property
-  if (typeof test === 'function') return judgeRuns(property, test, server, options)
+  const withStaff = { ...options, staff: options.staff ?? getStaffOf(property) }
+  if (typeof test === 'function') return judgeRuns(property, test, server, withStaff)
   // A part may be a property of an earlier lab, whose task names fewer fields.
   const own = { name, points, ...(fields && { fields }) }
   for (const part of test) {
-    const judgement = await judge({ ...property, ...part, ...own }, server, options)
+    const judgement = await judge({ ...property, ...part, ...own }, server, withStaff)
     if (judgement.verdict !== 'pass') return judgement
   }
   return { property, verdict: 'pass' }
@@ -139,12 +142,12 @@ async function judgeRuns(
   await assertUsesSolution(property, test, runOf(0))
   if (options.output === true) await run(scenario, { ...strategy, seed: seedOf(0) })
   if (reaches === undefined || reached.has(reaches)) return { property, verdict: 'pass' }
-  if (ignored !== undefined) await assertSolutionHasLost(property, ignored, server, options)
+  const blame = ignored && (await blameSolution(property, ignored, server, options))
   const states = (scenario.options(scenario.parameters).sometimes ?? []).map(({ name }) => name)
   if (!states.includes(reaches)) throw unknownWord(property.name, reaches, states, 'a state of its scenario')
   const message = `no run reached this state: ${reaches}`
   const field = options.explain !== false && (await missingField(property, test, server, runOf(0)))
-  return { property, verdict: 'undecided', message, ...(field && field.facts) }
+  return { property, verdict: 'undecided', message, ...blame, ...(field && field.facts) }
 }
 
 /** Runs a test with a solution that throws at its first use. @throws InputError if the test never uses it, so that every solution would pass */
@@ -187,17 +190,18 @@ interface Lost {
   readonly result: RunResult
 }
 
-/** @throws Error if the run is lost through an error of the lab */
-function assertSolutionHasLost(
+/** Returns the error of the test that costs the points, if any. @throws Error if the run is lost through an error of the lab */
+async function blameSolution(
   property: Property,
   { trial: { test }, result }: Lost,
   server: ProcessFactory,
   { staff }: JudgeOptions,
-): Promise<void> {
+): Promise<Pick<Judgement, 'testError'>> {
   const { seed, plan } = result
   const lacksField = async (): Promise<boolean> =>
     (await missingField(property, test, server, { seed, plan, quiet: true })) !== undefined
-  return assertLabWorks({ test, server, result, staff, lacksField })
+  const testError = await findTestError({ test, server, result, staff, lacksField })
+  return testError === undefined ? {} : { testError }
 }
 
 /** Explains a run that has failed or is undecided. */
@@ -207,12 +211,12 @@ async function loss(
   server: ProcessFactory,
   options: JudgeOptions,
 ): Promise<Judgement> {
-  await assertSolutionHasLost(property, { trial, result }, server, options)
+  const blame = await blameSolution(property, { trial, result }, server, options)
   const { seed, plan } = result
   let judgement: Judgement =
     result.verdict === 'fail'
-      ? await failure(property, trial, server, result, options)
-      : { property, verdict: 'undecided', seed, message: result.undecided.join('; ') }
+      ? { ...(await failure(property, trial, server, result, options)), ...blame }
+      : { property, verdict: 'undecided', seed, message: result.undecided.join('; '), ...blame }
   const field =
     options.explain !== false &&
     (await missingField(property, trial.test, server, { seed, plan, quiet: true }))

@@ -119,7 +119,19 @@ export function lab(definition: Lab): Lab {
     if (!Number.isInteger(property.points) || property.points <= 0)
       throw invalidValue(`${property.name}.points`, 'a positive integer', property.points)
   }
-  const { fields } = definition
+  const defined = withFieldsInProperties(definition)
+  const { staff } = defined
+  if (staff !== undefined) for (const property of propertiesOf(defined)) staffByProperty.set(property, staff)
+  return defined
+}
+
+const staffByProperty = new WeakMap<Property, Lab['staff']>()
+
+/** Returns the `staff` of the lab that has this property. */
+export const getStaffOf = (property: Property): Lab['staff'] => staffByProperty.get(property)
+
+function withFieldsInProperties(definition: Lab): Lab {
+  const { fields, stages } = definition
   if (fields === undefined) return definition
   rejectUnknownFields('lab.fields', fields, { messages: true, answers: true, server: true })
   const withFields = (stage: Stage): Stage => ({

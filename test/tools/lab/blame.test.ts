@@ -1,7 +1,7 @@
 import assert from 'node:assert'
 import { at, scenario, type Check, type ClientEnv, type Env, type ProcessFactory } from 'seedbed'
 import { createProcess } from 'seedbed/kernel'
-import { conversation, judge, type JudgeOptions, type Part, type Talk } from 'seedbed/lab'
+import { conversation, judge, type JudgeOptions, lab, propertiesOf, type Part, type Talk } from 'seedbed/lab'
 import { asRaft, logMatching } from 'seedbed/protocols/raft'
 import { describe, expect, it } from 'vitest'
 
@@ -141,6 +141,62 @@ describe('an error of a lab leaves a correct solution unjudged', () => {
     const misspelled = talking(async ({ ask }) => void (await ask({})).itms.length)
     expect(await outcomeOf(misspelled, correct, { staff })).toContain('the lab has an error')
     expect(await outcomeOf(readsItems, answering({}), { staff })).toBe('fail')
+  })
+})
+
+describe("the staff's solution decides about an error of a test", () => {
+  const staff = async () => ({ solution: correct, mistakes: {} })
+  const wrong = answering({ items: [] }, { items: [] })
+  const ifWrong = (action: (talk: Talk) => unknown): Part =>
+    talking(async (talk) => void ((await talk.ask({})).items[0] === 'a' || (await action(talk))))
+  const reject = (): never => {
+    throw new Error('wrong answer')
+  }
+  const readsLast = asking({
+    monitor: () => ({
+      changed: ({ role, process }) =>
+        role === 'server' && process.items.at(-1).length > 1 ? 'too long' : undefined,
+    }),
+  })
+
+  it.each<[string, Part, string, string]>([
+    ['a missing message', ifWrong(({ said }) => said().find(({ to }) => to === 'n2')!.body), 'fail', 'body'],
+    ['a thrown error', ifWrong(reject), 'fail', 'wrong answer'],
+    ['an empty array in a check', readsLast, 'fail', 'length'],
+    ['a part', { test: [ifWrong(reject)] }, 'fail', 'wrong answer'],
+    ['a promise that never settles', ifWrong(() => new Promise(() => undefined)), 'undecided', 'not ended'],
+    ['an error after the time', ifWrong(({ sleep }) => sleep(15_000).then(reject)), 'undecided', 'not ended'],
+  ])('%s costs the points, and is flagged', async (_what, part, verdict, error) => {
+    const stages = [{ name: 'all', properties: [{ name: 'part', points: 1, rule: '', seeds: 1, ...part }] }]
+    const [property] = propertiesOf(lab({ name: 'a', summary: 'a', file: 'a', solution: 'A', stages, staff }))
+    expect(await judge(property, wrong)).toMatchObject({ verdict, testError: expect.stringContaining(error) })
+  })
+
+  it.each<[string, Part]>([
+    ['a ReferenceError in a script', ifWrong(() => typo)],
+    ['a ReferenceError after the time', ifWrong(({ sleep }) => sleep(15_000).then(() => typo))],
+    [
+      'a ReferenceError in a check',
+      asking({
+        monitor: () => ({ changed: ({ process }) => (process.items?.length === 0 ? typo : undefined) }),
+      }),
+    ],
+    ['a solution that is only slow', ifWrong(({ sleep }) => sleep(15_000))],
+    ['an error with every solution', talking(async () => reject())],
+  ])("%s stays the lab's", async (_what, part) => {
+    expect(await outcomeOf(part, wrong, { staff })).toContain('the lab has an error')
+  })
+
+  it("does not flag the solution's own ReferenceError", async () => {
+    const property = { name: 'part', points: 1, rule: '', ...readsItems }
+    const { verdict, testError } = await judge(property, answering(1, { serve: () => typo }), { staff })
+    expect([verdict, testError]).toEqual(['fail', undefined])
+  })
+
+  it('is not needed if it cannot be loaded', async () => {
+    const options = { staff: async () => reject() }
+    expect(await outcomeOf(readsItems, answering({}), options)).toBe('fail')
+    expect(await outcomeOf(ifWrong(reject), wrong, options)).toContain('the lab has an error')
   })
 })
 

@@ -139,18 +139,18 @@ function printGrades(grades: readonly Grade[]): void {
     if (!isFullyGraded(one)) return [student, '?', 'not judged']
     const names = results.filter(({ verdict }) => verdict !== 'pass').map(({ name }) => name)
     const more = names.length > 2 ? `, and ${names.length - 2} more` : ''
-    return [student, points, problem ?? names.slice(0, 2).join(', ') + more]
+    const flag = results.some(({ testError }) => testError !== undefined) ? ' (a test has an error)' : ''
+    return [student, points, problem ?? names.slice(0, 2).join(', ') + more + flag]
   })
   print(formatTable(['submission', 'points', 'lost'], rows))
 }
 
 /** Prints what a teacher should look at before using the grades. */
 function printRemarks(grades: readonly Grade[], others: readonly string[], lab: Lab): void {
-  const list = (title: string, lineOf: (one: Grade) => string | false | undefined): void => {
-    const lines = grades.flatMap((one) => {
-      const line = lineOf(one)
-      return line ? `    ${one.student}: ${line}` : []
-    })
+  const list = (title: string, linesOf: (one: Grade) => string | string[] | false | undefined): void => {
+    const lines = grades.flatMap((one) =>
+      [linesOf(one) || []].flat().map((line) => `    ${one.student}: ${line}`),
+    )
     if (lines.length > 0) print(`\n  ${title}\n${lines.join('\n')}`)
   }
   list(`graded files. Of several, the command takes\n  ${FILE_PRECEDENCE_TEXT}:`, (one) => {
@@ -169,6 +169,9 @@ function printRemarks(grades: readonly Grade[], others: readonly string[], lab: 
       isLarge && `${points} of ${of} points here, but the file says ${inBrowser.points} of ${inBrowser.of}`
     )
   })
+  list('these errors of tests have cost points; check that the solutions are wrong:', ({ results }) =>
+    results.flatMap(({ name, testError }) => (testError ? `"${name}": ${testError.split('\n')[0]}` : [])),
+  )
   list('no grade is written for these; grade them again:', ({ results }) => {
     const first = results.find(({ isUnjudged }) => isUnjudged)
     const score = results.every(({ isUnjudged }) => isUnjudged) ? '' : ` (${formatScore(results)})`

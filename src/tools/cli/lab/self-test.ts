@@ -1,4 +1,4 @@
-import { judge, propertiesOf, type Mistake, type Property } from 'seedbed/lab'
+import { judge, type Lab, propertiesOf, type Mistake, type Property } from 'seedbed/lab'
 import { InputError, unknownWord } from '../../../engine/input/index.js'
 import { alignBuiltIns } from '../../lab/newer-built-ins.js'
 import { isInputError } from '../../files/bad-input.js'
@@ -34,7 +34,7 @@ export async function runSelfTest(file: string, options: LabArguments): Promise<
     const differences: string[] = []
     for (const secret of secrets) {
       progress.show(() => `  ${name}, ${secret}`)
-      differences.push(...(await findUnexpectedVerdicts(mistake, properties, secret)))
+      differences.push(...(await findUnexpectedVerdicts(mistake, lab, secret)))
     }
     progress.clear()
     subjects.push({ name, loses: mistake.loses, differences })
@@ -60,13 +60,13 @@ function assertKnownProperties(
 
 async function findUnexpectedVerdicts(
   { server, loses, mayLose = [] }: Mistake,
-  properties: readonly Property[],
+  lab: Lab,
   secret: string,
 ): Promise<string[]> {
   const differences: string[] = []
-  for (const property of properties.filter(({ name }) => !mayLose.includes(name))) {
+  for (const property of propertiesOf(lab).filter(({ name }) => !mayLose.includes(name))) {
     const { name } = property
-    const options = { seedOf: createSeedSource(secret), explain: false }
+    const options = { seedOf: createSeedSource(secret), explain: false, staff: lab.staff }
     const { verdict, message } = await judge(property, server, options).catch((error: unknown) => {
       if (isInputError(error)) throw error
       return { verdict: undefined, message: formatCliError(error) }

@@ -89,6 +89,7 @@ function toPropertyResult(judgement: Judgement, solution: Solution): PropertyRes
     ...(method !== undefined && { method: placed(method) }),
     ...(helpers.length > 0 && { helpers: helpers.map(placed) }),
     ...(thrown !== undefined && { thrown: thrown.split('\n') }),
+    ...(judgement.testError !== undefined && { testError: judgement.testError }),
     ...(change !== undefined && { change: change.replace(/\S+$/, placed) }),
     ...(happened.length > 0 && { happened }),
   }
