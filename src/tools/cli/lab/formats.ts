@@ -87,8 +87,11 @@ function getCanvasIdentity(student: string, people: readonly string[]): string[]
   return [login ?? person, '', '', login ?? student]
 }
 
-/** Escapes a CSV cell. A value that a spreadsheet would evaluate as a formula gets a leading apostrophe. */
+/** Matches where a formula may begin. Spreadsheets may trim a cell, and split a line at semicolons, tabs or spaces regardless of quotes. */
+const FORMULA_START = /(?<=^|[;\t\r\n])(?=[\s"]*[=+\-@])|(?<=[^\s;] +)(?="*=)/g
+
+/** Escapes a CSV cell. A part that a spreadsheet could evaluate as a formula gets a leading apostrophe. */
 function escapeCsvCell(value: string | number): string {
-  const text = typeof value === 'string' && /^[=+\-@]/.test(value) ? `'${value}` : String(value)
+  const text = typeof value === 'string' ? value.replaceAll(FORMULA_START, "'") : String(value)
   return /[",\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text
 }

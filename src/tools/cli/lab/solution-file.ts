@@ -1,6 +1,6 @@
 /** Finds the solution among the files of a student. */
 import { readdirSync } from 'node:fs'
-import { basename, dirname, join, parse } from 'node:path'
+import { basename, dirname, join, parse, sep } from 'node:path'
 import type { Lab } from 'seedbed/lab'
 import { statOf } from '../../files/write-whole.js'
 import { readSourceText } from './compile.js'
@@ -11,8 +11,14 @@ const SOURCE_EXTENSION = /\.[cm]?[jt]s(?:(?: ?\(\d+\)|-\d+)?\.txt)?$/i
 /** The number of levels of folders in which a solution may be. */
 const MAX_FOLDER_DEPTH = 6
 
+const BUILD_FOLDER = /^(build|dist|out|output|target|compiled)$/i
+const SOURCE_FOLDER = /^(src|sources?|lib|tests?|old|backup)$/i
+
+/** Returns whether a name is usual for a folder within one project. */
+export const isProjectFolder = (name: string): boolean => BUILD_FOLDER.test(name) || SOURCE_FOLDER.test(name)
+
 export const FILE_PRECEDENCE_TEXT =
-  "the latest attempt, then the lab's file name, then the nearest folder, then the exact name or the highest number of a copy"
+  "the latest attempt, then the lab's file name, then the nearest folder, then the exact name or the highest number of a copy, then a file that is no build output"
 
 export const isSource = (name: string): boolean => SOURCE_EXTENSION.test(name)
 
@@ -20,11 +26,11 @@ export const stripExtension = (name: string): string => name.replace(SOURCE_EXTE
 
 export const isFolder = (path: string): boolean => statOf(path)?.isDirectory() === true
 
-/** Lists a folder, skipping dotfiles, `node_modules` and `__MACOSX`. */
-export const listFolder = (folder: string): string[] =>
-  readdirSync(folder)
-    .filter((name) => !name.startsWith('.') && name !== 'node_modules' && name !== '__MACOSX')
-    .sort()
+/** Returns false for dotfiles, `node_modules` and `__MACOSX`. */
+export const isListed = (name: string): boolean =>
+  !name.startsWith('.') && name !== 'node_modules' && name !== '__MACOSX'
+
+export const listFolder = (folder: string): string[] => readdirSync(folder).filter(isListed).sort()
 
 /** A file of a student. */
 export interface Upload {
@@ -83,6 +89,10 @@ export function rankSolutionFiles<U extends Upload>(files: readonly U[], lab: La
       upload,
       name === lab.file,
       copy ?? 0,
+      !path
+        .split(sep)
+        .slice(-1 - depth, -1)
+        .some((folder) => BUILD_FOLDER.test(folder)),
     ]
     return isNamed || hasClass ? [{ ...file, rank: rank.map(Number) }] : []
   })

@@ -1,8 +1,9 @@
 /** Finds the students in a folder of submissions, and the file to grade for each. */
-import { basename, dirname, join, relative, sep } from 'node:path'
+import { basename, dirname, join, relative, resolve, sep } from 'node:path'
 import type { Lab } from 'seedbed/lab'
 import { InputError } from '../../../engine/input/index.js'
 import { statOf } from '../../files/write-whole.js'
+import { listArchive } from './archives.js'
 import { SolutionLoadError } from './judging.js'
 import { parseSubmissionName } from './platform-names.js'
 import {
@@ -10,6 +11,8 @@ import {
   parseCopyNumber,
   listUploads,
   isFolder,
+  isListed,
+  isProjectFolder,
   isSource,
   listFolder,
   stripExtension,
@@ -99,13 +102,21 @@ function listStudentUploads(path: string): StudentUpload[] {
 /**
  * Returns the innermost folder with all these files, if several of its entries could be students. A file or a folder with the name that
  * the lab gives it is no student.
+ *
+ * @param isOwn - returns whether another entry is no student
  */
-function findClassFolder(files: readonly Upload[], lab: Lab): string | undefined {
+function findClassFolder(
+  files: readonly Upload[],
+  lab: Lab,
+  isOwn?: (name: string) => boolean,
+): string | undefined {
   if (files.length < 2) return undefined
   let folder = dirname(files[0].path)
   const entriesOf = (): string[] => files.map(({ path }) => relative(folder, path).split(sep)[0])
   while (entriesOf().includes('..')) folder = dirname(folder)
-  const students = entriesOf().filter((name) => parseCopyNumber(name, lab.file) === undefined)
+  const students = entriesOf().filter(
+    (name) => parseCopyNumber(name, lab.file) === undefined && !isOwn?.(name),
+  )
   return new Set(students.map(stemOf)).size > 1 && !students.includes(lab.name) ? folder : undefined
 }
 
@@ -117,9 +128,7 @@ const listTied = (candidates: readonly Candidate[]): Candidate[] =>
 function buildSubmission(entries: readonly string[], lab: Lab, isAlone: boolean): Submission {
   const files = entries.flatMap(listStudentUploads)
   const candidates = rankSolutionFiles(files, lab)
-  const rivals = isAlone
-    ? [...candidates, ...files.filter(({ name }) => isArchive(name))]
-    : listTied(candidates)
+  const rivals = isAlone ? [...candidates, ...files.filter(({ name }) => isArchive(name))] : []
   const chosen = candidates.at(0)
   const archive = files.find(({ name, attempt = 0 }) => isArchive(name) && attempt > (chosen?.attempt ?? -1))
   const loose = files.filter(({ isLoose, attempt }) => isLoose && attempt === chosen?.attempt)
@@ -129,7 +138,9 @@ function buildSubmission(entries: readonly string[], lab: Lab, isAlone: boolean)
     file: chosen?.path,
     passedOver: candidates.slice(1).map(({ path }) => path),
     archive: archive?.path,
-    classFolder: parseSubmissionName(entry) ? undefined : findClassFolder(rivals, lab),
+    classFolder: parseSubmissionName(entry)
+      ? undefined
+      : (findClassFolder(rivals, lab, isProjectFolder) ?? findClassFolder(listTied(candidates), lab)),
     siblings: chosen?.isLoose ? Object.fromEntries(loose.map(({ name, path }) => [name, path])) : undefined,
   }
 }
@@ -138,6 +149,34 @@ function buildSubmission(entries: readonly string[], lab: Lab, isAlone: boolean)
 const isUnpacked = (archive: string, paths: readonly string[]): boolean =>
   isFolder(archive.replace(ARCHIVE_EXTENSION, '')) ||
   paths.some((path) => isSource(path) && stemOf(path) === stemOf(archive))
+
+/** Matches the names that course platforms give to the download of a class. */
+const CLASS_ARCHIVE = /submissions|gradebook|export/i
+
+/** Returns whether the submissions beside an archive have come from it. Its name decides only if its files cannot be listed. */
+function isArchiveOfClass(archive: string, paths: readonly string[], lab: Lab): boolean {
+  const toId = (name: string): string => stemOf(name).normalize()
+  const present = new Set(paths.filter((path) => path !== archive).map((path) => toId(basename(path))))
+  const listed = listArchive(archive).map((path) =>
+    path.split(/[/\\]/).filter((name) => name !== '' && name !== '.'),
+  )
+  if (listed.length === 0) {
+    const name = stemOf(basename(archive))
+    const isNamed = CLASS_ARCHIVE.test(name) || name === basename(resolve(archive, '..'))
+    return isNamed && paths.some((path) => isFolder(path) || isSource(path))
+  }
+  const files = listed.filter(
+    (names) => names.every(isListed) && names.some((name) => isSource(name) || isArchive(name)),
+  )
+  const isStudent = (name: string): boolean =>
+    parseCopyNumber(name, lab.file) === undefined && name !== lab.name && !isProjectFolder(name)
+  // The archive may have one folder around the class.
+  const levels = new Set(files.map(([top]) => top)).size === 1 ? [0, 1] : [0]
+  return levels.some((level) => {
+    const entries = files.map((names) => names.at(level) ?? '')
+    return entries.every((name) => present.has(toId(name))) && entries.some(isStudent)
+  })
+}
 
 /**
  * Returns the submissions in a folder, and the names of other files.
@@ -159,7 +198,11 @@ export function findSubmissions(
     const name = basename(path)
     const owner = parseSubmissionName(name)?.owner
     const key = owner ?? (isFolder(path) ? name : stemOf(name))
-    const isPacked = isArchive(name) && !isUnpacked(path, paths)
+    const isPacked =
+      owner === undefined &&
+      isArchive(name) &&
+      !isUnpacked(path, paths) &&
+      !isArchiveOfClass(path, paths, lab)
     if (owner === undefined && !isFolder(path) && !isSource(name) && !isPacked)
       others.push(relative(folder, path))
     else if (owner === undefined && students.has(key))

@@ -1,6 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join, relative, sep } from 'node:path'
+import { gzipSync } from 'node:zlib'
 import type { Lab } from 'seedbed/lab'
 import { afterAll, describe, expect, it } from 'vitest'
 import { toCanvasCsv } from '../../../../src/tools/cli/lab/formats.js'
@@ -27,6 +28,21 @@ function graded(...names: string[]) {
     relative(folder, (archive ?? classFolder ?? file)!).replaceAll(sep, '/'),
   )
 }
+
+/** Returns only the central directory and its end. */
+function createZip(names: readonly string[]) {
+  const entries = names.map((name) => {
+    const header = Buffer.from('PK\x01\x02'.padEnd(46, '\0') + name)
+    header.writeUInt16LE(name.length, 28)
+    return header
+  })
+  return Buffer.concat([...entries, Buffer.from('PK\x05\x06'.padEnd(22, '\0'))])
+}
+
+const createTarGz = (names: readonly string[]) =>
+  gzipSync(
+    names.map((name) => `${`${name.padEnd(124, '\0')}1`.padEnd(257, '\0')}ustar`.padEnd(1024, '\0')).join(''),
+  )
 
 const BLACKBOARD = 'Lab_2_j_roe_attempt_2026-03-'
 const BRIGHTSPACE = '12-34 - Mary-Ann Roe - '
@@ -60,6 +76,11 @@ describe('seedbed lab --grade', () => {
     [`${BRIGHTSPACE}Apr 1, 2026 105 PM/shop.ts`, `${BRIGHTSPACE}Apr 1, 2026 1259 PM/shop.ts`, 'index.html'],
     [`${BRIGHTSPACE}1 April 2026 1201 AM - shop.ts`, `${BRIGHTSPACE}31 March 2026 1159 PM - shop.ts`],
     ['ann/shop.zip'],
+    ['ann/src/shop.ts', 'ann/build/shop.js'],
+    ['ann/src/shop.js', 'ann/build/shop.js', 'ann/dist/src/shop.js'],
+    ['ann/src/mine.ts', 'ann/dist/mine.js'],
+    ['ann/shop.ts', 'ann/old/shop.ts', 'ann/js/shop.js', 'ann/test/fake.ts'],
+    ['ann/src/shop.ts', 'ann/handin.zip'],
   ])('selects %s from the files of one student', (...names) => {
     expect(graded(...names)).toEqual([names[0]])
   })
@@ -74,6 +95,9 @@ describe('seedbed lab --grade', () => {
     ['export', 'export/ann.ts', 'export/bob.ts', 'export/metadata.yml', 'Thumbs.db'],
     ['export', 'export/ann/breaker/shop.ts', 'export/bob/shop (1).ts', 'export/shop.ts'],
     ['export', 'export/ann/shop.ts', 'export/bob.zip'],
+    ['export', 'export/ann/shop.ts', 'export/bob/shop.js'],
+    ['export', 'export/src/shop.ts', 'export/ann/src/shop.ts', 'export/bob/src/shop.ts'],
+    ['ann', 'ann/src/shop.ts', 'ann/backup/shop.ts'],
     ['breaker/2026', 'breaker/2026/ann/shop.ts', 'breaker/2026/bob/src/shop.ts'],
   ])('does not take the class in %s for one student (case %#)', (folder, ...names) => {
     expect(graded(...names)).toEqual([folder])
@@ -93,6 +117,38 @@ describe('seedbed lab --grade', () => {
     const folder = write(['all.zip'])
     expect(() => findSubmissions(join(folder, 'all.zip'), 'grades', lab)).toThrow('Unpack it')
     expect(findSingleSubmission(join(folder, 'shop.ts'), lab).archive).toBe(join(folder, 'all.zip'))
+  })
+
+  it.each<[string, string[], boolean]>([
+    ['week 3.zip', ['ann.ts', 'bob/', 'bob/shop.ts', '__MACOSX/._ann.ts', 'index.html'], true],
+    ['week 3.tar.gz', ['./all/ann.ts', './all/bob.zip'], true],
+    ['submissions.7z', [], true],
+    ['submissions.zip', ['ann.ts', 'eve.ts'], false],
+    ['eve.zip', ['shop.ts'], false],
+    ['eve.tar.gz', ['eve/shop.ts'], false],
+    ['eve.zip', ['notes.pdf'], false],
+    ['eve.7z', [], false],
+  ])('%s with %j is left over from the class: %s', (name, files, isLeftOver) => {
+    const folder = write(['ann.ts', 'bob/shop.ts', 'shop.ts'])
+    writeFileSync(join(folder, name), name.endsWith('.zip') ? createZip(files) : createTarGz(files))
+    const { found, others } = findSubmissions(folder, 'grades', lab)
+    expect([found.length, others]).toEqual(isLeftOver ? [3, [name]] : [4, []])
+  })
+
+  it.each([
+    ['=1+1', "'=1+1"],
+    [' =1+1', "' =1+1"],
+    ['\t@SUM(1)', "'\t'@SUM(1)"],
+    ['ann;-1; +1', "ann;'-1;' +1"],
+    ['ann\t=1', "ann\t'=1"],
+    ['ann =1', "ann '=1"],
+    ['ann;"=1', `"ann;'""=1"`],
+    ['ann\n=1', `"ann\n'=1"`],
+    ['Mary-Ann - Roe; a@b.c', 'Mary-Ann - Roe; a@b.c'],
+  ])('writes the name %j into the gradebook as %j', (student, cell) => {
+    expect(toCanvasCsv('lab', 2, [{ student, points: 1, of: 2, results: [] }])).toContain(
+      `\n${cell},,,${cell},,1\n`,
+    )
   })
 
   it("falls back to a numbered copy of the requested file, but not to another student's file", () => {
