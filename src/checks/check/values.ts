@@ -4,6 +4,8 @@ import { instanceKey, valueKey } from '../history/same-value.js'
 import { pickWording } from './released-wording.js'
 
 export {
+  checkWithHiddenValues,
+  explainWithHiddenValues,
   instanceKey,
   sameValue,
   searchWithHiddenValues,

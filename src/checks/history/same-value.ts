@@ -19,6 +19,8 @@ export function sameValue(a: unknown, b: unknown): boolean {
     if (isPlainObject(a) && isPlainObject(b)) return hasSameProperties(a, b)
     return hasSameContents(a, b)
   } catch (error) {
+    // A later part may differ visibly.
+    if (isAboutHiddenContents(error) && visibleKey(a) !== visibleKey(b)) return false
     throw explainOverflow(error)
   }
 }
@@ -46,36 +48,64 @@ interface KeyRules {
   readonly bytes: string
 }
 
+/**
+ * How objects with hidden contents are compared.
+ *
+ * - `never`: each key of such an object is an error
+ * - `by-instance`: an object equals only itself
+ * - `by-visible-parts`: hidden contents are ignored
+ * - a Map: they are ignored until two values differ in nothing else, which is an error. It has the first value of each key
+ */
+type HiddenComparison = 'never' | 'by-instance' | 'by-visible-parts' | Map<string, unknown>
+
 /** The numbers of objects with hidden contents. It is no plain object, because those must be equal in all threads of a test. */
 const instances = new (class {
   readonly numbers = new WeakMap<object, number>()
   count = 0
-  /** Whether different instances count as different values, instead of being an error. */
-  areDistinct = false
+  comparison: HiddenComparison = 'never'
 })()
 
 function numberInstance(value: object): string {
+  if (instances.comparison === 'by-visible-parts') return ''
   if (!instances.numbers.has(value)) instances.numbers.set(value, ++instances.count)
   return `@${instances.numbers.get(value)};`
 }
 
 const HIDDEN_CONTENTS = 'hides its contents; convert it to plain data'
 
-function rejectHidden(value: object): string {
-  if (instances.areDistinct) return numberInstance(value)
+const isAboutHiddenContents = (error: unknown): boolean => String(error).includes(HIDDEN_CONTENTS)
+
+function rejectHidden(value: object): never {
   throw new TypeError(`${getTypeName(value)} ${HIDDEN_CONTENTS}`)
 }
 
-const STRICT: KeyRules = { hidden: rejectHidden, bytes: 'B' }
+function markHidden(value: object): string {
+  if (instances.comparison === 'never') rejectHidden(value)
+  return instances.comparison === 'by-instance' ? numberInstance(value) : ''
+}
+
+const STRICT: KeyRules = { hidden: markHidden, bytes: 'B' }
 const BY_INSTANCE: KeyRules = { hidden: numberInstance, bytes: 'B' }
 const VISIBLE: KeyRules = { hidden: () => '', bytes: 'B' }
-const RELEASED: KeyRules = { hidden: rejectHidden, bytes: '' }
+const RELEASED: KeyRules = { hidden: markHidden, bytes: '' }
+const REJECTING: KeyRules = { hidden: rejectHidden, bytes: 'B' }
+
+/** @throws TypeError if an earlier value has this key, and only hidden contents could tell the two apart */
+function assertUnambiguous(key: string, value: unknown, earlier: Map<string, unknown>): void {
+  if (!earlier.has(key)) earlier.set(key, value)
+  else if (instanceKey(earlier.get(key)) !== instanceKey(value))
+    computeKey([earlier.get(key), value], REJECTING)
+}
 
 const createKeyFunction =
   (rules: KeyRules) =>
   (value: unknown): string => {
     try {
-      return computeKey(value, rules)
+      const key = computeKey(value, rules)
+      const { comparison } = instances
+      if (typeof comparison !== 'string' && rules.hidden === markHidden)
+        assertUnambiguous(key, value, comparison)
+      return key
     } catch (error) {
       throw explainOverflow(error)
     }
@@ -105,29 +135,51 @@ export function structureKey(value: unknown): string {
   return releasedKey(value)
 }
 
+function callComparing<R>(comparison: HiddenComparison, action: () => R): R {
+  const before = instances.comparison
+  instances.comparison = comparison
+  try {
+    return action()
+  } finally {
+    instances.comparison = before
+  }
+}
+
+function retryIfHidden<R>(action: () => R, retry: (error: unknown) => R): R {
+  try {
+    return action()
+  } catch (error) {
+    if (!isAboutHiddenContents(error)) throw error
+    return retry(error)
+  }
+}
+
+/** Calls a checker whose values may have hidden contents. @throws TypeError if two of them differ in nothing that is visible */
+export const checkWithHiddenValues = <R>(check: () => R): R =>
+  retryIfHidden(check, () => callComparing(new Map(), check))
+
+/** Calls a function that explains or verifies a known violation, for which the visible parts of values are enough. */
+export const explainWithHiddenValues = <R>(explain: () => R): R =>
+  retryIfHidden(explain, () => callComparing('by-visible-parts', explain))
+
 /**
- * Calls a search for an order of operations. If it must compare objects with hidden contents, it is repeated with each such object equal only
- * to itself. A pass then holds, because each response has the very object that was written. A violation would be a guess, so the error stays.
+ * Calls a search for an order of operations whose values may have hidden contents. A pass holds if each such object equals only itself,
+ * and a violation holds if hidden contents are ignored. Any other verdict would be a guess, so the error stays.
  *
- * @param dependsOnInequality - returns whether a pass could also be a guess
+ * @param dependsOnInequality - returns whether equal values can also cause a violation, so that neither conclusion holds
  */
 export function searchWithHiddenValues<R extends { readonly verdict: string }>(
   search: () => R,
   dependsOnInequality: () => boolean,
 ): R {
-  try {
-    return search()
-  } catch (error) {
-    if (!String(error).includes(HIDDEN_CONTENTS) || dependsOnInequality()) throw error
-    instances.areDistinct = true
-    try {
-      const result = search()
-      if (result.verdict === 'ok') return result
-    } finally {
-      instances.areDistinct = false
-    }
+  return retryIfHidden(search, (error) => {
+    if (dependsOnInequality()) return callComparing(new Map(), search)
+    const strictest = callComparing('by-instance', search)
+    if (strictest.verdict === 'ok') return strictest
+    const mildest = callComparing('by-visible-parts', search)
+    if (mildest.verdict === 'violation') return mildest
     throw error
-  }
+  })
 }
 
 const explainOverflow = (error: unknown): unknown =>

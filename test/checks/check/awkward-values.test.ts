@@ -5,8 +5,17 @@ import {
   appendLog,
   casRegister,
   type Check,
+  checkCausalConsistency,
+  checkConvergence,
   checkLinearizability,
+  checkListAppend,
+  checkLogOffsets,
+  checkRwRegister,
   checkSequentialConsistency,
+  checkSessionGuarantees,
+  checkSetFull,
+  checkStaleReads,
+  checkTotalQueue,
   checkUniqueIds,
   linearizable,
   type Model,
@@ -281,6 +290,101 @@ describe('objects with hidden contents', () => {
       passes(inSequence(...writes, [{ f: 'read' }, new Money(cents)]), model),
     )
     expect(verdicts).toEqual([false, false, true])
+  })
+})
+
+describe('values with public fields beside hidden contents', () => {
+  class Cached {
+    #text: string | undefined
+    constructor(readonly cents: number) {}
+    toString(): string {
+      return (this.#text ??= `${this.cents} cents`)
+    }
+  }
+  const [five, six] = [new Cached(5), new Cached(6)]
+  const linear = (history: Operation[], model: Model) => {
+    const result = checkLinearizability(history, model)
+    expect(result.counterexample?.description !== undefined).toBe(result.verdict === 'violation')
+    return result
+  }
+  const addAndRead = (a: unknown, b: unknown) => inSequence([{ f: 'add', value: a }], [{ f: 'read' }, [b]])
+  const queued = (a: unknown, b: unknown): any =>
+    inSequence([{ f: 'enqueue', value: a }], [{ f: 'dequeue' }, b])
+  const transactions = (...steps: unknown[][]): any =>
+    inSequence(...steps.map((step): [object, unknown] => [{ f: 'txn', value: [step] }, [step]]))
+
+  // Each writes a, and then reads b.
+  describe.each<[string, (a: unknown, b: unknown) => { verdict: string }]>([
+    ['register', (a, b) => linear(writeAndRead(a, b), register())],
+    ['a copy of register', (a, b) => linear(writeAndRead(a, b), { ...register() })],
+    [
+      'cas',
+      (a, b) =>
+        linear(inSequence([{ f: 'write', value: a }], [{ f: 'cas', from: b, to: 1 }, true]), casRegister()),
+    ],
+    ['set', (a, b) => linear(addAndRead(a, b), set())],
+    ['queue', (a, b) => linear(queued(a, b), queue())],
+    ['log', (a, b) => linear(inSequence([{ f: 'append', value: a }], [{ f: 'read' }, [b]]), appendLog())],
+    ['sequential', (a, b) => checkSequentialConsistency(writeAndRead(a, b), register())],
+    ['causal', (a, b) => checkCausalConsistency(writeAndRead(a, b), register())],
+    ['sessions', (a, b) => checkSessionGuarantees(writeAndRead(a, b), register())],
+    [
+      'convergence',
+      (a, b) =>
+        checkConvergence(
+          inSequence([{ f: 'write', value: a }], [{ f: 'read' }, a], [{ f: 'read' }, b]),
+          register(),
+        ),
+    ],
+    [
+      'stale reads',
+      (a, b) =>
+        checkStaleReads(
+          inSequence([{ f: 'write', value: b }], [{ f: 'write', value: a }], [{ f: 'read' }, b]),
+        ),
+    ],
+    ['set-full', (a, b) => checkSetFull(addAndRead(a, b) as never)],
+    ['total-queue', (a, b) => checkTotalQueue(queued(a, b))],
+    [
+      'log-offsets',
+      (a, b) =>
+        checkLogOffsets(
+          inSequence([{ f: 'send', key: 'k', value: a }, 0], [{ f: 'poll', key: 'k' }, [[0, b]]]) as never,
+        ),
+    ],
+    ['list-append', (a, b) => checkListAppend(transactions(['append', 'k', a], ['r', 'k', [b]]))],
+    ['rw-register', (a, b) => checkRwRegister(transactions(['w', 'k', a], ['r', 'k', b]))],
+  ])('%s', (_, check) => {
+    it('gives a verdict if public fields differ', () => {
+      expect(check(five, five).verdict).toBe('ok')
+      expect(check(five, six).verdict).toBe('violation')
+      expect(check([five, 1], [new Cached(5), 2]).verdict).toBe('violation')
+    })
+
+    it('gives none if only hidden contents could differ', () => {
+      for (const other of [new Cached(5), { cents: 5 }])
+        expect(() => check(five, other)).toThrow('Cached hides')
+    })
+  })
+
+  it('are unique ids if public fields differ', () => {
+    const check = (...ids: unknown[]) =>
+      checkUniqueIds(inSequence(...ids.map((id): [object, unknown] => [{ f: 'next' }, id]))).verdict
+    expect([check(five, six), check(five, six, five)]).toEqual(['ok', 'violation'])
+    expect(() => check(five, six, { cents: 5 })).toThrow('Cached hides')
+  })
+
+  it('violate a register whether or not two written values are equal', () => {
+    const history = inSequence(
+      [{ f: 'write', value: five }],
+      [{ f: 'write', value: new Cached(5) }],
+      [{ f: 'read' }, six],
+    )
+    expect(linear(history, register()).verdict).toBe('violation')
+  })
+
+  it('differ for sameValue if a later part does', () => {
+    expect(sameValue({ price: five, id: 1 }, { price: new Cached(5), id: 2 })).toBe(false)
   })
 })
 

@@ -3,7 +3,7 @@ import { assertOptions, BOOLEAN_OPTION } from '../assert-options.js'
 import type { Operation } from '../../history/operation.js'
 import type { Check } from '../check.js'
 import { mentionFailedWrite } from '../released-wording.js'
-import { isCollection, formatHistoryValue, valueKey } from '../values.js'
+import { checkWithHiddenValues, isCollection, formatHistoryValue, valueKey } from '../values.js'
 import {
   assertOperationNames,
   createCheckerResult,
@@ -42,6 +42,10 @@ export function checkSetFull(
   history: readonly SetOperation[],
   options: { linearizable?: boolean } = {},
 ): SetFullResult {
+  return checkWithHiddenValues(() => judgeSet(history, options))
+}
+
+function judgeSet(history: readonly SetOperation[], options: { linearizable?: boolean }): SetFullResult {
   assertHistory(history)
   assertOperationNames('set-full', history, ['add', 'read'])
   assertOptions('checkSetFull', options, { linearizable: BOOLEAN_OPTION })
@@ -156,6 +160,10 @@ type QueueOperation = Operation<{ f: string; value?: unknown }, unknown>
 export function checkTotalQueue(
   history: readonly QueueOperation[],
 ): DomainResult<'lost' | 'duplicated' | 'unexpected'> {
+  return checkWithHiddenValues(() => judgeQueue(history))
+}
+
+function judgeQueue(history: readonly QueueOperation[]): DomainResult<'lost' | 'duplicated' | 'unexpected'> {
   assertHistory(history, { timed: false })
   assertOperationNames('total-queue', history, ['enqueue', 'dequeue', 'drain'])
   interface Element {
@@ -258,6 +266,10 @@ export function totalQueue(options: HistoryCheckOptions = {}): Check {
  * @public
  */
 export function checkUniqueIds(history: readonly Operation[]): DomainResult<'duplicate'> {
+  return checkWithHiddenValues(() => judgeIds(history))
+}
+
+function judgeIds(history: readonly Operation[]): DomainResult<'duplicate'> {
   assertHistory(history, { timed: false })
   const seen = new Map<string, Operation>()
   const problems: Problem<'duplicate'>[] = []

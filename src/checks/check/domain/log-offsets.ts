@@ -3,7 +3,7 @@ import { assertHistory } from '../assert-history.js'
 import { bisectFirst } from '../../history/bisect.js'
 import type { Operation } from '../../history/operation.js'
 import type { Check } from '../check.js'
-import { sameValue, formatHistoryValue, valueKey } from '../values.js'
+import { checkWithHiddenValues, sameValue, formatHistoryValue, valueKey } from '../values.js'
 import {
   assertOperationNames,
   createCheckerResult,
@@ -45,6 +45,10 @@ export const LOG_OPERATION_NAMES: readonly string[] = [
  * @public
  */
 export function checkLogOffsets(history: readonly PartitionedLogOperation[]): DomainResult<LogProblemKind> {
+  return checkWithHiddenValues(() => judgeOffsets(history))
+}
+
+function judgeOffsets(history: readonly PartitionedLogOperation[]): DomainResult<LogProblemKind> {
   assertHistory(history)
   assertOperationNames('log-offsets', history, LOG_OPERATION_NAMES)
   const problems: Problem<LogProblemKind>[] = findMismatchedTxnResponses(history, isMatchingLogStep)

@@ -3,7 +3,7 @@ import { bisectFirst } from '../../history/bisect.js'
 import type { Operation } from '../../history/operation.js'
 import type { Check } from '../check.js'
 import { pickWording } from '../released-wording.js'
-import { formatHistoryValue, valueKey } from '../values.js'
+import { checkWithHiddenValues, formatHistoryValue, valueKey } from '../values.js'
 import {
   assertOperationNames,
   createCheckerResult,
@@ -50,13 +50,13 @@ interface WrittenValue {
  * @public
  */
 export function checkStaleReads(history: readonly Operation[]): DomainResult<'stale'> {
-  return judgeReads(history)
+  return checkWithHiddenValues(() => judgeReads(history))
 }
 
 /** Returns how long the value of each stale read had been overwritten at its invocation, by operation id. */
 export function measureStaleReads(history: readonly Operation[]): Map<number, number> {
   const ages = new Map<number, number>()
-  judgeReads(history, ages)
+  checkWithHiddenValues(() => judgeReads(history, ages))
   return ages
 }
 

@@ -12,6 +12,7 @@ import { assertHistory } from '../assert-history.js'
 import { assertOptions, BOOLEAN_OPTION, STEP_BUDGET_OPTION } from '../assert-options.js'
 import { type Check, type CheckResult, PASS, type RunEnd } from '../check.js'
 import { DefinitionSite } from '../definition-site.js'
+import { explainWithHiddenValues } from '../values.js'
 import { resolveRegisterAliases } from './register-aliases.js'
 
 /** Options of {@link checkLinearizability}. @public */
@@ -138,13 +139,15 @@ function summarizePartitions(
     ...found,
     // The counterexample is computed on first access, so that callers who need only the verdict do not pay for it.
     get counterexample() {
-      return (explanation ??= explainHistory(
-        conflict,
-        model,
-        new WorkBudget(limit(conflict)),
-        {},
-        bad,
-        parts.flatMap((part) => part.operations),
+      return (explanation ??= explainWithHiddenValues(() =>
+        explainHistory(
+          conflict,
+          model,
+          new WorkBudget(limit(conflict)),
+          {},
+          bad,
+          parts.flatMap((part) => part.operations),
+        ),
       ))
     },
     partitions,

@@ -1,6 +1,7 @@
 import type { Operation } from '../../history/operation.js'
 import { describeCall, type Model, nondeterministic } from '../model.js'
 import { inReleasedWording } from '../released-wording.js'
+import { checkWithHiddenValues } from '../values.js'
 import { findShortestIllegalPrefix, type IllegalPrefix } from './illegal-prefix.js'
 import type { Counterexample, Decision, EssentialOperation } from './result.js'
 import {
@@ -41,7 +42,7 @@ export function explain(
   model: Model,
   options: ExplainOptions = {},
 ): Counterexample {
-  return explainHistory(operations, model, new WorkBudget(5_000_000), options)
+  return checkWithHiddenValues(() => explainHistory(operations, model, new WorkBudget(5_000_000), options))
 }
 
 /**

@@ -1,7 +1,7 @@
 import type { Operation } from '../../history/operation.js'
 import { type GrowthView, type Model, listNextStates } from '../model.js'
 import type { LinearizabilityResult } from './result.js'
-import { instanceKey } from '../values.js'
+import { explainWithHiddenValues, instanceKey } from '../values.js'
 
 /**
  * Double-checks the evidence in a linearizability result: the linearization of each passing partition, or the counterexample of a
@@ -99,6 +99,14 @@ export function verifyLinearization(
  * @public
  */
 export function verifyViolation(
+  sub: readonly Operation[],
+  history: readonly Operation[],
+  model: Model,
+): string | undefined {
+  return explainWithHiddenValues(() => findFlawOfViolation(sub, history, model))
+}
+
+function findFlawOfViolation(
   sub: readonly Operation[],
   history: readonly Operation[],
   model: Model,

@@ -16,7 +16,7 @@ import {
   InvalidReturnValue,
 } from '../return-values.js'
 import { describeCall, type Model, nondeterministic, getOriginalModel } from '../model.js'
-import { instanceKey, searchWithHiddenValues, visibleKey } from '../values.js'
+import { checkWithHiddenValues, instanceKey, searchWithHiddenValues, visibleKey } from '../values.js'
 import { ExactStateKeys } from './exact-key.js'
 import { testUserModel, type ModelTestResult } from './probe.js'
 
@@ -65,6 +65,16 @@ export function searchWithModel<R extends { readonly verdict: string; readonly s
     const attempt = (): R => search(toDeterministic(model), budget)
     return searchWithHiddenValues(attempt, () => dependsOnInequality(model, operations))
   }
+  return checkWithHiddenValues(() => searchWithUserModel(model, operations, budget, search, warns))
+}
+
+function searchWithUserModel<R extends { readonly verdict: string; readonly steps: number }>(
+  model: Model,
+  operations: readonly Operation[],
+  budget: number,
+  search: (model: Model, budget: number) => R,
+  warns: boolean,
+): R {
   const own = new UserModelValidator(getOriginalModel(model))
   const { doubt } = own.test(operations)
   if (warns && doubt !== undefined && !warnedModels.has(model)) {

@@ -34,7 +34,7 @@ import {
   type TransactionInput,
   parseTransactions,
 } from './transaction.js'
-import { formatHistoryValue } from '../values.js'
+import { checkWithHiddenValues, formatHistoryValue } from '../values.js'
 import type { EdgeExplanation } from './classify-cycles.js'
 
 /**
@@ -56,6 +56,13 @@ import type { EdgeExplanation } from './classify-cycles.js'
 export function checkListAppend(
   history: readonly Operation<TransactionInput, readonly Step[]>[],
   options: TransactionOptions = {},
+): TransactionResult {
+  return checkWithHiddenValues(() => judgeAppends(history, options))
+}
+
+function judgeAppends(
+  history: readonly Operation<TransactionInput, readonly Step[]>[],
+  options: TransactionOptions,
 ): TransactionResult {
   const level = parseLevelOption('checkListAppend', options)
   assertHistory(history, { timed: isAtLeastLevel(level, 'strong-snapshot-isolation') })

@@ -1,6 +1,6 @@
 import type { Operation } from '../../history/operation.js'
 import { assertHistory } from '../assert-history.js'
-import { sameValue, formatHistoryValue } from '../values.js'
+import { checkWithHiddenValues, sameValue, formatHistoryValue } from '../values.js'
 import { type Anomaly, type AnomalyKind, isAtLeastLevel } from './anomaly.js'
 import {
   DependencyGraph,
@@ -56,6 +56,13 @@ import { indexVersions, type RegisterVersion, type VersionsOfKey } from './versi
 export function checkRwRegister(
   history: readonly Operation<TransactionInput, readonly Step[]>[],
   options: TransactionOptions = {},
+): TransactionResult {
+  return checkWithHiddenValues(() => judgeRegisters(history, options))
+}
+
+function judgeRegisters(
+  history: readonly Operation<TransactionInput, readonly Step[]>[],
+  options: TransactionOptions,
 ): TransactionResult {
   const level = parseLevelOption('checkRwRegister', options)
   assertHistory(history, { timed: isAtLeastLevel(level, 'strong-snapshot-isolation') })

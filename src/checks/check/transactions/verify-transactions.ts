@@ -1,5 +1,5 @@
 import type { Operation } from '../../history/operation.js'
-import { toMapKey } from '../values.js'
+import { checkWithHiddenValues, toMapKey } from '../values.js'
 import { isAtLeastLevel, getAnomalyKinds, classifyLevels } from './anomaly.js'
 import type { Step, TransactionInput, TransactionModel } from './transaction.js'
 import type { TransactionResult } from './result.js'
@@ -20,6 +20,14 @@ import { verifySerialOrder } from './verify-serial-order.js'
  * @public
  */
 export function verifyTransactions(
+  history: readonly Operation<TransactionInput, readonly Step[]>[],
+  model: TransactionModel,
+  result: TransactionResult,
+): string | undefined {
+  return checkWithHiddenValues(() => findWrongClaim(history, model, result))
+}
+
+function findWrongClaim(
   history: readonly Operation<TransactionInput, readonly Step[]>[],
   model: TransactionModel,
   result: TransactionResult,

@@ -11,7 +11,7 @@ import {
   type SessionOrder,
 } from './causal-order.js'
 import { mentionFailedWrite } from '../released-wording.js'
-import { formatHistoryValue, valueKey } from '../values.js'
+import { checkWithHiddenValues, formatHistoryValue, valueKey } from '../values.js'
 
 /** A violation of a weak consistency model, such as causal consistency. @public */
 export interface Contradiction {
@@ -47,6 +47,14 @@ export function checkCausalConsistency(
   history: readonly Operation[],
   model: Model,
   options: { convergent?: boolean } = {},
+): WeakerResult {
+  return checkWithHiddenValues(() => judgeCausalOrder(history, model, options))
+}
+
+function judgeCausalOrder(
+  history: readonly Operation[],
+  model: Model,
+  options: { convergent?: boolean },
 ): WeakerResult {
   assertOptions('checkCausalConsistency', options, { convergent: BOOLEAN_OPTION })
   const sessions = buildSessionOrder(history, model)
@@ -167,6 +175,14 @@ export function checkConvergence(
   history: readonly Operation[],
   model: Model,
   options: { after?: number } = {},
+): WeakerResult {
+  return checkWithHiddenValues(() => judgeConvergence(history, model, options))
+}
+
+function judgeConvergence(
+  history: readonly Operation[],
+  model: Model,
+  options: { after?: number },
 ): WeakerResult {
   assertHistory(history)
   assertOptions('checkConvergence', options, {

@@ -2,6 +2,7 @@ import { assertOptions, type OptionRule } from '../assert-options.js'
 import { bisectFirst } from '../../history/bisect.js'
 import type { Operation } from '../../history/operation.js'
 import type { Model } from '../model.js'
+import { checkWithHiddenValues } from '../values.js'
 import { describeAccess, findImpossibleReads, toConsistencyResult, type WeakerResult } from './causal.js'
 import {
   type KeyAccess,
@@ -50,6 +51,14 @@ export function checkSessionGuarantees(
   history: readonly Operation[],
   model: Model,
   options: { only?: readonly SessionGuarantee[] } = {},
+): WeakerResult {
+  return checkWithHiddenValues(() => judgeSessions(history, model, options))
+}
+
+function judgeSessions(
+  history: readonly Operation[],
+  model: Model,
+  options: { only?: readonly SessionGuarantee[] },
 ): WeakerResult {
   assertOptions('checkSessionGuarantees', options, { only: GUARANTEES_OPTION })
   const { only = SESSION_GUARANTEES } = options
