@@ -148,6 +148,14 @@ export function readAcceptedCauses(
   return { file, owner, ids, frequencies, warning: describeUncertainLines(lines, owner, file) }
 }
 
+/** Returns the titles of all tests that have lines with the scenario and the configuration of this owner. */
+export function listAcceptingTitles(file: string, owner: AcceptedOwner): string[] {
+  const lines = readLines(file, 'accepted').filter(
+    (line) => line.id !== undefined && isSameOwner(line.owner, { ...owner, test: line.owner?.test }),
+  )
+  return [...new Set(lines.flatMap((line) => line.owner?.test ?? []))]
+}
+
 /** Adds the ids that an owner lacks, and updates the frequencies that it has. All other lines stay. */
 export function addAccepted(
   file: string,

@@ -231,7 +231,7 @@ async function runTest(
     { ...options, ...selected, signal, workers, startedFile },
     testFile,
     listener,
-    { accepts, test: owner.accepting },
+    { accepts, test: owner.accepting, adopt: owner.orphans.adopt },
   )
   const job: ApiCampaignJob = { ...given, budget, seeds: selected.seeds }
   const place: TestContext = { job, files, report, source: options.source, rerun }
@@ -265,7 +265,7 @@ async function runTest(
     startWatchdog()
     if (replay !== undefined) return await replayFile(replay, place, options)
     owner.begin()
-    return await runRegressionsAndCampaign(place, options, progress)
+    return owner.orphans.explain(await runRegressionsAndCampaign(place, options, progress))
   } finally {
     restoreStacks()
     progress.hint(endMeasurement?.())
@@ -284,13 +284,13 @@ function runOutsideSandbox(
   given: AssertPassesOptions,
   { files, job }: TestContext,
 ): Promise<FailedTestOutcome | undefined> {
-  const { accepting } = files.owner
   const position = {
     ...given.position!,
     task: undefined,
     definition: undefined,
     runner: files.runner(),
-    accepting,
+    accepting: files.owner.accepting,
+    peers: files.owner.orphans.peers,
   }
   const options = {
     ...given,

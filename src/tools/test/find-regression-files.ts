@@ -9,14 +9,20 @@ const MAX_FOLDERS = 5_000
 const GENERATED_FOLDER_NAMES = /^(\..*|node_modules|dist|build|out|coverage|target|vendor)$/
 
 /** Returns the project's test files that have a regression file. The test files themselves may no longer exist. */
-export function findTestFilesWithFailures(testFile: string): string[] {
+export const findTestFilesWithFailures = (testFile: string): string[] =>
+  findProjectFiles(testFile, (name) => name.endsWith(REGRESSIONS))
+    .map((path) => path.slice(0, -REGRESSIONS.length))
+    .sort()
+
+/** Returns the files of a test file's project whose names match. */
+export function findProjectFiles(testFile: string, matches: (name: string) => boolean): string[] {
   const found: string[] = []
   const folders = [projectOf(testFile)]
   // The loop appends to the array that it iterates.
   for (const folder of folders)
     for (const entry of tryReadDirectory(folder)) {
       const path = join(folder, entry.name)
-      if (entry.isFile() && entry.name.endsWith(REGRESSIONS)) found.push(path.slice(0, -REGRESSIONS.length))
+      if (entry.isFile() && matches(entry.name)) found.push(path)
       if (!entry.isDirectory()) continue
       if (
         testFile.startsWith(path + sep) ||
@@ -24,7 +30,7 @@ export function findTestFilesWithFailures(testFile: string): string[] {
       )
         folders.push(path)
     }
-  return found.sort()
+  return found
 }
 
 function tryReadDirectory(folder: string): Dirent[] {

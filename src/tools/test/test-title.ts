@@ -16,19 +16,25 @@ import {
 interface DeclaredTest {
   /** The runner's own object. */
   readonly handle: object
+  readonly name: string
   readonly title: string
   readonly hasRun: boolean
+  readonly isSuite?: boolean
 }
 
 /** The running test among the tests of its file. */
 export interface TitledTest {
   readonly handle: object
+  /** Its own name, with the number of its title. */
+  readonly name: string
   /** The names of its suites and its own name. Tests with equal titles are numbered in the order of their declaration. */
   readonly title: string
   /** Whether all tests that are declared before it have run to their end. */
   readonly isInOrder: boolean
   /** The titles of the file's other tests, as far as they are declared. */
   readonly others: readonly string[]
+  /** The same titles with their numbers, and without the suites that `node:test` counts as tests. */
+  readonly numberedOthers: readonly string[]
 }
 
 export const withNumber = (name: string, earlier: number): string =>
@@ -48,11 +54,17 @@ function locateTest(handle: object | undefined, all: readonly DeclaredTest[]): T
   const own = all.find((one) => one.handle === handle)
   if (own === undefined) return undefined
   const earlier = all.slice(0, all.indexOf(own))
+  const counts = new Map<string, number>()
+  const numbers = all.map(({ title }) => counts.set(title, (counts.get(title) ?? -1) + 1).get(title)!)
   return {
     handle: own.handle,
-    title: withNumber(own.title, earlier.filter(({ title }) => title === own.title).length),
+    name: withNumber(own.name, numbers[earlier.length]),
+    title: withNumber(own.title, numbers[earlier.length]),
     isInOrder: earlier.every(({ hasRun }) => hasRun),
     others: all.filter((one) => one !== own).map(({ title }) => title),
+    numberedOthers: all.flatMap((one, i) =>
+      one === own || one.isSuite ? [] : withNumber(one.title, numbers[i]),
+    ),
   }
 }
 
@@ -104,6 +116,7 @@ function findVitestTest(given: VitestTask | undefined): TitledTest | undefined {
     own,
     tasks.map((task) => ({
       handle: task,
+      name: task.name,
       title: getTestNamePath(task).join(' '),
       hasRun: task.result?.state === 'pass' || task.result?.state === 'fail',
     })),
@@ -114,7 +127,12 @@ const listJestTests = (nodes: readonly JestNode[], prefix = ''): DeclaredTest[] 
   nodes.flatMap((node) =>
     node.children
       ? listJestTests(node.children, `${prefix}${node.name} `)
-      : { handle: node, title: prefix + node.name, hasRun: typeof node.duration === 'number' },
+      : {
+          handle: node,
+          name: node.name,
+          title: prefix + node.name,
+          hasRun: typeof node.duration === 'number',
+        },
   )
 
 function findJestTest(): TitledTest | undefined {
@@ -140,12 +158,19 @@ interface NodeTest {
   readonly endTime?: unknown
   readonly skipped?: boolean
   readonly filtered?: boolean
+  readonly reportedType?: string
 }
 
 const listNodeTests = (tests: readonly NodeTest[], prefix = ''): (DeclaredTest & { handle: NodeTest })[] =>
   tests.flatMap((test) => [
     ...listNodeTests(test.subtests, `${prefix}${test.name} `),
-    { handle: test, title: prefix + test.name, hasRun: hasEnded(test) && !test.skipped && !test.filtered },
+    {
+      handle: test,
+      name: test.name,
+      isSuite: test.reportedType === 'suite',
+      title: prefix + test.name,
+      hasRun: hasEnded(test) && !test.skipped && !test.filtered,
+    },
   ])
 
 const hasEnded = ({ endTime }: NodeTest): boolean => Boolean(endTime)
