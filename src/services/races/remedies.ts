@@ -1,6 +1,7 @@
 /** Says why a route has never succeeded, and what would help. */
 import { relative } from 'node:path'
 import type { MessageFormat } from '../../engine/trace/message-format.js'
+import { installCommand } from '../../hosting/server/installed/install-command.js'
 import {
   complaintsIn,
   decided,
@@ -52,6 +53,8 @@ export const lackedTable = (error: string): string | undefined =>
 export interface Failed
   extends Pick<Visit, 'request' | 'answer' | 'statements' | 'unset' | 'base' | 'error' | 'outcome'>, Setting {
   readonly cause: string
+  /** The software of each server. */
+  readonly servers: Readonly<Record<string, string>>
   /** Whether any route has answered with another status than 404. */
   readonly hasRoutes: boolean
   /** Whether the scenario has an `oidcIssuer`. */
@@ -224,8 +227,37 @@ export const REMEDIES: readonly Decision<Failed, Remedy>[] = [
   },
 ]
 
-export const remedyFor = (failed: Failed): Remedy =>
-  decided(REMEDIES, failed) ?? {
-    advice: `Which request does the service accept? Write it into ${failed.hasFlow ? 'the flow' : 'a .http file'}`,
-    line: failed.request.route,
-  }
+export const POSTGRESQL = { apt: 'postgresql', brew: 'postgresql@17', conda: 'postgresql' }
+const MONGODB = { brew: 'mongodb/brew/mongodb-community@8.0', conda: 'mongodb=8' }
+
+/** The JavaScript operators of MongoDB, which seedbed rejects on an installed server too. */
+const MONGODB_SCRIPT = /\$(where|function|accumulator) is not simulated/
+
+/** Returns the remedy for a feature that a server does not simulate. Only MongoDB and PostgreSQL have an installed server with more features. */
+function suggestInstalledServer({ cause, servers }: Failed): Remedy | undefined {
+  const software = servers[cause.split(' answers "')[0]] ?? ''
+  if (software.startsWith('PGlite'))
+    return {
+      advice: `PGlite lacks this feature. PostgreSQL has it: ${installCommand(POSTGRESQL)}, and require it in the scenario`,
+      line: 'postgres({ server: true })',
+    }
+  return when(/^MongoDB.*\(simulated\)$/.test(software) && !MONGODB_SCRIPT.test(cause), {
+    advice: `The built-in MongoDB lacks this feature. A real server has more: ${installCommand(MONGODB)}, and require it in the scenario`,
+    line: 'mongodb({ server: true })',
+  })
+}
+
+/** Returns the remedy for a route, or undefined if its cause is unknown or has none. */
+export function remedyFor(failed: Failed): Remedy | undefined {
+  const { answer, cause, hasFlow, request } = failed
+  // No request, login or row supplies a missing feature, whatever status the service has made of the error.
+  if (cause.includes('is not simulated by seedbed')) return suggestInstalledServer(failed)
+  return (
+    decided(REMEDIES, failed) ??
+    // Only these statuses blame the request.
+    when(answer.status >= 400 && answer.status < 500, {
+      advice: `Which request does the service accept? Write it into ${hasFlow ? 'the flow' : 'a .http file'}`,
+      line: request.route,
+    })
+  )
+}

@@ -39,7 +39,7 @@ export function surveyOf(
     sources: sources.map((source) => ({ ...source, play: undefined })),
     formerNames: new Map(sources.flatMap(({ formerNames = [] }) => [...formerNames])),
     batches,
-    routes: routesOf(sources, search, logins, setting),
+    routes: routesOf(sources, search, logins, setting, servers),
     branches: otherBranchesIn(visits),
     writers: writersOf(visits),
     logins,
@@ -89,6 +89,7 @@ function routesOf(
   { visits, unsupported, unknownHosts, hasIssuer }: Search,
   logins: Survey['logins'],
   setting: Setting,
+  servers: Survey['servers'],
 ): RouteResult[] {
   const unsent = new Map(sources.flatMap((source) => [...(source.unsent ?? [])]))
   const all = new Set([...sources.flatMap(({ routes }) => routes), ...unsent.keys()])
@@ -113,15 +114,10 @@ function routesOf(
     const cause = causeOf(last, setting)
     const text = death ? `${death.node} ends with "${death.reason}"` : last.answer.text
     const answer = shownAnswer({ ...last.answer, text })
-    return successes.length === 0
-      ? {
-          route,
-          state: 'failed',
-          answer,
-          ...(cause && { reason: cause }),
-          remedy: remedyFor({ ...last, ...setting, cause, hasRoutes, unknownHosts, hasIssuer }),
-        }
-      : { route, state: 'skipped', reason: 'it has changed no data that the search can see', answer }
+    if (successes.length > 0)
+      return { route, state: 'skipped', reason: 'it has changed no data that the search can see', answer }
+    const remedy = remedyFor({ ...last, ...setting, cause, servers, hasRoutes, unknownHosts, hasIssuer })
+    return { route, state: 'failed', answer, ...(cause && { reason: cause }), ...(remedy && { remedy }) }
   })
 }
 

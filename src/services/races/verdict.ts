@@ -1,9 +1,8 @@
 /** Decides whether a search has tested enough to pass. */
 import { installCommand } from '../../hosting/server/installed/install-command.js'
+import { POSTGRESQL } from './remedies.js'
 import type { RaceFinding, RacesResult, RouteShare } from './result.js'
 import type { Survey } from './survey.js'
-
-const POSTGRESQL = { apt: 'postgresql', brew: 'postgresql@17', conda: 'postgresql' }
 
 const INCOMPLETE = 'the search has ended early'
 const NOTHING = 'no request that writes was tested'

@@ -45,15 +45,30 @@ export interface ExplanationLines {
   readonly without?: readonly string[]
 }
 
-/** Formats a failure's explanation as lines with headings. @param label - formats the left column */
-export function formatExplanation(story: ExplanationLines, label: (heading: string) => string): string[] {
+/** How a reader who has a failure file sees all steps. */
+export const REPLAY_ALL_STEPS = 'replay with --all-steps'
+
+/**
+ * Formats a failure's explanation as lines with headings.
+ *
+ * @param label - formats the left column
+ * @param advice - how the reader of this output sees omitted steps, if there is a way
+ */
+export function formatExplanation(
+  story: ExplanationLines,
+  label: (heading: string) => string,
+  advice: string | undefined,
+): string[] {
   const { race, happened, stepCount, hint = [], without = [] } = story
   const section = (heading: string, lines: readonly string[]): string[] =>
     lines.map((line, index) => `${label(index === 0 ? heading : '')}${line}`)
+  // Journals of earlier versions store advice after the count.
+  const count = stepCount?.split(';')[0]
+  const more = advice !== undefined && count?.includes(' of ') ? `; ${advice} to see all` : ''
   const steps =
-    stepCount === undefined
+    count === undefined
       ? section('happened', happened)
-      : [...section('happened', [stepCount]), ...happened.map((line) => ' '.repeat(TABLE_INDENT) + line)]
+      : [...section('happened', [count + more]), ...happened.map((line) => ' '.repeat(TABLE_INDENT) + line)]
   return [...section('race', race), ...steps, ...section('hint', hint), ...section('without', without)]
 }
 

@@ -6,6 +6,7 @@ import {
   formatDifferentBugNote,
   formatExplanation,
   describeUnneededParts,
+  REPLAY_ALL_STEPS,
   suggestShrinkRuns,
   type ExplanationLines,
 } from '../campaign/explanation-layout.js'
@@ -98,8 +99,11 @@ const REPLAY_COMMAND = 'npx seedbed replay '
 /** Formats the steps. Only `seedbed replay` has the option that shows all of them, so other commands get no such advice. */
 function formatExplanationLines(story: ExplanationLines | undefined, command: string): string[] {
   if (story === undefined) return []
-  const stepCount = command.startsWith(REPLAY_COMMAND) ? story.stepCount : story.stepCount?.split(';')[0]
-  return formatExplanation({ ...story, stepCount }, formatLabel)
+  return formatExplanation(
+    story,
+    formatLabel,
+    command.startsWith(REPLAY_COMMAND) ? REPLAY_ALL_STEPS : undefined,
+  )
 }
 
 const formatSections = (parts: NotesByHeading): string[] =>

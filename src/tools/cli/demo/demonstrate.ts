@@ -3,7 +3,7 @@ import { run, type RunResult } from 'seedbed'
 import { toSvg } from 'seedbed/report'
 import { type Failure, hunt, recordFailure, shrink } from 'seedbed/search'
 import { mutantNamed, scenarioNamed } from '../../../../scenarios/by-name.js'
-import { INDENT } from '../../campaign/explanation-layout.js'
+import { INDENT, REPLAY_ALL_STEPS } from '../../campaign/explanation-layout.js'
 import { buildExplanation } from '../../campaign/failure-record.js'
 import { replayCommand } from '../../files/quoted.js'
 import { assertWritableFile, assertWritableFolder, writeWhole } from '../../files/write-whole.js'
@@ -75,7 +75,7 @@ export async function runDemo({ report, out, open }: DemoArguments): Promise<Exi
   printSection('', wrapText(failure.violation.message))
   printSection('plan', wrapText(formatShrinkSummary(small).replace(/;.*/, '')))
   const result = await traced(failure)
-  print(formatLabelledExplanation(buildExplanation(result, WIDTH, MAX_STEPS)).join('\n'))
+  print(formatLabelledExplanation(buildExplanation(result, WIDTH, MAX_STEPS), REPLAY_ALL_STEPS).join('\n'))
   printSection('in short', ['The old leader is cut off, misses the write, and answers with the old value.'])
 
   const isDrawn = await writeRunReport(report, { scenario, mutant }, failure)

@@ -75,7 +75,7 @@ function toPropertyResult(judgement: Judgement, solution: Solution): PropertyRes
   const happened =
     heard === undefined
       ? result?.trace
-        ? formatLabelledExplanation(buildExplanation(result))
+        ? formatLabelledExplanation(buildExplanation(result), 'use --report')
         : []
       : formatConversation(heard, judgement.tested)
   return {

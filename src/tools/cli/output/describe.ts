@@ -6,6 +6,7 @@ import {
   formatDifferentBugNote,
   suggestShrinkRuns,
   type ExplanationLines,
+  REPLAY_ALL_STEPS,
 } from '../../campaign/explanation-layout.js'
 import { describePlace } from '../../report/text/violation-place.js'
 import { replayCommand } from '../../files/quoted.js'
@@ -120,7 +121,7 @@ export function formatFailure(failure: PrintedFailure, shrunk?: SavedShrunkFailu
     `${formatLabel('plan')}${first}`,
     ...rest.map((line) => `${formatLabel('')}${line}`),
     ...doubt.map((line, i) => `${formatLabel(i === 0 ? 'note' : '')}${line}`),
-    ...formatLabelledExplanation((shrunk ?? failure).story ?? MISSING_EXPLANATION),
+    ...formatLabelledExplanation((shrunk ?? failure).story ?? MISSING_EXPLANATION, file && REPLAY_ALL_STEPS),
     ...(file === undefined ? [] : formatFailureFiles(file, shrunk?.file)),
     ...(file === undefined || shrunk === undefined ? [] : formatResumeHint(shrunk.file ?? file, shrunk)),
   ]

@@ -6,5 +6,5 @@ export function formatLabel(text: string): string {
   return `  ${colour.dim(text.padEnd(INDENT - 2))}`
 }
 
-export const formatLabelledExplanation = (story: ExplanationLines): string[] =>
-  formatExplanation(story, formatLabel)
+export const formatLabelledExplanation = (story: ExplanationLines, advice: string | undefined): string[] =>
+  formatExplanation(story, formatLabel, advice)

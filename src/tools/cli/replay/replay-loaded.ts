@@ -2,6 +2,7 @@ import type { Violation } from 'seedbed'
 import { type Failure, replay, type Replay, replayOnce } from 'seedbed/search'
 import { InputError } from '../../../engine/input/index.js'
 import { excuseIdleChecks } from '../../../runs/search/idle-checks.js'
+import { REPLAY_ALL_STEPS } from '../../campaign/explanation-layout.js'
 import { detectOutdatedRegression } from '../../campaign/outdated-plan.js'
 import { traceAssignments } from '../../campaign/trace-assignments.js'
 import { type ScenarioAndMutant, rerunWithStates } from '../../campaign/rerun-with-states.js'
@@ -34,12 +35,9 @@ export async function replayFailure(
   const breakpoint = options.break === undefined ? undefined : new Breakpoint(options.break)
   const hasSecrets = usesRecording(failure)
   if (hasSecrets) rejectTraceOptions(options)
-  const search = suggestGoTestSearch(stored)
+  const search = suggestNewSearch(stored)
   if (search !== undefined && options.nearby)
-    throw new InputError(
-      '--nearby',
-      `the plan of a Go test names lines, which a change may have moved; ${search}`,
-    )
+    throw new InputError('--nearby', `${explainMissingNearbyPlans(stored)}; ${search}`)
   if (report !== undefined) assertWritableFile(report, '--report')
   const observations = validateTelemetryFiles(options)
   const exports = validateExportFiles(options)
@@ -102,12 +100,13 @@ export async function replayFailure(
       const story = buildExplanation(result, undefined, options.allSteps === true ? Infinity : undefined)
       for (const line of formatLabelledExplanation(
         isDebugged() ? story : await addFaultRemovalEffects(story, result, played),
+        REPLAY_ALL_STEPS,
       ))
         print(line)
     }
     if (isOpen && search !== undefined)
       print(`${formatLabel('hint')}this is another run, so the bug may still be there; ${search}`)
-    else if (isOpen && !withoutMutant && nearby === undefined) {
+    else if (isOpen && !withoutMutant && nearby === undefined && failure.verdict === undefined) {
       print(`${formatLabel('hint')}to test the fix with similar plans too:`)
       print(`${formatLabel('')}${replayCommand(file)} --nearby`)
     }
@@ -117,11 +116,20 @@ export async function replayFailure(
   return exit
 }
 
-/** Returns the advice to search again, if the failure is that of a Go test. */
-function suggestGoTestSearch({
+const explainMissingNearbyPlans = ({ reference }: StoredFailure): string =>
+  reference.isRaces
+    ? 'the plan of a race has no faults to vary'
+    : 'the plan of a Go test names lines, which a change may have moved'
+
+/** Returns the advice to search again, if the failure is a race or that of a Go test. Neither has similar plans. */
+function suggestNewSearch({
   failure: { parameters, seed },
-  reference: { goPackage },
+  reference: { goPackage, isRaces, ...reference },
 }: StoredFailure): string | undefined {
+  if (isRaces) {
+    const set = Object.entries(parameters).map(([key, value]) => ` --set ${quoted(`${key}=${value}`)}`)
+    return `search again: npx seedbed races ${quotedPath(writeReference(reference, process.cwd()))}${set.join('')}`
+  }
   if (goPackage === undefined) return undefined
   const folder = quotedPath(writeReference({ file: goPackage }, process.cwd()))
   // A bug that took n seeds to find is missed by 5n seeds with a chance of about 1 %.

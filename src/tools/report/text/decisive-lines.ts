@@ -36,14 +36,16 @@ export function decisiveLines(result: RunResult, options: DecisiveLinesOptions =
   const isCounted = most === undefined && countShownSteps(explanation) < explanation.complete.length
   return [
     ...formatStepTable(explanation, result, width, places),
-    ...(isCounted ? [describeStepCount(explanation, 'pass { most: Infinity }').slice(0, width)] : []),
+    ...(isCounted
+      ? [`${describeStepCount(explanation)}; pass { most: Infinity } to see all`.slice(0, width)]
+      : []),
   ]
 }
 
-/** Says how many steps the table has, and how to see the others. */
-export function describeStepCount(explanation: Explanation, advice = 'replay with --all-steps'): string {
+/** Says how many steps the table has. */
+export function describeStepCount(explanation: Explanation): string {
   const shown = countShownSteps(explanation)
   const all = explanation.complete.length
   const steps = `${all} ${all === 1 ? 'step' : 'steps'}${explanation.trace.gaps.length > 0 ? ' near the violation' : ''}`
-  return shown < all ? `${shown} of ${steps}; ${advice} to see all` : steps
+  return shown < all ? `${shown} of ${steps}` : steps
 }
