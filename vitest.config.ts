@@ -53,7 +53,7 @@ const tags = [{ name: 'long' }]
 const plugins = [nativeModules({ ...pictureScript, ...raceProgram }), embeddedScripts]
 const server = { deps: { external: [NATIVE_MODULES] } }
 
-const setupFiles = ['test/cpu-time.ts']
+const setupFiles = ['test/cpu-time.ts', 'test/global-install.ts']
 
 /** A busy machine is no reason to fail: no test is timed. */
 const patience = { testTimeout: 600_000, hookTimeout: 600_000, expect: { poll: { timeout: 60_000 } } }

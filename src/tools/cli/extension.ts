@@ -5,6 +5,7 @@ import type { Traffic } from 'seedbed/search'
 import type { CauseFinding, CauseFindings, SavedOutage } from '../campaign/findings.js'
 import type { SavedFailure } from '../campaign/saved-failure.js'
 import type { Exit } from './exit-code.js'
+import type { MaelstromOptions } from '../files/advise.js'
 
 /** Returns the stored example of a cause. */
 export type FindExampleFailure = (finding: CauseFinding) => SavedFailure | undefined
@@ -15,7 +16,7 @@ export interface Extension {
   /** Rewrites arguments that the parser would not understand. */
   rewrite(args: readonly string[]): readonly string[]
   /** Returns the command that runs a program for Maelstrom, with further options. */
-  commandFor(program: string, parameters: Parameters, more: string): string
+  commandFor(program: string, parameters: Parameters, more: MaelstromOptions): string
 
   /** This method and the following ones format results that only hosted programs produce. */
   answerLines(traffic: Traffic | undefined): string[]

@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { dirname, isAbsolute, join, relative, sep } from 'node:path'
 
-function foldersAbove(file: string): string[] {
+export function foldersAbove(file: string): string[] {
   const folder = dirname(file)
   return folder === dirname(folder) ? [] : [folder, ...foldersAbove(folder)]
 }

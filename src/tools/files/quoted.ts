@@ -32,8 +32,3 @@ export function quoted(text: string, platform: NodeJS.Platform = process.platfor
   // Backslashes are special only before a quote.
   return `"${text.replace(/\\+$/, '$&$&')}"`
 }
-
-/** Returns the command that replays a failure file. */
-export function replayCommand(file: string): string {
-  return `npx seedbed replay ${quotedPath(file)}`
-}

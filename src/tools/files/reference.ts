@@ -1,6 +1,6 @@
 import { relative, resolve, sep } from 'node:path'
 import { InputError } from '../../engine/input/index.js'
-import { quotedPath } from './quoted.js'
+import { advise } from './advise.js'
 
 /** Identifies a scenario: by its name in the package, or by a file and optionally the name of an export. */
 export interface Reference {
@@ -56,17 +56,17 @@ export function parseRunnable(text: string): Reference {
   if (reference.program !== undefined)
     throw new InputError(
       'scenario',
-      `"${MAELSTROM}" occurs only in failure files; run: npx seedbed maelstrom ${quotedPath(text.slice(MAELSTROM.length))} -w WORKLOAD`,
+      `"${MAELSTROM}" occurs only in failure files; run: ${advise.maelstrom(text.slice(MAELSTROM.length), 'WORKLOAD')}`,
     )
   if (reference.goPackage !== undefined)
     throw new InputError(
       'scenario',
-      `"${GO_TEST}" occurs only in failure files; run: npx seedbed go test ${quotedPath(text.slice(GO_TEST.length))}`,
+      `"${GO_TEST}" occurs only in failure files; run: ${advise.goTest(text.slice(GO_TEST.length))}`,
     )
   if (reference.test !== undefined)
     throw new InputError('scenario', '"test:" occurs only in failure files; run the test with its runner')
   if (!reference.isRaces) return reference
-  const command = `npx seedbed races ${quotedPath(text.slice(RACES.length))}`
+  const command = advise.races(text.slice(RACES.length))
   throw new InputError(
     'scenario',
     `"${RACES}" occurs only in failure files; to search for races, run: ${command}`,

@@ -149,8 +149,9 @@ export async function ownEntries(): Promise<Record<string, unknown>> {
   const entries: Record<string, unknown> = {}
   const require = createRequire(import.meta.url)
   for (const name of names) {
-    // Node 22 before 22.12 cannot load ES modules on demand.
-    if (!process.features.require_module) entries[name] = await import(name)
+    // Node 22 before 22.12 cannot load ES modules on demand, and `require` of an ES module bypasses the loader of Yarn's Plug'n'Play.
+    if (!process.features.require_module || process.versions.pnp !== undefined)
+      entries[name] = await import(name)
     else {
       const path = fileURLToPath(import.meta.resolve(name))
       Object.defineProperty(entries, name, {

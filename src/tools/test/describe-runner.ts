@@ -124,6 +124,8 @@ class RunnerDescriber {
   }
 
   private module(given: string): string | undefined {
+    // Yarn preloads the files of Plug'n'Play for every command, so a replay has them too.
+    if (/[\\/]\.pnp\.(c?js|loader\.mjs)$/.test(given)) return undefined
     // The `tsx` command preloads two of its own files, whose paths may contain its version.
     const [, ofTsx] = /[\\/]tsx[\\/]dist[\\/](loader|preflight)\./.exec(given) ?? []
     if (ofTsx !== undefined) return ofTsx === 'loader' ? 'tsx' : undefined

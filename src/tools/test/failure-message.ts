@@ -18,6 +18,7 @@ import { abbreviate } from '../report/values.js'
 import { getStorageLabel } from '../../engine/kernel/storage-event.js'
 import { getDisplayedMessage } from '../../runs/run/displayed-message.js'
 import { describeFailingPlan } from '../campaign/plan-lines.js'
+import { advise } from '../files/advise.js'
 
 /** The data from which a failing test's message is built. */
 interface FailureDetails {
@@ -72,7 +73,7 @@ export function formatFailureMessage(details: FailureDetails): string {
       ],
       note: shrunk?.mayBeAnotherBug && formatDifferentBugNote(violation.check),
     }),
-    ...formatExplanationLines(story, command),
+    ...formatExplanationLines(story, details),
     ...formatSections({
       replay: command,
       file,
@@ -94,16 +95,14 @@ function describeMinimality(
 
 const formatLabel = (heading: string): string => `  ${heading.padEnd(9)}`
 
-const REPLAY_COMMAND = 'npx seedbed replay '
+/** Returns the failure file if the command can replay and shrink it. Otherwise only its test can. */
+const findReplayableFile = ({ file, command }: FailureDetails): string | undefined =>
+  file !== undefined && command === advise.replay(file) ? file : undefined
 
 /** Formats the steps. Only `seedbed replay` has the option that shows all of them, so other commands get no such advice. */
-function formatExplanationLines(story: ExplanationLines | undefined, command: string): string[] {
+function formatExplanationLines(story: ExplanationLines | undefined, details: FailureDetails): string[] {
   if (story === undefined) return []
-  return formatExplanation(
-    story,
-    formatLabel,
-    command.startsWith(REPLAY_COMMAND) ? REPLAY_ALL_STEPS : undefined,
-  )
+  return formatExplanation(story, formatLabel, findReplayableFile(details) && REPLAY_ALL_STEPS)
 }
 
 const formatSections = (parts: NotesByHeading): string[] =>
@@ -112,19 +111,19 @@ const formatSections = (parts: NotesByHeading): string[] =>
   )
 
 /** Returns a note if shrinking was cut short. If `seedbed replay` can load the scenario, `seedbed shrink` can continue. */
-function describeStoppedShrinking({ shrunk, shrunkMs, file, command }: FailureDetails): string[] {
-  const shrinks =
-    file !== undefined &&
-    command.startsWith(REPLAY_COMMAND) &&
-    command.replace(REPLAY_COMMAND, 'npx seedbed shrink ')
+function describeStoppedShrinking(details: FailureDetails): string[] {
+  const { shrunk, shrunkMs } = details
+  const file = findReplayableFile(details)
   if (shrunkMs !== undefined) {
-    const advice = shrinks ? `\`${shrinks}\` continues` : 'a larger `shrinkFor` or `timeout` allows more'
+    const advice = file
+      ? `\`${advise.shrink(file)}\` continues`
+      : 'a larger `shrinkFor` or `timeout` allows more'
     return [`(shrinking was stopped after ${Math.round(shrunkMs / 100) / 10} s; ${advice})`]
   }
   if (!shrunk?.exhausted) return []
   const runs = suggestShrinkRuns(shrunk.runs)
-  const advice = shrinks
-    ? `\`${shrinks} --runs ${runs}\` continues`
+  const advice = file
+    ? `\`${advise.shrink(file, runs)}\` continues`
     : `the option \`shrink: ${runs}\` allows more`
   return [`(shrinking has used up its budget; ${advice})`]
 }

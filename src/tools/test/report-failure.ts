@@ -13,7 +13,8 @@ import type { SavedFailure } from '../campaign/saved-failure.js'
 import type { ApiCampaignJob } from '../campaign/options.js'
 import { traceAssignments } from '../campaign/trace-assignments.js'
 import { rerunWithStates } from '../campaign/rerun-with-states.js'
-import { quotedPath, replayCommand } from '../files/quoted.js'
+import { advise } from '../files/advise.js'
+import { quotedPath } from '../files/quoted.js'
 import type { Reference } from '../files/reference.js'
 import { isStored as hasLine, regressionsFile } from '../files/regressions.js'
 import { writeWhole } from '../files/write-whole.js'
@@ -65,14 +66,12 @@ export function reportCampaign(
   })
 }
 
-const RUNNER_COMMANDS = { vitest: 'npx vitest run', jest: 'npx jest --runTestsByPath', node: 'node' }
-
 /** Returns the command or instruction that runs a test with one seed. The shells of Windows have no common syntax for variables. */
 function formatSeedCommand(seed: number, { files }: TestContext): string {
   const runner = files.runner()
   if (runner === undefined || !needsNoOptions(runner) || process.platform === 'win32')
     return `run this test again with SEEDBED_SEED=${seed}`
-  return `SEEDBED_SEED=${seed} ${RUNNER_COMMANDS[runner.name]} ${quotedPath(relative('', files.testFile))}`
+  return advise.testSeed(runner.name, relative('', files.testFile), seed)
 }
 
 /**
@@ -169,7 +168,7 @@ const createCommitNote = ({ testFile }: TestFiles, { known }: NotesByHeading): N
 /** Returns advice on storing a failure with `seedbed adopt`, if the test did not store it or runs on a disposable CI machine. */
 function createAdoptNote(file: string | undefined, isLeftOut: boolean): NotesByHeading {
   if (file === undefined) return {}
-  const command = `npx seedbed adopt ${quotedPath(file)}`
+  const command = advise.adopt(file)
   if (isLeftOut)
     return {
       keep: `the failure is not stored, because the next test run finds it again. To store it anyway: ${command}`,
@@ -199,7 +198,7 @@ function chooseReplayCommand(
   { files, rerun }: TestContext,
 ): string {
   const runner = files.runner()
-  if (file !== undefined && (runner ? !runner.partial : hasModule)) return replayCommand(file)
+  if (file !== undefined && (runner ? !runner.partial : hasModule)) return advise.replay(file)
   if (rerun !== undefined && files.writes) return rerun(file)
   return isStored
     ? 'run this test again: it begins with this failure'

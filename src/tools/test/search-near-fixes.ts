@@ -12,7 +12,7 @@ import {
 } from '../campaign/check-fix.js'
 import type { OutdatedFailure } from '../campaign/outdated-plan.js'
 import type { RunReviewer } from '../campaign/run-reviewer.js'
-import { replayCommand } from '../files/quoted.js'
+import { advise } from '../files/advise.js'
 import { idOf, type Regression, regressionsFile } from '../files/regressions.js'
 import { isEnvFlagSet } from './env-variables.js'
 import type { TestProgress } from './progress.js'
@@ -103,7 +103,7 @@ async function searchEach(
 
 /** Returns the command for a deep search near one failure, or near all of a file. */
 const formatDeepSearchCommand = (file: string, failures: readonly Failure[]): string =>
-  `${replayCommand(failures.length === 1 ? `${file}#${idOf(failures[0])}` : file)} --nearby`
+  advise.replay(failures.length === 1 ? `${file}#${idOf(failures[0])}` : file, { nearby: true })
 
 /** A search that has found no failure. */
 interface PassedSearch {

@@ -9,7 +9,8 @@ import {
   objectRule,
   type OptionValidator,
 } from '../../runs/run/option-rules.js'
-import { quotedPath, quotedPattern } from '../files/quoted.js'
+import { advise } from '../files/advise.js'
+import { quotedPath } from '../files/quoted.js'
 import { getCurrentTest, getTestNamePath, type VitestTask } from '../campaign/current-test.js'
 import { describeRunner, needsNoOptions } from '../test/describe-runner.js'
 import { TEST_OPTION_RULES } from '../test/options.js'
@@ -148,12 +149,12 @@ async function runTest(
   const names = getTestNamePath(task)
   const position = { id: task.id, tests: listTestNames(task.file), task, definition }
   warnOfOrphans(task.file)
-  // Suggest an `npx vitest` command only if the runner had no options that this command would lack.
+  // Suggest a vitest command only if the runner had no options that this command would lack.
   const rerun = (failure: string | undefined): string => {
     const runner = describeRunner(getCurrentTest(task), file, names.join(' '))
     return runner !== undefined && !needsNoOptions(runner)
       ? `run this test again${failure === undefined ? '' : ` with SEEDBED_REPLAY=${quotedPath(failure)}`}`
-      : formatVitestCommand(file, names, failure)
+      : advise.vitest(relative('', file), names, failure)
   }
   await assertPasses(scenario, {
     ...options,
@@ -164,17 +165,6 @@ async function runTest(
     skip,
     position,
   })
-}
-
-/**
- * Returns the command that reruns one test. On Windows it omits `SEEDBED_REPLAY=…`, because its shells have no common syntax for that.
- * The failure still recurs there, because stored failures run first.
- */
-function formatVitestCommand(file: string, names: readonly string[], failure: string | undefined): string {
-  const command = `npx vitest run ${quotedPath(relative('', file))} -t ${quotedPattern(names)}`
-  return failure === undefined || process.platform === 'win32'
-    ? command
-    : `SEEDBED_REPLAY=${quotedPath(failure)} ${command}`
 }
 
 /** The test files whose stored failures have been compared with their tests. */

@@ -67,7 +67,7 @@ describe("Maelstrom's options", () => {
   })
 
   it('are printed as a command', () => {
-    expect(commandFor('./a', { workload: 'kafka', rate: 10, args: '["-bug"]' }, '--seed 3')).toBe(
+    expect(commandFor('./a', { workload: 'kafka', rate: 10, args: '["-bug"]' }, { seed: 3 })).toBe(
       'npx seedbed maelstrom ./a -w kafka --node-count 5 --rate 10 --seed 3 -- -bug',
     )
   })

@@ -2,12 +2,11 @@
 import { stripVTControlCharacters } from 'node:util'
 import { getDelayLocation, getMaxTolerableDelay } from '../../../engine/faults/kinds/settings.js'
 import type { SavedFailure } from '../../../tools/campaign/saved-failure.js'
-import { replayCommand } from '../../../tools/files/quoted.js'
+import { advise } from '../../../tools/files/advise.js'
 import { toJunitXml, type TestCase } from '../../../tools/report/junit.js'
 import { savedFailureToJson } from '../../../tools/cli/files/keep-failures.js'
 import { colour } from '../../../tools/cli/output/print.js'
 import { formatCount, formatThousands } from '../../../tools/cli/output/table.js'
-import { formatResumeCommand } from '../../../tools/cli/shrink/shrunk-line.js'
 import type { NeedsSpeed } from './speed-experiment.js'
 import { decisive, type JudgedSeed, type Outcome } from './test-campaign.js'
 
@@ -95,9 +94,9 @@ function failureLines(kept: SavedFailure, outcome: Outcome): string[] {
       .map((line) => line.replace(/^ {4}(?=\S+\.go:\d+: |--- )/, '')),
     '',
     ...reasonLines(kept, first),
-    ...(smallest === undefined ? [] : [`Replay: ${replayCommand(smallest)}`]),
+    ...(smallest === undefined ? [] : [`Replay: ${advise.replay(smallest)}`]),
     ...(smallest !== undefined && (needsSpeed || shrunk?.exhausted)
-      ? [`${needsSpeed ? 'Find its lines' : 'Shrink further'}: ${formatResumeCommand(smallest)}`]
+      ? [`${needsSpeed ? 'Find its lines' : 'Shrink further'}: ${advise.shrink(smallest)}`]
       : []),
     ...named,
     ...(others.length > named.length

@@ -4,7 +4,7 @@ import { findFlow } from 'seedbed/races'
 import { collectSmokeWarnings } from '../../../runs/search/campaign-warnings.js'
 import { type SavedSmokeTest, runAndSaveSmokeTest } from '../../../tools/campaign/smoke-test.js'
 import { isInputError } from '../../../tools/files/bad-input.js'
-import { quotedPath } from '../../../tools/files/quoted.js'
+import { advise } from '../../../tools/files/advise.js'
 import { FAILURES } from '../../../tools/files/reference.js'
 import { withRelativePaths } from '../../../tools/files/relative-paths.js'
 import { nameOf } from '../../init/index.js'
@@ -161,8 +161,8 @@ function nextCommands(
   hasCause: boolean,
   found: FoundFlow | undefined,
 ): string[] {
-  const command = (heading: string, name: string): string =>
-    `${formatLabel(heading)}npx seedbed ${name} ${quotedPath(file)}`
+  const command = (heading: string, name: 'init' | 'run' | 'races'): string =>
+    formatLabel(heading) + advise[name](file)
   return [
     ...(!works || hasCause ? [command('again', 'init')] : []),
     ...(works ? [command('faults', 'run'), ...(found?.writing ? [command('races', 'races')] : [])] : []),

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import { join } from 'node:path'
 import type { Parameters } from 'seedbed'
-import { quotedPath, replayCommand } from '../../../tools/files/quoted.js'
+import { advise } from '../../../tools/files/advise.js'
 import { type Reference, writeReference } from '../../../tools/files/reference.js'
 import { writeWhole } from '../../../tools/files/write-whole.js'
 import type { Commands } from '../../races/report/parts.js'
@@ -34,7 +34,7 @@ export function keepFinding(
   const hasScript = text !== undefined && tryWrite('--out', scriptFile, () => writeWhole(scriptFile, text))
   const addresses = originsOf(finding).map((origin) => `http://localhost${/:\d+$/.exec(origin)?.[0] ?? ''}`)
   return {
-    ...(file !== undefined && { file, replay: replayCommand(file) }),
-    ...(hasScript && { scriptFile, script: ['node', quotedPath(scriptFile), ...addresses].join(' ') }),
+    ...(file !== undefined && { file, replay: advise.replay(file) }),
+    ...(hasScript && { scriptFile, script: advise.raceScript(scriptFile, addresses) }),
   }
 }

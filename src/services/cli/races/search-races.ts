@@ -12,7 +12,7 @@ import {
   readAccepted,
 } from '../../../tools/files/accepted.js'
 import { refused } from '../../../tools/files/bad-input.js'
-import { quotedPath } from '../../../tools/files/quoted.js'
+import { advise } from '../../../tools/files/advise.js'
 import { parseRunnable, FAILURES } from '../../../tools/files/reference.js'
 import { assertWritableFolder, writeWhole } from '../../../tools/files/write-whole.js'
 import { loadScenario, settings } from '../../../tools/load/scenario.js'
@@ -125,8 +125,8 @@ function onlyScenario(): string {
   throw new InputError(
     '',
     files.length === 0
-      ? 'this folder has no file *.scenario.*; write one with `npx seedbed init`, or give the path of a scenario'
-      : `this folder has several scenarios (${files.slice(0, 10).join(', ')}); name one, as in: npx seedbed races ${quotedPath(files[0])}`,
+      ? `this folder has no file *.scenario.*; write one with \`${advise.init()}\`, or give the path of a scenario`
+      : `this folder has several scenarios (${files.slice(0, 10).join(', ')}); name one, as in: ${advise.races(files[0])}`,
   )
 }
 

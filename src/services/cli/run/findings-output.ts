@@ -2,7 +2,7 @@ import { truncate } from '../../../engine/input/short-text.js'
 import { BY_SPLIT } from '../../../hosting/campaign/findings/causes-in.js'
 import type { SavedFailure } from '../../../tools/campaign/saved-failure.js'
 import { INDENT, getTraceWidth } from '../../../tools/campaign/explanation-layout.js'
-import { replayCommand } from '../../../tools/files/quoted.js'
+import { advise } from '../../../tools/files/advise.js'
 import { toOneLine } from '../../../tools/report/text/safe-text.js'
 import { savedFailureToJson } from '../../../tools/cli/files/keep-failures.js'
 import { formatLabel } from '../../../tools/cli/output/layout.js'
@@ -69,7 +69,7 @@ function entry(finding: CauseFinding, kept: SavedFailure | undefined, isInFull: 
     ...(left > 0 ? [`or ${formatThousands(left)} more, which --json lists`] : []),
     ...(isInFull && detail !== BY_SPLIT ? ['described below'] : text),
     ...runs.map((line) => colour.dim(cut(line))),
-    ...(file === undefined ? [] : [`${size}${replayCommand(file)}`]),
+    ...(file === undefined ? [] : [`${size}${advise.replay(file)}`]),
   ]
   return [
     `${formatThousands(countFailedRuns(finding)).padStart(8)} ×  ${title}`,

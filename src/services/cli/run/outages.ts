@@ -1,4 +1,4 @@
-import { replayCommand } from '../../../tools/files/quoted.js'
+import { advise } from '../../../tools/files/advise.js'
 import { formatLabel } from '../../../tools/cli/output/layout.js'
 import { colour } from '../../../tools/cli/output/print.js'
 import { formatTable } from '../../../tools/cli/output/table.js'
@@ -24,7 +24,7 @@ export function outageLines(results: readonly SavedOutage[]): string[] {
     }),
   ])
   const others = results.flatMap(({ failed, file }) => (failed === undefined && file ? file : []))
-  const replays = others.map((file, i) => `${formatLabel(i === 0 ? 'replay' : '')}${replayCommand(file)}`)
+  const replays = others.map((file, i) => `${formatLabel(i === 0 ? 'replay' : '')}${advise.replay(file)}`)
   return [
     formatTable(['a server', ...nodes], rows),
     ...(others.length === 0 ? [] : [UNCOUNTED, ...replays]),

@@ -1,6 +1,7 @@
 /** Detects when a single event blocks a thread for minutes. The simulator itself can stop an endless loop only in instrumented code. */
 import { getEnvironmentData, setEnvironmentData, type Worker } from 'node:worker_threads'
 import { realInterval } from '../../system/real-interval.js'
+import { advise } from '../../files/advise.js'
 
 export const HEARTBEAT_KEY = 'seedbed.pulse'
 /** The default of `SEEDBED_EVENT_TIMEOUT`, ms. */
@@ -74,4 +75,4 @@ export async function terminateThreads(
 
 /** Returns advice on finding an endless event, for tests and commands that have no option `--seed`. */
 export const describeHowToLocate = (seed: number | 'SEED'): string =>
-  `if FILE exports the scenario, \`npx seedbed run FILE --seed ${seed}\` shows its position`
+  `if FILE exports the scenario, \`${advise.run('FILE', { seed })}\` shows its position`

@@ -2,7 +2,7 @@ import { readdirSync } from 'node:fs'
 import { basename, dirname, join, relative, resolve } from 'node:path'
 import { InputError, invalidValue, formatValue, unknownWord } from '../../../engine/input/index.js'
 import { refused } from '../../files/bad-input.js'
-import { replayCommand } from '../../files/quoted.js'
+import { advise } from '../../files/advise.js'
 import {
   idOf,
   isStored,
@@ -49,7 +49,7 @@ export async function adoptFiles(files: readonly string[], options: AdoptArgumen
       `the test "${test}" ${isNew ? 'now' : 'already'} begins with this failure of ${failure.violation.check}`,
     )
     print(`${formatLabel('commit')}${file}`)
-    print(`${formatLabel('replay')}${replayCommand(`${file}#${idOf(failure)}`)}`)
+    print(`${formatLabel('replay')}${advise.replay(`${file}#${idOf(failure)}`)}`)
   }
   return Exit.passed
 }

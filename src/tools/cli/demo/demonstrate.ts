@@ -5,7 +5,7 @@ import { type Failure, hunt, recordFailure, shrink } from 'seedbed/search'
 import { mutantNamed, scenarioNamed } from '../../../../scenarios/by-name.js'
 import { INDENT, REPLAY_ALL_STEPS } from '../../campaign/explanation-layout.js'
 import { buildExplanation } from '../../campaign/failure-record.js'
-import { replayCommand } from '../../files/quoted.js'
+import { advise } from '../../files/advise.js'
 import { assertWritableFile, assertWritableFolder, writeWhole } from '../../files/write-whole.js'
 import { packedFile } from '../../system/own-package.js'
 import { Exit } from '../exit-code.js'
@@ -84,7 +84,7 @@ export async function runDemo({ report, out, open }: DemoArguments): Promise<Exi
   const figure = join(out, FIGURE_NAME)
   if (tryWrite('--out', figure, () => writeWhole(figure, toSvg(result)))) printSection('figure', [figure])
   if (isDrawn) printSection('report', [report])
-  if (file !== undefined) printSection('replay', [replayCommand(file)])
+  if (file !== undefined) printSection('replay', [advise.replay(file)])
   printSection('next', [
     `test a protocol of your own: ${relative('', packedFile('docs/tutorials/protocol.md'))}`,
   ])

@@ -3,7 +3,7 @@ import type { Failure } from 'seedbed/search'
 import type { FailureFiles, SavedFailure, SavedShrunkFailure } from '../../campaign/saved-failure.js'
 import type { LimitedShrinkResult } from '../../campaign/shrink-within.js'
 import { failurePath, shrunkPath, writeFailure } from '../../files/failure-files.js'
-import { replayCommand } from '../../files/quoted.js'
+import { advise } from '../../files/advise.js'
 import type { Reference } from '../../files/reference.js'
 import { tryWrite } from './unwritten.js'
 
@@ -48,7 +48,7 @@ export function savedFailureToJson(kept: SavedFailure | undefined): object {
     ...(shrunk && { shrunk: shrunkFailureToJson(shrunk) }),
     ...(waiting && { waiting }),
     happened: (shrunk ?? kept).story?.happened ?? [],
-    ...(file !== undefined && { replay: replayCommand(shrunk?.file ?? file) }),
+    ...(file !== undefined && { replay: advise.replay(shrunk?.file ?? file) }),
   }
 }
 

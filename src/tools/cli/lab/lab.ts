@@ -4,7 +4,7 @@ import { InputError } from '../../../engine/input/index.js'
 import { Exit } from '../exit-code.js'
 import { assertWritableFolder, statOf } from '../../files/write-whole.js'
 import { print, printJson } from '../output/print.js'
-import { quotedPath } from '../../files/quoted.js'
+import { advise } from '../../files/advise.js'
 import { formatTable } from '../output/table.js'
 import type { LabArguments } from './arguments.js'
 import { resolveLabFile, listLabNames, loadLab, readStudentFiles } from './labs.js'
@@ -83,7 +83,7 @@ async function listLabs({ json }: LabArguments): Promise<Exit> {
   if (json === true) printJson({ labs })
   else
     print(
-      `${formatTable(['lab', 'what students build', 'in'], rows)}\n\n  begin with: npx seedbed lab init deliver-once`,
+      `${formatTable(['lab', 'what students build', 'in'], rows)}\n\n  begin with: ${advise.labInit('deliver-once')}`,
     )
   return Exit.passed
 }
@@ -102,6 +102,6 @@ async function initLabFolder(lab: string | undefined, given: string | undefined)
   for (const { to, content } of files) writeFileSync(to, content)
   print(`created ${files.map(({ to }) => to).join(', ')}\n`)
   print(`  read      ${join(folder, 'README.md')}`)
-  print(`  then run  npx seedbed lab ${quotedPath(lab)} ${quotedPath(join(folder, code))} --watch`)
+  print(`  then run  ${advise.lab(lab, { solution: join(folder, code), watch: true })}`)
   return Exit.passed
 }

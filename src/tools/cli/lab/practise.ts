@@ -5,7 +5,7 @@ import { InputError, unknownWord } from '../../../engine/input/index.js'
 import { Exit } from '../exit-code.js'
 import { assertWritableFile, statOf } from '../../files/write-whole.js'
 import { colour, print, printJson } from '../output/print.js'
-import { quoted, quotedPath } from '../../files/quoted.js'
+import { advise } from '../../files/advise.js'
 import { gradeProperties, SolutionLoadError, type PropertyResult } from './judging.js'
 import type { LabArguments } from './arguments.js'
 import { loadLab } from './labs.js'
@@ -33,12 +33,8 @@ export async function gradeOwnSolution(
   const properties = selectProperties(lab, only)
   const path = findSolutionFile(solution, lab)
   if (statOf(path) === undefined)
-    throw new InputError(
-      '',
-      `there is no file ${path}; "npx seedbed lab init ${name}" creates a first solution`,
-    )
+    throw new InputError('', `there is no file ${path}; "${advise.labInit(name)}" creates a first solution`)
   if (report !== undefined) assertWritableFile(report, '--report')
-  const seeds = secret === undefined ? '' : ` --seeds-from ${quoted(secret)}`
   const once = async (): Promise<Exit> => {
     const task = { lab: file, file: path, secret, report, output: only !== undefined }
     const results = await gradeProperties(task, properties, (result) => {
@@ -46,7 +42,12 @@ export async function gradeOwnSolution(
     })
     const { points, of } = sumScore(results)
     if (json === true) printJson({ lab: lab.name, points, of, properties: results })
-    else printSummary(results, `npx seedbed lab ${quotedPath(name)} ${quotedPath(path)}${seeds}`, options)
+    else
+      printSummary(
+        results,
+        (property) => advise.lab(name, { solution: path, secret, only: property }),
+        options,
+      )
     if (results.some((result) => result.points < result.of && !result.isUnjudged)) return Exit.failed
     return points === of ? Exit.passed : Exit.undecided
   }
@@ -70,7 +71,7 @@ function printResult(result: PropertyResult, stages: Lab['stages']): void {
 /** Prints the score, and details of only the first failed property, because later ones often have the same cause. */
 function printSummary(
   results: readonly PropertyResult[],
-  command: string,
+  formatCommand: (property: string) => string,
   { only, report }: LabArguments,
 ): void {
   const first = results.find(({ verdict, isUnjudged }) => verdict !== 'pass' && !isUnjudged)
@@ -83,7 +84,7 @@ function printSummary(
     print(`  report    ${reported.report}${reported === first ? '' : `, of "${reported.name}"`}`)
   else if (report !== undefined) print(`\n  ${report} is not written, because no run broke a rule`)
   if (first !== undefined && only === undefined)
-    print(`\n  To judge one property, with your output: ${command} --only ${quoted(first.name)}`)
+    print(`\n  To judge one property, with your output: ${formatCommand(first.name)}`)
 }
 
 /** Grades again after each change, until the user ends the command. It polls modification times, because container mounts emit no file events. */

@@ -2,7 +2,7 @@ import { propertiesOf } from 'seedbed/lab'
 import { InputError } from '../../../engine/input/index.js'
 import { Exit } from '../exit-code.js'
 import { print, printJson } from '../output/print.js'
-import { quoted } from '../../files/quoted.js'
+import { advise } from '../../files/advise.js'
 import { formatTable } from '../output/table.js'
 import type { LabArguments } from './arguments.js'
 import { loadLab } from './labs.js'
@@ -17,7 +17,7 @@ export async function revealSeeds(
   if (secret === undefined) throw new InputError('--reveal', 'it needs the secret: --seeds-from SECRET')
   const seedOf = createSeedSource(secret)
   const seeds = propertiesOf(await loadLab(file)).map((one) => ({ name: one.name, seed: seedOf(one, 0) }))
-  const command = `npx seedbed lab ${quoted(name)} --seeds-from ${quoted(secret)}`
+  const command = advise.lab(name, { secret })
   const rows = seeds.map((one) => [one.name, String(one.seed)])
   if (json === true) printJson({ command, seeds })
   else

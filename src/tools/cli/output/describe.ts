@@ -9,10 +9,10 @@ import {
   REPLAY_ALL_STEPS,
 } from '../../campaign/explanation-layout.js'
 import { describePlace } from '../../report/text/violation-place.js'
-import { replayCommand } from '../../files/quoted.js'
+import { advise } from '../../files/advise.js'
 import { formatTime } from '../../report/text/times.js'
 import { type Exit, EXIT_BY_VERDICT } from '../exit-code.js'
-import { formatResumeCommand, formatShrinkSummary } from '../shrink/shrunk-line.js'
+import { formatShrinkSummary } from '../shrink/shrunk-line.js'
 import { formatLabel, formatLabelledExplanation } from './layout.js'
 import { colour } from './print.js'
 import { formatThousands, formatTable } from './table.js'
@@ -140,15 +140,15 @@ export function formatFailureFiles(file: string, shrunk?: string): string[] {
   return [
     `${formatLabel('file')}${file}`,
     ...(shrunk === undefined ? [] : [`${formatLabel('shrunk')}${shrunk}`]),
-    `${formatLabel('replay')}${replayCommand(shrunk ?? file)}`,
+    `${formatLabel('replay')}${advise.replay(shrunk ?? file)}`,
   ]
 }
 
 /** Returns a line with the command that continues shrinking, if it was cut short. */
 export function formatResumeHint(file: string, { stop, exhausted, runs }: SavedShrunkFailure): string[] {
   if (stop === undefined && !exhausted) return []
-  const limit = stop === undefined ? ` --runs ${suggestShrinkRuns(runs)}` : ''
-  return [`${formatLabel('go on')}${formatResumeCommand(file)}${limit}`]
+  const limit = stop === undefined ? suggestShrinkRuns(runs) : undefined
+  return [`${formatLabel('go on')}${advise.shrink(file, limit)}`]
 }
 
 /** Describes a violation: the check, the message, the time and the node. */

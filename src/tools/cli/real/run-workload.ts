@@ -10,7 +10,7 @@ import { type RealNode, startNode } from 'seedbed/real'
 import { clientIds, drawPlan, serverIds } from 'seedbed/search'
 import { InputError } from '../../../engine/input/index.js'
 import { errorText } from '../../files/error-text.js'
-import { quoted, quotedPath } from '../../files/quoted.js'
+import { advise } from '../../files/advise.js'
 import { assertWritableFile, writeWhole } from '../../files/write-whole.js'
 import { Exit } from '../exit-code.js'
 import { rejectCombination } from '../options.js'
@@ -58,8 +58,7 @@ export async function runWorkload(name: string, options: RealCommandArguments): 
     print(`The workload has ended before all ${options.kills} kills. Give the scenario a longer duration.`)
   // `seedbed check` supports only built-in models, so a custom model gets a placeholder.
   const model = parts.checks.find(({ modelName }) => modelNames.includes(modelName!))?.modelName ?? 'MODEL'
-  if (history.length > 0)
-    print(`Check the history: npx seedbed check ${quotedPath(options.history)} --model ${quoted(model)}`)
+  if (history.length > 0) print(`Check the history: ${advise.check(options.history, model)}`)
   return exit === Exit.passed && count('ok') === 0 ? Exit.undecided : exit
 }
 

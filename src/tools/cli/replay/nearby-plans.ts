@@ -10,7 +10,7 @@ import { recordWithoutExplanation } from '../../campaign/runs.js'
 import { shrinkWithinLimits } from '../../campaign/shrink-within.js'
 import { createFailureRecord } from '../../campaign/failure-record.js'
 import { withVersion } from '../../files/failure-files.js'
-import { replayCommand } from '../../files/quoted.js'
+import { advise } from '../../files/advise.js'
 import { FAILURES } from '../../files/reference.js'
 import {
   idOf,
@@ -68,7 +68,7 @@ export async function replayOutdated(
     ? []
     : [
         `${formatLabel('hint')}to find its bug again, or to retire it:`,
-        `${formatLabel('')}${replayCommand(file)} --nearby`,
+        `${formatLabel('')}${advise.replay(file, { nearby: true })}`,
       ]
   const title = `${loaded.scenario.name} · seed ${failure.seed} · ${retired ? 'retired' : 'outdated'}`
   if (json) printJson({ file, outdated: reason, retired, nearby: nearby?.json })

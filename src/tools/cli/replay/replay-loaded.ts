@@ -8,7 +8,7 @@ import { traceAssignments } from '../../campaign/trace-assignments.js'
 import { type ScenarioAndMutant, rerunWithStates } from '../../campaign/rerun-with-states.js'
 import { refused } from '../../files/bad-input.js'
 import { publicMessage, usesRecording } from '../../files/private-text.js'
-import { quoted, quotedPath, replayCommand } from '../../files/quoted.js'
+import { advise } from '../../files/advise.js'
 import { writeReference } from '../../files/reference.js'
 import type { StoredFailure } from '../../files/stored-failures.js'
 import { assertWritableFile, writeWhole } from '../../files/write-whole.js'
@@ -55,7 +55,7 @@ export async function replayFailure(
   const observed: string[] = []
   if (report !== undefined) {
     const { runReport } = await import('seedbed/report')
-    const command = `${replayCommand(file)}${withoutMutant ? ' --without-mutant' : ''} --report ${quotedPath(report)}${source === false ? ' --no-source' : ''}`
+    const command = advise.replay(file, { withoutMutant, report, source })
     const isWritten = await tryWriteAsync('--report', report, async () => {
       const studio = await played.studio?.(report)
       const withStates = await rerunWithStates(played, result, around)
@@ -108,7 +108,7 @@ export async function replayFailure(
       print(`${formatLabel('hint')}this is another run, so the bug may still be there; ${search}`)
     else if (isOpen && !withoutMutant && nearby === undefined && failure.verdict === undefined) {
       print(`${formatLabel('hint')}to test the fix with similar plans too:`)
-      print(`${formatLabel('')}${replayCommand(file)} --nearby`)
+      print(`${formatLabel('')}${advise.replay(file, { nearby: true })}`)
     }
     if (observed.length > 0) print(`\n${observed.join('\n')}`)
     if (nearby !== undefined) print(nearby.lines.join('\n'))
@@ -126,15 +126,12 @@ function suggestNewSearch({
   failure: { parameters, seed },
   reference: { goPackage, isRaces, ...reference },
 }: StoredFailure): string | undefined {
-  if (isRaces) {
-    const set = Object.entries(parameters).map(([key, value]) => ` --set ${quoted(`${key}=${value}`)}`)
-    return `search again: npx seedbed races ${quotedPath(writeReference(reference, process.cwd()))}${set.join('')}`
-  }
+  if (isRaces) return `search again: ${advise.races(writeReference(reference, process.cwd()), parameters)}`
   if (goPackage === undefined) return undefined
-  const folder = quotedPath(writeReference({ file: goPackage }, process.cwd()))
+  const folder = writeReference({ file: goPackage }, process.cwd())
   // A bug that took n seeds to find is missed by 5n seeds with a chance of about 1 %.
   const seeds = Math.max(100, 5 * seed)
-  return `search again: npx seedbed go test ${folder} -run ${quoted(String(parameters.run))} --seeds ${seeds}`
+  return `search again: ${advise.goTest(folder, { run: String(parameters.run), seeds })}`
 }
 
 /** Rejects the options that print messages. A replayed race contains the real secrets, where its failure file has placeholders. */

@@ -2,7 +2,7 @@ import { type CampaignResult, type FailureKind, groupFailures } from 'seedbed/se
 import { truncate } from '../../../engine/input/short-text.js'
 import { type FoundFailures, MAX_FAILURE_KINDS } from '../../campaign/found-failures.js'
 import type { SavedFailure } from '../../campaign/saved-failure.js'
-import { replayCommand } from '../../files/quoted.js'
+import { advise } from '../../files/advise.js'
 import type { Cause } from '../causes/find-causes.js'
 import { colour } from '../output/print.js'
 import { formatCount, formatThousands } from '../output/table.js'
@@ -139,7 +139,7 @@ function formatEntry(
   const details = [
     truncate(line, MAX_MESSAGE_LENGTH),
     colour.dim(`${seeds.length === 1 ? 'seed' : 'seeds'} ${listed}`),
-    ...(file === undefined ? [] : [`${size}${replayCommand(file)}`]),
+    ...(file === undefined ? [] : [`${size}${advise.replay(file)}`]),
   ]
   return [
     `${formatThousands(seeds.length).padStart(8)} ×  ${title}`,

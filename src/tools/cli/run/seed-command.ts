@@ -1,6 +1,6 @@
 import { dirname, relative } from 'node:path'
 import type { CampaignResult } from 'seedbed/search'
-import { quoted, quotedPath } from '../../files/quoted.js'
+import { advise, type ReportOptions } from '../../files/advise.js'
 import { writeReference } from '../../files/reference.js'
 import type { Subject } from '../../load/subject.js'
 import { getExtension } from '../extension.js'
@@ -16,22 +16,22 @@ export function formatSeedCommand(
   { reference, parameters, mutant, strategy }: Subject,
   seed: number,
   defaults: Subject['parameters'] = {},
-  ...options: string[]
+  report: ReportOptions = {},
 ): string {
   if (reference.program !== undefined)
     return getExtension()!.commandFor(
       writeReference({ file: reference.program }, process.cwd()),
       parameters,
-      [`--seed ${seed}`, ...options].join(' '),
+      { seed, ...report },
     )
   const set = Object.entries(parameters).filter(([key, value]) => value !== defaults[key])
-  return [
-    `npx seedbed run ${quotedPath(writeReference(reference, process.cwd()))} --seed ${seed}`,
-    ...set.map(([key, value]) => `--set ${quoted(`${key}=${value}`)}`),
-    ...(mutant === undefined ? [] : [`--mutant ${quoted(mutant)}`]),
-    ...(strategy === undefined || strategy === 'portfolio' ? [] : [`--strategy ${quoted(strategy)}`]),
-    ...options,
-  ].join(' ')
+  return advise.run(writeReference(reference, process.cwd()), {
+    seed,
+    parameters: Object.fromEntries(set),
+    mutant,
+    strategy,
+    ...report,
+  })
 }
 
 /** Returns the `rerun` line of a CI log. Its command needs no failure file. */

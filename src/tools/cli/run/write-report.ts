@@ -4,7 +4,7 @@ import type { RunSummary } from 'seedbed/search'
 import type { CampaignOutcome } from '../../campaign/outcome.js'
 import type { SavedFailure } from '../../campaign/saved-failure.js'
 import { type ScenarioAndMutant, type RunInput, rerunWithStates } from '../../campaign/rerun-with-states.js'
-import { quotedPath } from '../../files/quoted.js'
+import { advise } from '../../files/advise.js'
 import { writeWhole } from '../../files/write-whole.js'
 import { tryWriteAsync } from '../files/unwritten.js'
 import { findStudioLink } from '../studio/studio-page.js'
@@ -14,9 +14,9 @@ import { formatSeedCommand } from './seed-command.js'
 
 /** Returns the command that writes the report of one run again, from its failure file if there is one. */
 export function formatReportCommand(job: RunJob, seed: number, kept: SavedFailure | undefined): string {
-  const report = `--report ${quotedPath(job.report!)}${job.hasSource === false ? ' --no-source' : ''}`
+  const report = { report: job.report, source: job.hasSource }
   const file = kept?.shrunk?.file ?? kept?.file
-  if (file !== undefined) return `npx seedbed replay ${quotedPath(file)} ${report}`
+  if (file !== undefined) return advise.replay(file, report)
   return formatSeedCommand(job.subject, seed, job.scenario.parameters, report)
 }
 

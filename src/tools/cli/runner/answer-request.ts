@@ -9,6 +9,7 @@ import type { CampaignContext } from '../../campaign/job.js'
 import { isSameConfiguration } from '../../campaign/check-fix.js'
 import type { InMemorySource } from '../../campaign/in-memory-source.js'
 import { runIsolatedTask } from '../../campaign/runs.js'
+import { setCallerFolder } from '../../files/launcher.js'
 import { isInputError } from '../../files/bad-input.js'
 import { errorText } from '../../files/error-text.js'
 import { readStored, type StoredFailure } from '../../files/stored-failures.js'
@@ -44,6 +45,7 @@ export async function handleRunnerRequest(folder: string, test: RunningTest): Pr
   const send = (answer: RunnerResponse): void =>
     appendFileSync(join(folder, RESPONSES_FILE), `${JSON.stringify(answer)}\n`)
   if (relative(toRealPath(request.testFile), toRealPath(test.testFile)) !== '') return false
+  setCallerFolder(request.cwd)
   const { work } = request
   // No watchdog with `--break`, because a debugger may pause a handler indefinitely.
   if (work === undefined || !('break' in work.options)) test.watch()

@@ -21,10 +21,21 @@ export interface LaunchCommand {
   readonly inherited: readonly string[]
 }
 
+function findManifest(name: string, from: string): string | undefined {
+  const { resolve: resolveModule } = createRequire(from)
+  try {
+    return resolveModule(`${name}/package.json`)
+  } catch {
+    // The package is missing, or does not export its manifest. Yarn's Plug'n'Play has none of these folders.
+    return (resolveModule.paths(name) ?? [])
+      .map((folder) => join(folder, name, 'package.json'))
+      .find(existsSync)
+  }
+}
+
 /** Returns the main file of the command of an installed package. */
 function findPackageBin(name: string, from: string): string | undefined {
-  const folders = createRequire(from).resolve.paths(name) ?? []
-  const manifest = folders.map((folder) => join(folder, name, 'package.json')).find(existsSync)
+  const manifest = findManifest(name, from)
   if (manifest === undefined) return undefined
   const { bin } = JSON.parse(textOf(manifest)) as { bin: string | Record<string, string> }
   return join(dirname(manifest), typeof bin === 'string' ? bin : bin[name])

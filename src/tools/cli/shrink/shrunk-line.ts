@@ -1,6 +1,5 @@
 import { performance } from 'node:perf_hooks'
 import type { PlanSize, ShrinkProgress } from 'seedbed/search'
-import { quotedPath } from '../../files/quoted.js'
 import { formatCount, formatThousands } from '../output/table.js'
 import type { ShrinkStopReason } from '../../campaign/shrink-within.js'
 import { describeUnneededParts } from '../../campaign/explanation-layout.js'
@@ -23,11 +22,6 @@ export function formatShrinkSummary(shrunk: {
 }): string {
   const { before, after, runs } = shrunk
   return `shrunk from ${formatPlanSize(before)} to ${formatPlanSize(after)} in ${formatCount(runs, 'run')}; ${describeStopReason(shrunk)}`
-}
-
-/** Returns the command that continues interrupted shrinking. */
-export function formatResumeCommand(file: string): string {
-  return `npx seedbed shrink ${quotedPath(file)}`
 }
 
 function describeStopReason({

@@ -4,7 +4,8 @@ import { replay } from 'seedbed/search'
 import { mutantNamed } from '../../../../scenarios/by-name.js'
 import { InputError } from '../../../engine/input/index.js'
 import { isInputError } from '../../files/bad-input.js'
-import { quotedPath, replayCommand } from '../../files/quoted.js'
+import { advise } from '../../files/advise.js'
+import { quotedPath } from '../../files/quoted.js'
 import { FAILURES, type Reference } from '../../files/reference.js'
 import { readStored, type StoredFailure } from '../../files/stored-failures.js'
 import type { SourceFile } from '../../lab/page-data.js'
@@ -80,4 +81,4 @@ async function askTest(stored: StoredFailure): Promise<Reference> {
 }
 
 const createRejection = ({ file }: StoredFailure, reason: string): InputError =>
-  new InputError(file, `${reason}. To see this run: ${replayCommand(file)} --report run.html`)
+  new InputError(file, `${reason}. To see this run: ${advise.replay(file, { report: 'run.html' })}`)

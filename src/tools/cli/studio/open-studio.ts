@@ -18,6 +18,7 @@ import { type ExplorerContent, loadFailureContent, toEditorContent } from './exp
 import { loadLessons, mayHaveLessons, loadBuiltInLessons } from './lessons.js'
 import { collectSourceFiles, joinLabFiles } from './source-files.js'
 import { getStudioPath } from './studio-page.js'
+import { advise } from '../../files/advise.js'
 
 /** The options of `seedbed studio`. */
 export interface StudioArguments {
@@ -113,7 +114,7 @@ async function loadSolutionContent(
   if (statOf(solution) === undefined)
     throw new InputError(
       '',
-      `there is no file ${solution}; "npx seedbed lab init ${name}" creates a first solution`,
+      `there is no file ${solution}; "${advise.labInit(name)}" creates a first solution`,
     )
   const reread = (): LabFiles => joinLabFiles(collectSourceFiles(solution), collectSourceFiles(file))
   return { play: { source: { lab: reread(), property } }, reread }

@@ -1,6 +1,6 @@
 import type { Failure } from 'seedbed/search'
 import { formatHeadline } from '../../campaign/headline.js'
-import { replayCommand } from '../../files/quoted.js'
+import { advise } from '../../files/advise.js'
 import { Exit } from '../exit-code.js'
 import { printRaw } from '../output/print.js'
 import { toOneLine, sanitizeText } from '../../report/text/safe-text.js'
@@ -56,7 +56,9 @@ export function announceFailure(
   { scenario, seed, violation }: Pick<Failure, 'scenario' | 'seed' | 'violation'>,
   file?: string,
 ): void {
-  const rerun = file === undefined ? `Rerun it with --seed ${seed}` : `To replay it: ${replayCommand(file)}`
+  // `seedbed node` has no option `--seed`.
+  const rerun =
+    file === undefined ? `Rerun it with --from ${seed} --seeds 1` : `To replay it: ${advise.replay(file)}`
   const details = announcedChecks.has(violation.check) ? '' : `: ${formatHeadline(violation)}. ${rerun}`
   announcedChecks.add(violation.check)
   supervision?.report({
