@@ -1,5 +1,5 @@
 // The import rules. `npm run arrows` enforces them.
-import { bundledLibraries } from './scripts/bundled.mjs'
+import { bundledLibraries, optionalPeers } from './scripts/bundled.mjs'
 import { entries, layers } from './scripts/entries.mjs'
 
 /** The layers of `src/` that each layer may import. @type {Record<string, string[]>} */
@@ -381,14 +381,13 @@ const forbidden = [
   },
   {
     name: 'declared-packages-only',
-    comment: 'what is published imports what package.json lists under dependencies, or is bundled',
+    comment: 'what is published imports what package.json lists as a dependency or a peer, or is bundled',
     severity: 'error',
     from: { path: '^(src|servers|protocols|scenarios)/', pathNot: tests },
     to: {
       dependencyTypes: ['npm-dev', 'npm-no-pkg', 'npm-unknown'],
-      // What adapters stand on is there already: a peer.
-      dependencyTypesNot: ['type-only', 'npm-peer'],
-      pathNot: bundledLibraries.map((name) => `node_modules/${name}/`),
+      dependencyTypesNot: ['type-only'],
+      pathNot: [...bundledLibraries, ...optionalPeers].map((name) => `node_modules/${name}/`),
     },
   },
   {

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs'
 import { defineConfig, type Options } from 'tsup'
-import { bundledLibraries } from './scripts/bundled.mjs'
+import { bundledLibraries, optionalPeers } from './scripts/bundled.mjs'
 import { commonJs } from './scripts/commonjs.js'
 import { entries } from './scripts/entries.mjs'
 import { mnemonistPlugin } from './scripts/mnemonist.mjs'
@@ -56,7 +56,7 @@ const shared: Options = {
   removeNodeProtocol: false,
   // The package imports itself by name where it plays the user (protocols, scenarios, the command's list):
   // resolved at run time to the very modules a user gets.
-  external: [/^seedbed($|\/)/],
+  external: ['seedbed', ...optionalPeers].map((name) => new RegExp(`^${name}($|/)`)),
   noExternal: bundledLibraries.map((name) => new RegExp(`^${name}($|/)`)),
   esbuildPlugins: [mnemonistPlugin],
   define: { ...pictureScript, ...raceProgram },

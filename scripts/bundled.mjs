@@ -10,3 +10,9 @@ const notices = readFileSync(`${root}THIRD-PARTY-NOTICES.md`, 'utf8')
 export const bundledLibraries = (notices.match(/^## .*/gm) ?? []).flatMap((heading) =>
   [...heading.matchAll(/`([^`]+)`/g)].map(([, name]) => name),
 )
+
+/** @type {{ peerDependenciesMeta: object }} */
+const manifest = JSON.parse(readFileSync(`${root}package.json`, 'utf8'))
+
+/** The packages that the published code loads from the user's project. Tools do not find them, because package.json has no `peerDependencies`. */
+export const optionalPeers = Object.keys(manifest.peerDependenciesMeta)

@@ -154,9 +154,17 @@ describe('the packed library in an empty project', () => {
     })
   })
 
-  it('accepts any version of its optional peer dependencies', () => {
-    const { peerDependencies } = JSON.parse(text('package.json')) as { peerDependencies: object }
-    expect(new Set(Object.values(peerDependencies))).toEqual(new Set(['*']))
+  // npm resolves the peers of each listed peer, even of an optional one that the project lacks, and stops at a conflict.
+  it('names its optional peers only in peerDependenciesMeta', () => {
+    const manifest = JSON.parse(text('package.json')) as { peerDependenciesMeta: object }
+    expect(manifest).not.toHaveProperty('peerDependencies')
+    const optional = { optional: true }
+    expect(manifest.peerDependenciesMeta).toEqual({
+      '@electric-sql/pglite': optional,
+      bullmq: optional,
+      ioredis: optional,
+      vitest: optional,
+    })
   })
 
   it('installs a working seedbed executable', () => {
