@@ -180,7 +180,7 @@ export class Raft {
 
   #advanceCommitIndex(): void {
     const matched = this.peers.map((peer) => this.#progress.get(peer)?.matchIndex ?? 0)
-    const index = [this.log.length, ...matched].sort((a, b) => b - a)[this.#majority - 1]
+    const index = [this.log.length, ...matched].sort((a, b) => b - a)[this.#majority - 1] ?? 0
     // Counting replicas commits only entries of the current term (section 5.4.2).
     if (this.#termAt(index) === this.term) this.#commit(index)
   }

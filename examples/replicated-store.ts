@@ -112,7 +112,7 @@ export class Server {
     if (!reply.ok) return
     this.matched.set(peer, Math.max(this.matched.get(peer) ?? 0, log.length))
     const lengths = this.env.peers.map((other) => this.matched.get(other) ?? 0).sort((a, b) => b - a)
-    const ofMajority = lengths[Math.ceil(lengths.length / 2) - 1]
+    const ofMajority = lengths.at(Math.ceil(lengths.length / 2) - 1)!
     if (this.termAt(ofMajority) === term) this.commit(ofMajority)
   }
 
@@ -130,7 +130,7 @@ export class Server {
 
   private commit(index: number) {
     while (this.applied < index) {
-      const { id, input } = this.state.value.log[this.applied++]
+      const { id, input } = this.state.value.log.at(this.applied++)!
       const answer = this.sessions.once(id, () => this.execute(input))
       this.pending.answer(id, answer)
     }

@@ -5,7 +5,7 @@ import { consumerChecks, lameDuck, nats } from './seedbed-nats/index.js'
 const orders = consumerChecks({
   subject: 'orders.>',
   id: (payload) => (JSON.parse(payload) as { id: string }).id,
-  processed: (run) => requestsTo(run, 'carrier').map(({ params }) => params.id),
+  processed: (run) => requestsTo(run, 'carrier').map(({ params }) => params.id ?? ''),
   accepted: ({ input }) => (input as { url: string }).url.split('/').pop(),
 })
 

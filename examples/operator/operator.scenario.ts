@@ -24,7 +24,7 @@ const manage = client(async ({ name, method }: Request) => {
 /** Returns what the operator has not done. */
 function undone(run: RunView): string | undefined {
   const volumes = new Set(
-    resourcesIn(run, 'persistentvolumeclaims').map(({ metadata }) => metadata.ownerReferences?.[0].uid),
+    resourcesIn(run, 'persistentvolumeclaims').map(({ metadata }) => metadata.ownerReferences?.[0]?.uid),
   )
   for (const { metadata } of resourcesIn(run, 'databases.example.com')) {
     if (metadata.deletionTimestamp !== undefined) return `database ${metadata.name} is still being deleted`

@@ -15,7 +15,7 @@ const shipping: QueueProcessing = {
     const created = parcels.filter(
       ({ method, order }, i) => method === 'POST' || parcels.findIndex((one) => one.order === order) === i,
     )
-    return created.map(({ order }) => order)
+    return created.map(({ order }) => order ?? '')
   },
 }
 

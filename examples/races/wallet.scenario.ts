@@ -11,7 +11,7 @@ const everyWithdrawalCounts: Check = {
   needsClients: true,
   monitor: (run) => ({
     end({ history }) {
-      const [{ balance }] = rowsOf(run, 'SELECT balance FROM accounts')!
+      const { balance } = rowsOf(run, 'SELECT balance FROM accounts')!.at(0)!
       const paid = history.filter(({ output }) => (output as { status?: number } | undefined)?.status === 201)
       if (Number(balance) <= START - AMOUNT * paid.length) return { verdict: 'pass' }
       const message = `ann had ${START}, withdrew ${AMOUNT * paid.length}, and still has ${balance}`

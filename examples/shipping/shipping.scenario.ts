@@ -16,7 +16,7 @@ const shipping: Processing = {
     const created = parcels.filter(
       ({ method, order }, i) => method === 'POST' || parcels.findIndex((one) => one.order === order) === i,
     )
-    return created.map(({ order }) => order)
+    return created.map(({ order }) => order ?? '')
   },
 }
 

@@ -9,7 +9,7 @@ const counters = new Map<string, number>()
 const answered = new Map<string, number>()
 
 function apply(line: string): number {
-  const [, key, request] = line.split(' ')
+  const [, key = '', request = ''] = line.split(' ')
   const known = answered.get(request)
   if (known !== undefined && !process.env.FORGETFUL) return known
   const next = (counters.get(key) ?? 0) + 1

@@ -1,4 +1,4 @@
-import { readFileSync, rmSync } from 'node:fs'
+import { cpSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import ts from 'typescript'
 import { afterAll, expect, it } from 'vitest'
@@ -52,6 +52,33 @@ it('each package export points to type declarations in the same module format as
 it('each entry point type-checks through both import and require', async () => {
   const files = { 'imports.mts': imports, 'requires.cts': requires }
   expect(await complaints(files, { module: 'node16' })).toEqual({ code: 0, text: '' })
+})
+
+it('each entry point type-checks with exactOptionalPropertyTypes', async () => {
+  const files = { 'imports.mts': imports, 'requires.cts': requires }
+  const options = { module: 'node16', exactOptionalPropertyTypes: true }
+  expect(await complaints(files, options)).toEqual({ code: 0, text: '' })
+})
+
+it('each ready check has the optional fields of Check, and not the type of its object literal', async () => {
+  const text = `${imports}
+type Result<T> = T extends (...given: never) => infer R ? R : T
+type Lacks<T> = T extends readonly (infer One)[] ? Lacks<One> : T extends { name: string; monitor: Function } ? ('kind' extends keyof T ? never : true) : never
+type Narrow<M> = { [K in keyof M]: true extends Lacks<Result<M[K]>> ? K : never }[keyof M]
+export const none: never[] = [${specifiers.map((_, i) => `null! as Narrow<typeof _${i}>`).join(', ')}]
+export const literal: Narrow<{ check: { name: string; monitor(): void } }> = 'check'`
+  const options = { module: 'node16', skipLibCheck: true }
+  expect(await complaints({ 'checks.mts': text }, options)).toEqual({ code: 0, text: '' })
+})
+
+it('the examples compile with the options of tsc --init', async () => {
+  const folder = join(project.folder, 'initial')
+  cpSync(`${root}examples`, folder, { recursive: true, filter: (path) => !path.endsWith('node_modules') })
+  expect(readdirSync(folder)).toContain('raft.ts')
+  const tsc = `cd initial && node ${join(root, 'node_modules/typescript-7/bin/tsc')}`
+  await project.shell(`${tsc} --init`)
+  const types = `--types node --typeRoots ${join(root, 'node_modules/@types')}`
+  expect(await project.shell(`${tsc} --noEmit ${types}`)).toEqual({ code: 0, text: '' })
 })
 
 it('each entry point has types with moduleResolution node10, which ignores `exports`', async () => {

@@ -20,7 +20,7 @@ const SIZES: Record<string, number> = { PUB: 1, MSG: 1, HPUB: 2, HMSG: 2 }
 export function readFrame(bytes: string, from = 0): Frame | undefined {
   const body = bytes.indexOf('\n', from) + 1
   if (body === 0) return undefined
-  const [word, ...args] = bytes
+  const [word = '', ...args] = bytes
     .slice(from, body)
     .trimEnd()
     .split(/[ \t]+/)
@@ -36,7 +36,7 @@ export function readFrame(bytes: string, from = 0): Frame | undefined {
   if (count === undefined) return frame
 
   const sizes = args.splice(-count).map((size) => (/^\d+$/.test(size) ? Number(size) : NaN))
-  const [headerSize, size] = count === 2 ? sizes : [0, ...sizes]
+  const [headerSize = NaN, size = NaN] = count === 2 ? sizes : [0, ...sizes]
   if (!(headerSize <= size)) return { ...frame, isMalformed: true }
   const headers = bytes.slice(body, body + headerSize)
   const payload = bytes.slice(body + headerSize, body + size)
@@ -45,7 +45,7 @@ export function readFrame(bytes: string, from = 0): Frame | undefined {
 
 export interface Message {
   subject: string
-  replyTo?: string
+  replyTo?: string | undefined
   headers: string
   payload: string
 }

@@ -46,7 +46,7 @@ interface Subscription {
   client: Client
   sid: string
   pattern: string
-  queue?: string
+  queue: string | undefined
   delivered: number
   limit: number
 }
@@ -125,7 +125,7 @@ export class NatsServer extends ServerProcess {
   #read(client: Client, data: string): void {
     client.unread += data
     while (this.#clients.has(client)) {
-      const [line] = client.unread.split('\n', 1)
+      const [line = ''] = client.unread.split('\n', 1)
       if (line.length > MAX_CONTROL_LINE) return this.#close(client, 'maximum control line exceeded')
       const frame = readFrame(client.unread)
       if (frame === undefined) return
@@ -141,6 +141,7 @@ export class NatsServer extends ServerProcess {
 
   /** Like the real server, it closes the connection without a word if the arguments are wrong. */
   #handle(client: Client, { verb, args, headers, payload }: Frame): void {
+    const [first = '', second] = args
     switch (verb) {
       case 'CONNECT':
         return this.#connect(client, args.join(' '))
@@ -151,20 +152,15 @@ export class NatsServer extends ServerProcess {
         return
       case 'SUB':
         if (args.length < 2 || args.length > 3) return this.#close(client)
-        return this.#subscribe(
-          client,
-          args[0],
-          args[args.length - 1],
-          args.length === 3 ? args[1] : undefined,
-        )
+        return this.#subscribe(client, first, args.at(-1)!, args.length === 3 ? second : undefined)
       case 'UNSUB':
         if (args.length < 1 || args.length > 2) return this.#close(client)
-        return this.#unsubscribe(client, args[0], Number(args[1]) || 0)
+        return this.#unsubscribe(client, first, Number(second) || 0)
       case 'PUB':
       case 'HPUB':
         if (args.length < 1 || args.length > 2 || (verb === 'HPUB' && !client.wants.headers))
           return this.#close(client)
-        return this.#publish(client, { subject: args[0], replyTo: args[1], headers, payload })
+        return this.#publish(client, { subject: first, replyTo: second, headers, payload })
       default:
         return this.#close(client, 'Unknown Protocol Operation')
     }
@@ -235,7 +231,7 @@ export class NatsServer extends ServerProcess {
   }
 
   #pick<T>(list: T[]): T {
-    return list[Math.floor(this.random() * list.length)]
+    return list.at(Math.floor(this.random() * list.length))!
   }
 
   #confirm({ peer, wants }: Client): void {

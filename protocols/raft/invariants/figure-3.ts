@@ -15,7 +15,7 @@ import {
 } from './raft-view.js'
 import type { LogEntry } from '../core/log.js'
 import { ObservedLog } from './others-log.js'
-import type { NodeView, RunView } from 'seedbed'
+import type { Check, NodeView, RunView } from 'seedbed'
 import { guarantee } from '../../common/kinds.js'
 
 /** The leader of a term. @internal */
@@ -50,7 +50,7 @@ function describeRivals(one: Leader, other: Leader): string | undefined {
  * every term.
  * @public
  */
-export const electionSafety = guarantee({
+export const electionSafety: Check = guarantee({
   name: 'election-safety',
   monitor(run: RunView) {
     const leaders: Record<number, Leader> = {}

@@ -18,7 +18,9 @@ export interface RaftView {
   /** The last index that would survive a crash. */
   readonly durableIndex: number
   /** The voters that this server knows; undefined if all servers always vote. */
-  readonly configuration?: { readonly voters: readonly string[]; readonly outgoing?: readonly string[] }
+  readonly configuration?:
+    | { readonly voters: readonly string[]; readonly outgoing?: readonly string[] }
+    | undefined
 }
 
 /** A log: the entries after the snapshot. An unchanged entry is the same object each time. */

@@ -66,7 +66,10 @@ export interface ParametricScenario<P extends Parameters> {
 }
 
 /** `ParametricScenario` with inferred types. `build` is a method, so that it may declare narrower parameters. */
-interface InferredScenario<P extends Parameters, C, Parts> extends Omit<ParametricScenario<P>, 'build'> {
+interface InferredScenario<P extends Parameters, C, Parts> extends Omit<
+  ParametricScenario<P>,
+  'choices' | 'build'
+> {
   readonly choices?: C & NoInfer<ParametricScenario<P>['choices']>
   build(parameters: NoInfer<BuildParameters<P, C>>): Parts
 }
