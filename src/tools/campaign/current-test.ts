@@ -29,7 +29,12 @@ export interface VitestTask {
   readonly concurrent?: boolean
   readonly timeout?: number
   readonly context?: { readonly signal?: { readonly aborted: boolean } }
-  readonly result?: { readonly state?: string; readonly duration?: number; readonly retryCount?: number }
+  readonly result?: {
+    readonly state?: string
+    readonly startTime?: number
+    readonly duration?: number
+    readonly retryCount?: number
+  }
 }
 
 interface VitestWorker {

@@ -48,7 +48,7 @@ import { getCurrentTest } from '../campaign/current-test.js'
 import { describeRunner } from './describe-runner.js'
 import { findTestFile } from './test-file.js'
 import { findTitledTest, followVitestTests } from './test-title.js'
-import { TimeLimit } from './time-limit.js'
+import { TimeLimit, withTimeoutOf } from './time-limit.js'
 import { applySeedEnvVariables, isEnvFlagSet } from './env-variables.js'
 import { startWatchdog } from './watchdog.js'
 import { instantiateScenario } from '../../runs/run/scenario-instance.js'
@@ -145,12 +145,10 @@ export async function assertPasses(scenario: Scenario, given: AssertPassesOption
   // The option `file` may name a file that no runner has started.
   const isStarted = options.file === undefined || relative(testFile, current.file ?? '') === ''
   const runner = () => position.runner ?? (isStarted ? describeRunner(current, testFile, name) : undefined)
-  const files = new TestFiles(
-    new RegressionOwner(testFile, name, scenario, position, findTitledTest(current, position.task)),
-    runner,
-    options.store ?? true,
-  )
-  const limit = new TimeLimit(current, options.timeout, position.task !== undefined)
+  const titled = findTitledTest(current, position.task)
+  const owner = new RegressionOwner(testFile, name, scenario, position, titled)
+  const files = new TestFiles(owner, runner, options.store ?? true)
+  const limit = new TimeLimit(withTimeoutOf(titled, current), options.timeout, position.task !== undefined)
   const outcome = await withoutTimeouts(() =>
     runAsAssertion(current, () =>
       runWithImportCheck(
