@@ -112,11 +112,7 @@ class SetUpRun implements WorldListener {
   async run(): Promise<SetUpResults> {
     const { world } = this
     try {
-      world.start()
-      await this.wait(REST)
-      for (const step of this.setUp.steps) await this.runStep(step)
-      await this.wait(REST)
-      return await this.save()
+      return await world.guard.attend(() => this.runSteps())
     } finally {
       world.end()
     }
@@ -128,6 +124,20 @@ class SetUpRun implements WorldListener {
 
   nondeterministic(_node: NodeId, sentence: string): void {
     this.problem ??= sentence
+  }
+
+  private async runSteps(): Promise<SetUpResults> {
+    const { world } = this
+    try {
+      world.start()
+      await this.wait(REST)
+      for (const step of this.setUp.steps) await this.runStep(step)
+      await this.wait(REST)
+      return await this.save()
+    } finally {
+      // This ends the guard, which passes unhandled rejections to their programs.
+      await world.guard.rest()
+    }
   }
 
   private async runStep(step: SetUpStep): Promise<void> {
@@ -161,13 +171,7 @@ class SetUpRun implements WorldListener {
 
   private async wait(ms: number): Promise<void> {
     const { world } = this
-    await world.guard.attend(async () => {
-      try {
-        await world.run(toMillis(world.now) + ms)
-      } finally {
-        await world.guard.rest()
-      }
-    })
+    await world.run(toMillis(world.now) + ms)
     const { missing } = world.software
     if (missing !== undefined) throw new InputError('plan.software', missing)
   }

@@ -24,9 +24,16 @@ describe('set-up steps', () => {
     expect((await run(other.watched, { seed: 2, plan: result.plan })).digest).toBe(result.digest)
   })
 
+  it('pass an unhandled rejection to the listener of the step', async () => {
+    const { seen } = await after(step('tolerates')).seen(0)
+    expect(seen).toEqual({ file: expect.stringMatching(/\nhandled\n$/), redis: 'tolerates' })
+  })
+
   it.each([
     ['exits', 'has failed: exit with code 3'],
     ['throws', 'has failed: no such table'],
+    ['rejects', 'has failed: no such row'],
+    ['rejects-later', 'has failed: no such row'],
     ['stays', 'does not end within 120 s of virtual time'],
   ])('name a step that %s, with its own output', async (word, text) => {
     const error = String(
