@@ -4,7 +4,7 @@ import path from 'node:path/posix'
 import { attachTruncatedFrames } from '../../engine/input/index.js'
 import { isOwnFile } from '../../tools/system/callers-folder.js'
 import { PACKAGES, realCwd } from '../machine/portable.js'
-import { isLoadedByMember, positionInSource } from './graph/compile.js'
+import { isLoadedByMember, positionInSource, toScriptName } from './graph/compile.js'
 import { onMachine, pathOfUrl } from '../../tools/system/paths.js'
 
 /** The number of stack frames that are captured. */
@@ -43,6 +43,7 @@ function textOf(frame: NodeJS.CallSite, isPortable = true): string {
   const column = frame.getColumnNumber() ?? 0
   return (frame as { toString(): string })
     .toString()
+    .replace(toScriptName(name), () => name)
     .replace(`${name}:${line}:${column}`, () => [name, ...positionInSource(name, line, column)].join(':'))
     .replace(name, () => (isPortable ? portableFile(name, realCwd()) : name))
 }

@@ -1,4 +1,5 @@
-import { readFileSync, rmSync } from 'node:fs'
+import { readdirSync, readFileSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { root } from '../../../scripts/entries.mjs'
 import { linkFolder } from '../../host.js'
@@ -34,4 +35,43 @@ describe('the cluster test of the README', { timeout: 300_000 }, () => {
     expect(text).toMatch(/violates linearizable/)
     expect(code).toBe(1)
   })
+})
+
+it('c8 sees only the copies that the test itself has loaded, and stack traces of programs keep their names', async () => {
+  const project = new UserProject()
+  onTestFinished(() => rmSync(project.folder, { recursive: true, force: true }))
+  linkFolder(`${root}node_modules/@swc`, `${project.folder}/node_modules/@swc`)
+  const source = 'exports.fail = async function fail() { for (;;) throw new Error("thrown") }'
+  for (const file of ['static.cjs', 'loaded.cjs', 'with space.cjs']) project.write(file, source)
+  project.write(
+    'main.cjs',
+    "require('./with space.cjs').fail().catch(({ stack }) => Promise.reject(new Error(stack.match(/at .*/)[0])))",
+  )
+  project.write(
+    'covered.js',
+    `import { scenario } from 'seedbed'
+import { cluster } from 'seedbed/node'
+import './static.cjs'
+const servers = cluster(({ loadModule }) => loadModule(() => import('./loaded.cjs')))
+export default scenario({ name: 'covered', servers, duration: 10, checks: [] })`,
+  )
+  project.write(
+    'covered.test.js',
+    `import { run, scenario } from 'seedbed'
+import { programs } from 'seedbed/node'
+import { assertPasses } from 'seedbed/test'
+import covered from './covered.js'
+await assertPasses(covered, { seeds: 1, lines: true })
+const servers = programs({ main: './main.cjs' })
+const { violations } = await run(scenario({ name: 'throws', servers, duration: 10, checks: [] }), { seed: 1 })
+console.log(violations[0].message)`,
+  )
+  const { code: exitCode, text } = await project.shell('node covered.test.js', { NODE_V8_COVERAGE: 'v8' })
+  expect(text).toContain('at Object.fail (with space.cjs:1:55)')
+  expect(exitCode).toBe(0)
+  const urls = readdirSync(join(project.folder, 'v8')).flatMap((file) =>
+    (JSON.parse(project.read(`v8/${file}`)) as { result: { url: string }[] }).result.map(({ url }) => url),
+  )
+  const names = urls.flatMap((url) => /(?:static|loaded|space|\/main)\.cjs$/.exec(url)?.[0] ?? [])
+  expect(names).toEqual(['static.cjs'])
 })

@@ -212,12 +212,24 @@ function script(filename: string, source: string, head: string, code: string, is
   }
 }
 
+/** Whether Node writes the coverage of all scripts to files, as it does for c8. */
+const WRITES_COVERAGE = Boolean(process.env.NODE_V8_COVERAGE)
+
 /**
- * Returns the comment with which the inspector names a script by its path, and not by a URL. Tools for coverage then skip it. They would show wrong lines,
- * because its offsets are not those of the file. Such a comment cannot contain spaces or quotes.
+ * Returns the name of a project file's script in the inspector and in unformatted stack frames. Most tools for coverage skip a script
+ * that has a path in place of a URL. c8 skips it only if the path does not end in the extension of a source file.
+ */
+export const toScriptName = (name: string): string =>
+  WRITES_COVERAGE
+    ? `${name.replace(/[\s'"]/g, (one) => (one === "'" ? '%27' : encodeURIComponent(one)))}?simulated`
+    : name
+
+/**
+ * Returns the comment that hides a script from tools for coverage. They would show wrong lines, because its offsets are not those of the
+ * file. Such a comment cannot contain spaces or quotes.
  */
 function hiddenFromCoverage(file: string, head: string): string {
-  const name = onMachine(file)
+  const name = toScriptName(onMachine(file))
   if (isOfPackage(file) || /[\s'"]/.test(name)) return ''
   headsByFile.set(file, head.length + 1)
   return `\n//# sourceURL=${name}`

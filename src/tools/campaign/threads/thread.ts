@@ -47,11 +47,12 @@ export class TaskThread {
       // Do not terminate a blocked thread while the inspector is open, because it may only be paused at a breakpoint.
       if (inspector.url() === undefined) void this.end(`${text}: ${where(seed)}`)
     })
-    // In jest, `process.env` is a copy that threads do not inherit.
+    // In jest, `process.env` is a copy that threads do not inherit. A thread writes no coverage, because it runs instrumented
+    // copies of the project's files.
     this.worker = new Worker(builtFile(file), {
       resourceLimits,
       workerData: { servedFile: file },
-      env: { ...process.env },
+      env: { ...process.env, ...(process.env.NODE_V8_COVERAGE && { NODE_V8_COVERAGE: '' }) },
     })
       .on('message', ([id, answer]: [number, TaskResponse]) => this.open.get(id)?.(answer))
       .on('error', (error: unknown) => this.refuse(getErrorMessage(error)))
