@@ -196,7 +196,8 @@ describe.skipIf(installed === undefined)('the page of a failure', () => {
     /** The ids of the drawn steps, in order. */
     let ids: number[]
     const button = (name: string) => page.getByRole('button', { name, exact: true })
-    const selectedId = () => Number(/step=(\d+)/.exec(page.url())![1])
+    // `page.url()` lags behind the page.
+    const selectedId = async () => Number(/step=(\d+)/.exec(await page.evaluate(() => location.hash))![1])
     /** Returns whether an element is inside the visible part of the figure. */
     const isInView = (selector: string) =>
       page.$$eval(`#figure ${selector}`, (all) => {
@@ -241,11 +242,11 @@ describe.skipIf(installed === undefined)('the page of a failure', () => {
       const mark = page.locator(`#figure [data-step="${ids[4]}"]`).first()
       const { x, y, width, height } = (await mark.boundingBox())!
       await page.mouse.click(x + width / 2, y + height / 2 - 4)
-      expect([selectedId(), await title()]).toEqual([ids[4], expect.stringContaining('receives')])
+      expect([await selectedId(), await title()]).toEqual([ids[4], expect.stringContaining('receives')])
       await page.keyboard.press('ArrowDown')
-      expect(selectedId()).toBe(ids[5])
+      expect(await selectedId()).toBe(ids[5])
       for (const key of ['ArrowUp', 'ArrowUp']) await page.keyboard.press(key)
-      expect(selectedId()).toBe(ids[3])
+      expect(await selectedId()).toBe(ids[3])
     })
 
     it('scrolls to a step of the address, the table or the inspector, and keeps the names of the lanes in view', async () => {
@@ -262,7 +263,7 @@ describe.skipIf(installed === undefined)('the page of a failure', () => {
 
       await page.$eval('.scroller', (scroller) => scroller.scrollTo(0, scroller.scrollHeight))
       await button('next ›').click()
-      expect(await isInView(`[data-step="${selectedId()}"] .halo`)).toBe(true)
+      expect(await isInView(`[data-step="${await selectedId()}"] .halo`)).toBe(true)
     })
 
     it('says that it lacks a step, and highlights no other one', async () => {
