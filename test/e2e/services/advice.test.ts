@@ -151,7 +151,7 @@ it('maelstrom', async () => {
 
 it.skipIf(!hasGo)('go test', { timeout: COLD }, async () => {
   mkdirSync(join(project.folder, 'sum'))
-  project.write('sum/go.mod', 'module example.com/sum\n\ngo 1.22\n')
+  project.write('go.mod', 'module example.com/sums\n\ngo 1.22\n')
   project.write('sum/sum_test.go', 'package sum\n\nimport "testing"\n\nfunc TestSum(t *testing.T) {}\n')
   await follow('goTest', await start('run go-test:./sum'), /run: (npx .*)/, 0)
 })
