@@ -132,12 +132,13 @@ it('init and races', async () => {
   )
   expect(requests).toBeGreaterThan(1)
 
+  await follow('replay', fill(found, '.json', '.json --nearby'), /replay +(npx .*)/, 1)
+
   write("redis.incr('likes')")
   // The warm process has loaded the old code.
   const fixed = await follow('replay', found, /replay +(npx .*)/, 0, true)
   expect(fixed.text).not.toContain('--nearby')
   await follow('races', fixed, /search again: (npx .*)/, 0, true)
-  await follow('replay', fill(found, '.json', '.json --nearby'), /replay +(npx .*)/, 2)
 })
 
 it('maelstrom', async () => {

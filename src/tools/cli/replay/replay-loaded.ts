@@ -36,8 +36,11 @@ export async function replayFailure(
   const hasSecrets = usesRecording(failure)
   if (hasSecrets) rejectTraceOptions(options)
   const search = suggestNewSearch(stored)
-  if (search !== undefined && options.nearby)
-    throw new InputError('--nearby', `${explainMissingNearbyPlans(stored)}; ${search}`)
+  if (stored.reference.goPackage !== undefined && options.nearby)
+    throw new InputError(
+      '--nearby',
+      `the plan of a Go test names lines, which a change may have moved; ${search}`,
+    )
   if (report !== undefined) assertWritableFile(report, '--report')
   const observations = validateTelemetryFiles(options)
   const exports = validateExportFiles(options)
@@ -116,12 +119,7 @@ export async function replayFailure(
   return exit
 }
 
-const explainMissingNearbyPlans = ({ reference }: StoredFailure): string =>
-  reference.isRaces
-    ? 'the plan of a race has no faults to vary'
-    : 'the plan of a Go test names lines, which a change may have moved'
-
-/** Returns the advice to search again, if the failure is a race or that of a Go test. Neither has similar plans. */
+/** Returns the advice to search again, if the failure is a race or that of a Go test. Similar plans cannot confirm their fixes. */
 function suggestNewSearch({
   failure: { parameters, seed },
   reference: { goPackage, isRaces, ...reference },
