@@ -82,7 +82,7 @@ export async function measure(
   return { edits: answers, incomplete, failsTest, repair, returned }
 }
 
-/** What a test says about changed code: it fails, warns that the change may only hide the bug, or passes without that warning. */
+/** The result of a test for changed code: the test fails, warns that the change may only hide the bug, or passes without that warning. */
 export type Response = 'fails' | 'warns' | 'passes'
 
 /** Runs a test with 100 seeds, as after a change of the code. The file of stored failures stays as it is. */

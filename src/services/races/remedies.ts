@@ -250,7 +250,7 @@ function suggestInstalledServer({ cause, servers }: Failed): Remedy | undefined 
 /** Returns the remedy for a route, or undefined if its cause is unknown or has none. */
 export function remedyFor(failed: Failed): Remedy | undefined {
   const { answer, cause, hasFlow, request } = failed
-  // No request, login or row supplies a missing feature, whatever status the service has made of the error.
+  // A missing feature can cause any status, so the remedies that depend on the status do not apply.
   if (cause.includes('is not simulated by seedbed')) return suggestInstalledServer(failed)
   return (
     decided(REMEDIES, failed) ??

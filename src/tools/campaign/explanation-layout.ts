@@ -45,7 +45,7 @@ export interface ExplanationLines {
   readonly without?: readonly string[]
 }
 
-/** How a reader who has a failure file sees all steps. */
+/** The advice that shows all steps of a failure file. */
 export const REPLAY_ALL_STEPS = 'replay with --all-steps'
 
 /**

@@ -1,4 +1,4 @@
-/** Writes the text of a step's box: its trigger, what it has changed, and the new role or decision of its node. */
+/** Writes the text of a step's box: the trigger, the changes, and the node's new role or decision. */
 import { describeEffect } from '../../../engine/faults/index.js'
 import type { Outcome } from '../../../checks/history/index.js'
 import type { ViewStatus } from '../../../engine/trace/process-log.js'

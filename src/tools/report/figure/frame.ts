@@ -59,7 +59,7 @@ export function placeLanes({ lanes, arrows }: Figure): Pick<Frame, 'x' | 'width'
   }
 }
 
-/** @param extra - the room that some rows get in addition, for labels */
+/** @param extra - the additional height of rows whose labels need it */
 export function placeRows(
   { rows, arrows }: Figure,
   { x, width }: Pick<Frame, 'x' | 'width'>,
