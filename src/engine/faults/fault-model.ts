@@ -4,6 +4,7 @@ import {
   faultFamilies,
   faultKinds,
   getFaultSpec,
+  type AnyFaultKind,
   type Fault,
   type FaultFamily,
   type FaultKind,
@@ -51,12 +52,12 @@ export type IncidentName = 'crowds' | 'quietTimes' | 'reconnects'
 
 /**
  * Returns a fault model with all faults except these kinds and families. `new-disk`, `io-error`, `twins` and the machine faults (`exit`,
- * `dns-failure` and so on) are opt-in: name them in `survives`, as in `{ survives: [...everyFaultBut('byzantine').survives, 'new-disk'] }`.
+ * `dns-failure` and so on) are opt-in: name them, as in `onlyFaults(...everyFaultBut('byzantine').survives, 'new-disk')`.
  *
  * @throws InputError for an unknown kind or family
  * @public
  */
-export function everyFaultBut(...excluded: readonly (FaultKind | FaultFamily)[]): FaultModel {
+export function everyFaultBut(...excluded: readonly (AnyFaultKind | FaultFamily)[]): FaultModel {
   const out = resolveFaultKinds('everyFaultBut', excluded)
   return { survives: faultKinds.filter((kind) => !out.has(kind) && !getFaultSpec(kind).isNew) }
 }
@@ -67,7 +68,7 @@ export function everyFaultBut(...excluded: readonly (FaultKind | FaultFamily)[])
  * @throws InputError for an unknown kind or family
  * @public
  */
-export function onlyFaults(...included: readonly (FaultKind | FaultFamily)[]): FaultModel {
+export function onlyFaults(...included: readonly (AnyFaultKind | FaultFamily)[]): FaultModel {
   const kinds = resolveFaultKinds('onlyFaults', included)
   return { survives: faultKinds.filter((kind) => kinds.has(kind)) }
 }

@@ -3,6 +3,7 @@ import { everyFaultBut, onlyFaults } from 'seedbed'
 import { outsideModel, refuseOutsideModel, type Fault } from 'seedbed/faults'
 import * as exported from 'seedbed/faults'
 import { faultFamilies, faultKinds, getFaultSpec } from '../../../src/engine/faults/fault.js'
+import { isListedKind } from '../../../src/engine/faults/listed-kinds.js'
 
 describe('a fault model', () => {
   it('is built from kinds or families with everyFaultBut and onlyFaults', () => {
@@ -29,8 +30,9 @@ describe('a fault model', () => {
 })
 
 it('does not add io-error to a fault model that is built from the exported lists', () => {
-  const listed = faultKinds.filter((kind) => kind !== 'io-error')
-  expect(exported.faultKinds).toEqual(listed)
-  expect(Object.values(exported.faultFamilies).flat()).toEqual(listed)
+  expect(faultKinds).toContain('io-error')
+  expect(exported.faultKinds).toEqual(faultKinds.filter(isListedKind))
+  expect(exported.faultKinds).not.toContain('io-error')
+  expect(Object.values(exported.faultFamilies).flat()).toEqual(exported.faultKinds)
   expect(exported.familyOf('io-error')).toBe('disks')
 })
