@@ -50,6 +50,20 @@ describe.each(Object.entries(systems))('%s', (_, system) => {
     }
   })
 
+  it('judges a copy of a command with another input, also in an exported file', async () => {
+    const { history } = await play(system(kv))
+    const staleRead = { input: { f: 'get', key: 'x' }, outcome: 'ok', output: 7 } as const
+    const mapped = history.map((one) => (one.input.f === CHANGE.f ? { ...one, ...staleRead } : one))
+    const text = [...historyLines(history, 'json')].join('\n')
+    const edited = readHistory(text.replaceAll(`"f":"${CHANGE.f}"`, '"f":"get","key":"x"'))
+    expect(check.checkLinearizability(mapped, check.kv()).verdict).toBe('violation')
+    const enqueued = mapped.map((one) => ({ ...one, input: { f: 'enqueue', value: one.id } })).slice(0, 3)
+    const end = { id: 99, process: 'c9', invoked: 1e6, completed: 1e6, outcome: 'ok' } as const
+    const drain = { ...end, input: { f: 'drain' }, output: [0, 2] }
+    expect(check.checkTotalQueue([...enqueued, drain]).problems).toMatchObject([{ kind: 'lost' }])
+    expect(edited.filter((one) => 'operatorCommand' in one)).toEqual([])
+  })
+
   it.each(['json', 'edn'] as const)('has the same verdicts after an export as %s', async (format) => {
     for (const [machine, verdict] of [
       [kv, 'ok'],
@@ -114,7 +128,7 @@ it.each<[string, Judge, unknown[]]>([
 ])('the commands of operators do not change the verdict of %s', (_, judge, [input, output]) => {
   const at = (id: number) =>
     ({ id, process: 'c1', outcome: 'ok', invoked: 2 * id, completed: 2 * id + 1 }) as const
-  const commands = [1, 2].map((id) => ({ ...at(id), input: CHANGE, output: true, isOperatorCommand: true }))
+  const commands = [1, 2].map((id) => ({ ...at(id), input: CHANGE, output: true, operatorCommand: CHANGE.f }))
   const data = { ...at(0), input, output }
   expect(judge([data, ...commands]).verdict).toBe(judge([data]).verdict)
 })

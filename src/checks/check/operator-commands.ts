@@ -1,10 +1,9 @@
 /** Keeps the commands of operators, such as membership changes, away from the checks of data. */
 import { isBug } from '../../engine/kernel/error-message.js'
 import type { Operation } from '../history/operation.js'
+import { isDataOperation } from '../history/command-marks.js'
 import { assertHistory } from './assert-history.js'
 import { isModelError, listNextStates, type Model } from './model.js'
-
-export const isDataOperation = ({ isOperatorCommand }: Operation): boolean => isOperatorCommand !== true
 
 /** Validates a history like `assertHistory`, and returns it without the commands of operators. */
 export function selectDataOperations<T extends Operation>(

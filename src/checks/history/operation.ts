@@ -28,8 +28,11 @@ export interface Operation<I = any, O = any> {
   readonly output?: O
   /** The time of completion, in the same unit as `invoked`. */
   readonly completed?: number
-  /** Whether a ready protocol has declared this a command to the cluster itself, and not an operation on its data. @internal */
-  readonly isOperatorCommand?: boolean
+  /**
+   * The `f` of the input, if a ready protocol has declared it a command to the cluster itself. A copy with another `f` is an operation on
+   * data again. @internal
+   */
+  readonly operatorCommand?: string
 }
 
 /** The process name for operations whose process was not recorded. They may belong to several processes, so process order does not apply. */

@@ -1,4 +1,5 @@
 import type { Operation, Outcome } from './operation.js'
+import { markAsCommand } from './command-marks.js'
 
 /**
  * Returns the amount to add to the timestamp `at` to break a tie, ms. It is a nanosecond, or more if `at` is so large that a nanosecond
@@ -48,7 +49,7 @@ export class HistoryRecorder {
     if (this.returned.get(process) === this.momentOf(at)) this.moment += getTimeEpsilon(at)
     const operation = { id, process, input, invoked: this.moment }
     this.recorded.push(
-      this.$isOperatorCommand?.(input) ? { ...operation, isOperatorCommand: true } : operation,
+      this.$isOperatorCommand?.(input) ? { ...operation, ...markAsCommand(input) } : operation,
     )
     this.open.set(process, id)
     return id
@@ -72,7 +73,7 @@ export class HistoryRecorder {
     // The fields are copied one by one. A spread took ten times as long, more than the rest of this function.
     const { process, input, invoked } = operation as Operation<unknown, unknown>
     const ended = { id, process, input, invoked, outcome, output, completed }
-    this.recorded[id] = operation.isOperatorCommand ? { ...operation, ...ended } : ended
+    this.recorded[id] = operation.operatorCommand === undefined ? ended : { ...operation, ...ended }
     this.returned.set(process, completed)
     if (this.open.get(process) === id) this.open.delete(process)
   }

@@ -8,7 +8,7 @@ import { tryOrFalse } from '../check-coverage.js'
 import { createUnknownOperationError } from '../model.js'
 import { checkKeepingId } from '../released-wording.js'
 import { DefinitionSite } from '../definition-site.js'
-import { isDataOperation } from '../operator-commands.js'
+import { isDataOperation } from '../../history/command-marks.js'
 
 /** Options of checks on the history of client operations. @public */
 export interface HistoryCheckOptions {
@@ -84,13 +84,8 @@ function translateOperation(operation: Operation, view: HistoryCheckOptions['vie
   if (view === undefined) return operation
   const result = view(operation)
   if (result === undefined) return undefined
-  if (typeof result === 'object' && result !== null && ('input' in result || 'output' in result)) {
-    const translated = { ...operation, ...result }
-    if (isDataOperation(operation) || getOperationName(translated) === getOperationName(operation))
-      return translated
-    // The view has turned the command of an operator into an operation on data.
-    return { ...translated, isOperatorCommand: false }
-  }
+  if (typeof result === 'object' && result !== null && ('input' in result || 'output' in result))
+    return { ...operation, ...result }
   throw new InvalidReturnValue(result, EXPECTED_TRANSLATION_TEXT)
 }
 

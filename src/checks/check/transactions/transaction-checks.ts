@@ -7,7 +7,7 @@ import { type ConsistencyLevel, meaningOf } from './anomaly.js'
 import { parseLevelOption, type TransactionOptions, type TransactionResult } from './result.js'
 import { checkRwRegister } from './rw-register.js'
 import { isEmptyTransaction, type Step, TransactionError, type TransactionInput } from './transaction.js'
-import { isDataOperation } from '../operator-commands.js'
+import { isDataOperation } from '../../history/command-marks.js'
 
 type TransactionHistory = readonly Operation<TransactionInput, readonly Step[]>[]
 

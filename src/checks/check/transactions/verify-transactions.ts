@@ -5,7 +5,7 @@ import type { Step, TransactionInput, TransactionModel } from './transaction.js'
 import type { TransactionResult } from './result.js'
 import { verifyAnomaly } from './verify-anomaly.js'
 import { verifySerialOrder } from './verify-serial-order.js'
-import { isDataOperation } from '../operator-commands.js'
+import { isDataOperation } from '../../history/command-marks.js'
 
 /**
  * Double-checks a transaction checker's result against the history: the evidence of each anomaly, each edge of a cycle, and the serial

@@ -71,7 +71,7 @@ function replaceSetsWithArrays(_name: string, value: unknown): unknown {
 }
 
 function toEventFields(
-  { process, input, outcome, output, isOperatorCommand }: Operation<unknown, unknown>,
+  { process, input, outcome, output, operatorCommand }: Operation<unknown, unknown>,
   invoke: boolean,
 ): Record<string, unknown> {
   const named = typeof input === 'object' && input !== null && 'f' in input
@@ -98,7 +98,7 @@ function toEventFields(
   return {
     ...Object.fromEntries(Object.entries(others).filter(([name]) => !RESERVED_FIELDS.has(name))),
     ...known,
-    ...(isOperatorCommand && { isOperatorCommand }),
+    ...(operatorCommand === f && { operatorCommand }),
   }
 }
 

@@ -63,7 +63,7 @@ export function parseHistoryEvent(fields: unknown): HistoryEvent | undefined {
     value,
     output,
     isOfRun: 'index' in fields && 'time' in fields && typeof process === 'string',
-    isOperatorCommand: 'isOperatorCommand' in fields && fields.isOperatorCommand === true,
+    isOperatorCommand: 'operatorCommand' in fields && stripKeywordColon(fields.operatorCommand) === plainF,
     owner: owner ?? undefined,
     token: token ?? undefined,
     from: from ?? undefined,

@@ -104,7 +104,7 @@ export class OperationPairs {
       process,
       input: this.inputOf(event),
       invoked,
-      ...(event.isOperatorCommand && { isOperatorCommand: true }),
+      ...(event.isOperatorCommand && { operatorCommand: event.f }),
     })
     this.numbers.push(place.number, 0)
     this.times.add(2 * id, process, event.time, place.line)
@@ -151,7 +151,7 @@ export class OperationPairs {
       output === undefined
         ? { id, process, input, invoked, outcome, completed }
         : { id, process, input, invoked, outcome, completed, output }
-    if (operation.isOperatorCommand) this.recorded[id] = { ...operation, ...this.recorded[id] }
+    if (operation.operatorCommand !== undefined) this.recorded[id] = { ...operation, ...this.recorded[id] }
     this.numbers[2 * open.id + 1] = place.number
     this.times.add(2 * id + 1, process, event.time, place.line)
     this.open.delete(process)

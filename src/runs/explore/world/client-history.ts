@@ -1,4 +1,5 @@
 import type { Operation, Outcome } from '../../../checks/history/index.js'
+import { markAsCommand } from '../../../checks/history/command-marks.js'
 import type { ValueKeyEncoder } from './keys.js'
 import type { ClientEvent } from './handler-execution.js'
 
@@ -54,7 +55,7 @@ export class ClientHistory {
           process: incarnations === 0 ? name : `${name}.${incarnations}`,
           input,
           invoked: before,
-          ...(this.isOperatorCommand?.(input) && { isOperatorCommand: true }),
+          ...(this.isOperatorCommand?.(input) && markAsCommand(input)),
           ...(outcome !== undefined && { outcome, output, completed: ended(client, n) }),
         }
       })

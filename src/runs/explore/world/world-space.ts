@@ -15,7 +15,7 @@ import { IterationOrderDetector } from './order-sensitivity.js'
 import { Snapshots } from './snapshots.js'
 import { StateView } from './state-view.js'
 import type { WorldNode, WorldState, WorldView } from './world-state.js'
-import { findOperatorCommandTest } from '../../../checks/history/operator-command-test.js'
+import { findOperatorCommandTest } from '../../../checks/history/command-marks.js'
 
 /** Holds the nodes of a model, and the tables that intern the components of its states: node states, messages, histories and ghost values. */
 export class WorldStateTables {

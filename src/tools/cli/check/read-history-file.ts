@@ -3,7 +3,7 @@ import { TextDecoder } from 'node:util'
 import { HistoryFormatError, HistoryReader, type HistoryReaderOptions, type Operation } from 'seedbed/history'
 import { InputError } from '../../../engine/input/index.js'
 import { statOf } from '../../files/write-whole.js'
-import { isDataOperation } from '../../../checks/check/operator-commands.js'
+import { isDataOperation } from '../../../checks/history/command-marks.js'
 
 /** The file argument that means stdin. */
 export const STDIN = '-'

@@ -1,3 +1,5 @@
+import type { Operation } from './operation.js'
+
 /** The traits of a ready factory of processes that matter for its history. */
 interface HistoryTraits {
   readonly isOperatorCommand?: (input: unknown) => boolean
@@ -15,3 +17,11 @@ export function findOperatorCommandTest(
   }
   return undefined
 }
+
+/** Returns the field that marks an operation with this input as the command of an operator. */
+export const markAsCommand = (input: unknown): Pick<Operation, 'operatorCommand'> => ({
+  operatorCommand: (input as { f: string }).f,
+})
+
+export const isDataOperation = ({ operatorCommand, input }: Operation<unknown, unknown>): boolean =>
+  operatorCommand === undefined || operatorCommand !== (input as { f?: unknown } | null)?.f
