@@ -53,9 +53,7 @@ it.each([
   ['view.hasLease', ensure('c', ({ n1 }) => !n1.hasLease?.())],
   ['process.view.leads', always('c', ({ nodes }) => !nodes.some((node) => node.leads))],
   ['view.active', ensure('c', ({ n1 }) => !n1.active), renamed],
-  ['view.active', ensure('c', ({ n1 }) => !n1.exports.active), renamed],
   ['exports.leads', ensure('c', ({ n1 }) => !n1.leads), renamed],
-  ['exports.leads', ensure('c', ({ n1 }) => !n1.view?.leads), renamed],
 ])(
   'a check that misses "%s" of a member makes the campaign undecided (case %#)',
   async (path, check, view) => {
@@ -75,6 +73,20 @@ it.each([
 ])('a check that %s passes', async (_, holds, view) => {
   expect((await judge(ensure('c', holds), view)).verdict).toBe('pass')
 })
+
+it.each([
+  ['view.active', ({ n1 }) => !n1.exports.active],
+  ['exports.leads', ({ n1 }) => !n1.view?.leads],
+  ['exports.isLeader', ({ n1 }) => !n1.view?.isLeader],
+])(
+  'a check that misses "%s" in the other state only gets a warning: a bug may add it',
+  async (path, holds) => {
+    expect(await judge(ensure('c', holds), renamed)).toMatchObject({
+      verdict: 'pass',
+      warnings: [expect.stringContaining(`Read "${path}" instead [check-unknown-field]`)],
+    })
+  },
+)
 
 it('a check that reads the view of one member, and misses that of another, gets a warning', async () => {
   expect(await judge(ensure('c', ({ n1, n2 }) => !(n1.view.leads && n2.leads)))).toMatchObject({

@@ -72,8 +72,11 @@ const ANY_NODE = ''
 export interface MisplacedRead {
   /** The path at which members have the field, such as `view.leads`. */
   readonly rightPath: string
-  /** At how many of those members the check also reads the right path, as in `n1.leads ?? n1.view.leads`. */
-  readonly foundAt: 'none' | 'some' | 'all'
+  /**
+   * `certain` if the check never gets the value, and `none` if it also reads the right path, as in `n1.leads ?? n1.view.leads`. Otherwise
+   * `possible`: it does so at some members, or reads a view or an instance, which may have the field only after a bug.
+   */
+  readonly mistake: 'certain' | 'possible' | 'none'
 }
 
 /** The members at which one check has found or missed a field, by its name. */
@@ -101,10 +104,11 @@ export class MemberReads {
     if (!holder) return undefined
     const found = this.found.get(key)
     const rightPath = `${holder}.${key}`
-    if (found === undefined) return { rightPath, foundAt: 'none' }
+    if (found === undefined)
+      return { rightPath, mistake: isAboveState(path.parent!) ? 'certain' : 'possible' }
     return {
       rightPath,
-      foundAt: found.has(ANY_NODE) || missed.every((node) => found.has(node)) ? 'all' : 'some',
+      mistake: found.has(ANY_NODE) || missed.every((node) => found.has(node)) ? 'none' : 'possible',
     }
   }
 }

@@ -79,7 +79,7 @@ export class DataMisuseDetector {
   listMisplacedFields(): string[] {
     return this.found.flatMap((one) => {
       const misplaced = this.findMisplaced(one)
-      if (misplaced?.foundAt !== 'none') return []
+      if (misplaced?.mistake !== 'certain') return []
       const [what, advice] = describeMisplaced(one, misplaced)
       return `the check ${this.check} ${what} at ${one.place}${advice}`
     })
@@ -144,7 +144,7 @@ export class DataMisuseDetector {
   private problemOfMissing(found: DataAccess): [string, string] | undefined {
     const misplaced = this.findMisplaced(found)
     if (misplaced === undefined) return this.problemOfField(found)
-    if (misplaced.foundAt !== 'some') return undefined
+    if (misplaced.mistake !== 'possible') return undefined
     const [what, advice] = describeMisplaced(found, misplaced)
     return [what, appendWarningCode('check-unknown-field', advice)]
   }
