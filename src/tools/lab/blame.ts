@@ -72,7 +72,11 @@ async function runStaffSolution({ test, staff, result }: LostRun): Promise<RunRe
 async function isCausedBySolution(lost: LostRun, observed: ObservedRun): Promise<boolean> {
   const { result } = lost
   const ofStaff = await runStaffSolution(lost)
-  if (ofStaff?.verdict === 'pass') return true
+  // A misspelt function may be in a branch that only another correct solution reaches.
+  const callsNoFunction = / threw:? TypeError: .* is not a (function|constructor)/.test(
+    causeOf(result).message,
+  )
+  if (ofStaff?.verdict === 'pass' && !callsNoFunction) return true
   if (ofStaff !== undefined && endsWithError(ofStaff)) return false
   return (
     // With faults, even a correct server may not answer.

@@ -174,6 +174,7 @@ describe("the staff's solution decides about an error of a test", () => {
 
   it.each<[string, Part]>([
     ['a ReferenceError in a script', ifWrong(() => typo)],
+    ['a misspelt function', ifWrong((talk) => (talk as any).delay(100))],
     ['a ReferenceError after the time', ifWrong(({ sleep }) => sleep(15_000).then(() => typo))],
     [
       'a ReferenceError in a check',
@@ -185,6 +186,11 @@ describe("the staff's solution decides about an error of a test", () => {
     ['an error with every solution', talking(async () => reject())],
   ])("%s stays the lab's", async (_what, part) => {
     expect(await outcomeOf(part, wrong, { staff })).toContain('the lab has an error')
+  })
+
+  it('a method that the answer lacks costs the points', async () => {
+    const part = talking(async ({ ask }) => void (await ask({})).items.includes('a'))
+    expect(await outcomeOf(part, answering({ items: 7 }), { staff })).toBe('fail')
   })
 
   it("does not flag the solution's own ReferenceError", async () => {
