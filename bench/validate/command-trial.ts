@@ -107,7 +107,7 @@ export async function steadyState(
         process: client,
         workload: {
           draw: () => Array.from({ length: commands + 1 }, (_, i) => ({ at: begin, input: input(i) })),
-          probe: () => ({ f: 'get', key: 'x' }),
+          probe: () => (trial.input === undefined ? { f: 'get', key: 'x' } : input(commands + 1)),
         },
       },
       network: { latency },
