@@ -361,9 +361,9 @@ export interface Violation {
   readonly at?: number
   readonly node?: string
   /** When and where the check reported the violation, if `at` and `node` name an earlier step. It is empty for the end of the run. @internal */
-  readonly detected?: { readonly at?: number; readonly node?: string }
-  /** With `detected`: the id of an event of the earlier step in the trace. Set only if tracing was on. @internal */
-  readonly event?: number
+  readonly detectedLater?: { readonly at?: number; readonly node?: string }
+  /** With `detectedLater`: the id of an event of the earlier step in the trace. Set only if tracing was on. @internal */
+  readonly stepEventId?: number
   readonly details?: unknown
   /** The `file:line` that threw, if the violation is an error of the user's code. */
   readonly place?: string

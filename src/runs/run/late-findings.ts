@@ -24,14 +24,14 @@ export class LateFindings {
     if (step === undefined) return violation
     if (step.order === order && step.at === violation.at && step.node === violation.node) return violation
     const { at, node, event } = step
-    const detected = {
+    const detectedLater = {
       ...(violation.at !== undefined && { at: violation.at }),
       ...(violation.node !== undefined && { node: violation.node }),
     }
-    return { ...violation, at, node, detected, ...(event !== undefined && { event }) }
+    return { ...violation, at, node, detectedLater, ...(event !== undefined && { stepEventId: event }) }
   }
 }
 
 /** Returns when and where a check has reported a violation. A plan must last that long to fail again. */
 export const getDetection = (violation: Violation): Pick<Violation, 'at' | 'node'> =>
-  violation.detected ?? violation
+  violation.detectedLater ?? violation

@@ -78,7 +78,7 @@ const failureSchema = v.strictObject({
     message: v.string('a string'),
     at: v.optional(v.number('a number of milliseconds')),
     node: v.optional(v.string('the name of a node')),
-    detected: v.optional(
+    detectedLater: v.optional(
       v.object({
         at: v.optional(v.number('a number of milliseconds')),
         node: v.optional(v.string('the name of a node')),
@@ -109,7 +109,7 @@ export function failureOf(result: RunResult, scenario: string): Failure {
   if (violation === undefined || trace === null)
     throw new RangeError(`the run of seed ${seed} was not traced, or passed`)
   const { software = {}, nodeDefaults = {}, ...others } = plan
-  const { check, kind, message, at, node, detected, place, stack, waiting } = violation
+  const { check, kind, message, at, node, detectedLater, place, stack, waiting } = violation
   // Similar plans must follow the steps up to the detection.
   const situation =
     result.verdict === 'fail' &&
@@ -130,7 +130,7 @@ export function failureOf(result: RunResult, scenario: string): Failure {
       message,
       ...(at !== undefined && { at }),
       ...(node !== undefined && { node }),
-      ...(detected !== undefined && { detected }),
+      ...(detectedLater !== undefined && { detectedLater }),
       ...(place !== undefined && { place }),
       ...(stack !== undefined && { stack }),
       ...(waiting !== undefined && { waiting }),

@@ -45,7 +45,9 @@ export const getStoredInput = (failure: Failure): RunInput => ({
 })
 
 const isLateMessage = (fault: Fault): boolean =>
-  (fault.fault === 'duplicate' || fault.fault === 'clog') && fault.type !== undefined
+  fault.fault === 'clog'
+    ? fault.newest !== undefined
+    : fault.fault === 'duplicate' && fault.type !== undefined
 
 /** The occurrences of one known failure. */
 interface Occurrences {

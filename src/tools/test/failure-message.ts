@@ -139,7 +139,8 @@ function describeViolatingEvent(
   const when = `at ${at} ms${describePlace(node, isOverdue)}`
   if (isOverdue) return when
   // Several steps of a node may have the same time.
-  const { event: last = Infinity } = result?.violations.find(({ check }) => check === violation.check) ?? {}
+  const { stepEventId: last = Infinity } =
+    result?.violations.find(({ check }) => check === violation.check) ?? {}
   const events = [...(result?.trace ?? [])].filter(({ id }) => id <= last)
   const event = node === undefined ? undefined : findLastStepStart(events, at, node)
   // For a socket or a queued callback, only the table of steps knows the message that has caused the event.

@@ -51,7 +51,7 @@ async function listArrivals(faults: Fault[], type = 'vote', more: object = {}) {
 const repeat: Fault = { at: 100, fault: 'duplicate', rate: 1, type: 'vote', age: 75 }
 
 describe('clog with a type', () => {
-  const hold: Fault = { at: 21, until: 71, fault: 'clog', underWay: true, type: 'vote' }
+  const hold: Fault = { at: 21, until: 71, fault: 'clog', underWay: true, newest: 'vote' }
 
   it('delays one message, which later ones overtake', async () => {
     expect(await listArrivals([hold])).toEqual(['vote 1 at 15', 'vote 3 at 35', 'vote 2 at 75'])
@@ -60,7 +60,7 @@ describe('clog with a type', () => {
 
   it('warns only if its type matches no message', async () => {
     const warningsOf = async (type: string) =>
-      (await campaign(voting({ faults: [{ ...hold, type }] }), { seeds: 2 })).typeFilters
+      (await campaign(voting({ faults: [{ ...hold, newest: type }] }), { seeds: 2 })).typeFilters
     expect(await warningsOf('vote')).toEqual({ 'clog with type "vote"': true })
     expect(await warningsOf('votes')).toEqual({ 'clog with type "votes"': ['beat', 'vote'] })
   })
@@ -121,8 +121,8 @@ it.each<[Fault, string, object?]>([
   ],
   [{ ...repeat, rate: 0.5 }, 'faults[0].rate: must be 1 with age, but got 0.5'],
   [
-    { at: 1, fault: 'clog', type: 'vote' },
-    'faults[0].type: selects one message in transit, so it needs underWay',
+    { at: 1, fault: 'clog', newest: 'vote' },
+    'faults[0].newest: selects one message in transit, so it needs underWay',
   ],
   [
     repeat,
@@ -159,7 +159,7 @@ describe('the default strategy', () => {
     for (let seed = 20; seed < 50; seed++) {
       const { plan, digest } = await run(tested, { seed, strategy })
       const late = plan.faults.filter(
-        ({ fault, type }: any) => /clog|duplicate/.test(fault) && type !== undefined,
+        ({ fault, type, newest }: any) => /clog|duplicate/.test(fault) && (type ?? newest) !== undefined,
       )
       if (late.length > 0) expect((await run(tested, { seed, plan })).digest).toBe(digest)
       faults.push(...(late as (Fault & { from: string[]; to: string[] })[]))

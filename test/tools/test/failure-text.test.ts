@@ -90,7 +90,7 @@ describe('a check that reports later than the step that did it', () => {
   ])('names the later one of two decisions, which counts from %s', async (_, pings, detected) => {
     const result = await split(pings)
     expect(result.violations[0]).toMatchObject({ check: 'deciders-agree', at: 15, node: 'n2' })
-    expect(result.violations[0].detected).toEqual(detected)
+    expect(result.violations[0].detectedLater).toEqual(detected)
     expect(format(result)).toMatch(/event +at 15 ms, on n2: abort/)
   })
 
@@ -122,7 +122,7 @@ describe('a check that reports later than the step that did it', () => {
 
   it('names the step of a finding that is withheld until the end', async () => {
     const { violations, virtualMs } = await run(ticking(reportedLast(ticksOf('few', 'n2', 2))), { seed: 1 })
-    expect(violations).toEqual([{ check: 'few', message: 'too many', at: 20, node: 'n2', detected: {} }])
+    expect(violations).toEqual([{ check: 'few', message: 'too many', at: 20, node: 'n2', detectedLater: {} }])
     expect(virtualMs).toBeGreaterThanOrEqual(100)
   })
 

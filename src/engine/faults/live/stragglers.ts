@@ -28,7 +28,8 @@ export const holdRareMessages: FaultGenerator = (context) => {
   const hold = ({ from, to, message }: Sent, length: number): boolean => {
     const type = getMessageLabel(message)
     return (
-      left-- > 0 && context.strike({ fault: 'clog', from: [from], to: [to], underWay: true, type }, length, 0)
+      left-- > 0 &&
+      context.strike({ fault: 'clog', from: [from], to: [to], underWay: true, newest: type }, length, 0)
     )
   }
   const holdsToo = (one: Sent): boolean => {

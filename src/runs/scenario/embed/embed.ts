@@ -1,5 +1,5 @@
 import type { Check, Sometimes } from '../../../checks/check/index.js'
-import { findOperatorCommandTest } from '../../../checks/history/operator-command-test.js'
+import { findOperatorCommandTest } from '../../../checks/history/command-marks.js'
 import {
   InputError,
   formatValue,

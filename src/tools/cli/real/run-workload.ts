@@ -19,7 +19,7 @@ import { loadScenarioOptions, type ScenarioArguments } from './parts.js'
 import { findFreePorts, ServerProcess } from './server-process.js'
 import { isHosting } from '../../../engine/kernel/index.js'
 import { prepareInput } from '../../../engine/kernel/process.js'
-import { findOperatorCommandTest } from '../../../checks/history/operator-command-test.js'
+import { findOperatorCommandTest } from '../../../checks/history/command-marks.js'
 
 export interface RealCommandArguments extends ScenarioArguments {
   readonly seed: number

@@ -77,7 +77,7 @@ function findSenders(all: readonly TraceStep[], steps: readonly TraceStep[]): Se
 
 function findViolatingSteps(
   all: readonly TraceStep[],
-  { at, node, event: lastId = Infinity }: Violation,
+  { at, node, stepEventId: lastId = Infinity }: Violation,
   judged: ReadonlySet<TraceStep | undefined>,
 ): TraceStep[] {
   if (at !== undefined) {

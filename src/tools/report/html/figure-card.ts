@@ -40,7 +40,7 @@ export function renderFigureCard(
 /** Returns a time, or that of the nearest step if it is earlier. The page opens with this step. */
 function findStartNear(moment: number, steps: readonly TraceStep[]): number {
   const nearest = selectNearest(steps, 1, ({ event }) => Math.abs(event.at - moment)).at(0)
-  return Math.min(moment, nearest?.event.at ?? moment)
+  return Math.max(0, Math.min(moment, nearest?.event.at ?? moment))
 }
 
 /** Returns the time of the first fault in the most eventful part of a long passing run. The page has states and messages only near it. */

@@ -51,7 +51,7 @@ describe('the HTML report of a long run', () => {
     expect(runReport(long).length).toBeLessThan(half.length * 1.1)
   })
 
-  it.each([undefined, 700])(
+  it.each([undefined, 700, -50])(
     'has each step of the figure in the inspector, with around: %s',
     async (around) => {
       const html = runReport(
@@ -66,7 +66,7 @@ describe('the HTML report of a long run', () => {
       const marks = /<svg[^]*?<\/svg>/.exec(html)![0].matchAll(/data-step="(\d+)"/g)
       const times = Array.from(marks, ([, id]) => timeOf.get(Number(id)))
       expect(times).not.toContain(undefined)
-      expect(Math.min(...(times as number[]))).toBeCloseTo(around ?? 0, -2)
+      expect(Math.min(...(times as number[]))).toBeCloseTo(Math.max(0, around ?? 0), -2)
     },
   )
 
