@@ -91,7 +91,11 @@ async function watch(nodes: number, replication: number, files: number, faults: 
       'name-node': nameNode({ dataNodes, replication }),
       ...Object.fromEntries(dataNodes.map((node) => [node, dataNode()])),
     }),
-    clients: { count: 1, process: fileClient(), workload: { draw: () => [], probe: () => null } },
+    clients: {
+      count: 1,
+      process: fileClient(),
+      workload: { draw: () => [], probe: () => ({ f: 'read', file: 'f0' }) },
+    },
     network: { latency: constant(LATENCY) },
     duration: faults.length === 0 ? KILLED : DURATION,
     limits: { events: 1e7, virtualMs: 1e12 },
