@@ -44,6 +44,7 @@ export class TimeLimit {
   private readonly begun: number
   private readonly ofRunner: number
   private readonly ofFailure: number
+  private readonly ofPass: number
 
   /** @param timeout - the test's `timeout` option. As in test runners, 0 means no limit */
   constructor(
@@ -55,6 +56,7 @@ export class TimeLimit {
     const spent = measureSpentTime(test)
     this.begun = performance.now() - spent
     this.ofFailure = spent + FAILING_TIMEOUT_FRACTION * Math.min(timeout || Infinity, this.ofRunner - spent)
+    this.ofPass = this.ofRunner - Math.min((this.ofRunner - spent) / 20, 2000)
   }
 
   private get elapsed(): number {
@@ -62,11 +64,10 @@ export class TimeLimit {
   }
 
   get aborted(): boolean {
-    const margin = Math.min(this.ofRunner / 20, 2000)
     return (
       this.test.signal?.aborted === true ||
       this.isLate ||
-      this.elapsed >= (this.isFailing ? this.ofFailure : this.ofRunner - margin)
+      this.elapsed >= (this.isFailing ? this.ofFailure : this.ofPass)
     )
   }
 

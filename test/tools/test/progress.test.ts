@@ -62,6 +62,11 @@ describe('the time that a test has spent before its campaign', () => {
     expect(countMillionsLeft({ timeout })).toBe(4)
   })
 
+  it('leaves a short campaign most of the remaining time', () => {
+    startTimer(timeout, timeout - 1900)
+    expect(new TimeLimit({ timeout }, undefined, false).aborted).toBe(false)
+  })
+
   it('leaves a failure time to shrink', () => {
     startTimer(timeout, 9e6)
     expect(Object.assign(new TimeLimit({ timeout }, undefined, false), { isFailing: true }).aborted).toBe(
