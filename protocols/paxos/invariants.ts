@@ -189,7 +189,7 @@ export const requestsPursued: Check = {
 
 /**
  * Checks that every chosen value was proposed ("Paxos Made Simple", §2.1): a client or a server has sent it in a `put`, or a client has
- * shown it in its field `request`.
+ * shown it in its field `request`. A server that forwards the `put` of a client must keep its value.
  * @internal
  */
 export const validity = guarantee<Check>({
@@ -203,6 +203,9 @@ export const validity = guarantee<Check>({
      */
     let clientCrashes = 0
     let seesRequests = false
+    const clients = new Set(run.nodes.filter(({ role }) => role === 'client').map(({ id }) => id))
+    /** The receivers and ids of the clients' requests. */
+    const asked = new Set<string>()
     const toProposalKey = (client: string, id: number, value: unknown): string =>
       `${client}/${id}/${toJson(value)}`
     function addProposal(proposer: string, request: RegisterRequest | null | undefined): void {
@@ -231,10 +234,13 @@ export const validity = guarantee<Check>({
           return `in register ${register}, ${node.id} has learned ${formatProposal(chosen)}, which no client has proposed`
       }
     }
-    return readingMonitor(run, {
-      changed,
-      sent: ({ from, body }: MessageView<RegisterRequest | undefined>) => addProposal(from, body),
-    })
+    function sent({ from, to, body }: MessageView<RegisterRequest | undefined>): void {
+      if (body?.type !== 'put') return
+      if (clients.has(from)) asked.add(`${to}/${body.id}`)
+      const isForwarded = !clients.has(from) && from !== to && asked.has(`${from}/${body.id}`)
+      if (!isForwarded || proposed.has(toProposalKey('', 0, body.value))) addProposal(from, body)
+    }
+    return readingMonitor(run, { changed, sent })
   },
 })
 

@@ -82,3 +82,29 @@ it('a request that a server sends in the name of another node is not valid', asy
   })
   expect(violated).toBe('log-validity')
 })
+
+it.each([
+  ['a', undefined],
+  ['altered', 'validity'],
+])('a Paxos server that forwards the value "a" of a client as "%s" violates %s', async (value, violated) => {
+  const forwarding = (env: Env) => {
+    const inner = (paxos() as (env: Env) => Process)(env)
+    const receive = inner.receive!.bind(inner)
+    return Object.assign(inner, {
+      receive(message: { type: string }, from: string) {
+        if (from === 'c1') env.send('n2', { ...message, value })
+        else if (!RESPONSES.includes(message.type)) receive(message, from)
+      },
+    })
+  }
+  const client = (env: Env) => ({ start: () => env.send('n1', { ...put, value: 'a' }), invoke() {} })
+  const parts = scenario({
+    name: 'forwards',
+    servers: { count: 3, process: forwarding },
+    clients: { count: 1, process: client, workload: { draw: () => [], probe: () => null } },
+    duration: 1_000,
+    checks: paxosInvariants,
+    defaultChecks: false,
+  })
+  expect((await run(parts, { seed: 1 })).violations[0]?.check).toBe(violated)
+})
