@@ -57,6 +57,18 @@ const DEFAULT_INTERPRETATION: Interpretation = {
   showsName: true,
 }
 
+const RULES = {
+  'bounded-probes': rules.boundedProbes,
+  'open-rejects': rules.openRejects,
+  'late-answers-change-nothing': rules.lateAnswersChangeNothing,
+  'opens-by-its-rate': rules.opensByItsRate,
+  'closes-by-its-probes': rules.closesByItsProbes,
+  'breaker-rejects-only-for-cause': rules.rejectsOnlyForCause,
+  'probes-decide': rules.probesDecide,
+  'waits-only-for-probes': rules.waitsOnlyForProbes,
+  'breaker-obeys-commands': rules.obeysCommands,
+}
+
 const breakerOpens = sometimes('a breaker is open', () => ({
   kinds: ['circuit-breaker'],
   noted: (_node, _kind, note?: BreakerNote) => note?.state === 'open',
@@ -78,7 +90,8 @@ const breakerIsUsed: Check = {
       noted(_node, _kind, note: BreakerNote) {
         isUsed ||= noteDetails.has(note)
       },
-      end: () => (isUsed ? PASS : { verdict: 'undecided', reason, isVacuous: true }),
+      end: () =>
+        isUsed ? PASS : { verdict: 'undecided', reason, isVacuous: true, speaksFor: Object.keys(RULES) },
     }
   },
 }
@@ -91,16 +104,8 @@ const breakerIsUsed: Check = {
  * @public
  */
 export const breakerInvariants: readonly Check[] = [
-  ...Object.entries({
-    'bounded-probes': rules.boundedProbes,
-    'open-rejects': rules.openRejects,
-    'late-answers-change-nothing': rules.lateAnswersChangeNothing,
-    'opens-by-its-rate': rules.opensByItsRate,
-    'closes-by-its-probes': rules.closesByItsProbes,
-    'breaker-rejects-only-for-cause': rules.rejectsOnlyForCause,
-    'probes-decide': rules.probesDecide,
-    'waits-only-for-probes': rules.waitsOnlyForProbes,
-    'breaker-obeys-commands': rules.obeysCommands,
-  }).map(([name, rule]) => guarantee(createBreakerCheck(name, rule, DEFAULT_INTERPRETATION))),
+  ...Object.entries(RULES).map(([name, rule]) =>
+    guarantee(createBreakerCheck(name, rule, DEFAULT_INTERPRETATION)),
+  ),
   breakerIsUsed,
 ]

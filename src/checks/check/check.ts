@@ -198,6 +198,8 @@ export type CheckResult =
       readonly reason: string
       /** Whether the run produced nothing for this check to evaluate. A run with another seed still may. @internal */
       readonly isVacuous?: boolean
+      /** With `isVacuous`: other checks that have passed only because they had nothing to evaluate either. @internal */
+      readonly speaksFor?: readonly string[]
     }
 
 /**

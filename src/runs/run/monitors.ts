@@ -90,6 +90,7 @@ export class Monitors {
   private observed: SimNode | undefined
   private called: MonitorHook | undefined
   private readonly vacuousChecks: string[] = []
+  private readonly idleReasons = new Map<string, string>()
   private readonly views: CurrentNodeView[]
   /** Each node's `version` when the checks last saw it. A different value means that its disk has changed or it has restarted. */
   private readonly versions: number[]
@@ -361,7 +362,11 @@ export class Monitors {
       if (hook.isOfState || answer === false) return this.read(hook, answer)
       const result = interpretCheckResult(answer as Parameters<typeof interpretCheckResult>[0])
       if (result.verdict === 'undecided') this.undecided.push(result.reason)
-      if (result.verdict === 'undecided' && result.isVacuous) this.vacuousChecks.push(watcher.name)
+      if (result.verdict === 'undecided' && result.isVacuous) {
+        this.vacuousChecks.push(watcher.name)
+        for (const name of [watcher.name, ...(result.speaksFor ?? [])])
+          this.idleReasons.set(name, result.reason)
+      }
       if (result.verdict === 'fail')
         this.list(this.withLivenessHints(watcher, createEndOfRunViolation(watcher.name, result)))
     } catch (error) {
@@ -372,10 +377,10 @@ export class Monitors {
   }
 
   /** Returns the checks that had nothing to check, if the run would otherwise have passed. */
-  vacuous(): Pick<RunResult, 'vacuousChecks'> {
-    const { vacuousChecks, undecided, violations } = this
+  vacuous(): Pick<RunResult, 'vacuousChecks' | 'idleReasons'> {
+    const { vacuousChecks, idleReasons, undecided, violations } = this
     return violations.length === 0 && undecided.length > 0 && undecided.length === vacuousChecks.length
-      ? { vacuousChecks }
+      ? { vacuousChecks, idleReasons: [...idleReasons] }
       : {}
   }
 

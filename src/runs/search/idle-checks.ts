@@ -10,17 +10,10 @@ export const hasCheck = (parts: ScenarioOptions, check: string): boolean =>
   (check === 'recovers' && keepsRecoversForDecisions(parts))
 
 /** Returns why a run has not tested `check`: that check had nothing to judge, or a warm-up without an end has skipped the faults. */
-export function findIdleReason(
-  { vacuousChecks = [], undecided, plan }: RunResult,
-  check: string,
-): string | undefined {
-  // Each vacuous check has one reason, at the same index.
-  return undecided[
-    vacuousChecks.findIndex(
-      (name) => name === check || (name === WARM_UP_CHECK_NAME && plan.faults.length > 0),
-    )
-  ]
-}
+export const findIdleReason = ({ idleReasons, plan }: RunResult, check: string): string | undefined =>
+  idleReasons?.find(
+    ([name]) => name === check || (name === WARM_UP_CHECK_NAME && plan.faults.length > 0),
+  )?.[1]
 
 /** Returns a run as passed if it is undecided only because other checks than `check` had nothing to judge. They stay in `vacuousChecks`. */
 export function excuseIdleChecks<Result extends RunResult>(result: Result, check: string): Result {

@@ -95,7 +95,7 @@ export async function confirmRun(run: RecordedRun, context: ReviewContext): Prom
   const failed = preventsCampaignPass(rerun) && (await (context.findNewFailure?.(rerun) ?? rerun))
   if (failed) return failed
   if (context.isKnown?.(run, rerun)) return undefined
-  const { discarded: _, vacuousChecks: __, ...fields } = rerun
+  const { discarded: _, vacuousChecks: __, idleReasons: ___, ...fields } = rerun
   const reason = `an extra run ${describeResult(run)}. That did not recur when its plan ran again. The code may keep state between runs, or fail only after more requests`
   return { ...fields, verdict: 'undecided', violations: [], undecided: [reason], trace: null }
 }

@@ -1,3 +1,4 @@
+import { breakerInvariants } from 'seedbed/protocols/circuit-breaker'
 import { assert, expect, it, vi } from 'vitest'
 import { type Check, nemesis, type Plan, run, scenario } from 'seedbed'
 import { type Failure, failureOf, type Replay, replay } from 'seedbed/search'
@@ -72,6 +73,13 @@ it.each<[Outcome, Outcome, string]>([
   expect(await describeFaultRemovals(await run(flawed, options), { scenario: flawed }, 200, run)).toEqual([
     `"crash n1" at 5 ms: ${text}`,
   ])
+})
+
+it('a replay of a breaker rule stays undecided if no breaker handles a call any more', async () => {
+  const ofRule = { ...ofOwn, violation: { ...ofOwn.violation, check: 'opens-by-its-rate' } }
+  const bypassing = checking([ending('own', () => 'pass'), ...breakerInvariants])
+  expect(print(ofRule, await replay(ofRule, bypassing))).toContain('undecided: breakerInvariants had nothing')
+  expect((await replay(ofOwn, bypassing)).result.verdict).toBe('pass')
 })
 
 it('a replay stays undecided if its faults were skipped, or if its check may have been renamed', async () => {
