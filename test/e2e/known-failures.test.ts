@@ -63,7 +63,7 @@ it('concurrent rows of simTest with one title have separate known failures', asy
   expect((await run({ BROKEN: 'cache,disk' })).text).toContain('1 failed | 1 passed')
 })
 
-it('a known failure survives a renamed suite, unless it may belong to another test', async () => {
+it('a failing test names the known failures of a title that its file lacks, and never takes them over', async () => {
   const project = createProject()
   // Each group has its own scenario. Its first title has accepted the failure, and the others are those of its tests.
   const groups = {
@@ -71,18 +71,15 @@ it('a known failure survives a renamed suite, unless it may belong to another te
     shared: ['hall/shared', 'cellar/first', 'kitchen/shared'],
     kept: ['hall/kept', 'cellar/kept', 'hall/kept'],
     other: ['hall/removed', 'hall/added'],
-    common: ['hall/common', 'kitchen/common'],
-    elsewhere: ['hall/elsewhere', 'kitchen/elsewhere'],
   }
   for (const [name, [title]] of Object.entries(groups))
     project.write(
-      `${['common', 'elsewhere'].includes(name) ? '' : 'lamp.test.'}${name}.accepted-causes.txt`,
+      `lamp.test.${name}.accepted-causes.txt`,
       `[test "${title.replace('/', ' ')}", scenario "${name}"]\ndim: any violation\n`,
     )
-  project.write('second.test.mjs', "describe('hall', () => test('elsewhere'))")
   project.write(
     'lamp.test.mjs',
-    `import { appendFileSync, existsSync } from 'node:fs'
+    `import { appendFileSync } from 'node:fs'
     import { describe, test } from 'vitest'
     import { ensure, scenario } from 'seedbed'
     import { assertPasses } from 'seedbed/test'
@@ -92,22 +89,18 @@ it('a known failure survives a renamed suite, unless it may belong to another te
       for (const title of titles)
         describe(title.split('/')[0], () => test(title.split('/')[1], async () => {
           const lamp = scenario({ name, servers: { count: 1, process }, duration: 50, checks })
-          const file = name + '.accepted-causes.txt'
-          const verdict = await assertPasses(lamp, { seeds: 1, shrink: 0, store: false, ...(existsSync(file) && { accepted: file }) })
+          const verdict = await assertPasses(lamp, { seeds: 1, shrink: 0, store: false })
             .then(() => 'pass', ({ message }) => /under \\[test (".*?")/.exec(message)?.[1] ?? 'fail')
           appendFileSync('verdicts.txt', title + ' ' + verdict + '\\n')
         }))`,
   )
   const { text } = await project.shell('npx vitest run lamp --testTimeout 600000')
   expect(project.read('verdicts.txt').trim().split('\n'), text).toEqual([
-    'kitchen/alone pass',
+    'kitchen/alone "hall alone"',
     'cellar/first "hall shared"',
     'kitchen/shared "hall shared"',
     'cellar/kept fail',
     'hall/kept pass',
     'hall/added "hall removed"',
-    'kitchen/common pass',
-    'kitchen/elsewhere "hall elsewhere"',
   ])
-  expect(text.match(/\[known-failure-renamed\]/g)).toHaveLength(2)
 })

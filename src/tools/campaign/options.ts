@@ -31,8 +31,8 @@ interface Acceptance {
   readonly accepts: boolean
   /** The test to which the accepted failures belong. */
   readonly test?: AcceptingTest
-  /** Adds the lines that the test has under an earlier title. */
-  readonly adopt?: (accepted: AcceptedFailures) => AcceptedFailures
+  /** Receives the accepted failures, even if there are none. */
+  readonly onLoad?: (accepted: AcceptedFailures) => void
 }
 
 /**
@@ -112,15 +112,15 @@ async function resolveAcceptOptions(
   options: JudgeOptions,
   source: InMemorySource,
   caller: string | undefined,
-  { accepts, test, adopt }: Acceptance,
+  { accepts, test, onLoad }: Acceptance,
 ): Promise<Pick<CampaignJob, 'accepted' | 'accept' | 'stopsAt' | 'shrink'>> {
-  const read = await loadAcceptedFailures(options, source, {
+  const accepted = await loadAcceptedFailures(options, source, {
     caller,
     name: code.scenario.name,
     owner: createAcceptedOwner(code, test),
     accepts,
   }).finally(() => source.endThreads())
-  const accepted = adopt && !accepts ? adopt(read) : read
+  onLoad?.(accepted)
   if (!accepts) return getCampaignHooks(code) !== undefined || accepted.ids.length > 0 ? { accepted } : {}
   if (accepted.file === '')
     throw new InputError(

@@ -9,20 +9,14 @@ const MAX_FOLDERS = 5_000
 const GENERATED_FOLDER_NAMES = /^(\..*|node_modules|dist|build|out|coverage|target|vendor)$/
 
 /** Returns the project's test files that have a regression file. The test files themselves may no longer exist. */
-export const findTestFilesWithFailures = (testFile: string): string[] =>
-  findProjectFiles(testFile, (name) => name.endsWith(REGRESSIONS))
-    .map((path) => path.slice(0, -REGRESSIONS.length))
-    .sort()
-
-/** Returns the files of a test file's project whose names match. */
-export function findProjectFiles(testFile: string, matches: (name: string) => boolean): string[] {
+export function findTestFilesWithFailures(testFile: string): string[] {
   const found: string[] = []
   const folders = [projectOf(testFile)]
   // The loop appends to the array that it iterates.
   for (const folder of folders)
     for (const entry of tryReadDirectory(folder)) {
       const path = join(folder, entry.name)
-      if (entry.isFile() && matches(entry.name)) found.push(path)
+      if (entry.isFile() && entry.name.endsWith(REGRESSIONS)) found.push(path.slice(0, -REGRESSIONS.length))
       if (!entry.isDirectory()) continue
       if (
         testFile.startsWith(path + sep) ||
@@ -30,7 +24,7 @@ export function findProjectFiles(testFile: string, matches: (name: string) => bo
       )
         folders.push(path)
     }
-  return found
+  return found.sort()
 }
 
 function tryReadDirectory(folder: string): Dirent[] {

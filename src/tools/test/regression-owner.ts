@@ -13,7 +13,6 @@ import { statOf } from '../files/write-whole.js'
 import type { CurrentTest, VitestTask } from '../campaign/current-test.js'
 import { warnOfUnusedRegressions } from './orphans.js'
 import { findTestFilesWithFailures } from './find-regression-files.js'
-import { OrphanedHeadings, type TestPeers } from './renamed-suite.js'
 import { type TitledTest, withNumber } from './test-title.js'
 import { isWatchMode } from './typos.js'
 
@@ -43,11 +42,11 @@ export interface TestPosition {
   readonly task?: VitestTask
   /** An error that captures the call site of `simTest`, which the running test's stack lacks. */
   readonly definition?: Error
-  /** `current`, `runner`, `accepting` and `peers` are set if the test was delegated to a worker thread, which cannot see the test runner. */
+  /** `current`, `runner`, `accepting` and `otherTitles` are set if the test was delegated to a worker thread, which cannot see the test runner. */
   readonly current?: CurrentTest
   readonly runner?: TestRunner
   readonly accepting?: AcceptingTest
-  readonly peers?: TestPeers | undefined
+  readonly otherTitles?: readonly string[] | undefined
 }
 
 /** A stored failure that may belong to another scenario. It counts only if its plan fits this one. */
@@ -87,7 +86,8 @@ export class RegressionOwner {
   private known: string | undefined
   /** The names to which its known failures belong. */
   readonly accepting: AcceptingTest
-  readonly orphans: OrphanedHeadings
+  /** The titles of the file's other tests; undefined if the runner reveals none. */
+  readonly otherTitles: readonly string[] | undefined
 
   /**
    * @param test - the name under which its failures are stored
@@ -102,17 +102,8 @@ export class RegressionOwner {
   ) {
     const { called } = getTestFileState(testFile)
     this.accepting = position.accepting ?? this.nameAmong(called)
-    this.orphans = new OrphanedHeadings(testFile, position.peers ?? this.describePeers(called))
+    this.otherTitles = position.otherTitles ?? titled?.numberedOthers
     called.push(this)
-  }
-
-  private describePeers(earlier: readonly RegressionOwner[]): TestPeers | undefined {
-    if (this.titled === undefined) return undefined
-    const { name, numberedOthers: titles } = this.titled
-    const sharesScenario = earlier.some(
-      ({ accepting }) => accepting.scenario === this.accepting.scenario && titles.includes(accepting.test),
-    )
-    return { name, titles, sharesScenario }
   }
 
   /** Returns the names of its known failures. Calls that share a name are numbered in their order. */

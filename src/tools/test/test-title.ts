@@ -16,7 +16,6 @@ import {
 interface DeclaredTest {
   /** The runner's own object. */
   readonly handle: object
-  readonly name: string
   readonly title: string
   readonly hasRun: boolean
   readonly isSuite?: boolean
@@ -25,8 +24,6 @@ interface DeclaredTest {
 /** The running test among the tests of its file. */
 export interface TitledTest {
   readonly handle: object
-  /** Its own name, with the number of its title. */
-  readonly name: string
   /** The names of its suites and its own name. Tests with equal titles are numbered in the order of their declaration. */
   readonly title: string
   /** Whether all tests that are declared before it have run to their end. */
@@ -58,7 +55,6 @@ function locateTest(handle: object | undefined, all: readonly DeclaredTest[]): T
   const numbers = all.map(({ title }) => counts.set(title, (counts.get(title) ?? -1) + 1).get(title)!)
   return {
     handle: own.handle,
-    name: withNumber(own.name, numbers[earlier.length]),
     title: withNumber(own.title, numbers[earlier.length]),
     isInOrder: earlier.every(({ hasRun }) => hasRun),
     others: all.filter((one) => one !== own).map(({ title }) => title),
@@ -116,7 +112,6 @@ function findVitestTest(given: VitestTask | undefined): TitledTest | undefined {
     own,
     tasks.map((task) => ({
       handle: task,
-      name: task.name,
       title: getTestNamePath(task).join(' '),
       hasRun: task.result?.state === 'pass' || task.result?.state === 'fail',
     })),
@@ -127,12 +122,7 @@ const listJestTests = (nodes: readonly JestNode[], prefix = ''): DeclaredTest[] 
   nodes.flatMap((node) =>
     node.children
       ? listJestTests(node.children, `${prefix}${node.name} `)
-      : {
-          handle: node,
-          name: node.name,
-          title: prefix + node.name,
-          hasRun: typeof node.duration === 'number',
-        },
+      : { handle: node, title: prefix + node.name, hasRun: typeof node.duration === 'number' },
   )
 
 function findJestTest(): TitledTest | undefined {
@@ -166,7 +156,6 @@ const listNodeTests = (tests: readonly NodeTest[], prefix = ''): (DeclaredTest &
     ...listNodeTests(test.subtests, `${prefix}${test.name} `),
     {
       handle: test,
-      name: test.name,
       isSuite: test.reportedType === 'suite',
       title: prefix + test.name,
       hasRun: hasEnded(test) && !test.skipped && !test.filtered,
