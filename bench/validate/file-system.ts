@@ -73,7 +73,7 @@ async function watch(nodes: number, replication: number, files: number, faults: 
         },
         received({ from, to, body }: MessageView<{ readonly type?: string; readonly failed?: null } | null>) {
           if (to === 'c1' && body?.failed === null) confirmed.push(view.now() - begun)
-          if (from === 'data-1' && body?.type === 'heartbeat') heard = view.now()
+          if (from === 'data-1' && body?.type === 'heartbeat' && view.now() < DURATION) heard = view.now()
           return undefined
         },
         wrote(node: NodeView) {

@@ -33,7 +33,7 @@ const JEST = {
 const CASES = {
   readme: {
     ...VITEST,
-    test: readBlocks('README.md')[0],
+    test: readBlocks('README.md').find((code) => code.includes('cluster(')) ?? '',
     file: 'raft.ts',
     correct: raft,
     buggy: raft.replace(
