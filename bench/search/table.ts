@@ -1,5 +1,4 @@
 import { cpus } from 'node:os'
-import { version } from '../../src/tools/system/own-package.js'
 import type { Flaw } from './flaws/index.js'
 import { type Cell, cellOf, type Method, STANDARD } from './measurements.js'
 import type { Measurement } from './tasks.js'
@@ -81,7 +80,7 @@ export function pageOf(
   const sources = flaws.map(({ name, protocol, source }) => [name, protocol, source])
   return `# How soon the search finds published flaws
 
-\`npm run bench -- search\` wrote this page with seedbed ${version()}. Machine: ${cpus().at(0)?.model.trim() ?? 'unknown'}, Node ${process.versions.node}.
+\`npm run bench -- search\` wrote this page. Machine: ${cpus().at(0)?.model.trim() ?? 'unknown'}, Node ${process.versions.node}.
 
 ${markdown(rowsOf(all, selection))}
 
