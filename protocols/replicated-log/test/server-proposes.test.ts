@@ -93,7 +93,7 @@ it.each([
     return Object.assign(inner, {
       receive(message: { type: string }, from: string) {
         if (from === 'c1') env.send('n2', { ...message, value })
-        else if (!RESPONSES.includes(message.type)) receive(message, from)
+        else if (!RESPONSES.includes(message.type)) return receive(message, from)
       },
     })
   }

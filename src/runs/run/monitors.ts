@@ -44,6 +44,7 @@ import { ActiveCheck } from './active-check.js'
 import type { DefinitionSite } from '../../checks/check/definition-site.js'
 import { formatLivenessHints } from './liveness-hints.js'
 import { LateFindings } from './late-findings.js'
+import { VacuousChecks } from './vacuous-checks.js'
 import type { RunStep } from '../../checks/check/check.js'
 
 /** Whether a check's callback is running. The test runner adapters read it to tell whether an assertion was made inside a check. */
@@ -89,8 +90,7 @@ export class Monitors {
   /** The node for whose event the hooks were last called. */
   private observed: SimNode | undefined
   private called: MonitorHook | undefined
-  private readonly vacuousChecks: string[] = []
-  private readonly idleReasons = new Map<string, string>()
+  private readonly vacuousChecks = new VacuousChecks()
   private readonly views: CurrentNodeView[]
   /** Each node's `version` when the checks last saw it. A different value means that its disk has changed or it has restarted. */
   private readonly versions: number[]
@@ -362,11 +362,7 @@ export class Monitors {
       if (hook.isOfState || answer === false) return this.read(hook, answer)
       const result = interpretCheckResult(answer as Parameters<typeof interpretCheckResult>[0])
       if (result.verdict === 'undecided') this.undecided.push(result.reason)
-      if (result.verdict === 'undecided' && result.isVacuous) {
-        this.vacuousChecks.push(watcher.name)
-        for (const name of [watcher.name, ...(result.speaksFor ?? [])])
-          this.idleReasons.set(name, result.reason)
-      }
+      this.vacuousChecks.add(watcher.name, result)
       if (result.verdict === 'fail')
         this.list(this.withLivenessHints(watcher, createEndOfRunViolation(watcher.name, result)))
     } catch (error) {
@@ -378,10 +374,7 @@ export class Monitors {
 
   /** Returns the checks that had nothing to check, if the run would otherwise have passed. */
   vacuous(): Pick<RunResult, 'vacuousChecks' | 'idleReasons'> {
-    const { vacuousChecks, idleReasons, undecided, violations } = this
-    return violations.length === 0 && undecided.length > 0 && undecided.length === vacuousChecks.length
-      ? { vacuousChecks, idleReasons: [...idleReasons] }
-      : {}
+    return this.violations.length === 0 ? this.vacuousChecks.toFields(this.undecided) : {}
   }
 
   /** Returns warnings about possible mistakes in the test. A violation removes those about checks, because it shows that they can fail. */

@@ -135,7 +135,7 @@ export class Trial {
    * @throws InputError when the seed or a parameter is invalid
    */
   run<T = 'events'>(
-    options: Pick<RunOptions<unknown, TraceArgument<T>>, 'trace' | 'guard'> & CheckedTrace<T> = {} as never,
+    options: Pick<RunOptions<unknown, TraceArgument<T>>, 'trace' | 'guard'> & CheckedTrace<T> = {},
   ): Promise<RunResult> {
     const { scenario, seed, parameters, plan } = this
     return runReviewed(scenario, (recorded) => run(recorded, { ...options, seed, parameters, plan }))
