@@ -7,7 +7,7 @@ interface ReceivedRequest {
   readonly id: string
   /** Whether the server need not answer later copies. */
   readonly answeredOnce: boolean
-  /** The position among its client's requests, if a server may ignore it after it has received one with a higher position. */
+  /** The position among its client's requests, if a server may ignore it after a later one with a higher position has overtaken it. */
   readonly sequence?: number
   /** A description of the request for an error message. */
   readonly text: string
@@ -46,6 +46,9 @@ export const requestsAreAnswered = <B>({
     const known = new Set<string>()
     /** The highest `sequence` so far, by server and client. */
     const latest = new Map<string, number>()
+    /** The rank of the first send, by client and `sequence`. */
+    const sendOrder = new Map<string, number>()
+    const rankOf = (client: string, sequence: number): number => sendOrder.get(`${client} ${sequence}`) ?? 0
     const incarnations = new Map<string, number>()
     const owed = (): readonly OpenRequest[] => {
       const core = run.fairPhase?.core ?? []
@@ -57,9 +60,11 @@ export const requestsAreAnswered = <B>({
         const received = request(message)
         if (received === undefined) return
         const link = `${message.to} ${message.from}`
-        if (received.sequence !== undefined) {
-          if (received.sequence < (latest.get(link) ?? -Infinity)) return
-          latest.set(link, received.sequence)
+        const { sequence } = received
+        if (sequence !== undefined) {
+          const highest = Math.max(sequence, latest.get(link) ?? sequence)
+          if (rankOf(message.from, sequence) < rankOf(message.from, highest)) return
+          latest.set(link, highest)
         }
         const key = `${link} ${received.id}`
         if (known.has(key) || open.has(key)) return
@@ -69,6 +74,9 @@ export const requestsAreAnswered = <B>({
       sent(message: MessageView<B>) {
         const id = answered(message)
         if (id !== undefined) open.delete(`${message.from} ${message.to} ${id}`)
+        const sequence = request(message)?.sequence
+        const key = sequence === undefined ? undefined : `${message.from} ${sequence}`
+        if (key !== undefined && !sendOrder.has(key)) sendOrder.set(key, sendOrder.size)
       },
       changed({ id, up, incarnation }: NodeView) {
         if (up && incarnations.get(id) === incarnation) return

@@ -193,19 +193,24 @@ it.each([
   ['a write that arrives after a write of another client', 'fail', 'c2 put 2', 'c1 put 1'],
   ['a read that arrives after a later write', 'fail', 'c1 put 2', 'c1 get 1'],
   ['the latest write', 'fail', 'c1 put 1', 'c1 put 2'],
-])('requests-are-answered judges no response to %s as: %s', (_, verdict, answered, ignored) => {
+  ['a later write with a lower id', 'fail', 'c1 put 9', 'c1 put 1'],
+])('requests-are-answered judges no response to %s as: %s', (what, verdict, answered, ignored) => {
   let now = 0
   const monitor = requestsAreAnswered.monitor({
     nodes: [],
     now: () => now,
     fairPhase: { core: ['n1'], from: 0, length: 2_000 },
   } satisfies RunView)
-  for (const request of [answered, ignored]) {
-    const [client, type, id] = request.split(' ')
-    monitor.received!({ from: client, to: 'n1', body: { type, id: Number(id) } } as MessageView)
-    if (request === answered)
-      monitor.sent!({ from: 'n1', to: client, body: { type: `${type}Ok`, id: Number(id) } } as MessageView)
-  }
+  const [first, second] = [answered, ignored].map((request): MessageView => {
+    const [from, type, id] = request.split(' ')
+    return { from, to: 'n1', body: { type, id: Number(id) } } as MessageView
+  })
+  for (const message of what.includes('arrives after') ? [second, first] : [first, second])
+    monitor.sent!(message)
+  monitor.received!(first)
+  const { type, id } = first.body
+  monitor.sent!({ from: 'n1', to: first.from, body: { type: `${type}Ok`, id } } as MessageView)
+  monitor.received!(second)
   now = 3_000
   expect(monitor.end!({} as RunEnd)).toMatchObject({ verdict })
 })
