@@ -89,6 +89,16 @@ describe('a model of the user', () => {
     expect(await judge(() => undefined)).toContain('not linearizable')
   })
 
+  it('fails if it throws on purpose for a command that it knows', async () => {
+    const model = ownModel((state) => state)
+    const step: typeof model.step = (state, input, output) => {
+      if (input.f === CHANGE.f) throw new Error('too few voters')
+      return model.step(state, input, output)
+    }
+    const { violations } = await play(systems.Raft(kv), linearizable({ ...model, step }))
+    expect(violations[0].message).toContain('too few voters')
+  })
+
   it('is spared the commands for which it throws, unless that is a bug', async () => {
     const throwing = (error: Error) => () => {
       throw error

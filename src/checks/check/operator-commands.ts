@@ -16,22 +16,31 @@ export function selectDataOperations<T extends Operation>(
 
 /**
  * Returns a history without the commands of operators that the model does not know. A model may describe the members too, so it keeps
- * each kind of command unless it throws for all commands of that kind. A step that returns `undefined` may be a real violation.
+ * each kind of command unless it throws for all commands of that kind, as for an invented one. A step that returns `undefined` may be a real violation.
  */
 export function dropUnknownCommands<T extends Operation>(history: readonly T[], model: Model): readonly T[] {
   const getKind = ({ input }: Operation<{ f?: unknown }>): unknown => input.f
-  const known = new Set(
-    history.filter((one) => !isDataOperation(one) && knows(model, one.input)).map(getKind),
-  )
+  const known = new Set(history.filter((one) => !isDataOperation(one) && knows(model, one)).map(getKind))
   return history.filter((one) => isDataOperation(one) || known.has(getKind(one)))
 }
 
-function knows(model: Model, input: unknown): boolean {
+const INVENTED_NAME = 'seedbedInventedCommand'
+
+function knows(model: Model, { input }: Operation<{ readonly f: string }>): boolean {
+  const refusal = findRefusal(model, input)
+  // Another error than that for an invented command rejects this one on purpose.
+  return (
+    refusal === undefined ||
+    refusal !== findRefusal(model, { ...input, f: INVENTED_NAME })?.replaceAll(INVENTED_NAME, input.f)
+  )
+}
+
+function findRefusal(model: Model, input: unknown): string | undefined {
   try {
     listNextStates(model, model.init(), input, undefined)
-    return true
+    return undefined
   } catch (error) {
     // A mistake in the model must still be reported.
-    return isBug(error) || isModelError(error)
+    return isBug(error) || isModelError(error) ? undefined : String(error)
   }
 }
