@@ -90,7 +90,7 @@ class OpenItems {
     if (open.length === 0 || !options.listsFirstOnly) return { verdict: 'pass' }
     return {
       verdict: 'undecided',
-      reason: `${name}: at ${until} ms ${open[0][1]}, but clients still sent requests. Use fewer clients or requests`,
+      reason: `${name}: at ${until} ms ${open[0][1]}, but clients still sent requests. Use fewer clients or requests, or keep the clause the same while its cause lasts`,
     }
   }
 }
