@@ -74,7 +74,7 @@ export function checkRecords(records: unknown): void {
 /**
  * The version of the model of files. In version 1, all files share one order of writes, a torn write keeps its first half, and a full disk
  * also rejects truncation. Up to version 2, a rename can survive without its file's content even without `partial-write`. Stored plans
- * replay with their version.
+ * replay with their version, and `chooseFileModel` selects that of new ones.
  */
 export const FILE_MODEL = 3
 

@@ -1,3 +1,4 @@
+import { FILE_MODEL } from '../../engine/kernel/disk.js'
 import type { Fault } from '../../engine/faults/index.js'
 import { type RandomStreams, toMillis, twinOf, type World } from '../../engine/kernel/index.js'
 import { samplerOf } from '../../engine/network/index.js'
@@ -48,10 +49,25 @@ export function addNodes(
   return disks
 }
 
+/** Returns the model of files for a new plan. Only a scenario that excludes `partial-write` relies on ext4's protection of renames. */
+export function chooseFileModel({ faults, faultModel }: ScenarioOptions): number {
+  const nemeses = typeof faults === 'function' ? (faults.builtIn ?? []) : []
+  const isExcluded =
+    faultModel?.survives.includes('partial-write') === false ||
+    (nemeses.length > 0 &&
+      nemeses.every(({ except = [] }) => except.includes('partial-write') || except.includes('disks')))
+  return isExcluded ? FILE_MODEL : 2
+}
+
 /** Gives the disks the model of files with which the plan was made. A stored plan without one has version 1. */
-export function applyFileModel(disks: Iterable<SimulatedDisk>, { nodeDefaults, $fileModel }: Plan): void {
-  const model = nodeDefaults === undefined ? $fileModel : (nodeDefaults.fileModel ?? 1)
-  if (model !== undefined) for (const disk of disks) disk.$files.model = model
+export function applyFileModel(
+  disks: Iterable<SimulatedDisk>,
+  { nodeDefaults, $fileModel }: Plan,
+  parts: ScenarioOptions,
+): void {
+  const model =
+    nodeDefaults === undefined ? ($fileModel ?? chooseFileModel(parts)) : (nodeDefaults.fileModel ?? 1)
+  for (const disk of disks) disk.$files.model = model
 }
 
 export function attachGlobalsTracking(world: World, { globalsUse }: SimulationOptions): void {

@@ -11,7 +11,7 @@ import { type Exemption, withExemption } from '../../run/run-record.js'
 import { preventsCampaignPass } from '../../run/run-result.js'
 import { simulate } from '../../run/simulate.js'
 import { chosen, strategies, type Strategy } from '../../run/strategies/index.js'
-import { FILE_MODEL } from '../../../engine/kernel/disk.js'
+import { chooseFileModel } from '../../run/add-nodes.js'
 import { STORAGE_MODEL } from '../../../engine/kernel/host-env.js'
 import type { Mutant, Parameters, Scenario, ScenarioOptions } from '../../scenario/index.js'
 import { type Failure, storedPlan } from '../failure.js'
@@ -153,9 +153,9 @@ export function searchNearby(
 const hasNodeRuntime = (plan: Plan): boolean => plan.nodeDefaults?.highWaterMark !== undefined
 
 /** Upgrades a stored plan to the current model of storage timing, because a fix must also hold under that model. */
-const withCurrentStorage = (plan: Plan): Plan =>
+const withCurrentStorage = (plan: Plan, fileModel: number): Plan =>
   hasNodeRuntime(plan)
-    ? { ...plan, nodeDefaults: { ...plan.nodeDefaults!, storageModel: STORAGE_MODEL, fileModel: FILE_MODEL } }
+    ? { ...plan, nodeDefaults: { ...plan.nodeDefaults!, storageModel: STORAGE_MODEL, fileModel } }
     : plan
 
 /** A search method. Each iteration executes one run and evaluates it. */
@@ -192,7 +192,9 @@ class RegressionSearch {
 
   async run(): Promise<Nearby> {
     const { fix } = this
-    const first = [await this.attempt(withCurrentStorage(storedPlan(this.failure)))]
+    const first = [
+      await this.attempt(withCurrentStorage(storedPlan(this.failure), chooseFileModel(this.parts))),
+    ]
     // The known failures may have changed since the fix was recorded.
     const { ignoredChecks = [] } = this.failure.plan
     if (fix?.plan !== undefined)

@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process'
 import fs from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname } from 'node:path'
-import { at, nemesis, run } from 'seedbed'
+import { at, everyFaultBut, nemesis, run, scenario } from 'seedbed'
 import { judgeCampaign } from 'seedbed/campaign'
 import { decisiveLines } from 'seedbed/report'
 import { portfolio, seedRunner, tracingRunner } from 'seedbed/search'
@@ -108,14 +108,28 @@ describe('a crash', () => {
     )
 
   it('keeps the content that a file had when it replaced another, unless `partial-write` reorders them', async () => {
-    expect(await rename('/data/a', [])).toEqual(['new'])
-    expect(await rename('/data/a', ['torn-write'])).toEqual(['newe'])
-    expect(await rename('/data/a', ['partial-write'])).toEqual(['', 'new', 'newer'])
+    expect(await rename('/data/a', [], 3)).toEqual(['new'])
+    expect(await rename('/data/a', ['torn-write'], 3)).toEqual(['newe'])
+    expect(await rename('/data/a', ['partial-write'], 3)).toEqual(['', 'new', 'newer'])
   })
 
-  it('loses the content of a file that was renamed to a new name, or in a plan of 1.5.0', async () => {
-    expect(await rename('/data/b', [])).toEqual([''])
-    expect(await rename('/data/a', [], 2)).toEqual([''])
+  it('loses the content of a file that was renamed to a new name, or by default', async () => {
+    expect(await rename('/data/b', [], 3)).toEqual([''])
+    expect(await rename('/data/a', [])).toEqual([''])
+  })
+
+  it.each([
+    [{ faults: nemesis() }, 2],
+    [{ faults: nemesis({ only: ['crash'] }) }, 2],
+    [{ faults: nemesis({ except: ['partial-write'] }) }, 3],
+    [{ faults: nemesis({ except: ['disks'] }) }, 3],
+    [{ faults: nemesis(), faultModel: everyFaultBut('byzantine', 'partial-write') }, 3],
+  ])('protects renames only if the scenario excludes `partial-write` (case %#)', async (parts, fileModel) => {
+    const servers = alone(() => save('/data/a', 'x'))
+    const { plan } = await run(scenario({ name: 'renames', servers, duration: 100, checks: [], ...parts }), {
+      seed: 1,
+    })
+    expect(plan.nodeDefaults.fileModel).toBe(fileModel)
   })
 
   it('undoes a deletion together with the loss of its content', async () => {
