@@ -99,6 +99,15 @@ describe('a model of the user', () => {
     expect(violations[0].message).toContain('too few voters')
   })
 
+  it('is spared a command if its error shows only the beginning of the input', async () => {
+    const model = ownModel((state) => state)
+    const step: typeof model.step = (state, input, output) => {
+      if (input.key === undefined) throw new Error(`unknown: ${JSON.stringify(input).slice(0, 30)}`)
+      return model.step(state, input, output)
+    }
+    expect((await play(systems.Raft(kv), linearizable({ ...model, step }))).violations).toEqual([])
+  })
+
   it('is spared the commands for which it throws, unless that is a bug', async () => {
     const throwing = (error: Error) => () => {
       throw error

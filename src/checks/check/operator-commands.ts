@@ -16,7 +16,8 @@ export function selectDataOperations<T extends Operation>(
 
 /**
  * Returns a history without the commands of operators that the model does not know. A model may describe the members too, so it keeps
- * each kind of command unless it throws for all commands of that kind, as for an invented one. A step that returns `undefined` may be a real violation.
+ * each kind of command unless it throws for all commands of that kind, as for an invented one. A step that returns `undefined` may be
+ * a real violation.
  */
 export function dropUnknownCommands<T extends Operation>(history: readonly T[], model: Model): readonly T[] {
   const getKind = ({ input }: Operation<{ f?: unknown }>): unknown => input.f
@@ -24,14 +25,14 @@ export function dropUnknownCommands<T extends Operation>(history: readonly T[], 
   return history.filter((one) => isDataOperation(one) || known.has(getKind(one)))
 }
 
-const INVENTED_NAME = 'seedbedInventedCommand'
-
 function knows(model: Model, { input }: Operation<{ readonly f: string }>): boolean {
   const refusal = findRefusal(model, input)
+  // The same length keeps the layout of a message that prints the input.
+  const invented = 'z'.repeat(input.f.length)
   // Another error than that for an invented command rejects this one on purpose.
   return (
     refusal === undefined ||
-    refusal !== findRefusal(model, { ...input, f: INVENTED_NAME })?.replaceAll(INVENTED_NAME, input.f)
+    refusal !== findRefusal(model, { ...input, f: invented })?.replaceAll(invented, input.f)
   )
 }
 
