@@ -159,7 +159,7 @@ export class SimulatedDisk implements DiskDevice {
     this.version++
     if (unsafe.length === 0) return this.$ioErrors?.dropCache() ?? unsafe
     const partial = this.condition('partial-write')
-    if (partial === undefined) {
+    if (partial === undefined && this.$files.model > 2) {
       const volatile = new Set(unsafe)
       unsafe = unsafe.filter(({ precedes }) => precedes === undefined || volatile.has(precedes))
     }
