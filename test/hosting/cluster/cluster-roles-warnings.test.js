@@ -29,6 +29,7 @@ it.each([
 class Elected {
   leads = false
   error = undefined
+  hasConflict = false
   constructor() {
     setTimeout(() => Object.assign(this, { leads: true, phase2: true }), 10)
   }
@@ -87,6 +88,14 @@ it.each([
     })
   },
 )
+
+it('a check of a flag that the view omits while it is false gets no warning about its place', async () => {
+  const view = ({ hasConflict }) => (hasConflict ? { hasConflict } : {})
+  const check = ensure('c', ({ n1 }) => !n1.view?.hasConflict)
+  const { verdict, warnings } = await judge(check, view)
+  expect(verdict).toBe('pass')
+  expect(warnings.join()).not.toContain('instead')
+})
 
 it('a check that reads the view of one member, and misses that of another, gets a warning', async () => {
   expect(await judge(ensure('c', ({ n1, n2 }) => !(n1.view.leads && n2.leads)))).toMatchObject({

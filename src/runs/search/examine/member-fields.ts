@@ -17,7 +17,7 @@ const isAboveState = ({ isProcess, what }: PropertyPath): boolean =>
 /** The fields that the views and instances of members have had. */
 export class MemberFields {
   readonly members = new Set<string>()
-  /** By `view.leads` or `exports.leads`: the nodes that have had this field, and whether it had a value there. */
+  /** By `view.leads` or `exports.leads`: the nodes that have had this field, and whether it had a truthy value there. */
   private readonly owners = new Map<string, Map<string, boolean>>()
   private readonly prototypes = { view: new WeakSet<object>(), exports: new WeakSet<object>() }
 
@@ -60,7 +60,7 @@ export class MemberFields {
       if (owners.get(node)) continue
       // A getter counts as a value, because calling it could change the run.
       const field = Reflect.getOwnPropertyDescriptor(state, key)
-      owners.set(node, (field?.get ?? field?.value ?? null) !== null)
+      owners.set(node, Boolean(field?.get ?? field?.value))
     }
   }
 }
