@@ -50,10 +50,11 @@ export function addNodes(
 }
 
 /** Returns the model of files for a new plan. Only a scenario that excludes `partial-write` relies on ext4's protection of renames. */
-export function chooseFileModel({ faults, faultModel }: ScenarioOptions): number {
+export function chooseFileModel(parts: ScenarioOptions): number {
+  const { faults } = parts.story?.replaced ?? parts
   const nemeses = typeof faults === 'function' ? (faults.builtIn ?? []) : []
   const isExcluded =
-    faultModel?.survives.includes('partial-write') === false ||
+    parts.faultModel?.survives.includes('partial-write') === false ||
     (nemeses.length > 0 &&
       nemeses.every(({ except = [] }) => except.includes('partial-write') || except.includes('disks')))
   return isExcluded ? FILE_MODEL : 2

@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process'
 import fs from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname } from 'node:path'
-import { at, everyFaultBut, nemesis, run, scenario } from 'seedbed'
+import { at, everyFaultBut, nemesis, run, scenario, story } from 'seedbed'
 import { judgeCampaign } from 'seedbed/campaign'
 import { decisiveLines } from 'seedbed/report'
 import { portfolio, seedRunner, tracingRunner } from 'seedbed/search'
@@ -126,10 +126,9 @@ describe('a crash', () => {
     [{ faults: nemesis(), faultModel: everyFaultBut('byzantine', 'partial-write') }, 3],
   ])('protects renames only if the scenario excludes `partial-write` (case %#)', async (parts, fileModel) => {
     const servers = alone(() => save('/data/a', 'x'))
-    const { plan } = await run(scenario({ name: 'renames', servers, duration: 100, checks: [], ...parts }), {
-      seed: 1,
-    })
-    expect(plan.nodeDefaults.fileModel).toBe(fileModel)
+    const whole = scenario({ name: 'renames', servers, duration: 100, checks: [], ...parts })
+    for (const subject of [whole, story(whole, (sim) => sim.advance(10))])
+      expect((await run(subject, { seed: 1 })).plan.nodeDefaults.fileModel).toBe(fileModel)
   })
 
   it('undoes a deletion together with the loss of its content', async () => {
