@@ -19,6 +19,7 @@ import { addWorkerImport, logImports } from '../node/member-modules/import-log.j
 import { measureLoading } from '../node/member-modules/load-times.js'
 import { type ReplaceOption, validateReplace } from '../node/graph/replacements.js'
 import { onMachine } from '../../tools/system/paths.js'
+import { declareVariables, SCENARIO } from '../../engine/input/secrets/variables.js'
 
 interface MemberAddress {
   /** The member's host name, such as `n1`. */
@@ -233,6 +234,7 @@ export function cluster(
       files: valueOf(files) ?? {},
       env: { ...createMemberEnv(own, peers), ...valueOf(env) },
     }
+    declareVariables(Object.entries(settings.env), SCENARIO)
     const program = isFunction
       ? inNode({ ...common, ...settings, sharesModules: true, replaceFrom: folder })
       : checkGoOptions(prepared('cluster', code, folder, common, settings), role)

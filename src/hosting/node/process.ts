@@ -9,6 +9,7 @@ import { PassThrough, Writable } from 'node:stream'
 import { refusing, unreviewedOf } from './stand-ins/unreviewed.js'
 import { valueOnMachine } from '../../tools/system/paths.js'
 import { LINUX } from '../machine/linux.js'
+import { declareVariable } from '../../engine/input/secrets/variables.js'
 
 /** The values from which the `process` of a program is made. */
 interface ProcessOptions {
@@ -163,15 +164,18 @@ function environmentOf(
       return Reflect.get(all, name)
     },
   }
-  const env = new Proxy<Record<string, string>>({}, { set, defineProperty, ...observed })
+  const env: Record<string, string> = {}
   for (const [name, value] of Object.entries(values))
-    if (value !== undefined) env[name] = valueOnMachine(value)
-  return env
+    if (value !== undefined) env[name] = `${valueOnMachine(value)}`
+  return new Proxy(env, { set, defineProperty, ...observed })
 }
 
 function set(env: Record<string, string>, name: string | symbol, value: unknown): boolean {
   // Throws a TypeError for symbols, as Node does.
-  env[`${name as string}`] = `${value as string}`
+  const variable = { name: `${name as string}`, value: `${value as string}`, source: undefined }
+  env[variable.name] = variable.value
+  // A program may load its secrets itself, as dotenv does.
+  declareVariable(variable)
   return true
 }
 

@@ -10,6 +10,7 @@ import type { ProgramOptions } from '../machine/options.js'
 import type { Running } from '../machine/program.js'
 import { validateReplace } from '../node/graph/replacements.js'
 import { inNode } from '../node/runtime.js'
+import { declareVariables, SCENARIO } from '../../engine/input/secrets/variables.js'
 
 export const optionsOfPrograms: Record<keyof ProgramOptions, true> = {
   args: true,
@@ -43,11 +44,24 @@ export function checkForward(
   }
 }
 
-/** Returns a function that replaces `${NAME}` by the variables in these texts. Other names stay. */
-function fillerFrom(texts: readonly string[]): <T>(value: T) => T {
+/** Reads files of variables, and keeps their values out of all output. Later files take precedence. */
+function readVariables(
+  field: string,
+  files: ProgramOptions['envFile'] = [],
+  folder: string,
+  parse: (text: string, earlier: ReadonlyMap<string, string>) => Iterable<readonly [string, string]>,
+): Map<string, string> {
   const values = new Map<string, string>()
-  for (const text of texts)
-    for (const [name, value] of parseComposeEnv(text, undefined, values)) values.set(name, value)
+  for (const file of [files].flat().map((one) => located(field, one, folder))) {
+    const own = [...parse(readFileSync(file, 'utf8').replace(/^\uFEFF/, ''), values)]
+    declareVariables(own, path.relative(folder, file).replaceAll(path.sep, '/'))
+    for (const [name, value] of own) values.set(name, value)
+  }
+  return values
+}
+
+/** Returns a function that replaces `${NAME}` by these variables. Other names stay. */
+function fillerFrom(values: ReadonlyMap<string, string>): <T>(value: T) => T {
   return (value) =>
     typeof value === 'string'
       ? (value.replace(/\$\{([\w.-]+)\}/g, (whole, name: string) => values.get(name) ?? whole) as never)
@@ -68,18 +82,19 @@ export function prepared(
   ...options: readonly ProgramOptions[]
 ): Running & { readonly file: string } {
   const all = Object.assign({}, ...options) as ProgramOptions
-  const textsOf = (option: 'envFile' | 'valuesFrom'): string[] =>
-    [all[option] ?? []]
-      .flat()
-      .map((one) => readFileSync(located(`${field}.${option}`, one, folder), 'utf8').replace(/^\uFEFF/, ''))
-  const filled = fillerFrom(textsOf('valuesFrom'))
+  const filled = fillerFrom(
+    readVariables(`${field}.valuesFrom`, all.valuesFrom, folder, (text, earlier) =>
+      parseComposeEnv(text, undefined, earlier),
+    ),
+  )
   const given = options
     .flatMap((one) => Object.entries(one.env ?? {}))
     .map(([name, value]) => [name, filled(value)] as const)
   const env = Object.fromEntries([
-    ...textsOf('envFile').flatMap((text) => Object.entries(parseEnv(text))),
+    ...readVariables(`${field}.envFile`, all.envFile, folder, (text) => Object.entries(parseEnv(text))),
     ...given,
   ])
+  declareVariables(given, SCENARIO)
   for (const { replace } of options) validateReplace(field, replace, false)
   const replaced = Object.assign({}, ...options.map((one) => one.replace)) as Record<string, string>
   for (const [name, by] of Object.entries(replaced))

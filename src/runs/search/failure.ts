@@ -19,6 +19,7 @@ import { toStoryRelativeTimes, readFurtherFaults } from '../run/story/plan-times
 import { type FailingTestInfo, failingTestSchema } from './failing-test.js'
 import { run } from '../run/run.js'
 import { getDetection } from '../run/late-findings.js'
+import { concealFailure, revealFailure } from './failure-secrets.js'
 
 /** The version of the failure file. Files of other versions are rejected. @public */
 export const FAILURE_VERSION = 1
@@ -48,6 +49,8 @@ export interface Failure {
   }
   /** The test that found the failure. The test's path is relative to the failure file. */
   readonly test?: FailingTestInfo
+  /** The secret variables to which the file refers as `${NAME}`, each with its source. `parseFailure` puts their values in. */
+  readonly variables?: Readonly<Record<string, string>> | undefined
   /** Two hexadecimal digits for each of the first ten million events. They show where another run first differs from this one. */
   readonly trail: string
 }
@@ -91,6 +94,7 @@ const failureSchema = v.strictObject({
   plan: planSchema,
   situation: v.optional(failurePatternSchema),
   test: v.optional(failingTestSchema),
+  variables: v.optional(v.record(v.string(), v.string('the source of a variable'))),
   trail: v.pipe(
     v.string('hexadecimal digits'),
     // A regular expression with a repeated group would overflow the stack for long runs.
@@ -101,7 +105,7 @@ const failureSchema = v.strictObject({
 
 /**
  * Returns the failure file of a run that has a trace and did not pass. `scenario` is the name or file by which the command can run it
- * again. @public
+ * again. `JSON.stringify` writes references in place of its secrets. @public
  */
 export function failureOf(result: RunResult, scenario: string): Failure {
   const { parameters, mutant, seed, strategy, digest, plan, trace } = result
@@ -114,7 +118,7 @@ export function failureOf(result: RunResult, scenario: string): Failure {
   const situation =
     result.verdict === 'fail' &&
     extractFailurePattern(trace, { check, message, at: getDetection(violation).at })
-  return {
+  const failure: Failure = {
     seedbed: 'failure',
     version: FAILURE_VERSION,
     scenario,
@@ -143,6 +147,7 @@ export function failureOf(result: RunResult, scenario: string): Failure {
     ...(situation && { situation }),
     trail: trace.trail.toString(),
   }
+  return Object.defineProperty(failure, 'toJSON', { value: () => concealFailure(failure) })
 }
 
 /**
@@ -162,12 +167,15 @@ function getMainViolation({ verdict, violations, undecided }: RunResult): Violat
 }
 
 /**
- * Reads a failure from the text of its file.
+ * Reads a failure from the text of its file, and the secrets to which it refers from their variables.
  *
- * @throws InputError naming the line, the field, what was found, and what is allowed
+ * @throws InputError naming the line, the field, what was found, and what is allowed, or a variable that is not set
  * @public
  */
-export function parseFailure(text: string): Failure {
+export const parseFailure = (text: string): Failure => revealFailure(parseStoredFailure(text))
+
+/** Reads a failure, and leaves its references to variables. @throws InputError @internal */
+export function parseStoredFailure(text: string): Failure {
   if (!/^\uFEFF?\s*[{[/#]/.test(text.slice(0, 1_000)))
     throw new InputError('', 'this is not a failure file: it is not valid JSON that begins with {')
   const data = parseJson(text)
@@ -221,6 +229,8 @@ export function failureIn(data: unknown): Failure {
  * @public
  */
 export function validateFailure(failure: Failure, scenario: Scenario): void {
+  if (failure.variables !== undefined)
+    throw new InputError('variables', 'this failure refers to secrets. Read its file with parseFailure')
   withLineNumbers(failureFileTexts.get(failure.plan.faults), () => validateAgainstScenario(failure, scenario))
 }
 

@@ -18,6 +18,7 @@ export {
   failureOf,
   storedPlan,
   parseFailure,
+  parseStoredFailure,
   recordFailure,
   validateFailure,
   type Failure,

@@ -1,5 +1,7 @@
 import type { Servers } from 'seedbed'
 import { programs, type SmokeTestOptions, type VisitorRequest } from 'seedbed/node'
+import { escapeReferences, ReferenceWriter } from '../../engine/input/secrets/references.js'
+import { mapScalars } from '../../engine/input/secrets/secret-filter.js'
 import { mapValues } from '../requests/index.js'
 import { code, comment, propertyKey, Written } from './code.js'
 import { type Companion, filesFor } from './companion.js'
@@ -58,6 +60,8 @@ interface Parts extends System, Visits {
   readonly flow?: string | undefined
   /** The options of the smoke test. */
   readonly expected: SmokeTestOptions
+  /** Whether variables, arguments and requests may contain secrets, which the scenario must read when it runs. */
+  readonly concealsSecrets?: boolean
 }
 
 /**
@@ -81,6 +85,14 @@ export function serversOf({ programs: own, companions, env, forward }: System, m
  */
 export function scenarioText(parts: Parts, fromScenario: (file: string) => string): string {
   const { command, name, env, forward, atLocalhost, requests, duration, notes, expected, companions } = parts
+  const writer = new ReferenceWriter(true)
+  const conceal = <T>(data: T): T =>
+    mapScalars(data, (value, field) => {
+      if (typeof value === 'number' || field === '' || parts.concealsSecrets !== true) return value
+      const plain = escapeReferences(value)
+      const text = writer.concealText(plain, true, field)
+      return text === plain ? value : new Written(`withVariables(${code(text)})`)
+    })
   const written = (given: Declared & SetUpProgram): unknown => {
     const program: Declared = withoutMarks(given)
     const { file, cwd, envFile, valuesFrom, preload, setUp } = program
@@ -88,6 +100,7 @@ export function scenarioText(parts: Parts, fromScenario: (file: string) => strin
       typeof files === 'string' ? fromScenario(files) : files.map(fromScenario)
     const fields = withoutEmpty({
       ...program,
+      ...conceal(program.args && { args: program.args }),
       file: fromScenario(file),
       ...(cwd && { cwd: fromScenario(cwd) }),
       ...(envFile && { envFile: paths(envFile) }),
@@ -105,7 +118,7 @@ export function scenarioText(parts: Parts, fromScenario: (file: string) => strin
     ...companions.map((one) => `    ${propertyKey(one.name)}: ${one.text},`),
   ]
   const given = withoutEmpty({
-    env,
+    env: conceal(env),
     files: filesFor(companions),
     ...(atLocalhost && { localhost: 'reachable' }),
     forward,
@@ -120,7 +133,7 @@ export function scenarioText(parts: Parts, fromScenario: (file: string) => strin
   ]
   const visitors = parts.flow
     ? `visitorsOf(${code(fromScenario(parts.flow))})`
-    : `visitors(${code(requests, 2, 60)}, { mustSucceed: true })`
+    : `visitors(${code(conceal(requests), 2, 60)}, { mustSucceed: true })`
   const clients = hasVisitors ? `  clients: ${visitors},\n` : ''
   const imports = [
     ...companions.map(({ imported }) => imported),
@@ -128,7 +141,7 @@ export function scenarioText(parts: Parts, fromScenario: (file: string) => strin
   ]
   return `// Written by \`seedbed ${command}\`. This is an ordinary scenario: edit it and add your own checks.
 ${notes.map((note) => `${comment(`Note: ${note.split('\n', 1)[0]}.`)}\n`).join('')}import { nemesis, recovers, scenario, seconds } from 'seedbed'
-import { answersEveryRequest, inProductionWith, programs, ${expects ? 'smokeTest, ' : ''}staysUp${parts.flow ? '' : ', visitors'} } from 'seedbed/node'
+import { answersEveryRequest, inProductionWith, programs, ${expects ? 'smokeTest, ' : ''}staysUp${parts.flow ? '' : ', visitors'}${writer.variables ? ', withVariables' : ''} } from 'seedbed/node'
 ${[...new Set(imports.map((line) => `${line}\n`))].join('')}
 export default scenario({
   name: ${code(name)},

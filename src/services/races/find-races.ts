@@ -1,7 +1,6 @@
 import { keyOfBranch } from '../../hosting/node/code-observer.js'
 import type { Scenario } from '../../runs/scenario/index.js'
 import { parseShard, type Shard } from '../../runs/search/index.js'
-import { keepPrivate } from '../../tools/files/private-text.js'
 import { byCause, type Candidate, type SingleFinding, TRIED } from './candidates.js'
 import { longerIdsOf, withDistinctIds } from './distinct-ids.js'
 import { checkOptions, type RacesOptions } from './options.js'
@@ -13,6 +12,7 @@ import { Part } from './shard.js'
 import type { Survey } from './survey.js'
 import { withoutPrivate } from './trials/private-data.js'
 import { doubtsOf, verdictOf } from './verdict.js'
+import { keepPrivate } from '../../engine/input/secrets/conceal.js'
 
 /**
  * Finds races in the programs of a scenario, without a check: concurrent requests must end like some serial order of the same requests. The clients, faults and

@@ -1,6 +1,6 @@
 import type { RunResult, Violation } from 'seedbed'
 import { getFailureId, listFailureIds } from '../../runs/run/failure-id.js'
-import { idOf, type Regression } from '../files/regressions.js'
+import { hashInput, idOf, type Regression } from '../files/regressions.js'
 import type { AcceptedFailures } from './findings.js'
 import type { CampaignHooks } from './hooks.js'
 import type { AnnotatedRunSummary } from './runs.js'
@@ -22,8 +22,11 @@ export const hasOnlyAccepted = ({ violations }: Violations, ids: readonly string
   )
 
 /** Returns the name of a stored failure in the file of accepted causes. It changes with a fix, so that the bug is not excused if it returns. */
-export const getStoredName = ({ failure, fixed }: Regression): string =>
-  idOf(failure) + (fixed ? ' fixed' : '')
+export const getStoredName = ({ failure, fixed }: Regression, id = idOf(failure)): string =>
+  id + (fixed ? ' fixed' : '')
+
+const includesStored = (names: readonly string[] | undefined, line: Regression): boolean =>
+  [getStoredName(line), getStoredName(line, hashInput(line.failure))].some((name) => names?.includes(name))
 
 /** Decides what the lines of a file of accepted causes excuse. */
 export class AcceptanceRules {
@@ -50,7 +53,7 @@ export class AcceptanceRules {
   /** Returns whether this stored failure failed when its test accepted its failures. */
   hasAccepted(line: Regression): boolean {
     const all = [...(this.accepted.frequencies?.values() ?? [])]
-    return this.isAccepting || all.some(({ stored }) => stored?.includes(getStoredName(line)))
+    return this.isAccepting || all.some(({ stored }) => includesStored(stored, line))
   }
 
   /** Returns the ids of a run that has only known failures, and undefined for any other run. */
@@ -81,9 +84,9 @@ export class AcceptanceRules {
 
   /** The command does not see the stored failures of tests, so it excuses those without a fix. A line without an owner excuses all. */
   excuses(id: string, line: Regression): boolean {
-    const { owner, stored = [] } = this.accepted.frequencies?.get(id) ?? {}
+    const { owner, stored } = this.accepted.frequencies?.get(id) ?? {}
     if (owner === undefined) return true
-    return owner.test === undefined ? line.fixed === undefined : stored.includes(getStoredName(line))
+    return owner.test === undefined ? line.fixed === undefined : includesStored(stored, line)
   }
 
   /** Returns the checks to ignore if one event has violated an accepted check first, and then another one. */

@@ -1,8 +1,8 @@
 import type { Violation } from 'seedbed'
-import { publicMessage } from '../files/private-text.js'
 import { toOneLine } from '../report/text/safe-text.js'
 import { getDisplayedMessage } from '../../runs/run/displayed-message.js'
 import { removeAddedRequestsHint } from '../../runs/run/recovery-load.js'
+import { concealMessage } from '../../engine/input/secrets/conceal.js'
 
 const MAX_HEADLINE_LENGTH = 400
 
@@ -11,6 +11,6 @@ export function formatHeadline(violation: Pick<Violation, 'message' | 'at'>): st
   // Shrinking may still find a plan that fails without the added requests.
   const message = removeAddedRequestsHint(getDisplayedMessage(violation))
   // Remove private values first, because a cut one would not be recognised.
-  const line = toOneLine(publicMessage(message))
+  const line = toOneLine(concealMessage(message))
   return line.length > MAX_HEADLINE_LENGTH ? `${line.slice(0, MAX_HEADLINE_LENGTH)}…` : line
 }

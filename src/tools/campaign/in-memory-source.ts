@@ -13,6 +13,7 @@ import { findLoaderMismatch, type LoaderSnapshot, summarizeScenario } from './lo
 import { type IsolatedRun, type IsolatedRunTask, runIsolatedTask } from './runs.js'
 import { type CallWorker, ModuleSource, type ScenarioSource } from './source.js'
 import type { CodeUnderTest } from './code-under-test.js'
+import { printWarning } from '../../engine/input/warn.js'
 
 /**
  * The module and closure variables that each scenario's runs have mutated. They are remembered, because a later campaign that writes the
@@ -67,7 +68,7 @@ export class InMemorySource implements ScenarioSource {
   async subjectFor(step: string): Promise<Subject | undefined> {
     const difference = await this.difference()
     if (difference !== undefined)
-      console.warn(
+      printWarning(
         appendWarningCode(
           'loader-mismatch',
           `seedbed: "${this.code.scenario.name}": ${step} loads the scenario without the test runner, so it tests different code: ${difference}`,

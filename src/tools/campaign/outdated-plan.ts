@@ -8,6 +8,7 @@ import { regenerateInputs } from '../../runs/search/nearby/adapt-plan.js'
 import { isInputError } from '../files/bad-input.js'
 import type { Regression } from '../files/regressions.js'
 import type { ScenarioAndMutant } from './rerun-with-states.js'
+import { concealData } from '../../engine/input/secrets/conceal.js'
 
 /**
  * Sample sizes for deciding whether a scenario still generates a fault kind or request shape (a trait). It is common if `least` of
@@ -47,12 +48,17 @@ const listFaultTraits = (fault: Fault): string[] => [
 
 function collectPlanTraits({ faults, operations, losses = [] }: Plan): Set<string> {
   const loses = losses.length > 0 || faults.some((fault) => getMessageImpact(fault)?.messages === 'lost')
-  return new Set([
+  const traits = new Set([
     ...faults.flatMap(listFaultTraits),
     ...(loses ? [MESSAGE_LOSS_TRAIT] : []),
     ...operations.flatMap(({ input }) => listRequestTraits(input)),
   ])
+  return new Set(concealTraits([...traits]))
 }
+
+/** Replaces each word with a secret by its type. Traits are stored, and a plan stays current if a secret changes. */
+const concealTraits = (traits: readonly string[]): string[] =>
+  concealData(traits).map((trait, i) => (trait === traits[i] ? trait : trait.replace(/".*"$/s, 'string')))
 
 /** The traits of each scenario's plans, by seed and parameters. A test needs them each time that it saves a smaller plan. */
 const drawnTraits = new WeakMap<Scenario, Map<string, Set<string>>>()

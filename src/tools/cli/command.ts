@@ -5,11 +5,11 @@ import { errorText } from '../files/error-text.js'
 import type { Exit } from './exit-code.js'
 import { leftOpen } from '../load/left-open.js'
 import { superviseLoading } from '../load/supervised.js'
-import { publicMessage } from '../files/private-text.js'
 import { sanitizeText } from '../report/text/safe-text.js'
 import { shareHeartbeat } from '../campaign/threads/heartbeat.js'
 import { supervision } from './supervised/supervision.js'
 import { filterOutput, makeOutputSynchronous } from './supervised/output-streams.js'
+import { concealMessage } from '../../engine/input/secrets/conceal.js'
 
 // A supervised thread avoids top-level `await`. If it never settled, Node's warning would replace the supervisor's message.
 if (supervision === undefined) process.exitCode = await run()
@@ -39,7 +39,7 @@ async function run(): Promise<Exit> {
 function formatUncaughtError(error: unknown): string {
   return sanitizeText(
     appendLocation(
-      `an error was thrown outside of all runs: ${publicMessage(errorText(error))}`,
+      `an error was thrown outside of all runs: ${concealMessage(errorText(error))}`,
       findThrowLocation(error),
     ),
   )

@@ -14,9 +14,11 @@ import {
 } from './accepted-lines.js'
 import { withLock } from './lock.js'
 import { refused } from './bad-input.js'
-import { assertWritableFile, statOf, writeWhole } from './write-whole.js'
+import { assertWritableFile, statOf, writeVerbatim } from './write-whole.js'
 import { decoded } from './read-failure.js'
 import type { Reference } from './reference.js'
+import { ReferenceWriter, revealKnownSecrets } from '../../engine/input/secrets/references.js'
+import { concealRecorded } from '../../engine/input/secrets/conceal.js'
 
 export type { AcceptedOwner, AcceptingTest, Frequency }
 
@@ -174,7 +176,7 @@ export function addAccepted(
     const texts = mergeLines(addTitles(lines, owner), ids, frequencies, owner)
     if (texts.every((text, i) => text === lines[i]?.text)) return
     const end = before.includes('\r\n') ? '\r\n' : '\n'
-    writeWhole(path, texts.join(end) + end)
+    writeVerbatim(path, new ReferenceWriter().concealText(concealRecorded(texts.join(end) + end)))
   })
 }
 
@@ -222,7 +224,7 @@ function textIn(file: string, option = OPTION): string {
   if (!stats.isFile()) throw new InputError(option, `${file} is not a file`)
   if (stats.size > LARGEST) throw new InputError(option, `${file} has more than 10 MB`)
   try {
-    return decoded(readFileSync(file))
+    return revealKnownSecrets(decoded(readFileSync(file)))
   } catch (error) {
     throw refused(error, `${file} cannot be read`, file)
   }

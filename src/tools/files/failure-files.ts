@@ -5,7 +5,8 @@ import type { Failure } from 'seedbed/search'
 import { version } from '../system/own-package.js'
 import { refuseTooLarge } from './read-failure.js'
 import { type Reference, writeReference } from './reference.js'
-import { statOf, writeWhole } from './write-whole.js'
+import { statOf, writeVerbatim } from './write-whole.js'
+import { concealFailure, getConcealedInput } from '../../runs/search/failure-secrets.js'
 
 /** Marks a failure as a run of this version. Another version may run the same plan differently. */
 export const withVersion = (failure: Failure): Failure => ({ ...failure, writtenBy: version() })
@@ -18,12 +19,12 @@ const testFrom = (folder: string, { test }: Failure): Failure['test'] =>
 export function writeFailure(path: string, failure: Failure, reference: Reference): void {
   const test = testFrom(dirname(path), failure)
   const text = failureText({
-    ...withVersion(failure),
+    ...concealFailure(withVersion(failure)),
     test,
     scenario: writeReference(reference, dirname(path)),
   })
   refuseTooLarge(Buffer.byteLength(text))
-  writeWhole(path, text)
+  writeVerbatim(path, text)
 }
 
 /** Returns the path for the shrunk version of a failure file, in the same folder. */
@@ -38,7 +39,7 @@ export function shrunkPath(path: string): string {
  * @param failure - the failure, with the name of its scenario
  */
 export function failurePath(failure: Failure, reference: Reference, folder: string): string {
-  const { scenario: name, mutant, parameters, seed } = failure
+  const { scenario: name, mutant, parameters, seed } = getConcealedInput(failure)
   const test = testFrom(folder, failure)
   const identity = [writeReference(reference, folder), mutant, parameters]
   for (let number = 1; ; number++) {

@@ -1,3 +1,5 @@
+import { concealSecrets } from '../../engine/input/secrets/conceal.js'
+
 /**
  * Returns a path as an argument of a command that users can paste into a shell.
  *
@@ -26,6 +28,10 @@ export function quotedPattern(
 
 /** Returns any other text as an argument of a command. */
 export function quoted(text: string, platform: NodeJS.Platform = process.platform): string {
+  const concealed = concealSecrets(text)
+  // The shell puts the values of secrets in again.
+  if (platform !== 'win32' && concealed !== text)
+    return `"${concealed.replace(/(\$\{\w+\})|["$`\\]/g, (special, reference?: string) => reference ?? `\\${special}`)}"`
   if (platform !== 'win32') return /^[\w./@:=+-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`
   if (/^[\w./:+-]+$/.test(text)) return text
   if (/[$`“”„]/.test(text)) return `'${text.replace(/['‘’‚‛]/g, '$&$&')}'`

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs'
 // With jsdom, jest has no such global.
 import { TextDecoder } from 'node:util'
 import { getHeapStatistics } from 'node:v8'
-import { type Failure, parseFailure } from 'seedbed/search'
+import { type Failure, parseStoredFailure } from 'seedbed/search'
 import { InputError } from '../../engine/input/index.js'
 import { getLineNumber } from '../../engine/input/json-text.js'
 import { refused } from './bad-input.js'
@@ -17,11 +17,11 @@ const MEMORY_PER_BYTE = 8
 const inMb = (bytes: number): string => `${Math.ceil(bytes / MB)} MB`
 
 /**
- * Reads a failure file.
+ * Reads a failure file. Its references to variables stay, because its scenario may read them from files.
  *
  * @throws InputError when the file does not exist, is too large, or is not a failure file
  */
-export const readFailure = (file: string): Failure => readWith(file, parseFailure)
+export const readFailure = (file: string): Failure => readWith(file, parseStoredFailure)
 
 /** Reads a file within the limits of failure files. @throws InputError that names the file */
 export function readWith<T>(file: string, parse: (text: string) => T): T {

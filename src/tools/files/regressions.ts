@@ -13,7 +13,8 @@ import {
 import type { TestedFix } from '../../runs/search/nearby/search.js'
 import { withLock } from './lock.js'
 import { readWith } from './read-failure.js'
-import { writeWhole } from './write-whole.js'
+import { writeVerbatim } from './write-whole.js'
+import { concealFailure, getConcealedInput } from '../../runs/search/failure-secrets.js'
 
 /** A failure that a test found earlier. */
 export interface Regression extends StoredTestMetadata {
@@ -97,7 +98,10 @@ const withCommasRepaired = (text: string): string =>
   text.replace(/,(\s*\]\s*\}\s*)$/, '$1').replace(/\}(\r?\n[ \t]*\{")/g, '},$1')
 
 /** Returns a short name for the input of a failure. Two bugs may violate one check with one seed. */
-export function idOf({ seed, parameters, mutant, violation, plan }: Failure): string {
+export const idOf = (failure: Failure): string => hashInput(getConcealedInput(failure))
+
+/** Returns the id that a failure has in a file that contains the values of its secrets. */
+export function hashInput({ seed, parameters, mutant, violation, plan }: Failure): string {
   const { software: _, nodeDefaults: __, ...planned } = plan
   const sorted = (_key: string, value: unknown): unknown =>
     isObject(value) ? Object.fromEntries(Object.entries(value).sort(byKey)) : value
@@ -163,7 +167,7 @@ function change(testFile: string, changed: (lines: readonly Regression[]) => rea
     const before = readRegressions(testFile)
     const after = changed(before)
     if (after.length === 0) return rmSync(file, { force: true })
-    if (textOf(after) !== textOf(before)) writeWhole(file, textOf(after))
+    if (textOf(after) !== textOf(before)) writeVerbatim(file, textOf(after))
   })
 }
 
@@ -173,7 +177,7 @@ function textOf(all: readonly Regression[]): string {
   const lines = [...unique]
     .sort(byKey)
     .map(([, { test, owner, shared, retired, shrinking, runner, uses, failure, fixed }]) => {
-      const short = failureIn({ ...failure, test: undefined, trail: '' })
+      const short = failureIn({ ...concealFailure(failure), test: undefined, trail: '' })
       return `    ${JSON.stringify({ test, id: idOf(failure), owner, shared, retired, shrinking, runner, uses, failure: short, fixed })}`
     })
   return `{\n  "seedbed": "regressions",\n  "regressions": [\n${lines.join(',\n')}\n  ]\n}\n`

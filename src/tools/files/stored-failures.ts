@@ -7,6 +7,8 @@ import { readFailure } from './read-failure.js'
 import { FAILURES, parseReference, type Reference } from './reference.js'
 import { idOf, readRegressions, REGRESSIONS } from './regressions.js'
 import { statOf } from './write-whole.js'
+import { revealFailure } from '../../runs/search/failure-secrets.js'
+import { refused } from './bad-input.js'
 
 export interface StoredFailure {
   /** The argument that names this failure alone. */
@@ -87,5 +89,23 @@ export function readFailureFile(file: string, cwd = process.cwd()): StoredFailur
     ...found,
     test: { ...test, file: path },
     reference: reference.test === undefined ? reference : { ...reference, file: path },
+  }
+}
+
+/** Returns whether the runs of a failure read values from a recording. Their messages may have these in any encoding, so they cannot be shown. */
+export const usesRecording = (failure: Failure): boolean =>
+  failure.scenario.startsWith('races:') && /"recordings?":/.test(JSON.stringify(failure.plan.operations))
+
+/**
+ * Returns a stored failure, or a line with one, with the current values of its variables.
+ *
+ * @param file - its name for the error
+ * @throws InputError naming a variable that is not set
+ */
+export function revealStored<T extends { readonly failure: Failure }>(stored: T, file: string): T {
+  try {
+    return { ...stored, failure: revealFailure(stored.failure) }
+  } catch (error) {
+    throw refused(error, `${file} cannot be run`, file)
   }
 }

@@ -11,7 +11,7 @@ import {
 import { dirname, resolve } from 'node:path'
 import { replaceFile } from '../system/replace-file.js'
 import { InputError } from '../../engine/input/index.js'
-import { publicOutput } from './private-text.js'
+import { concealSecrets } from '../../engine/input/secrets/conceal.js'
 
 /** Returns the stats of a path, or undefined if it does not exist or cannot be accessed. */
 export function statOf(path: string): Stats | undefined {
@@ -22,13 +22,14 @@ export function statOf(path: string): Stats | undefined {
   }
 }
 
+/** Writes a file without secrets, as `writeVerbatim` does. */
+export const writeWhole = (path: string, text: string): void => writeVerbatim(path, concealSecrets(text))
+
 /**
  * Writes a file atomically: under a temporary name, which is then changed. Creates missing folders. Writes directly to devices such as
- * `/dev/stdout`. Removes the private values of recordings.
+ * `/dev/stdout`. Use it for files that are read again, whose text has references in place of its secrets.
  */
-export function writeWhole(path: string, given: string): void {
-  // A failure file has references in their place, and any other change would spoil its replay.
-  const text = /^\{\s*"seedbed":\s*"failure"/.test(given) ? given : publicOutput(given)
+export function writeVerbatim(path: string, text: string): void {
   if (isDevice(path)) return writeFileSync(path, text)
   mkdirSync(dirname(path), { recursive: true })
   replaceFile(path, text)

@@ -16,6 +16,7 @@ import { findChangedExport } from './changed-export.js'
 import type { CurrentTest } from '../campaign/current-test.js'
 import { type ExportedState, readExportedState, SPY_MARKER } from './exported-state.js'
 import { createMockFinder, findRunnerModules, type MockFinder } from './runner-modules.js'
+import { printWarning } from '../../engine/input/warn.js'
 
 /** The number of the project's exports whose closures are compared in depth, in import order. The others get a quicker comparison. */
 const MAX_DEEP_EXPORTS = 60
@@ -41,7 +42,7 @@ export async function runWithImportCheck<T>(
   )
   const ofTest = await findRunnerModules(test, [...ofProject.keys()])
   for (const warning of await compareModuleCopies(ofProject, ofTest, parts)) warnings.add(warning)
-  for (const warning of warnings) console.warn(`seedbed: ${warning}`)
+  for (const warning of warnings) printWarning(`seedbed: ${warning}`)
   return outcome
 }
 

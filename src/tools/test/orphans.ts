@@ -2,6 +2,7 @@
 import { existsSync } from 'node:fs'
 import { appendWarningCode } from '../../engine/input/index.js'
 import { readRegressions, regressionsFile } from '../files/regressions.js'
+import { printWarning } from '../../engine/input/warn.js'
 
 /** Returns a warning for each test name in the regression file that matches no test. */
 export function collectOrphanWarnings(
@@ -56,13 +57,13 @@ export function warnOfUnusedRegressions(
   )
     process.once('beforeExit', warnOfOrphansAtExit)
   startedTestsByFile.set(testFile, tests)
-  for (const warning of collectStrayFileWarnings(others)) console.warn(warning)
+  for (const warning of collectStrayFileWarnings(others)) printWarning(warning)
 }
 
 function warnOfOrphansAtExit(): void {
   for (const [file, tests] of startedTestsByFile)
     try {
-      for (const warning of collectOrphanWarnings(file, tests(), 'has not run')) console.warn(warning)
+      for (const warning of collectOrphanWarnings(file, tests(), 'has not run')) printWarning(warning)
     } catch {
       // The tests have already reported the corrupt regression file.
     }

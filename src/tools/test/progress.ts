@@ -6,6 +6,7 @@ import { formatCount, formatThousands } from '../../engine/input/format-count.js
 import { formatHeadline } from '../campaign/headline.js'
 import type { CampaignListener } from '../campaign/job.js'
 import type { TimeLimit } from './time-limit.js'
+import { concealSecrets } from '../../engine/input/secrets/conceal.js'
 
 const PROGRESS_INTERVAL_MS = 5000
 /** How often a running test prints its number of finished seeds. A typical passing test ends sooner, and so prints no progress. */
@@ -143,7 +144,7 @@ export class TestProgress {
 
   private announce(text: string): void {
     this.lastAt = performance.now()
-    process.stderr.write(`${escapeUnprintable(`seedbed: "${this.test}": ${text}`)}\n`)
+    process.stderr.write(`${escapeUnprintable(concealSecrets(`seedbed: "${this.test}": ${text}`))}\n`)
   }
 
   /** Prints a progress line, unless one was printed recently. @param interval - the time before the first line, ms */

@@ -23,6 +23,7 @@ import { needsNoOptions } from './describe-runner.js'
 import { formatFailureMessage, type NotesByHeading } from './failure-message.js'
 import type { TestFiles } from './test-files.js'
 import { listNewFindings } from '../campaign/findings.js'
+import { printWarning } from '../../engine/input/warn.js'
 
 /** The test in which a failure was found. */
 export interface TestContext {
@@ -213,7 +214,7 @@ export async function reportReplay(
 ): Promise<FailedTestOutcome | undefined> {
   const { result, sameDigest } = await replay(failure, job.code.scenario, job.code.mutant)
   if (!sameDigest)
-    console.warn(
+    printWarning(
       appendWarningCode(
         'replay-changed',
         `seedbed: the run of ${file} has changed, so a pass does not show that its bug is gone`,

@@ -8,12 +8,17 @@ import type { RunReviewer } from '../campaign/run-reviewer.js'
 import { idOf, type Regression, regressionsFile } from '../files/regressions.js'
 import type { AmbiguousRegression } from './regression-owner.js'
 import { type TestContext, type FailedTestOutcome, reportRun } from './report-failure.js'
+import { revealStored } from '../files/stored-failures.js'
+import { printWarning } from '../../engine/input/warn.js'
 
 /** A stored failure whose plan passes or is outdated, so that the test tries similar plans. */
 export type RegressionToSearch = Regression & { readonly outdated?: OutdatedFailure }
 
 export const describeStoredFailure = (failure: Failure): string =>
   `the stored failure ${idOf(failure)} (${failure.violation.check}, seed ${failure.seed})`
+
+const revealLine = (line: Regression, file: string): Regression =>
+  revealStored(line, `${file}#${idOf(line.failure)}`)
 
 /** Collects the warnings about stored failures, so that those with the same text take one line. */
 class RegressionWarnings {
@@ -26,7 +31,7 @@ class RegressionWarnings {
   print(): void {
     for (const [text, [{ test, failure }, ...others]] of this.byText) {
       const like = others.length > 0 ? `, like ${others.map((one) => idOf(one.failure)).join(', ')},` : ''
-      console.warn(`seedbed: "${test}": ${describeStoredFailure(failure)}${like} ${text}`)
+      printWarning(`seedbed: "${test}": ${describeStoredFailure(failure)}${like} ${text}`)
     }
   }
 }
@@ -47,7 +52,8 @@ async function runEach(
   const passing: RegressionToSearch[] = []
   const { own, doubtful, ofOthers } = place.files.owner.classifyRegressions()
   for (const line of ofOthers) place.files.markAsShared(line)
-  for (const line of own.filter(({ failure }) => failure.mutant === code.mutant?.name)) {
+  for (const stored of own.filter(({ failure }) => failure.mutant === code.mutant?.name)) {
+    const line = revealLine(stored, file)
     const { failure } = line
     if (!isSameConfiguration(failure, code.scenario, code)) {
       warnings.add(
@@ -119,12 +125,12 @@ async function runAmbiguousRegressions(
 ): Promise<FailedTestOutcome | undefined> {
   const { files, job } = place
   for (const ambiguous of doubtful) {
-    const { line, testFile } = ambiguous
-    const { failure } = line
-    if (failure.mutant !== job.code.mutant?.name) continue
+    const { testFile } = ambiguous
+    if (ambiguous.line.failure.mutant !== job.code.mutant?.name) continue
     const file = regressionsFile(testFile)
+    const line = revealLine(ambiguous.line, file)
     const isElsewhere = testFile !== files.testFile || line.test !== files.test
-    const failed = await reproduceRegression(ambiguous, place, reviewer)
+    const failed = await reproduceRegression({ ...ambiguous, line }, place, reviewer)
     const under = `it was found before by "${line.test}", and runs first: ${file}`
     const remove = isElsewhere ? '. This test stores it too, so delete that line' : ''
     if (failed) return reportRun(failed, place, under + remove, 0)

@@ -18,6 +18,7 @@ import { isEnvFlagSet } from './env-variables.js'
 import type { TestProgress } from './progress.js'
 import { type FailedTestOutcome, reportRun, type TestContext } from './report-failure.js'
 import { describeStoredFailure, type RegressionToSearch } from './run-regressions.js'
+import { printWarning } from '../../engine/input/warn.js'
 
 interface FinishedCampaign {
   readonly reviewer: RunReviewer
@@ -77,7 +78,7 @@ async function searchEach(
     const nearby = await checkFix(outdated?.renewed ?? failure, reviewer, options)
     const { failed, runs, warnings, work = 0 } = nearby
     workLeft -= Math.min(share, work)
-    for (const warning of warnings) console.warn(`seedbed: "${line.test}": ${warning}`)
+    for (const warning of warnings) printWarning(`seedbed: "${line.test}": ${warning}`)
     if (failed !== undefined) {
       const state = outdated ? 'is outdated' : 'passes with the changed code'
       return reportRun(
@@ -144,15 +145,15 @@ function reportSearches(
       group.map(({ line }) => line.failure),
     )}\``
     if (isDeep && group.every(({ isRecorded }) => isRecorded))
-      console.warn(appendWarningCode('stored-search-recorded', `${text}. This is recorded in ${file}`))
+      printWarning(appendWarningCode('stored-search-recorded', `${text}. This is recorded in ${file}`))
     else if (group === outdated) {
       const goal = isOne ? 'its bug again, or to retire it' : 'their bugs again, or to retire them'
-      console.warn(appendWarningCode('stored-plan-outdated', `${text}. To find ${goal}: ${command}`))
+      printWarning(appendWarningCode('stored-plan-outdated', `${text}. To find ${goal}: ${command}`))
     } else {
       const commit = group.some(({ isRecorded }) => isRecorded)
         ? `Commit ${isOne ? 'its' : 'their'} file. `
         : ''
-      console.warn(appendWarningCode('stored-failure-passes', `${text}. ${commit}Search deeper: ${command}`))
+      printWarning(appendWarningCode('stored-failure-passes', `${text}. ${commit}Search deeper: ${command}`))
     }
   }
 }

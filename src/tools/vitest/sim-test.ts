@@ -17,6 +17,7 @@ import { TEST_OPTION_RULES } from '../test/options.js'
 import { collectOrphanWarnings } from '../test/orphans.js'
 import { readSimTest } from '../load/sim-test-call.js'
 import type { ParameterOverrides } from '../../runs/scenario/types.js'
+import { printWarning } from '../../engine/input/warn.js'
 
 /** Options of `simTest`. @public */
 export interface SimTestOptions<G = Parameters> extends Omit<
@@ -173,7 +174,7 @@ const filesCheckedForOrphans = new WeakSet<object>()
 function warnOfOrphans(file: VitestTask & { readonly filepath: string }): void {
   if (filesCheckedForOrphans.has(file)) return
   filesCheckedForOrphans.add(file)
-  for (const warning of collectOrphanWarnings(file.filepath, listTestNames(file))) console.warn(warning)
+  for (const warning of collectOrphanWarnings(file.filepath, listTestNames(file))) printWarning(warning)
 }
 
 const listTestNames = (task: VitestTask): string[] =>

@@ -14,6 +14,7 @@ import { selectTests } from './select-tests.js'
 import { type CampaignOptions, type GoTest, type Outcome, TestCampaign } from './test-campaign.js'
 import { packageLine, testJson, testsJunit, testText, verdictOf, worstOf } from './test-output.js'
 import { rejectConflictingShrinkOptions } from '../../../tools/cli/campaign-options.js'
+import { COMMAND_LINE, declareVariables } from '../../../engine/input/secrets/variables.js'
 
 /** The options of `seedbed go test`. Times are in ms. */
 export interface GoTestArguments
@@ -157,6 +158,7 @@ function campaignOptions(given: GoTestArguments, usualSeeds: number): CampaignOp
       '--shard',
       `${shard} has none of the ${seeds} seeds; give more seeds or fewer shards`,
     )
+  declareVariables(Object.entries(env), COMMAND_LINE)
   const variables = JSON.stringify(Object.entries(env).map((pair) => pair.join('=')))
   const parameters = Object.entries({
     tags,

@@ -5,7 +5,7 @@ import { InputError, formatValue } from '../../../engine/input/index.js'
 import { isInputError } from '../../../tools/files/bad-input.js'
 import { FAILURES } from '../../../tools/files/reference.js'
 import { withRelativePaths } from '../../../tools/files/relative-paths.js'
-import { assertWritableFile, writeWhole } from '../../../tools/files/write-whole.js'
+import { assertWritableFile, writeVerbatim } from '../../../tools/files/write-whole.js'
 import {
   type ExportedServer,
   extensionsIn,
@@ -27,6 +27,7 @@ import { createCampaignContext } from '../../../tools/cli/run/examination.js'
 import { prepareRunJob } from '../../../tools/cli/run/prepare.js'
 import { type Draft, guessedVisits, tried } from './tried.js'
 import { flowOf, labelled, verdictOn } from './verdict.js'
+import { concealRecorded } from '../../../engine/input/secrets/conceal.js'
 
 /** The options of `seedbed init`. */
 export interface InitArguments {
@@ -81,7 +82,7 @@ function write(name: string, draft: Draft, flowFile: string | undefined, out: st
   const file = out ?? fileFor(name, text)
   if (flow !== undefined)
     save(flow, found?.isLonger ? found : undefined, found?.text ?? orGuess(requests[0].url))
-  writeWhole(file, text)
+  writeVerbatim(file, text)
   return file
 }
 
@@ -105,13 +106,14 @@ function flowFileFor(path: string): string {
 
 /** Writes a new flow, or replaces an existing one by its longer form, with the same line ends. */
 function save(file: string, longer: FoundFlow | undefined, first: string): void {
-  if (!existsSync(file)) return writeWhole(file, first)
+  if (!existsSync(file)) return writeVerbatim(file, concealRecorded(first))
   if (longer === undefined) return
   if (!isFlow(file))
     throw new InputError(nameOf(file), 'expected the line "# @flow"; add it, or rename the file')
   if (textOf(file) !== longer.before)
     throw new InputError(nameOf(file), 'it was edited meanwhile; run init again')
-  writeWhole(file, readFileSync(file).includes('\r') ? longer.text.replaceAll('\n', '\r\n') : longer.text)
+  const text = concealRecorded(longer.text)
+  writeVerbatim(file, readFileSync(file).includes('\r') ? text.replaceAll('\n', '\r\n') : text)
 }
 
 /** Tries an existing scenario, and adds the requests that have become possible to its flow. */

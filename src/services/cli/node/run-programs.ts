@@ -5,7 +5,7 @@ import { existsSync, lstatSync, readFileSync } from 'node:fs'
 import { basename, dirname, join, relative, resolve, sep } from 'node:path'
 import { forwardTo, scenarioText, serversOf, survey, unvisited, type Visits } from '../../init/index.js'
 import type { Exit } from '../../../tools/cli/exit-code.js'
-import { assertWritableFolder, writeWhole } from '../../../tools/files/write-whole.js'
+import { assertWritableFolder, writeVerbatim } from '../../../tools/files/write-whole.js'
 import { DEFAULT_NODE_SEEDS, parseHeader } from '../../../tools/cli/options.js'
 import { print, printNote } from '../../../tools/cli/output/print.js'
 import { runManySeeds } from '../../../tools/cli/run/many.js'
@@ -13,6 +13,7 @@ import { prepareRunJob } from '../../../tools/cli/run/prepare.js'
 import { companionsIn } from './companions.js'
 import { type CampaignSettings, pickSettings } from '../../../tools/campaign/declared-options.js'
 import { rejectConflictingShrinkOptions } from '../../../tools/cli/campaign-options.js'
+import { COMMAND_LINE, declareVariables } from '../../../engine/input/secrets/variables.js'
 
 /** The time during which faults strike after the programs have started, s. */
 export const DURATION = 10
@@ -79,6 +80,7 @@ function parsed(body: string): unknown {
 export async function runPrograms(given: readonly string[], options: NodeArguments): Promise<Exit> {
   const { ask, out, seeds, from, workers, report, shrink, json = false } = options
   rejectConflictingShrinkOptions(options)
+  declareVariables(Object.entries(options.env ?? {}), COMMAND_LINE)
   const files = named(given)
   const expected = expectedBy(options)
   const headers = options.header && Object.fromEntries(options.header.map(parseHeader))
@@ -99,9 +101,9 @@ export async function runPrograms(given: readonly string[], options: NodeArgumen
   const requests = visits.requests.map((request) => ({ ...request, ...(headers && { headers }) }))
   const duration = options.duration === undefined ? visits.duration : options.duration / 1000
   const parts = { ...system, ...visits, duration, command: 'node', name: first, requests, expected }
-  const text = scenarioText(parts, (path) => fromFolder(out, path))
+  const text = scenarioText({ ...parts, concealsSecrets: true }, (path) => fromFolder(out, path))
   const file = fileFor(join(out, first), text)
-  writeWhole(file, text)
+  writeVerbatim(file, text)
   if (json) visits.notes.forEach(printNote)
   else print(`  scenario  ${file}\n${visits.notes.map((note) => `  note      ${note}\n`).join('')}`)
   const settings = {

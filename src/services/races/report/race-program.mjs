@@ -74,19 +74,28 @@ async function connect({ protocol, hostname, port }) {
 
 /** Returns the name of the variable that has the value for a placeholder. */
 /** @type {(placeholder: string) => string} */
-const variableOf = (placeholder) => placeholder.toUpperCase().replaceAll('-', '_')
+const variableOf = (placeholder) =>
+  placeholder.startsWith('recorded')
+    ? placeholder.toUpperCase().replaceAll('-', '_')
+    : placeholder.slice(2, -1).replace(/\W/g, '_')
 const unset = race.secrets.filter(({ placeholder }) => process.env[variableOf(placeholder)] === undefined)
 if (unset.length > 0)
   end(
     2,
-    'This script does not contain the secrets of the recording. Set these variables:',
+    'This script contains no secrets. Set these variables:',
     ...unset.map(({ placeholder, use }) => '  ' + variableOf(placeholder) + ': ' + use),
   )
 
 for (const request of [...race.setUp, ...race.requests, ...race.reads].filter((one) => one !== null))
   Object.assign(
     request,
-    mapRequest(request, (text) => withValues(text, (name) => process.env[variableOf(name)])),
+    mapRequest(request, (text) =>
+      withValues(text, (name) => process.env[variableOf(name)]).replace(/\$\{[^{}]*\}/g, (one) =>
+        race.secrets.some(({ placeholder }) => placeholder === one)
+          ? String(process.env[variableOf(one)])
+          : one.replace('|literal', ''),
+      ),
+    ),
   )
 
 /** Opens a connection, and returns a function that sends the request over it. Status 0 means no answer. */

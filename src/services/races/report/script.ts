@@ -6,12 +6,16 @@ import type { LinkedRequest, RaceFinding, RaceOutcome } from '../result.js'
 import { isRequest } from '../trials/http.js'
 import { compared } from './compared.js'
 import { ORIGIN } from './parts.js'
+import { concealRecord } from '../../../engine/input/secrets/references.js'
 
 /** The text of race-program.mjs. scripts/race-program.ts puts it here. */
 declare const RACE_PROGRAM: string
 /** Matches the lines of that text that only tsc needs, and those that stand for the constants of a finding. */
 const TYPES = /^ *\/\*\* @.*\n/gm
 const CONSTANTS = /^import \{ LINK \}[^]*?^const race = .*\n/m
+
+/** Matches what stands for a secret of a recording, or for a variable. */
+const PLACEHOLDER = /(?:\{\{)?(recorded-(?:secret|value)-\d+|\$\{[\w.#|:%-]+(?<!\|literal)\})/g
 
 interface Statuses {
   readonly label: string
@@ -35,7 +39,7 @@ export interface Race {
   readonly differences: readonly string[]
   /** A text that occurs in the answer to this request only in the race. */
   readonly leak: { readonly by: number; readonly value: string } | null
-  /** The placeholders for recorded secrets, each with the field that has it. */
+  /** The placeholders for secrets, each with the field that has it. */
   readonly secrets: readonly { readonly placeholder: string; readonly use: string }[]
   readonly pool: NonNullable<RaceFinding['pool']> | null
 }
@@ -50,7 +54,8 @@ export function originsOf({ script: { setUp, requests, reads } }: RaceFinding): 
  * between a service and its database, nor read a token in a row or a mail, nor hold a job, nor edit data. It also lacks the hook and the issuer of the scenario.
  */
 export function raceScript(finding: RaceFinding): string | undefined {
-  const { summary, script, outcome, serial, breaks, death, isInterrupted, leak, pool } = finding
+  const { script, variables } = concealRecord({ script: finding.script })
+  const { summary, outcome, serial, breaks, death, isInterrupted, leak, pool } = finding
   // A set-up request that needs such a token is left out. The race seldom depends on it.
   const setUp: (LinkedRequest | null)[] = []
   const canSend = (request: LinkedRequest): boolean =>
@@ -79,7 +84,9 @@ export function raceScript(finding: RaceFinding): string | undefined {
     dies: death !== undefined,
     differences: differencesOf(finding),
     leak: leak !== undefined && isTelling(leak, finding) ? leak : null,
-    secrets: secretsIn([...script.setUp, ...script.requests, ...script.reads]),
+    secrets: secretsIn([...script.setUp, ...script.requests, ...script.reads]).filter(
+      ({ placeholder }) => variables !== undefined || !placeholder.startsWith('$'),
+    ),
     pool: pool ?? null,
   }
   // Text of the service occurs only within this JSON, which is also valid JavaScript.
@@ -92,7 +99,7 @@ function secretsIn(requests: readonly LinkedRequest[]): Race['secrets'] {
   const uses = new Map<string, string>()
   for (const request of requests) {
     const text = JSON.stringify(request)
-    for (const { 1: placeholder, index } of text.matchAll(/(?:\{\{)?(recorded-(?:secret|value)-\d+)/g)) {
+    for (const { 1: placeholder, index } of text.matchAll(PLACEHOLDER)) {
       const name = /([\w-]+)\\?"?(?:[=:/]\\?"?(?:\w+ )?|(?:\\r\\n)+)$/.exec(
         text.slice(0, index).slice(-80),
       )?.[1]

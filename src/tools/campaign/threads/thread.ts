@@ -6,6 +6,12 @@ import { InputError } from '../../../engine/input/index.js'
 import { builtFile } from '../../system/own-package.js'
 import { resourceLimits } from './engine-settings.js'
 import { describeHowToLocate, terminateThreads, shareHeartbeat, watchHeartbeats } from './heartbeat.js'
+import {
+  declareVariable,
+  getVariablesVersion,
+  listDeclaredVariables,
+  type Variable,
+} from '../../../engine/input/secrets/variables.js'
 
 /** A function that a worker thread offers. It may send progress messages through `onNews`. */
 type WorkerTask = (task: never, onNews: (news: unknown) => void, signal: Signal) => Promise<unknown>
@@ -51,10 +57,13 @@ export class TaskThread {
     // copies of the project's files.
     this.worker = new Worker(builtFile(file), {
       resourceLimits,
-      workerData: { servedFile: file },
+      workerData: { servedFile: file, variables: listDeclaredVariables() },
       env: { ...process.env, ...(process.env.NODE_V8_COVERAGE && { NODE_V8_COVERAGE: '' }) },
     })
-      .on('message', ([id, answer]: [number, TaskResponse]) => this.open.get(id)?.(answer))
+      .on('message', ([id, answer, variables]: [number, TaskResponse, Variable[]?]) => {
+        variables?.forEach(declareVariable)
+        this.open.get(id)?.(answer)
+      })
       .on('error', (error: unknown) => this.refuse(getErrorMessage(error)))
       .on('exit', () => this.refuse('a worker thread has ended'))
   }
@@ -102,8 +111,15 @@ const getErrorMessage = (error: unknown): string => String((error as Error | nul
 export function serveTasks(tasks: Readonly<Record<string, WorkerTask>>): void {
   if (servedFile === undefined) return
   shareHeartbeat()
+  ;(workerData as { readonly variables: readonly Variable[] }).variables.forEach(declareVariable)
+  let sentVersion = getVariablesVersion()
   parentPort!.on('message', ({ id, name, task, aborted }: TaskRequest) => {
-    const answer = (content: object): void => parentPort!.postMessage([id, content])
+    // The parent prints the results, so it must know the secrets that this thread has read.
+    const answer = (content: object): void => {
+      const isChanged = sentVersion !== getVariablesVersion()
+      sentVersion = getVariablesVersion()
+      parentPort!.postMessage([id, content, isChanged ? listDeclaredVariables() : undefined])
+    }
     const signal = {
       get aborted() {
         return aborted !== undefined && Atomics.load(aborted, 0) === 1

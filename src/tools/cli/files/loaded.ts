@@ -9,6 +9,7 @@ import { refused } from '../../files/bad-input.js'
 import type { StoredFailure } from '../../files/stored-failures.js'
 import { loadMutant } from '../../load/mutant.js'
 import { loadScenario } from '../../load/scenario.js'
+import { revealFailure } from '../../../runs/search/failure-secrets.js'
 
 /** The scenario and mutant of a stored failure, loaded by this command or by the test runner. */
 export interface LoadedFailureCode extends ScenarioAndMutant {
@@ -28,9 +29,11 @@ export async function loadFailure(
   { failure, file, reference }: StoredFailure,
   withoutMutant = false,
 ): Promise<LoadedFailureCode> {
-  const { parameters } = failure
   try {
     const scenario = await loadScenario(reference, 'scenario')
+    // Building the scenario reads its files of variables.
+    if (failure.variables !== undefined) scenario.options(scenario.parameters)
+    const { parameters } = revealFailure(failure)
     const wanted = withoutMutant ? undefined : failure.mutant
     const mutant = wanted === undefined ? undefined : await loadMutant(wanted, reference, 'mutant')
     return {

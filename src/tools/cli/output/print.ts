@@ -1,7 +1,7 @@
 import pc from 'picocolors'
 import { Progress } from './progress.js'
-import { publicOutput } from '../../files/private-text.js'
 import { sanitizeText } from '../../report/text/safe-text.js'
+import { concealJson } from '../../../engine/input/secrets/conceal.js'
 
 const usesColour = pc.isColorSupported && (process.stdout.isTTY || 'FORCE_COLOR' in process.env)
 
@@ -26,7 +26,7 @@ export function printJson(value: object): void {
 
 /** Returns text that is safe to print, even if it contains text of a scenario. */
 export function toPrintable(text: string): string {
-  return sanitizeText(publicOutput(text), colour.isColorSupported)
+  return sanitizeText(text, colour.isColorSupported)
 }
 
 /** Prints text that `toPrintable` or `toJsonLine` returned. */
@@ -34,14 +34,13 @@ export function printRaw(text: string): void {
   process.stdout.write(`${text}\n`)
 }
 
-/** Returns a JSON object as text on one line. */
+/** Returns a JSON object as text on one line, without secrets. */
 export function toJsonLine(value: object): string {
-  return JSON.stringify(value, replaceJsonValue)
+  return concealJson(JSON.stringify(value, replaceJsonValue))
 }
 
-/** Removes private values, and converts those that JSON does not support: sets and large integers. */
-function replaceJsonValue(_key: string, value: unknown): unknown {
-  if (typeof value === 'string') return publicOutput(value)
+/** Converts the values that JSON does not support: sets and large integers. */
+export function replaceJsonValue(_key: string, value: unknown): unknown {
   if (value instanceof Set) return [...(value as Set<unknown>)]
   return typeof value === 'bigint' ? String(value) : value
 }

@@ -9,6 +9,7 @@ import { readOverdueMs, withSeedWatchdog } from '../threads/watch.js'
 import { compressResult, type QueueJob } from './jobs.js'
 import { type QueuedCampaign, resolveSubject } from './order.js'
 import type { QueueStore } from './queue-store.js'
+import { revealRecord } from '../../../engine/input/secrets/references.js'
 
 /** A job fails when this many workers have died with it, because it is then the likely cause. */
 const MAX_WORKER_CRASHES = 5
@@ -57,7 +58,7 @@ export class CampaignWorker {
   private async take(job: Job<QueueJob, string>, token: string | undefined): Promise<string> {
     this.taken.set(job, token)
     try {
-      return compressResult(await this.resultOf(job.data))
+      return compressResult(await this.resultOf(revealRecord(job.data)))
     } catch (error) {
       // This error tells BullMQ that the job is waiting again and has not failed.
       throw this.ended ? new this.store.bullmq.WaitingError() : error

@@ -1,7 +1,8 @@
 import { gunzipSync, gzipSync } from 'node:zlib'
 import type { ShrinkTask } from '../../campaign/executor.js'
-import { toJsonLine } from '../output/print.js'
+import { replaceJsonValue } from '../output/print.js'
 import type { QueuedCampaign } from './order.js'
+import { concealRecord, revealRecord } from '../../../engine/input/secrets/references.js'
 
 /** A job: consecutive seeds to run, or a failure to shrink. */
 export type QueueJob = SeedBatch | ShrinkTask
@@ -44,9 +45,10 @@ export function getJobId(work: QueueJob): string {
 
 /** Compresses the result of a job, because Redis holds all of them in memory. */
 export function compressResult(result: object | null): string {
-  return gzipSync(toJsonLine({ result })).toString('base64')
+  const data = JSON.parse(JSON.stringify({ result }, replaceJsonValue)) as object
+  return gzipSync(JSON.stringify(concealRecord(data))).toString('base64')
 }
 
 export function decompressResult<T>(text: string): T {
-  return (JSON.parse(gunzipSync(Buffer.from(text, 'base64')).toString()) as { result: T }).result
+  return revealRecord(JSON.parse(gunzipSync(Buffer.from(text, 'base64')).toString()) as { result: T }).result
 }

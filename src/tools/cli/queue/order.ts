@@ -13,6 +13,7 @@ import {
 } from '../../load/file-states.js'
 import type { Subject } from '../../load/subject.js'
 import { startThreads } from '../threads/pool.js'
+import { concealRecord, revealRecord } from '../../../engine/input/secrets/references.js'
 
 /** A run that each worker must repeat with the same files and the same result. */
 export interface ReferenceRun {
@@ -53,7 +54,7 @@ export async function createQueuedCampaign(
     )
   const first = await recordReferenceRun(subject, from)
   const scenario = writeReference(reference, process.cwd())
-  const campaign = { scenario, ...settings, from, seeds, seedbed: buildName() }
+  const campaign = { scenario, ...concealRecord(settings), from, seeds, seedbed: buildName() }
   // Missing modules are excluded from the id, because their names may contain a machine-specific path.
   const files = first.files.filter(({ kind }) => kind !== 'not found').map(keyOf)
   const id = hashOf(JSON.stringify([campaign, first.digest, files.sort()])).slice(0, 12)
@@ -66,8 +67,9 @@ export async function recordReferenceRun(subject: Subject, seed: number): Promis
   return { seed, digest, files, software: [...new Set(Object.values(software))].sort().join(', ') }
 }
 
-/** Returns the scenario configuration of a queued campaign, with paths resolved on this machine. */
-export function resolveSubject({ scenario, parameters, strategy, mutant }: QueuedCampaign): Subject {
+/** Returns the scenario configuration of a queued campaign, with paths and secrets resolved on this machine. @throws InputError */
+export function resolveSubject(order: QueuedCampaign): Subject {
+  const { scenario, parameters, strategy, mutant } = revealRecord(order)
   const reference = parseReference(scenario, process.cwd())
   return { reference, parameters, strategy, ...(mutant !== undefined && { mutant }) }
 }
@@ -78,7 +80,7 @@ export function findCodeMismatch(order: QueuedCampaign): string | undefined {
   if (order.node !== node) return `the campaign needs Node ${order.node}, and this is Node ${node}`
   if (order.seedbed !== buildName())
     return `the campaign needs seedbed ${order.seedbed}, and this is seedbed ${buildName()}`
-  const { file } = resolveSubject(order).reference
+  const { file } = parseReference(order.scenario, process.cwd())
   const files = order.samples.flatMap((sample) => sample.files).filter(({ kind }) => kind === 'project')
   if (
     file !== undefined &&

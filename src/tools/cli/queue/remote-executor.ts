@@ -9,6 +9,7 @@ import { WorkerFileAudit } from './audit.js'
 import { listBatchesFrom, findBatch, getJobId, decompressResult, type QueueJob } from './jobs.js'
 import type { QueuedCampaign } from './order.js'
 import type { QueueStore } from './queue-store.js'
+import { concealRecord } from '../../../engine/input/secrets/references.js'
 
 const POLL_MS = 200
 /** The number of jobs that are added with one request. */
@@ -46,7 +47,7 @@ export class RemoteExecutor implements Executor {
       // A failure is shrunk before further seeds run. A second attempt helps if only one worker has a problem.
       return {
         name: shrinks ? 'shrink' : 'seeds',
-        data,
+        data: concealRecord(data),
         opts: { jobId: getJobId(data), lifo: shrinks, attempts: 2 },
       }
     })

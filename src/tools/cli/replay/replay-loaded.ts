@@ -7,10 +7,9 @@ import { detectOutdatedRegression } from '../../campaign/outdated-plan.js'
 import { traceAssignments } from '../../campaign/trace-assignments.js'
 import { type ScenarioAndMutant, rerunWithStates } from '../../campaign/rerun-with-states.js'
 import { refused } from '../../files/bad-input.js'
-import { publicMessage, usesRecording } from '../../files/private-text.js'
 import { advise } from '../../files/advise.js'
 import { writeReference } from '../../files/reference.js'
-import type { StoredFailure } from '../../files/stored-failures.js'
+import { revealStored, type StoredFailure, usesRecording } from '../../files/stored-failures.js'
 import { assertWritableFile, writeWhole } from '../../files/write-whole.js'
 import type { LoadedFailureCode } from '../files/loaded.js'
 import { tryWriteAsync } from '../files/unwritten.js'
@@ -23,20 +22,20 @@ import { saveInterimResult } from '../supervised/known.js'
 import { watchThisThread } from '../threads/watch.js'
 import { Breakpoint, isDebugged } from './breakpoint.js'
 import { replayToJson, mayDifferByVersion, printReplay } from './describe-replay.js'
+import { concealMessage } from '../../../engine/input/secrets/conceal.js'
 
 /** Runs a failure again and compares the result with the stored one. */
 export async function replayFailure(
-  stored: StoredFailure,
+  given: StoredFailure,
   load: () => Promise<LoadedFailureCode>,
   options: ReplayArguments,
 ): Promise<Exit> {
   const { report, around, source, withoutMutant = false, trace, json = false } = options
-  const { file, failure } = stored
   const breakpoint = options.break === undefined ? undefined : new Breakpoint(options.break)
-  const hasSecrets = usesRecording(failure)
+  const hasSecrets = usesRecording(given.failure)
   if (hasSecrets) rejectTraceOptions(options)
-  const search = suggestNewSearch(stored)
-  if (stored.reference.goPackage !== undefined && options.nearby)
+  const search = suggestNewSearch(given)
+  if (given.reference.goPackage !== undefined && options.nearby)
     throw new InputError(
       '--nearby',
       `the plan of a Go test names lines, which a change may have moved; ${search}`,
@@ -45,6 +44,8 @@ export async function replayFailure(
   const observations = validateTelemetryFiles(options)
   const exports = validateExportFiles(options)
   const played = await load()
+  const stored = revealStored(given, given.file)
+  const { file, failure } = stored
   // A stored plan may no longer fit its test. In a failure file, which users edit, such a mismatch is invalid input instead.
   const outdated = stored.isLine && (await detectOutdatedRegression({ ...stored.test, failure }, played))
   if (outdated) return (await import('./nearby-plans.js')).replayOutdated(stored, played, outdated, options)
@@ -92,8 +93,7 @@ export async function replayFailure(
   else {
     if (trace !== undefined) {
       const { traceLines } = await import('seedbed/report')
-      for (const line of traceLines(result.trace, { last: trace })) print(line)
-      print()
+      print([...traceLines(result.trace, { last: trace }), ''].join('\n'))
     }
     printReplay(failure, again, withoutMutant, searches)
     if (trace === undefined && !hasSecrets) {
@@ -184,7 +184,7 @@ async function rerun(
 
 /** Redacts the parts of a replay that may contain secrets from a recording. */
 function redactReplay({ divergence, result, ...rest }: Replay): Replay {
-  const violations = result.violations.map((one) => ({ ...one, message: publicMessage(one.message) }))
+  const violations = result.violations.map((one) => ({ ...one, message: concealMessage(one.message) }))
   const event = divergence?.event && { ...divergence.event, payload: 'not shown' }
   return {
     ...rest,

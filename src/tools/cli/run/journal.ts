@@ -8,6 +8,8 @@ import { codeOf } from '../../load/module.js'
 import { version } from '../../system/own-package.js'
 import type { RunJob } from './prepare.js'
 import type { VersionedPlanner } from '../../../runs/run/strategies/portfolio.js'
+import { concealRecord, revealRecord } from '../../../engine/input/secrets/references.js'
+import { refused } from '../../files/bad-input.js'
 
 const VERSION = 1
 
@@ -51,7 +53,7 @@ export class Journal {
     try {
       // Remove an incomplete last line, which was left when its process ended. Its seed runs again.
       const opened = openToAppend(file, length)
-      if (length === 0) writeFileSync(opened, `${JSON.stringify(header)}\n`)
+      if (length === 0) writeFileSync(opened, `${JSON.stringify(concealRecord(header))}\n`)
       return new Journal(file, job, known, found?.release === version() && 'export' in found, opened)
     } catch (error) {
       throw createWriteError(file, error)
@@ -60,7 +62,7 @@ export class Journal {
 
   /** Writes a run to the journal immediately. */
   add(summary: RunSummary): void {
-    const line = `${JSON.stringify(toStorableSummary(summary))}\n`
+    const line = `${JSON.stringify(concealRecord(toStorableSummary(summary)))}\n`
     // A journal must not have gaps, so it ends at the first run that cannot be written.
     this.whole &&= tryWrite('--resume', this.path, () => writeFileSync(this.file, line))
   }
@@ -115,7 +117,12 @@ function readJournal(file: string): { lines: object[]; length: number } {
   const length = bytes.lastIndexOf(10) + 1
   if (length === 0 && bytes.length > 0) throw createNotAJournalError(file)
   const lines = bytes.subarray(0, length).toString('utf8').split('\n').slice(0, -1)
-  return { lines: lines.map((line, index) => parseLine(line, file, index + 1)), length }
+  const records = lines.map((line, index) => parseLine(line, file, index + 1))
+  try {
+    return { lines: records.map(revealRecord), length }
+  } catch (error) {
+    throw refused(error, `${file} cannot be resumed`, file)
+  }
 }
 
 /** Renames the strategy in an older header from `portfolio` to its versioned name, such as `portfolio-3`. A header without a version has version 1. */

@@ -3,6 +3,7 @@ import type { RunResult } from 'seedbed'
 import { historyLines, type Operation } from 'seedbed/history'
 import { tryWrite } from '../files/unwritten.js'
 import { writeWhole } from '../../files/write-whole.js'
+import { concealJson } from '../../../engine/input/secrets/conceal.js'
 
 /**
  * Writes the operations of the clients in one run, as JSON if the file name ends in `.json`, else as EDN.
@@ -17,7 +18,9 @@ export function writeHistory(path: string, { history }: RunResult): boolean {
 
 function serializeHistory(history: readonly Operation[], ending: string): string {
   const json = ['.json', '.jsonl', '.ndjson'].includes(ending)
-  const lines = [...historyLines(toJepsenHistory(history), json ? 'json' : 'edn')]
+  const lines = [...historyLines(toJepsenHistory(history), json ? 'json' : 'edn')].map((line) =>
+    json ? concealJson(line) : line,
+  )
   return ending === '.json' ? `[\n${lines.join(',\n')}\n]` : lines.join('\n')
 }
 

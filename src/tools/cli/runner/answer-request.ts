@@ -23,6 +23,7 @@ import {
   type RunnerRequest,
   type RequestedCommand,
 } from './request.js'
+import { revealFailure } from '../../../runs/search/failure-secrets.js'
 
 export interface RunningTest extends Pick<CampaignContext, 'code' | 'accepted'> {
   readonly source: InMemorySource
@@ -90,13 +91,14 @@ function claimTestNumber(folder: string): number {
 }
 
 async function matchFailureToTest(
-  { failure }: StoredFailure,
+  stored: StoredFailure,
   { code, marksOf }: RunningTest,
   runs: boolean,
 ): Promise<Partial<ListedTest>> {
   const { scenario, mutant } = code
-  if (!runs && !isSameConfiguration(failure, scenario, code)) return {}
   try {
+    const failure = revealFailure(stored.failure)
+    if (!runs && !isSameConfiguration(failure, scenario, code)) return {}
     validateFailure(failure, scenario)
     if (!runs) return { marks: marksOf(failure) }
     const { digest, verdict } = (await replay(failure, scenario, mutant)).result

@@ -13,8 +13,7 @@ import {
 import type { ExplanationLines } from '../../campaign/explanation-layout.js'
 import { refused } from '../../files/bad-input.js'
 import { shrunkPath } from '../../files/failure-files.js'
-import { usesRecording } from '../../files/private-text.js'
-import type { StoredFailure } from '../../files/stored-failures.js'
+import { revealStored, type StoredFailure, usesRecording } from '../../files/stored-failures.js'
 import { assertWritableFile, isDevice, statOf } from '../../files/write-whole.js'
 import type { LoadedFailureCode } from '../files/loaded.js'
 import { Exit } from '../exit-code.js'
@@ -69,7 +68,8 @@ export async function shrinkStoredFailure(
       ...(runs !== undefined && { runs }),
       ...(shrinkFor !== undefined && { time: shrinkFor }),
     }
-    const shrunk = await shrinkWithinLimits(failure, loaded.scenario, loaded.mutant, limits, watch).catch(
+    const { failure: revealed } = revealStored({ failure }, file)
+    const shrunk = await shrinkWithinLimits(revealed, loaded.scenario, loaded.mutant, limits, watch).catch(
       (error: unknown) => {
         throw refused(error, `${file} cannot be run`, file)
       },

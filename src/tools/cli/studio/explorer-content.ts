@@ -13,6 +13,7 @@ import type { ScenarioOrigin } from '../../report/picture/link.js'
 import { loadFailure } from '../files/loaded.js'
 import { findModuleOfTest } from '../runner/through-runner.js'
 import { collectSourceFiles } from './source-files.js'
+import { concealFailure } from '../../../runs/search/failure-secrets.js'
 
 export interface ExplorerContent {
   /** The text of a failure file. */
@@ -51,6 +52,9 @@ export async function loadFailureContent(file: string): Promise<ExplorerContent>
   const { failure, reference } = stored
   if ((reference.program ?? reference.goPackage ?? reference.isRaces) !== undefined)
     throw createRejection(stored, 'the studio cannot run programs')
+  const secrets = Object.keys(concealFailure(failure).variables ?? {})
+  if (secrets.length > 0)
+    throw createRejection(stored, `a page must not contain the value of the variable ${secrets[0]}`)
   if (failure.mutant !== undefined && (await mutantNamed(failure.mutant)) === undefined)
     throw createRejection(stored, `the studio has only the mutants of seedbed, and not "${failure.mutant}"`)
   const { name, file: module, member } = reference.test === undefined ? reference : await askTest(stored)

@@ -1,8 +1,8 @@
 import { writeSync } from 'node:fs'
 import { isatty } from 'node:tty'
-import { publicMessage, publicOutput } from '../../files/private-text.js'
 import { Exit } from '../exit-code.js'
 import { supervision } from './supervision.js'
+import { concealMessage, concealSecrets } from '../../../engine/input/secrets/conceal.js'
 
 type WriteCallback = (error?: Error | null) => void
 
@@ -27,10 +27,10 @@ export function makeOutputSynchronous(columns: number | undefined): void {
     })
 }
 
-/** Removes the private values of recordings from all that is printed, also by scenarios and their programs. */
+/** Removes secrets from all that is printed, also by scenarios and their programs. */
 export function filterOutput(): void {
   for (const stream of [process.stdout, process.stderr]) {
-    const filtered = stream === process.stdout ? publicOutput : publicMessage
+    const filtered = stream === process.stdout ? concealSecrets : concealMessage
     const write = stream.write.bind(stream) as (...all: unknown[]) => boolean
     stream.write = (chunk: string | Uint8Array, ...rest: unknown[]): boolean => {
       const text = typeof chunk === 'string' ? chunk : Buffer.from(chunk).toString()

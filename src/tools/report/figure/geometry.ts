@@ -1,6 +1,7 @@
 /** Measures texts and segments without a browser. */
 import { escapeUnprintable } from '../text/safe-text.js'
 import { measureWidth } from '../text/width.js'
+import { concealSecrets } from '../../../engine/input/secrets/conceal.js'
 
 export type Point = readonly [x: number, y: number]
 export type Segment = readonly [Point, Point]
@@ -30,7 +31,8 @@ export function measure(text: string, isBold = false): number {
 }
 
 /** Cuts a text to at most `width` px. */
-export function fit(text: string, width: number, isBold = false): string {
+export function fit(whole: string, width: number, isBold = false): string {
+  const text = concealSecrets(whole)
   if (measure(text, isBold) <= width) return text
   const characters = [...text]
   while (characters.length > 1 && measure(`${characters.join('')}…`, isBold) > width) characters.pop()
@@ -40,7 +42,7 @@ export function fit(text: string, width: number, isBold = false): string {
 /** Breaks a text into lines of at most `width` px: at spaces if possible, else after punctuation. */
 export function wrap(text: string, width: number, isBold = false): string[] {
   const lines = ['']
-  for (const character of text) {
+  for (const character of concealSecrets(text)) {
     const line = lines.pop()! + character
     const space = line.lastIndexOf(' ')
     const parts = /^(.*[/.(,])(.+)$/su.exec(line)

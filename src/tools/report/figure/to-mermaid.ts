@@ -2,6 +2,7 @@ import type { RunResult } from '../../../runs/run/index.js'
 import { abbreviate, groupBy, toWellFormed } from '../values.js'
 import { buildFigure } from './build-figure.js'
 import type { Arrow, Row } from './figure.js'
+import { concealSecrets } from '../../../engine/input/secrets/conceal.js'
 
 const MAX_VIOLATION_LENGTH = 200
 
@@ -70,7 +71,7 @@ const SPECIAL_CHARACTERS = /[#;<>&%$`\\]|s(?=tyle)|c(?=lassDef)/g
 
 /** Returns a text on one line with Mermaid's codes for special characters. */
 function escapeMermaid(text: string): string {
-  return toWellFormed(text)
+  return toWellFormed(concealSecrets(text))
     .replace(/[\p{Cc}\u2028\u2029]+/gu, ' ')
     .trim()
     .replace(SPECIAL_CHARACTERS, (character) => `#${character.charCodeAt(0)};`)

@@ -29,6 +29,7 @@ import {
   write,
   writeCentred,
 } from './svg-elements.js'
+import { concealSecrets } from '../../../engine/input/secrets/conceal.js'
 
 const { paper, ink, soft, tint, bad } = COLOUR
 const MAX_VIOLATION_LENGTH = 400
@@ -83,7 +84,7 @@ export function toSvg(result: RunResult, options: FigureOptions = {}): string {
     'font-family': 'Arial, Helvetica, Liberation Sans, sans-serif',
     'font-size': FONT_SIZE,
   }
-  return `${tag('svg', root, `\n${parts.filter(Boolean).join('\n')}\n`)}\n`
+  return concealSecrets(`${tag('svg', root, `\n${parts.filter(Boolean).join('\n')}\n`)}\n`)
 }
 
 /** The HTML report keeps this group in view. */

@@ -4,6 +4,7 @@ import { pictureStyle } from '../picture/style.js'
 import { viewsStyle } from '../views/style.js'
 import { escapeHtml } from './escape.js'
 import { formatInteger } from './numbers.js'
+import { concealJson, concealSecrets } from '../../../engine/input/secrets/conceal.js'
 
 export { formatCount } from '../../../engine/input/format-count.js'
 export { formatInteger, formatMs } from './numbers.js'
@@ -82,12 +83,12 @@ export function renderPage(title: string, body: string, script = '', moreStyle =
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width, initial-scale=1">
 <meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'; script-src 'unsafe-inline'">
-<title>${escapeHtml(title)}</title>
+<title>${escapeHtml(concealSecrets(title))}</title>
 <style>${reportStyle}${moreStyle}</style>
 </head>
 <body>
 <main>
-${body}
+${concealSecrets(body)}
 </main>
 ${script === '' ? '' : `<script>${script}</script>`}
 </body>
@@ -97,7 +98,7 @@ ${script === '' ? '' : `<script>${script}</script>`}
 
 /** Embeds data for a script of the page. */
 export function embedJson(id: string, data: unknown): string {
-  const text = JSON.stringify(data)
+  const text = concealJson(JSON.stringify(data))
     .replace(/</g, '\\u003c')
     .replace(/\u2028/g, '\\u2028')
     .replace(/\u2029/g, '\\u2029')

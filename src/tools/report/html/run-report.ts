@@ -27,6 +27,7 @@ import type { DiagramData } from './story-data.js'
 import { explainForDiagram, findOpeningStep, listAllSteps, listUncutRows } from './story-steps.js'
 import { renderSuccessesCard } from './successes-card.js'
 import { renderViewsCard } from './views-card.js'
+import { concealData } from '../../../engine/input/secrets/conceal.js'
 
 /**
  * Returns one screen with the violation, the figure, the steps, the timeline and the inspector of a run. The script of the page fills the
@@ -137,10 +138,12 @@ function renderPlanPanel({ plan, events, virtualMs, history, reached, faults }: 
 <ul class="plan">${lines.join('')}</ul>${Object.keys(faults).length === 0 ? '' : renderFaultsTable(faults)}`
 }
 
-/** Returns a link that opens the run in the studio. The script of the page adds the run to the address. */
+/** Returns a link that opens the run in the studio, unless the run contains a secret. The script of the page adds the run to the address. */
 function renderStudioLink(result: RunResult, studio: string): string {
   const { scenario, mutant, seed, parameters, plan, digest } = result
   const subject = { scenario, seed, parameters, plan, ...(mutant !== undefined && { mutant }) }
+  // Without the secret, the studio would show another run.
+  if (concealData(subject) !== subject) return ''
   return `<a id="studio" href="${escapeHtml(studio)}">Change this run in the studio</a>${embedJson('run', { digest, subject, changes: [] })}`
 }
 

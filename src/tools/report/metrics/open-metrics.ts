@@ -7,6 +7,7 @@ import {
   type MetricSeries,
   toMicros,
 } from './metric-family.js'
+import { concealSecrets } from '../../../engine/input/secrets/conceal.js'
 
 const suffixes = { counter: '_total', gauge: '', info: '_info' } as const
 
@@ -94,7 +95,7 @@ export function toOpenMetrics(result: RunResult, options: OpenMetricsOptions = {
   const lines = [createRunInfoMetric(result, step), ...families].flatMap((family) => [
     ...formatFamily(family, sampling, common),
   ])
-  return `${lines.join('\n')}\n# EOF\n`
+  return concealSecrets(`${lines.join('\n')}\n# EOF\n`)
 }
 
 /** Returns the labels for all series of a run. */

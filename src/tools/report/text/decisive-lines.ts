@@ -1,6 +1,7 @@
 import type { RunResult } from '../../../runs/run/index.js'
 import { countShownSteps, explainRun, type Explanation } from '../causes/explanation.js'
 import { formatStepTable } from './step-table.js'
+import { concealData } from '../../../engine/input/secrets/conceal.js'
 
 /** Options of `decisiveLines`. @public */
 export interface DecisiveLinesOptions {
@@ -35,7 +36,7 @@ export function decisiveLines(result: RunResult, options: DecisiveLinesOptions =
   if (explanation === undefined) return []
   const isCounted = most === undefined && countShownSteps(explanation) < explanation.complete.length
   return [
-    ...formatStepTable(explanation, result, width, places),
+    ...concealData(formatStepTable(explanation, result, width, places)),
     ...(isCounted
       ? [`${describeStepCount(explanation)}; pass { most: Infinity } to see all`.slice(0, width)]
       : []),

@@ -1,6 +1,7 @@
 import type { RunResult } from '../../../runs/run/index.js'
 import { abbreviate } from '../values.js'
 import { findDatabaseRace, type DatabaseRace } from '../trace-reader.js'
+import { concealData } from '../../../engine/input/secrets/conceal.js'
 
 /** The width of the column with the time. */
 const TIME_COLUMN_WIDTH = 12
@@ -15,7 +16,7 @@ const COLUMN_GAP = 2
  */
 export function raceLines(result: RunResult, { width = 160 }: { readonly width?: number } = {}): string[] {
   const race = findDatabaseRace(result)
-  return race === undefined ? [] : [race.text, ...formatSideBySide(race, width)]
+  return race === undefined ? [] : concealData([race.text, ...formatSideBySide(race, width)])
 }
 
 function formatSideBySide({ units, steps }: DatabaseRace, width: number): string[] {

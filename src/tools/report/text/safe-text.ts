@@ -1,3 +1,5 @@
+import { concealSecrets } from '../../../engine/input/secrets/conceal.js'
+
 /** The maximum length of a line. */
 const MAX_LINE_LENGTH = 1_000
 
@@ -9,12 +11,12 @@ const COLOUR_CODE_PATTERN = new RegExp(`(${ESCAPE}\\[\\d+m)`)
 const CI_COMMAND_PATTERN = /^\s*(?:::|##\[)/
 
 /**
- * Makes text of a scenario safe for a terminal or a log: escapes control characters and cuts long lines.
+ * Makes text of a scenario safe for a terminal or a log: conceals secrets, escapes control characters and cuts long lines.
  *
  * @param coloured - whether the text may contain colours
  */
 export function sanitizeText(text: string, coloured = false): string {
-  return text
+  return concealSecrets(text)
     .split('\n')
     .map((line) => sanitizeLine(line, coloured))
     .join('\n')

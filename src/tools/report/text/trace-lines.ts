@@ -17,6 +17,7 @@ import { createTimeFormatter } from './times.js'
 import { decodeTraffic, type DecodedTraffic } from '../trace-reader.js'
 import { getStorageLabel } from '../../../engine/kernel/storage-event.js'
 import { isZeroDelayTimer } from '../timer-names.js'
+import { concealData } from '../../../engine/input/secrets/conceal.js'
 
 /** The layout of the lines in one list. */
 interface Layout {
@@ -236,5 +237,7 @@ function formatLastEvents(
   }
   const time = createTimeFormatter(found[0]?.event.at ?? 0)
   const names = found.reduce((most, { event: { node = '' } }) => Math.max(most, node.length), 4)
-  return found.reverse().map(({ event, text }) => formatEventLine(event, text, { time, names, width }))
+  return concealData(
+    found.reverse().map(({ event, text }) => formatEventLine(event, text, { time, names, width })),
+  )
 }

@@ -1,4 +1,5 @@
 import stringWidth from 'string-width'
+import { concealSecrets } from '../../../engine/input/secrets/conceal.js'
 
 /** Returns the number of columns that a text takes on a terminal. The library is slow, and plain ASCII does not need it. */
 export function measureWidth(text: string): number {
@@ -9,7 +10,7 @@ export function measureWidth(text: string): number {
 export function wrapLine(line: string, width: number): string[] {
   const lines: string[] = []
   let last = ''
-  for (const character of line) {
+  for (const character of concealSecrets(line)) {
     if (measureWidth(last + character) <= width) {
       last += character
       continue
@@ -26,7 +27,7 @@ export function wrapLine(line: string, width: number): string[] {
 export function wrapWithIndent(head: string, text: string, width: number): string[] {
   const lines: string[] = []
   let margin = head
-  let rest = text
+  let rest = concealSecrets(text)
   for (let room = width - margin.length; rest.length > room && room > 0; room = width - margin.length) {
     const gaps = [' ⇒ ', ' · ', ', ', ' '].map((mark) => rest.lastIndexOf(mark, room - 1) + mark.indexOf(' '))
     const end = gaps.find((gap) => gap > room * 0.6) ?? room

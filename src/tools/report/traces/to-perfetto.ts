@@ -9,6 +9,7 @@ import { requireFullTrace } from '../../../engine/trace/whole-trace.js'
 import { buildOperationSpans } from './operation-spans.js'
 import { decodeTraffic } from '../trace-reader.js'
 import { toMicros } from '../metrics/metric-family.js'
+import { concealData } from '../../../engine/input/secrets/conceal.js'
 
 /** An event in Chrome's trace format. @public */
 export interface PerfettoEvent {
@@ -87,7 +88,7 @@ export function toPerfetto(result: RunResult): PerfettoTrace {
   return {
     displayTimeUnit: 'ms',
     otherData: { scenario, seed: String(seed), digest },
-    traceEvents: [...tracks.names, ...tracks.events],
+    traceEvents: concealData([...tracks.names, ...tracks.events]),
   }
 }
 

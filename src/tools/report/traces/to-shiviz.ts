@@ -5,6 +5,7 @@ import { describeEvent, describeMessageEvent } from '../text/trace-lines.js'
 import { abbreviate, toWellFormed } from '../values.js'
 import { requireFullTrace } from '../../../engine/trace/whole-trace.js'
 import { decodeTraffic } from '../trace-reader.js'
+import { concealSecrets } from '../../../engine/input/secrets/conceal.js'
 
 /** Matches a line of the log. ShiViz requires the groups `host`, `clock` and `event`. */
 const LOG_LINE_PATTERN = String.raw`(?<host>\S+) (?<clock>\{\S*\}) (?<event>.*)`
@@ -50,7 +51,7 @@ export function toShiViz(result: RunResult, { last = 2_000 }: ShiVizOptions = {}
   const clocks = new VectorClocks()
   const lines = collectLogLines(result).slice(-last)
   const log = lines.map((line) => `${toHostName(line.node)} ${clocks.next(line)} ${toSingleLine(line.text)}`)
-  return [LOG_LINE_PATTERN, '', ...log, ''].join('\n')
+  return concealSecrets([LOG_LINE_PATTERN, '', ...log, ''].join('\n'))
 }
 
 function collectLogLines(result: RunResult): Line[] {

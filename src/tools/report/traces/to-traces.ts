@@ -7,6 +7,7 @@ import { requireFullTrace } from '../../../engine/trace/whole-trace.js'
 import { toUnixNanos } from '../metrics/metric-family.js'
 import { buildOperationSpans, type Span } from './operation-spans.js'
 import { getStorageLabel } from '../../../engine/kernel/storage-event.js'
+import { concealData } from '../../../engine/input/secrets/conceal.js'
 
 /**
  * Returns spans for the messages that were sent for an operation before it ended, from their sending to their arrival. They show how a
@@ -187,12 +188,12 @@ export function toTraces(result: RunResult): OtlpTraces {
     byNode.set(span.node, nodeSpans)
   }
   const about = { 'seedbed.scenario': result.scenario, 'seedbed.seed': String(result.seed) }
-  return {
+  return concealData({
     resourceSpans: [...byNode].map(([node, ofNode]) => ({
       resource: { attributes: toOtlpAttributes({ 'service.name': node, ...about }) },
       scopeSpans: [{ scope: { name: 'seedbed' }, spans: ofNode }],
     })),
-  }
+  })
 }
 
 function toOtlpSpan(

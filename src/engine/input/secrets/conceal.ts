@@ -1,0 +1,60 @@
+/** The filter through which all output passes. It replaces the secrets of variables by `${NAME}`, and private values of recordings by placeholders. */
+import { shareAcrossCopies } from '../copies.js'
+import { isDistinctive, PrivateText, type PrivateValue } from './private-text.js'
+import { mapScalars, SecretFilter, type SecretReplacer } from './secret-filter.js'
+import { getVariablesVersion, listVariables, readEnvironment, type Variable } from './variables.js'
+
+/** Returns a function that gives the filter for some of the current variables. */
+export function cacheFilter(isWanted: (variable: Variable) => boolean): () => SecretFilter {
+  let cached: { readonly version: number; readonly filter: SecretFilter } | undefined
+  return () => {
+    readEnvironment()
+    const version = getVariablesVersion()
+    if (cached?.version !== version)
+      cached = { version, filter: new SecretFilter(listVariables().filter(isWanted)) }
+    return cached.filter
+  }
+}
+
+export const getFilter = /* @__PURE__ */ cacheFilter(() => true)
+export const toName: SecretReplacer = ({ id }) => `\${${id.replace(/#\d+$/, '')}}`
+
+const recorded = shareAcrossCopies('recorded-values', {
+  values: new Map<string, PrivateValue>(),
+  all: undefined as PrivateText | undefined,
+  distinctive: undefined as PrivateText | undefined,
+})
+
+/** Removes these values of a recording from all later output of this thread. */
+export function keepPrivate(added: readonly PrivateValue[]): void {
+  if (added.every(({ value }) => recorded.values.has(value))) return
+  for (const one of added) recorded.values.set(one.value, one)
+  const all = [...recorded.values.values()]
+  recorded.all = new PrivateText(all)
+  recorded.distinctive = new PrivateText(all.filter(({ value }) => isDistinctive(value)))
+}
+
+/** Returns a message or a log without secrets, and without any private value of a recording. */
+export const concealMessage = (text: string): string =>
+  getFilter().replaceInText(recorded.all?.hidden(text) ?? text, toName)
+
+/** Removes the private values of recordings. Single words and numbers stay, so that the format stays valid. */
+export const concealRecorded = (text: string): string => recorded.distinctive?.hidden(text) ?? text
+
+/** Returns a text without secrets. */
+export const concealSecrets = (text: string): string =>
+  getFilter().replaceInText(concealRecorded(text), toName)
+
+/** Returns plain data without secrets. A secret number becomes a string. */
+export function concealData<T>(data: T): T {
+  const filter = getFilter()
+  if (filter.isEmpty && recorded.distinctive === undefined) return data
+  return mapScalars(data, (value, field) => {
+    const text = filter.replaceInField(concealRecorded(String(value)), field, toName)
+    return text === String(value) ? value : text
+  })
+}
+
+/** Returns a JSON text without secrets. It stays valid JSON. */
+export const concealJson = (json: string): string =>
+  concealSecrets(json) === json ? json : JSON.stringify(concealData(JSON.parse(json)))
