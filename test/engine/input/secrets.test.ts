@@ -2,7 +2,7 @@
 import * as fc from 'fast-check'
 import { afterEach, describe, expect, it, vi } from 'vitest'
 import { classifyVariable } from '../../../src/engine/input/secrets/classify.js'
-import { concealJson, concealSecrets } from '../../../src/engine/input/secrets/conceal.js'
+import { concealJson, concealPart, concealSecrets } from '../../../src/engine/input/secrets/conceal.js'
 import { concealRecord, revealRecord, withVariables } from '../../../src/engine/input/secrets/references.js'
 import { SecretFilter } from '../../../src/engine/input/secrets/secret-filter.js'
 import { declareVariables } from '../../../src/engine/input/secrets/variables.js'
@@ -53,6 +53,7 @@ describe('the filter', () => {
     ['cut at its end', `got ${TOKEN.slice(0, 7)}… and ${TOKEN.slice(0, 9)}...`, 'got #… and #...'],
     ['cut at its beginning', `… ${TOKEN.slice(-9)}"`, '… #"'],
     ['cut without a mark', `[${TOKEN.slice(3, 22)}]`, '[#]'],
+    ['in the steps of a situation', `timer ${TOKEN.replace(/\d+/g, '0')}`, 'timer #'],
     ['in Basic authentication', `Basic ${btoa(`ada:${TOKEN}`)}`, 'Basic #'],
     ['in hexadecimal', Buffer.from(TOKEN).toString('hex'), '#'],
     ['as bytes', JSON.stringify([...Buffer.from(TOKEN)]), '[#]'],
@@ -88,6 +89,15 @@ describe('the filter', () => {
       }),
       { seed: 1, numRuns: 40 },
     )
+  })
+
+  it('leaves at most three characters at each side of a split in a stream', () => {
+    vi.stubEnv('SPLIT_TOKEN', TOKEN)
+    for (let at = 4; at <= TOKEN.length - 4; at++)
+      expect([concealPart(`GET /?t=${TOKEN.slice(0, at)}`), concealPart(`${TOKEN.slice(at)} HTTP`)]).toEqual([
+        'GET /?t=${SPLIT_TOKEN}',
+        '${SPLIT_TOKEN} HTTP',
+      ])
   })
 
   it('follows the environment, and keeps JSON valid', () => {

@@ -45,6 +45,9 @@ export const concealRecorded = (text: string): string => recorded.distinctive?.h
 export const concealSecrets = (text: string): string =>
   getFilter().replaceInText(concealRecorded(text), toName)
 
+/** Returns a part of a stream or of a longer text without secrets. It may begin or end within one. */
+export const concealPart = (text: string): string => concealSecrets(`…${text}…`).slice(1, -1)
+
 /** Returns plain data without secrets. A secret number becomes a string. */
 export function concealData<T>(data: T): T {
   const filter = getFilter()

@@ -62,6 +62,8 @@ export const RECODINGS: Readonly<Record<string, Encoding>> = {
   hex: (text) => toHex(text, ''),
   'spaced-hex': (text) => toHex(text, ' '),
   numbers: (text) => Array.from(toBytes(text), (byte) => byte.charCodeAt(0)).join(),
+  // The steps of a failure's situation have a zero for each number. With one number, the result may be another ordinary name.
+  zeros: (text) => (/\d\D+\d|.{16}/.test(text) ? text.replace(/\b[\da-f]{8}[\da-f-]*\b|\d+/g, '0') : text),
   lower: (text) => text.toLowerCase(),
   upper: (text) => text.toUpperCase(),
 }

@@ -75,12 +75,14 @@ export class Fragments<T> {
   /** Replaces the end of a secret with which a text begins after a cut. */
   private replaceEnd(part: string, replacer: Replacer<T>): string {
     const from = part.startsWith(' ') ? 1 : 0
-    const start = part.slice(from, from + BLOCK)
-    for (const { of, text } of start.length < BLOCK ? [] : this.secrets) {
-      const at = text.lastIndexOf(start)
-      if (at !== -1 && part.startsWith(text.slice(at), from))
-        return part.slice(0, from) + replacer(of, text.slice(at)) + part.slice(from + text.length - at)
-    }
+    const start = part.slice(from, from + MIN_CUT_LENGTH)
+    for (const { of, text } of start.length < MIN_CUT_LENGTH ? [] : this.secrets)
+      for (let at = text.indexOf(start); at !== -1; at = text.indexOf(start, at + 1)) {
+        const end = text.slice(at)
+        // A URL often ends with an ordinary word.
+        if (part.startsWith(end, from) && !/^[a-z]{1,11}$/.test(end))
+          return part.slice(0, from) + replacer(of, end) + part.slice(from + end.length)
+      }
     return part
   }
 

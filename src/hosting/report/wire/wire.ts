@@ -13,6 +13,7 @@ import { isCorrupted, isDatagram, findSendEvent, findSentPayload } from '../../.
 import type { SentPart } from '../../../tools/report/trace-reader.js'
 import { groupBy } from '../../../tools/report/values.js'
 import { formatFrame, readFrames } from './frames.js'
+import { concealPart } from '../../../engine/input/secrets/conceal.js'
 
 /** A numbered part of the data that is sent in one direction of a connection. */
 interface Segment {
@@ -209,7 +210,7 @@ export class Wire {
       const rest = stream.parts.get(n + 1)!
       this.splits.set(
         id,
-        `split write, ${first.length} of ${first.length + rest.length} bytes: ${asText(first)}`.replace(
+        `split write, ${first.length} of ${first.length + rest.length} bytes: ${concealPart(asText(first))}`.replace(
           /: \d+ bytes$/,
           '',
         ),

@@ -3,7 +3,7 @@ import { abbreviate } from '../values.js'
 import { buildRoleSpans, type Span } from './states.js'
 import { describeEffect, familyOf, type Fault, type FaultFamily } from '../../../engine/faults/index.js'
 import { isInstantFault } from '../../../engine/faults/fault.js'
-import { getMessageContent, getMessageName } from '../messages.js'
+import { getMessageContent, getMessageName, isSocketMessage } from '../messages.js'
 import {
   findCitedOperations,
   getClientNode,
@@ -13,6 +13,7 @@ import {
 } from '../operations.js'
 import type { Operation } from '../../../checks/history/index.js'
 import type { RunResult } from '../../../runs/run/index.js'
+import { concealPart } from '../../../engine/input/secrets/conceal.js'
 
 /** A note of a process, a start or a crash, at one time. */
 export interface Mark {
@@ -214,7 +215,8 @@ class MessageTextPool {
     const content = getMessageContent(payload)
     const whole = typeof content === 'string' ? content : (JSON.stringify(content) ?? '')
     const most = this.charactersLeft > 0 ? MAX_MESSAGE_LENGTH : PREVIEW_LENGTH
-    const text = whole.slice(0, most)
+    const shown = whole.slice(0, most)
+    const text = whole.length > most || isSocketMessage(payload) ? concealPart(shown) : shown
     const key = `${whole.length} ${text}`
     let number = this.known.get(key)
     if (number === undefined) {
