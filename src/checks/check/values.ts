@@ -14,6 +14,8 @@ export {
   visibleKey,
 } from '../history/same-value.js'
 
+export { toFieldName, toKeyName } from '../history/key-name.js'
+
 /** Formats an operation's input or output, or a part of one, for a failure message. */
 export function formatHistoryValue(value: unknown): string {
   const text =
@@ -21,6 +23,13 @@ export function formatHistoryValue(value: unknown): string {
       ? `{${Array.from(value, (item) => showValue(item)).join(', ')}}`
       : showValue(value)
   return pickWording(text, () => formatAsJson(value))
+}
+
+/** Formats the key of an operation for a failure message. A string has no quotes. */
+export function formatKey(key: unknown): string {
+  if (typeof key !== 'object' || key === null) return String(key)
+  // eslint-disable-next-line @typescript-eslint/no-base-to-string -- the ids of accepted failures have this text
+  return pickWording(showValue(key), () => String(key))
 }
 
 /** Formats a value as the ids of accepted failures contain it. JSON shows NaN as `null`, and a Map as `{}`. */
@@ -58,6 +67,11 @@ const OBJECT_KEY_PREFIX = '\u0000'
 /** Returns whether a value is an array, a Set or another iterable object. Strings do not count. */
 export function isCollection(value: unknown): value is Iterable<unknown> {
   return typeof value === 'object' && value !== null && Symbol.iterator in value
+}
+
+/** Compares two numbers for sorting. Unlike a subtraction, it also accepts bigints. */
+export function compareNumbers(a: number | bigint, b: number | bigint): number {
+  return a < b ? -1 : a > b ? 1 : 0
 }
 
 /** The maximum number of items that a message lists. */

@@ -17,7 +17,13 @@ import {
   checkStaleReads,
   checkTotalQueue,
   checkUniqueIds,
+  checkLongFork,
+  kv,
   linearizable,
+  multiRegister,
+  mutex,
+  verifyResult,
+  verifyTransactions,
   type Model,
   noStaleRead,
   queue,
@@ -475,4 +481,83 @@ describe('a violation shows an awkward value, and keeps its id', () => {
       'operation 0 read null; expected a list',
     )
   })
+})
+
+describe('keys', () => {
+  type Call = readonly [input: unknown, output?: unknown]
+  const toHistory = (calls: readonly Call[]): Operation[] =>
+    calls.map(([input, output], id) => ({
+      id,
+      process: 0,
+      input,
+      output,
+      outcome: 'ok',
+      invoked: 2 * id,
+      completed: 2 * id + 1,
+    }))
+  const txn = (...steps: unknown[][]): Call => [{ f: 'txn', value: steps }, steps]
+  const lostPut = (a: unknown, b: unknown) =>
+    toHistory([[{ f: 'put', key: a, value: 1 }], [{ f: 'get', key: b }, null]])
+
+  /** Each function returns `violation` if the keys are equal, and `ok` if they differ. */
+  const CHECKERS: Record<string, (a: unknown, b: unknown) => string> = {
+    linearizability(a, b) {
+      const history = lostPut(a, b)
+      const result = checkLinearizability(history, kv())
+      return verifyResult(history, kv(), result) ?? result.verdict
+    },
+    sequential: (a, b) => checkSequentialConsistency(lostPut(a, b), kv()).verdict,
+    causal: (a, b) => checkCausalConsistency(lostPut(a, b), kv()).verdict,
+    sessions: (a, b) => checkSessionGuarantees(lostPut(a, b), kv()).verdict,
+    staleReads: (a, b) => checkStaleReads(lostPut(a, b)).verdict,
+    convergence: (a, b) => checkConvergence(toHistory([[{ f: 'get', key: a }, 1], [{ f: 'get', key: b }, 2]]), kv()).verdict,
+    multiRegister: (a, b) => checkLinearizability(toHistory([txn(['w', a, 1]), txn(['r', b, null])]), multiRegister()).verdict,
+    mutex: (a, b) => checkLinearizability(toHistory([[{ f: 'acquire', owner: a }], [{ f: 'release', owner: b }, false]]), mutex()).verdict,
+    rwRegister(a, b) {
+      const history = toHistory([txn(['w', a, 1]), txn(['r', b, null])])
+      const result = checkRwRegister(history, { level: 'strict-serializable' })
+      return verifyTransactions(history, 'rw-register', result) ?? result.verdict
+    },
+    longFork: (a, b) => checkLongFork(toHistory([txn(['r', a, 1], ['r', 'y', null]), txn(['r', b, null], ['r', 'y', 1])])).verdict,
+    logOffsets: (a, b) => checkLogOffsets(toHistory([[{ f: 'send', key: a, value: 1 }, 0], [{ f: 'poll', key: b }, [[0, 2]]]])).verdict,
+  } // prettier-ignore
+
+  const KEYS: (() => unknown)[] = [
+    () => 1, () => '1', () => 1n, () => 0, () => null, () => ['a', 1], () => 'a,1', () => '["a",1]',
+    () => ({ a: 1 }), () => ({ a: 2 }), () => new Set([1]), () => new Date(1), () => new Date(2),
+  ] // prettier-ignore
+
+  it.each(Object.entries(CHECKERS))('are compared by value: %s', (_name, check) => {
+    expect(check({ a: 1, b: 2 }, { b: 2, a: 1 })).toBe('violation')
+    for (const [i, a] of KEYS.entries())
+      expect(KEYS.slice(i, i + 3).map((b) => check(a(), b()))).toEqual(
+        ['violation', 'ok', 'ok'].slice(0, KEYS.length - i),
+      )
+  })
+
+  it.each([checkLinearizability, checkSequentialConsistency, checkCausalConsistency, checkConvergence])(
+    'are not merged by a model of one object: $name',
+    (check: (history: Operation[], model: Model) => { verdict: string }) => {
+      const withKeys = (...keys: unknown[]) =>
+        toHistory([
+          [{ f: 'write', key: keys[0], value: 1 }],
+          [{ f: 'read', key: keys[1] }, 1],
+          [{ f: 'read', key: keys[2] }, 1],
+        ])
+      expect(() => check(withKeys([1], [1], [2]), register())).toThrow('the history has the keys [1] and [2]')
+      expect(check(withKeys([1], [1], [1]), register()).verdict).toBe('ok')
+      expect(check(withKeys('request 1', 'request 2', 'request 3'), register()).verdict).toBe('ok')
+      const each = { ...register(), partition: (input: { key: string }) => input.key } as Model
+      expect(check(withKeys([1], [1], [2]), each).verdict).toBe(
+        check === checkConvergence ? 'ok' : 'violation',
+      )
+    },
+  )
+
+  it.each(['linearizability', 'multiRegister', 'mutex'])(
+    'with hidden contents are no reason to pass: %s',
+    (name) => {
+      expect(() => CHECKERS[name](new Money(1), new Money(1))).toThrow('hides its contents')
+    },
+  )
 })

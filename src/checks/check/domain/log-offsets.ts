@@ -3,7 +3,16 @@ import { selectDataOperations } from '../operator-commands.js'
 import { bisectFirst } from '../../history/bisect.js'
 import type { Operation } from '../../history/operation.js'
 import type { Check } from '../check.js'
-import { checkWithHiddenValues, sameValue, formatHistoryValue, valueKey } from '../values.js'
+import {
+  checkWithHiddenValues,
+  sameValue,
+  formatHistoryValue,
+  valueKey,
+  compareNumbers,
+  toFieldName,
+  toMapKey,
+  formatKey,
+} from '../values.js'
 import {
   assertOperationNames,
   createCheckerResult,
@@ -17,6 +26,9 @@ import {
 } from './history-check.js'
 
 type LogProblemKind = 'inconsistent-offset' | 'duplicate' | 'lost' | 'reordered' | 'wrong-answer'
+
+/** An offset is a bigint only beyond 2^53. */
+type Offset = number | bigint
 
 type PartitionedLogOperation = Operation<any, unknown>
 
@@ -55,19 +67,19 @@ function judgeOffsets(history: readonly PartitionedLogOperation[]): DomainResult
   if (problems.length > 0) return createCheckerResult(problems, true)
   const timesSent = countSends(history)
   const logs = new Map<
-    string | number,
+    unknown,
     {
-      values: Map<number, { value: unknown; by: PartitionedLogOperation }>
-      offsets: Map<string, Set<number>>
-      sent: [number, SendOrPoll][]
+      values: Map<Offset, { value: unknown; by: PartitionedLogOperation }>
+      offsets: Map<string, Set<Offset>>
+      sent: [Offset, SendOrPoll][]
     }
   >()
   const of = (key: string | number) => {
-    let log = logs.get(key)
-    if (!log) logs.set(key, (log = { values: new Map(), offsets: new Map(), sent: [] }))
+    let log = logs.get(toMapKey(key))
+    if (!log) logs.set(toMapKey(key), (log = { values: new Map(), offsets: new Map(), sent: [] }))
     return log
   }
-  const note = (key: string | number, offset: number, value: unknown, by: PartitionedLogOperation): void => {
+  const note = (key: string | number, offset: Offset, value: unknown, by: PartitionedLogOperation): void => {
     const { values, offsets } = of(key)
     const other = values.get(offset)
     if (!other) values.set(offset, { value, by })
@@ -75,17 +87,17 @@ function judgeOffsets(history: readonly PartitionedLogOperation[]): DomainResult
       problems.push({
         kind: 'inconsistent-offset',
         operations: [other.by, by],
-        description: `inconsistent-offset: offset ${offset} of ${key} holds ${formatHistoryValue(other.value)} for operation ${other.by.id}, and ${formatHistoryValue(value)} for operation ${by.id}`,
+        description: `inconsistent-offset: offset ${offset} of ${formatKey(key)} holds ${formatHistoryValue(other.value)} for operation ${other.by.id}, and ${formatHistoryValue(value)} for operation ${by.id}`,
       })
     }
     const at = offsets.get(valueKey(value)) ?? new Set()
     if (at.has(offset)) return
     offsets.set(valueKey(value), at.add(offset))
-    if (at.size > 1 && at.size > (timesSent.get(valueKey([String(key), value])) ?? 0))
+    if (at.size > 1 && at.size > (timesSent.get(valueKey([key, value])) ?? 0))
       problems.push({
         kind: 'duplicate',
         operations: [by],
-        description: `duplicate: ${formatHistoryValue(value)} is at offsets ${[...at].join(' and ')} of ${key}`,
+        description: `duplicate: ${formatHistoryValue(value)} is at offsets ${[...at].join(' and ')} of ${formatKey(key)}`,
       })
   }
 
@@ -98,9 +110,9 @@ function judgeOffsets(history: readonly PartitionedLogOperation[]): DomainResult
     note(key, offset, value, by)
     of(key).sent.push([offset, step])
   }
-  for (const { sent } of logs.values()) sent.sort(([a], [b]) => a - b)
+  for (const { sent } of logs.values()) sent.sort(([a], [b]) => compareNumbers(a, b))
   let polls = 0
-  const latest = new Map<unknown, Map<string | number, { offset: number; by: PartitionedLogOperation }>>()
+  const latest = new Map<unknown, Map<unknown, { offset: Offset; by: PartitionedLogOperation }>>()
   for (const { by, steps: done } of steps) {
     if (done === 'moved') latest.delete(by.process)
     else
@@ -114,18 +126,18 @@ function judgeOffsets(history: readonly PartitionedLogOperation[]): DomainResult
 
   function poll(by: PartitionedLogOperation, key: string | number, entries: SendOrPoll['entries']): void {
     const places =
-      latest.get(by.process) ?? new Map<string | number, { offset: number; by: PartitionedLogOperation }>()
+      latest.get(by.process) ?? new Map<unknown, { offset: Offset; by: PartitionedLogOperation }>()
     latest.set(by.process, places)
     for (const [offset, value] of entries) {
-      const before = places.get(key)
+      const before = places.get(toMapKey(key))
       if (before && offset <= before.offset) {
         problems.push({
           kind: 'reordered',
           operations: [...new Set([before.by, by])],
-          description: `reordered: process ${by.process} polled the message at offset ${offset} of ${key} after ${before.offset}`,
+          description: `reordered: process ${by.process} polled the message at offset ${offset} of ${formatKey(key)} after ${before.offset}`,
         })
       }
-      places.set(key, { offset, by })
+      places.set(toMapKey(key), { offset, by })
       note(key, offset, value, by)
     }
     if (entries.length < 2) return
@@ -138,7 +150,7 @@ function judgeOffsets(history: readonly PartitionedLogOperation[]): DomainResult
       problems.push({
         kind: 'lost',
         operations: [send.by, by],
-        description: `lost: operation ${send.by.id} put ${formatHistoryValue(send.value)} at offset ${offset} of ${key}, but operation ${by.id} went from ${entries[0][0]} to ${entries[entries.length - 1][0]} without it`,
+        description: `lost: operation ${send.by.id} put ${formatHistoryValue(send.value)} at offset ${offset} of ${formatKey(key)}, but operation ${by.id} went from ${entries[0][0]} to ${entries[entries.length - 1][0]} without it`,
       })
     }
   }
@@ -150,9 +162,9 @@ function countSends(history: readonly PartitionedLogOperation[]): ReadonlyMap<st
   for (const { input, outcome } of history as readonly Operation<Record<string, unknown>>[]) {
     if (outcome === 'fail') continue
     for (const [f, key, value] of isMicroOperationList(input.value)
-      ? input.value
+      ? input.value.map(([f, key, value]) => [f, toFieldName(key), value])
       : [[input.f, input.key, input.value]]) {
-      const name = valueKey([String(key), value])
+      const name = valueKey([key, value])
       if (f === 'send') counts.set(name, (counts.get(name) ?? 0) + 1)
     }
   }
@@ -164,10 +176,12 @@ function isMicroOperationList(value: unknown): value is readonly unknown[][] {
   return Array.isArray(value) && Array.isArray(value[0])
 }
 
+const toOffset = (value: Offset): Offset => (Number.isSafeInteger(Number(value)) ? Number(value) : value)
+
 /** Returns `{ offset }` for the response to a send, or `{}` if the response is not numeric. */
 function parseOffset(answer: unknown): Pick<SendOrPoll, 'offset'> {
   const offset = parseNumeric(answer)
-  return offset === undefined ? {} : { offset: Number(offset) }
+  return offset === undefined ? {} : { offset: toOffset(offset) }
 }
 
 /** @throws InputError unless a poll's response is an array of `[offset, value]` */
@@ -175,7 +189,7 @@ function parsePolledEntries(answer: unknown, { id }: Operation): SendOrPoll['ent
   const isEntry = (entry: unknown): boolean => Array.isArray(entry) && parseNumeric(entry[0]) !== undefined
   if (!Array.isArray(answer) || !answer.every(isEntry))
     throw new InputError(`operation ${id}: output`, `${formatValue(answer)} is not a list of [offset, value]`)
-  return (answer as unknown[][]).map(([offset, value]) => [Number(offset), value])
+  return (answer as unknown[][]).map(([offset, value]) => [toOffset(parseNumeric(offset)!), value])
 }
 
 /**
@@ -210,9 +224,9 @@ interface SendOrPoll {
   /** For a `send`: the value that was appended to the log. */
   readonly value?: unknown
   /** The offset of the sent value; absent if it is unknown. */
-  readonly offset?: number
+  readonly offset?: Offset
   /** The polled entries: pairs of an offset and a value, in order. */
-  readonly entries: readonly (readonly [number, unknown])[]
+  readonly entries: readonly (readonly [Offset, unknown])[]
   readonly by: Operation
 }
 
@@ -264,9 +278,9 @@ function parseJepsenStep([f, ...given]: readonly unknown[], by: Operation): Send
   if (f === 'send') {
     const [key, sent] = given as [string | number, unknown]
     // If the offset of a send is unknown, Jepsen records the bare value instead of `[offset, value]`.
-    if (!Array.isArray(sent)) return [{ f, key: String(key), value: sent, entries: [], by }]
+    if (!Array.isArray(sent)) return [{ f, key: toFieldName(key), value: sent, entries: [], by }]
     const [offset, value] = sent as [unknown, unknown]
-    return [{ f, key: String(key), value, ...parseOffset(offset), entries: [], by }]
+    return [{ f, key: toFieldName(key), value, ...parseOffset(offset), entries: [], by }]
   }
   if (f !== 'poll' || typeof given[0] !== 'object' || given[0] === null) return []
   return Object.entries(given[0] as Record<string, SendOrPoll['entries']>).map(

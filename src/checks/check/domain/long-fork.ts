@@ -1,7 +1,7 @@
 import { selectDataOperations } from '../operator-commands.js'
 import type { Operation } from '../../history/operation.js'
 import type { Check } from '../check.js'
-import { sameValue, formatHistoryValue, valueKey } from '../values.js'
+import { sameValue, formatHistoryValue, valueKey, toFieldName, toMapKey } from '../values.js'
 import {
   createCheckerResult,
   type DomainResult,
@@ -30,7 +30,8 @@ export function checkLongFork(history: readonly MultiKeyRead[]): DomainResult<'l
   history = selectDataOperations(history, { timed: false })
   const wrong = findMismatchedTxnResponses(history)
   if (wrong.length > 0) return createCheckerResult(wrong, true)
-  const all = history.flatMap((read) => toReadSnapshot(read) ?? [])
+  const nameKey = createKeyNamer()
+  const all = history.flatMap((read) => toReadSnapshot(read, nameKey) ?? [])
   const groups = new Map<string, ReadSnapshot[]>()
   for (const snapshot of all) {
     const name = valueKey(snapshot.keys)
@@ -54,8 +55,23 @@ interface ReadSnapshot {
   readonly shows: ReadonlyMap<string, unknown>
 }
 
-function toReadSnapshot(read: MultiKeyRead): ReadSnapshot | undefined {
-  const values = Object.entries((read.outcome === 'ok' && getReadValues(read)) || {})
+/** Returns a function that names the keys of steps like the fields of a response. Different keys with the same name get primes: `1'`. */
+function createKeyNamer(): (key: unknown) => string {
+  const names = new Map<unknown, string>()
+  const taken = new Set<string>()
+  return (key) => {
+    let name = names.get(toMapKey(key))
+    if (name !== undefined) return name
+    name = toFieldName(key)
+    while (taken.has(name)) name += "'"
+    taken.add(name)
+    names.set(toMapKey(key), name)
+    return name
+  }
+}
+
+function toReadSnapshot(read: MultiKeyRead, nameKey = createKeyNamer()): ReadSnapshot | undefined {
+  const values = Object.entries((read.outcome === 'ok' && getReadValues(read, nameKey)) || {})
   if (values.length < 2) return undefined
   const shows = new Map(values.filter(([, value]) => value !== null && value !== undefined))
   return { read, keys: values.map(([key]) => key).sort(), shows }
@@ -113,12 +129,15 @@ function describeKeyWrittenTwice(snapshots: readonly ReadSnapshot[]): string | u
 }
 
 /** Returns the values of a read by key; undefined for a write. */
-function getReadValues({ input, output }: MultiKeyRead): Record<string, unknown> | undefined {
+function getReadValues(
+  { input, output }: MultiKeyRead,
+  nameKey: (key: unknown) => string,
+): Record<string, unknown> | undefined {
   if (output === undefined || output === null) return undefined
   if (!Array.isArray(output)) return input.f === 'read' ? (output as Record<string, unknown>) : undefined
   const steps = output as readonly JepsenReadStep[]
   return steps.every(([f]) => f === 'r')
-    ? Object.fromEntries(steps.map(([, key, value]) => [key, value]))
+    ? Object.fromEntries(steps.map(([, key, value]) => [nameKey(key), value]))
     : undefined
 }
 

@@ -1,7 +1,7 @@
 /** States why a read of a built-in register or key-value store is impossible, if one fact of the history proves it. */
 import type { Operation } from '../../history/operation.js'
 import type { Model, RegisterView } from '../model.js'
-import { formatHistoryValue, sameValue } from '../values.js'
+import { formatHistoryValue, sameValue, formatKey } from '../values.js'
 
 /** The fields of the inputs of the built-in registers. */
 interface Input {
@@ -35,8 +35,8 @@ export function describeImpossibleRead(
   const view = model.proven === model.step ? model.register : undefined
   if (view === undefined || !isCompletedRead(read, view)) return undefined
   const key = model.partition?.(read.input)
-  const history = all.filter(({ input }) => model.partition?.(input) === key)
-  const fact = `${formatProcess(read)} read ${formatHistoryValue(read.output)}${key === undefined ? '' : ` from ${key}`}`
+  const history = all.filter(({ input }) => sameValue(model.partition?.(input), key))
+  const fact = `${formatProcess(read)} read ${formatHistoryValue(read.output)}${key === undefined ? '' : ` from ${formatKey(key)}`}`
   const isInitial = (value: unknown): boolean => sameValue(value, view.initial(model.init()))
   const listWriters = (value: unknown): Access[] =>
     history.filter((one) => !hasFailed(one) && wouldWrite(one, value, view))
@@ -44,7 +44,7 @@ export function describeImpossibleRead(
   if (sources.length === 0 && !isInitial(read.output)) {
     const attempts = all.filter((one) => wouldWrite(one, read.output, view))
     if (attempts.length === 0) return `${fact}, a value that no operation had written`
-    const own = attempts.filter(({ input }) => model.partition?.(input) === key)
+    const own = attempts.filter(({ input }) => sameValue(model.partition?.(input), key))
     const failed = own.findLast(({ invoked }) => invoked <= read.completed!)
     return (
       failed && `${fact}, but ${formatProcess(failed)}'s ${formatAccess(failed, view)} was reported as failed`

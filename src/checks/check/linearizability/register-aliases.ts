@@ -1,4 +1,5 @@
 import type { Model } from '../model.js'
+import { toCacheKey } from '../values.js'
 
 const ALIASES = new Map<unknown, string>([
   ['put', 'write'],
@@ -14,7 +15,7 @@ export function resolveRegisterAliases<T extends { readonly input?: unknown }>(
 ): readonly T[] {
   if (model.name !== 'register' || model.proven !== model.step) return history
   if (!history.some(({ input }) => ALIASES.has(getFields(input).f))) return history
-  if (new Set(history.map(({ input }) => getFields(input).key)).size > 1) return history
+  if (new Set(history.map(({ input }) => toCacheKey(getFields(input).key))).size > 1) return history
   return history.map((operation) => {
     const input = getFields(operation.input)
     return ALIASES.has(input.f) ? { ...operation, input: { ...input, f: ALIASES.get(input.f) } } : operation

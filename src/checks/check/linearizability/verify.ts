@@ -1,7 +1,7 @@
 import type { Operation } from '../../history/operation.js'
 import { type GrowthView, type Model, listNextStates } from '../model.js'
 import type { LinearizabilityResult } from './result.js'
-import { explainWithHiddenValues, instanceKey } from '../values.js'
+import { explainWithHiddenValues, instanceKey, formatKey, toMapKey } from '../values.js'
 
 /**
  * Double-checks the evidence in a linearizability result: the linearization of each passing partition, or the counterexample of a
@@ -20,7 +20,7 @@ export function verifyResult(
   model: Model,
   result: LinearizabilityResult,
 ): string | undefined {
-  const keys = history.map(({ input }) => model.partition?.(input))
+  const keys = history.map(({ input }) => toPartitionKey(model.partition?.(input)))
   const split = model.partition !== undefined && !keys.includes(undefined)
   const verdicts = result.partitions.map(({ verdict }) => verdict)
   const worst =
@@ -35,13 +35,19 @@ export function verifyResult(
   for (const part of result.partitions) {
     const { partition, verdict } = part
     if (verdict !== 'ok') continue
-    const wrong = verifyLinearization(split ? (parts.get(partition) ?? []) : history, model, part.order())
-    if (wrong) return partition === undefined ? wrong : `partition ${partition}: ${wrong}`
+    const wrong = verifyLinearization(
+      split ? (parts.get(toPartitionKey(partition)) ?? []) : history,
+      model,
+      part.order(),
+    )
+    if (wrong) return partition === undefined ? wrong : `partition ${formatKey(partition)}: ${wrong}`
   }
   if (result.verdict !== 'violation') return undefined
   if (!result.counterexample) return 'a violation without a counterexample'
   return verifyViolation(result.counterexample.operations, history, model)
 }
+
+const toPartitionKey = (key: unknown): unknown => explainWithHiddenValues(() => toMapKey(key))
 
 /**
  * Verifies a linearization independently of the algorithm that found it. Every completed operation must be in it once, and no failed one.

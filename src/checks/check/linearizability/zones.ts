@@ -1,6 +1,7 @@
 import type { Operation } from '../../history/operation.js'
 import type { Model, RegisterView } from '../model.js'
 import type { Decision } from './result.js'
+import { compareNumbers } from '../values.js'
 
 /**
  * Checks linearizability of a register on which every value is written at most once, in O(n log n) (Gibbons and Korach 1997, section 4).
@@ -167,10 +168,6 @@ class AccessesByWrittenValue {
   private isIdle(c: number): boolean {
     return c !== INITIAL_VALUE_GROUP && this.writes[c]!.outcome !== 'ok' && this.firstRead[c] === undefined
   }
-}
-
-function compareNumbers(a: number, b: number): number {
-  return a < b ? -1 : a > b ? 1 : 0
 }
 
 function groupReadsByWrite(

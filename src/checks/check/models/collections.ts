@@ -1,5 +1,5 @@
 import { type Model, nondeterministic, createUnknownOperationError } from '../model.js'
-import { sameValue, structureKey, valueKey } from '../values.js'
+import { sameValue, structureKey, valueKey, compareNumbers } from '../values.js'
 import { linkLogStates } from './linked-log.js'
 
 /** Inputs of {@link queue} and {@link unorderedQueue}. @public */
@@ -53,7 +53,7 @@ export function priorityQueue(): Model<readonly number[], PriorityQueueInput, nu
     name: 'priority-queue',
     init: () => [],
     step(elements, input, output) {
-      if (input.f === 'insert') return [...elements, input.value].sort((a, b) => a - b)
+      if (input.f === 'insert') return [...elements, input.value].sort(compareNumbers)
       if (input.f !== 'extract')
         throw createUnknownOperationError('priority-queue', (input as { f: unknown }).f, [
           'insert',

@@ -1,5 +1,6 @@
 import { type Model, createUnknownOperationError } from '../model.js'
 import { markBuiltIn } from './collections.js'
+import { toKeyName } from '../values.js'
 
 /** Inputs of {@link mutex}. With `owner`, only the owner can release the mutex. @public */
 export type MutexInput = { f: 'acquire' | 'release'; owner?: string | number }
@@ -21,7 +22,7 @@ export function mutex(): Model<string, MutexInput, unknown> {
     step(state, input, output) {
       if (input.f !== 'acquire' && input.f !== 'release')
         throw createUnknownOperationError('mutex', (input as { f: unknown }).f, ['acquire', 'release'])
-      const held = `held by ${input.owner ?? 'someone'}`
+      const held = `held by ${toKeyName(input.owner ?? null)}`
       const succeeds = input.f === 'acquire' ? state === 'free' : state === held
       if (output === false) return succeeds ? undefined : state
       return succeeds ? (input.f === 'acquire' ? held : 'free') : undefined
@@ -29,6 +30,10 @@ export function mutex(): Model<string, MutexInput, unknown> {
     pure: (_input, output) => output === false,
   })
 }
+
+/** A recorded token beyond 2^53 is a bigint. */
+const increment = (token: number | bigint): number =>
+  (typeof token === 'bigint' ? token + 1n : token + 1) as number
 
 /** Inputs of {@link fencedLock}. @public */
 export type FencedLockInput = { f: 'acquire' } | { f: 'release' }
@@ -59,7 +64,7 @@ export function fencedLock(): Model<FencedLockState, FencedLockInput, number> {
         throw createUnknownOperationError('fenced-lock', (input as { f: unknown }).f, ['acquire', 'release'])
       if (held) return undefined
       // If the response was lost, assume the smallest valid token. That rules out the fewest tokens for later `acquire` calls.
-      if (output === undefined) return { held: true, token: token + 1 }
+      if (output === undefined) return { held: true, token: increment(token) }
       // `>` would coerce `null`, booleans and arrays to numbers.
       if (typeof output === 'object' || typeof output === 'boolean') return undefined
       return output > token ? { held: true, token: output } : undefined

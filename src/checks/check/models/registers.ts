@@ -1,7 +1,7 @@
 import { ANY_VALUE_OPTION, assertOptions, NUMBER_OPTION } from '../assert-options.js'
 import { describeStepMismatch } from '../response-steps.js'
 import { type Model, createUnknownOperationError } from '../model.js'
-import { sameValue, formatAsJson, formatHistoryValue } from '../values.js'
+import { sameValue, formatAsJson, formatHistoryValue, formatKey, toKeyName } from '../values.js'
 import { markBuiltIn } from './collections.js'
 
 /** Returns the option `initial` of a model, `null` by default. */
@@ -155,8 +155,9 @@ export function multiRegister(
         if (f !== 'r' && f !== 'w')
           throw createUnknownOperationError('multi-register', f, ['transactions of the steps r and w'])
         const answer = output?.[i]
-        if (f === 'w') next = { ...next, [key]: value }
-        else if (answer && !sameValue(Object.hasOwn(next, key) ? next[key] : initial, answer[2]))
+        const name = toKeyName(key)
+        if (f === 'w') next = { ...next, [name]: value }
+        else if (answer && !sameValue(Object.hasOwn(next, name) ? next[name] : initial, answer[2]))
           return undefined
       }
       return output === undefined || describeStepMismatch(input.value, output) === undefined
@@ -251,15 +252,15 @@ export function kv(options: { initial?: unknown } = {}): Model<unknown, KvInput,
       const answer = output === undefined ? '' : ` → ${formatHistoryValue(output)}`
       switch (input.f) {
         case 'get':
-          return `get ${input.key}${answer}`
+          return `get ${formatKey(input.key)}${answer}`
         case 'put':
-          return `put ${input.key} = ${formatHistoryValue(input.value)}`
+          return `put ${formatKey(input.key)} = ${formatHistoryValue(input.value)}`
         case 'append':
-          return `append ${input.key} += ${formatHistoryValue(input.value)}`
+          return `append ${formatKey(input.key)} += ${formatHistoryValue(input.value)}`
         case 'delete':
-          return `delete ${input.key}`
+          return `delete ${formatKey(input.key)}`
         case 'cas':
-          return `cas ${input.key}: ${formatHistoryValue(input.from)} → ${formatHistoryValue(input.to)}${output === undefined || output ? '' : ' refused'}`
+          return `cas ${formatKey(input.key)}: ${formatHistoryValue(input.from)} → ${formatHistoryValue(input.to)}${output === undefined || output ? '' : ' refused'}`
       }
     },
   })

@@ -19,8 +19,10 @@ import {
 } from '../return-values.js'
 import { describeCall, type Model, nondeterministic, getOriginalModel } from '../model.js'
 import { checkWithHiddenValues, instanceKey, searchWithHiddenValues, visibleKey } from '../values.js'
+import { isTransactionStepArray } from '../response-steps.js'
 import { ExactStateKeys } from './exact-key.js'
 import { testUserModel, type ModelTestResult } from './probe.js'
+import { isObjectOrArray } from '../../../engine/input/is-object.js'
 
 /** The user's call of a checker is deeper in the stack than the ten frames of an ordinary error. */
 const MAX_FRAMES_TO_CALLER = 40
@@ -103,9 +105,21 @@ export const isVacuousModel = (model: Model, operations: readonly Operation[]): 
 
 const isBuiltInModel = (model: Model): boolean => model.proven !== undefined && model.proven === model.step
 
-/** Returns whether a built-in model may accept a response because two values differ, as after a refused compare-and-set. */
+/**
+ * Returns whether a built-in model may accept a response because two values differ, as after a refused compare-and-set or for another
+ * key.
+ */
 const dependsOnInequality = (model: Model, operations: readonly Operation[]): boolean =>
-  model.name === 'set' || operations.some(({ input }) => (input as { f?: unknown }).f === 'cas')
+  model.name === 'set' ||
+  model.name === 'mutex' ||
+  (operations as readonly Operation<{ f?: unknown; value?: unknown }>[]).some(
+    ({ input }) =>
+      input.f === 'cas' ||
+      isObjectOrArray(model.partition?.(input)) ||
+      (input.f === 'txn' &&
+        isTransactionStepArray(input.value) &&
+        input.value.some(([, key]) => isObjectOrArray(key))),
+  )
 
 const toDeterministic = (model: Model): Model =>
   model.steps ? nondeterministic(model as Required<Model>) : model

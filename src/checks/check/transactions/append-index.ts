@@ -1,4 +1,4 @@
-import { formatHistoryValue } from '../values.js'
+import { formatHistoryValue, formatKey } from '../values.js'
 import { type Key, type Transaction, TransactionError } from './transaction.js'
 import type { Anomaly } from './anomaly.js'
 
@@ -65,7 +65,7 @@ export function indexAppends(transactions: readonly Transaction[]): AppendIndex 
       if (before !== undefined) {
         const other = transactions[before].operation
         throw new TransactionError(
-          `${formatHistoryValue(value)} is appended to ${key} twice, by operations ${other.id} and ${operation.id}; every append to a key must append another value`,
+          `${formatHistoryValue(value)} is appended to ${formatKey(key)} twice, by operations ${other.id} and ${operation.id}; every append to a key must append another value`,
           [other, operation],
         )
       }
@@ -122,7 +122,7 @@ export function indexAppends(transactions: readonly Transaction[]): AppendIndex 
       transactions: [transaction, other],
       key: list.key,
       values: [value, list.order],
-      description: `incompatible-order: T${transaction.operation.id} read ${list.key} as ${formatHistoryValue(value)}, T${other.operation.id} as ${formatHistoryValue(list.order)}; neither is a beginning of the other`,
+      description: `incompatible-order: T${transaction.operation.id} read ${formatKey(list.key)} as ${formatHistoryValue(value)}, T${other.operation.id} as ${formatHistoryValue(list.order)}; neither is a beginning of the other`,
     })
   }
   const happened = createIsCommittedPredicate(lists, transactions)
@@ -151,7 +151,7 @@ function findDuplicateElement(
     transactions: [by],
     key,
     values: [repeated],
-    description: `duplicate-elements: T${by.operation.id} read ${formatHistoryValue(repeated)} twice in ${key}: ${formatHistoryValue(read)}`,
+    description: `duplicate-elements: T${by.operation.id} read ${formatHistoryValue(repeated)} twice in ${formatKey(key)}: ${formatHistoryValue(read)}`,
   }
 }
 
@@ -167,7 +167,7 @@ function findGarbageReads(
       transactions: [by],
       key,
       values: [value],
-      description: `garbage-read: T${by.operation.id} read ${formatHistoryValue(value)} in ${key}, which was never appended`,
+      description: `garbage-read: T${by.operation.id} read ${formatHistoryValue(value)} in ${formatKey(key)}, which was never appended`,
     }))
 }
 
@@ -228,7 +228,7 @@ function findAbortedReads(list: ObservedList, transactions: readonly Transaction
       transactions: [by, reader],
       key: list.key,
       values: [value],
-      description: `G1a: T${reader.operation.id} read ${formatHistoryValue(value)} in ${list.key}, which T${by.operation.id} had appended; but T${by.operation.id} was aborted`,
+      description: `G1a: T${reader.operation.id} read ${formatHistoryValue(value)} in ${formatKey(list.key)}, which T${by.operation.id} had appended; but T${by.operation.id} was aborted`,
     }),
   )
 }
@@ -266,7 +266,7 @@ function findIntermediateReads(list: ObservedList, transactions: readonly Transa
       transactions: [transactions[index], transactions[reader]],
       key,
       values: [value],
-      description: `G1b: T${transactions[reader].operation.id} read ${key} ${what}`,
+      description: `G1b: T${transactions[reader].operation.id} read ${formatKey(key)} ${what}`,
     })
     const ended = next === undefined ? undefined : readers[i + 1]?.find((other) => other !== index)
     if (ended !== undefined)
@@ -312,7 +312,7 @@ function reportReorderedOwnAppends(
     transactions: [by],
     key,
     values: [first, second],
-    description: `incompatible-order: T${by.operation.id} read ${key} as ${formatHistoryValue(read)}, but it had appended ${formatHistoryValue(first)} before ${formatHistoryValue(second)}`,
+    description: `incompatible-order: T${by.operation.id} read ${formatKey(key)} as ${formatHistoryValue(read)}, but it had appended ${formatHistoryValue(first)} before ${formatHistoryValue(second)}`,
   }
 }
 
@@ -335,7 +335,7 @@ export function findDirtyUpdates(list: ObservedList, transactions: readonly Tran
         key: list.key,
         values: [list.order[i], list.order[i + 1]],
         ...(list.longest && { shownBy: list.longest }),
-        description: `dirty-update: T${transactions[b].operation.id} appended ${formatHistoryValue(list.order[i + 1])} to ${list.key} on top of ${formatHistoryValue(list.order[i])}, which T${transactions[a].operation.id} had appended; but T${transactions[a].operation.id} was aborted`,
+        description: `dirty-update: T${transactions[b].operation.id} appended ${formatHistoryValue(list.order[i + 1])} to ${formatKey(list.key)} on top of ${formatHistoryValue(list.order[i])}, which T${transactions[a].operation.id} had appended; but T${transactions[a].operation.id} was aborted`,
       },
     ]
   }

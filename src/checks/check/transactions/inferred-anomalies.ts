@@ -1,4 +1,4 @@
-import { formatHistoryValue } from '../values.js'
+import { formatHistoryValue, formatKey } from '../values.js'
 import {
   type Anomaly,
   type AnomalyKind,
@@ -95,7 +95,7 @@ function findStaleRead(
           from: reader,
           to: over,
           reason:
-            `the former read ${key} as ${formatHistoryValue(version.value)}, and the latter overwrote that with ${formatHistoryValue(next.value)} ` +
+            `the former read ${formatKey(key)} as ${formatHistoryValue(version.value)}, and the latter overwrote that with ${formatHistoryValue(next.value)} ` +
             `(T${older.operation.id} wrote ${formatHistoryValue(version.value)} before: ${before.reason})`,
           evidence: { key, before: version.value, after: next.value, order: [before] },
         }

@@ -16,7 +16,7 @@ import {
   WR_EDGE,
   WW_EDGE,
 } from './dependency-graph.js'
-import { formatHistoryValue } from '../values.js'
+import { formatHistoryValue, formatKey } from '../values.js'
 import { findTimeOrder } from './time-order.js'
 import type { Transaction } from './transaction.js'
 import type { InferredGraph, InferredOrder } from './version-inference.js'
@@ -99,8 +99,8 @@ function createInferredEdgeExplainer(
     )
     const reason =
       order.kind === WW_EDGE
-        ? `T${witness.operation.id} read ${key} as the latter's ${newer} when the former had written ${older}`
-        : `the former read ${key} as ${older}, and the latter overwrote that with ${newer}`
+        ? `T${witness.operation.id} read ${formatKey(key)} as the latter's ${newer} when the former had written ${older}`
+        : `the former read ${formatKey(key)} as ${older}, and the latter overwrote that with ${newer}`
     const evidence = {
       key,
       before: written(start),

@@ -34,7 +34,7 @@ import {
   type TransactionInput,
   parseTransactions,
 } from './transaction.js'
-import { checkWithHiddenValues, formatHistoryValue } from '../values.js'
+import { checkWithHiddenValues, formatHistoryValue, formatKey } from '../values.js'
 import type { EdgeExplanation } from './classify-cycles.js'
 
 /**
@@ -193,7 +193,7 @@ function explainAppendEdge(
   const words = (values: readonly unknown[]) => values.map(formatHistoryValue).join(', ')
   const by = ({ index }: Transaction) => order.filter((value) => writer.get(value) === index)
   if (kind === 'ww') {
-    const reason = `the latter appended ${words(appends(to))} to ${key} after the former's ${words(appends(from))}`
+    const reason = `the latter appended ${words(appends(to))} to ${formatKey(key)} after the former's ${words(appends(from))}`
     const after = appends(to).find((value) => !order.includes(value)) ?? by(to).at(-1)
     return { reason, evidence: { key, before: by(from)[0], after, ...(longest && { shownBy: longest }) } }
   }
@@ -205,12 +205,12 @@ function explainAppendEdge(
   if (kind === 'wr') {
     const isFormers = (value: unknown) => writer.get(value) === from.index
     const after = read(to, (list) => list.some(isFormers))
-    const reason = `the latter read in ${key} the former's ${words(appends(from))}`
+    const reason = `the latter read in ${formatKey(key)} the former's ${words(appends(from))}`
     return { reason, evidence: { key, before: after.findLast(isFormers), after } }
   }
   const missing = (list: readonly unknown[]) => appends(to).find((value) => !list.includes(value))
   const before = read(from, (list) => missing(list) !== undefined)
-  const reason = `the former read ${key} without the latter's ${words(appends(to))}`
+  const reason = `the former read ${formatKey(key)} without the latter's ${words(appends(to))}`
   return { reason, evidence: { key, before, after: missing(before) } }
 }
 
@@ -243,7 +243,7 @@ function checkOwnReads(transaction: Transaction): Anomaly[] {
         transactions: [transaction],
         key,
         values: [later[2]],
-        description: `future-read: T${operation.id} read ${formatHistoryValue(later[2])} in ${key} before it appended it`,
+        description: `future-read: T${operation.id} read ${formatHistoryValue(later[2])} in ${formatKey(key)} before it appended it`,
       })
     } else if (before && !hasExpectedSuffix(read, before)) {
       const expected = before.whole
@@ -254,7 +254,7 @@ function checkOwnReads(transaction: Transaction): Anomaly[] {
         transactions: [transaction],
         key,
         values: [value],
-        description: `internal: T${operation.id} read ${key} as ${formatHistoryValue(read)}, but by its own steps it had to be ${expected}`,
+        description: `internal: T${operation.id} read ${formatKey(key)} as ${formatHistoryValue(read)}, but by its own steps it had to be ${expected}`,
       })
     }
     known.set(key, { values: read, whole: true })

@@ -1,4 +1,4 @@
-import { sameValue, formatHistoryValue } from '../values.js'
+import { sameValue, formatHistoryValue, formatKey } from '../values.js'
 import type { Anomaly } from './anomaly.js'
 import { type Key, hasRepeatedKey, type Transaction } from './transaction.js'
 
@@ -36,7 +36,7 @@ export function findFracturedReads(transactions: readonly Transaction[], version
           transactions: [writer, reader],
           key: missed.key,
           values: [missed.value],
-          description: `fractured-read: ${to} read what ${from} wrote to ${key}, and not the ${formatHistoryValue(missed.value)} that ${from} wrote to ${missed.key}`,
+          description: `fractured-read: ${to} read what ${from} wrote to ${formatKey(key)}, and not the ${formatHistoryValue(missed.value)} that ${from} wrote to ${formatKey(missed.key)}`,
         },
       ]
     }
@@ -71,7 +71,7 @@ export function findWriteConflicts(transactions: readonly Transaction[], version
           transactions: [one.by, other.by],
           key,
           values: [value, getLastWrites(other.by).get(key)],
-          description: `write-conflict: T${one.by.operation.id} and T${other.by.operation.id} both wrote ${key}, and neither saw what the other wrote`,
+          description: `write-conflict: T${one.by.operation.id} and T${other.by.operation.id} both wrote ${formatKey(key)}, and neither saw what the other wrote`,
         })
       }
   }
@@ -142,7 +142,7 @@ export function findLostUpdates(transactions: readonly Transaction[], { lists }:
           transactions: [other.by, transaction],
           key,
           values: [value ?? null],
-          description: `lost-update: T${other.by.operation.id} and T${transaction.operation.id} both read ${key} as ${formatHistoryValue(value ?? null)}, and both wrote it`,
+          description: `lost-update: T${other.by.operation.id} and T${transaction.operation.id} both read ${formatKey(key)} as ${formatHistoryValue(value ?? null)}, and both wrote it`,
         })
       }
     })

@@ -1,4 +1,4 @@
-import { formatHistoryValue } from '../values.js'
+import { formatHistoryValue, formatKey } from '../values.js'
 import type { Anomaly, Dependency } from './anomaly.js'
 import {
   createCycleAnomaly,
@@ -70,7 +70,7 @@ export function createRefutationAnomaly(
 }
 
 function describeOrder({ from, to, evidence }: Dependency): string {
-  return `T${from.operation.id} wrote ${evidence!.key} before T${to.operation.id}`
+  return `T${from.operation.id} wrote ${formatKey(evidence!.key)} before T${to.operation.id}`
 }
 
 /** Explains the dependencies that follow from an assumed order of two versions. */
@@ -87,8 +87,8 @@ function explainAssumedWriteOrder(
   return (kind) => ({
     reason:
       kind === 'ww'
-        ? `the latter wrote ${newer} to ${key} after the former's ${older}`
-        : `the former read ${key} as ${older}, and the latter overwrote that with ${newer}`,
+        ? `the latter wrote ${newer} to ${formatKey(key)} after the former's ${older}`
+        : `the former read ${formatKey(key)} as ${older}, and the latter overwrote that with ${newer}`,
     evidence: { key, before, after },
   })
 }

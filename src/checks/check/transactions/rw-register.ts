@@ -1,6 +1,6 @@
 import type { Operation } from '../../history/operation.js'
 import { selectDataOperations } from '../operator-commands.js'
-import { checkWithHiddenValues, sameValue, formatHistoryValue } from '../values.js'
+import { checkWithHiddenValues, sameValue, formatHistoryValue, formatKey } from '../values.js'
 import { type Anomaly, type AnomalyKind, isAtLeastLevel } from './anomaly.js'
 import {
   DependencyGraph,
@@ -160,7 +160,7 @@ function findInvalidReads({ key, versions }: VersionsOfKey, transactions: readon
       if (writer === undefined || reader === undefined) return []
       const by = transactions[writer]
       const from = transactions[reader]
-      const read = `T${from.operation.id} read ${formatHistoryValue(value)} in ${key}, which T${by.operation.id} had written`
+      const read = `T${from.operation.id} read ${formatHistoryValue(value)} in ${formatKey(key)}, which T${by.operation.id} had written`
       if (by.status === 'aborted') {
         return [
           {
@@ -198,19 +198,19 @@ function explainRegisterEdge(
     const [, , value] = to.steps.find(
       ([f, k, v]) => f === 'r' && k === key && versions.get(v)?.writer === from.index,
     )!
-    const reason = `the latter read in ${key} the former's ${formatHistoryValue(value)}`
+    const reason = `the latter read in ${formatKey(key)} the former's ${formatHistoryValue(value)}`
     return { reason, evidence: { key, before: value, after: value } }
   }
   const overwritten = ([f, k, v]: Step) => f === 'r' && k === key && versions.get(v)?.writer === from.index
   const before = kind === 'ww' ? to.steps.find(overwritten)![2] : read(from)
   const evidence = { key, before, after: wrote(to) }
   if (kind === 'ww') {
-    const reason = `the latter wrote ${formatHistoryValue(wrote(to))} to ${key} over the former's ${formatHistoryValue(before)}`
+    const reason = `the latter wrote ${formatHistoryValue(wrote(to))} to ${formatKey(key)} over the former's ${formatHistoryValue(before)}`
     return { reason, evidence }
   }
   const held =
     versions.get(before)?.writer === undefined ? 'before it was written' : `as ${formatHistoryValue(before)}`
-  const reason = `the former read ${key} ${held}, and the latter overwrote that with ${formatHistoryValue(wrote(to))}`
+  const reason = `the former read ${formatKey(key)} ${held}, and the latter overwrote that with ${formatHistoryValue(wrote(to))}`
   return { reason, evidence }
 }
 
@@ -240,7 +240,7 @@ function findCyclicVersions(
     transactions: circle.map(({ writer }) => transactions[writer!]),
     key,
     values,
-    description: `cyclic-versions: among the versions ${values.map(formatHistoryValue).join(', ')} of ${key}, each was written by a transaction that had read the one before, and the first by one that had read the last`,
+    description: `cyclic-versions: among the versions ${values.map(formatHistoryValue).join(', ')} of ${formatKey(key)}, each was written by a transaction that had read the one before, and the first by one that had read the last`,
   }
 }
 
@@ -283,7 +283,7 @@ function checkOwnReads(transaction: Transaction): Anomaly[] {
           transactions: [transaction],
           key,
           values: [value],
-          description: `future-read: T${operation.id} read ${formatHistoryValue(value)} in ${key} before it wrote it`,
+          description: `future-read: T${operation.id} read ${formatHistoryValue(value)} in ${formatKey(key)} before it wrote it`,
         })
       } else if (known.has(key) && !sameValue(known.get(key), value)) {
         anomalies.push({
@@ -291,7 +291,7 @@ function checkOwnReads(transaction: Transaction): Anomaly[] {
           transactions: [transaction],
           key,
           values: [value],
-          description: `internal: T${operation.id} read ${key} as ${formatHistoryValue(value)}, but by its own steps it had to be ${formatHistoryValue(known.get(key))}`,
+          description: `internal: T${operation.id} read ${formatKey(key)} as ${formatHistoryValue(value)}, but by its own steps it had to be ${formatHistoryValue(known.get(key))}`,
         })
       }
     }

@@ -151,7 +151,7 @@ export type TransactionModel = 'list-append' | 'rw-register'
 export interface RecordedTransactions {
   readonly model: TransactionModel
   readonly known: ReadonlySet<Operation>
-  /** For each database key, all values written to it, converted with `toMapKey` so that equal objects match. */
+  /** For each database key, all values written to it. Both are converted with `toMapKey`, so that equal objects match. */
   readonly written: ReadonlyMap<unknown, ReadonlySet<unknown>>
 }
 
@@ -161,7 +161,9 @@ export interface RecordedTransactions {
 export function getStepsAtKey({ operation }: Transaction, key: Key): readonly Step[] {
   const committed = operation.outcome === 'ok'
   const steps = (committed && operation.output) || operation.input.value
-  return steps.filter(([f, k, value]) => k === key && (f !== 'r' || (committed && value !== undefined)))
+  return steps.filter(
+    ([f, k, value]) => sameValue(k, key) && (f !== 'r' || (committed && value !== undefined)),
+  )
 }
 
 /** Returns whether a read of a register returned this value, or a read of a list contains it. */

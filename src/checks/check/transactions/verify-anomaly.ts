@@ -1,4 +1,4 @@
-import { sameValue, toMapKey } from '../values.js'
+import { sameValue, toMapKey, formatKey } from '../values.js'
 import type { Anomaly } from './anomaly.js'
 import {
   findElementIndex,
@@ -25,7 +25,9 @@ export function verifyAnomaly(anomaly: Anomaly, recorded: RecordedTransactions):
   if (cycle) return verifyWriteOrderCases(kind, [{ assumed: [], cycle }], recorded)
   if (cases) return verifyWriteOrderCases(kind, cases, recorded)
   if (key === undefined || transactions.length === 0 || values.length === 0) return 'there is no evidence'
-  return hasEvidence(anomaly, key, values, recorded) ? undefined : `the transactions at ${key} do not show it`
+  return hasEvidence(anomaly, key, values, recorded)
+    ? undefined
+    : `the transactions at ${formatKey(key)} do not show it`
 }
 
 function hasEvidence(
@@ -98,7 +100,7 @@ function hasEvidence(
         other.some((two) => one[0] === 'r' && two[0] === 'r' && hasDivergentLists(one, two)),
       )
     case 'garbage-read':
-      return first.some(read) && !written.get(key)?.has(toMapKey(value))
+      return first.some(read) && !written.get(toMapKey(key))?.has(toMapKey(value))
     case 'cyclic-versions': {
       // Transaction i must have read value i - 1 of the cycle, and then written value i.
       const circle = [value, ...(second === undefined ? [] : [second]), ...more]

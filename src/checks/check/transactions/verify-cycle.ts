@@ -1,5 +1,5 @@
 import { UNNAMED_PROCESS } from '../../history/operation.js'
-import { sameValue } from '../values.js'
+import { sameValue, formatKey } from '../values.js'
 import type { Anomaly, CycleKind, Dependency, Evidence } from './anomaly.js'
 import {
   findElementIndex,
@@ -30,7 +30,7 @@ export function verifyWriteOrderCases(
       from.operation === to.operation ||
       ![from, to].every((writer) => hasCommittedWrite(writer, evidence?.key, recorded))
     )
-      return `T${from.operation.id} and T${to.operation.id} did not both commit a write to ${evidence?.key}`
+      return `T${from.operation.id} and T${to.operation.id} did not both commit a write to ${formatKey(evidence?.key)}`
   }
   for (const { assumed, cycle } of cases) {
     const wrong = verifyCycle(cycle, assumed, recorded)

@@ -1,5 +1,5 @@
 import { type Operation, UNNAMED_PROCESS } from '../../history/operation.js'
-import { sameValue } from '../values.js'
+import { sameValue, toMapKey, formatKey } from '../values.js'
 import type { SerialCertificate } from './result.js'
 import type { Step, TransactionInput, TransactionModel } from './transaction.js'
 
@@ -44,12 +44,12 @@ export function verifySerialOrder(
     if (!before || isInvokedBefore(before, operation)) latest.set(process, operation)
     for (const [f, key, value] of committed ? (output ?? input.value) : input.value) {
       if (f === 'append') {
-        const list = (state.get(key) ?? []) as unknown[]
+        const list = (state.get(toMapKey(key)) ?? []) as unknown[]
         list.push(value)
-        state.set(key, list)
-      } else if (f === 'w') state.set(key, value)
-      else if (committed && value !== undefined && !isCurrentValue(model, value, state.get(key)))
-        return `transaction ${id} reads at ${key} something else than what is there`
+        state.set(toMapKey(key), list)
+      } else if (f === 'w') state.set(toMapKey(key), value)
+      else if (committed && value !== undefined && !isCurrentValue(model, value, state.get(toMapKey(key))))
+        return `transaction ${id} reads at ${formatKey(key)} something else than what is there`
     }
   }
   const missing = history.find((operation) => operation.outcome === 'ok' && !placed.has(operation))

@@ -38,9 +38,9 @@ function findWrongClaim(
   for (const { input } of history) {
     for (const [f, key, value] of input.value) {
       if (f === 'r') continue
-      const values = written.get(key)
+      const values = written.get(toMapKey(key))
       if (values) values.add(toMapKey(value))
-      else written.set(key, new Set([toMapKey(value)]))
+      else written.set(toMapKey(key), new Set([toMapKey(value)]))
     }
   }
   const known = new Set<Operation>(history)

@@ -1,4 +1,4 @@
-import { formatHistoryValue } from '../values.js'
+import { formatHistoryValue, formatKey } from '../values.js'
 import { type Key, type Transaction, TransactionError } from './transaction.js'
 import type { Anomaly } from './anomaly.js'
 
@@ -58,7 +58,7 @@ export function indexVersions(transactions: readonly Transaction[]): {
       const { versions } = of(key)
       const other = versions.get(value)
       if (other) {
-        const written = `operation ${operation.id} writes ${formatHistoryValue(value)} to ${key}`
+        const written = `operation ${operation.id} writes ${formatHistoryValue(value)} to ${formatKey(key)}`
         if (other.writer === undefined)
           throw new TransactionError(
             `${written}, which is what a register holds before any write; every write to a key must write a value of its own`,
@@ -66,7 +66,7 @@ export function indexVersions(transactions: readonly Transaction[]): {
           )
         const first = transactions[other.writer].operation
         throw new TransactionError(
-          `${formatHistoryValue(value)} is written to ${key} twice, by operations ${first.id} and ${operation.id}; every write to a key must write another value`,
+          `${formatHistoryValue(value)} is written to ${formatKey(key)} twice, by operations ${first.id} and ${operation.id}; every write to a key must write another value`,
           [first, operation],
         )
       }
@@ -89,7 +89,7 @@ export function indexVersions(transactions: readonly Transaction[]): {
           transactions: [transaction],
           key,
           values: [value],
-          description: `garbage-read: T${operation.id} read ${formatHistoryValue(value)} in ${key}, which was never written`,
+          description: `garbage-read: T${operation.id} read ${formatHistoryValue(value)} in ${formatKey(key)}, which was never written`,
         })
         continue
       }

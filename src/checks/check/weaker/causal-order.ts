@@ -1,8 +1,9 @@
 import { assertHistory } from '../assert-history.js'
+import { assertKeysAreSeparated } from '../assert-keys.js'
 import { bisectFirst } from '../../history/bisect.js'
 import type { Operation } from '../../history/operation.js'
 import { callModelStep, assertKnownOperations, type Model } from '../model.js'
-import { sameValue, formatHistoryValue, valueKey } from '../values.js'
+import { sameValue, formatHistoryValue, valueKey, toKeyName } from '../values.js'
 import { dropUnknownCommands } from '../operator-commands.js'
 
 /**
@@ -56,7 +57,7 @@ export class CausalOrder {
 
 /** The writes of each process to each key, in order, for finding the last write in a read's causal past. */
 export class LastWrites {
-  private readonly lists = new Map<string | number, Map<number, KeyAccess[]>>()
+  private readonly lists = new Map<string, Map<number, KeyAccess[]>>()
 
   constructor({ writesByKey }: SessionOrder) {
     for (const [key, writes] of writesByKey) {
@@ -71,7 +72,7 @@ export class LastWrites {
   }
 
   /** Yields the last write to `key` of each process, among its first `seen(process)` accesses. */
-  *before(key: string | number, seen: (process: number) => number): Generator<KeyAccess> {
+  *before(key: string, seen: (process: number) => number): Generator<KeyAccess> {
     for (const [process, own] of this.lists.get(key) ?? []) {
       const until = seen(process)
       const count = bisectFirst(own, ({ position }) => position >= until)
@@ -84,7 +85,8 @@ export class LastWrites {
 export interface KeyAccess {
   readonly operation: Operation
   readonly kind: 'read' | 'write'
-  readonly key: string | number
+  /** The name of the key, which is equal for equal keys. */
+  readonly key: string
   readonly process: number
   /** The index of this access within its process. */
   readonly position: number
@@ -99,7 +101,7 @@ export interface KeyAccess {
 /** The reads and writes of a history, by process and by key. Each read is linked to the write whose value it returned. */
 export interface SessionOrder {
   readonly processes: readonly (readonly KeyAccess[])[]
-  readonly writesByKey: ReadonlyMap<string | number, readonly KeyAccess[]>
+  readonly writesByKey: ReadonlyMap<string, readonly KeyAccess[]>
   /** Reads of values that were never written. */
   readonly unfounded: readonly KeyAccess[]
 }
@@ -122,18 +124,19 @@ export function buildSessionOrder(
   assertHistory(history)
   history = dropUnknownCommands(history, model)
   assertReadsAndWrites(history, model)
+  assertKeysAreSeparated(history, model)
   const initial = view.initial(model.init())
   const written = new Map<string, Operation>()
   const failed = new Map<string, Operation>()
   const readValues = new Set<string>()
-  const kept: { operation: Operation; kind: 'read' | 'write'; key: string | number; value: string }[] = []
+  const kept: { operation: Operation; kind: 'read' | 'write'; key: string; value: string }[] = []
   for (const operation of [...history].sort((a, b) => a.invoked - b.invoked || a.id - b.id)) {
     const { id, input, output, outcome } = operation
     const kind = view.kind(input) as KeyAccess['kind']
     if (outcome === 'fail' && kind !== 'write') continue
     if (kind === 'read' && (outcome !== 'ok' || output === undefined)) continue
-    const key = model.partition?.(input) ?? 0
-    const value = `${typeof key} ${key} ${valueKey(view.value(input, output))}`
+    const key = toKeyName(model.partition?.(input))
+    const value = valueKey([key, view.value(input, output)])
     if (outcome === 'fail') {
       failed.set(value, operation)
       continue
@@ -156,7 +159,7 @@ export function buildSessionOrder(
 
   const numbers = new Map<string | number, number>()
   const processes: KeyAccess[][] = []
-  const writesByKey = new Map<string | number, KeyAccess[]>()
+  const writesByKey = new Map<string, KeyAccess[]>()
   const writes = new Map<string, KeyAccess>()
   const reads: { access: KeyAccess; value: string; initial: boolean }[] = []
   const lastOf = new Map(kept.map(({ operation }) => [operation.process, operation]))

@@ -1,4 +1,5 @@
 import { assertHistory } from '../assert-history.js'
+import { assertKeysAreSeparated } from '../assert-keys.js'
 import { assertOptions, BOOLEAN_OPTION } from '../assert-options.js'
 import type { Operation } from '../../history/operation.js'
 import { assertKnownOperations, describeCall, type Model } from '../model.js'
@@ -11,7 +12,7 @@ import {
   type SessionOrder,
 } from './causal-order.js'
 import { mentionFailedWrite } from '../released-wording.js'
-import { checkWithHiddenValues, formatHistoryValue, valueKey } from '../values.js'
+import { checkWithHiddenValues, formatHistoryValue, valueKey, toMapKey, formatKey } from '../values.js'
 import { dropUnknownCommands } from '../operator-commands.js'
 
 /** A violation of a weak consistency model, such as causal consistency. @public */
@@ -194,6 +195,7 @@ function judgeConvergence(
     throw new Error(`the model ${model.name} does not read as registers; use register, cas-register or kv`)
   history = dropUnknownCommands(history, model)
   assertKnownOperations(history, model)
+  assertKeysAreSeparated(history, model)
   const completed = history.filter(({ outcome }) => outcome === 'ok')
   const from =
     options.after ??
@@ -201,18 +203,18 @@ function judgeConvergence(
       (latest, { input, completed: at }) => (view.kind(input) === 'read' ? latest : Math.max(latest, at!)),
       -Infinity,
     )
-  const first = new Map<string | number, Operation>()
+  const first = new Map<unknown, Operation>()
   const contradictions: Contradiction[] = []
   for (const read of completed) {
     if (view.kind(read.input) !== 'read' || read.output === undefined || read.invoked <= from) continue
-    const key = model.partition?.(read.input) ?? ''
-    const other = first.get(key)
-    if (!other) first.set(key, read)
+    const key = model.partition?.(read.input)
+    const other = first.get(toMapKey(key))
+    if (!other) first.set(toMapKey(key), read)
     else if (valueKey(other.output) !== valueKey(read.output)) {
       contradictions.push({
         kind: 'divergence',
         operations: [other, read],
-        description: `divergence: after ${from}, ${other.process} read ${formatHistoryValue(other.output)}${key === '' ? '' : ` in ${key}`}, and ${read.process} read ${formatHistoryValue(read.output)}`,
+        description: `divergence: after ${from}, ${other.process} read ${formatHistoryValue(other.output)}${key === undefined || key === '' ? '' : ` in ${formatKey(key)}`}, and ${read.process} read ${formatHistoryValue(read.output)}`,
       })
     }
   }

@@ -1,11 +1,12 @@
 import { assertHistory } from '../assert-history.js'
+import { assertKeysAreSeparated } from '../assert-keys.js'
 import { assertOptions, STEP_BUDGET_OPTION } from '../assert-options.js'
 import type { Operation } from '../../history/operation.js'
 import { callModelStep, assertKnownOperations, type Model } from '../model.js'
 import { adaptToNullElements } from '../linearizability/null-elements.js'
 import type { Verdict } from '../linearizability/result.js'
-import { searchWithModel } from '../own-model/own-model.js'
-import { instanceKey } from '../values.js'
+import { assertModel, searchWithModel } from '../own-model/own-model.js'
+import { instanceKey, valueKey } from '../values.js'
 import { dropUnknownCommands } from '../operator-commands.js'
 
 /** The result of {@link checkSequentialConsistency}. @public */
@@ -40,6 +41,8 @@ export function checkSequentialConsistency<S, I, O>(
   assertOptions('checkSequentialConsistency', options, { steps: STEP_BUDGET_OPTION })
   const { steps: budget = 2_000_000 } = options
   operations = dropUnknownCommands(operations, model)
+  assertModel('model', model)
+  assertKeysAreSeparated(operations, model)
   return searchWithModel(model, operations, budget, (single, steps) => {
     assertKnownOperations(operations, single)
     return new SequentialOrderSearch(operations, adaptToNullElements(single, operations)).run(steps)
@@ -60,7 +63,7 @@ interface ProcessSequence {
 class SequentialOrderSearch {
   private readonly lines: ProcessSequence[] = []
   private readonly at: number[]
-  private readonly states = new Map<string | number | undefined, unknown>()
+  private readonly states = new Map<string, unknown>()
   private readonly order: Operation[] = []
   private longest: Operation[] = []
   private readonly seen = new Set<string>()
@@ -96,7 +99,7 @@ class SequentialOrderSearch {
 
   run(budget: number): SequentialResult {
     // Each frame stores the next process sequence to try. When all have been tried, the search backtracks by one operation.
-    const frames: { line: number; before: unknown; part: string | number | undefined; next: number }[] = []
+    const frames: { line: number; before: unknown; part: string; next: number }[] = []
     let next = 0
     this.seen.add(this.key())
     for (;;) {
@@ -132,7 +135,7 @@ class SequentialOrderSearch {
       if (this.at[l] === operations.length || this.at[process] < after) continue
       const operation = operations[this.at[l]]
       const { input, outcome } = operation
-      const part = this.split ? this.model.partition?.(input) : undefined
+      const part = this.split ? valueKey(this.model.partition?.(input)) : ''
       const before: unknown = this.states.has(part) ? this.states.get(part) : this.model.init()
       const output: unknown = outcome === 'ok' ? operation.output : undefined
       const state = callModelStep(this.model, before, input, output)
@@ -161,7 +164,7 @@ class SequentialOrderSearch {
     const states = [...this.states]
       .map(([part, state]) => [part, identity(state)] as const)
       .filter(([, state]) => state !== initial)
-    states.sort(([a], [b]) => (String(a) < String(b) ? -1 : 1))
+    states.sort(([a], [b]) => (a < b ? -1 : 1))
     return `${this.at.join()} ${states.map(([part, state]) => `${part}=${state}`).join()}`
   }
 }

@@ -203,7 +203,7 @@ class WritesReadByProcess {
   }
 
   /** Yields the writes to `key` that `process` had read in its first `until` accesses. */
-  *before(process: number, key: string | number, until: number): Generator<KeyAccess> {
+  *before(process: number, key: string, until: number): Generator<KeyAccess> {
     for (const { positions, latest } of this.lists.get(toProcessKey(process, key))?.values() ?? []) {
       const count = bisectFirst(positions, (position) => position >= until)
       if (count > 0) yield latest[count - 1]
@@ -218,6 +218,6 @@ function recordLatestWrite(latest: LatestWritesByKey, write: KeyAccess): void {
   if (!known || known.position < write.position) latestForKey.set(write.process, write)
 }
 
-function toProcessKey(process: number, key: string | number): string {
-  return `${process} ${typeof key} ${key}`
+function toProcessKey(process: number, key: string): string {
+  return `${process} ${key}`
 }
