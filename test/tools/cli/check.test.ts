@@ -152,6 +152,42 @@ it.each([...modelNames, ...transactionModels, ...DOMAIN_CHECK_NAMES])(
   },
 )
 
+describe.each([
+  ['numbers and strings', '1', '1N', '"1"'],
+  ['vectors', '[:users 0]', '(:users 0)', '"users,0"'],
+  ['maps', '{:a 1 :b #{1 2}}', '{:b #{2 1} :a 1}', '{:a 1 :b #{1 3}}'],
+  ['big integers', '9007199254740993', '9007199254740993N', '"9007199254740993"'],
+])('seedbed check with %s as independent keys', (_kind, key, same, other) => {
+  /** Wraps each value in a pair. Successive operations take turns with the spellings of the key. */
+  const withKeys = (text: string, ...keys: string[]): string =>
+    text.replace(
+      /^(\{:process (\d+).*:value )(.*)\}$/gm,
+      (_, head: string, process: string, value: string) =>
+        `${head}[${keys[+process % keys.length]} ${value}]}`,
+    )
+  // The values of the history for kv are pairs already.
+  it.each(Object.keys(violations).filter((model) => model !== 'kv'))(
+    'checks each key on its own with --model %s',
+    async (model) => {
+      const [violation, wrong, right] = violations[model]
+      const correct =
+        model === 'cas-register' ? violation.replaceAll(wrong, right) : violation.replace(wrong, right)
+      // Without a read, `[{:a 1} [1 2]]` could also be the two values of a compare-and-set.
+      const read = model === 'cas-register' ? '\n{:process 9, :type :invoke, :f :read, :value nil}' : ''
+      const first = withKeys(correct + read, other)
+      const verify = !DOMAIN_CHECK_NAMES.includes(model) || undefined
+      const paths = [correct, violation].map((text) => file(first, '\n', withKeys(text, key, same)))
+      for (const independent of [true, undefined]) {
+        const options = { model, ...(independent && { independent }), ...(verify && { verify }) }
+        expect([await outcome(paths[0], options), await outcome(paths[1], options)]).toEqual([
+          'ok',
+          'violation',
+        ])
+      }
+    },
+  )
+})
+
 it('seedbed check --model fencing reports an accepted write with a stale token', async () => {
   const write = (process: number, token: string) =>
     ['invoke', 'ok'].map((type) => `{:process ${process}, :type :${type}, :f :write, :value "x"${token}}\n`)
@@ -232,7 +268,7 @@ describe('validation of responses in seedbed check', () => {
     ['register', 'write', '[1 5]', '[2 5]', 'expected the same value'],
     ['register', 'write', '[1 5]', '[1 6]', 'expected the same value'],
     ['cas-register', 'cas', '[nil 1]', '[nil 2]', 'expected the same value'],
-    ['cas-register', 'cas', '[7 [nil 1]]', '[8 [nil 1]]', 'expected the same value'],
+    ['cas-register', 'cas', '[7 [nil 1]]', '[8 [nil 1]]', 'expected the same key'],
     ['cas-register', 'cas', '[7 [nil 1]]', '[7 false]', 'violation'],
     ['kv', 'get', 'nil :key "a"', 'nil :key "b"', 'expected the same key'],
     ['kv', 'append', '"x" :key 1', '"y" :key 1', 'expected the same value'],
@@ -323,6 +359,83 @@ describe('validation of responses in seedbed check', () => {
   })
 })
 
+it('seedbed check names the lines of transactions that have no invocations', async () => {
+  const path = events('ok txn [[:w 1 5]]; ok txn [[:w 1 5]]')
+  expect(await outcome(path, { model: 'rw-register' })).toContain('(lines 1 and 2)')
+})
+
+describe('keys in seedbed check', () => {
+  it.each([
+    ['ok', 'multi-register', 'invoke txn [0 [[:write :x 1]]]; ok txn [0 [[:write :x 1]]]; invoke txn [0 [[:read :x nil]]]; ok txn [0 [[:read :x 1]]]'],
+    ['ok', 'rw-register', 'invoke txn ["a/b" [[:w "c" 1]]]; ok txn ["a/b" [[:w "c" 1]]]; invoke txn ["a" [[:r "b/c" nil]]]; ok txn ["a" [[:r "b/c" nil]]]'],
+    ['ok', 'list-append', 'ok txn [0 [[:append :x 1]]]; ok txn [1 [[:append :x 1]]]'],
+    ['violation', 'kv', 'invoke put 1 :key [:a 1]; ok put 1; invoke get nil :key [:a 1]; ok get nil'],
+    ['violation', 'set', 'invoke add [:a 1]; ok add [:a true]; invoke add [:a 1]; ok add [:a true]'],
+    ['violation', 'mutex', 'invoke acquire nil :owner {:id 1}; ok acquire; invoke release nil :owner {:id 2}; ok release'],
+    ['violation', 'log-offsets', 'invoke send [[:send [:t 1] 5]]; ok send [[:send [:t 1] [0 5]]]; invoke poll [[:poll]]; ok poll [[:poll {[:t 1] [[0 6]]}]]'],
+    ['ok', 'log-offsets', 'invoke poll nil :key 1; ok poll [[9007199254740992 5] [9007199254740993 6]]'],
+    ['ok', 'priority-queue', 'invoke insert 9007199254740993; ok insert; invoke insert 1; ok insert; invoke extract; ok extract 1'],
+    ['ok', 'cas-register', 'invoke write [1 2]; ok write [1 2]; invoke cas [[1 2] [3 4]]; ok cas [[1 2] [3 4]]'],
+  ])('finds %s with the model %s in: %s', async (verdict, model, text) => {
+    expect(await outcome(events(text), { model })).toBe(verdict)
+  }) // prettier-ignore
+})
+
+describe('values that only a completion has', () => {
+  const late = 'was invoked without one'
+  it.each([
+    ['set', 'invoke remove nil; ok remove 1', late],
+    ['set', 'invoke remove nil; ok remove nil :output 1', 'remove has no value'],
+    ['set', 'invoke remove nil; info remove 1', late],
+    ['set', 'invoke contains nil; ok contains 1', late],
+    ['register', 'invoke write nil; info write 1', late],
+    ['register', 'invoke write [:k nil]; info write [:k 1]', late],
+    ['register', 'invoke write 1; ok write 1; invoke write nil; info write 1', late],
+    ['register', 'invoke write "a"; ok write 7; invoke write nil; ok write "b"', late],
+    ['register', 'invoke write 1; info write 2', 'was invoked with 1'],
+    ['register', 'invoke write "a"; info write "b"; invoke read; ok read "b"', 'was invoked with "a"'],
+    ['register', 'invoke write nil :key 1; ok write "OK"; invoke read; ok read nil :key 1', 'with the key 1'],
+    ['register', 'invoke write 1; ok write 1 :key 1; invoke read; ok read 1 :key 2', 'with the key 1'],
+    ['cas-register', 'invoke cas [nil nil]; info cas [1 2]', 'was invoked with [null,null]'],
+    ['queue', 'invoke enqueue nil; info enqueue 1', late],
+    ['queue', 'invoke enqueue 1; ok enqueue 1; invoke dequeue; info dequeue 1', 'as info with the element 1'],
+    ['append-log', 'invoke append nil; ok append 5', late],
+    ['no-stale-read', 'invoke write nil; info write 1', late],
+    ['multi-register', 'invoke txn [[:w 1 nil]]; ok txn [[:w 1 5]]', 'with the step ["w",1,5]'],
+    ['list-append', 'invoke txn [[:append 1 nil]]; info txn [[:append 1 5]]', 'with the step'],
+    ['rw-register', 'invoke txn []; info txn [[:w 1 5]]', 'with the step'],
+    ['log-offsets', 'invoke txn nil; ok txn [[:send 1 [0 5]]]', 'with the step'],
+    ['log-offsets', 'invoke txn nil; ok txn [[:poll {1 [[0 5]]}]]', 'with the step'],
+  ])('are rejected with the model %s: %s', async (model, text, message) => {
+    expect(await outcome(events(text), { model })).toContain(message)
+  }) // prettier-ignore
+
+  it.each([
+    ['violation', 'fencing', 'invoke write 1; ok write 1 :token 8; invoke write 1; ok write 1 :token 7'],
+    ['ok', 'mutex', 'invoke acquire; info acquire nil :owner 1; invoke release nil :owner 1; ok release'],
+    ['violation', 'mutex', 'invoke acquire; ok acquire nil :owner 1; invoke release; ok release nil :owner 2'],
+    ['ok', 'append-log', 'invoke append "a"; ok append 0; invoke read; ok read [] :from 1'],
+  ])('give %s with the model %s: %s', async (verdict, model, text) => {
+    expect(await outcome(events(text), { model })).toBe(verdict)
+  }) // prettier-ignore
+
+  it.each([
+    ['register', 'invoke write nil; info write :timed-out'],
+    ['register', 'invoke write "a"; info write :refused; invoke write nil; info write :closed'],
+    ['register', 'invoke write nil; fail write 1'],
+    ['register', 'invoke read; info read 9'],
+    ['register', 'invoke write 1; ok write 1 :key "r"; invoke read; ok read 1 :key "r"'],
+    ['cas-register', 'invoke cas [1 2]; info cas [:timeout "n1"]'],
+    ['queue', 'invoke dequeue; info dequeue :closed'],
+    ['append-log', 'invoke append 0; ok append 0; invoke append nil; ok append 1'],
+    ['rw-register', 'invoke txn [[:r 1 nil] [:w 1 5]]; info txn [[:r 1 3] [:w 1 5]]'],
+  ])('are errors or responses with the model %s: %s', async (model, text) => {
+    const last = { queue: 'dequeue', 'append-log': 'read nil :from 9', 'rw-register': 'txn [[:w 2 1]]' }[model]
+    const done = model === 'append-log' ? 'read []' : (last ?? 'write 3')
+    expect(await outcome(events(`${text}; invoke ${last ?? done}; ok ${done}`), { model })).toBe('ok')
+  }) // prettier-ignore
+})
+
 describe('the explanation of a violation by seedbed check', () => {
   const story = async (model: string, text: string) =>
     (await check(events(text), { model })).story!.lines.join(' ')
@@ -341,6 +454,12 @@ describe('the explanation of a violation by seedbed check', () => {
     const text = await story(model, `invoke ${write}; fail ${write}; ${read}`)
     expect(text).toMatch(/reported as failed: \w+ of \S+ \(lines 1 and 2\)/)
     expect(text).not.toContain('--initial')
+  })
+
+  it('names the difference from Knossos only for a read of nil', async () => {
+    const write = 'invoke write 1; ok write 1; invoke read'
+    expect(await story('register', `${write}; ok read nil`)).toMatch(/read in line 4 returned nil.*Knossos/)
+    expect(await story('register', `${write}; ok read 2`)).not.toContain('Knossos')
   })
 
   it.each([

@@ -8,7 +8,7 @@ export interface HistoryEvent {
   readonly process: string | number | undefined
   readonly f: string
   /** The key that the operation accesses, such as a key-value store's key, if the event has a separate field for it. */
-  readonly key: string | number | undefined
+  readonly key: unknown
   /** The request or the response. */
   readonly value: unknown
   /** The response, if the format separates it from `value`. */
@@ -44,6 +44,8 @@ export function parseHistoryEvent(fields: unknown): HistoryEvent | undefined {
     )
   const { process, type, f, key, value, output, owner, token, from, time } = fields as Record<string, unknown>
   if (process === 'nemesis' || process === ':nemesis') return undefined
+  // Any other process that is not a number may be a nemesis too. That of a role has `:f [role f]`.
+  if (Array.isArray(f) && typeof process !== 'number' && stripKeywordColon(type) === 'info') return undefined
   if (!isAbsent(process) && typeof process !== 'string' && typeof process !== 'number')
     throw new Error(`process: expected a number or a name, found ${formatEventValue(process)}`)
   const plainType = stripKeywordColon(type).toLowerCase()
@@ -52,14 +54,11 @@ export function parseHistoryEvent(fields: unknown): HistoryEvent | undefined {
   // Histories from the Elle checker may omit `f`, so a value such as `[['r', 'x', 1]]` is enough to identify a transaction.
   const plainF = stripKeywordColon(f) || (isAbsent(f) && isTransaction(value) ? 'txn' : '')
   if (plainF === '') throw new Error(`f: expected the name of an operation, found ${formatEventValue(f)}`)
-  const plainKey = typeof key === 'bigint' ? String(key) : key
-  if (!isAbsent(plainKey) && typeof plainKey !== 'string' && typeof plainKey !== 'number')
-    throw new Error(`key: expected a number or a string, found ${formatEventValue(key)}`)
   return {
     type: plainType as HistoryEvent['type'],
     process: process ?? undefined,
     f: plainF,
-    key: plainKey ?? undefined,
+    key: key ?? undefined,
     value,
     output,
     isOfRun: 'index' in fields && 'time' in fields && typeof process === 'string',
@@ -73,7 +72,7 @@ export function parseHistoryEvent(fields: unknown): HistoryEvent | undefined {
 }
 
 /** Returns whether a value is an array of transaction steps, such as `[['r', 'x', 1]]`. */
-function isTransaction(value: unknown): boolean {
+export function isTransaction(value: unknown): value is readonly (readonly unknown[])[] {
   return Array.isArray(value) && value.every((step) => Array.isArray(step) && typeof step[0] === 'string')
 }
 

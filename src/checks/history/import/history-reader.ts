@@ -3,15 +3,9 @@ import { parseEdn, parseJson } from './edn.js'
 import { parseHistoryEvent, type HistoryEvent, formatEventValue } from './history-event.js'
 import { detectFormat, type HistoryFormat } from './history-format.js'
 import { ElementSplitter, HistoryFormatError } from './element-splitter.js'
-import {
-  hasMismatchedKey,
-  detectIndependentKeys,
-  OperationPairs,
-  type ImportedOperation,
-  splitIndependentKeys,
-} from './operation-pairs.js'
+import { EventSequence } from './event-sequence.js'
+import type { OperationPairs } from './operation-pairs.js'
 import { JepsenLog } from './jepsen-log.js'
-import { OperationNames } from './operation-names.js'
 import type { TimeConflict } from './recorded-times.js'
 
 /** @public */
@@ -74,8 +68,7 @@ function assertOptions(options: HistoryReaderOptions): void {
 export class HistoryReader {
   private readonly source: string
   private format: HistoryFormat | undefined
-  private readonly names: OperationNames | undefined
-  private readonly pairs: OperationPairs
+  private readonly $sequence: EventSequence
   private readonly log = new JepsenLog()
   private cutter: ElementSplitter | undefined
   /** Buffered input: everything until the format is detected, and after that a log's incomplete last line. */
@@ -83,15 +76,12 @@ export class HistoryReader {
   private lines = 0
   private elements = 0
   private events = 0
-  /** The line of the first compare-and-set of the form `[key from to]`. */
-  private $keyedCas: number | undefined
 
   constructor(private readonly options: HistoryReaderOptions = {}) {
     assertOptions(options)
     this.source = options.source ?? 'history'
     this.format = options.format
-    this.names = options.model === undefined ? undefined : new OperationNames(options.model)
-    this.pairs = new OperationPairs(options.independent ?? false, options.model)
+    this.$sequence = new EventSequence(this.source, options.independent ?? false, options.model)
   }
 
   /**
@@ -131,6 +121,7 @@ export class HistoryReader {
   end(): void {
     if (this.cutter === undefined && this.pending !== '') this.read('\n')
     this.cutter?.end()
+    this.$sequence.end()
     if (this.events > 0) return
     throw new HistoryFormatError(
       this.source,
@@ -145,13 +136,12 @@ export class HistoryReader {
    * Returns the operations read so far. Operations without a completion are open.
    *
    * @param order - replaces the option `order`
-   * @throws HistoryFormatError if the text read so far ends within an event, `auto` cannot detect whether keys are independent, a write
+   * @throws HistoryFormatError if the text read so far ends within an event, `auto` cannot detect whether keys are independent, a request
    * has its value only in its completion, a time cannot be read, or times contradict the lines and cannot order the events either
    */
   operations(order = this.options.order): readonly Operation[] {
     this.cutter?.assertWhole()
-    this.$assertWrittenValues()
-    const history = this.$withKeys(this.pairs.operations())
+    const history = this.$sequence.operations()
     const { times } = this.pairs
     if (order !== 'lines') this.$assertTimes()
     if (order === 'lines' || (order === undefined && !times.decreases)) return history
@@ -186,41 +176,13 @@ export class HistoryReader {
     return this.pairs.times.conflict(this.pairs.operations())
   }
 
-  private $assertWrittenValues(): void {
-    const late = this.pairs.lateValues?.found
-    if (late === undefined) return
-    throw new HistoryFormatError(
-      this.source,
-      late.line,
-      `${late.f} completes with the value ${formatEventValue(late.value)}, but was invoked without one; expected the same value in the invocation. If it is a response, record it in the field output`,
-    )
+  /** Whether the values were read as pairs `[key value]`. @internal */
+  get $hasIndependentKeys(): boolean {
+    return this.$sequence.hasIndependentKeys
   }
 
-  /** Splits `[key value]` pairs, if `independent: 'auto'` detects them. */
-  private $withKeys(history: readonly ImportedOperation[]): readonly Operation[] {
-    if (this.options.independent !== 'auto') return history
-    const independent = detectIndependentKeys(history)
-    if (independent === 'unclear')
-      throw new HistoryFormatError(
-        this.source,
-        history[0].invoked,
-        'every value is a pair, which may be [key value] of independent keys or one value; choose with the option independent (--independent or --no-independent)',
-      )
-    if (independent === 'no' && this.$keyedCas !== undefined)
-      throw new HistoryFormatError(
-        this.source,
-        this.$keyedCas,
-        'cas: found a value of [key from to], but not all other values are [key value]; expected one form for all operations',
-      )
-    if (independent === 'no') return history
-    const wrong = history.find(hasMismatchedKey)
-    if (wrong === undefined) return splitIndependentKeys(history)
-    const { process, input, output, completed } = wrong
-    throw new HistoryFormatError(
-      this.source,
-      completed!,
-      `process ${process} completes ${input.f} with ${formatEventValue(output)}, but invoked it with ${formatEventValue(input.value)}; expected the same key`,
-    )
+  private get pairs(): OperationPairs {
+    return this.$sequence.pairs
   }
 
   /** Whether operation times are event numbers, because a line has several events. Otherwise they are line numbers. */
@@ -257,31 +219,15 @@ export class HistoryReader {
   }
 
   private add(line: number, number: number, parse: () => HistoryEvent | undefined): void {
+    let event: HistoryEvent | undefined
     try {
-      const event = parse()
-      if (event === undefined) return
-      this.events++
-      this.pairs.add(this.$withPairedCas(this.translated(event), line), { line, number })
+      event = parse()
     } catch (error) {
-      const place = this.countsEvents ? `event ${number}: ` : ''
-      throw new HistoryFormatError(this.source, line, place + (error as Error).message)
+      throw this.$sequence.locateError(error, { line, number })
     }
-  }
-
-  /** Converts a compare-and-set of the form `[key from to]` to Jepsen's `[key [from to]]`. */
-  private $withPairedCas(event: HistoryEvent, line: number): HistoryEvent {
-    const { f, value } = event
-    if (f !== 'cas' || !this.options.independent || !Array.isArray(value) || value.length !== 3) return event
-    // Remembers the first such line for error messages. Completions are skipped, because a `fail` event's value may be an error instead.
-    if (event.type === 'invoke') this.$keyedCas ??= line
-    return { ...event, value: [value[0], value.slice(1)] }
-  }
-
-  private translated(event: HistoryEvent): HistoryEvent {
-    if (this.names === undefined) return event
-    const f = this.names.operation(event.f)
-    const value = this.names.transaction(event.value)
-    return f === event.f && value === event.value ? event : { ...event, f, value }
+    if (event === undefined) return
+    this.events++
+    this.$sequence.add(event, { line, number })
   }
 }
 

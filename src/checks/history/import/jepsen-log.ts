@@ -4,11 +4,13 @@ import { extractLogTimestamp } from './timestamp.js'
 
 // Matches the logger prefix of an event in a Jepsen log. Fields are separated by tabs, or by spaces in some logs.
 // Until 2016: `INFO  jepsen.util - 3 :invoke :cas [1 2]`
-// Later: `2021-02-26 11:42:48,914{GMT} INFO [jepsen worker 3] jepsen.util: 3 :invoke …` (console output has no timestamp)
-const LOGGER_LINE_PATTERN = /\bjepsen\.(?:util|print)(?:(\s+-)|:)\s+(.*)$/s
+// Later: `2021-02-26 11:42:48,914{GMT} INFO [jepsen worker 3] jepsen.util: 3 :invoke …`, on the screen also without the time
+// On the screen: `INFO [2021-02-26 11:42:48,914] jepsen worker 3 - jepsen.util 3 :invoke …`
+const LOGGER_LINE_PATTERN = /\bjepsen\.(?:util|print)(?:(\s+-)|:)?\s+(.*)$/s
 // Matches an event as in Jepsen's history.txt: process, type, function, then value and error. `3 :invoke :cas [1 2] :timeout`
-const EVENT_PATTERN = /^(\d+|:?[\w.-]+)\s+:([\w-]+)\s+(:?\S+)(?:\s+(.*?))?\s*$/s
-const BEGINS_LIKE_EVENT = /^(\d+\s+(?::|(?:invoke|ok|fail|info)\s+:)|:nemesis\s)/
+const EVENT_PATTERN = /^(:?[\w.-]+)\s*:([\w-]+)\s+(\[[^\]]*\]|\S+)(?:\s+(.*?))?\s*$/s
+const BEGINS_LIKE_EVENT =
+  /^(?:\d+\s+(?::|(?:invoke|ok|fail|info)\s+:)|:nemesis\s|:?[\w.-]+\s*:(?:invoke|ok|fail|info)\s+[:[])/
 /** Matches a single EDN word or a flat vector, such as `nil` or `[1 2]`, with no error text after it. */
 const SIMPLE_EDN_VALUE = /^(?:[\w:-]*|\[[\w :-]*\])$/
 const EVENT_TYPES = ['invoke', 'ok', 'fail', 'info']
@@ -31,6 +33,9 @@ export class JepsenLog {
     const text = logged?.[2] ?? line
     if (!BEGINS_LIKE_EVENT.test(text)) return this.other(line)
     if ((this.logged ??= logged !== null) !== (logged !== null)) return undefined
+    // The function and the value of a nemesis may be anything, and may continue on further lines.
+    this.errorMayFollow = true
+    if (/^:nemesis\s/.test(text)) return undefined
     const match = EVENT_PATTERN.exec(text)
     if (!match || !EVENT_TYPES.includes(match[2]))
       throw new Error(
@@ -41,9 +46,9 @@ export class JepsenLog {
     const { value, reason } = splitValueAndReason(rest)
     const timedOut = value === ':timed-out'
     const event = parseHistoryEvent({
-      process: /^\d/.test(process) ? Number(process) : process,
+      process: /^\d+$/.test(process) ? Number(process) : process,
       type,
-      f: f === 'nil' ? undefined : f,
+      f: f === 'nil' || f.startsWith('[') ? parseEdn(f) : f,
       value: timedOut || value === '' ? undefined : parseEdn(value),
       time: logged === null ? undefined : extractLogTimestamp(line),
     })

@@ -21,8 +21,12 @@ const ZONE_NAME_PATTERN = /^(?:[A-Z]{3,5}|[A-Z][a-z]+\/[\w/+-]+)$/
 const ZONE_IN_LOG =
   /^(?: ?(?:(?:UTC|GMT)?[+−-]\d+(?::\d+)*|(?!TRACE|DEBUG|INFO|WARN|ERROR|FATAL)[A-Z]{2,5}\b|[Zz]\b|[A-Z][a-z]+\/[\w/+-]+))?/
 
-/** Returns the date, time and zone with which a line of a log begins; undefined if it begins otherwise. */
-export function extractLogTimestamp(line: string): string | undefined {
+/** Matches the log level that precedes the time on Jepsen's screen: `INFO [2021-02-26 11:42:48,914]`. */
+const LEVEL_BEFORE_TIME = /^[A-Z]+ +\[/
+
+/** Returns the date, time and zone with which a line of a log begins, after its level; undefined if it begins otherwise. */
+export function extractLogTimestamp(text: string): string | undefined {
+  const line = text.replace(LEVEL_BEFORE_TIME, '')
   const date = ISO_DATE_PATTERN.exec(line)?.[0]
   return date && date + ZONE_IN_LOG.exec(line.slice(date.length))![0]
 }

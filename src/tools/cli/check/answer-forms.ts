@@ -67,6 +67,8 @@ const WRITE_OPERATIONS: readonly string[] = [
   'enqueue',
   'push',
   'send',
+  'remove',
+  'contains',
 ]
 const CHECKS_IGNORING_VALUES: readonly string[] = ['bank', 'fencing', 'long-fork', 'unique-ids']
 

@@ -13,7 +13,12 @@ import { checkInEventOrder } from './judge-in-order.js'
 import { createLinearizabilityChecker } from './judge-linearizability.js'
 import { createTransactionChecker, transactionModels } from './judge-transactions.js'
 import { assertResponseFormats, assertWritesHaveValues } from './answer-forms.js'
-import { describeVisibleFailedWrites, suggestInitialValue, describeTypeMismatch } from './hints.js'
+import {
+  describeReadOfNil,
+  describeVisibleFailedWrites,
+  suggestInitialValue,
+  describeTypeMismatch,
+} from './hints.js'
 import { partitionByKey, createBuiltInModel, MODELS_WITH_INITIAL_VALUE } from './stock-model.js'
 import { colour, print, printJson } from '../output/print.js'
 import { formatTable } from '../output/table.js'
@@ -50,19 +55,23 @@ export function selectHistoryChecker(options: CheckArguments): HistoryChecker {
   if (transactions) return createTransactionChecker(model, parseConsistencyLevel(level), verify ?? false)
   const stock = createBuiltInModel(model, initial)
   const asked = { every: every ?? false, verify: verify ?? false, ...(steps !== undefined && { steps }) }
-  return (source, history) => {
+  return (source, history, layout) => {
     const judged = createLinearizabilityChecker(partitionByKey(stock, history, source), asked)(
       source,
       history,
+      layout,
     )
     if (judged.verdict !== 'violation') return judged
-    const { blocked } = (judged.counterexample ?? {}) as Partial<Counterexample>
+    const { blocked, operations = [] } = (judged.counterexample ?? {}) as Partial<Counterexample>
     const failed = blocked && describeVisibleFailedWrites(history, blocked, model)
     if (failed !== undefined) return addNote(judged, source, failed)
     if (!MODELS_WITH_INITIAL_VALUE.includes(model)) return judged
     const hint =
       describeTypeMismatch(history) ?? (initial === undefined ? suggestInitialValue(history) : undefined)
-    return hint === undefined ? judged : addNote(judged, source, hint)
+    return [describeReadOfNil(operations), hint].reduce(
+      (result, note) => (note === undefined ? result : addNote(result, source, note)),
+      judged,
+    )
   }
 }
 
@@ -171,7 +180,7 @@ export async function checkHistoryFile(
   assertWritesHaveValues(model, history, source)
   assertResponseFormats(model, history, source)
   try {
-    const judged = checkInEventOrder((ordered) => judge(source, ordered), read, source, options.order)
+    const judged = checkInEventOrder((ordered) => judge(source, ordered, read), read, source, options.order)
     if (judged.verdict === 'ok' && history.every(({ outcome }) => outcome !== 'ok'))
       return addNote(
         { ...judged, verdict: 'unknown', ...(judged.verified && { verified: null }) },
@@ -195,7 +204,7 @@ export async function checkHistoryFile(
   } catch (error) {
     // The checkers do not know the name of the file.
     if (isAboutFile(error, source)) throw error
-    const keyed = independent === 'auto' && history.some(({ input }) => 'key' in (input as object))
+    const keyed = independent === 'auto' && read.isIndependent
     const hint = keyed
       ? '. Values were read as pairs [key value] of independent keys; if they are not, use --no-independent'
       : ''

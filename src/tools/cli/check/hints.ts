@@ -2,7 +2,7 @@
 import { sameValue } from 'seedbed/check'
 import type { Operation } from 'seedbed/history'
 import { isTransactionStepArray } from '../../../checks/check/response-steps.js'
-import { isCollection } from '../../../checks/check/values.js'
+import { isCollection, toMapKey } from '../../../checks/check/values.js'
 import { hasResponseValue } from '../../../checks/history/import/operation-names.js'
 import { formatValue } from '../../../engine/input/index.js'
 
@@ -37,7 +37,8 @@ export function suggestInitialValue(history: readonly Operation[]): string | und
     if (value === undefined || completed === Infinity) return false
     for (const write of writes.get(key) ?? []) {
       if (write.invoked > completed) return true
-      if (write.completed < invoked || write.value === undefined || write.value === value) return false
+      if (write.completed < invoked || write.value === undefined || sameValue(write.value, value))
+        return false
     }
     return true
   })
@@ -110,7 +111,8 @@ function listWrittenValues(operation: Operation): WrittenValue[] {
 
 /** Returns the values that an operation has read. */
 function listObservedValues(operation: Operation<any, unknown>): { key: unknown; value: unknown }[] {
-  const { f, key, value, from } = operation.input as Readonly<Record<string, unknown>>
+  const { f, key: given, value, from } = operation.input as Readonly<Record<string, unknown>>
+  const key = toMapKey(given)
   if (f === 'txn') return listAccesses(operation).filter(({ reads }) => reads)
   if (f !== 'cas' && f !== 'contains') return [{ key, value: operation.output }]
   return operation.output === true ? [{ key, value: f === 'cas' ? from : value }] : []
@@ -124,6 +126,17 @@ function appearsInResponse(answer: unknown, { operation, value }: WrittenValue):
 
 function describeWrittenValue({ operation: { input, invoked, completed }, value }: WrittenValue): string {
   return `${input.f} of ${formatValue(value)} (lines ${invoked} and ${completed})`
+}
+
+/** Returns a hint if a counterexample has a read of nil, which Knossos accepts in every state. */
+export function describeReadOfNil(counterexample: readonly Operation[]): string | undefined {
+  const read = counterexample.findLast(
+    (operation) =>
+      operation.outcome === 'ok' &&
+      listAccesses(operation).some(({ reads, value }) => reads && value === null),
+  )
+  if (read === undefined) return undefined
+  return `The read in line ${read.completed} returned nil. seedbed takes that for "no value", whereas Knossos accepts a read of nil in every state. If the client did not learn the value, record the read as :fail or :info.`
 }
 
 /** Returns a hint if a value was written as a number and read as text, or vice versa. */
@@ -140,15 +153,17 @@ export function describeTypeMismatch(history: readonly Operation[]): string | un
   return undefined
 }
 
+/** Returns the reads and writes of an operation. Their keys can be compared with `===`. */
 function listAccesses({ input, output, outcome }: Operation<any, unknown>): {
   key: unknown
   reads: boolean
   value: unknown
 }[] {
-  const { f, key, value, to } = input as { f: string; key?: unknown; value?: unknown; to?: unknown }
+  const { f, value, to } = input as { f: string; value?: unknown; to?: unknown }
+  const key = toMapKey((input as { key?: unknown }).key)
   if (f === 'txn') {
     const steps = outcome === 'ok' && isTransactionStepArray(output) ? output : (value as unknown[][])
-    return steps.map(([step, name, found]) => ({ key: name, reads: step === 'r', value: found }))
+    return steps.map(([step, name, found]) => ({ key: toMapKey(name), reads: step === 'r', value: found }))
   }
   if (f === 'read' || f === 'get') return [{ key, reads: true, value: output }]
   return [{ key, reads: false, value: f === 'cas' ? to : f === 'write' || f === 'put' ? value : undefined }]

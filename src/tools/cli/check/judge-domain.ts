@@ -12,6 +12,7 @@ import {
 } from 'seedbed/check'
 import type { Operation } from 'seedbed/history'
 import { LOG_OPERATION_NAMES } from '../../../checks/check/domain/log-offsets.js'
+import { toMapKey } from '../../../checks/check/values.js'
 import { InputError, invalidValue, unknownWord } from '../../../engine/input/index.js'
 import {
   type CheckArguments,
@@ -113,15 +114,18 @@ function checkEachKey(
   model: string,
   history: readonly RecordedOperation[],
   source: string,
+  isIndependent: boolean,
   initial?: number,
 ): DomainResult {
   // The key of a transfer may name an account.
   const isMixed = model === 'bank' && history.some(({ input }) => input.key === undefined)
-  if (!SINGLE_OBJECT_CHECKS.includes(model) || isMixed || !haveKeys(history, source))
-    return DOMAIN_CHECKERS[model](history, initial)
+  const isSplit = isIndependent || SINGLE_OBJECT_CHECKS.includes(model)
+  if (!isSplit || isMixed || !haveKeys(history, source)) return DOMAIN_CHECKERS[model](history, initial)
   const parts = new Map<unknown, RecordedOperation[]>()
-  for (const operation of history)
-    if (!parts.get(operation.input.key)?.push(operation)) parts.set(operation.input.key, [operation])
+  for (const operation of history) {
+    const key = toMapKey(operation.input.key)
+    if (!parts.get(key)?.push(operation)) parts.set(key, [operation])
+  }
   const results = [...parts.values()].map((part) => DOMAIN_CHECKERS[model](part, initial))
   const problems = results.flatMap((result) => result.problems)
   if (problems.length > 0) return { verdict: 'violation', problems }
@@ -162,11 +166,11 @@ export function createDomainChecker({
   const begin = initial === undefined ? undefined : Number(initial)
   if (initial?.trim() === '' || !Number.isFinite(begin ?? 0))
     throw invalidValue('--initial', `a number for ${model}`, initial)
-  return (source, operations) => {
+  return (source, operations, { isIndependent }) => {
     const history = operations as readonly RecordedOperation[]
     assertKnownOperations(model, history, source)
     const begun = performance.now()
-    const result = checkEachKey(model, history, source, begin)
+    const result = checkEachKey(model, history, source, isIndependent, begin)
     const { verdict, problems } = result
     const story = describeResult(source, model, result)
     const judged: HistoryResult = {

@@ -8,6 +8,7 @@ import {
 } from 'seedbed/check'
 import type { Operation } from 'seedbed/history'
 import { TOO_MANY_TO_VERIFY } from '../../../checks/check/linearizability/verify.js'
+import { formatKey } from '../../../checks/check/values.js'
 import { InputError, formatValue } from '../../../engine/input/index.js'
 import { formatThousands, wrapWords } from '../output/table.js'
 import { getElapsedMs, type HistoryChecker, type HistoryResult } from './judged.js'
@@ -124,7 +125,7 @@ function listPartitionsByVerdict(partitions: LinearizabilityResult['partitions']
   return (['violation', 'unknown', 'ok'] as const).flatMap((verdict) => {
     const names = partitions
       .filter((one) => one.verdict === verdict)
-      .map(({ partition }) => String(partition))
+      .map(({ partition }) => formatKey(partition))
     if (names.length === 0) return []
     const listed = names.length <= 20 ? `: ${names.join(', ')}` : ''
     return [`${verdict}: ${names.length} of ${partitions.length} judged${listed}`]

@@ -33,11 +33,12 @@ export function createTransactionChecker(
 ): HistoryChecker {
   const model = name as TransactionModel
   const { check, writes } = checkers[model]
-  return (source, history) => {
-    assertTransactions(history, writes, source)
+  return (source, history, { completionsOnly }) => {
+    const getLine: LineGetter = ({ invoked, completed }) => (completionsOnly ? completed! : invoked)
+    assertTransactions(history, writes, source, getLine)
     const recorded = history as readonly Operation<TransactionInput, readonly Step[]>[]
     const begun = performance.now()
-    const result = runWithErrorLocation(source, () => check(recorded, { level }))
+    const result = runWithErrorLocation(source, getLine, () => check(recorded, { level }))
     const ms = getElapsedMs(begun)
     const wrong = verify ? verifyTransactions(recorded, model, result) : undefined
     if (wrong !== undefined)
@@ -194,19 +195,27 @@ function listInvolvedTransactions({ transactions, shownBy, cycle = [] }: Anomaly
   return [...new Set([...transactions, ...(shownBy ? [shownBy] : []), ...others])]
 }
 
+/** Returns the first line of an operation. */
+type LineGetter = (operation: Operation) => number
+
 /** Runs `work`, and converts a `TransactionError` to an `InputError` with the file and line. */
-function runWithErrorLocation<T>(source: string, work: () => T): T {
+function runWithErrorLocation<T>(source: string, getLine: LineGetter, work: () => T): T {
   try {
     return work()
   } catch (error) {
     if (!(error instanceof TransactionError)) throw error
-    const lines = error.operations.map(({ invoked }) => invoked)
+    const lines = error.operations.map(getLine)
     const both = lines.length > 1 ? ` (lines ${lines.join(' and ')})` : ''
     throw new InputError(`${source}:${lines.at(-1)}`, `${error.message}${both}`)
   }
 }
 
-function assertTransactions(history: readonly Operation<unknown>[], writes: string, source: string): void {
+function assertTransactions(
+  history: readonly Operation<unknown, unknown>[],
+  writes: string,
+  source: string,
+  getLine: LineGetter,
+): void {
   const assertSteps = (steps: unknown, line: number): void => {
     const wrong: unknown = Array.isArray(steps) ? steps.find((step) => !isStep(step, writes)) : steps
     if (Array.isArray(steps) && wrong === undefined) return
@@ -215,8 +224,9 @@ function assertTransactions(history: readonly Operation<unknown>[], writes: stri
       `expected a transaction, a list of steps [${writes} key value] and [r key value]; found ${Array.isArray(steps) ? 'the step ' : ''}${formatValue(wrong)}`,
     )
   }
-  for (const { input, output, invoked, completed = invoked } of history) {
-    assertSteps((input as { value?: unknown }).value, invoked)
+  for (const operation of history) {
+    const { input, output, invoked, completed = invoked } = operation
+    assertSteps((input as { value?: unknown }).value, getLine(operation))
     if (output !== undefined) assertSteps(output, completed)
   }
 }

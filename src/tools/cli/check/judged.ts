@@ -36,8 +36,20 @@ export function addNote(judged: HistoryResult, source: string, note: string): Hi
   }
 }
 
+/** How a file records its operations. */
+export interface HistoryLayout {
+  /** Whether the values were pairs `[key value]` of Jepsen's `independent`, which checks each key as a history of its own. */
+  readonly isIndependent: boolean
+  /** Whether the file has completions without invocations. */
+  readonly completionsOnly: boolean
+}
+
 /** Checks a history. `source` is its file name. */
-export type HistoryChecker = (source: string, history: readonly Operation[]) => HistoryResult
+export type HistoryChecker = (
+  source: string,
+  history: readonly Operation[],
+  layout: HistoryLayout,
+) => HistoryResult
 
 /** Returns the time since `begun`, in ms, rounded to microseconds. */
 export function getElapsedMs(begun: number): number {

@@ -4,6 +4,7 @@ import { HistoryFormatError, HistoryReader, type HistoryReaderOptions, type Oper
 import { InputError } from '../../../engine/input/index.js'
 import { statOf } from '../../files/write-whole.js'
 import { isDataOperation } from '../../../checks/history/command-marks.js'
+import type { HistoryLayout } from './judged.js'
 
 /** The file argument that means stdin. */
 export const STDIN = '-'
@@ -29,7 +30,7 @@ export function assertHistoryFiles(files: readonly string[]): void {
   }
 }
 
-export interface HistoryFile {
+export interface HistoryFile extends HistoryLayout {
   /** The operations in the order of the lines. */
   readonly history: readonly Operation[]
   readonly timeConflict: HistoryReader['timeConflict']
@@ -39,8 +40,6 @@ export interface HistoryFile {
   readonly ordered: (order?: 'time') => readonly Operation[]
   /** Whether times are numbers of events, because some lines have several events. Otherwise they are line numbers. */
   readonly countsEvents: boolean
-  /** Whether the file has completions without invocations. */
-  readonly completionsOnly: boolean
   /** Whether the history has completed reads, none of which has a `value` field. */
   readonly lacksAnswers: boolean
 }
@@ -76,6 +75,7 @@ export async function readHistoryFile(
       countsEvents,
       completionsOnly,
       lacksAnswers,
+      isIndependent: reader.$hasIndependentKeys,
       timeConflict,
       ignoredTime: options.order === 'lines' ? undefined : reader.$ignoredTime,
       ordered: (order) => reader.operations(order).filter(isDataOperation),

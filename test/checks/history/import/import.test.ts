@@ -5,6 +5,8 @@ import {
   readHistory,
   type Operation,
 } from '../../../../src/checks/history/index.js'
+import { structureKey } from '../../../../src/checks/history/same-value.js'
+import { Random } from '../../check/random.js'
 
 it.each<[string, (levels: number) => string]>([
   [
@@ -107,6 +109,9 @@ describe('readHistory', () => {
     ],
     ['{"process":0', 'log:1: the operation that begins here has no closing }'],
     ['{"process":0, "f', 'log:1: expected a closing " before the end of the line'],
+    ['0 :invoke :write [1 2', 'log:1: expected a value in EDN, found "[1 2"'],
+    ['0\t:invoke\t:write\t1]]', 'log:1: expected a value in EDN'],
+    ['0 :invoke [:a :write] 1', 'log:1: f: expected the name of an operation, found ["a","write"]'],
     ['hello', 'log:1: expected a history'],
   ])('throws a HistoryFormatError with the line number for %s', (line, message) => {
     expect(() => readHistory([line], { source: 'log' })).toThrow(HistoryFormatError)
@@ -127,7 +132,7 @@ describe('readHistory', () => {
   const edn = [
     '{:process 0, :type :invoke, :f :write, :value 1}',
     '{:process 0, :type :ok, :f :write, :value 1}',
-    '{:process :nemesis, :type :info, :f :kill, :value {"n1" #{:a ")"}}}',
+    '{:process :nemesis, :type :info, :f :kill, :value {"n1" #{:a ")"}, [9007199254740993] #"\\d+[(]"}}',
     '{:process 1, :type :invoke, :f :read, :value nil, :error #object[java.lang.Object 0x1f "{"]}',
     '#jepsen.history.Op{:process 1, :type :ok, :f :read, :value 1, :time 1797544800000000000}',
     '{:process 2, :type :invoke, :f :read, :value nil}',
@@ -147,11 +152,13 @@ describe('readHistory', () => {
     '0\t:ok\t:write\t1',
     ':nemesis\t:info\t:start\t"Cut off {:n5 #{:n3}}"',
     '1\t:invoke\t:read\tnil',
+    ':nemesis\t:info\t[:storage :kill]\t{:error #error {\n :cause "x"}}',
     '1\t:ok\t:read\t1',
     '2\t:invoke\t:read\tnil',
     '2\t:fail\t:read\tnil\t:timeout',
   ]
   const old = (line: string) => `INFO  jepsen.util - ${line}`
+  const onScreen = (line: string) => `INFO [2026-02-26 11:42:48,813] jepsen worker 1 - jepsen.print ${line}`
   const current = (line: string) =>
     `2026-02-26 11:42:48,813{GMT}\tINFO\t[jepsen worker 1] jepsen.print: ${line}`
   it.each([
@@ -174,6 +181,11 @@ describe('readHistory', () => {
       'a log until 2016, with other lines',
       ['lein test', old('Cut [off'), ...log.map(old)].join('\nINFO  jepsen.core - Worker 1 done\n'),
     ],
+    [
+      "Jepsen's screen output",
+      log.map(onScreen).join('\nWARN [2026-02-26 11:42:48,813] main - jepsen.util retry\n'),
+    ],
+    ['screen output with spaces', log.map(onScreen).join('\n').replaceAll('\t', '  ')],
     ['jepsen.log', log.map(current).join('\n  at java.lang.Thread.run\n')],
     [
       'jepsen.log as JSON',
@@ -267,5 +279,89 @@ describe('readHistory', () => {
     ],
   ])('rejects the malformed history %s', (text, message) => {
     expect(() => readHistory(text)).toThrow(message)
+  })
+})
+
+it("readHistory orders Jepsen's screen output by its times", () => {
+  const line = (second: number, event: string) =>
+    `INFO [2026-02-26 11:42:0${second},000] jepsen worker 1 - jepsen.util ${event}`
+  const lines = [
+    line(3, '1 :invoke :read nil'),
+    line(4, '1 :ok :read 1'),
+    line(1, '0 :invoke :write 1'),
+    line(2, '0 :ok :write 1'),
+  ]
+  expect(readHistory(lines).map(({ process }) => process)).toEqual([0, 1])
+})
+
+it('HistoryReader revises the detection of independent keys as more lines arrive', () => {
+  const reader = new HistoryReader({ independent: 'auto' })
+  const inputs = ['0 :invoke :write [1 2]', '1 :invoke :read [1 nil]', '2 :invoke :read nil'].map((line) => {
+    reader.line(line)
+    return reader.operations()[0].input as unknown
+  })
+  const plain = { f: 'write', value: [1, 2] }
+  expect(inputs).toEqual([plain, { f: 'write', key: 1, value: 2 }, plain])
+})
+
+describe('the values that readHistory returns', () => {
+  const readValue = (line: string): unknown => (readHistory(line)[0].input as { value: unknown }).value
+  const readEdn = (value: string, rest = '') =>
+    readValue(`{:value ${value} :process 0 :type :invoke :f :write${rest}}`)
+
+  it.each<[string, unknown]>([
+    ['#:user{:id 1}', { 'user/id': 1 }],
+    ['{1 :a "1" :b}', new Map<unknown, string>([[1, 'a'], ['1', 'b']])],
+    ['{#{2 1} 1, #{3} 2, {:b 1 :a 2} 3}', { '#{1,2}': 1, '#{3}': 2, '{"a":2,"b":1}': 3 }],
+    [String.raw`[#"\d\"" #'a/b #<Atom@1f: 1> ##Inf #_ 2]`, [String.raw`#"\d\""`, "#'a/b", '#<Atom@1f: 1>', '##Inf']],
+  ])('has the right one for %s', (text, value) => expect(readEdn(text)).toEqual(value)) // prettier-ignore
+
+  const NAMES = [
+    'tag',
+    'val',
+    'key',
+    'sym',
+    'set',
+    'list',
+    'map',
+    'char',
+    'isLosslessNumber',
+    'value',
+    '__proto__',
+  ]
+  const SCALARS = [null, true, 7, -1.5, 't', '#a', 'a\\"b', '1234567890123456789', 9007199254740993n]
+
+  /** Returns a value, and its text in EDN and in JSON. */
+  function generate(random: Random, depth: number): [value: unknown, edn: string, json: string] {
+    const kind = depth === 0 ? 0 : random.below(5)
+    if (kind === 0) {
+      const value = random.pick(SCALARS)
+      const text = typeof value === 'string' ? JSON.stringify(value) : String(value)
+      return [value, value === null ? 'nil' : text, text]
+    }
+    const parts = Array.from({ length: 1 + random.below(3) }, () => generate(random, depth - 1))
+    if (kind === 1) return [parts[0][0], `#my.Tag ${parts[0][1]}`, parts[0][2]]
+    const join = (column: 1 | 2, label = (_: number) => '') =>
+      parts.map((part, i) => label(i) + part[column]).join(', ')
+    if (kind === 2) return [parts.map(([value]) => value), `[${join(1)}]`, `[${join(2)}]`]
+    const names = [...NAMES, ...NAMES].slice(random.chance(0.4) ? 0 : random.below(NAMES.length))
+    const value = Object.fromEntries(parts.map(([field], i) => [names[i], field]))
+    return [value, `{${join(1, (i) => `:${names[i]} `)}}`, `{${join(2, (i) => `"${names[i]}":`)}}`]
+  }
+
+  it('are the generated ones, whatever else their line has', () => {
+    for (let seed = 0; seed < 200; seed++) {
+      const [value, edn, json] = generate(new Random(seed), 3)
+      const found = [
+        ...['', ' :time 1767225600000000001', String.raw` :error [\a #"\d" #b 1]`].map((rest) =>
+          readEdn(edn, rest),
+        ),
+        ...['', ',"time":1767225600000000001'].map((rest) =>
+          readValue(`{"process":0,"type":"invoke","f":"write","value":${json}${rest}}`),
+        ),
+        readValue(`0\t:invoke\t:write\t${edn}`),
+      ]
+      expect(found.map(structureKey), edn).toEqual(found.map(() => structureKey(value)))
+    }
   })
 })
