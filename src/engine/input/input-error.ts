@@ -42,6 +42,9 @@ export class InputError extends Error {
 }
 shareClassIdentity('InputError', InputError)
 
+/** Marks an error as a mistake in the test. If a process throws it, the run ends without a verdict. */
+export const asTestMistake = (error: InputError): InputError => Object.assign(error, { isUnusable: true })
+
 /**
  * Returns the error for an invalid or missing argument, such as `duration must be a positive number, but got "5s". Use seconds(5).`
  *

@@ -33,8 +33,9 @@ export const isEnveloped = (message: unknown): message is Address =>
 export function addEnvelope(message: unknown, address: Address): Address {
   if (!isObject(message) || !isObjectPrototype(Object.getPrototypeOf(message)))
     return { ...address, $body: message } as Address
-  // An embedded protocol may embed another one.
-  if ('$in' in message) return { type: message.type, ...address, $body: message } as Address
+  // An embedded protocol may embed another one, or have fields with these names.
+  if ('$in' in message || '$from' in message || '$to' in message || '$body' in message)
+    return { type: message.type, ...address, $body: message } as Address
   return { ...message, ...address }
 }
 

@@ -487,3 +487,51 @@ describe('invalid use', () => {
     })
   })
 })
+
+describe('the names of an embedded protocol', () => {
+  /** Runs processes that call `use` at their start, and returns the timers and messages that reach them. */
+  async function runUsing(use: (env: Env) => unknown, server: any = raft({ stateMachine: kv })) {
+    const handled: unknown[] = []
+    const handle = (event: unknown) => void handled.push(event)
+    const host = (env: Env) => ({ start: () => void use(env), timeout: handle, receive: handle })
+    const servers = { count: 2, process: embed('log', { server }).into(host) }
+    await run(scenario({ name: 'names', servers, duration: 50, checks: [] }), { seed: 1 })
+    return handled
+  }
+
+  it.each<[string, (env: Env) => unknown]>([
+    ['the timer "log/rotate"', (env) => env.setTimer('log/rotate', 1)],
+    ['the timer "log#onChange"', (env) => env.cancelTimer('log#onChange')],
+    ['the file "log/state"', (env) => env.disk.append('log/state', 1)],
+    ['the file "log/old"', (env) => env.disk.replace('log/old', [])],
+    ['the note "log ask"', (env) => env.note('log ask')],
+    ['the note "log/done"', (env) => env.note('log/done')],
+    ['the random stream "log/wait"', (env) => env.random('log/wait')],
+    ['a message with the field $in: "log"', (env) => env.send('n2', { $in: 'log' })],
+    ['a message with the field $in: "log"', (env) => env.call('n2', { $in: 'log' }, { timeout: 9 })],
+  ])('are rejected in its host: %s', async (name, use) => {
+    await expect(runUsing(use)).rejects.toThrow(`embed("log"): n1 uses ${name}, which is reserved`)
+  })
+
+  it('do not include similar names', async () => {
+    const handled = await runUsing((env) => {
+      if (env.id !== 'n1') return
+      for (const name of ['log', 'logs/rotate']) env.setTimer(name, 0)
+      env.disk.append('log', env.disk.read('log/state'))
+      env.send('n2', { $in: 'inbox' })
+    })
+    expect(handled).toEqual(['log', 'logs/rotate', { $in: 'inbox' }])
+  })
+
+  it.each(['$from', '$to', '$body'])('leave the field %s to its own messages', async (field) => {
+    const received: unknown[] = []
+    await runUsing(
+      () => {},
+      (env: Env) => ({
+        start: () => env.send(env.peers[0], { [field]: 'x' }),
+        receive: (message: unknown) => void received.push(message),
+      }),
+    )
+    expect(received).toEqual([{ [field]: 'x' }, { [field]: 'x' }])
+  })
+})

@@ -1,5 +1,5 @@
 /** Connects an embedded protocol to the handlers of the process that contains it. */
-import { InputError } from '../../../engine/input/index.js'
+import { asTestMistake, InputError } from '../../../engine/input/input-error.js'
 import {
   type Address,
   EMBEDDED_PARTS,
@@ -13,7 +13,7 @@ import {
   describeMissingReceive,
   describeMissingTimeout,
 } from '../../../engine/kernel/missing-handler.js'
-import { asTestMistake, joinPromises, type Part } from './part.js'
+import { joinPromises, type Part } from './part.js'
 
 type Handlers = Omit<Process, 'start' | 'receive' | 'timeout' | 'operate' | 'sigterm'> &
   Partial<Record<'start' | 'receive' | 'timeout' | 'operate' | 'sigterm', (...event: any[]) => unknown>>
@@ -49,6 +49,10 @@ export function attachPart(host: Process, part: Part, id: string): void {
     })
 }
 
+/** Returns whether a message belongs to one of these protocols. With any other `$in`, it is the user's own. */
+const isOfPart = (message: unknown, parts: ReadonlyMap<string, Part>): message is Address =>
+  isEnveloped(message) && parts.has(message.$in)
+
 function defineHidden(host: object, methods: Handlers): void {
   for (const [name, value] of Object.entries(methods))
     Object.defineProperty(host, name, { value, configurable: true, writable: true, enumerable: false })
@@ -68,7 +72,7 @@ function createHandlers(host: Process, parts: ReadonlyMap<string, Part>, id: str
   return {
     start: () => joinPromises([...[...parts.values()].map((part) => part.start()), start?.()]),
     receive(message: unknown, from: string) {
-      if (isEnveloped(message)) return parts.get(message.$in)?.receive(message, from)
+      if (isOfPart(message, parts)) return parts.get(message.$in)!.receive(message, from)
       if (missingReceive) throw new TypeError(describeMissingReceive(id, from, host))
       return receive?.(message, from)
     },
@@ -80,8 +84,8 @@ function createHandlers(host: Process, parts: ReadonlyMap<string, Part>, id: str
     },
     operate(command: string, given: unknown) {
       const part = findOwner(command)
-      if (part === undefined) return operate?.(command, given)
-      return part.handle(id, (server) => server.operate?.(command.slice(part.name.length + 1), given))
+      if (part === undefined || (part.server && !part.server.operate)) return operate?.(command, given)
+      return part.handle(id, (server) => server.operate!(command.slice(part.name.length + 1), given))
     },
   }
 }
@@ -92,7 +96,7 @@ function createDisplayMethods(host: Process, parts: ReadonlyMap<string, Part>): 
   const labelInPart = (message: Address): string | undefined =>
     parts.get(message.$in)?.server?.toLabel?.(removeEnvelope(message))
   return {
-    toLabel: (message: unknown) => (isEnveloped(message) ? labelInPart(message) : toLabel?.(message)),
+    toLabel: (message: unknown) => (isOfPart(message, parts) ? labelInPart(message) : toLabel?.(message)),
     // The simulator accepts a missing view, although the public type does not.
     toView: () => mergeViews(toView?.(), host, [...parts.values()]) as View,
   }

@@ -21,6 +21,7 @@ import { adaptEmbedded } from '../adaptable.js'
 import { type FactoryModifier, type FactoryTraits, getQuorumOf, getTraits } from '../factory-traits.js'
 import type { Makes, ProcessOf } from '../types.js'
 import { attachPart } from './attach-part.js'
+import { createHostEnv } from './host-env.js'
 import { applyCheck, applyGoal } from './inner-checks.js'
 import { type Embedded, type Instance, Part } from './part.js'
 
@@ -80,7 +81,7 @@ const EXPECTED_NAME = 'a string of letters, digits and hyphens, such as "raft"'
  * Makes a protocol a part of your own process. Your process asks it for operations, and hears of its changes. The protocol keeps its own
  * messages, timers and files, which never reach your handlers.
  *
- * @param name - the prefix of its timers, files, notes and commands, such as `raft/log`
+ * @param name - the prefix of its timers, files, notes and commands, such as `raft/log`. Your process cannot use this prefix
  * @throws InputError for an invalid name or option
  *
  * @example
@@ -150,7 +151,11 @@ function createFactory(name: string, options: EmbedOptions, host: AnyHost): Proc
   const create = (env: Env, ...outer: unknown[]): Process => {
     const parts = instances.map(([group, instance]) => [group, new Part(env, instance)] as const)
     const protocol: unknown = parts[0][0] === undefined ? parts[0][1] : Object.fromEntries(parts)
-    const process = isClass(host) ? new host(env, ...outer, protocol) : host(env, ...outer, protocol)
+    const own = createHostEnv(
+      env,
+      parts.map(([, part]) => part),
+    )
+    const process = isClass(host) ? new host(own, ...outer, protocol) : host(own, ...outer, protocol)
     assertProcess(process)
     for (const [, part] of parts) attachPart(process, part, env.id)
     return process

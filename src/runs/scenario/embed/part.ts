@@ -1,4 +1,4 @@
-import { InputError, unknownWord } from '../../../engine/input/index.js'
+import { asTestMistake, InputError, unknownWord } from '../../../engine/input/input-error.js'
 import { type Address, type EmbeddedPart, removeEnvelope } from '../../../engine/kernel/embedding.js'
 import {
   type ClientFactory,
@@ -55,9 +55,6 @@ interface PartClient {
   readonly process: ClientProcess
   readonly env: PartClientEnv
 }
-
-/** Marks an error as a mistake in the test, which ends the run without a verdict. */
-export const asTestMistake = (error: InputError): InputError => Object.assign(error, { isUnusable: true })
 
 /** The number of different process numbers on a real node, which does not count its starts. */
 const RANDOM_LIVES = 2 ** 30
