@@ -6,6 +6,7 @@ import {
   readdirSync,
   rmSync,
   writeFileSync,
+  readFileSync,
 } from 'node:fs'
 import { basename, join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
@@ -164,6 +165,9 @@ describe('seedbed run --resume', () => {
     await refused(/there, strategy is "portfolio", here "pos"/, 'mine.journal', '--strategy', 'pos')
     writeFileSync(join(cwd, 'shopping.txt'), 'bread\nbutter\n')
     await refused(/shopping\.txt is not the journal of a campaign/, 'shopping.txt')
+    const newer = readFileSync(join(cwd, 'mine.journal'), 'utf8').replace('"verdict":"', '"verdict":"half-')
+    writeFileSync(join(cwd, 'newer.journal'), newer)
+    await refused(/newer\.journal:2: "half-\w+" is not a verdict/, 'newer.journal')
     appendFileSync(join(cwd, 'mine.journal'), '{"seed":\n{}\n')
     await refused(/mine\.journal:4: "{\\"seed\\":" is not valid JSON/, 'mine.journal')
   })

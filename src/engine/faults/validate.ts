@@ -73,16 +73,11 @@ export const validateDrawnFaults = (faults: readonly Fault[], bounds: PlanBounds
       : normalizeFault(fault, bounds),
   )
 
-/** Validates one fault. @throws InputError as `validateFaults` does */
-export function validateFault(given: unknown, bounds: PlanBounds, field: string): Fault {
+/** Validates the kind and the fields of a fault, which needs no scenario. @throws InputError as `validateFaults` does */
+export function parseFault(given: unknown, field: string): Fault {
   // Faults created with `at(…)` have non-enumerable builder methods, such as `until()`. The copy drops these.
   const data = isObject(given) ? { ...given } : given
   const kind = (data as { fault?: unknown } | null)?.fault
-  if (bounds.customFaults?.some((definition) => definition.kind === kind))
-    throw new InputError(
-      `${field}.fault`,
-      `${formatValue(kind)} is a custom fault: write at(ms).fault(definition, values), or "fault": "custom", "kind": ${formatValue(kind)} in a file`,
-    )
   if (kind === undefined)
     throw new InputError(
       `${field}.fault`,
@@ -103,7 +98,18 @@ export function validateFault(given: unknown, bounds: PlanBounds, field: string)
       whole: `the fault "${kind as string}"`,
       parts: { rule: 'a rule' },
     })
-  const fault = result.output
+  return result.output
+}
+
+/** Validates one fault. @throws InputError as `validateFaults` does */
+export function validateFault(given: unknown, bounds: PlanBounds, field: string): Fault {
+  const kind = (given as { fault?: unknown } | null)?.fault
+  if (bounds.customFaults?.some((definition) => definition.kind === kind))
+    throw new InputError(
+      `${field}.fault`,
+      `${formatValue(kind)} is a custom fault: write at(ms).fault(definition, values), or "fault": "custom", "kind": ${formatValue(kind)} in a file`,
+    )
+  const fault = parseFault(given, field)
   if (fault.at > bounds.duration) {
     throw new InputError(
       `${field}.at`,

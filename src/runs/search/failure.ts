@@ -3,6 +3,7 @@ import * as v from 'valibot'
 import type { Violation } from '../../checks/check/index.js'
 import { validateFaults } from '../../engine/faults/index.js'
 import { assertPlanSize } from '../../engine/faults/plan-limits.js'
+import { parseFault } from '../../engine/faults/validate.js'
 import {
   InputError,
   invalidValue,
@@ -206,12 +207,15 @@ export function failureIn(data: unknown): Failure {
     )
   if (Array.isArray(plan?.faults)) assertPlanSize(plan.faults, 'plan.faults')
   const result = v.safeParse(failureSchema, data, { abortEarly: true })
-  if (result.success) return result.output as Failure
-  throw toSchemaError(failureSchema, result.issues[0], {
-    field: '',
-    whole: 'a failure file',
-    parts: PLAN_FIELD_LABELS,
-  })
+  if (!result.success)
+    throw toSchemaError(failureSchema, result.issues[0], {
+      field: '',
+      whole: 'a failure file',
+      parts: PLAN_FIELD_LABELS,
+    })
+  for (const list of ['faults', 'furtherFaults'] as const)
+    result.output.plan[list]?.forEach((fault, i) => parseFault(fault, `plan.${list}[${i}]`))
+  return result.output as Failure
 }
 
 /**

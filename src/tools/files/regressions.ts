@@ -13,6 +13,7 @@ import {
 import type { TestedFix } from '../../runs/search/nearby/search.js'
 import { withLock } from './lock.js'
 import { readWith } from './read-failure.js'
+import { followLinks } from '../system/follow-links.js'
 import { writeWhole } from './write-whole.js'
 
 /** A failure that a test found earlier. */
@@ -36,8 +37,9 @@ export function regressionsFile(testFile: string): string {
   return (path.startsWith('..') ? testFile : path) + REGRESSIONS
 }
 
-const lineSchema = v.object({
+const lineSchema = v.strictObject({
   test: v.string('the name of a test'),
+  id: v.optional(v.unknown()),
   ...TEST_METADATA_SCHEMAS,
   retired: v.optional(v.literal(true, 'true')),
   shrinking: v.optional(v.literal(true, 'true')),
@@ -67,10 +69,14 @@ function parseRegressions(text: string): Regression[] {
   const result = v.safeParse(fileSchema, parseJson(json), { abortEarly: true })
   if (!result.success)
     throw addLineNumber(
-      toSchemaError(fileSchema, result.issues[0], { field: '', whole: 'a file of stored failures' }),
+      toSchemaError(fileSchema, result.issues[0], {
+        field: '',
+        whole: 'a file of stored failures',
+        parts: { regressions: 'a stored failure' },
+      }),
       json,
     )
-  const lines = result.output.regressions.map(({ failure, fixed, ...others }, i) => {
+  const lines = result.output.regressions.map(({ id: _id, failure, fixed, ...others }, i) => {
     try {
       return {
         ...others,
@@ -159,10 +165,12 @@ export function removeRegression(testFile: string, line: Regression): void {
 /** Leaves the file alone if no line changes, because a formatter may have given it another layout. */
 function change(testFile: string, changed: (lines: readonly Regression[]) => readonly Regression[]): void {
   const file = regressionsFile(testFile)
-  withLock(file, () => {
+  const target = followLinks(file)
+  withLock(target, () => {
     const before = readRegressions(testFile)
     const after = changed(before)
-    if (after.length === 0) return rmSync(file, { force: true })
+    // A symbolic link stays, so its target is only emptied.
+    if (after.length === 0 && target === file) return rmSync(file, { force: true })
     if (textOf(after) !== textOf(before)) writeWhole(file, textOf(after))
   })
 }

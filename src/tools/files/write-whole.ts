@@ -9,6 +9,7 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { dirname, resolve } from 'node:path'
+import { followLinks } from '../system/follow-links.js'
 import { replaceFile } from '../system/replace-file.js'
 import { InputError } from '../../engine/input/index.js'
 import { publicOutput } from './private-text.js'
@@ -31,7 +32,7 @@ export function writeWhole(path: string, given: string): void {
   const text = /^\{\s*"seedbed":\s*"failure"/.test(given) ? given : publicOutput(given)
   if (isDevice(path)) return writeFileSync(path, text)
   mkdirSync(dirname(path), { recursive: true })
-  replaceFile(path, text)
+  replaceFile(followLinks(path), text)
 }
 
 /**

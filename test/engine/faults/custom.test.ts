@@ -263,13 +263,10 @@ describe('a failure with a custom fault', () => {
     ['"keys":41', '"key":41', '"key" is not a field of the fault "evict"; did you mean "keys"?'],
     ['"newest"', '"any"', 'must be one of "oldest", "newest", but got "any"'],
     ['"at":333,"fault"', '"at":333,"until":400,"fault"', '"evict" has no duration'],
-    [
-      '"custom","kind":"evict"',
-      '"evict"',
-      '"evict" is a custom fault: write at(ms).fault(definition, values)',
-    ],
+    ['"custom","kind":"evict"', '"evict"', 'plan.faults[2].fault: "evict" is not a fault'],
   ])('is rejected on replay if %s in its file is changed to %s', async (from, to, message) => {
-    await expect(replay(await stored((text) => text.replace(from, to)), failing)).rejects.toThrow(message)
+    const replaying = stored((text) => text.replace(from, to)).then((failure) => replay(failure, failing))
+    await expect(replaying).rejects.toThrow(message)
   })
 })
 

@@ -1,5 +1,5 @@
 import { beforeAll, describe, expect, it } from 'vitest'
-import { InputError, run } from 'seedbed'
+import { InputError, run, scenario } from 'seedbed'
 import {
   failureOf,
   hunt,
@@ -251,4 +251,14 @@ describe('partingOf, which compares per-event digests', () => {
   ])('gives the first differing index of "%s" and "%s" as %s', (one, other, parting) => {
     expect(partingOf(one, other)).toBe(parting)
   })
+})
+
+it.each([
+  [{ duraton: 5 }, 'did you mean "duration"'],
+  [{ load: 'bursts' }, 'plan.load: "bursts"'],
+  [{ operations: [{ id: 1, client: 'c1', at: 1, sever: 'n1' }] }, 'did you mean "server"'],
+])('a plan that is given to run is rejected like that of a file: %j', async (fields, message) => {
+  const idle = scenario({ name: 'idle', servers: { count: 1, process: () => ({}) }, duration: 9, checks: [] })
+  const plan = { faults: [], operations: [], ...fields } as never
+  await expect(async () => run(idle, { seed: 1, plan })).rejects.toThrow(message)
 })

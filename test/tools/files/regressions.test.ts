@@ -1,10 +1,24 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import {
+  lstatSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import type { Failure } from 'seedbed/search'
-import { keepRegression, readRegressions, regressionsFile } from '../../../src/tools/files/regressions.js'
+import {
+  keepRegression,
+  readRegressions,
+  regressionsFile,
+  removeRegression,
+} from '../../../src/tools/files/regressions.js'
 import { collectOrphanWarnings, collectStrayFileWarnings } from '../../../src/tools/test/orphans.js'
+import { lacksLinks } from '../../host.js'
 
 const failure = (seed: number, check: string): Failure => ({
   seedbed: 'failure',
@@ -108,6 +122,30 @@ describe('the stored failures of a test', () => {
       writeFileSync(regressionsFile(testFile), `\uFEFF${text}`)
       expect(readRegressions(testFile).map((one) => one.failure.seed)).toEqual([left])
     }
+  })
+
+  it.each([
+    ['"faults":[]', '"faults":[{"fault":"gray","at":1}]', 'plan.faults[0].fault: "gray" is not a fault'],
+    ['"faults":[]', '"faults":[],"furtherFaults":[{"fault":"gray","at":1}]', '"gray" is not a fault'],
+    ['"faults":[]', '"faults":[{"fault":"crash","node":"n1","at":1,"gently":true}]', 'gently'],
+    ['"operations":[]', '"operations":[{"id":1,"client":"c1","at":1,"twice":true}]', 'twice'],
+    ['"test":', '"retierd":true,"test":', 'did you mean "retired"'],
+  ])('are rejected with the file and line if %s becomes %s', (old, edited, message) => {
+    keepRegression(testFile, { test: 'ring', failure: failure(1, 'a') })
+    const file = regressionsFile(testFile)
+    writeFileSync(file, readFileSync(file, 'utf8').replace(old, edited))
+    for (const expected of [message, 'ring.test.ts.seedbed.json: line 4'])
+      expect(() => readRegressions(testFile)).toThrow(expected)
+  })
+
+  it.skipIf(lacksLinks())('are written through a symbolic link, which stays', () => {
+    const [target, line] = [join(folder, 'shared.json'), { test: 'ring', failure: failure(1, 'a') }]
+    symlinkSync('shared.json', regressionsFile(testFile))
+    keepRegression(testFile, line)
+    expect(readFileSync(target, 'utf8')).toContain('"seed":1')
+    removeRegression(testFile, line)
+    expect(readRegressions(testFile)).toEqual([])
+    expect(lstatSync(regressionsFile(testFile)).isSymbolicLink()).toBe(true)
   })
 
   it('are not overwritten if their file is corrupt', () => {

@@ -1,7 +1,7 @@
 import { closeSync, readFileSync, writeFileSync } from 'node:fs'
 import { join, sep } from 'node:path'
 import { portfolio as defaultStrategy, type RunSummary } from 'seedbed/search'
-import { InputError, formatValue } from '../../../engine/input/index.js'
+import { InputError, formatValue, unknownWord } from '../../../engine/input/index.js'
 import { assertWritableFile, openToAppend, statOf } from '../../files/write-whole.js'
 import { tryWrite } from '../files/unwritten.js'
 import { codeOf } from '../../load/module.js'
@@ -10,6 +10,7 @@ import type { RunJob } from './prepare.js'
 import type { VersionedPlanner } from '../../../runs/run/strategies/portfolio.js'
 
 const VERSION = 1
+const VERDICTS = ['pass', 'fail', 'undecided']
 
 const PORTFOLIO_VERSION = (defaultStrategy.plan as VersionedPlanner).$portfolioVersion!
 
@@ -133,6 +134,8 @@ function parseRuns(lines: readonly object[], file: string): RunSummary[] {
     const { seed, verdict, digest } = run as Partial<RunSummary>
     if (!Number.isSafeInteger(seed) || typeof verdict !== 'string' || typeof digest !== 'string')
       throw new InputError('--resume', `${file}:${index + 2}: ${formatValue(run)} is not a run`)
+    if (!VERDICTS.includes(verdict))
+      throw unknownWord(`--resume: ${file}:${index + 2}`, verdict, VERDICTS, 'a verdict')
     bySeed.set(seed!, run as RunSummary)
   })
   return [...bySeed.values()]
