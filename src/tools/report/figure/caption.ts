@@ -26,9 +26,11 @@ export function writeCaption(
     ).length
   const shown = arrows.filter(({ start }) => start).length
   const time = (ms: number): string => formatInteger(Math.round(ms))
+  const [from, to] = [time(first.at), time(last.at)]
+  const period = from === to ? `At ${from}` : `${from} to ${to}`
   const count = `${formatInteger(shown)} of the ${formatInteger(total)} messages in this time`
   return [
-    `${time(first.at)} to ${time(last.at)} of ${time(virtualMs)} ms, not to scale.`,
+    `${period} of ${time(virtualMs)} ms, not to scale.`,
     shown < total && `Shows ${count}${explanation ? ', selected to explain the violation' : ''}.`,
     run.isExcerpt && 'Parts of this long run were not read.',
     cut ? 'Later steps are omitted.' : END_TEXTS[end],

@@ -65,8 +65,8 @@ export function toMermaid(result: RunResult): string {
   return `sequenceDiagram\n${lines.map((line) => `  ${line}\n`).join('')}`
 }
 
-/** Matches characters that are special in Mermaid, its HTML or its formulas, and the first letter of the keywords `style` and `classDef`. */
-const SPECIAL_CHARACTERS = /[#;<>&%$`\\]|s(?=tyle)|c(?=lassDef)/g
+/** Matches characters that are special in Mermaid, its HTML or its formulas, the first letter of the keywords `style` and `classDef`, and the colon of a leading `wrap:`. */
+const SPECIAL_CHARACTERS = /[#;<>&%$`\\]|s(?=tyle)|c(?=lassDef)|(?<=^:?(?:no)?wrap):/g
 
 /** Returns a text on one line with Mermaid's codes for special characters. */
 function escapeMermaid(text: string): string {

@@ -1,5 +1,5 @@
 import fc from 'fast-check'
-import { callers, ensure, nemesis, run, scenario, story } from 'seedbed'
+import { callers, constant, ensure, nemesis, run, scenario, story } from 'seedbed'
 import { toMermaid, toSvg } from 'seedbed/report'
 import { describe, expect, it } from 'vitest'
 import { buildFigure } from '../../../../src/tools/report/figure/build-figure.js'
@@ -152,6 +152,22 @@ describe('a figure', () => {
     expect(votes).toHaveLength(3)
     expect(caption).toMatch(/Shows \d+ of the \d+ messages in this time, selected to explain the violation/)
     expect(toMermaid(result)).toContain(caption.split('.')[1])
+  })
+
+  it('of one instant names one time, and keeps a label that Mermaid would take for a directive', async () => {
+    const process = (env) => ({
+      start: () => env.send(env.peers[0], { type: 'wrap:gift' }),
+      receive() {},
+    })
+    const parts = {
+      servers: { count: 2, process },
+      network: { latency: constant(0.1) },
+      duration: 9,
+      checks: [],
+    }
+    const result = await traced(scenario({ name: 'gifts', ...parts }))
+    expect(buildFigure(result, {}).caption).toMatch(/^At 0 of \d+ ms/)
+    expect(toMermaid(result)).toContain(': wrap#58;gift')
   })
 
   it('of a passing story ends with its script, before its held messages arrive', async () => {
