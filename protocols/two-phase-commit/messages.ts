@@ -93,7 +93,7 @@ export interface HeuristicReport {
 export interface TwoPhaseOptions {
   /** Creates the resource of a participant, at each start. */
   readonly resource: (node: NodeId) => Resource
-  /** How long the coordinator waits for the work, and then for the votes, before it aborts. Default: 120. */
+  /** How long the coordinator waits for the work, and then for the votes, before it aborts. Default: 120, or 240 with `initiator: 'participant'`. */
   readonly patience?: number
   /** How long finished work waits for a prepare message before it is rolled back. Default: 100. */
   readonly workTimeout?: number
@@ -123,7 +123,7 @@ export const TWO_PHASE_OPTION_RULES: rule.OptionRules<TwoPhaseOptions> = {
   inquiry: positiveTime,
   patience: positiveTime,
   initiator: rule.oneOf('coordinator', 'participant'),
-  presumes: rule.strict(rule.oneOf('nothing', 'abort', 'commit', null)),
+  presumes: rule.oneOf('nothing', 'abort', 'commit', null),
   cooperative: rule.boolean,
   colocated: rule.boolean,
   heuristicAfter: rule.orNull(finiteInteger(1)),
@@ -137,7 +137,8 @@ export function resolveTwoPhaseSettings(options: TwoPhaseOptions): TwoPhaseSetti
   const filled: TwoPhaseSettings = {
     workTimeout: 100,
     inquiry: 80,
-    patience: 120,
+    // The work of the last participant takes a second round trip.
+    patience: options.initiator === 'participant' ? 240 : 120,
     initiator: 'coordinator',
     colocated: false,
     presumes: null,

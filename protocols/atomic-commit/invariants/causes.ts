@@ -91,15 +91,20 @@ export const commitOnlyIfAllVotedYes: Check = guarantee(
       const votes = new Map<string, Vote>()
       /** The commits whose votes are not all known yet, by transaction. */
       const open = new Map<string, Decided>()
+      /** The transactions that were committed with all votes. A participant that has forgotten one may vote no on a late `prepare`. */
+      const justified = new Set<string>()
       const checkDecision = (decided: Decided): string | undefined => {
         const { transaction, outcome, node } = decided
-        if (outcome === 'abort') return
+        if (outcome === 'abort' || justified.has(transaction)) return
         const voteOf = (id: string): Vote | undefined => votes.get(`${transaction} ${id}`)
         const participants = tracker.of(transaction)
         const without = participants?.filter(
           (id) => objection(voteOf(id)) && (voteOf(id) === 'no' || !tracker.mayHaveForgotten(id)),
         )
-        if (without?.length === 0) return void open.delete(transaction)
+        if (without?.length === 0) {
+          if (!tracker.isGuessed(transaction)) justified.add(transaction)
+          return void open.delete(transaction)
+        }
         const sure = without?.find((id) => voteOf(id) === 'no' || !tracker.mayHaveVoted(id))
         if (sure === undefined) return void open.set(transaction, decided)
         const help =

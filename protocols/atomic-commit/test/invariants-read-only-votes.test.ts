@@ -36,3 +36,10 @@ describe.each([decidersAgree, commitOnlyIfAllVotedYes])('the atomic commit check
     expect(judged(check, [['n2', 'voted', { vote: 'yes' }], yes, aborted, no])).toMatch(/n2/)
   })
 })
+
+it('a vote of no counts before the first commit, but not after a commit with all votes', () => {
+  const committed: Noted = ['n3', 'learned', { outcome: 'commit' }]
+  const first: Noted = ['n2', 'voted', { vote: 'yes' }]
+  expect(judged(commitOnlyIfAllVotedYes, [first, yes, committed, no])).toBeUndefined()
+  expect(judged(commitOnlyIfAllVotedYes, [first, yes, no, committed])).toMatch('n2 has voted no')
+})

@@ -1,5 +1,12 @@
-import type { Env, NodeId } from 'seedbed'
-import { Records, type RecordsWork, type WorkMessage } from 'seedbed/protocols/atomic-commit'
+import { type Env, type NodeId, run, scenario, story, workloadOf } from 'seedbed'
+import { createProcess } from 'seedbed/kernel'
+import {
+  commitSafety,
+  Records,
+  transactionClient,
+  type RecordsWork,
+  type WorkMessage,
+} from 'seedbed/protocols/atomic-commit'
 import {
   twoPhaseCommit,
   type HeuristicCoordinator,
@@ -109,4 +116,31 @@ describe('twoPhaseCommit with heuristicAfter', () => {
   ])('rejects the options %j', (options, message) => {
     expect(() => twoPhaseCommit({ resource, ...options })).toThrow(message)
   })
+})
+
+it('an XA participant ignores a late copy of work that it has voted on before a restart', async () => {
+  const servers = twoPhaseCommit({ resource, heuristicAfter: 4, initiator: 'participant' })
+  const repeatingWork = (env: Env<any>): Env<any> => {
+    const send = (to: NodeId, message: { readonly prepares?: unknown }): void => {
+      env.send(to, message)
+      if (message.prepares) void env.sleep(300).then(() => env.send(to, message))
+    }
+    return Object.create(env, { send: { value: send } }) as Env<any>
+  }
+  const late = scenario({
+    name: 'late-work',
+    servers: { count: 3, process: (env: Env<any>): any => createProcess(servers, repeatingWork(env)) },
+    clients: { count: 1, process: transactionClient(), workload: workloadOf(() => branches) },
+    duration: 1000,
+    checks: commitSafety,
+  })
+  const script = story(late, async (sim) => {
+    await sim.ask('c1', branches)
+    await sim.advance(100)
+    sim.crash('n2')
+    sim.restart('n2')
+    await sim.advance(500)
+    return sim.node('n2').process.resource.values.get('a')
+  })
+  expect(await run(script, { seed: 1 })).toMatchObject({ verdict: 'pass', returned: 1 })
 })

@@ -1,5 +1,13 @@
 import type { Env, NodeId } from 'seedbed'
-import type { Branch, Executed, Outcome, Prepare, Prepared, Resource } from 'seedbed/protocols/atomic-commit'
+import type {
+  Branch,
+  Executed,
+  Outcome,
+  Prepare,
+  Prepared,
+  Resource,
+  Work,
+} from 'seedbed/protocols/atomic-commit'
 import type { Json } from 'seedbed/protocols/state-machines'
 import type { CommitMessage, TwoPhaseMessage } from '../messages.js'
 import { type ParticipantSettings, TwoPhaseParticipant } from '../participant.js'
@@ -59,6 +67,13 @@ export class XaParticipant extends TwoPhaseParticipant {
   protected override handle(message: CommitMessage, from: NodeId): void {
     if (message.type === 'forget') this.forget(message.transaction)
     else super.handle(message, from)
+  }
+
+  /** Ignores a late copy of work that includes `prepare`. A second branch would vote again, and could be committed too. */
+  protected override handleWork(message: Work, from: NodeId): void {
+    const { transaction, prepares } = message
+    const hasEnded = !this.branches.has(transaction) && this.rm.preparedTransactions.has(transaction)
+    if (prepares === undefined || !hasEnded) super.handleWork(message, from)
   }
 
   protected override doWork(global: string, branch: string, work: Json): Executed {

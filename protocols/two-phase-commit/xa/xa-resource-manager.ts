@@ -40,6 +40,8 @@ interface XaBranch {
  */
 export class XaResourceManager {
   private readonly branches = new Map<string, XaBranch>()
+  /** The global transactions for which the log has a prepared branch, including ended ones. */
+  readonly preparedTransactions = new Set<string>()
   protected readonly log: WriteAheadLog<XaRecord>
 
   /** @param resource - a new resource: `open` restores its content */
@@ -112,6 +114,7 @@ export class XaResourceManager {
         return prepared.vote === 'no' ? 'XA_RBROLLBACK' : 'XA_RDONLY'
       }
       this.persist({ type: 'prepared', xid, changes: prepared.changes })
+      this.preparedTransactions.add(xid.global)
       branch.state = 'prepared'
       branch.changes = prepared.changes
       return 'XA_OK'
@@ -220,6 +223,7 @@ export class XaResourceManager {
     if (record.type === 'prepared') {
       const { changes } = record
       this.resource.recover(key, changes)
+      this.preparedTransactions.add(xid.global)
       this.branches.set(key, { xid, state: 'prepared', changes, heuristic: null })
     } else if (record.type === 'one-phase') {
       this.resource.recover(key, record.changes)
