@@ -41,13 +41,19 @@ export class BreakerLog {
    * change.
    */
   isStale({ note, outcome, options: { lateAnswers } }: Observation): boolean {
-    if (outcome === undefined || note.of === this.era || lateAnswers === 'counted') return false
+    if (outcome === undefined || note.of === this.era) return false
+    if (lateAnswers === 'counted' || lateAnswers === 'decisive') return false
     return lateAnswers !== 'failures-counted' || outcome !== 'failure'
   }
 
   /** Returns whether the note reports a success or a failure that counts. */
   isCounted(seen: Observation): boolean {
     return seen.outcome !== undefined && seen.outcome !== 'ignored' && !this.isStale(seen)
+  }
+
+  /** Returns whether the note reports a result that an open breaker counts. */
+  countsWhileOpen(seen: Observation): boolean {
+    return this.state === 'open' && seen.options.lateAnswers === 'decisive' && this.isCounted(seen)
   }
 
   /** Adds a call or a result to the windows. */
@@ -59,7 +65,7 @@ export class BreakerLog {
     const isFailure = seen.outcome === 'failure'
     const isSlow = seen.details?.isSlow === true
     if (isProbing) this.probeResults.answered(at, isFailure, isSlow)
-    if (this.state === 'closed' || (isProbing && seen.options.keepsWindow))
+    if (this.state === 'closed' || (isProbing && seen.options.keepsWindow) || this.countsWhileOpen(seen))
       this.window.answered(at, isFailure, isSlow)
   }
 

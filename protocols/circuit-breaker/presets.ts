@@ -11,9 +11,9 @@ export type WindowKind =
 export interface CircuitBreakerOptions {
   /** The results that count: `{ kind: 'count', size }` or `{ kind: 'time', ms, buckets }`. Default: 10 s in 10 buckets. */
   readonly window: WindowKind
-  /** The number of calls in the window below which the breaker stays closed. With a smaller window by count, it never opens. Default: 10. */
+  /** The number of calls in the window below which the breaker stays closed. A full window by count is always enough. Default: 10. */
   readonly minimumCalls: number
-  /** The share of failed calls at which it opens. Default: 0.5. */
+  /** The share of failed calls at which it opens. 0 requires `strict`. Default: 0.5. */
   readonly failureRate: number
   /** Whether the rate must exceed its threshold instead of reaching it. Default: false. */
   readonly strict: boolean
@@ -34,18 +34,21 @@ export interface CircuitBreakerOptions {
   readonly probes: number
   /**
    * `each`: the first failed probe reopens the breaker. `by-rate`: it awaits all probes, and applies the rate
-   * thresholds. Default: `each`.
+   * thresholds. `by-rate-at-minimum`: the same, but it awaits at most `minimumCalls` probes. Default: `each`.
    */
-  readonly probesJudged: 'each' | 'by-rate'
+  readonly probesJudged: 'each' | 'by-rate' | 'by-rate-at-minimum'
   /** What happens to further calls during the probes. A waiting call is handled according to the result. Default: `reject`. */
   readonly whileProbing: 'reject' | 'wait'
   /**
    * The time after which a half-open breaker without a decision opens again, ms. Otherwise a probe that never returns would block
-   * it forever. Default: 10000.
+   * it forever. 0 and `Infinity` mean no limit. Default: 10000.
    */
   readonly halfOpenFor: number
-  /** How a response counts if its call was made before the last change of state. Default: `ignored`. */
-  readonly lateAnswers: 'ignored' | 'counted' | 'failures-counted'
+  /**
+   * How a response counts if its call was made before the last change of state. `decisive` also counts it while the breaker
+   * is open; after `openFor`, it then closes or reopens the breaker. Default: `ignored`.
+   */
+  readonly lateAnswers: 'ignored' | 'counted' | 'failures-counted' | 'decisive'
 }
 
 /** The default options: the breaker opens for 5 s when half of at least 10 calls in 10 s have failed, and closes after 3 probes. @public */
@@ -82,7 +85,7 @@ export const opossum: CircuitBreakerOptions = {
   probesJudged: 'each',
   whileProbing: 'reject',
   halfOpenFor: Infinity,
-  lateAnswers: 'counted',
+  lateAnswers: 'decisive',
 }
 
 /**
@@ -131,7 +134,7 @@ export const resilience4j: CircuitBreakerOptions = {
   keepsWindow: false,
   openFor: 60_000,
   probes: 10,
-  probesJudged: 'by-rate',
+  probesJudged: 'by-rate-at-minimum',
   whileProbing: 'reject',
   halfOpenFor: Infinity,
   lateAnswers: 'counted',

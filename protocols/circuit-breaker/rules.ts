@@ -1,7 +1,7 @@
 /** The contract of a breaker, as rules for its notes. */
 import type { BreakerLog, Observation } from './breaker-log.js'
 import type { BreakerNote } from './note.js'
-import { reachesThreshold } from './transitions.js'
+import { countAwaitedProbes, isHalfOpenOver, reachesThreshold } from './transitions.js'
 
 /** Returns the message of a violation. The log has the state before the note, and its windows include the note. */
 export type BreakerRule = (seen: Observation, log: BreakerLog) => string | undefined
@@ -51,6 +51,8 @@ export const closesByItsProbes: BreakerRule = (seen, log) => {
   const { note, options } = seen
   if (note.state !== 'closed' || log.state === 'closed' || isCommand(note) || log.isStale(seen))
     return undefined
+  if (log.countsWhileOpen(seen) && seen.outcome === 'success' && note.at - log.since >= options.openFor)
+    return undefined
   if (log.state !== 'half-open') return `a breaker changed from ${log.state} to closed without a probe`
   const { answered, failed } = log.probeResults.counts(note.at)
   if (answered - failed >= options.probes || getStateAfterProbes(seen, log) === 'closed') return undefined
@@ -73,8 +75,9 @@ function getStateAfterProbes({ note, options }: Observation, log: BreakerLog): B
   const { answered, failed } = log.probeResults.counts(note.at)
   const isByRate = options.probesJudged !== 'each'
   if (!isByRate && failed > 0) return 'open'
-  if (answered < options.probes) return 'half-open'
-  return isByRate && reachesThreshold(log.probeResults, note.at, options, options.probes) ? 'open' : 'closed'
+  const awaited = countAwaitedProbes(options)
+  if (answered < awaited) return 'half-open'
+  return isByRate && reachesThreshold(log.probeResults, note.at, options, awaited) ? 'open' : 'closed'
 }
 
 export const probesDecide: BreakerRule = (seen, log) => {
@@ -85,7 +88,7 @@ export const probesDecide: BreakerRule = (seen, log) => {
   const after = note.at - log.since
   if (isAdmitted(note) && log.sentProbes >= options.probes)
     return `a half-open breaker sent ${log.sentProbes + 1} probes; ${options.probes} are allowed`
-  const expected = isBlocked(note) && after >= options.halfOpenFor ? 'open' : getStateAfterProbes(seen, log)
+  const expected = isBlocked(note) && isHalfOpenOver(after, options) ? 'open' : getStateAfterProbes(seen, log)
   if (note.state === expected) return undefined
   const { answered, failed } = log.probeResults.counts(note.at)
   return `${answered - failed} of ${options.probes} probes had succeeded and ${failed} had failed after ${after.toFixed(1)} ms, so the breaker must be ${expected}, but it was ${note.state}`

@@ -91,6 +91,11 @@ export class CallWindow {
 
   constructor(private readonly kind: WindowKind) {}
 
+  /** The most calls that the window holds. */
+  get capacity(): number {
+    return this.kind.kind === 'count' ? this.kind.size : Infinity
+  }
+
   /** Counts a call that requests admission. */
   asked(at: number): void {
     if (this.kind.kind === 'time') this.bucketAt(at).asked++
@@ -152,12 +157,20 @@ export function reachesThreshold(
   const { failureRate, strict, slow, rateOf } = options
   const counts = window.counts(at)
   const calls = counts[rateOf]
-  if (calls === 0 || calls < minimum) return false
+  if (calls < Math.min(minimum, window.capacity)) return false
   // Divide instead of multiplying: in floating point, 0.55 * 100 is above 55, but 55 / 100 is 0.55.
   const exceeds = (count: number, rate: number): boolean =>
     strict ? count / calls > rate : count / calls >= rate
   return exceeds(counts.failed, failureRate) || (slow !== undefined && exceeds(counts.slow, slow.rate))
 }
+
+/** Returns how many results of probes a half-open breaker awaits. */
+export const countAwaitedProbes = ({ probes, probesJudged, minimumCalls }: CircuitBreakerOptions): number =>
+  probesJudged === 'by-rate-at-minimum' ? Math.min(probes, Math.max(1, minimumCalls)) : probes
+
+/** Returns whether a breaker that has been half-open for `ms` must open again. */
+export const isHalfOpenOver = (ms: number, { halfOpenFor }: CircuitBreakerOptions): boolean =>
+  halfOpenFor > 0 && ms >= halfOpenFor
 
 type EventOfType<T extends BreakerEvent['type']> = Extract<BreakerEvent, { type: T }>
 
@@ -217,7 +230,7 @@ function shouldCountResult(
   event: ResultEvent,
   { lateAnswers }: CircuitBreakerOptions,
 ): boolean {
-  if (event.era === state.era || lateAnswers === 'counted') return true
+  if (event.era === state.era || lateAnswers === 'counted' || lateAnswers === 'decisive') return true
   return lateAnswers === 'failures-counted' && event.type === 'failure'
 }
 
@@ -239,14 +252,24 @@ function handleResultWhileHalfOpen(
   const failed = event.type === 'failure'
   state.probes.answered(event.at, failed, event.slow)
   if (options.keepsWindow) state.window.answered(event.at, failed, event.slow)
-  const all = state.probes.counts(event.at).answered >= options.probes
+  const awaited = countAwaitedProbes(options)
+  const all = state.probes.counts(event.at).answered >= awaited
   if (options.probesJudged === 'each') {
     if (failed) return toStep(open(state, event.at))
     return toStep(all ? closed(state, options) : state)
   }
   if (!all) return toStep(state)
-  const shouldOpen = reachesThreshold(state.probes, event.at, options, options.probes)
+  const shouldOpen = reachesThreshold(state.probes, event.at, options, awaited)
   return toStep(shouldOpen ? open(state, event.at) : closed(state, options))
+}
+
+/** opossum becomes half-open by a timer, and takes the next result for that of its probe. */
+function handleResultWhileOpen(state: Open, event: ResultEvent, options: CircuitBreakerOptions): Step {
+  if (options.lateAnswers !== 'decisive') return toStep(state)
+  const failed = event.type === 'failure'
+  state.window.answered(event.at, failed, event.slow)
+  if (event.at - state.since < options.openFor) return toStep(state)
+  return toStep(failed ? open(state, event.at) : closed(state, options))
 }
 
 function handleCallWhileHalfOpen(
@@ -255,7 +278,7 @@ function handleCallWhileHalfOpen(
   options: CircuitBreakerOptions,
 ): Step {
   const isFull = state.admitted >= options.probes
-  const isOver = at - state.since >= options.halfOpenFor
+  const isOver = isHalfOpenOver(at - state.since, options)
   // A call that waits will ask again, and is counted then.
   if (isFull && !isOver && options.whileProbing === 'wait') return toStep(state, 'wait')
   state.window.asked(at)
@@ -297,7 +320,13 @@ export const transitions: Transitions = {
     ignored: (state) => toStep(state),
     ...manualTransitions,
   },
-  open: { ask: handleCallWhileOpen, ...ignoreResults, ...manualTransitions },
+  open: {
+    ask: handleCallWhileOpen,
+    success: handleResultWhileOpen,
+    failure: handleResultWhileOpen,
+    ignored: (state) => toStep(state),
+    ...manualTransitions,
+  },
   'half-open': {
     ask: handleCallWhileHalfOpen,
     success: handleResultWhileHalfOpen,

@@ -6,7 +6,9 @@ import {
   CircuitBreaker,
   circuitBreaker,
   type CircuitBreakerOptions,
+  opossum,
   presets,
+  resilience4j,
   standard,
 } from 'seedbed/protocols/circuit-breaker'
 import { Context, failure, success } from 'seedbed/protocols/service'
@@ -106,11 +108,12 @@ const anyOptions: fc.Arbitrary<CircuitBreakerOptions> = fc
     keepsWindow: fc.boolean(),
     openFor: upTo(4),
     probes: upTo(3, 1),
-    probesJudged: fc.constantFrom('each', 'by-rate'),
+    probesJudged: fc.constantFrom('each', 'by-rate', 'by-rate-at-minimum'),
     whileProbing: fc.constantFrom('reject', 'wait'),
     halfOpenFor: fc.constantFrom(0, 2, 5, Infinity),
-    lateAnswers: fc.constantFrom('ignored', 'counted', 'failures-counted'),
+    lateAnswers: fc.constantFrom('ignored', 'counted', 'failures-counted', 'decisive'),
   })
+  .filter(({ strict, failureRate, slow }) => strict || (failureRate > 0 && slow?.rate !== 0))
   .map(({ slow, ...others }) => (slow === null ? others : { ...others, slow }))
 
 /** Generates what happens to a breaker. `series` makes calls that end at once, and `tick` lets time pass. */
@@ -208,5 +211,41 @@ describe('a circuit breaker', () => {
     const call = circuitBreaker(env, standard, 'stock')(async () => success(1))
     expect(await call(Context.background(env))).toEqual(success(1))
     expect(notes.map(({ breaker }) => breaker)).toEqual(['stock', 'stock'])
+  })
+})
+
+describe('an adapted preset', () => {
+  /** Makes calls that end at once, and returns the state. */
+  const answer = async (pair: Pair, count: number, ending: Ending): Promise<string> => {
+    for (let n = 0; n < count; n++) await pair.end(await pair.call(), ending)
+    return pair.breaker.state.name
+  }
+
+  it('takes a rate of 0 only if it must be exceeded', async () => {
+    expect(() => new Pair({ ...resilience4j, failureRate: 0 })).toThrow('failureRate must be above 0')
+    expect(() => new Pair({ ...standard, slow: { ms: 1, rate: 0 } })).toThrow('slow.rate must be above 0')
+    const pair = new Pair({ ...opossum, failureRate: 0 })
+    expect([await answer(pair, 20, 'ok'), await answer(pair, 1, 'throws')]).toEqual(['closed', 'open'])
+  })
+
+  it.each([{ minimumCalls: 5 }, { window: { kind: 'count', size: 5 }, probes: 5 }] as const)(
+    'of resilience4j decides after 5 calls with %j',
+    async (options) => {
+      const pair = new Pair({ ...resilience4j, ...options })
+      expect([await answer(pair, 4, 'throws'), await answer(pair, 1, 'throws')]).toEqual(['closed', 'open'])
+      pair.model.now += resilience4j.openFor
+      expect([await answer(pair, 4, 'ok'), await answer(pair, 1, 'ok')]).toEqual(['half-open', 'closed'])
+    },
+  )
+
+  it('of opossum closes by a late success once openFor is over', async () => {
+    const pair = new Pair({ ...opossum, failureRate: 0.1, openFor: 500 })
+    const late = [await pair.call(), await pair.call()]
+    await answer(pair, 1, 'throws')
+    await pair.end(late[0], 'ok')
+    expect(pair.breaker.state.name).toBe('open')
+    pair.model.now += 500
+    await pair.end(late[1], 'ok')
+    expect(pair.breaker.state.name).toBe('closed')
   })
 })

@@ -1,4 +1,4 @@
-import { describe, expect, it, vi } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import { at, type Check, type Env, InputError, type RandomStream, run, scenario, variant } from 'seedbed'
 import {
   breakerInvariants,
@@ -213,20 +213,12 @@ describe('circuit breaker options', () => {
     expect(read(presets.opossum)).toBe(presets.opossum)
   })
 
-  it.each([{ window: 10 }, { window: { kind: 'count', size: 'ten' } }, { openFor: '5s' }])(
-    'throw an InputError for %j',
-    (options) => {
-      expect(() => read(options)).toThrow(InputError)
-    },
-  )
-
   it.each([
-    [{ failureRate: 50 }, 'use 0.5'],
-    [{ window: { kind: 'count', size: 5 } }, 'never opens'],
-  ])('cause a warning for %j', (options, text) => {
-    const warn = vi.spyOn(console, 'warn').mockImplementation(() => {})
-    read(options)
-    expect(warn.mock.calls.join()).toContain(text)
-    warn.mockRestore()
+    { window: 10 },
+    { window: { kind: 'count', size: 'ten' } },
+    { openFor: '5s' },
+    { failureRate: 50 },
+  ])('throw an InputError for %j', (options) => {
+    expect(() => read(options)).toThrow(InputError)
   })
 })

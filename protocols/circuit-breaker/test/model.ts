@@ -39,7 +39,7 @@ export class Model {
     if (this.state === 'forced-open') return void this.events.push(`${id} circuit-open`)
     if (this.state === 'open' && this.now >= this.since + openFor) this.become('half-open')
     const isFull = this.state === 'half-open' && this.placesTaken === probes
-    if (isFull && this.now >= this.since + halfOpenFor) this.become('open')
+    if (isFull && halfOpenFor !== 0 && this.now >= this.since + halfOpenFor) this.become('open')
     else if (isFull && whileProbing === 'wait') return void this.waiting.push(id)
     this.window.push({ at: this.now, type: 'asked' })
     if (this.state === 'open' || isFull) this.events.push(`${id} circuit-open`)
@@ -58,7 +58,7 @@ export class Model {
       return this.wake()
     }
     const type = ending === 'ok' || ending === 'failed' ? 'success' : 'failure'
-    if (isLate && lateAnswers !== 'counted' && !(lateAnswers === 'failures-counted' && type === 'failure'))
+    if (isLate && (lateAnswers === 'ignored' || (lateAnswers === 'failures-counted' && type !== 'failure')))
       return
     this.count({ at: this.now, type, slow: this.now - began > (slow?.ms ?? Infinity) })
     if (this.changes !== before) this.wake()
@@ -73,19 +73,29 @@ export class Model {
   private count(answer: Entry): void {
     const { judgesSuccesses, minimumCalls, probes, probesJudged, keepsWindow } = this.options
     const failed = answer.type === 'failure'
+    if (this.state === 'open' && this.options.lateAnswers === 'decisive') return this.countWhileOpen(answer)
     if (this.state !== 'closed' && this.state !== 'half-open') return
     this.window.push(answer)
     if (this.state === 'closed') {
-      if ((failed || judgesSuccesses) && this.isTooMuch(this.recent(), minimumCalls)) this.become('open')
+      const { window } = this.options
+      const minimum = Math.min(minimumCalls, window.kind === 'count' ? window.size : Infinity)
+      if ((failed || judgesSuccesses) && this.isTooMuch(this.recent(), minimum)) this.become('open')
       return
     }
     this.probes.push(answer)
     if (failed && probesJudged === 'each') return this.become('open')
-    if (this.probes.length < probes) return
-    if (probesJudged === 'by-rate' && this.isTooMuch(withAsks(this.probes), probes))
-      return this.become('open')
+    const isEarly = probesJudged === 'by-rate-at-minimum' && this.probes.length >= minimumCalls
+    if (this.probes.length < probes && !isEarly) return
+    if (probesJudged !== 'each' && this.isTooMuch(withAsks(this.probes), 1)) return this.become('open')
     this.become('closed')
     if (!keepsWindow) this.window = []
+  }
+
+  private countWhileOpen(answer: Entry): void {
+    this.window.push(answer)
+    if (this.now < this.since + this.options.openFor) return
+    this.become(answer.type === 'failure' ? 'open' : 'closed')
+    if (this.state === 'closed' && !this.options.keepsWindow) this.window = []
   }
 
   private recent(): Entry[] {
@@ -100,8 +110,8 @@ export class Model {
     const { rateOf, strict, failureRate, slow } = this.options
     const calls = entries.filter(({ type }) => (type === 'asked') === (rateOf === 'asked')).length
     const reaches = ({ length }: readonly Entry[], rate: number): boolean =>
-      100 * length >= Math.round(100 * rate) * calls + (strict ? 1 : 0)
-    if (calls < Math.max(1, minimum)) return false
+      length > 0 && 100 * length >= Math.round(100 * rate) * calls + (strict ? 1 : 0)
+    if (calls < minimum) return false
     if (
       slow !== undefined &&
       reaches(
