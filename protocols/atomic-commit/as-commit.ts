@@ -1,5 +1,6 @@
 import type { ProcessFactory } from 'seedbed'
-import { seenAs, type Factory, type Fields } from 'seedbed/protocols/view'
+import type { Factory } from 'seedbed/protocols/view'
+import { attachFields } from '../common/field-readers.js'
 
 /** Values by transaction. A value may be null or undefined until it is known. @internal */
 export type ByTransaction<V> = ReadonlyMap<any, V> | { readonly [transaction: string]: V }
@@ -47,5 +48,5 @@ export interface CommitFields<S = any> {
  * @public
  */
 export function asCommit<S extends object>(server: Factory<S>, fields: CommitFields<S> = {}): ProcessFactory {
-  return seenAs(server, fields as Fields<S>)
+  return attachFields('asCommit', server, fields, { votes: true, decisions: true, participants: true })
 }

@@ -1,9 +1,8 @@
 import { type ClientEnv, type Makes, type ClientFactory, type ClientProcess } from 'seedbed'
 import type { BranchWork, Ended, WorkMessage } from './messages.js'
+import { finiteInteger, positiveTime } from '../common/number-limits.js'
 import { readyFactory } from '../common/ready-factory.js'
-import { finiteInteger } from '../common/number-limits.js'
 import { isSimulated, unsupportedOperation } from '../common/operations.js'
-import { milliseconds } from '../common/option-rules.js'
 
 /** Options of `transactionClient`. Times in ms. @public */
 export interface TransactionClientOptions {
@@ -131,5 +130,5 @@ export const transactionClient = readyFactory(
     const create = (env: ClientEnv<WorkMessage>): TransactionClient => new client(env, filled)
     return Object.assign(create, { observesDecisions: true })
   },
-  { options: { retry: milliseconds, timeout: milliseconds, coordinators: finiteInteger(1) } },
+  { options: { retry: positiveTime, timeout: positiveTime, coordinators: finiteInteger(1) } },
 )

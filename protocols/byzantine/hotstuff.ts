@@ -1,7 +1,7 @@
 import type { Env, NodeId, Makes, ProcessFactory } from 'seedbed'
+import { positiveTime } from '../common/number-limits.js'
 import * as rule from '../common/option-rules.js'
 import { readyFactory } from '../common/ready-factory.js'
-import { finiteTime } from '../common/number-limits.js'
 import { BlockReplica, type Committed, type Submit } from './block-replica.js'
 import {
   BlockTree,
@@ -27,7 +27,7 @@ export interface HotStuffOptions {
 }
 
 const RULES: rule.OptionRules<HotStuffOptions> = {
-  timeout: finiteTime,
+  timeout: positiveTime,
   emptyBlocks: rule.boolean,
   leaders: rule.array,
   byzantine: serverClasses,

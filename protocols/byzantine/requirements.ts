@@ -8,8 +8,6 @@ export const serverClasses: rule.OptionRule = {
     Object.values(value as object).every(
       (one) => one === undefined || one === null || typeof one === 'function',
     ),
-  // Such a value names no server, so all of them are honest.
-  tolerates: (value) => value !== null && !rule.object.accepts(value),
 }
 
 /** Returns how many servers must be connected so that more than two thirds of all are both connected and honest. */

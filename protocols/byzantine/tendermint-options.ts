@@ -1,5 +1,5 @@
+import { finiteTime, positiveTime } from '../common/number-limits.js'
 import * as rule from '../common/option-rules.js'
-import { finiteTime } from '../common/number-limits.js'
 
 /** Options of `tendermint`, ms. The defaults are those of CometBFT. @public */
 export interface TendermintOptions {
@@ -20,9 +20,9 @@ export interface TendermintOptions {
 export const TENDERMINT_RULES: rule.OptionRules<TendermintOptions> = {
   propose: finiteTime,
   vote: finiteTime,
-  delta: rule.milliseconds,
+  delta: finiteTime,
   commit: finiteTime,
-  forward: finiteTime,
+  forward: positiveTime,
   emptyBlocks: rule.boolean,
 }
 

@@ -3,6 +3,7 @@ import { remote, ServiceClient, success, type Context, type Result } from 'seedb
 import type { KvCommand } from 'seedbed/protocols/state-machines'
 import { isSimulated, unsupportedOperation } from '../common/operations.js'
 import { checkServerKnows } from '../common/unknown-command.js'
+import { positiveTime } from '../common/number-limits.js'
 import * as rule from '../common/option-rules.js'
 import { readyFactory } from '../common/ready-factory.js'
 import type { CacheServer } from './cache-server.js'
@@ -62,5 +63,5 @@ export const cacheClient = readyFactory(
   (options: CacheClientOptions = {}, client: typeof CacheClient = CacheClient): ClientFactory =>
     (env: ClientEnv) =>
       new client(env, { caches: ['cache'], store: 'store', timeout: 250, ...options }),
-  { options: { caches: rule.array, store: rule.string, timeout: rule.milliseconds } },
+  { options: { caches: rule.array, store: rule.string, timeout: positiveTime } },
 )

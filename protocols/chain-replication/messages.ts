@@ -85,7 +85,7 @@ export interface ChainReplicationOptions {
 
 export const CHAIN_RULES: rule.OptionRules<ChainReplicationOptions> = {
   stateMachine: LOG_SERVER_RULES.stateMachine,
-  reads: rule.strict(rule.oneOf('tail', 'anywhere')),
+  reads: rule.oneOf('tail', 'anywhere'),
   ping: positiveTime,
   silence: positiveTime,
   lease: positiveTime,

@@ -14,7 +14,7 @@ export interface CommitWaitOptions {
 
 export const COMMIT_WAIT_RULES: rule.OptionRules<CommitWaitOptions> = {
   bound: finiteTime,
-  wait: rule.strict(rule.boolean),
+  wait: rule.boolean,
 }
 
 /** Options with every default filled in. @internal */

@@ -1,8 +1,8 @@
 /** Rules for the options that consensus and replication protocols share. */
 import { casRegister, counter, kv, multiRegister, register } from 'seedbed/check'
+import { finiteInteger, intervalRange, positiveTime, retryRange } from './number-limits.js'
 import * as rule from './option-rules.js'
 import type { OptionRule } from './option-rules.js'
-import { finiteInteger, intervalRange, positiveTime } from './number-limits.js'
 
 export const MODEL_HINT =
   'The models of seedbed/check are for linearizable(). Import state machines such as kv from seedbed/protocols/state-machines.'
@@ -26,14 +26,14 @@ export const LOG_SERVER_RULES = {
   heartbeat: positiveTime,
   snapshotThreshold: finiteInteger(0),
   maxMessageBytes: finiteInteger(1000),
-  members: rule.strict(rule.integer(1)),
+  members: rule.integer(1),
 }
 
-export const LOG_CLIENT_RULES = { retry: rule.timeRange, timeout: rule.milliseconds }
+export const LOG_CLIENT_RULES = { retry: retryRange, timeout: positiveTime }
 
 export const REGISTER_CLIENT_RULES = {
-  retry: rule.orNull(rule.milliseconds),
-  timeout: rule.orNull(rule.milliseconds),
+  retry: rule.orNull(positiveTime),
+  timeout: rule.orNull(positiveTime),
 }
 
 /** The rules for the options that `zab` and `zookeeper` share. */

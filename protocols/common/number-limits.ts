@@ -1,38 +1,39 @@
-/** Rules for numbers with limits outside which a protocol cannot run. */
-import { number, numberWhere, type OptionRule, strict, timeRange } from './option-rules.js'
+/** Rules for durations and other numbers. A timer needs a finite duration, and an interval of 0 would stop the clock. */
+import { numberWhere, type OptionRule } from './option-rules.js'
 
-/** A number for which `isValid` holds. Other numbers are an error, and a value such as "50" that converts to a valid one gets a warning. */
-export function limited(expected: string, isValid: (value: number) => boolean): OptionRule {
-  const rule = numberWhere(expected, isValid)
-  return { ...rule, tolerates: (value) => rule.tolerates!(value) && isValid(Number(value)) }
-}
-
-export const positiveTime = limited(
+export const positiveTime = numberWhere(
   'a positive, finite number of milliseconds',
   (ms) => ms > 0 && ms < Infinity,
 )
-export const finiteTime = limited(
+export const finiteTime = numberWhere(
   'a non-negative, finite number of milliseconds',
   (ms) => ms >= 0 && ms < Infinity,
 )
-export const positiveTimeOrInfinity = limited('a positive number of milliseconds', (ms) => ms > 0)
-export const timeOrInfinity = limited('a non-negative number of milliseconds', (ms) => ms >= 0)
-export const belowOne = limited('a number of at least 0 and less than 1', (value) => value >= 0 && value < 1)
+export const positiveTimeOrInfinity = numberWhere('a positive number of milliseconds', (ms) => ms > 0)
+export const timeOrInfinity = numberWhere('a non-negative number of milliseconds', (ms) => ms >= 0)
+export const positive = numberWhere('a positive number', (value) => value > 0)
+export const belowOne = numberWhere(
+  'a number of at least 0 and less than 1',
+  (value) => value >= 0 && value < 1,
+)
 
 export const finiteInteger = (min: number): OptionRule =>
-  strict(numberWhere(`an integer of at least ${min}`, (value) => Number.isInteger(value) && value >= min))
+  numberWhere(`an integer of at least ${min}`, (value) => Number.isInteger(value) && value >= min)
 
-const isIntervalRange = (value: unknown): boolean => {
-  const [min, max] = (value as unknown[]).map(Number)
-  return min > 0 && max >= min
-}
+const rangeWhere = (condition: string, isValid: (min: number, max: number) => boolean): OptionRule => ({
+  expected: `an array [min, max] of finite milliseconds with ${condition}`,
+  accepts: (value) =>
+    Array.isArray(value) &&
+    value.length === 2 &&
+    value.every(finiteTime.accepts) &&
+    isValid(value[0] as number, value[1] as number),
+  suggest: (value) =>
+    positiveTime.accepts(value)
+      ? `Use a range, such as [${Number(value)}, ${2 * Number(value)}].`
+      : undefined,
+})
 
-export const intervalRange: OptionRule = {
-  ...timeRange,
-  expected: 'an array [min, max] of milliseconds with 0 < min <= max',
-  accepts: (value) => timeRange.accepts(value) && isIntervalRange(value),
-  tolerates: (value) => timeRange.tolerates!(value) && isIntervalRange(value),
-}
-
-/** A number whose range a constructor checks. A value that it rejects gets no warning before the error. */
-export const checkedNumber: OptionRule = { ...number, tolerates: (value) => Number(value) > 0 }
+export const timeRange = rangeWhere('min <= max', (min, max) => min <= max)
+export const intervalRange = rangeWhere('0 < min <= max', (min, max) => min > 0 && min <= max)
+/** The pause before a retry, which may be drawn from 0 on. */
+export const retryRange = rangeWhere('min <= max and 0 < max', (min, max) => max > 0 && min <= max)

@@ -6,35 +6,26 @@ export interface OptionRule {
   /** The words after "must be". */
   readonly expected: string
   readonly accepts: (value: unknown) => boolean
-  /** Returns whether the protocol can run with an invalid value. That value gets a warning instead of an error. Default: never. */
-  readonly tolerates?: (value: unknown) => boolean
   /** Returns a sentence that suggests a correction. */
   readonly suggest?: (value: unknown) => string | undefined
   /** The valid strings, for suggestions. */
   readonly words?: readonly string[]
   /** The rules for the fields of an object. */
   readonly fields?: Readonly<Record<string, OptionRule>>
-  /** The result of omitting an option that has no default. */
-  readonly ifMissing?: 'error' | 'warning'
+  readonly isRequired?: true
 }
 
 /** A rule for each option, so that the compiler reports a missing or obsolete one. */
 export type OptionRules<O> = { readonly [K in keyof O]-?: OptionRule }
 
-/** Returns whether arithmetic converts a value to a number, as it does "50" and null. */
-const isNumeric = (value: unknown): boolean =>
-  value === null || (['number', 'string', 'boolean'].includes(typeof value) && !Number.isNaN(Number(value)))
-
-/** A number for which `isValid` holds. Other numbers get a warning. */
+/** A number for which `isValid` holds. */
 export const numberWhere = (expected: string, isValid: (value: number) => boolean): OptionRule => ({
   expected,
   accepts: (value) => typeof value === 'number' && isValid(value),
-  tolerates: isNumeric,
 })
 
 export const number = numberWhere('a number', (value) => !Number.isNaN(value))
 export const nonNegative = numberWhere('a non-negative number', (value) => value >= 0)
-export const milliseconds = numberWhere('a non-negative number of milliseconds', (value) => value >= 0)
 
 /** An integer of at least `min`, or `Infinity` for no limit. */
 export const integer = (min: number): OptionRule =>
@@ -48,31 +39,19 @@ export const fraction: OptionRule = {
       : undefined,
 }
 
-export const timeRange: OptionRule = {
-  expected: 'an array [min, max] of milliseconds',
-  accepts: (value) => Array.isArray(value) && value.length === 2 && value.every(milliseconds.accepts),
-  tolerates: (value) => Array.isArray(value) && value.length >= 2 && value.every(isNumeric),
-  suggest: (value) =>
-    typeof value === 'number' ? `Use a range, such as [${value}, ${2 * value}].` : undefined,
-}
-
 export const boolean: OptionRule = {
   expected: 'true or false',
   accepts: (value) => typeof value === 'boolean',
-  tolerates: () => true,
 }
 
 export const string: OptionRule = {
   expected: 'a string',
   accepts: (value) => typeof value === 'string',
-  tolerates: isNumeric,
 }
 
-/** One of these values. Any other gets a warning. */
 export const oneOf = (...values: readonly unknown[]): OptionRule => ({
   expected: `one of ${values.map((value) => JSON.stringify(value)).join(', ')}`,
   accepts: (value) => values.includes(value),
-  tolerates: () => true,
   words: values.filter((value) => typeof value === 'string'),
 })
 
@@ -90,20 +69,13 @@ export const either = (first: OptionRule, second: OptionRule): OptionRule => ({
   ...first,
   expected: `${first.expected}, or ${second.expected}`,
   accepts: (value) => first.accepts(value) || second.accepts(value),
-  tolerates: (value) => first.tolerates?.(value) === true || second.tolerates?.(value) === true,
 })
 
 export const orNull = (rule: OptionRule): OptionRule =>
   either(rule, { expected: 'null', accepts: (value) => value === null })
 
 /** Makes a missing option an error. */
-export const required = (rule: OptionRule): OptionRule => ({ ...rule, ifMissing: 'error' })
-
-/** Makes a missing option a warning. It has no default, but some programs work without it. */
-export const recommended = (rule: OptionRule): OptionRule => ({ ...rule, ifMissing: 'warning' })
-
-/** Makes every invalid value an error, for an option with which the protocol then cannot run. */
-export const strict = (rule: OptionRule): OptionRule => ({ ...rule, tolerates: () => false })
+export const required = (rule: OptionRule): OptionRule => ({ ...rule, isRequired: true })
 
 /** A function that can be called without `new`. Only a class has a read-only prototype. */
 export const creatorOf = (what: string): OptionRule => ({

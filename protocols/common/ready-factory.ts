@@ -1,7 +1,8 @@
 import { adaptable, type Adaptable, type AdaptableOptions, InputError, type ProcessFactory } from 'seedbed'
+import { asTestMistake } from '../../src/engine/input/input-error.js'
 import type { FactoryTraits } from '../../src/runs/scenario/factory-traits.js'
 import type { OptionRules } from './option-rules.js'
-import { OptionError, readOptions } from './read-options.js'
+import { readOptions } from './read-options.js'
 
 interface Requirements<O> extends AdaptableOptions<O>, Pick<FactoryTraits, 'isOperatorCommand'> {
   readonly options: OptionRules<O>
@@ -41,6 +42,6 @@ export function withInputErrors<T>(owner: string, call: () => T): T {
     return call()
   } catch (error) {
     if (error instanceof InputError || !(error instanceof RangeError)) throw error
-    throw new OptionError(owner, `${owner}: ${error.message}`)
+    throw asTestMistake(new InputError(owner, error.message))
   }
 }

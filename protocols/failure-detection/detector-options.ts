@@ -1,5 +1,5 @@
+import { finiteInteger, finiteTime, positiveTime } from '../common/number-limits.js'
 import * as rule from '../common/option-rules.js'
-import { finiteInteger, finiteTime, limited, positiveTime } from '../common/number-limits.js'
 import { withInputErrors } from '../common/ready-factory.js'
 import { readOptions } from '../common/read-options.js'
 import type { FailureDetectorClass, FixedTimeoutOptions, PhiAccrualOptions } from './failure-detector.js'
@@ -14,7 +14,7 @@ const HEARTBEATS = { ...COMMON, tells: rule.array, interval: positiveTime, look:
 const FIXED: rule.OptionRules<FixedTimeoutOptions> = { ...HEARTBEATS, timeout: positiveTime }
 const PHI: rule.OptionRules<PhiAccrualOptions> = {
   ...HEARTBEATS,
-  threshold: limited('a positive number', (value) => value > 0 && value < Infinity),
+  threshold: rule.numberWhere('a positive number', (value) => value > 0 && value < Infinity),
   samples: finiteInteger(2),
   minDeviation: positiveTime,
   pause: finiteTime,

@@ -1,7 +1,7 @@
 import { type Env, InputError, type NodeId, type Process, type ProcessFactory } from 'seedbed'
 import { Journal } from 'seedbed/protocols/journal'
 import { ask } from 'seedbed/protocols/service'
-import { limited } from '../common/number-limits.js'
+import { positiveTime } from '../common/number-limits.js'
 import * as rule from '../common/option-rules.js'
 import { readyFactory } from '../common/ready-factory.js'
 import type { DataRequest, Recovered } from './data-node.js'
@@ -52,7 +52,7 @@ export interface NameNodeOptions {
   readonly deadAfter?: number
 }
 
-const replicaCount = limited('a number of at least 1', (count) => count >= 1)
+const replicaCount = rule.numberWhere('a number of at least 1', (count) => count >= 1)
 
 /** Has the lease while the replicas are made equal. */
 const RECOVERY = 'recovery'
@@ -252,9 +252,9 @@ export const nameNode = readyFactory(
       dataNodes: rule.required(rule.array),
       replication: replicaCount,
       minReplication: replicaCount,
-      softLimit: rule.milliseconds,
-      hardLimit: rule.milliseconds,
-      deadAfter: rule.milliseconds,
+      softLimit: positiveTime,
+      hardLimit: positiveTime,
+      deadAfter: positiveTime,
     },
   },
 )

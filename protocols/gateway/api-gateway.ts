@@ -14,10 +14,10 @@ import type { Json } from 'seedbed/protocols/state-machines'
 import { Coalescing } from 'seedbed/protocols/cache'
 import { type CallLimitOptions, checkLimit, LIMIT_RULES, ClientLimits, type RateCounters } from './limits.js'
 import { TokenVerifier, type TokenVerifierOptions } from './tokens.js'
+import { positive, timeOrInfinity } from '../common/number-limits.js'
 import * as rule from '../common/option-rules.js'
 import { readOptions } from '../common/read-options.js'
 import { readyFactory } from '../common/ready-factory.js'
-import { checkedNumber } from '../common/number-limits.js'
 
 /** The service that handles the requests for a path. @internal */
 export interface ApiRoute {
@@ -38,7 +38,7 @@ export interface ApiRoute {
 const ROUTE_RULES: rule.OptionRules<ApiRoute> = {
   path: rule.required(rule.string),
   to: rule.required(rule.string),
-  method: rule.recommended(rule.string),
+  method: rule.required(rule.string),
   public: rule.boolean,
   coalesced: rule.boolean,
   shared: rule.boolean,
@@ -58,14 +58,14 @@ export interface ApiGatewayOptions extends TokenVerifierOptions {
 }
 
 const RULES: rule.OptionRules<ApiGatewayOptions> = {
-  keys: rule.recommended(rule.array),
-  issuer: rule.recommended(rule.string),
-  audience: rule.recommended(rule.string),
-  leeway: { ...rule.milliseconds, tolerates: (value) => Number(value) >= 0 },
+  keys: rule.required(rule.array),
+  issuer: rule.required(rule.string),
+  audience: rule.required(rule.string),
+  leeway: timeOrInfinity,
   routes: rule.required(rule.array),
   limit: rule.objectOf(LIMIT_RULES),
   counters: rule.string,
-  timeout: checkedNumber,
+  timeout: positive,
   detached: rule.boolean,
 }
 

@@ -1,10 +1,10 @@
 import { type Env, type ProcessFactory } from 'seedbed'
 import { RateLimiter } from 'seedbed/protocols/rate-limiter'
 import { Service } from 'seedbed/protocols/service'
+import { positive, positiveTime } from '../common/number-limits.js'
 import * as rule from '../common/option-rules.js'
 import { readOptions } from '../common/read-options.js'
 import { readyFactory, withInputErrors } from '../common/ready-factory.js'
-import { checkedNumber } from '../common/number-limits.js'
 
 /**
  * How many calls are admitted:
@@ -31,10 +31,10 @@ export type CallLimitOptions =
 /** `checkLimit` checks the kind, and the numbers that it requires. */
 export const LIMIT_RULES = {
   kind: rule.required(rule.string),
-  rate: checkedNumber,
-  burst: checkedNumber,
-  limit: checkedNumber,
-  window: checkedNumber,
+  rate: positive,
+  burst: positive,
+  limit: positive,
+  window: positiveTime,
 }
 
 /** Counts calls, and decides which are admitted. @internal */

@@ -4,9 +4,9 @@ import { sha256, sha512 } from '@noble/hashes/sha2.js'
 import { base64urlnopad, utf8 } from '@scure/base'
 import { type Env, type ProcessFactory } from 'seedbed'
 import { failure, type Result, Service, success } from 'seedbed/protocols/service'
+import { positiveTime } from '../common/number-limits.js'
 import * as rule from '../common/option-rules.js'
 import { readyFactory } from '../common/ready-factory.js'
-import { positiveTimeOrInfinity } from '../common/number-limits.js'
 
 /** The claims of a token (RFC 7519, 4.1). Times are seconds since 1970, and may have fractions. @internal */
 export interface TokenClaims {
@@ -56,7 +56,7 @@ export interface TokenIssuerOptions {
 const ISSUER_RULES: rule.OptionRules<TokenIssuerOptions> = {
   key: rule.required({ expected: 'a TokenKey', accepts: (key) => 'alg' in Object(key) }),
   issuer: rule.string,
-  lifetime: positiveTimeOrInfinity,
+  lifetime: positiveTime,
 }
 
 /** Issues signed tokens. Its clock determines when they are valid. @internal */

@@ -1,7 +1,7 @@
 import type { ClientEnv, ClientFactory, ClientProcess } from 'seedbed'
 import { unanswered } from '../common/unanswered.js'
+import { positiveTime } from '../common/number-limits.js'
 import { readyFactory } from '../common/ready-factory.js'
-import { finiteTime } from '../common/number-limits.js'
 import { checkServerKnows } from '../common/unknown-command.js'
 
 /** Options of `gossipClient`. @public */
@@ -53,5 +53,5 @@ export const gossipClient = readyFactory(
   ({ timeout = 100 }: GossipClientOptions = {}, client: typeof GossipClient = GossipClient): ClientFactory =>
     (env: ClientEnv) =>
       new client(env, timeout),
-  { options: { timeout: finiteTime } },
+  { options: { timeout: positiveTime } },
 )

@@ -1,5 +1,6 @@
 import type { Env } from 'seedbed'
 import type { Context, Operation, Policy, Result } from 'seedbed/protocols/service'
+import { finiteTime } from '../common/number-limits.js'
 import * as rule from '../common/option-rules.js'
 import { readOptions } from '../common/read-options.js'
 
@@ -15,10 +16,10 @@ export interface HedgingOptions {
 }
 
 const RULES: rule.OptionRules<HedgingOptions> = {
-  copies: rule.recommended(rule.integer(1)),
-  after: rule.required(rule.milliseconds),
+  copies: rule.required(rule.integer(1)),
+  after: rule.required(finiteTime),
 }
-const ONE_COPY_RULES = { ...RULES, after: rule.milliseconds }
+const ONE_COPY_RULES = { ...RULES, after: finiteTime }
 
 /** Noted as `hedging` at each event of a request. @internal */
 export interface HedgingNote {

@@ -11,6 +11,7 @@ import {
 } from 'seedbed/protocols/service'
 import type { OutlierDetector } from './outlier-detector.js'
 import type { Picker, SlowStart, UpstreamHost } from './picker.js'
+import { timeOrInfinity } from '../common/number-limits.js'
 import * as rule from '../common/option-rules.js'
 import { readOptions } from '../common/read-options.js'
 import { withInputErrors } from '../common/ready-factory.js'
@@ -50,7 +51,7 @@ export interface BalancedOptions {
 }
 
 const RULES: rule.OptionRules<BalancedOptions> = {
-  timeout: rule.required(rule.milliseconds),
+  timeout: rule.required(timeOrInfinity),
   picker: rule.required({ ...rule.object, expected: 'a Picker, such as new RoundRobin(random)' }),
   key: rule.func,
   outliers: rule.object,

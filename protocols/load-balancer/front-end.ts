@@ -23,6 +23,7 @@ import { Balancer, type HostAddress } from './balancer.js'
 import { type Picker, SlowStart } from './picker.js'
 import { OUTLIER_RULES, OutlierDetector, outlierSettings, type OutlierOptions } from './outlier-detector.js'
 import { type PickerName, pickers } from './pickers.js'
+import { finiteTime, positiveTime, timeOrInfinity } from '../common/number-limits.js'
 import * as rule from '../common/option-rules.js'
 import { unsupportedOperation } from '../common/operations.js'
 import { readOptions } from '../common/read-options.js'
@@ -46,11 +47,11 @@ export interface FrontEndOptions {
 
 const FRONT_END_RULES: rule.OptionRules<FrontEndOptions> = {
   picker: rule.string,
-  timeout: rule.milliseconds,
+  timeout: positiveTime,
   attempts: rule.integer(1),
   outliers: rule.objectOf(OUTLIER_RULES),
-  panicThreshold: rule.strict(rule.fraction),
-  slowStart: { ...rule.milliseconds, tolerates: (value) => Number(value) >= 0 },
+  panicThreshold: rule.fraction,
+  slowStart: timeOrInfinity,
   load: rule.nonNegative,
 }
 
@@ -145,7 +146,7 @@ export const frontEnd = readyFactory(
       readOptions(
         'frontEnd',
         { picker: options.picker },
-        { picker: rule.required(rule.strict(rule.oneOf(...Object.keys(pickers)))) },
+        { picker: rule.required(rule.oneOf(...Object.keys(pickers))) },
       )
     if (options.outliers) outlierSettings(options.outliers)
     return (env: Env) => new FrontEnd(env, options, classes)
@@ -206,10 +207,10 @@ export interface UpstreamServerOptions {
 }
 
 const UPSTREAM_RULES: rule.OptionRules<UpstreamServerOptions> = {
-  serviceTime: rule.milliseconds,
+  serviceTime: positiveTime,
   places: rule.integer(1),
   queue: rule.integer(0),
-  joinsAfter: rule.milliseconds,
+  joinsAfter: finiteTime,
   fails: rule.oneOf('never', 'at-times', 'always'),
 }
 

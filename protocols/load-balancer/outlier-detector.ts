@@ -1,9 +1,9 @@
 import { checkWholeNumber } from 'seedbed/protocols/replicated-log'
 import type { Env, NodeId } from 'seedbed'
+import { positive } from '../common/number-limits.js'
 import * as rule from '../common/option-rules.js'
 import { readOptions } from '../common/read-options.js'
 import { withInputErrors } from '../common/ready-factory.js'
-import { checkedNumber } from '../common/number-limits.js'
 
 /** The conditions for judging hosts by their rates. @internal */
 export interface RateJudgement {
@@ -40,10 +40,10 @@ export interface OutlierOptions {
 }
 
 export const OUTLIER_RULES: rule.OptionRules<OutlierOptions> = {
-  consecutiveFailures: rule.strict(rule.number),
-  interval: checkedNumber,
-  baseEjection: checkedNumber,
-  maxEjection: checkedNumber,
+  consecutiveFailures: rule.number,
+  interval: positive,
+  baseEjection: positive,
+  maxEjection: positive,
   maxEjected: rule.number,
   alwaysEjectOne: rule.boolean,
   successRate: rule.either(rule.object, rule.oneOf(false)),

@@ -1,5 +1,5 @@
 import type { Env, Process, ProcessFactory } from 'seedbed'
-import * as rule from '../common/option-rules.js'
+import { finiteTime } from '../common/number-limits.js'
 import { readyFactory } from '../common/ready-factory.js'
 import type { LeaseAnswer, LeaseRequest } from './messages.js'
 
@@ -113,5 +113,5 @@ export const leaseServer = readyFactory(
   (options: LeaseServerOptions = {}, server: typeof LeaseServer = LeaseServer): ProcessFactory =>
     (env: Env) =>
       new server(env, { longestTtl: 300, ...options }),
-  { options: { longestTtl: rule.milliseconds } },
+  { options: { longestTtl: finiteTime } },
 )

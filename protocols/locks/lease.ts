@@ -1,5 +1,5 @@
 import type { ClientEnv, NodeId } from 'seedbed'
-import { belowOne, positiveTime } from '../common/number-limits.js'
+import { belowOne, finiteTime, positiveTime, retryRange } from '../common/number-limits.js'
 import * as rule from '../common/option-rules.js'
 
 /** A lock that is held for a limited time. @public */
@@ -81,11 +81,11 @@ export const LOCK_CLIENT_RULES: rule.OptionRules<LockClientOptions> = {
   storage: rule.string,
   ttl: positiveTime,
   clockError: belowOne,
-  lockDelay: rule.milliseconds,
+  lockDelay: finiteTime,
   timeout: positiveTime,
-  retry: rule.timeRange,
-  patience: rule.milliseconds,
-  work: rule.milliseconds,
+  retry: retryRange,
+  patience: positiveTime,
+  work: finiteTime,
   drafts: rule.boolean,
 }
 

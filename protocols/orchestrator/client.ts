@@ -1,5 +1,6 @@
 import type { ClientEnv, ClientFactory } from 'seedbed'
 import { ask } from 'seedbed/protocols/service'
+import { finiteTime, positiveTime } from '../common/number-limits.js'
 import * as rule from '../common/option-rules.js'
 import { readyFactory } from '../common/ready-factory.js'
 import { FOLLOWER_RULES, Follower, type FollowerOptions } from './controller.js'
@@ -65,8 +66,8 @@ export const proxyClient = readyFactory(
     options: {
       ...FOLLOWER_RULES,
       app: rule.required(rule.string),
-      proxyDelay: rule.milliseconds,
-      timeout: rule.milliseconds,
+      proxyDelay: finiteTime,
+      timeout: positiveTime,
     },
   },
 )

@@ -1,5 +1,6 @@
 import type { Env, NodeId, ProcessFactory } from 'seedbed'
 import { ask } from 'seedbed/protocols/service'
+import { timeOrInfinity } from '../common/number-limits.js'
 import * as rule from '../common/option-rules.js'
 import { readyFactory } from '../common/ready-factory.js'
 import { FOLLOWER_RULES, Follower, type FollowerOptions } from './controller.js'
@@ -210,7 +211,7 @@ export const kubelet = readyFactory(
   {
     options: {
       ...FOLLOWER_RULES,
-      preStop: rule.milliseconds,
+      preStop: timeOrInfinity,
       database: rule.string,
       capacity: rule.integer(0),
       storage: rule.string,

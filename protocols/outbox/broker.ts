@@ -1,6 +1,7 @@
 import type { Env, Process, ProcessFactory } from 'seedbed'
 import { Journal, Outbox } from 'seedbed/protocols/journal'
 import { ask } from 'seedbed/protocols/service'
+import { positiveTime, timeOrInfinity } from '../common/number-limits.js'
 import * as rule from '../common/option-rules.js'
 import { readyFactory } from '../common/ready-factory.js'
 import type { OrderPlaced } from './inbox.js'
@@ -160,8 +161,8 @@ export const transactionBroker = readyFactory(
   },
   {
     options: {
-      transactionTimeout: rule.milliseconds,
-      checkInterval: rule.milliseconds,
+      transactionTimeout: timeOrInfinity,
+      checkInterval: positiveTime,
       checkMax: rule.integer(0),
     },
   },

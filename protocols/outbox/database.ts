@@ -2,7 +2,7 @@ import { type Env, exponential, type Process, type ProcessFactory } from 'seedbe
 import { toMillis } from 'seedbed/kernel'
 import { samplerOf } from 'seedbed/network'
 import { Journal } from 'seedbed/protocols/journal'
-import * as rule from '../common/option-rules.js'
+import { positiveTime } from '../common/number-limits.js'
 import { readyFactory } from '../common/ready-factory.js'
 
 /** Requests a transaction that places an order. @internal */
@@ -164,5 +164,5 @@ export const outboxDatabase = readyFactory(
     const filled = { transaction: 20, ...options }
     return (env: Env) => new database(env, filled)
   },
-  { options: { transaction: rule.milliseconds } },
+  { options: { transaction: positiveTime } },
 )

@@ -1,5 +1,6 @@
 import type { Env, NodeId, Process, ProcessFactory } from 'seedbed'
 import { ask } from 'seedbed/protocols/service'
+import { positiveTime } from '../common/number-limits.js'
 import * as rule from '../common/option-rules.js'
 import { readyFactory } from '../common/ready-factory.js'
 import type { AddAnswer, BookieRequest, LedgerEntry, ReadAnswer } from './bookie.js'
@@ -177,7 +178,7 @@ export const ledgerWriter = readyFactory(
     options: {
       bookies: rule.required(rule.array),
       ackQuorum: rule.required(rule.integer(1)),
-      timeout: rule.milliseconds,
+      timeout: positiveTime,
     },
     usual: { bookies: ['bookie-1', 'bookie-2', 'bookie-3'], ackQuorum: 2 },
   },

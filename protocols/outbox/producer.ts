@@ -3,7 +3,7 @@ import { toMillis } from 'seedbed/kernel'
 import { samplerOf } from 'seedbed/network'
 import { countStart, Journal } from 'seedbed/protocols/journal'
 import { ask } from 'seedbed/protocols/service'
-import * as rule from '../common/option-rules.js'
+import { positiveTime } from '../common/number-limits.js'
 import { readyFactory } from '../common/ready-factory.js'
 import type { CheckBack, EndTransaction, HalfMessage, LocalTransactionState } from './broker.js'
 import type { Placed, PlaceOrder } from './database.js'
@@ -115,5 +115,5 @@ export const transactionProducer = readyFactory(
     const filled = { transaction: 20, timeout: 100, ...options }
     return (env: Env) => new producer(env, filled)
   },
-  { options: { transaction: rule.milliseconds, timeout: rule.milliseconds } },
+  { options: { transaction: positiveTime, timeout: positiveTime } },
 )

@@ -1,6 +1,6 @@
 import type { Env, Process, ProcessFactory } from 'seedbed'
 import { ask } from 'seedbed/protocols/service'
-import * as rule from '../common/option-rules.js'
+import { positiveTime } from '../common/number-limits.js'
 import { readyFactory } from '../common/ready-factory.js'
 import type { Changes, OutboxRow, RelayRequest } from './database.js'
 import type { OrderPlaced } from './inbox.js'
@@ -101,5 +101,5 @@ export const outboxRelay = readyFactory(
     const filled = { interval: 50, timeout: 100, ...options }
     return (env: Env) => new relay(env, filled)
   },
-  { options: { interval: rule.milliseconds, timeout: rule.milliseconds } },
+  { options: { interval: positiveTime, timeout: positiveTime } },
 )

@@ -3,6 +3,7 @@ import { ask } from 'seedbed/protocols/service'
 import type { Json } from 'seedbed/protocols/state-machines'
 import { checkOperation } from '../common/operations.js'
 import { checkServerKnows } from '../common/unknown-command.js'
+import { positiveTime, positiveTimeOrInfinity } from '../common/number-limits.js'
 import * as rule from '../common/option-rules.js'
 import { readyFactory } from '../common/ready-factory.js'
 import type { Acks, LogAnswer, LogRequest, OutOfRange, Polled } from './messages.js'
@@ -152,8 +153,8 @@ export const partitionClient = readyFactory(
   },
   {
     options: {
-      retry: rule.milliseconds,
-      timeout: rule.milliseconds,
+      retry: positiveTime,
+      timeout: positiveTimeOrInfinity,
       acks: rule.oneOf('all', 'leader'),
       brokers: rule.integer(1),
       reset: rule.oneOf('earliest', 'latest'),

@@ -39,7 +39,7 @@ export interface PartitionedLogOptions extends CleanupOptions {
 
 export const PARTITIONED_LOG_RULES: rule.OptionRules<PartitionedLogOptions> = {
   partitions: finiteInteger(1),
-  brokers: rule.strict(rule.integer(1)),
+  brokers: rule.integer(1),
   minInSync: finiteInteger(1),
   uncleanElection: rule.boolean,
   eligibleLeaders: rule.boolean,
@@ -47,14 +47,14 @@ export const PARTITIONED_LOG_RULES: rule.OptionRules<PartitionedLogOptions> = {
   ping: positiveTime,
   silence: positiveTime,
   lag: positiveTime,
-  commit: rule.strict(rule.oneOf('before', 'after', 'with-output')),
+  commit: rule.oneOf('before', 'after', 'with-output'),
   work: finiteTime,
   session: positiveTime,
-  cleanup: rule.strict(rule.oneOf('none', 'delete', 'compact')),
+  cleanup: rule.oneOf('none', 'delete', 'compact'),
   segment: finiteInteger(1),
   retention: timeOrInfinity,
-  retained: rule.strict(rule.integer(0)),
-  reset: rule.strict(rule.oneOf('earliest', 'latest')),
+  retained: rule.integer(0),
+  reset: rule.oneOf('earliest', 'latest'),
   compactionLag: timeOrInfinity,
   deleteRetention: timeOrInfinity,
 }

@@ -1,5 +1,6 @@
 import type { ProcessFactory } from 'seedbed'
-import { seenAs, type Factory, type Fields } from 'seedbed/protocols/view'
+import type { Factory } from 'seedbed/protocols/view'
+import { attachFields } from '../common/field-readers.js'
 
 /** A ballot: a number, or a round and the node that breaks ties. @internal */
 export type AnyBallot = number | { readonly round: number; readonly node: string }
@@ -42,5 +43,5 @@ export interface PaxosFields<S = any> {
  * @public
  */
 export function asPaxos<S extends object>(server: Factory<S>, fields: PaxosFields<S>): ProcessFactory {
-  return seenAs(server, fields as Fields<S>)
+  return attachFields('asPaxos', server, fields, { promised: true, accepted: true, chosen: true })
 }

@@ -2,9 +2,9 @@ import { type Env, type NodeId, type Process, type Makes, type ProcessFactory, t
 import type { Get, Put, RegisterRequest } from 'seedbed/protocols/register'
 import type { Ballot, Chosen, PaxosMessage, PeerMessage, Proposal } from './messages.js'
 import { Proposer } from './proposer.js'
+import { intervalRange } from '../common/number-limits.js'
 import { readyFactory } from '../common/ready-factory.js'
-import { intervalRange, limited } from '../common/number-limits.js'
-import type { OptionRules } from '../common/option-rules.js'
+import { numberWhere, type OptionRules } from '../common/option-rules.js'
 
 /** Options of `paxos` and `paxosRegisters`. @public */
 export interface PaxosOptions {
@@ -18,7 +18,7 @@ export interface PaxosOptions {
 
 export const PAXOS_OPTION_RULES: OptionRules<PaxosOptions> = {
   retry: intervalRange,
-  longestRetry: limited('a finite number of at least 1', (factor) => factor >= 1 && factor < Infinity),
+  longestRetry: numberWhere('a finite number of at least 1', (factor) => factor >= 1 && factor < Infinity),
 }
 
 /** Options with every default filled in. @internal */

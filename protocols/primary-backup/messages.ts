@@ -150,8 +150,8 @@ export interface PrimaryBackupOptions {
 
 export const PRIMARY_BACKUP_RULES: rule.OptionRules<PrimaryBackupOptions> = {
   stateMachine: LOG_SERVER_RULES.stateMachine,
-  replication: rule.strict(rule.oneOf('synchronous', 'semi-synchronous', 'asynchronous')),
-  failover: rule.strict(rule.oneOf('automatic', 'operator')),
+  replication: rule.oneOf('synchronous', 'semi-synchronous', 'asynchronous'),
+  failover: rule.oneOf('automatic', 'operator'),
   ping: positiveTime,
   silence: positiveTime,
   logLength: finiteInteger(1),

@@ -1,5 +1,6 @@
 import type { ProcessFactory } from 'seedbed'
-import { seenAs, type Factory, type Fields } from 'seedbed/protocols/view'
+import type { Factory } from 'seedbed/protocols/view'
+import { attachFields } from '../common/field-readers.js'
 
 /** The log of a server: an array of its entries, of any type, or the entries that follow a snapshot. @internal */
 export type AnyLog =
@@ -74,5 +75,16 @@ export interface RaftFields<S = any> {
  * @public
  */
 export function asRaft<S extends object>(server: Factory<S>, fields: RaftFields<S>): ProcessFactory {
-  return seenAs(server, fields as Fields<S>)
+  return attachFields('asRaft', server, fields, {
+    role: true,
+    currentTerm: true,
+    log: true,
+    entry: true,
+    commitIndex: true,
+    lastApplied: true,
+    durableIndex: true,
+    configuration: true,
+    leaderId: true,
+    hearsLeader: true,
+  })
 }

@@ -1,10 +1,11 @@
 import { LARGEST_MESSAGE } from 'seedbed/kernel'
 import { checkLeaderTimes } from 'seedbed/protocols/replicated-log'
 import type { StateMachine } from 'seedbed/protocols/state-machines'
-import { finiteInteger, limited, timeOrInfinity } from '../common/number-limits.js'
+import { asTestMistake, InputError } from '../../src/engine/input/input-error.js'
 import { LOG_SERVER_RULES } from '../common/consensus-rules.js'
+import { finiteInteger, timeOrInfinity } from '../common/number-limits.js'
 import * as rule from '../common/option-rules.js'
-import { OptionError, readOptions } from '../common/read-options.js'
+import { readOptions } from '../common/read-options.js'
 import { withInputErrors } from '../common/ready-factory.js'
 
 /** Options of `raft`. Times in ms. @public */
@@ -43,7 +44,7 @@ export interface RaftOptions {
    * dissertation §6.4), or at once while the leader holds a lease (`lease`, §6.4.1). Default: `log`.
    */
   readonly reads?: 'log' | 'readIndex' | 'lease'
-  /** Whether followers serve reads, too. They ask the leader which index they must have applied. Default: false. */
+  /** Whether followers serve reads, too. They ask the leader which index they must have applied. It needs `reads: 'readIndex'` or `'lease'`. Default: false. */
   readonly followerReads?: boolean
   /**
    * Whether servers that hear a leader refuse to elect another (dissertation §4.2.3). Default: true with leases,
@@ -95,13 +96,13 @@ export const RAFT_OPTION_RULES: rule.OptionRules<RaftOptions> = {
   reads: rule.oneOf('log', 'readIndex', 'lease'),
   followerReads: rule.boolean,
   leaderStickiness: rule.boolean,
-  clockDriftBound: limited('a ratio of at least 1', (ratio) => ratio >= 1),
+  clockDriftBound: rule.numberWhere('a ratio of at least 1', (ratio) => ratio >= 1),
   fastBacktracking: rule.boolean,
   batchDelay: timeOrInfinity,
   pipeline: finiteInteger(0),
   diskWriteDelay: timeOrInfinity,
   membership: rule.oneOf('fixed', 'single', 'joint'),
-  sessionTimeout: rule.milliseconds,
+  sessionTimeout: timeOrInfinity,
 }
 
 /** Options with every default filled in. @internal */
@@ -139,6 +140,8 @@ export function resolveRaftSettings(options: RaftOptions): RaftSettings {
   if (membership !== 'fixed' && !filled.noOpOnElection)
     throwMissingOption(`membership: '${membership}'`, 'noOpOnElection')
   if (reads === 'lease' && !filled.leaderStickiness) throwMissingOption(`reads: 'lease'`, 'leaderStickiness')
+  if (filled.followerReads && reads === 'log')
+    throw new RangeError(`followerReads needs reads: 'readIndex' or 'lease'`)
   for (const name of ['batchDelay', 'diskWriteDelay'] as const) {
     if (filled[name] >= heartbeat) {
       throw new RangeError(
@@ -158,9 +161,12 @@ export type PlainOptions = Pick<RaftOptions, (typeof PLAIN_OPTIONS)[number]>
 export function resolvePlainSettings(options: PlainOptions): RaftSettings {
   const other = Object.keys(options).find((name) => !PLAIN_OPTIONS.some((plain) => plain === name))
   if (other !== undefined) {
-    throw new OptionError(
-      `PlainRaft.${other}`,
-      `${other} is not an option of PlainRaft; it has ${PLAIN_OPTIONS.join(', ')}`,
+    throw asTestMistake(
+      new InputError(
+        `PlainRaft.${other}`,
+        `${other} is not an option of PlainRaft; it has ${PLAIN_OPTIONS.join(', ')}`,
+        '',
+      ),
     )
   }
   const valid = readOptions<RaftOptions>('PlainRaft', options, RAFT_OPTION_RULES)

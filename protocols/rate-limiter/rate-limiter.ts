@@ -12,8 +12,8 @@ export interface RateLimiterOptions {
 }
 
 const RULES: rule.OptionRules<RateLimiterOptions> = {
-  rate: rule.recommended(rule.nonNegative),
-  burst: rule.recommended(rule.nonNegative),
+  rate: rule.required(rule.nonNegative),
+  burst: rule.required(rule.nonNegative),
 }
 
 /**

@@ -9,6 +9,7 @@ import {
   WatchDiscovery,
   type WatchDiscoveryOptions,
 } from './discovery.js'
+import { positiveTime } from '../common/number-limits.js'
 import * as rule from '../common/option-rules.js'
 import { checkOperation } from '../common/operations.js'
 import { readyFactory } from '../common/ready-factory.js'
@@ -29,7 +30,7 @@ const RULES: rule.OptionRules<DiscoveringClientOptions> = {
   by: rule.oneOf('watch', 'dns'),
   watch: rule.objectOf(WATCH_RULES),
   dns: rule.objectOf(DNS_RULES),
-  timeout: rule.milliseconds,
+  timeout: positiveTime,
 }
 
 /** Replacements for parts of the client, for mutants. */

@@ -4,9 +4,9 @@ import { Context, remote } from 'seedbed/protocols/service'
 import type { RegistryCatalogue } from './catalogue.js'
 import { checkTimes } from './options.js'
 import { nameSource, type NameSource } from './name-resolver.js'
+import { positiveTime } from '../common/number-limits.js'
 import * as rule from '../common/option-rules.js'
 import { readOptions } from '../common/read-options.js'
-import { positiveTimeOrInfinity } from '../common/number-limits.js'
 
 /** A change of the instances of a service. An instance with a new address or weight is in both lists. @internal */
 export interface DiscoveryChange {
@@ -93,8 +93,8 @@ export interface WatchDiscoveryOptions {
 
 export const WATCH_RULES: rule.OptionRules<WatchDiscoveryOptions> = {
   catalogue: rule.string,
-  wait: positiveTimeOrInfinity,
-  retry: positiveTimeOrInfinity,
+  wait: positiveTime,
+  retry: positiveTime,
 }
 
 /** How much longer than its wait a query may take before it fails, ms. */
@@ -178,8 +178,8 @@ export interface DnsDiscoveryOptions {
 
 export const DNS_RULES: rule.OptionRules<DnsDiscoveryOptions> = {
   server: rule.string,
-  refresh: positiveTimeOrInfinity,
-  timeout: positiveTimeOrInfinity,
+  refresh: positiveTime,
+  timeout: positiveTime,
 }
 
 /**

@@ -3,9 +3,9 @@ import { Context, type Remote, remote, Service } from 'seedbed/protocols/service
 import type { RegistryAgent } from './agent.js'
 import type { CheckStatus, HealthCheck, ServiceDefinition } from './messages.js'
 import { checkTimes, healthCheckSettings } from './options.js'
+import { positive } from '../common/number-limits.js'
 import * as rule from '../common/option-rules.js'
 import { readyFactory } from '../common/ready-factory.js'
-import { checkedNumber } from '../common/number-limits.js'
 
 /** Options of a `Registration`. Times in ms. @public */
 export interface RegistrationOptions {
@@ -109,11 +109,11 @@ const RULES: rule.OptionRules<RegisteredInstanceOptions> = {
   check: rule.required(
     rule.objectOf<HealthCheck>({
       kind: rule.required(rule.string),
-      every: checkedNumber,
-      timeout: checkedNumber,
+      every: positive,
+      timeout: positive,
       successesBeforePassing: rule.integer(1),
       failuresBeforeCritical: rule.integer(1),
-      deregisterAfter: checkedNumber,
+      deregisterAfter: positive,
     }),
   ),
 }

@@ -2,9 +2,9 @@ import { type Env, type NodeId, type ProcessFactory } from 'seedbed'
 import { type Context, remote, type Result, Service, success } from 'seedbed/protocols/service'
 import type { NameAnswer } from './messages.js'
 import { checkTimes } from './options.js'
+import { positive } from '../common/number-limits.js'
 import * as rule from '../common/option-rules.js'
 import { readyFactory } from '../common/ready-factory.js'
-import { checkedNumber } from '../common/number-limits.js'
 
 /** Asks the next cache or the catalogue for a name. @internal */
 export type NameSource = (name: string, context: Context) => Promise<Result<NameAnswer>>
@@ -123,7 +123,7 @@ export interface NameResolverOptions extends NameCacheOptions {
 
 const RULES: rule.OptionRules<NameResolverOptions> = {
   source: rule.string,
-  timeout: checkedNumber,
+  timeout: positive,
   staleFor: rule.number,
   staleTtl: rule.number,
   maxNegativeTtl: rule.number,

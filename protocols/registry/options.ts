@@ -1,7 +1,7 @@
 import type { NodeId } from 'seedbed'
 import type { HealthCheck, ServiceDefinition } from './messages.js'
+import { positive, retryRange } from '../common/number-limits.js'
 import * as rule from '../common/option-rules.js'
-import { checkedNumber } from '../common/number-limits.js'
 
 /** Options of `registryCatalogue`. Times in ms; each default is a hundredth of that of Consul or Eureka. @public */
 export interface RegistryCatalogueOptions {
@@ -25,10 +25,10 @@ export interface RegistryCatalogueOptions {
 }
 
 export const CATALOGUE_RULES: rule.OptionRules<RegistryCatalogueOptions> = {
-  lease: checkedNumber,
-  evictEvery: checkedNumber,
+  lease: positive,
+  evictEvery: positive,
   preserveBelow: rule.number,
-  snapshotEvery: checkedNumber,
+  snapshotEvery: positive,
   ttl: rule.number,
   negativeTtl: rule.number,
 }
@@ -57,11 +57,11 @@ export interface RegistryAgentOptions {
 export const AGENT_RULES: rule.OptionRules<RegistryAgentOptions> = {
   catalogue: rule.string,
   services: rule.array,
-  renewEvery: checkedNumber,
-  syncEvery: checkedNumber,
-  retry: { ...rule.timeRange, accepts: Array.isArray },
-  reapEvery: checkedNumber,
-  timeout: checkedNumber,
+  renewEvery: positive,
+  syncEvery: positive,
+  retry: retryRange,
+  reapEvery: positive,
+  timeout: positive,
 }
 
 /** Options with every default filled in. @internal */

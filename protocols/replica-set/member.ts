@@ -49,7 +49,7 @@ export interface ReplicaSetOptions extends Partial<RaftOptions> {
 }
 
 const RULES: rule.OptionRules<ReplicaSetOptions> = {
-  priorities: { ...rule.object, expected: 'an object such as { n1: 2 }', tolerates: () => true },
+  priorities: { ...rule.object, expected: 'an object such as { n1: 2 }' },
   // `raft` validates the values of its options.
   stateMachine: rule.anything,
   electionTimeout: rule.anything,

@@ -3,7 +3,7 @@ import type { Env } from 'seedbed'
 import { decodeSnapshot, encodeSnapshot, rejectionOf } from 'seedbed/kernel'
 import { type Json, sameJson, type StateMachine } from 'seedbed/protocols/state-machines'
 import { MODEL_HINT } from '../common/consensus-rules.js'
-import { OptionError } from '../common/read-options.js'
+import { asTestMistake, InputError } from '../../src/engine/input/input-error.js'
 
 interface Settings {
   readonly stateMachine: () => StateMachine
@@ -23,9 +23,12 @@ export function newStateMachine({ stateMachine, snapshotThreshold }: Settings): 
   const machine = stateMachine()
   if (typeof machine?.apply !== 'function' || typeof machine === 'function') {
     const hint = 'init' in Object(machine) ? ` ${MODEL_HINT}` : ''
-    throw new OptionError(
-      'stateMachine',
-      `stateMachine must return an object with the methods apply, snapshot and restore.${hint}`,
+    throw asTestMistake(
+      new InputError(
+        'stateMachine',
+        `stateMachine must return an object with the methods apply, snapshot and restore.${hint}`,
+        '',
+      ),
     )
   }
   if (spare !== undefined) spares.set(machine, spare)

@@ -25,7 +25,7 @@ export interface StormOptions {
 const RULES: rule.OptionRules<StormOptions> = {
   budget: rule.boolean,
   shedding: rule.boolean,
-  load: rule.required(rule.strict(rule.numberWhere('a positive number', (load) => load > 0))),
+  load: rule.required(rule.numberWhere('a positive, finite number', (load) => load > 0 && load < Infinity)),
 }
 
 /** The server can handle 50 requests a second. This is well above the load, but far below four times the load. */

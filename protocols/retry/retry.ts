@@ -1,5 +1,6 @@
 import type { Env, RandomStream } from 'seedbed'
 import type { Context, Failure, Operation, Policy, Result } from 'seedbed/protocols/service'
+import { finiteTime, timeOrInfinity } from '../common/number-limits.js'
 import * as rule from '../common/option-rules.js'
 import { readOptions } from '../common/read-options.js'
 
@@ -15,7 +16,7 @@ export interface RetryOptions {
 }
 
 const RULES: rule.OptionRules<RetryOptions> = {
-  attempts: rule.recommended(rule.integer(1)),
+  attempts: rule.required(rule.integer(1)),
   backoff: rule.required({ ...rule.func, expected: 'a function, such as fixed(50)' }),
   budget: { expected: 'a RetryBudget', accepts: (value) => 'withdraw' in Object(value) },
   retries: rule.func,
@@ -152,8 +153,8 @@ export interface GrowingBackoff {
 }
 
 const BACKOFF_RULES: rule.OptionRules<GrowingBackoff> = {
-  base: rule.required(rule.milliseconds),
-  most: rule.required(rule.milliseconds),
+  base: rule.required(finiteTime),
+  most: rule.required(timeOrInfinity),
 }
 
 /** Always the same pause, ms. Clients that failed together retry together. @public */

@@ -1,6 +1,7 @@
 import type { ClientEnv, ClientFactory, ClientProcess, NodeId } from 'seedbed'
 import { untilAnswered } from '../common/unanswered.js'
 import { unsupportedOperation } from '../common/operations.js'
+import { positiveTime } from '../common/number-limits.js'
 import * as rule from '../common/option-rules.js'
 import { readyFactory } from '../common/ready-factory.js'
 import type { ReadReply, SagaOutcome, SagaStep, Start } from './messages.js'
@@ -81,5 +82,5 @@ export const sagaClient = readyFactory(
     const filled = { orchestrated: true, callTimeout: 600, attempts: 4, ...options }
     return (env: ClientEnv) => new client(env, filled)
   },
-  { options: { orchestrated: rule.boolean, callTimeout: rule.milliseconds, attempts: rule.integer(1) } },
+  { options: { orchestrated: rule.boolean, callTimeout: positiveTime, attempts: rule.integer(1) } },
 )

@@ -24,7 +24,7 @@ export interface SagaOptions extends SagaRecovery {
 
 export const SAGA_RULES: rule.OptionRules<SagaOptions> = {
   resource: rule.required(rule.creatorOf('resource')),
-  recovery: rule.strict(rule.oneOf('forward', 'backward')),
+  recovery: rule.oneOf('forward', 'backward'),
   stepTimeout: positiveTime,
   retry: positiveTime,
 }

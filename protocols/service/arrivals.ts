@@ -1,6 +1,7 @@
 import { toMillis } from 'seedbed/kernel'
 import type { Env, Latency, RandomStream } from 'seedbed'
 import { samplerOf } from 'seedbed/network'
+import { timeOrInfinity } from '../common/number-limits.js'
 import * as rule from '../common/option-rules.js'
 import { readOptions } from '../common/read-options.js'
 
@@ -59,7 +60,7 @@ export interface OpenLoopOptions {
 
 const OPEN_LOOP_RULES: rule.OptionRules<OpenLoopOptions> = {
   arrivals: rule.required(rule.func),
-  until: rule.milliseconds,
+  until: timeOrInfinity,
 }
 
 /**
@@ -100,7 +101,7 @@ export interface ClosedLoopOptions {
 const CLOSED_LOOP_RULES: rule.OptionRules<ClosedLoopOptions> = {
   users: rule.required(rule.integer(0)),
   thinkTime: rule.required(rule.latency),
-  until: rule.milliseconds,
+  until: timeOrInfinity,
 }
 
 /**

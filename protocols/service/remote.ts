@@ -18,6 +18,8 @@ import {
   type ServiceRequest,
 } from './context.js'
 import type { Service } from './service.js'
+import { asTestMistake, InputError } from '../../src/engine/input/input-error.js'
+import { timeOrInfinity } from '../common/number-limits.js'
 import * as rule from '../common/option-rules.js'
 import { readOptions } from '../common/read-options.js'
 
@@ -77,7 +79,7 @@ export interface RemoteOptions {
 }
 
 const RULES: rule.OptionRules<RemoteOptions> = {
-  timeout: rule.required(rule.milliseconds),
+  timeout: rule.required(timeOrInfinity),
   through: { ...rule.func, expected: 'a policy, such as breaker.policy' },
 }
 
@@ -142,6 +144,10 @@ export function request(
   const { ended } = context
   if (ended !== undefined) return Promise.resolve(ended)
   const remaining = Math.min(timeout, context.remaining)
+  if (remaining === Infinity) {
+    const problem = `the call of ${method} has the timeout Infinity, and its context has no deadline. Set one of them.`
+    throw asTestMistake(new InputError('timeout', problem))
+  }
   const name = nextName(env)
   const message: ServiceRequest = { type: 'service/request', name, method, input, remaining }
   return new Promise((resolve, reject) => {

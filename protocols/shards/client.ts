@@ -2,7 +2,8 @@ import type { ClientEnv, ClientProcess, NodeId, ProcessFactory } from 'seedbed'
 import { envWith, LogClient, type NumberedRequest } from 'seedbed/protocols/replicated-log'
 import type { Json } from 'seedbed/protocols/state-machines'
 import { isSimulated, unsupportedOperation } from '../common/operations.js'
-import * as rule from '../common/option-rules.js'
+import { positiveTime, retryRange } from '../common/number-limits.js'
+import type * as rule from '../common/option-rules.js'
 import { readyFactory, withInputErrors } from '../common/ready-factory.js'
 import {
   LAYOUT_RULES,
@@ -33,9 +34,9 @@ export interface ShardClientOptions extends Partial<ShardLayout> {
 
 export const SHARD_CLIENT_RULES: rule.OptionRules<ShardClientOptions> = {
   ...LAYOUT_RULES,
-  retry: rule.timeRange,
-  patience: rule.milliseconds,
-  timeout: rule.milliseconds,
+  retry: retryRange,
+  patience: positiveTime,
+  timeout: positiveTime,
 }
 
 /** The largest number of requests for one operation. */

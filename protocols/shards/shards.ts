@@ -1,6 +1,6 @@
 import type { Env, Process, ProcessFactory } from 'seedbed'
 import { kv } from 'seedbed/protocols/state-machines'
-import { OptionError } from '../common/read-options.js'
+import { asTestMistake, InputError } from '../../src/engine/input/input-error.js'
 import { allServers, readyFactory, withInputErrors } from '../common/ready-factory.js'
 import { ControllerServer } from './controller-server.js'
 import type { ShardMessage } from './messages.js'
@@ -45,9 +45,12 @@ export const shards = readyFactory(
       const groups = withInputErrors('shards', () => replicaGroups(env.nodes('server'), settings.replicas))
       const { length: others } = Object.keys(groups).slice(1)
       if (others < settings.joined)
-        throw new OptionError(
-          'shards.joined',
-          `shards: joined is ${settings.joined}, but there are only servers for the controller and ${others} groups of ${settings.replicas}`,
+        throw asTestMistake(
+          new InputError(
+            'shards.joined',
+            `shards: joined is ${settings.joined}, but there are only servers for the controller and ${others} groups of ${settings.replicas}`,
+            '',
+          ),
         )
       const group = Object.keys(groups).find((name) => groups[name].includes(env.id))!
       return group === CONTROLLER ? new controller(env, settings) : new server(env, settings, group, store)

@@ -2,6 +2,7 @@ import type { Json, StateMachine } from 'seedbed/protocols/state-machines'
 import type { ClientEnv, ClientProcess, NodeId, ProcessFactory } from 'seedbed'
 import { envWith, type NumberedRequest } from 'seedbed/protocols/replicated-log'
 import { unsupportedOperation } from '../common/operations.js'
+import { positiveTime } from '../common/number-limits.js'
 import * as rule from '../common/option-rules.js'
 import { readOptions } from '../common/read-options.js'
 import { readyFactory } from '../common/ready-factory.js'
@@ -290,5 +291,5 @@ export const transferClient = readyFactory(
   ): ProcessFactory<ShardMessage> => {
     return (env: ClientEnv<ConfigurationQuery | NumberedRequest>) => new client(env, options)
   },
-  { options: { ...SHARD_CLIENT_RULES, holdsLast: rule.milliseconds } },
+  { options: { ...SHARD_CLIENT_RULES, holdsLast: positiveTime } },
 )

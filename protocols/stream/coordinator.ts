@@ -1,6 +1,7 @@
 import type { Env, NodeId, Process, ProcessFactory } from 'seedbed'
 import { Journal } from 'seedbed/protocols/journal'
 import { ask } from 'seedbed/protocols/service'
+import { positiveTime } from '../common/number-limits.js'
 import * as rule from '../common/option-rules.js'
 import { readyFactory } from '../common/ready-factory.js'
 import type { CoordinatorMessage, Restore, TaskMessage } from './task.js'
@@ -116,7 +117,7 @@ export const checkpointCoordinator = readyFactory(
     options: {
       sources: rule.required(rule.array),
       others: rule.required(rule.array),
-      interval: rule.milliseconds,
+      interval: positiveTime,
     },
   },
 )

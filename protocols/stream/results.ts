@@ -1,6 +1,6 @@
 import type { Env, Process, ProcessFactory } from 'seedbed'
 import { Journal } from 'seedbed/protocols/journal'
-import * as rule from '../common/option-rules.js'
+import { positiveTime } from '../common/number-limits.js'
 import { readyFactory } from '../common/ready-factory.js'
 import type { StreamRecord } from './task.js'
 
@@ -74,5 +74,5 @@ export const streamResults = readyFactory(
   ): ProcessFactory =>
     (env: Env) =>
       new results(env, transactionTimeout),
-  { options: { transactionTimeout: rule.milliseconds } },
+  { options: { transactionTimeout: positiveTime } },
 )

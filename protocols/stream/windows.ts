@@ -1,4 +1,5 @@
 import type { Env, NodeId, ProcessFactory } from 'seedbed'
+import { finiteTime, positiveTime } from '../common/number-limits.js'
 import * as rule from '../common/option-rules.js'
 import { readyFactory } from '../common/ready-factory.js'
 import { NEIGHBOUR_RULES, AlignedTask, type Neighbours } from './aligned-task.js'
@@ -68,8 +69,8 @@ export const timedSource = readyFactory(
   {
     options: {
       output: rule.required(rule.string),
-      outOfOrderness: rule.milliseconds,
-      idleTimeout: rule.milliseconds,
+      outOfOrderness: finiteTime,
+      idleTimeout: positiveTime,
     },
   },
 )
@@ -147,5 +148,5 @@ export const streamWindows = readyFactory(
   (options: WindowsOptions, windows: typeof StreamWindows = StreamWindows): ProcessFactory =>
     (env: Env) =>
       new windows(env, options),
-  { options: { ...NEIGHBOUR_RULES, size: rule.required(rule.milliseconds) } },
+  { options: { ...NEIGHBOUR_RULES, size: rule.required(positiveTime) } },
 )

@@ -1,6 +1,7 @@
 import type { ClientEnv, ClientProcess, ClientFactory } from 'seedbed'
 import { untilAnswered } from '../common/unanswered.js'
 import { unsupportedOperation } from '../common/operations.js'
+import { positiveTime } from '../common/number-limits.js'
 import * as rule from '../common/option-rules.js'
 import { readyFactory } from '../common/ready-factory.js'
 import type { Branch, Outcome, TccMessage } from './messages.js'
@@ -61,5 +62,5 @@ export const tccClient = readyFactory(
     const filled = { callTimeout: 400, attempts: 5, ...options }
     return (env: ClientEnv<TccMessage>) => new client(env, filled)
   },
-  { options: { callTimeout: rule.milliseconds, attempts: rule.integer(1) } },
+  { options: { callTimeout: positiveTime, attempts: rule.integer(1) } },
 )

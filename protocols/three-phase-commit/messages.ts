@@ -6,8 +6,8 @@ import type {
 } from 'seedbed/protocols/atomic-commit'
 import type { CommitMessage, TwoPhaseMessage } from 'seedbed/protocols/two-phase-commit'
 import type { NodeId } from 'seedbed'
+import { positiveTime } from '../common/number-limits.js'
 import * as rule from '../common/option-rules.js'
-import { finiteTime, positiveTime } from '../common/number-limits.js'
 
 /** Phase 2: reports that all participants have voted yes. @internal */
 export interface Precommit {
@@ -61,9 +61,9 @@ export interface ThreePhaseOptions
 
 export const THREE_PHASE_RULES: rule.OptionRules<ThreePhaseOptions> = {
   resource: rule.required(rule.creatorOf('resource')),
-  workTimeout: finiteTime,
-  inquiry: finiteTime,
-  patience: finiteTime,
+  workTimeout: positiveTime,
+  inquiry: positiveTime,
+  patience: positiveTime,
   initiator: rule.oneOf('coordinator', 'participant'),
   bound: positiveTime,
 }

@@ -1,5 +1,6 @@
 import type { Env } from 'seedbed'
 import { failure, type Context, type Operation, type Policy, type Result } from 'seedbed/protocols/service'
+import { timeOrInfinity } from '../common/number-limits.js'
 import * as rule from '../common/option-rules.js'
 import { readOptions } from '../common/read-options.js'
 
@@ -16,7 +17,7 @@ export interface TimeoutOptions {
 }
 
 const RULES: rule.OptionRules<TimeoutOptions> = {
-  ms: rule.required(rule.milliseconds),
+  ms: rule.required(timeOrInfinity),
   strategy: rule.oneOf('aggressive', 'cooperative'),
 }
 

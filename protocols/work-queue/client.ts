@@ -2,6 +2,7 @@ import type { ClientEnv, ClientFactory, ClientProcess } from 'seedbed'
 import { ask } from 'seedbed/protocols/service'
 import type { KvCommand } from 'seedbed/protocols/state-machines'
 import { unsupportedOperation } from '../common/operations.js'
+import { positiveTime } from '../common/number-limits.js'
 import * as rule from '../common/option-rules.js'
 import { readyFactory } from '../common/ready-factory.js'
 import type { JobDone, PublisherConfirm, QueuedJob } from './messages.js'
@@ -98,9 +99,9 @@ export const jobPublisher = readyFactory(
     options: {
       broker: rule.string,
       store: rule.string,
-      timeout: rule.milliseconds,
+      timeout: positiveTime,
       attempts: rule.integer(1),
-      patience: rule.milliseconds,
+      patience: positiveTime,
     },
   },
 )

@@ -1,5 +1,5 @@
 import type { KvCommand } from 'seedbed/protocols/state-machines'
-import { finiteInteger, positiveTime, positiveTimeOrInfinity } from '../common/number-limits.js'
+import { finiteInteger, positiveTime, positiveTimeOrInfinity, timeRange } from '../common/number-limits.js'
 import * as rule from '../common/option-rules.js'
 import type { Acknowledge } from './messages.js'
 
@@ -45,11 +45,11 @@ export interface QueueWorkerOptions {
 export const QUEUE_WORKER_RULES: rule.OptionRules<QueueWorkerOptions> = {
   broker: rule.string,
   store: rule.string,
-  acknowledge: rule.strict(rule.oneOf('after-work', 'automatic')),
+  acknowledge: rule.oneOf('after-work', 'automatic'),
   prefetch: finiteInteger(1),
   heartbeat: positiveTime,
-  work: rule.timeRange,
-  timeout: rule.milliseconds,
+  work: timeRange,
+  timeout: positiveTime,
   failsAt: rule.func,
 }
 

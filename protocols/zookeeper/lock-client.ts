@@ -132,7 +132,7 @@ export const zookeeperLock = readyFactory(
     (env: ClientEnv) =>
       new client(env, options, lock),
   {
-    options: { ...CLIENT_RULES, storage: rule.required(rule.strict(rule.string)) },
+    options: { ...CLIENT_RULES, storage: rule.required(rule.string) },
     classes: ['client', 'lock'],
   },
 )

@@ -1,4 +1,5 @@
 import type { ClientEnv, ClientProcess, NodeId } from 'seedbed'
+import { positiveTime } from '../common/number-limits.js'
 import * as rule from '../common/option-rules.js'
 import type { ConnectionMessage } from './messages.js'
 import { ZooKeeper } from './zookeeper-client.js'
@@ -20,7 +21,7 @@ export interface ZooKeeperClientOptions {
 }
 
 export const CLIENT_RULES: rule.OptionRules<ZooKeeperClientOptions> = {
-  timeout: rule.milliseconds,
+  timeout: positiveTime,
   connectsTo: {
     expected: 'a non-empty array of servers',
     accepts: (value) => Array.isArray(value) && value.length > 0,

@@ -1,6 +1,7 @@
 import { uniform, type Env, type NodeId, type ProcessFactory } from 'seedbed'
 import { Journal, Outbox } from 'seedbed/protocols/journal'
 import { Context, remote, Service } from 'seedbed/protocols/service'
+import { finiteTime } from '../../protocols/common/number-limits.js'
 import * as rule from '../../protocols/common/option-rules.js'
 import { readyFactory } from '../../protocols/common/ready-factory.js'
 import { type PaymentNotice, type PaymentProvider } from './payment-provider.js'
@@ -187,5 +188,5 @@ export const stockServer = readyFactory(
   (options: StockOptions, stock: typeof SaleStock = SaleStock): ProcessFactory =>
     (env: Env) =>
       new stock(env, options),
-  { options: { pieces: rule.required(rule.integer(0)), hold: rule.recommended(rule.milliseconds) } },
+  { options: { pieces: rule.required(rule.integer(0)), hold: rule.required(finiteTime) } },
 )

@@ -71,10 +71,8 @@ it.each([
 )
 
 it('Raft suggests the correct spelling of an option and of a value', () => {
-  const warn = vi.spyOn(console, 'warn').mockImplementation(() => {})
-  raft({ stateMachine: kv, prevote: false, reads: 'leases' } as never)
-  expect(warn.mock.calls.join()).toMatch(/"preVote".*Did you mean "lease"/)
-  warn.mockRestore()
+  expect(() => raft({ stateMachine: kv, prevote: false } as never)).toThrow('did you mean "preVote"')
+  expect(() => raft({ stateMachine: kv, reads: 'leases' } as never)).toThrow('Did you mean "lease"')
 })
 
 it('Raft fails unknown commands and prints a warning if the workload also has valid ones', async () => {

@@ -13,9 +13,8 @@ import { hedging } from 'seedbed/protocols/hedging'
 import { lockCell } from 'seedbed/protocols/locks'
 import { Retry, retry } from 'seedbed/protocols/retry'
 import { mutants, scenarios } from 'seedbed/scenarios'
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import { entries, root } from '../../scripts/entries.mjs'
-import { shareAcrossCopies } from '../../src/engine/input/copies.js'
 import { getStatedQuorum } from '../../src/runs/scenario/factory-traits.js'
 import { applyMutant } from '../../src/runs/scenario/index.js'
 import * as consensus from './ready-parts/consensus.js'
@@ -27,8 +26,6 @@ interface Factory {
   readonly make: (options: never) => ProcessFactory
   /** Valid values of the options whose absence is an error. */
   readonly required: object
-  /** Valid values of the options whose absence gets a warning. */
-  readonly recommended?: object
   /** The name of an option with a default. */
   readonly optional?: string
   /** Whether the options are only read when the process starts. */
@@ -47,21 +44,6 @@ const groups = [consensus, replication, services, systems]
 const factories = groups.flatMap((group) => Object.entries<Factory>(group.factories))
 const clients = groups.flatMap((group) => Object.entries<Client>(group.clients))
 
-let warnings: string[] = []
-const listOptionWarnings = () => warnings.filter((text) => /\[(unknown|invalid)-option\]/.test(text))
-/** Each warning appears once per thread, which test files share. */
-const forgetWarnings = () => shareAcrossCopies('printed-warnings', new Set()).clear()
-
-beforeEach(() => {
-  warnings = []
-  forgetWarnings()
-  vi.spyOn(console, 'warn').mockImplementation((text: string) => void warnings.push(text))
-})
-afterEach(() => {
-  vi.restoreAllMocks()
-  forgetWarnings()
-})
-
 const runServers = (process: ProcessFactory, count = 3) =>
   run(scenario({ name: 'parts', servers: { count, process }, duration: 300, checks: [] }), { seed: 1 })
 
@@ -77,52 +59,41 @@ function listFields(value: unknown, env: Env, depth = 4): unknown {
     : Object.entries(value).map(([name, field]) => [name, listFields(field, env, depth - 1)])
 }
 
-describe.each(factories)(
-  'the factory %s',
-  (_, { make, required, recommended = {}, optional, inRun, servers }) => {
-    const valid = { ...required, ...recommended }
-    const create = async (options: object) => {
-      const factory = make(options as never)
-      if (inRun) await runServers(factory)
-    }
-    const observe = async (options: object) => {
-      const factory = make(options as never)
-      const fields: unknown[] = []
-      const { digest } = await runServers((env: Env) => {
-        const process = createProcess(factory, env)
-        fields.push(listFields(process, env))
-        return process
-      }, servers)
-      expect(fields).not.toEqual([])
-      return { digest, fields }
-    }
+describe.each(factories)('the factory %s', (_, { make, required: valid, optional, inRun, servers }) => {
+  const create = async (options: object) => {
+    const factory = make(options as never)
+    if (inRun) await runServers(factory)
+  }
+  const observe = async (options: object) => {
+    const factory = make(options as never)
+    const fields: unknown[] = []
+    const { digest } = await runServers((env: Env) => {
+      const process = createProcess(factory, env)
+      fields.push(listFields(process, env))
+      return process
+    }, servers)
+    expect(fields).not.toEqual([])
+    return { digest, fields }
+  }
 
-    it('warns of a misspelt option', async () => {
-      const name = optional ?? Object.keys(valid).at(0)
-      await create({ ...valid, [`${name ?? 'option'}x`]: 1 })
-      expect(warnings.join()).toContain(name === undefined ? '"optionx"' : `mean "${name}"`)
+  it('rejects a misspelt option', async () => {
+    const name = optional ?? Object.keys(valid).at(0)
+    const creating = create({ ...valid, [`${name ?? 'option'}x`]: 1 })
+    await expect(creating).rejects.toThrow(name === undefined ? '"optionx"' : `mean "${name}"`)
+  })
+
+  for (const name of Object.keys(valid))
+    it(`rejects options without ${name}`, async () => {
+      const creating = create(omit(valid, name))
+      await expect(creating).rejects.toThrow(InputError)
+      await expect(creating).rejects.toThrow(name)
     })
 
-    for (const name of Object.keys(required))
-      it(`rejects options without ${name}`, async () => {
-        const creating = create(omit(valid, name))
-        await expect(creating).rejects.toThrow(InputError)
-        await expect(creating).rejects.toThrow(name)
-      })
-
-    for (const name of Object.keys(recommended))
-      it(`warns if the option ${name} is missing`, async () => {
-        await create(omit(valid, name))
-        expect(warnings.join()).toContain(`${name} is required`)
-      })
-
-    it('treats an undefined option as omitted', async () => {
-      if (optional === undefined) await create({ ...valid, option: undefined })
-      else expect(await observe({ ...valid, [optional]: undefined })).toEqual(await observe(valid))
-      expect(listOptionWarnings()).toEqual([])
-    })
-  },
-)
+  it('treats an undefined option as omitted', async () => {
+    if (optional === undefined) await create({ ...valid, option: undefined })
+    else expect(await observe({ ...valid, [optional]: undefined })).toEqual(await observe(valid))
+  })
+})
 
 it('the option validation tests cover every exported factory that has a with() method', async () => {
   const listed = new Set<unknown>(factories.flatMap(([name, { make }]) => [name, make]))
@@ -155,7 +126,7 @@ it.each(clients.filter(([, { acceptsAnything }]) => acceptsAnything === undefine
   },
 )
 
-it('the built-in scenarios start their processes without a warning about options', async () => {
+it('the built-in scenarios start their processes with valid options', async () => {
   for (const ready of scenarios) {
     const parts = ready.options(ready.parameters)
     const { events } = await run(
@@ -164,15 +135,13 @@ it('the built-in scenarios start their processes without a warning about options
     )
     expect(events, ready.name).toBeGreaterThan(0)
   }
-  expect(listOptionWarnings()).toEqual([])
 })
 
-it('the mutants apply to their scenarios without a warning about options', () => {
+it('the mutants apply to their scenarios with valid options', () => {
   for (const mutant of mutants) {
     const ready = scenarios.find(({ name }) => name === mutant.scenario)!
-    applyMutant(ready.options(ready.parameters), mutant)
+    expect(() => applyMutant(ready.options(ready.parameters), mutant), mutant.name).not.toThrow()
   }
-  expect(listOptionWarnings()).toEqual([])
 })
 
 it.each<[string, (env: Env, options: never) => unknown, object]>([
@@ -183,17 +152,17 @@ it.each<[string, (env: Env, options: never) => unknown, object]>([
     circuitBreaker,
     { window: { kind: 'time', ms: 100, buckets: 2, size: undefined }, slow: undefined },
   ],
-])('a resilience policy accepts %s without a warning', async (_, create, options) => {
+])('a resilience policy accepts %s', async (_, create, options) => {
   const { verdict } = await runServers((env: Env) => ({ start: () => void create(env, options as never) }))
-  expect([verdict, listOptionWarnings()]).toEqual(['pass', []])
+  expect(verdict).toBe('pass')
 })
 
-it('a subclass of Retry gets a warning instead of an error for a missing required option', async () => {
+it('a subclass of Retry needs the required options too', async () => {
   class OwnRetry extends Retry {}
-  const { verdict } = await runServers((env: Env) => ({
+  const running = runServers((env: Env) => ({
     start: () => void new OwnRetry(env, { attempts: 2 } as never),
   }))
-  expect([verdict, listOptionWarnings()]).toEqual(['pass', [expect.stringContaining('backoff is required')]])
+  await expect(running).rejects.toThrow('backoff is required')
 })
 
 it('lockCell declares a quorum of 2 of 3 servers', () => {

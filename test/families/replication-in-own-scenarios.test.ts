@@ -70,10 +70,8 @@ it.each([
 })
 
 it('detectorServer validates the options of a built-in failure detector when it is called', () => {
-  const warn = vi.spyOn(console, 'warn').mockImplementation(() => {})
   expect(() => detectorServer({ probeInterval: 100 }, Swim)).toThrow(InputError)
-  detectorServer({ probeIntervall: 100 } as object, Swim)
-  expect(warn.mock.calls).toEqual([[expect.stringContaining('"probeInterval"')]])
+  expect(() => detectorServer({ probeIntervall: 100 } as object, Swim)).toThrow('"probeInterval"')
 })
 
 describe('client operations of the replication protocols', () => {

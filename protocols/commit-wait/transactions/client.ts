@@ -227,5 +227,5 @@ export const timestampAccountsClient = readyFactory(
   ): ClientFactory<never> => {
     return (env: ClientEnv) => new client(env, opening)
   },
-  { options: { opening: rule.recommended(rule.number) } },
+  { options: { opening: rule.required(rule.number) } },
 )

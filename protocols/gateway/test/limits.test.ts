@@ -46,10 +46,13 @@ describe('the most calls of a client in any second', () => {
 describe('options', () => {
   const options = { keys: [], issuer: 'i', audience: 'a', routes: [] }
   it.each([
-    [{ timeout: 0 }, /timeout is 0; it must be above 0/],
+    [{ timeout: 0 }, /timeout must be a positive number/],
     [{ leeway: -1 }, /leeway must be a non-negative/],
     [{ limit: { kind: 'leaky' } as never }, /limit.kind is "leaky"; it must be one of token-bucket/],
-    [{ limit: { kind: 'sliding-log', limit: 0, window: 1 } as const }, /limit.limit is 0/],
+    [
+      { limit: { kind: 'sliding-log', limit: 0, window: 1 } as const },
+      /limit: limit must be a positive number/,
+    ],
   ])('%j is refused', (wrong, message) => {
     expect(() => apiGateway({ ...options, ...wrong })).toThrow(message)
   })

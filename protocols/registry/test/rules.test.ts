@@ -202,10 +202,10 @@ describe('a balancer', () => {
 
 describe('options', () => {
   it.each([
-    [() => registryCatalogue({ lease: 0 }), /lease is 0; it must be a number of ms above 0/],
+    [() => registryCatalogue({ lease: 0 }), /lease must be a positive number/],
     [() => registryCatalogue({ ttl: -1 }), /ttl is -1; it must be a number of ms from 0 on/],
     [() => registryCatalogue({ preserveBelow: 85 }), /preserveBelow is 85; it must be a share/],
-    [() => registryAgent({ syncEvery: NaN }), /syncEvery must be a number/],
+    [() => registryAgent({ syncEvery: NaN }), /syncEvery must be a positive number/],
     [
       () => agentOf('web', { kind: 'http' as 'probe' }),
       /the check of web is of the kind "http"; it must be one of/,
@@ -221,7 +221,7 @@ describe('options', () => {
         }),
       /the weight of web is 0/,
     ],
-    [() => nameResolver({ timeout: 0 }), /timeout is 0/],
+    [() => nameResolver({ timeout: 0 }), /timeout must be a positive number/],
     [() => nameResolver({ staleFor: -1 }), /staleFor is -1/],
   ])('%s is refused', (make, message) => {
     expect(make).toThrow(message)

@@ -1,5 +1,5 @@
 import type { Makes } from '../../runs/scenario/types.js'
-import { InputError } from '../../engine/input/index.js'
+import { InputError, invalidValue } from '../../engine/input/index.js'
 import type { ClientEnv, HostEnv, ProcessFactory } from '../../engine/kernel/index.js'
 import { callersFolder, located } from '../../tools/system/callers-folder.js'
 import { Program } from '../machine/program.js'
@@ -35,6 +35,14 @@ export function client<I = any, O = any>(
   { timeout = 5000, pauseAfterError = 0 }: ClientOptions = {},
 ): ProcessFactory & Makes<{ invoke(input: I): void; '~reply': Awaited<O> }> {
   refuseSecondCopy('client')
+  if (!(Number.isFinite(timeout) && timeout > 0))
+    throw invalidValue('client.timeout', 'a positive, finite number of milliseconds', timeout)
+  if (!(Number.isFinite(pauseAfterError) && pauseAfterError >= 0))
+    throw invalidValue(
+      'client.pauseAfterError',
+      'a non-negative, finite number of milliseconds',
+      pauseAfterError,
+    )
   const file = typeof operation === 'function' ? undefined : located('client', operation, callersFolder())
   const operationIn = (exports: unknown): ((input: I, site: ClientSite) => unknown) => {
     if (typeof operation === 'function') return operation

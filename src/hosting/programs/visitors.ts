@@ -1,5 +1,5 @@
 import { callers, type Clients, type Load } from '../../runs/scenario/index.js'
-import { invalidArgument, rejectUnknownFields } from '../../engine/input/index.js'
+import { invalidArgument, invalidValue, rejectUnknownFields } from '../../engine/input/index.js'
 import { client, type ClientSite } from './client.js'
 
 /** A request of a visitor. `{id}` is replaced by a name that is unique to the request. @public */
@@ -63,7 +63,15 @@ export function visitors(
   if (!Array.isArray(asked) || asked.length === 0)
     throw invalidArgument('visitors', 'the first argument', 'a non-empty array of URLs or requests', asked)
   const { mustSucceed = false, requests = 10, load = 'steady' } = options
-  const { pauseAfterError = mustSucceed ? 1000 : 0 } = options
+  const { pauseAfterError = mustSucceed ? 1000 : 0, patience } = options
+  // These are the limits of `AbortSignal.timeout`.
+  if (patience !== undefined && !(Number.isInteger(patience) && patience > 0 && patience < 2 ** 32))
+    throw invalidValue(
+      'visitors.patience',
+      'a positive integer of milliseconds',
+      patience,
+      'Omit it for no limit.',
+    )
   const count = options.count ?? (mustSucceed ? Math.max(3, asked.length) : 3)
   const all = asked.map(requestOf)
   const visit = (request: string | VisitorRequest, site: ClientSite): Promise<unknown> =>

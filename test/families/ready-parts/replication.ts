@@ -25,7 +25,7 @@ export const factories = {
   chainReplication: { make: chainReplication, required: { stateMachine: kv }, optional: 'silence' },
   commitWait: { make: commitWait, required: {}, optional: 'bound' },
   commitWaitTransactions: { make: commitWaitTransactions, required: {}, optional: 'patience' },
-  timestampAccountsClient: { make: timestampAccountsClient, required: {}, recommended: { opening: 10 } },
+  timestampAccountsClient: { make: timestampAccountsClient, required: { opening: 10 } },
   detectorServer: { make: detectorServer, required: {}, optional: 'interval' },
   fastPaxosRegisters: { make: fastPaxosRegisters, required: {}, optional: 'retry' },
   causalBroadcast: { make: causalBroadcast, required: {}, optional: 'rumours' },

@@ -112,7 +112,7 @@ export const factories = {
   meterDevice: { make: meterDevice, required: {} },
   ingestServer: { make: ingestServer, required: {} },
   paymentServer: { make: paymentServer, required: {} },
-  stockServer: { make: stockServer, required: { pieces: 10 }, recommended: { hold: 100 } },
+  stockServer: { make: stockServer, required: { pieces: 10, hold: 100 } },
   frontServer: { make: frontServer, required: {} },
   masterServer: { make: masterServer, required: {} },
   storageServer: { make: storageServer, required: {} },
