@@ -9,6 +9,7 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { dirname, resolve } from 'node:path'
+import { followLinks } from '../system/follow-links.js'
 import { replaceFile } from '../system/replace-file.js'
 import { InputError } from '../../engine/input/index.js'
 import { concealSecrets } from '../../engine/input/secrets/conceal.js'
@@ -32,7 +33,7 @@ export const writeWhole = (path: string, text: string): void => writeVerbatim(pa
 export function writeVerbatim(path: string, text: string): void {
   if (isDevice(path)) return writeFileSync(path, text)
   mkdirSync(dirname(path), { recursive: true })
-  replaceFile(path, text)
+  replaceFile(followLinks(path), text)
 }
 
 /**
