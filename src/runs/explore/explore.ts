@@ -1,4 +1,5 @@
 import type { Exploration, ExplorationProgress, ExploreOptions, Model } from './model.js'
+import { guardModel } from './exploration-guard.js'
 import { Explorer } from './explorer.js'
 import { replaceInitialStates } from './model-paths.js'
 import { serializeState } from './state-sample.js'
@@ -16,7 +17,8 @@ const MAX_STATES_KEYED_BY_CONTENT = 50_000
  * Runs the model checker: visits each reachable state once, and checks the properties in it. The same model and options give the same
  * result. By default, exploration ends with the first violation. In breadth-first order, the counterexample is as short as possible.
  *
- * @throws InputError for an invalid option or model, or an invalid return value of the model's functions
+ * @throws InputError for an invalid option or model, or an invalid return value of the model's functions; PlainStyleError if
+ * the model uses a promise, a real timer, the real clock or real randomness
  *
  * @example
  * ```ts
@@ -60,25 +62,30 @@ export function* exploring<State, Action>(
   options: ExploreOptions = {},
 ): Generator<ExplorationProgress, Exploration<State, Action>, void> {
   const explorer = new Explorer(model, options)
-  const first = yield* exploreInBatches(explorer, options)
+  const first = yield* exploreInBatches(model, explorer, options)
   if (first.violations.length > 0 || first.endedBy === 'interrupted') return first
-  if (model.refine?.()) return yield* exploreInBatches(new Explorer(model, options), options)
+  if (model.refine?.()) return yield* exploreInBatches(model, new Explorer(model, options), options)
   if (!explorer.hasMerged) return first
   // The model's `key` gave different states the same key, so explore again and compare full contents. The key may omit fields on purpose,
   // and with them the state space may be infinite. So this pass is bounded, and its result is used only if it finds a violation.
   const states = Math.min(options.states ?? Infinity, Math.max(MAX_STATES_KEYED_BY_CONTENT, first.states))
   const exact = { ...options, states, order: 'breadth', symmetry: false, reduction: false } as const
-  const second = yield* exploreInBatches(new Explorer(keyByContents(model), exact), options)
+  const second = yield* exploreInBatches(model, new Explorer(keyByContents(model), exact), options)
   return second.violations.length > 0 ? second : first
 }
 
 function* exploreInBatches<State, Action>(
+  model: Model<State, Action>,
   explorer: Explorer<State, Action>,
   { signal }: ExploreOptions,
 ): Generator<ExplorationProgress, Exploration<State, Action>, void> {
-  explorer.begin()
-  for (let count = 1; explorer.expandNext(); count++) {
-    if (count % PROGRESS_INTERVAL !== 0) continue
+  let count = 0
+  const expandBatch = (): boolean => {
+    if (count === 0) explorer.begin()
+    while (explorer.expandNext()) if (++count % PROGRESS_INTERVAL === 0) return true
+    return false
+  }
+  while (guardModel(model, expandBatch)) {
     yield explorer.progress()
     if (signal?.aborted) explorer.interrupt()
   }

@@ -1,4 +1,5 @@
 import type { Counterexample, Model, Step } from './model.js'
+import { guardModel } from './exploration-guard.js'
 import { explore } from './explore.js'
 import { validateProperties } from './model-validation.js'
 import { getActionKey, replaceInitialStates } from './model-paths.js'
@@ -32,11 +33,13 @@ export function shrinkPath<State, Action>(
   found: Counterexample<State, Action>,
 ): Counterexample<State, Action> {
   let best = found
+  return guardModel(model, () => {
   for (;;) {
     const shorter = removeStepRanges(model, best) ?? findShortcut(model, best)
     if (shorter === undefined) return best
     best = shorter
   }
+})
 }
 
 /** Shortens a counterexample by deleting ranges of consecutive steps, long ranges first. Returns undefined if none can be deleted. */

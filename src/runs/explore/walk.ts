@@ -1,5 +1,6 @@
 import { invalidValue, rejectUnknownFields, unknownWord } from '../../engine/input/index.js'
 import { RandomStreams, type RandomStream } from '../../engine/kernel/index.js'
+import { guardModel } from './exploration-guard.js'
 import { validateProperties, getInitialStates, visitSuccessors } from './model-validation.js'
 import type { Counterexample, Model, Property, Step } from './model.js'
 
@@ -50,6 +51,7 @@ export function walk<State, Action>(model: Model<State, Action>, options: WalkOp
     if (!Number.isInteger(value) || value < 1) throw invalidValue(name, 'a positive integer', value)
   const streams = new RandomStreams(seed)
   let steps = 0
+  return guardModel(model, () => {
   for (let walks = 1; walks <= most; walks++) {
     const counterexample = walkOnce(model, judged, longest, streams.get(`walk/${walks}`))
     steps += counterexample.path.length
@@ -57,6 +59,7 @@ export function walk<State, Action>(model: Model<State, Action>, options: WalkOp
       return { walks, steps, counterexample: { ...counterexample, property: counterexample.property } }
   }
   return { walks: most, steps }
+})
 }
 
 function selectInvariants<State, Action>(

@@ -65,6 +65,7 @@ function markStoryPromise(promise: object): void {
 }
 
 function trackStoryResource(story: StoryGuardHooks, type: string, resource: object): void {
+  story.createdResource?.(type, resource)
   if (type === 'PROMISE') return markStoryPromise(resource)
   const work = classifyAsyncResource(type)
   if (work !== undefined && story.isOn && !isFormattingError()) story.startedRealWork(work)

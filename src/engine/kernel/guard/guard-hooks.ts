@@ -12,7 +12,7 @@ export interface LightGuardHooks {
   strayRejection(error: unknown, promise: Promise<unknown>): void
 }
 
-/** The interface of the determinism guard of a story (scripted test). */
+/** The interface of the determinism guard of code outside a world: a story (scripted test), or an exploration. */
 export interface StoryGuardHooks {
   /** Whether determinism checks are enabled for the scripted test. */
   readonly isOn: boolean
@@ -21,6 +21,8 @@ export interface StoryGuardHooks {
   /** Warns about a read of the real clock. It is not an error, because a scripted test may measure its own duration. */
   readClock(call: string): void
   startedRealWork(work: UnsimulatedWork): void
+  /** Receives each async resource that the code creates, including promises and ticks. */
+  createdResource?(type: string, resource: object): void
   strayRejection(error: unknown): void
 }
 

@@ -22,14 +22,14 @@ export function canUseLightGuard(): boolean {
 }
 
 /** Patches nondeterministic globals, such as `Math.random`, when the first simulation starts. They stay patched until the last one ends. */
-function acquireGuard(watch: keyof typeof runningWorldCounts): void {
+export function acquireGuard(watch: keyof typeof runningWorldCounts): void {
   if (runningWorldCounts.close + runningWorldCounts.light + runningWorldCounts.none === 0) catchRejections()
   if (watch !== 'none' && runningWorldCounts.close + runningWorldCounts.light + trapRetainCount === 0)
     installTraps()
   if (runningWorldCounts[watch]++ === 0 && watch !== 'none') startTracking(watch)
 }
 
-function releaseGuard(watch: keyof typeof runningWorldCounts): void {
+export function releaseGuard(watch: keyof typeof runningWorldCounts): void {
   if (--runningWorldCounts[watch] === 0 && watch !== 'none') stopTracking(watch)
   if (runningWorldCounts.close + runningWorldCounts.light > 0) return
   if (watch !== 'none' && trapRetainCount === 0) removeTraps()

@@ -1,8 +1,9 @@
 import { type ClientEnv, type Disk, type NodeId, RandomStream, seal } from '../../../engine/kernel/index.js'
+import { copyIfHasBytes } from '../../../engine/kernel/seal.js'
 import { LoopGuard } from './loop-guard.js'
 import type { HandlerExecution } from './handler-execution.js'
 import type { Outcome } from '../../../checks/history/index.js'
-import { PlainStyleError } from './snapshots.js'
+import { PlainStyleError } from '../plain-style-error.js'
 import { bindMethods, DISK_METHODS, ENV_METHODS } from '../../../engine/kernel/bind-methods.js'
 
 /**
@@ -15,7 +16,7 @@ class ExploredDisk implements Disk {
   }
 
   read<R>(file: string): readonly R[] {
-    return (this.step().disk.seen[file] ?? []).slice() as R[]
+    return (this.step().disk.seen[file] ?? []).map(copyIfHasBytes) as R[]
   }
 
   recover<R>(file: string): readonly R[] {
@@ -28,7 +29,7 @@ class ExploredDisk implements Disk {
 
   append(file: string, record: unknown): void {
     seal(record)
-    this.write(file, [...this.read(file), record])
+    this.write(file, [...this.read(file), copyIfHasBytes(record)])
   }
 
   truncate(file: string, length: number): void {
@@ -37,7 +38,7 @@ class ExploredDisk implements Disk {
 
   replace(file: string, records: readonly unknown[]): void {
     seal(records)
-    this.write(file, records)
+    this.write(file, copyIfHasBytes(records))
   }
 
   flush(): void {
@@ -101,7 +102,7 @@ export class ExploredEnv implements ClientEnv {
     const all = Object.values(this.world.roles).flat()
     if (!all.includes(to)) throw new RangeError(`there is no node "${to}"; there are ${all.join(', ')}`)
     seal(message)
-    step.sent.push({ to, message })
+    step.sent.push({ to, message: copyIfHasBytes(message) })
     step.effect()
   }
 
@@ -154,7 +155,7 @@ export class ExploredEnv implements ClientEnv {
 
   note(kind: string, data?: unknown): void {
     seal(data)
-    this.step().notes.push({ kind, data })
+    this.step().notes.push({ kind, data: copyIfHasBytes(data) })
   }
 
   ok(output?: unknown): void {
@@ -212,7 +213,7 @@ export class ExploredEnv implements ClientEnv {
     if (!step.open) throw new Error(`${this.id} ended an operation while it had none in progress`)
     seal(output)
     step.open = false
-    step.clientEvents.push({ kind: 'end', outcome, output })
+    step.clientEvents.push({ kind: 'end', outcome, output: copyIfHasBytes(output) })
   }
 
   private refuse(step: HandlerExecution, problem: string): never {

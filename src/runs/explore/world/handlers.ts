@@ -4,6 +4,7 @@ import {
   describeMissingTimeout,
 } from '../../../engine/kernel/missing-handler.js'
 import { createProcess } from '../../../engine/kernel/process.js'
+import { copyIfHasBytes } from '../../../engine/kernel/seal.js'
 import type {
   ClientFactory,
   ClientProcess,
@@ -12,7 +13,8 @@ import type {
   ProcessFactory,
 } from '../../../engine/kernel/index.js'
 import type { MessageTable } from './messages.js'
-import { PLAIN_STATE_ADVICE, PlainStyleError } from './snapshots.js'
+import { PlainStyleError } from '../plain-style-error.js'
+import { PLAIN_STATE_ADVICE } from './snapshots.js'
 import { type HandlerExecution } from './handler-execution.js'
 import type { ExploredEnv } from './explored-env.js'
 
@@ -51,7 +53,7 @@ export class HandlerDispatcher {
         const sender = this.sites[from].id
         if (process.receive === undefined && !canIgnoreMessages(process, site.role))
           throw new TypeError(describeMissingReceive(site.id, sender, process))
-        this.settled(site, step, process.receive?.(copy(message), sender))
+        this.settled(site, step, process.receive?.(copy(copyIfHasBytes(message)), sender))
         break
       }
       case 'timeout':
@@ -72,7 +74,7 @@ export class HandlerDispatcher {
     live.asked++
     step.open = true
     step.clientEvents.push({ kind: 'invoke', input })
-    this.settled(site, step, (live.process as ClientProcess).invoke(input, id))
+    this.settled(site, step, (live.process as ClientProcess).invoke(copyIfHasBytes(input), id))
   }
 
   /** Rejects handlers that return a promise. It would continue after the event, which is impossible in an exploration. */

@@ -1,5 +1,6 @@
-import { isMap, isObjectPrototype, isSet } from '../../../engine/input/any-realm.js'
+import { isMap, isObjectPrototype } from '../../../engine/input/any-realm.js'
 import { RandomStream } from '../../../engine/kernel/index.js'
+import { type Collection, type Fields, getBytes, isCollection, isEnumerable, isTypedArray, listEntries, listFields } from './object-parts.js'
 import type { Snapshots } from './snapshots.js'
 
 /**
@@ -10,6 +11,7 @@ import type { Snapshots } from './snapshots.js'
 export class ValueKeyEncoder {
   private readonly texts = new WeakMap<object, string>()
   private readonly identities = new WeakMap<object, number>()
+  private readonly symbols = new Map<symbol, string>()
   private identified = 0
 
   /** Whether two values with the same key have differed in the order of their fields, Map entries or Set items. */
@@ -38,10 +40,6 @@ export class ValueKeyEncoder {
     return key
   }
 
-  private arranged(parts: string[]): string[] {
-    return this.keepsOrder ? parts : parts.sort()
-  }
-
   private key(value: unknown, seen: Map<object, number>): string {
     switch (typeof value) {
       case 'string':
@@ -57,6 +55,9 @@ export class ValueKeyEncoder {
         return `i${value};`
       case 'object':
         return value === null ? 'z' : this.objectKey(value, seen)
+      case 'symbol':
+        if (!this.symbols.has(value)) this.symbols.set(value, `y${this.symbols.size};`)
+        return this.symbols.get(value)!
       default:
         return `@${this.identity(value as object)};`
     }
@@ -78,28 +79,41 @@ export class ValueKeyEncoder {
   }
 
   private contentKey(value: object, seen: Map<object, number>): string {
+    const fields = listFields(value)
+    let key = `{${this.prototypeKey(value)}`
     if (Array.isArray(value)) {
-      let key = '['
-      for (const item of value) key += this.key(item, seen)
-      return key + ']'
-    }
-    const kind = this.prototypeKey(value)
-    if (isSet(value))
-      return `S${kind}(${this.arranged([...value].map((item) => this.key(item, seen))).join('')})`
-    if (isMap(value)) {
-      const entries = [...value].map(([k, v]) => this.key(k, seen) + this.key(v, seen))
-      return `M${kind}(${this.arranged(entries).join('')})`
-    }
-    const fields = value as Record<string, unknown>
-    let key = `{${kind}`
-    for (const name of this.arranged(Object.keys(fields)))
-      key += this.key(name, seen) + this.key(fields[name], seen)
+      const { length } = value
+      key += `[${length};`
+      // Without holes, the indexes are implied.
+      if (fields[length - 1] === String(length - 1)) {
+        for (let i = 0; i < length; i++) key += this.key(value[i], seen)
+        fields.splice(0, length)
+      } else key += '?'
+    } else if (isCollection(value)) key += `${isMap(value) ? 'M' : 'S'}(${this.entriesKey(value, seen)})`
+    else if (isTypedArray(value)) key += `B(${getBytes(value).join()})`
+    const names = fields.map((field) => [`${isEnumerable(value, field) ? '' : '-'}${this.key(field, seen)}`, field] as const)
+    if (!this.keepsOrder) names.sort(compareTexts)
+    for (const [name, field] of names) key += name + this.key((value as Fields)[field], seen)
     return key + '}'
+  }
+
+  private entriesKey(collection: Collection, seen: Map<object, number>): string {
+    const known = seen.size
+    const encode = (entry: readonly unknown[]): string => entry.map((part) => this.key(part, seen)).join('')
+    const entries = listEntries(collection).map((entry) => [encode(entry), entry] as const)
+    const sorted = this.keepsOrder ? entries : entries.toSorted(compareTexts)
+    if (seen.size === known || sorted.every((entry, i) => entry === entries[i]))
+      return sorted.map(([text]) => text).join('')
+    // An alias is the position of its object in the key, so number the objects again in the sorted order.
+    for (const [object, position] of seen) if (position >= known) seen.delete(object)
+    return sorted.map(([, entry]) => encode(entry)).join('')
   }
 
   private prototypeKey(value: object): string {
     const prototype = Object.getPrototypeOf(value) as object | null
     if (prototype === null || isObjectPrototype(prototype) || COLLECTION_PROTOTYPES.has(prototype)) return ''
+    // The `Array.prototype` of each realm is an array, unlike the prototype of a subclass.
+    if (Array.isArray(prototype)) return ''
     return `${this.identity(prototype)}/`
   }
 
@@ -111,3 +125,6 @@ export class ValueKeyEncoder {
 }
 
 const COLLECTION_PROTOTYPES = new Set<object>([Map.prototype, Set.prototype])
+
+const compareTexts = ([one]: readonly [string, unknown], [other]: readonly [string, unknown]): number =>
+  Number(one > other) - Number(one < other)

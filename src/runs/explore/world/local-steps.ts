@@ -1,12 +1,14 @@
 import { findThrowLocation, appendErrorHint, appendLocation } from '../../../engine/input/index.js'
 import { DiskError, type Process } from '../../../engine/kernel/index.js'
+import { guardProcess } from '../exploration-guard.js'
+import { PlainStyleError } from '../plain-style-error.js'
 import { EMPTY_DISK, HandlerExecution } from './handler-execution.js'
 import type { HandlerDispatcher, LocalEvent, ExploredNode } from './handlers.js'
 import type { ValueKeyEncoder } from './keys.js'
 import { type LocalStateFields, type NodeEventOutcome, LocalState } from './local-state.js'
 import type { IterationOrderDetector } from './order-sensitivity.js'
 import type { MessageTable } from './messages.js'
-import { PLAIN_STATE_ADVICE, PlainStyleError, type Snapshots } from './snapshots.js'
+import { PLAIN_STATE_ADVICE, type Snapshots } from './snapshots.js'
 
 /** The limits on how often timers may expire. */
 export interface TimerLimits {
@@ -16,9 +18,29 @@ export interface TimerLimits {
   of(timer: string): number
 }
 
+/** An event in a state, with the values that its random draws get. */
+interface Transition {
+  readonly local: LocalState
+  readonly event: LocalEvent
+  readonly choices: readonly number[]
+}
+
+/** The result of one handler call. `process` is the object that has handled the event. */
+interface HandlerRun {
+  readonly outcome: NodeEventOutcome
+  readonly taken: readonly number[]
+  readonly process: Process | null
+}
+
+/** The number of handler calls that are spent on comparing copies of processes with their originals. */
+const MAX_CALLS_ON_ORIGINALS = 500
+
 /** Runs handlers once for each combination of a node's state and an event. */
 export class NodeTransitions {
   private readonly known = new Map<string, LocalState>()
+  /** For the first states of each node, the events since its start. */
+  private readonly paths = new Map<LocalState, readonly Transition[]>()
+  private callsOnOriginals = 0
 
   constructor(
     private readonly sites: readonly ExploredNode[],
@@ -87,7 +109,7 @@ export class NodeTransitions {
     work: () => readonly NodeEventOutcome[],
   ): readonly NodeEventOutcome[] {
     let outcomes = local.outcomes.get(key)
-    if (outcomes === undefined) local.outcomes.set(key, (outcomes = work()))
+    if (outcomes === undefined) local.outcomes.set(key, (outcomes = guardProcess(this.sites[local.node].id, work)))
     return outcomes
   }
 
@@ -96,8 +118,11 @@ export class NodeTransitions {
     const outcomes: NodeEventOutcome[] = []
     let choices: number[] | null = []
     while (choices !== null) {
-      const { outcome, taken } = this.run(local, event, choices, fuse)
-      this.confirm(outcome, (isMirrored) => this.run(local, event, taken, fuse, isMirrored).outcome)
+      const { size } = this.known
+      const { outcome, taken }: HandlerRun = this.run({ local, event, choices }, fuse)
+      const transition = { local, event, choices: taken }
+      this.confirm(outcome, (isMirrored) => this.run(transition, fuse, isMirrored).outcome)
+      if (fuse === Infinity) this.compareWithOriginal(transition, outcome, outcome.node.index >= size)
       outcomes.push(outcome)
       let last = taken.length - 1
       while (last >= 0 && taken[last] === this.choices - 1) last--
@@ -106,13 +131,8 @@ export class NodeTransitions {
     return outcomes
   }
 
-  private run(
-    local: LocalState,
-    event: LocalEvent,
-    choices: readonly number[],
-    fuse: number,
-    isMirrored = false,
-  ): { outcome: NodeEventOutcome; taken: readonly number[] } {
+  /** @param original - the process that handles the event. Default: a copy of the state's snapshot */
+  private run({ local, event, choices }: Transition, fuse: number, isMirrored = false, original?: Process | null): HandlerRun {
     const site = this.sites[local.node]
     const copy = <T>(value: T): T => (isMirrored ? this.mirror.copy(value) : value)
     const step = new HandlerExecution(new Set(local.timers), copy(local.disk), local.open, choices, fuse)
@@ -121,7 +141,7 @@ export class NodeTransitions {
     site.env.begin(step)
     try {
       after.process =
-        local.process === null ? null : copy(this.snapshots.materialise(local.process) as Process)
+        original ?? copy(this.snapshots.materialise(local.process) as Process | null)
       this.handlers.handle(site, event, step, after, copy)
     } catch (error) {
       // An error thrown after an injected crash is not a bug of the process. Nor is a `DiskError`, which only takes the server down.
@@ -149,7 +169,32 @@ export class NodeTransitions {
       this.messages.number(local.node, this.indexOf(to), message),
     )
     const { clientEvents, notes, taken } = step
-    return { outcome: { node, sent, clientEvents, notes, ...(crashed && { crashedAfter: fuse }) }, taken }
+    const outcome = { node, sent, clientEvents, notes, ...(crashed && { crashedAfter: fuse }) }
+    return { outcome, taken, process: after.process }
+  }
+
+  /**
+   * Repeats the events since a node's start on a process that is never copied. Its result differs if the process has state that a copy
+   * loses, such as an entry in a WeakMap of its module.
+   */
+  private compareWithOriginal(last: Transition, outcome: NodeEventOutcome, isNewState: boolean): void {
+    const before = last.local.up ? this.paths.get(last.local) : []
+    if (before === undefined || this.callsOnOriginals >= MAX_CALLS_ON_ORIGINALS) return
+    const path = [...before, last]
+    if (isNewState) this.paths.set(outcome.node, path)
+    if (before.length === 0) return
+    this.callsOnOriginals += path.length
+    let run: HandlerRun | undefined
+    for (const transition of path) run = this.run(transition, Infinity, false, run?.process)
+    if (this.encodeOutcome(run!.outcome) !== this.encodeOutcome(outcome))
+      throw new PlainStyleError(
+        this.sites[last.local.node].id,
+        `a copy of the process behaves differently from the original, so it has state outside of its fields, such as in a WeakMap; ${PLAIN_STATE_ADVICE}`,
+      )
+  }
+
+  private encodeOutcome({ node, sent, clientEvents, notes }: NodeEventOutcome): string {
+    return this.keys.of([node.index, [...sent].sort(), clientEvents, notes])
   }
 
   /**
@@ -158,16 +203,14 @@ export class NodeTransitions {
    */
   private confirm(one: NodeEventOutcome, again: (isMirrored: boolean) => NodeEventOutcome): void {
     const { keys, sites, mirror } = this
-    const textOf = ({ node, sent, clientEvents, notes }: NodeEventOutcome): string =>
-      keys.of([node.index, [...sent].sort(), clientEvents, notes])
-    const text = textOf(one)
+    const text = this.encodeOutcome(one)
     if (!mirror.orderMatters) {
       keys.isMirrored = true
-      mirror.compare(text, () => textOf(again(true)))
+      mirror.compare(text, () => this.encodeOutcome(again(true)))
       keys.isMirrored = false
       if (!mirror.orderMatters) return
     }
-    if (textOf(again(false)) !== text)
+    if (this.encodeOutcome(again(false)) !== text)
       throw new PlainStyleError(
         sites[one.node.node].id,
         `the same event in the same state had two different results, so the process depends on something outside of its state; ${PLAIN_STATE_ADVICE}`,

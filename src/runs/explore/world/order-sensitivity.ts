@@ -1,5 +1,5 @@
-import { isMap, isSet } from '../../../engine/input/any-realm.js'
 import { RandomStream } from '../../../engine/kernel/index.js'
+import { addEntry, addField, type Collection, createEmptyLike, type Fields, isCollection, isEnumerable, listEntries, listFields } from './object-parts.js'
 import type { Snapshots } from './snapshots.js'
 
 /**
@@ -34,26 +34,18 @@ export class IterationOrderDetector {
   copy<T>(value: T, seen = new Map<object, unknown>()): T {
     const { snapshots } = this
     if (typeof value !== 'object' || value === null) return value
-    if (snapshots.isConstant(value) || value instanceof RandomStream || ArrayBuffer.isView(value))
+    if (snapshots.isConstant(value) || value instanceof RandomStream)
       return value
     if (seen.has(value)) return seen.get(value) as T
     const copy = createEmptyLike(value)
     seen.set(value, copy)
     const part = (item: unknown): unknown => this.copy(item, seen)
-    if (isMap(copy))
-      for (const [key, item] of [...(value as unknown as typeof copy)].reverse())
-        copy.set(part(key), part(item))
-    else if (isSet(copy))
-      for (const item of [...(value as unknown as typeof copy)].reverse()) copy.add(part(item))
-    else for (const [key, item] of Object.entries(value).reverse()) Reflect.set(copy, key, part(item))
+    if (isCollection(value))
+      for (const [key, item] of listEntries(value).reverse()) addEntry(copy as Collection, part(key), part(item))
+    for (const key of listFields(value).reverse())
+      addField(copy, key, part((value as Fields)[key]), isEnumerable(value, key))
     if (Object.isFrozen(value)) Object.freeze(copy)
     if (snapshots.knowsImmutable(value)) snapshots.isImmutable(copy)
     return copy as T
   }
-}
-
-function createEmptyLike(value: object): object {
-  if (Array.isArray(value)) return Object.assign([], { length: value.length })
-  const empty = isMap(value) ? new Map() : isSet(value) ? new Set() : {}
-  return Object.setPrototypeOf(empty, Object.getPrototypeOf(value) as object | null) as object
 }

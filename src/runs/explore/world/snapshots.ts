@@ -1,33 +1,17 @@
-import { isError, isMap, isNativePromise, isSet } from '../../../engine/input/any-realm.js'
+import { isMap } from '../../../engine/input/any-realm.js'
 import { getEmbeddedParts } from '../../../engine/kernel/embedding.js'
 import { RandomStream } from '../../../engine/kernel/index.js'
-
-/**
- * The error for a process that cannot be explored: part of its state is not accessible (a private field, a closure, a promise), it uses
- * a function that is not available in an exploration, or a handler does not return. The message contains the node, the problem and the solution.
- * @public
- */
-export class PlainStyleError extends Error {
-  override readonly name = 'PlainStyleError'
-
-  constructor(
-    readonly node: string,
-    problem: string,
-  ) {
-    super(`${node} cannot be explored: ${problem}`)
-  }
-}
+import { PlainStyleError } from '../plain-style-error.js'
+import { addEntry, addField, type Collection, createEmptyLike, describeHiddenState, type Fields, isCollection, isEnumerable, isTypedArray, listEntries, listFields, protectEntries } from './object-parts.js'
 
 /** The advice in error messages on which values the state of a model-checked process may hold. */
 export const PLAIN_STATE_ADVICE =
   'keep the state of a process in fields that hold plain data, arrays, Maps, Sets, or objects of classes made of these'
 
-type SnapshotFields = Record<PropertyKey, unknown>
-
 /**
  * Copies the state of processes, so that two states share no mutable objects. Deeply frozen values, such as messages, are shared. Values
- * that all processes of a kind receive, such as options, are frozen and shared. All other values are copied with their prototypes and
- * aliases.
+ * that all processes of a kind receive, such as options, are frozen and shared. All other values are copied with their prototypes,
+ * aliases and all own fields.
  */
 export class Snapshots {
   /** Values shared by all processes. They are compared by identity, not by content. */
@@ -59,12 +43,12 @@ export class Snapshots {
   /** Returns whether no part of the value can ever change. Use it for values of a process, never for snapshots. */
   isImmutable(value: object): boolean {
     if (this.immutable.has(value)) return true
-    if (!Object.isFrozen(value) || isMap(value) || isSet(value)) return false
-    const parts = Object.values(value).every((part) =>
-      typeof part === 'object' && part !== null
-        ? this.isImmutable(part as object)
-        : typeof part !== 'function',
-    )
+    if (!Object.isFrozen(value) || isCollection(value) || describeHiddenState(value) !== null) return false
+    const parts = listFields(value).every((key) => {
+      if (isAccessor(value, key)) return false
+      const part = (value as Fields)[key]
+      return typeof part === 'object' && part !== null ? this.isImmutable(part) : typeof part !== 'function'
+    })
     if (parts) this.immutable.add(value)
     return parts
   }
@@ -92,16 +76,17 @@ export class Snapshots {
     if (one === other) return this.makeConstant(one)
     if (typeof one === 'function') throw this.notPlain('is a function made for this process alone, a closure')
     if (typeof other !== 'object' || other === null) return
-    for (const key of Object.keys(one)) {
-      this.path.push(key)
-      this.walkBoth((one as SnapshotFields)[key], (other as SnapshotFields)[key], seen)
+    for (const key of listFields(one)) {
+      this.path.push(String(key))
+      this.walkBoth((one as Fields)[key], (other as Fields)[key], seen)
       this.path.pop()
     }
   }
 
   private makeConstant(value: object): void {
-    if (this.constants.has(value) || value instanceof RandomStream) return
-    if (isMap(value) || isSet(value))
+    // A typed array cannot be frozen, so it is copied like other state.
+    if (this.constants.has(value) || value instanceof RandomStream || isTypedArray(value)) return
+    if (isCollection(value))
       throw this.notPlain(`is a ${value.constructor.name} that all processes share; nodes share nothing`)
     if (typeof value !== 'function' && this.isImmutable(value)) return
     this.constants.add(value)
@@ -132,74 +117,52 @@ export class Snapshots {
     if (keep ? this.isImmutable(value) : this.immutable.has(value)) return value
     const known = seen.get(value)
     if (known !== undefined) return known
-    if (isMap(value) || isSet(value)) return this.copyCollection(value, seen, keep)
-    if (keep) this.refuseHidden(value)
-    const copy = (
-      Array.isArray(value) ? [] : Object.create(Object.getPrototypeOf(value) as object)
-    ) as SnapshotFields
+    if (keep) this.refuseHidden(value, seen)
+    const copy = createEmptyLike(value)
     seen.set(value, copy)
-    for (const key of Object.keys(value))
-      copy[key] = this.part(key, (value as SnapshotFields)[key], seen, keep)
-    if (Array.isArray(value)) copy['length'] = value.length
-    if (keep) {
-      if (Object.isFrozen(value)) this.frozen.add(copy)
-      Object.freeze(copy)
-    } else if (this.frozen.has(value)) Object.freeze(copy)
+    if (isCollection(value)) this.copyEntries(value, copy as Collection, seen, keep)
+    for (const key of listFields(value)) {
+      if (keep && isAccessor(value, key)) {
+        this.path.push(String(key))
+        throw this.notPlain('is computed')
+      }
+      addField(copy, key, this.part(key, (value as Fields)[key], seen, keep), isEnumerable(value, key))
+    }
+    if (keep) this.protect(copy, Object.isFrozen(value))
+    else if (this.frozen.has(value)) Object.freeze(copy)
     return copy
   }
 
-  private copyCollection(
-    value: Map<unknown, unknown> | Set<unknown>,
-    seen: Map<object, object>,
-    keep: boolean,
-  ): object {
-    const copy = isMap(value) ? new Map<unknown, unknown>() : new Set<unknown>()
-    Object.setPrototypeOf(copy, Object.getPrototypeOf(value) as object)
-    seen.set(value, copy)
-    if (isMap(value))
-      for (const [key, item] of value)
-        (copy as Map<unknown, unknown>).set(
-          this.part('a key', key, seen, keep),
-          this.part(String(key), item, seen, keep),
-        )
-    else for (const item of value) (copy as Set<unknown>).add(this.part('an item', item, seen, keep))
-    if (keep)
-      for (const name of ['set', 'add', 'delete', 'clear'])
-        Object.defineProperty(copy, name, { value: throwReadOnly })
-    return copy
+  private protect(snapshot: object, wasFrozen: boolean): void {
+    if (wasFrozen) this.frozen.add(snapshot)
+    if (isCollection(snapshot)) protectEntries(snapshot)
+    if (!isTypedArray(snapshot)) Object.freeze(snapshot)
   }
 
-  private part(key: string, value: unknown, seen: Map<object, object>, keep: boolean): unknown {
+  private copyEntries(value: Collection, copy: Collection, seen: Map<object, object>, keep: boolean): void {
+    const name = isMap(value) ? 'a key' : 'an item'
+    for (const [key, item] of listEntries(value))
+      addEntry(copy, this.part(name, key, seen, keep), this.part(key, item, seen, keep))
+  }
+
+  private part(key: unknown, value: unknown, seen: Map<object, object>, keep: boolean): unknown {
     if (
       (typeof value !== 'object' && typeof value !== 'function' && typeof value !== 'symbol') ||
       value === null
     )
       return value
-    this.path.push(key)
+    this.path.push(typeof key === 'object' && key !== null ? 'a value' : String(key))
     const copy = this.copy(value, seen, keep)
     this.path.pop()
     return copy
   }
 
   /** Rejects objects whose state is not in their fields, because a copy would lose it. */
-  private refuseHidden(value: object): void {
-    if (
-      isNativePromise(value) ||
-      value instanceof WeakMap ||
-      value instanceof WeakSet ||
-      isError(value) ||
-      ArrayBuffer.isView(value) ||
-      Object.prototype.toString.call(value) === '[object Date]'
-    )
-      throw this.notPlain(`is a ${value.constructor.name}`)
-    const properties = Object.getOwnPropertyDescriptors(value)
-    for (const key of Reflect.ownKeys(properties)) {
-      const property = Reflect.get(properties, key) as PropertyDescriptor
-      if (Array.isArray(value) && key === 'length') continue
-      if (typeof key === 'string' && property.enumerable && 'value' in property) continue
-      this.path.push(String(key))
-      throw this.notPlain('is computed, or hidden from enumeration')
-    }
+  private refuseHidden(value: object, seen: ReadonlyMap<object, object>): void {
+    const hidden = describeHiddenState(value)
+    if (hidden !== null) throw this.notPlain(hidden)
+    if (isTypedArray(value) && [...seen.keys()].some((other) => isTypedArray(other) && overlap(value, other)))
+      throw this.notPlain('shares its memory with another typed array')
   }
 
   private notPlain(what: string): PlainStyleError {
@@ -208,6 +171,10 @@ export class Snapshots {
   }
 }
 
-function throwReadOnly(): never {
-  throw new TypeError('this snapshot of a process is read-only. Copy the Map or Set before you change it.')
-}
+const isAccessor = (value: object, key: PropertyKey): boolean =>
+  !('value' in Object.getOwnPropertyDescriptor(value, key)!)
+
+const overlap = (one: ArrayBufferView, other: ArrayBufferView): boolean =>
+  one.buffer === other.buffer &&
+  one.byteOffset < other.byteOffset + other.byteLength &&
+  other.byteOffset < one.byteOffset + one.byteLength

@@ -1,13 +1,11 @@
-import { isMap, isSet } from '../../../engine/input/any-realm.js'
-import { type NodeId, RandomStream, seal } from '../../../engine/kernel/index.js'
-import { PlainStyleError } from './snapshots.js'
+import { type NodeId, RandomStream } from '../../../engine/kernel/index.js'
+import { PlainStyleError } from '../plain-style-error.js'
+import { addEntry, addField, clearEntries, createEmptyLike, type Fields, isCollection, isEnumerable, isTypedArray, listEntries, listFields } from './object-parts.js'
 import type { WorldStateTables } from './world-space.js'
 import { InputError, formatValue, unknownWord } from '../../../engine/input/index.js'
 import { getLocalStateFields } from './local-steps.js'
 import type { LocalState } from './local-state.js'
 import { encodeStateKey, type WorldState } from './world-state.js'
-
-type RenamedFields = Record<string, unknown>
 
 /** Replaces the names of nodes in values. */
 class NodeNamePermuter {
@@ -21,14 +19,13 @@ class NodeNamePermuter {
   /** Returns a copy of plain data, such as a message, with permuted node names. The copy is frozen like the original. */
   of<T>(value: T): T {
     if (typeof value !== 'object' || value === null) return this.leaf(value) as T
+    if (isTypedArray(value)) return value
     let renamed = this.known.get(value)
     if (renamed === undefined) {
-      renamed = Array.isArray(value)
-        ? value.map((item: unknown) => this.of(item))
-        : Object.fromEntries(
-            Object.entries(value).map(([key, item]) => [this.name(key), this.of(item as unknown)]),
-          )
-      seal(renamed)
+      renamed = createEmptyLike(value)
+      for (const key of listFields(value))
+        addField(renamed, this.leaf(key) as PropertyKey, this.of((value as Fields)[key]), isEnumerable(value, key))
+      Object.freeze(renamed)
       this.space.snapshots.isImmutable(renamed)
       this.known.set(value, renamed)
     }
@@ -67,23 +64,16 @@ class NodeNamePermuter {
       this.rename(item, given, seen, node)
       return item
     }
-    if (isMap(value)) {
-      const entries = [...value].map(([key, item]) => [part(key), part(item)] as const)
-      value.clear()
-      for (const [key, item] of entries) value.set(key, item)
-    } else if (isSet(value)) {
-      const items = [...value].map(part)
-      value.clear()
-      for (const item of items) value.add(item)
-    } else if (Array.isArray(value)) {
-      for (let i = 0; i < value.length; i++) (value as unknown[])[i] = part(value[i])
-    } else {
-      const fields = value as RenamedFields
-      const entries = Object.entries(fields).map(([key, item]) => [this.name(key), part(item)] as const)
-      // Two keys may swap their node names, so delete all old keys before adding the new ones.
-      for (const key of Object.keys(fields)) if (this.names.has(key)) Reflect.deleteProperty(fields, key)
-      for (const [key, item] of entries) fields[key] = item
+    if (isCollection(value)) {
+      const entries = listEntries(value).map(([key, item]) => [part(key), part(item)] as const)
+      clearEntries(value)
+      for (const [key, item] of entries) addEntry(value, key, item)
     }
+    const keys = listFields(value)
+    const fields = keys.map((key) => [this.leaf(key), part((value as Fields)[key]), isEnumerable(value, key)] as const)
+    // Two keys may swap their node names, so delete all old keys before adding the new ones.
+    for (const key of keys) if (this.names.has(key as string)) Reflect.deleteProperty(value, key)
+    for (const [key, item, enumerable] of fields) addField(value, key as PropertyKey, item, enumerable)
   }
 
   private leaf(value: unknown): unknown {

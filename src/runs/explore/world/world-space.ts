@@ -1,6 +1,7 @@
 import { InputError, findThrowLocation, appendLocation } from '../../../engine/input/index.js'
 import { createProcess } from '../../../engine/kernel/process.js'
 import type { NodeId } from '../../../engine/kernel/index.js'
+import { guardProcess } from '../exploration-guard.js'
 import type { Budgets, WorldModelOptions } from './world-options.js'
 import { ClientHistories } from './client-history.js'
 import { ExploredEnv, type ExploredEnvOptions } from './explored-env.js'
@@ -44,7 +45,7 @@ export class WorldStateTables {
       this.snapshots.share(env)
       this.snapshots.share(env.disk)
     }
-    for (const site of this.sites) this.learnConstants(site)
+    for (const site of this.sites) guardProcess(site.id, () => this.learnConstants(site))
     this.steps = new NodeTransitions(
       this.sites,
       this.snapshots,

@@ -1,6 +1,6 @@
 /** Reads `#private` fields and the variables of closures through Node's inspector. JavaScript has no other way to them. */
-import { outsideHandlers } from '../../engine/kernel/guard/index.js'
-import { InspectorSession, type ScopeVariables } from '../../engine/kernel/guard/inspector-session.js'
+import { outsideHandlers } from './context.js'
+import { InspectorSession, type ScopeVariables } from './inspector-session.js'
 
 type FieldEntries = readonly (readonly [name: string, value: unknown])[]
 
