@@ -54,7 +54,7 @@ describe('seedbed run --strategy', () => {
 
   it.concurrent('prints the strategy chosen for a seed, and produces a different run with a different strategy', async () => {
     const one = await json('--seed', '19', '--out', 'one')
-    expect(one.strategy).toBe('guided')
+    expect([one.strategy, one.plannedBy]).toEqual(['portfolio', 'guided'])
     const { digests } = await json('--seeds', '1', '--from', '19', '--out', 'one')
     const again = await json('--seed', '19', '--strategy', 'portfolio', '--out', 'one')
     expect(again.digest).toBe(one.digest)

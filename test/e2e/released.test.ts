@@ -17,7 +17,7 @@ describe('seedbed run --resume with a journal from an earlier release', () => {
     expect(objects(printed)[0]).toMatchObject({ runs: 52, known: 40, passed: 52, strategy: 'portfolio-1' })
     const last = JSON.parse(readFileSync(join(cwd, 'journal'), 'utf8').trim().split('\n').at(-1)!) as object
     // The present portfolio gives this seed to a generator.
-    expect(last).toMatchObject({ seed: 51, strategy: 'swarm' })
+    expect(last).toMatchObject({ seed: 51, strategy: 'portfolio-1', plannedBy: 'swarm' })
   })
 
   // 22554bad wrote the same bytes as 924e5bdf.

@@ -35,6 +35,8 @@ export function registerWorkload(options: {
   const { keys, operations, gets: get, puts: put } = options
   return {
     ...kvWorkload({ keys, operations, mix: { get, put, cas: 0, delete: 0 } }),
-    probe: ({ client, asked = 0 }) => ({ f: 'put', key: 'k0', value: `${client}.probe.${asked}` }),
+    ...(put > 0 && {
+      probe: ({ client, asked = 0 }) => ({ f: 'put', key: 'k0', value: `${client}.probe.${asked}` }),
+    }),
   }
 }

@@ -62,6 +62,8 @@ export interface NodeDefaults {
   readonly storageModel?: number
   /** The version of seedbed's model of files: see `FILE_MODEL`. A run records it only if it has used a file system. */
   readonly fileModel?: number
+  /** The version of the requests that test recovery. A run records it only for a `kvWorkload` without `put`. */
+  readonly probeModel?: number
 }
 
 /** Lets faults act on a machine's open connections. Each method returns the number of affected connections. @internal */

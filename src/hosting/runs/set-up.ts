@@ -49,7 +49,7 @@ export function beginningOf(subject: ScenarioInstance, installed: InstalledVersi
       parameters,
       mutant?.name,
       software,
-      nodeDefaults && { ...nodeDefaults, fileModel: undefined },
+      nodeDefaults && { ...nodeDefaults, fileModel: undefined, probeModel: undefined },
     ])
   const runSteps = async (): Promise<SetUpResults> => {
     const setUp = new SetUpRun(parts, parts.servers.setUp!, installed)

@@ -34,12 +34,12 @@ export function shrinkPath<State, Action>(
 ): Counterexample<State, Action> {
   let best = found
   return guardModel(model, () => {
-  for (;;) {
-    const shorter = removeStepRanges(model, best) ?? findShortcut(model, best)
-    if (shorter === undefined) return best
-    best = shorter
-  }
-})
+    for (;;) {
+      const shorter = removeStepRanges(model, best) ?? findShortcut(model, best)
+      if (shorter === undefined) return best
+      best = shorter
+    }
+  })
 }
 
 /** Shortens a counterexample by deleting ranges of consecutive steps, long ranges first. Returns undefined if none can be deleted. */

@@ -52,14 +52,14 @@ export function walk<State, Action>(model: Model<State, Action>, options: WalkOp
   const streams = new RandomStreams(seed)
   let steps = 0
   return guardModel(model, () => {
-  for (let walks = 1; walks <= most; walks++) {
-    const counterexample = walkOnce(model, judged, longest, streams.get(`walk/${walks}`))
-    steps += counterexample.path.length
-    if (counterexample.property !== undefined)
-      return { walks, steps, counterexample: { ...counterexample, property: counterexample.property } }
-  }
-  return { walks: most, steps }
-})
+    for (let walks = 1; walks <= most; walks++) {
+      const counterexample = walkOnce(model, judged, longest, streams.get(`walk/${walks}`))
+      steps += counterexample.path.length
+      if (counterexample.property !== undefined)
+        return { walks, steps, counterexample: { ...counterexample, property: counterexample.property } }
+    }
+    return { walks: most, steps }
+  })
 }
 
 function selectInvariants<State, Action>(

@@ -1,4 +1,5 @@
 import type { Check, RunView } from '../../checks/check/index.js'
+import { copyData } from '../../engine/input/copy-data.js'
 import type { Mutant, Scenario, ScenarioOptions } from '../scenario/index.js'
 import { getPlanFields, type Plan, createPlan } from './plan.js'
 import type { ScenarioInstance } from './scenario-instance.js'
@@ -37,7 +38,7 @@ export async function runBaselines(
     let view: RunView | undefined
     const observer: Check = { ...baseline.check, monitor: (run) => baseline.check.monitor((view = run)) }
     const other = createPlan({
-      faults: baseline.faults(faults),
+      faults: baseline.faults(copyData(faults)),
       ...(idleFor === undefined ? { operations, ...(crowd && { crowd }) } : { operations: [], chanceOf: 0 }),
       ...(software && { software }),
       ...(nodeDefaults && { nodeDefaults }),

@@ -1,4 +1,5 @@
 import { invalidValue, shareClassIdentity } from '../../engine/input/index.js'
+import { copyData } from '../../engine/input/copy-data.js'
 import type { Timetable } from '../scenario/index.js'
 
 /** One operation of a client. It starts at `at` ms, or later when the client's previous operation has ended. @public */
@@ -85,7 +86,7 @@ export function mapOperationTimes(
 }
 
 function getOrCreateInput({ inputs, input }: ClientRequestSchedule, n: number): unknown {
-  if (n === inputs.length) inputs.push(input(n))
+  if (n === inputs.length) inputs.push(copyData(input(n)))
   return inputs[n]
 }
 

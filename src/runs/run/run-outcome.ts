@@ -1,6 +1,13 @@
 import type { Fault } from '../../engine/faults/index.js'
 import type { FailedRecovery } from './recovery-load.js'
-import { getPlanFields, type InstalledVersions, type Plan, createPlan } from './plan.js'
+import {
+  addProbeModel,
+  usesReleasedProbe,
+  getPlanFields,
+  type InstalledVersions,
+  type Plan,
+  createPlan,
+} from './plan.js'
 import type { RunResult } from './run-result.js'
 import { toAbsoluteTimes, type StoryEnd } from './story/plan-times.js'
 import type { ScenarioInstance } from './scenario-instance.js'
@@ -56,9 +63,12 @@ export function toRunResult(
     storyValue,
     ...rest
   } = more
+  const defaults = usesReleasedProbe(plan)
+    ? nodeDefaults
+    : addProbeModel(nodeDefaults ?? plan.nodeDefaults, subject.parts)
   const whole = completePlan(plan, added, {
     ...(software && { software }),
-    ...(nodeDefaults && { nodeDefaults }),
+    ...(defaults && { nodeDefaults: defaults }),
     ...(sent && { operations: sent }),
   })
   const result = {

@@ -39,7 +39,7 @@ export interface CallersOptions<I = any> {
   readonly retries?: number
   /**
    * Returns the request that a client really sends, when it is about to send one. `earlier` has its last 100 operations, the latest last. For
-   * example, it adds the version that the client has read. The history shows the returned request. Default: the request is sent unchanged.
+   * example, it adds the version that the client has read. It gets a copy, which it may change. The history shows the returned request. Default: the request is sent unchanged.
    */
   readonly prepare?: (request: I, earlier: readonly CompletedOperation<I>[]) => I
 }

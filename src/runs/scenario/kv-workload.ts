@@ -1,10 +1,11 @@
-import { rejectUnknownFields } from '../../engine/input/index.js'
+import { invalidValue, rejectUnknownFields } from '../../engine/input/index.js'
 import type { RandomStream } from '../../engine/kernel/index.js'
 import { shrinkKvOperations } from './simpler-kv-operations.js'
 import {
   createSimplifier,
   onDemand,
   attachExtraRequests,
+  attachReleasedProbe,
   type Workload,
   type WorkloadSite,
 } from './workload.js'
@@ -15,12 +16,16 @@ export interface KvWorkloadOptions {
   readonly keys?: number
   /** The number of operations of each client. Default: 50. */
   readonly operations?: number
-  /** The relative frequency of each operation. Those that you leave out keep their default: get 5, put 4, append 0, cas 2, delete 1. */
+  /**
+   * The relative frequency of each operation. Those that you leave out keep their default: get 5, put 4, append 0, cas 2, delete 1. An operation with 0 is
+   * never sent, also not to test recovery or to shrink a failure.
+   */
   readonly mix?: Partial<Record<'get' | 'put' | 'append' | 'cas' | 'delete', number>>
 }
 
 const defaultMix = { get: 5, put: 4, append: 0, cas: 2, delete: 1 }
-const KV_OPERATION_KEYS: Record<keyof typeof defaultMix, true> = {
+type KvOperation = keyof typeof defaultMix
+const KV_OPERATION_KEYS: Record<KvOperation, true> = {
   get: true,
   put: true,
   append: true,
@@ -29,11 +34,14 @@ const KV_OPERATION_KEYS: Record<keyof typeof defaultMix, true> = {
 }
 const KV_OPTION_KEYS: Record<keyof KvWorkloadOptions, true> = { keys: true, operations: true, mix: true }
 
+/** The operations that can test recovery, the best first. A write shows more than a read, but a `cas` may rightly fail. */
+const PROBE_OPERATIONS: readonly KvOperation[] = ['put', 'append', 'delete', 'get', 'cas']
+
 /**
  * Creates a workload of operations on a key-value store. Written values are unique, so that each read identifies its write. Times are
  * uniformly distributed. A client with many operations in a short time sends them without a pause.
  *
- * @throws InputError for an unknown option or operation
+ * @throws InputError for an unknown option or operation, or an invalid frequency
  *
  * @example
  * ```ts
@@ -45,13 +53,13 @@ const KV_OPTION_KEYS: Record<keyof KvWorkloadOptions, true> = { keys: true, oper
 export function kvWorkload(options: KvWorkloadOptions = {}): Workload {
   rejectUnknownFields('kvWorkload', options, KV_OPTION_KEYS)
   const { keys = 3, operations = 50 } = options
-  rejectUnknownFields('kvWorkload.mix', options.mix ?? {}, KV_OPERATION_KEYS)
-  const mix = { ...defaultMix, ...options.mix }
+  const mix = readMix(options.mix ?? {})
+  const used = (Object.keys(mix) as KvOperation[]).filter((f) => mix[f] > 0)
   const total = Object.values(mix).reduce((sum, weight) => sum + weight, 0)
   const draw = (value: string, random: RandomStream, recent: Map<string, string>): unknown => {
     const key = `k${random.int(0, keys - 1)}`
     let left = total * random.next()
-    const f = (Object.keys(mix) as (keyof typeof mix)[]).find((name) => (left -= mix[name]) < 0) ?? 'get'
+    const f = used.find((name) => (left -= mix[name]) < 0) ?? used[0]
     if (f === 'get' || f === 'delete') return { f, key }
     const from = recent.get(key) ?? null
     recent.set(key, value)
@@ -66,17 +74,41 @@ export function kvWorkload(options: KvWorkloadOptions = {}): Workload {
         input: (n) => draw(`${site.client}.${n}`, site.random, recent),
       }
     }),
-    probe: ({ client, random }) => ({
-      f: 'put',
-      key: `k${random.int(0, keys - 1)}`,
-      value: `${client}.probe`,
-    }),
-    simpler: createSimplifier(shrinkKvOperations),
+    probe: createProbe(
+      PROBE_OPERATIONS.find((f) => used.includes(f))!,
+      keys,
+    ),
+    simpler: createSimplifier((inputs) => shrinkKvOperations(inputs, used)),
   }
   return attachExtraRequests(workload, {
     count: operations,
     request: ({ client, random, asked = 0 }) => draw(`${client}.${operations + asked}`, random, new Map()),
   })
+}
+
+/** Returns the frequency of each operation. @throws InputError if one is invalid, or all are 0 */
+function readMix(given: NonNullable<KvWorkloadOptions['mix']>): typeof defaultMix {
+  rejectUnknownFields('kvWorkload.mix', given, KV_OPERATION_KEYS)
+  const mix = { ...defaultMix }
+  for (const f of Object.keys(mix) as KvOperation[]) {
+    mix[f] = given[f] ?? mix[f]
+    if (!(Number.isFinite(mix[f]) && mix[f] >= 0))
+      throw invalidValue(`kvWorkload.mix.${f}`, 'a non-negative number', mix[f])
+  }
+  if (Object.values(mix).every((frequency) => frequency === 0))
+    throw invalidValue('kvWorkload.mix', 'an object with at least one frequency above 0', given)
+  return mix
+}
+
+/** Returns the function that generates the requests which test recovery. */
+function createProbe(f: KvOperation, keys: number): Workload['probe'] {
+  const probe: Workload['probe'] = ({ client, random, asked = 0 }) => {
+    const key = `k${random.int(0, keys - 1)}`
+    if (f === 'put') return { f, key, value: `${client}.probe` }
+    if (f === 'append') return { f, key, value: `${client}.probe.${asked} ` }
+    return f === 'cas' ? { f, key, from: null, to: `${client}.probe.${asked}` } : { f, key }
+  }
+  return f === 'put' ? probe : attachReleasedProbe(probe, createProbe('put', keys))
 }
 
 /** Draws uniformly distributed times in whole ms, and sorts them. */

@@ -1,5 +1,6 @@
 /** Makes a workload from a function that returns one request. */
 import { invalidValue, rejectUnknownFields, unknownWord } from '../../engine/input/index.js'
+import { copyData } from '../../engine/input/copy-data.js'
 import type { RandomStream } from '../../engine/kernel/index.js'
 import { attachExtraRequests, type Workload } from './workload.js'
 
@@ -67,7 +68,7 @@ export function createRequestWorkload(
       const times = Array.from({ length: requests }, () => Math.round(duration * LOAD_SHAPES[load](random)))
       return times
         .sort((a, b) => a - b)
-        .map((at, i) => ({ at, input: request({ client, n: i + 1, random }) }))
+        .map((at, i) => ({ at, input: copyData(request({ client, n: i + 1, random })) }))
     },
     probe,
   }

@@ -9,11 +9,16 @@ interface KvInput {
 /**
  * Yields simpler operations on a key-value store that can replace the given ones: gets and puts instead of other operations, fewer keys,
  * or short values. Different values stay different. Hand-written operations that do not belong to a key-value store stay unchanged.
+ *
+ * @param allowed - the operations of the mix
  */
-export function* shrinkKvOperations(inputs: readonly unknown[]): Iterable<readonly unknown[]> {
+export function* shrinkKvOperations(
+  inputs: readonly unknown[],
+  allowed: readonly string[],
+): Iterable<readonly unknown[]> {
   if (!inputs.every(isKvInput)) return
   for (const [i, input] of inputs.entries())
-    for (const simpler of shrinkInput(input)) yield inputs.with(i, simpler)
+    for (const simpler of shrinkInput(input)) if (allowed.includes(simpler.f)) yield inputs.with(i, simpler)
   yield* mergeKeys(inputs)
   yield* shortenValues(inputs)
 }
@@ -32,7 +37,8 @@ function shrinkInput({ f, key, value, to }: KvInput): KvInput[] {
 
 function* mergeKeys(inputs: readonly KvInput[]): Iterable<KvInput[]> {
   const keys = [...new Set(inputs.map(({ key }) => key))].sort()
-  const least = keys[0] > 'k0' ? ['k0', ...keys] : keys
+  // A workload that renames the keys has no `k0`.
+  const least = keys[0] > 'k0' && keys.every((key) => /^k\d+$/.test(key)) ? ['k0', ...keys] : keys
   for (const key of keys)
     for (const other of least)
       if (other < key) yield inputs.map((input) => (input.key === key ? { ...input, key: other } : input))

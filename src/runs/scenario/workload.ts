@@ -1,3 +1,4 @@
+import { copyData } from '../../engine/input/copy-data.js'
 import type { RandomStream } from '../../engine/kernel/index.js'
 
 /** Generates the requests that clients send in a run. @public */
@@ -56,7 +57,7 @@ export function listSimplerInputs(
 ): Iterable<readonly unknown[]> {
   const own: { readonly simpler?: InputSimplifier & { readonly lazily?: LazyInputSimplifier } } =
     workload ?? {}
-  return own.simpler?.lazily?.(inputs) ?? own.simpler?.(inputs) ?? []
+  return own.simpler?.lazily?.(inputs) ?? copyData(own.simpler?.(copyData(inputs))) ?? []
 }
 
 type LazyWorkloadGenerator = Workload['draw'] & { readonly timetable?: (site: WorkloadSite) => Timetable }
@@ -78,7 +79,7 @@ type LazyWorkloadGenerator = Workload['draw'] & { readonly timetable?: (site: Wo
 export function onDemand(timetable: (site: WorkloadSite) => Timetable): Workload['draw'] {
   const draw = (site: WorkloadSite) => {
     const { times, input } = timetable(site)
-    return Array.from(times, (at, n) => ({ at, input: input(n) }))
+    return Array.from(times, (at, n) => ({ at, input: copyData(input(n)) }))
   }
   // Attach the lazy generator to `draw` itself, so that `{ ...workload, draw: other }` does not keep a stale one.
   return Object.assign(draw, { timetable })
@@ -110,6 +111,21 @@ export function attachExtraRequests(workload: Workload, further: ExtraRequests):
       Reflect.set(Reflect.get(workload, name), EXTRA_REQUESTS_KEY, further)
   return workload
 }
+
+const RELEASED_PROBE_KEY = Symbol.for('seedbed.released-probe')
+
+/** The value of `nodeDefaults.probeModel` in a plan whose recovery requests follow the mix. */
+export const PROBE_MODEL = 2
+
+/** Gives a `probe` the function that it has replaced, which stored plans without a `probeModel` still use. */
+export const attachReleasedProbe = (
+  probe: Workload['probe'],
+  released: Workload['probe'],
+): Workload['probe'] => Object.assign(probe, { [RELEASED_PROBE_KEY]: released })
+
+export const getReleasedProbe = (workload: Workload | undefined): Workload['probe'] | undefined =>
+  (workload as { readonly probe?: { readonly [RELEASED_PROBE_KEY]?: Workload['probe'] } } | undefined)
+    ?.probe?.[RELEASED_PROBE_KEY]
 
 export function getExtraRequests(workload: Workload): ExtraRequests | undefined {
   const of = (name: 'draw' | 'probe'): unknown =>

@@ -174,7 +174,7 @@ export function createEmptyResult(scenario: string, from: number, states: readon
 
 /** Adds a run to a campaign result. Floating-point sums and key order depend on the order of these calls. */
 export function addRun(result: CampaignResult, summary: RunSummary): void {
-  const { strategy } = summary
+  const { plannedBy } = summary
   const verdict = preventsCampaignPass(summary) ? summary.verdict : 'pass'
   result.runs++
   result.events += summary.events
@@ -212,8 +212,8 @@ export function addRun(result: CampaignResult, summary: RunSummary): void {
   for (const [timer, fired] of Object.entries(summary.longTimers ?? {}))
     result.longTimers = { ...result.longTimers, [timer]: fired || result.longTimers[timer] === true }
   if (summary.traffic) result.traffic = addTraffic(result.traffic, summary.traffic)
-  if (strategy === undefined) return
-  const planned = (result.strategies[strategy] ??= { runs: 0, failures: 0 })
+  if (plannedBy === undefined) return
+  const planned = (result.strategies[plannedBy] ??= { runs: 0, failures: 0 })
   planned.runs++
   if (verdict === 'fail') planned.failures++
 }

@@ -17,7 +17,8 @@ import { PLAN_FIELD_LABELS, planSchema, validateTargetServers, validatePlanOverr
 import { withPlanDuration } from '../run/simulate.js'
 import { toStoryRelativeTimes, readFurtherFaults } from '../run/story/plan-times.js'
 import { type FailingTestInfo, failingTestSchema } from './failing-test.js'
-import { run } from '../run/run.js'
+import { pickStrategies } from '../run/run-result.js'
+import { run, type RunOptions } from '../run/run.js'
 import { getDetection } from '../run/late-findings.js'
 
 /** The version of the failure file. Files of other versions are rejected. @public */
@@ -34,8 +35,10 @@ export interface Failure {
   readonly parameters: Record<string, number | string | boolean>
   readonly mutant?: string
   readonly seed: number
-  /** The name of the fault strategy that generated the plan. `seedbed replay --nearby` runs new seeds with this strategy. */
+  /** The name of the strategy with which the seed repeats the run, or for a shrunk failure the original run. */
   readonly strategy?: string
+  /** The strategy to which `strategy` has assigned the seed. `seedbed replay --nearby` runs new seeds with it. Files of 1.x have it in `strategy`. */
+  readonly plannedBy?: string
   /** Present if the run was undecided. Its `violation` then has the check name `undecided` and contains the reason. */
   readonly verdict?: 'undecided'
   readonly digest: string
@@ -70,6 +73,7 @@ const failureSchema = v.strictObject({
   mutant: v.optional(v.string('the name of a mutant')),
   seed: seedSchema,
   strategy: v.optional(v.string('the name of a strategy')),
+  plannedBy: v.optional(v.string('the name of a strategy')),
   verdict: v.optional(v.literal('undecided', '"undecided", or no verdict at all')),
   digest: v.pipe(v.string('16 hexadecimal digits'), v.regex(/^[0-9a-f]{16}$/, '16 hexadecimal digits')),
   violation: v.object({
@@ -104,7 +108,7 @@ const failureSchema = v.strictObject({
  * again. @public
  */
 export function failureOf(result: RunResult, scenario: string): Failure {
-  const { parameters, mutant, seed, strategy, digest, plan, trace } = result
+  const { parameters, mutant, seed, digest, plan, trace } = result
   const violation = getMainViolation(result)
   if (violation === undefined || trace === null)
     throw new RangeError(`the run of seed ${seed} was not traced, or passed`)
@@ -121,7 +125,7 @@ export function failureOf(result: RunResult, scenario: string): Failure {
     parameters: { ...parameters },
     ...(mutant !== undefined && { mutant }),
     seed,
-    ...(strategy !== undefined && { strategy }),
+    ...pickStrategies(result),
     ...(result.verdict === 'undecided' && { verdict: 'undecided' as const }),
     digest,
     violation: {
@@ -244,6 +248,7 @@ export async function recordFailure(
     readonly seed: number
     readonly parameters?: RunResult['parameters']
     readonly mutant?: Mutant
+    readonly strategy?: RunOptions['strategy']
     readonly name?: string
   },
 ): Promise<Failure> {

@@ -79,14 +79,14 @@ export class OrderedRuns {
   }
 
   private take(summary: RunSummary): void {
-    const { seed, digest, strategy } = summary
+    const { seed, digest, plannedBy } = summary
     this.early.delete(seed)
     if (this.isOver) return
     this.isOver = this.ends(summary)
     for (const situation of summary.situations ?? [])
       if (!this.firstSeeds.has(situation)) this.firstSeeds.set(situation, seed)
     // Strategies are listed in the order of their first runs.
-    if (strategy !== undefined) this.sum.strategies[strategy] ??= { runs: 0, failures: 0 }
+    if (plannedBy !== undefined) this.sum.strategies[plannedBy] ??= { runs: 0, failures: 0 }
     if (!preventsCampaignPass(summary)) addRun(this.sum, summary)
     else this.failures.push({ summary, position: this.digestList.length })
     this.digestList.push(digest)

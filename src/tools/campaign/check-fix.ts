@@ -1,4 +1,5 @@
 /** Tests a fix against a stored failure. The test adapters and `seedbed replay --nearby` display the result. */
+import { pickStrategies } from '../../runs/run/run-result.js'
 import { configure, type Mutant, type Parameters, type Scenario, type Violation } from 'seedbed'
 import { type Failure, type Nearby, searchNearby } from 'seedbed/search'
 import { formatCount, formatThousands } from '../../engine/input/format-count.js'
@@ -44,11 +45,15 @@ export async function checkFix(
   const confirmed = nearby.failed && (await reviewer.confirm(nearby.failed))
   const { failed, warnings } = confirmed ? { failed: confirmed, warnings: [] } : await reviewer.review()
   if (failed === undefined) return { ...nearby, warnings }
-  const strategy = nearby.failed?.strategy ?? failure.strategy
+  // No seed generates a similar plan, so it has no `strategy`.
+  const names = pickStrategies({
+    plannedBy: failure.plannedBy ?? failure.strategy,
+    ...(nearby.failed && pickStrategies(nearby.failed)),
+  })
   return {
     runs: nearby.runs,
     answer: 'fails',
-    failed: { ...failed, ...(strategy && { strategy }) },
+    failed: { ...failed, ...names },
     warnings,
   }
 }

@@ -1,3 +1,4 @@
+import { pickStrategies } from '../../runs/run/run-result.js'
 import { performance } from 'node:perf_hooks'
 import { rmSync } from 'node:fs'
 import {
@@ -402,14 +403,15 @@ export class FoundFailures {
   }
 
   /** Replaces a seed's stored failure with the result of its isolated rerun. */
-  private keepFirst({ seed, strategy }: RunSummary, first: IsolatedRun | undefined): void {
+  private keepFirst(summary: RunSummary, first: IsolatedRun | undefined): void {
+    const { seed } = summary
     const kept = this.kept.get(seed)
     if (kept !== undefined && isSameFailure(kept.failure, first)) return
     if (kept?.file !== undefined) rmSync(kept.file, { force: true })
     this.kept.delete(seed)
     const recorded = first?.recorded
     if (recorded === undefined || first?.summary.verdict !== 'fail') return
-    const failure = { ...recorded.failure, ...(strategy !== undefined && { strategy }) }
+    const failure = { ...recorded.failure, ...pickStrategies(summary) }
     this.kept.set(seed, {
       ...this.keepFile({ ...recorded, failure }),
       ...(kept?.unshrunk !== undefined && { unshrunk: kept.unshrunk }),

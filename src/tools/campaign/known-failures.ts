@@ -117,9 +117,9 @@ export class KnownFailures {
     )
     for (const { seeds } of ids.values()) seeds.add(seed)
     if (last === undefined) return first
-    if (last.strategy === 'blackouts' || last.plan.faults.some(isStartOrder)) this.newerSeeds.add(seed)
-    if (last.strategy === 'file-crashes') this.fileCrashSeeds.add(seed)
-    if (last.strategy === 'stuck-disks' || last.plan.faults.some(isLateMessage)) this.stallSeeds.add(seed)
+    if (last.plannedBy === 'blackouts' || last.plan.faults.some(isStartOrder)) this.newerSeeds.add(seed)
+    if (last.plannedBy === 'file-crashes') this.fileCrashSeeds.add(seed)
+    if (last.plannedBy === 'stuck-disks' || last.plan.faults.some(isLateMessage)) this.stallSeeds.add(seed)
     if (!isNew)
       return {
         ...first,

@@ -7,7 +7,7 @@ import {
   withExemption,
   withRecord,
 } from '../../runs/run/run-record.js'
-import { preventsCampaignPass } from '../../runs/run/run-result.js'
+import { pickStrategies, preventsCampaignPass } from '../../runs/run/run-result.js'
 import {
   confirmRun,
   type Review,
@@ -91,8 +91,7 @@ export class RunReviewer {
       return this.known?.continueStored(first, line, scenario, mayBeForeign) ?? plain
     }
     const { last, isNew, isExcused } = await (this.job.source?.outer?.withOriginalState(work) ?? work())
-    const { strategy } = line.failure
-    const failed = isNew ? { ...(await this.confirm(last)), ...(strategy && { strategy }) } : undefined
+    const failed = isNew ? { ...(await this.confirm(last)), ...pickStrategies(line.failure) } : undefined
     return { last, failed, isExcused }
   }
 }

@@ -3,6 +3,7 @@ import type { Plan, RunResult } from '../../runs/run/index.js'
 import { getFixedSettings, filterPresentSettings } from '../../runs/scenario/fixed-settings.js'
 import { type ScenarioOptions, serverIds } from '../../runs/scenario/index.js'
 import { listRounderTimes } from '../../runs/search/shrink/minimise.js'
+import { listAllowedKinds } from '../../runs/search/shrink/allowed-kinds.js'
 import { listSimplerFaults } from '../../runs/search/shrink/passes/simplify.js'
 
 /** A plan with its shrinking progress. */
@@ -44,11 +45,9 @@ export function* generateSmallerStages(
 }
 
 /** Yields plans that are one step smaller, the largest steps first. Each is valid if the given plan is. */
-function* generateSmallerPlans(
-  plan: Plan,
-  { faultModel = defaultFaultModel, customFaults, duration }: ScenarioOptions,
-  keepsOperations: boolean,
-): Iterable<Plan> {
+function* generateSmallerPlans(plan: Plan, parts: ScenarioOptions, keepsOperations: boolean): Iterable<Plan> {
+  const { customFaults, duration } = parts
+  const kinds = listAllowedKinds(parts, plan.faults)
   if (plan.schedule !== undefined) {
     const { schedule: _, ...rest } = plan
     yield rest
@@ -57,8 +56,7 @@ function* generateSmallerPlans(
   if (!keepsOperations) for (const operations of removeChunks(plan.operations)) yield { ...plan, operations }
   for (const [i, fault] of plan.faults.entries()) {
     for (const simpler of listSimplerFaults(fault, customFaults)) {
-      if (simpler.fault === 'custom' || faultModel.survives.includes(simpler.fault))
-        yield { ...plan, faults: plan.faults.with(i, simpler) }
+      if (kinds.includes(simpler.fault)) yield { ...plan, faults: plan.faults.with(i, simpler) }
     }
     for (const at of listRounderTimes(fault.at)) {
       if (at < Math.min(fault.until ?? Infinity, plan.duration ?? duration))

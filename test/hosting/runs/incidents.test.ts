@@ -66,7 +66,7 @@ describe('incidents', { timeout: 600_000 }, () => {
 
   it('leave the seeds of a scenario with `only` or a model of its own', async () => {
     const strategyOf = async (...given: [Nemesis, FaultModel]) =>
-      (await run(service('', 1, ...given), { seed: 3, quiet: true })).strategy
+      (await run(service('', 1, ...given), { seed: 3, quiet: true })).plannedBy
     expect(await strategyOf(nemesis({ only: ['exit'] }), inProduction)).toBe('swarm')
     expect(await strategyOf(nemesis(), { ...inProduction })).toBe('swarm')
   })

@@ -1,6 +1,15 @@
 import { isMap, isObjectPrototype } from '../../../engine/input/any-realm.js'
 import { RandomStream } from '../../../engine/kernel/index.js'
-import { type Collection, type Fields, getBytes, isCollection, isEnumerable, isTypedArray, listEntries, listFields } from './object-parts.js'
+import {
+  type Collection,
+  type Fields,
+  getBytes,
+  isCollection,
+  isEnumerable,
+  isTypedArray,
+  listEntries,
+  listFields,
+} from './object-parts.js'
 import type { Snapshots } from './snapshots.js'
 
 /**
@@ -91,7 +100,9 @@ export class ValueKeyEncoder {
       } else key += '?'
     } else if (isCollection(value)) key += `${isMap(value) ? 'M' : 'S'}(${this.entriesKey(value, seen)})`
     else if (isTypedArray(value)) key += `B(${getBytes(value).join()})`
-    const names = fields.map((field) => [`${isEnumerable(value, field) ? '' : '-'}${this.key(field, seen)}`, field] as const)
+    const names = fields.map(
+      (field) => [`${isEnumerable(value, field) ? '' : '-'}${this.key(field, seen)}`, field] as const,
+    )
     if (!this.keepsOrder) names.sort(compareTexts)
     for (const [name, field] of names) key += name + this.key((value as Fields)[field], seen)
     return key + '}'

@@ -34,6 +34,8 @@ interface HandlerRun {
 
 /** The number of handler calls that are spent on comparing copies of processes with their originals. */
 const MAX_CALLS_ON_ORIGINALS = 500
+/** How often an original gets an event that seems to leave its state unchanged. */
+const IDLE_EVENT_REPEATS = 12
 
 /** Runs handlers once for each combination of a node's state and an event. */
 export class NodeTransitions {
@@ -109,7 +111,8 @@ export class NodeTransitions {
     work: () => readonly NodeEventOutcome[],
   ): readonly NodeEventOutcome[] {
     let outcomes = local.outcomes.get(key)
-    if (outcomes === undefined) local.outcomes.set(key, (outcomes = guardProcess(this.sites[local.node].id, work)))
+    if (outcomes === undefined)
+      local.outcomes.set(key, (outcomes = guardProcess(this.sites[local.node].id, work)))
     return outcomes
   }
 
@@ -132,7 +135,12 @@ export class NodeTransitions {
   }
 
   /** @param original - the process that handles the event. Default: a copy of the state's snapshot */
-  private run({ local, event, choices }: Transition, fuse: number, isMirrored = false, original?: Process | null): HandlerRun {
+  private run(
+    { local, event, choices }: Transition,
+    fuse: number,
+    isMirrored = false,
+    original?: Process | null,
+  ): HandlerRun {
     const site = this.sites[local.node]
     const copy = <T>(value: T): T => (isMirrored ? this.mirror.copy(value) : value)
     const step = new HandlerExecution(new Set(local.timers), copy(local.disk), local.open, choices, fuse)
@@ -140,8 +148,7 @@ export class NodeTransitions {
     let down = false
     site.env.begin(step)
     try {
-      after.process =
-        original ?? copy(this.snapshots.materialise(local.process) as Process | null)
+      after.process = original ?? copy(this.snapshots.materialise(local.process) as Process | null)
       this.handlers.handle(site, event, step, after, copy)
     } catch (error) {
       // An error thrown after an injected crash is not a bug of the process. Nor is a `DiskError`, which only takes the server down.
@@ -180,17 +187,21 @@ export class NodeTransitions {
   private compareWithOriginal(last: Transition, outcome: NodeEventOutcome, isNewState: boolean): void {
     const before = last.local.up ? this.paths.get(last.local) : []
     if (before === undefined || this.callsOnOriginals >= MAX_CALLS_ON_ORIGINALS) return
-    const path = [...before, last]
-    if (isNewState) this.paths.set(outcome.node, path)
+    if (isNewState) this.paths.set(outcome.node, [...before, last])
     if (before.length === 0) return
-    this.callsOnOriginals += path.length
+    // Once states with different orders have shared a key, an equal state need not be an unchanged one.
+    const repeats = outcome.node === last.local && !this.keys.hasMerged ? IDLE_EVENT_REPEATS : 1
+    this.callsOnOriginals += before.length + repeats
     let run: HandlerRun | undefined
-    for (const transition of path) run = this.run(transition, Infinity, false, run?.process)
-    if (this.encodeOutcome(run!.outcome) !== this.encodeOutcome(outcome))
-      throw new PlainStyleError(
-        this.sites[last.local.node].id,
-        `a copy of the process behaves differently from the original, so it has state outside of its fields, such as in a WeakMap; ${PLAIN_STATE_ADVICE}`,
-      )
+    for (const transition of before) run = this.run(transition, Infinity, false, run?.process)
+    for (let n = 0; n < repeats; n++) {
+      run = this.run(last, Infinity, false, run!.process)
+      if (this.encodeOutcome(run.outcome) !== this.encodeOutcome(outcome))
+        throw new PlainStyleError(
+          this.sites[last.local.node].id,
+          `a copy of the process behaves differently from the original, so it has state outside of its fields, such as in a WeakMap; ${PLAIN_STATE_ADVICE}`,
+        )
+    }
   }
 
   private encodeOutcome({ node, sent, clientEvents, notes }: NodeEventOutcome): string {

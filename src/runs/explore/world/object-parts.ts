@@ -44,7 +44,8 @@ function throwReadOnly(): never {
 export function listFields(value: object): (string | symbol)[] {
   const keys = Reflect.ownKeys(value)
   if (Array.isArray(value)) keys.splice(keys.lastIndexOf('length'), 1)
-  else if (isCollection(value)) return keys.filter((key) => (value as unknown as Fields)[key] !== throwReadOnly)
+  else if (isCollection(value))
+    return keys.filter((key) => (value as unknown as Fields)[key] !== throwReadOnly)
   else if (isTypedArray(value)) return keys.slice(value.byteLength / value.BYTES_PER_ELEMENT)
   return keys
 }
@@ -63,7 +64,9 @@ export function createEmptyLike(value: object): object {
   const prototype = Object.getPrototypeOf(value) as object | null
   const empty = createBuiltIn(value)
   if (empty === undefined) return Object.create(prototype) as object
-  return Object.getPrototypeOf(empty) === prototype ? empty : (Object.setPrototypeOf(empty, prototype) as object)
+  return Object.getPrototypeOf(empty) === prototype
+    ? empty
+    : (Object.setPrototypeOf(empty, prototype) as object)
 }
 
 function createBuiltIn(value: object): object | undefined {
@@ -72,7 +75,7 @@ function createBuiltIn(value: object): object | undefined {
   if (!isTypedArray(value)) return undefined
   // The getter of the built-in class, which returns a name such as `Uint8Array` for each subclass.
   const name = Reflect.get(Uint8Array.prototype, Symbol.toStringTag, value)
-  const TypedArray = Reflect.get(globalThis, name) as Uint8ArrayConstructor
+  const TypedArray = (globalThis as unknown as Record<string, Uint8ArrayConstructor>)[name]
   return new TypedArray(getBytes(value).slice().buffer)
 }
 

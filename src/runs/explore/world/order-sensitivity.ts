@@ -1,5 +1,15 @@
 import { RandomStream } from '../../../engine/kernel/index.js'
-import { addEntry, addField, type Collection, createEmptyLike, type Fields, isCollection, isEnumerable, listEntries, listFields } from './object-parts.js'
+import {
+  addEntry,
+  addField,
+  type Collection,
+  createEmptyLike,
+  type Fields,
+  isCollection,
+  isEnumerable,
+  listEntries,
+  listFields,
+} from './object-parts.js'
 import type { Snapshots } from './snapshots.js'
 
 /**
@@ -34,14 +44,14 @@ export class IterationOrderDetector {
   copy<T>(value: T, seen = new Map<object, unknown>()): T {
     const { snapshots } = this
     if (typeof value !== 'object' || value === null) return value
-    if (snapshots.isConstant(value) || value instanceof RandomStream)
-      return value
+    if (snapshots.isConstant(value) || value instanceof RandomStream) return value
     if (seen.has(value)) return seen.get(value) as T
     const copy = createEmptyLike(value)
     seen.set(value, copy)
     const part = (item: unknown): unknown => this.copy(item, seen)
     if (isCollection(value))
-      for (const [key, item] of listEntries(value).reverse()) addEntry(copy as Collection, part(key), part(item))
+      for (const [key, item] of listEntries(value).reverse())
+        addEntry(copy as Collection, part(key), part(item))
     for (const key of listFields(value).reverse())
       addField(copy, key, part((value as Fields)[key]), isEnumerable(value, key))
     if (Object.isFrozen(value)) Object.freeze(copy)

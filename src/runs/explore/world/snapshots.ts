@@ -2,7 +2,20 @@ import { isMap } from '../../../engine/input/any-realm.js'
 import { getEmbeddedParts } from '../../../engine/kernel/embedding.js'
 import { RandomStream } from '../../../engine/kernel/index.js'
 import { PlainStyleError } from '../plain-style-error.js'
-import { addEntry, addField, type Collection, createEmptyLike, describeHiddenState, type Fields, isCollection, isEnumerable, isTypedArray, listEntries, listFields, protectEntries } from './object-parts.js'
+import {
+  addEntry,
+  addField,
+  type Collection,
+  createEmptyLike,
+  describeHiddenState,
+  type Fields,
+  isCollection,
+  isEnumerable,
+  isTypedArray,
+  listEntries,
+  listFields,
+  protectEntries,
+} from './object-parts.js'
 
 /** The advice in error messages on which values the state of a model-checked process may hold. */
 export const PLAIN_STATE_ADVICE =

@@ -1,6 +1,17 @@
 import { type NodeId, RandomStream } from '../../../engine/kernel/index.js'
 import { PlainStyleError } from '../plain-style-error.js'
-import { addEntry, addField, clearEntries, createEmptyLike, type Fields, isCollection, isEnumerable, isTypedArray, listEntries, listFields } from './object-parts.js'
+import {
+  addEntry,
+  addField,
+  clearEntries,
+  createEmptyLike,
+  type Fields,
+  isCollection,
+  isEnumerable,
+  isTypedArray,
+  listEntries,
+  listFields,
+} from './object-parts.js'
 import type { WorldStateTables } from './world-space.js'
 import { InputError, formatValue, unknownWord } from '../../../engine/input/index.js'
 import { getLocalStateFields } from './local-steps.js'
@@ -24,7 +35,12 @@ class NodeNamePermuter {
     if (renamed === undefined) {
       renamed = createEmptyLike(value)
       for (const key of listFields(value))
-        addField(renamed, this.leaf(key) as PropertyKey, this.of((value as Fields)[key]), isEnumerable(value, key))
+        addField(
+          renamed,
+          this.leaf(key) as PropertyKey,
+          this.of((value as Fields)[key]),
+          isEnumerable(value, key),
+        )
       Object.freeze(renamed)
       this.space.snapshots.isImmutable(renamed)
       this.known.set(value, renamed)
@@ -70,7 +86,9 @@ class NodeNamePermuter {
       for (const [key, item] of entries) addEntry(value, key, item)
     }
     const keys = listFields(value)
-    const fields = keys.map((key) => [this.leaf(key), part((value as Fields)[key]), isEnumerable(value, key)] as const)
+    const fields = keys.map(
+      (key) => [this.leaf(key), part((value as Fields)[key]), isEnumerable(value, key)] as const,
+    )
     // Two keys may swap their node names, so delete all old keys before adding the new ones.
     for (const key of keys) if (this.names.has(key as string)) Reflect.deleteProperty(value, key)
     for (const [key, item, enumerable] of fields) addField(value, key as PropertyKey, item, enumerable)

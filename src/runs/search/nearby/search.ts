@@ -5,7 +5,7 @@ import { InputError, toSchemaError } from '../../../engine/input/index.js'
 import { runWithGlobalsPatched } from '../../../engine/kernel/guard/guard.js'
 import { waitForMacrotask } from '../../../engine/kernel/macrotask.js'
 import type { Plan, RunResult } from '../../run/index.js'
-import { planSchema, withIgnoredChecks } from '../../run/plan.js'
+import { addProbeModel, planSchema, withIgnoredChecks } from '../../run/plan.js'
 import { StrategyRunner } from '../../run/run.js'
 import { type Exemption, withExemption } from '../../run/run-record.js'
 import { preventsCampaignPass } from '../../run/run-result.js'
@@ -152,11 +152,11 @@ export function searchNearby(
 
 const hasNodeRuntime = (plan: Plan): boolean => plan.nodeDefaults?.highWaterMark !== undefined
 
-/** Upgrades a stored plan to the current model of storage timing, because a fix must also hold under that model. */
-const withCurrentStorage = (plan: Plan, fileModel: number): Plan =>
-  hasNodeRuntime(plan)
-    ? { ...plan, nodeDefaults: { ...plan.nodeDefaults!, storageModel: STORAGE_MODEL, fileModel } }
-    : plan
+/** Upgrades a stored plan to the current models of storage timing and recovery requests, because a fix must also hold under these. */
+function withCurrentModels(plan: Plan, parts: ScenarioOptions): Plan {
+  const storage = hasNodeRuntime(plan) && { storageModel: STORAGE_MODEL, fileModel: chooseFileModel(parts) }
+  return { ...plan, nodeDefaults: addProbeModel({ ...plan.nodeDefaults, ...storage }, parts)! }
+}
 
 /** A search method. Each iteration executes one run and evaluates it. */
 type SearchStage = AsyncGenerator<void, void>
@@ -192,9 +192,7 @@ class RegressionSearch {
 
   async run(): Promise<Nearby> {
     const { fix } = this
-    const first = [
-      await this.attempt(withCurrentStorage(storedPlan(this.failure), chooseFileModel(this.parts))),
-    ]
+    const first = [await this.attempt(withCurrentModels(storedPlan(this.failure), this.parts))]
     // The known failures may have changed since the fix was recorded.
     const { ignoredChecks = [] } = this.failure.plan
     if (fix?.plan !== undefined)
@@ -360,7 +358,9 @@ class RegressionSearch {
    * only under another kind of fault.
    */
   private async *fresh(): SearchStage {
-    const known = strategies.find((one) => one.name === this.failure.strategy && one.member === undefined)
+    // In files without `plannedBy`, `strategy` has that meaning.
+    const { strategy, plannedBy = strategy } = this.failure
+    const known = strategies.find((one) => one.name === plannedBy && one.member === undefined)
     const usual = chosen(this.options.strategy)
     const runners = [known ? { ...known, needsUsage: !this.isCostly } : usual, usual].map(
       (one) => new StrategyRunner(() => this.subject(undefined, this.options.parameters), one, true),
@@ -370,7 +370,9 @@ class RegressionSearch {
       const n = this.seeds++
       const runner = runners[n % 2]
       const seed = n < ORIGINAL_SEED_RUNS ? this.failure.seed : FIRST_FRESH_SEED + (known ? n >> 1 : n)
-      yield this.evaluate(await runner.run(seed, { quiet: true }))
+      const { strategy: name, ...result } = await runner.run(seed, { quiet: true })
+      // No name selects the changed copy of `known`.
+      yield this.evaluate(known && n % 2 === 0 ? result : { ...result, strategy: name })
     }
   }
 

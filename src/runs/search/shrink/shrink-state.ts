@@ -10,6 +10,7 @@ import {
   applyFixedSettings,
 } from '../../scenario/fixed-settings.js'
 import { configure, type Mutant, type Scenario, type ScenarioOptions } from '../../scenario/index.js'
+import { listAllowedKinds } from './allowed-kinds.js'
 import type { ShrinkAttempts } from './attempts.js'
 import type { ShrinkCandidate } from './candidate-runner.js'
 import { run } from '../../run/run.js'
@@ -48,6 +49,7 @@ export class ShrinkState {
   private draft: Plan | undefined
   /** The configuration values in the original plan that the scenario sets explicitly. Shrinking never removes them. */
   readonly fixed: readonly SettingFault[]
+  readonly allowedKinds: ReadonlySet<string>
   /** Whether all candidates omit the requests of the recovery phase; undefined until that is decided. */
   private excludesProbes: boolean | undefined
   /** All accepted candidates. Each is accepted only once, so that the work always ends. */
@@ -68,6 +70,7 @@ export class ShrinkState {
     this.smallest = { current, violation }
     this.fallbacks = [this.smallest]
     this.fixed = filterPresentSettings(current.plan.faults, getFixedSettings(this.parts))
+    this.allowedKinds = new Set(listAllowedKinds(this.parts, current.plan.faults))
     this.taken.add(JSON.stringify(current))
   }
 
@@ -205,9 +208,13 @@ export class ShrinkState {
     return holds
   }
 
-  /** Adds the fields that every shrink candidate must keep. Returns undefined if the candidate would reorder operator commands. */
+  /**
+   * Adds the fields that every shrink candidate must keep. Returns undefined if the candidate would reorder operator commands,
+   * or has a kind of fault that the scenario excludes.
+   */
   private prepared(given: ShrinkCandidate): ShrinkCandidate | undefined {
     if (countUnorderedCommands(given.plan.faults) > countUnorderedCommands(this.plan.faults)) return undefined
+    if (given.plan.faults.some(({ fault }) => !this.allowedKinds.has(fault))) return undefined
     const plan = applyFixedSettings(given.plan, this.fixed)
     return { ...given, plan: this.excludesProbes ? { ...plan, probes: false } : plan }
   }

@@ -1,3 +1,4 @@
+import { pickStrategies } from '../../run/run-result.js'
 import type { Violation } from '../../../checks/check/index.js'
 import { invalidValue } from '../../../engine/input/index.js'
 import { runWithGlobalsPatched } from '../../../engine/kernel/guard/guard.js'
@@ -147,7 +148,7 @@ export async function shrinkTraced(
     const last = own ?? traced.violations.find(({ check }) => check === violation.check)
     const result = {
       ...traced,
-      ...('strategy' in failing && { strategy: failing.strategy as string }),
+      ...pickStrategies(failing as Partial<Failure>),
       violations: [last ?? reduction?.violation ?? violation],
     }
     const sizes = { before: planSize(plan), after: planSize(current.plan) }

@@ -1,4 +1,4 @@
-import { type RunSummary, summarize } from '../../run/run-result.js'
+import { pickStrategies, type RunSummary, summarize } from '../../run/run-result.js'
 import { OuterStateSnapshot, type Outliving } from './outer-state.js'
 import type { RunResult } from '../../run/index.js'
 import type { Scenario } from '../../scenario/index.js'
@@ -20,8 +20,7 @@ export function afresh(
   again: RunSummary | undefined,
   outliving: readonly Outliving[],
 ): RunSummary {
-  const { strategy } = failed
-  if (again?.verdict === 'fail') return { ...again, ...(strategy !== undefined && { strategy }) }
+  if (again?.verdict === 'fail') return { ...again, ...pickStrategies(failed) }
   const check = failed.violations[0]?.check ?? 'a check'
   const alone = again === undefined ? 'was not run without them' : 'passes without them'
   const course =

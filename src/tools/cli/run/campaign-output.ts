@@ -79,7 +79,7 @@ export function formatCampaignJson(job: RunJob, shown: CampaignOutput): string {
   const { result, verdict, causes, smoke, resumed, ended, wallMs } = shown
   const { scenario, from, runs, passed, failed, undecided, events, virtualMs, digests } = result
   const { faults, reached, operations, strategies, thrown } = result
-  const { parameters, mutant, strategy } = job.subject
+  const { parameters, mutant } = job.subject
   const { kept: ofSeeds, exampleOf } = shown.found
   const kept = (seed: number, digest: string): SavedFailure | undefined =>
     digest === smoke?.run?.digest ? smoke.kept : ofSeeds.get(seed)
@@ -92,7 +92,7 @@ export function formatCampaignJson(job: RunJob, shown: CampaignOutput): string {
     verdictReasons: shown.reasons,
     seed: fails.find(({ violations }) => violations[0].check === SHARED_STATE_CHECK)?.seed,
     parameters,
-    strategy,
+    strategy: job.subject.strategy,
     from,
     runs,
     passed,
@@ -125,17 +125,29 @@ export function formatCampaignJson(job: RunJob, shown: CampaignOutput): string {
     known: resumed.length,
     ended,
     interrupted: ended === 'interrupt',
-    failures: fails.map(({ seed, digest, violations }) => {
+    failures: fails.map(({ seed, strategy, digest, violations }) => {
       const { check, kind, message, at, node, place, stack } = violations[0]
-      return { seed, check, kind, message, at, node, place, stack, ...savedFailureToJson(kept(seed, digest)) }
+      return {
+        seed,
+        strategy,
+        check,
+        kind,
+        message,
+        at,
+        node,
+        place,
+        stack,
+        ...savedFailureToJson(kept(seed, digest)),
+      }
     }),
     kinds: failureKindsToJson(result),
     knownFailures: shown.acceptedCounts,
     ...(shown.findings && getExtension()?.findingsJson(shown.findings, exampleOf)),
     ...(causes && { causes: causesToJson(causes) }),
     ...(open.length > 0 && {
-      reasons: open.map(({ seed, digest, undecided: [reason] }) => ({
+      reasons: open.map(({ seed, strategy, digest, undecided: [reason] }) => ({
         seed,
+        strategy,
         reason,
         file: kept(seed, digest)?.file ?? null,
       })),

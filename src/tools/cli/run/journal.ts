@@ -45,9 +45,9 @@ export class Journal {
     const header = createHeader(job)
     if (found !== undefined) assertSameCampaign(found, header, file)
     // Earlier releases stored failures of programs without their causes. These seeds run again.
-    const known = parseRuns(lines, file).filter(
-      (run) => !job.accepted || run.verdict !== 'fail' || 'causes' in run,
-    )
+    const known = parseRuns(lines, file)
+      .map((run) => upgradeRun(run, job.subject.strategy))
+      .filter((run) => !job.accepted || run.verdict !== 'fail' || 'causes' in run)
     try {
       // Remove an incomplete last line, which was left when its process ended. Its seed runs again.
       const opened = openToAppend(file, length)
@@ -126,6 +126,10 @@ function upgradeHeader(header: object): Readonly<Record<string, unknown>> {
     ? { ...fields, strategy: `portfolio-${Number(portfolio)}` }
     : fields
 }
+
+/** Adds `plannedBy` to a run of a release that stored its value in `strategy`. */
+const upgradeRun = (run: RunSummary, strategy: string): RunSummary =>
+  run.strategy === undefined ? run : { ...run, strategy, plannedBy: run.plannedBy ?? run.strategy }
 
 function parseRuns(lines: readonly object[], file: string): RunSummary[] {
   const bySeed = new Map<number, RunSummary>()

@@ -175,6 +175,7 @@ function runToJson(result: RunResult, wallMs: number, kept: SavedFailure | undef
     parameters,
     seed,
     strategy: result.strategy,
+    plannedBy: result.plannedBy,
     runs: 1,
     passed: verdict === 'pass' ? 1 : 0,
     failed: verdict === 'fail' ? 1 : 0,
@@ -219,7 +220,9 @@ function formatRun(job: RunJob, result: RunResult, kept: SavedFailure | undefine
   print(`${colour.bold(title)} · seed ${seed} · ${formatVerdict(verdict)}`)
   print()
   print(`${formatLabel('digest')}${digest}`)
-  if (result.strategy !== undefined) print(`${formatLabel('strategy')}${result.strategy}`)
+  const { strategy, plannedBy } = result
+  if (strategy !== undefined)
+    print(`${formatLabel('strategy')}${strategy}${plannedBy === strategy ? '' : `, planned by ${plannedBy}`}`)
   print(
     `${formatLabel('events')}${formatThousands(events)} in ${Math.round(virtualMs) / 1000} s of virtual time`,
   )

@@ -306,9 +306,9 @@ describe('the default strategy', () => {
       await listStrategies(subject, { ...portfolio }),
       await listStrategies(subject, 'portfolio-6'),
     ]
-    expect(now.map(({ strategy }) => strategy === 'file-crashes')).toEqual([false, false, true, false])
+    expect(now.map(({ plannedBy }) => plannedBy === 'file-crashes')).toEqual([false, false, true, false])
     expect(copied).toEqual(now)
-    expect(before.map(({ strategy }) => strategy)).not.toContain('file-crashes')
+    expect(before.map(({ plannedBy }) => plannedBy)).not.toContain('file-crashes')
     const { plan } = await run(subject, { seed: 27, strategy: 'portfolio-6' })
     expect(plan.nodeDefaults.fileModel).toBe(1)
   })
@@ -316,7 +316,7 @@ describe('the default strategy', () => {
   it('has no seeds for file crashes if no server writes to a file', async () => {
     const servers = alone(({ store }) => void setInterval(() => store.set('time', Date.now()), 50))
     const subject = of(servers, { faults: nemesis() })
-    expect((await listStrategies(subject)).map(({ strategy }) => strategy)).not.toContain('file-crashes')
+    expect((await listStrategies(subject)).map(({ plannedBy }) => plannedBy)).not.toContain('file-crashes')
     expect(await listStrategies(subject, 'portfolio-7')).toEqual(await listStrategies(subject, 'portfolio-6'))
   })
 

@@ -53,7 +53,7 @@ async function runSeeds(tested, seeds, strategy) {
 }
 
 const OWN_SEEDS = [28, 39, 48, 59, 68, 79, 88, 99]
-const listStrategies = async (...given) => (await runSeeds(...given)).map(({ strategy }) => strategy)
+const listStrategies = async (...given) => (await runSeeds(...given)).map(({ plannedBy }) => plannedBy)
 const listStalls = (results) =>
   results.flatMap(({ plan }) => plan.faults.filter(({ fault, by }) => fault === 'disk-slow' && by > DEADLINE))
 
@@ -62,8 +62,8 @@ describe('the default strategy', () => {
     const tested = create(createServers(WRITERS[name]), { checks: [inTime] })
     const failed = (await runSeeds(tested, OWN_SEEDS)).filter(({ verdict }) => verdict === 'fail')
     expect(failed.length).toBeGreaterThan(2)
-    const [{ seed, plan, digest, strategy }] = failed
-    expect(strategy).toBe('stuck-disks')
+    const [{ seed, plan, digest, plannedBy }] = failed
+    expect(plannedBy).toBe('stuck-disks')
     expect((await run(tested, { seed, plan })).digest).toBe(digest)
   })
 

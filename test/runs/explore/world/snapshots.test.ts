@@ -1,6 +1,8 @@
+import { randomInt } from 'node:crypto'
+import * as timers from 'node:timers'
 import { describe, expect, it } from 'vitest'
 import type { Env, ProcessFactory } from 'seedbed'
-import { explore, PlainStyleError, worldModel, type WorldModelOptions } from 'seedbed/search'
+import { explore, PlainStyleError, walk, worldModel, type WorldModelOptions } from 'seedbed/search'
 
 const exploring = (process: ProcessFactory, more: Partial<WorldModelOptions> = {}) => {
   const model = worldModel({
@@ -44,7 +46,7 @@ describe('explore() throws a PlainStyleError for a process', () => {
           if (++this.#count > 1) this.env.log('again')
         }
       },
-      /^n2 cannot be explored: a private field cannot be copied \(.*#count/,
+      /^n1 cannot be explored: the process has the private field #count/,
     ],
     [
       'closures',
@@ -136,7 +138,7 @@ describe('explore() throws a PlainStyleError for a process', () => {
           Object.defineProperty(this.view, 'size', { enumerable: true, get: () => 1 })
         }
       },
-      /its field "view.size" is computed, or hidden/,
+      /its field "view.size" is computed/,
     ],
   ])('that uses %s', (_what, process, message) => {
     expect(() => exploring(process)).toThrow(PlainStyleError)
@@ -231,5 +233,191 @@ describe('isolation of explored states', () => {
       ],
     })
     expect([violations, states]).toEqual([[], 4])
+  })
+})
+
+describe('code that an exploration cannot follow', () => {
+  const swallow = (call: () => unknown): void => {
+    try {
+      call()
+    } catch {
+      // The exploration must fail anyway.
+    }
+  }
+  const sendLater = async (send: () => void): Promise<void> => {
+    await Promise.resolve()
+    send()
+  }
+
+  // Each deferred callback would throw, and so fail this file, if it ran unobserved.
+  it.each<[RegExp, (send: () => void) => unknown]>([
+    [/creates a promise \(snapshots.test.ts:\d+\)/, sendLater],
+    [/creates a promise/, (send) => Promise.resolve().then(send)],
+    [/calls queueMicrotask/, (send) => queueMicrotask(send)],
+    [/calls process.nextTick/, (send) => process.nextTick(send)],
+    [/calls setTimeout.*env.setTimer/, (send) => setTimeout(send)],
+    [/starts a real timer/, (send) => timers.setInterval(send, 1)],
+    [/starts a real timer/, (send) => timers.setImmediate(send)],
+    [/calls Date.now.*the option "now"/, () => Date.now()],
+    [/calls Math.random.*the option "random"/, () => swallow(Math.random)],
+    [/crypto.randomInt/, () => randomInt(2)],
+  ])('is an error in handlers, constructors, clients and models: %s', async (message, use) => {
+    const act = (env: Env): void => void use(() => env.send('n1', 'late'))
+    class InHandler extends Greeter {
+      receive() {
+        act(this.env)
+      }
+    }
+    class InConstructor {
+      constructor(env: Env) {
+        act(env)
+      }
+    }
+    class Client extends Greeter {
+      override start() {}
+      invoke() {
+        act(this.env)
+      }
+    }
+    expect(() => exploring(InHandler)).toThrow(message)
+    expect(() => exploring(InConstructor)).toThrow(message)
+    expect(() => exploring(class {}, { clients: { process: Client, operations: [[1]] } })).toThrow(
+      /^c1 cannot/,
+    )
+    const model = {
+      name: 'own',
+      properties: [],
+      initial: () => [0],
+      successors: () => void use(() => {}),
+      key: Number,
+      describeAction: String,
+      describeState: () => [],
+    }
+    expect(() => explore(model)).toThrow(/^the model "own" cannot be explored/)
+    expect(() => walk(model, { seed: 1 })).toThrow(PlainStyleError)
+    await new Promise((resolve) => setTimeout(resolve, 2))
+  })
+
+  it('does not include output, given dates, or the callbacks of the caller', () => {
+    class Printing extends Greeter {
+      receive() {
+        process.stdout.write('')
+        void new Date(0)
+      }
+    }
+    expect(exploring(Printing).verdict).toBe('pass')
+    const counter = {
+      name: 'counter',
+      properties: [],
+      initial: () => [0],
+      successors: (n: number, visit: (action: string, next: number) => void) => visit('up', (n + 1) % 1100),
+      key: Number,
+      describeAction: String,
+      describeState: () => [],
+    }
+    const times: number[] = []
+    expect(explore(counter, { onProgress: () => void times.push(Date.now()) }).verdict).toBe('pass')
+    expect(times).toHaveLength(1)
+  })
+})
+
+describe('state outside of enumerable fields and entries', () => {
+  /** Explores three ticks that each call `count`, and returns the verdict on "the third has not happened". */
+  const countTo3 = <S>(create: () => S, count: (state: S) => number, symmetry = false) => {
+    class Ticking {
+      state = create()
+      isDone = false
+      constructor(private readonly env: Env) {}
+      start() {
+        this.env.send(this.env.id, 'tick')
+      }
+      receive() {
+        if (count(this.state) === 3) this.isDone = true
+        else this.env.send(this.env.id, 'tick')
+      }
+    }
+    const model = worldModel({
+      name: 'ticks',
+      servers: { count: 2, process: Ticking },
+      interchangeable: [['n1', 'n2']],
+      properties: [{ name: 'running', holds: ({ nodes }) => !(nodes[0].process as Ticking).isDone }],
+    })
+    return explore(model, { symmetry }).violations.map(({ property }) => property)
+  }
+
+  const bases: (new (length?: any) => object)[] = [Map, Set, Array, Uint8Array, Float64Array, Object]
+  it.each(bases)('is copied and compared for a subclass of %o', (Base) => {
+    class Subclass extends Base {
+      increment(key: PropertyKey): number {
+        return ++(this as any)[key]
+      }
+    }
+    for (const [key, enumerable] of [
+      ['n', true],
+      ['n', false],
+      [Symbol('n'), true],
+    ] as const) {
+      const create = () =>
+        Object.defineProperty(new Subclass(), key, { value: 0, enumerable, writable: true })
+      for (const symmetry of [false, true])
+        expect(countTo3(create, (state) => state.increment(key), symmetry)).toEqual(['running'])
+    }
+  })
+
+  it('is copied without the methods of a subclass', () => {
+    class Adding extends Map<string, number> {
+      override set(key: string, n: number) {
+        return super.set(key, (this.get(key) ?? 0) + n + 1)
+      }
+    }
+    expect(
+      countTo3(
+        () => new Adding(),
+        (map) => map.set('n', 0).get('n')!,
+      ),
+    ).toEqual(['running'])
+    expect(
+      countTo3(
+        () => Buffer.from([0]),
+        (bytes) => ++bytes[0],
+      ),
+    ).toEqual(['running'])
+  })
+
+  it('is an error if it cannot be copied', () => {
+    class Private extends Set {
+      #n = 0
+      next = 0
+      count() {
+        return ++this.#n
+      }
+    }
+    expect(() =>
+      countTo3(
+        () => Object.freeze(new Private()),
+        (one) => one.count(),
+      ),
+    ).toThrow(/private field #n/)
+    for (const create of [
+      () => new WeakMap(),
+      () => Object.freeze(new Date(0)),
+      () => [].values(),
+      () => /a/g,
+    ])
+      expect(() => countTo3<object>(create, () => 0)).toThrow(
+        /its field "state" is an? (WeakMap|Date|Array Iterator|RegExp)/,
+      )
+    const createViews = (bytes = new Uint8Array(2)) => [bytes, bytes.subarray(1)]
+    expect(() => countTo3(createViews, () => 0)).toThrow(/shares its memory/)
+    const counts = new WeakMap<object, number>()
+    const count = (key: object): number => counts.set(key, (counts.get(key) ?? 0) + 1).get(key)!
+    expect(() => countTo3(() => ({}), count)).toThrow(/a copy of the process behaves differently/)
+  })
+
+  it('may be a cache in a WeakMap', () => {
+    const limits = new WeakMap<object, number>()
+    const count = (state: { n: number }): number =>
+      Math.min(++state.n, limits.get(state) ?? limits.set(state, 3).get(state)!)
+    expect(countTo3(() => ({ n: 0 }), count)).toEqual(['running'])
   })
 })

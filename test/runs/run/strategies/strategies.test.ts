@@ -14,6 +14,7 @@ import {
   campaign,
   memberOf,
   portfolio,
+  recordFailure,
   scheduled,
   seedRunner,
   strategies,
@@ -108,7 +109,7 @@ describe('the portfolio strategy', () => {
       const member = memberOf(portfolio, seed).name
       members.set(member, [...(members.get(member) ?? []), seed])
       const result = await run(small, { seed })
-      expect(result.strategy).toBe(member)
+      expect([result.strategy, result.plannedBy]).toEqual(['portfolio', member])
       expect(essence(await of('portfolio-2', seed))).toBe(essence(result))
       if (member !== 'guided') expect(essence(await of(member, seed))).toBe(essence(result))
     }
@@ -140,8 +141,30 @@ describe('the portfolio strategy', () => {
   it('in version 7, differs from portfolio-3 only in the seeds of `probing` and `blackouts`', async () => {
     for (let seed = 20; seed < 40; seed++) {
       const [now, before] = [await of('portfolio-7', seed), await of('portfolio-3', seed)]
-      expect(essence(now) === essence(before)).toBe(!['probing', 'blackouts'].includes(now.strategy!))
+      expect(essence(now) === essence(before)).toBe(!['probing', 'blackouts'].includes(now.plannedBy!))
     }
+  })
+
+  it('gives each result the name that repeats it', async () => {
+    for (const given of ['portfolio', 'portfolio-4', 'guided'])
+      for (const seed of [9, 20, 23, 29, 31, 38]) {
+        const { strategy, digest } = await of(given, seed)
+        expect([strategy, (await of(strategy!, seed)).digest]).toEqual([given, digest])
+      }
+    const { failures } = await campaign(adding, { from: 20, seeds: 20, mutant: forgetful })
+    expect(failures.length).toBeGreaterThan(0)
+    for (const { seed, strategy, digest } of failures) {
+      expect((await run(adding, { seed, strategy, mutant: forgetful })).digest).toBe(digest)
+      expect(await recordFailure(adding, { seed, strategy, mutant: forgetful })).toMatchObject({
+        strategy,
+        digest,
+      })
+    }
+  })
+
+  it('is not confused with a strategy of the user that has a built-in name', async () => {
+    const { strategy } = await run(small, { seed: 11, strategy: scheduled(portfolio, 'pos') })
+    await expect(of(strategy!, 11)).rejects.toThrow(/"pos \(custom\)".*Pass your own strategy as an object/)
   })
 
   it('is the default strategy of run()', async () => {

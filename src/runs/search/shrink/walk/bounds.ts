@@ -1,7 +1,8 @@
-import { defaultFaultModel, type Fault } from '../../../../engine/faults/index.js'
+import type { Fault } from '../../../../engine/faults/index.js'
 import { getMessageImpact, getFaultKind } from '../../../../engine/faults/fault.js'
 import { findTooManyDown } from '../../../../engine/faults/most-down.js'
 import { clientIds, type ScenarioOptions, serverIds } from '../../../scenario/index.js'
+import { listAllowedKinds } from '../allowed-kinds.js'
 import { getAffectedLinks, formatLink } from './link-faults.js'
 
 /**
@@ -11,7 +12,7 @@ import { getAffectedLinks, formatLink } from './link-faults.js'
  */
 export class FaultBounds {
   readonly nodes: readonly string[]
-  /** The kinds of faults that the protocol claims to survive, and those of the original plan. */
+  /** The kinds of faults that the scenario allows, and those of the original plan. */
   readonly kinds: readonly string[]
   private readonly servers: readonly string[]
   /** The links on which messages are lost or late, such as `lost n1>n2`. */
@@ -28,9 +29,7 @@ export class FaultBounds {
   constructor(faults: readonly Fault[], parts: ScenarioOptions, duration: number) {
     this.servers = serverIds(parts)
     this.nodes = [...this.servers, ...clientIds(parts)]
-    this.kinds = [
-      ...new Set([...(parts.faultModel ?? defaultFaultModel).survives, ...faults.map(({ fault }) => fault)]),
-    ]
+    this.kinds = listAllowedKinds(parts, faults)
     this.harms = new Set(faults.flatMap((fault) => this.harmsOf(fault)))
     for (const fault of faults) {
       const key = getMessageImpact(fault)?.messages ?? getFaultKind(fault)

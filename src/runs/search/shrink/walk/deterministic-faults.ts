@@ -17,15 +17,16 @@ interface SendBatch {
   readonly extraDelays: ExtraDelay[]
 }
 
-/** Returns the current plan with deterministic faults in place of probabilistic ones; the same object if it has none. */
+/** Returns the current plan with deterministic faults in place of probabilistic ones; the same object if it has none, or if the scenario excludes them. */
 export async function withDeterministicFaults(
-  { plan, current, duration }: ShrinkState,
+  { plan, current, duration, allowedKinds }: ShrinkState,
   attempts: ShrinkAttempts,
 ): Promise<Plan> {
   if (!plan.faults.some(isProbabilistic)) return plan
   const { trace } = await attempts.traced(current, 'events')
   const streams = new RandomStreams(plan.chanceOf ?? current.seed, plan.overrides)
-  return { ...plan, faults: makeFaultsDeterministic(plan.faults, trace!, streams, duration) }
+  const faults = makeFaultsDeterministic(plan.faults, trace!, streams, duration)
+  return faults.every(({ fault }) => allowedKinds.has(fault)) ? { ...plan, faults } : plan
 }
 
 /**
