@@ -4,6 +4,7 @@ import {
   type Collection,
   type Fields,
   getBytes,
+  hasOnlyPlainFields,
   isCollection,
   isEnumerable,
   isTypedArray,
@@ -100,12 +101,16 @@ export class ValueKeyEncoder {
       } else key += '?'
     } else if (isCollection(value)) key += `${isMap(value) ? 'M' : 'S'}(${this.entriesKey(value, seen)})`
     else if (isTypedArray(value)) key += `B(${getBytes(value).join()})`
-    const names = fields.map(
-      (field) => [`${isEnumerable(value, field) ? '' : '-'}${this.key(field, seen)}`, field] as const,
-    )
-    if (!this.keepsOrder) names.sort(compareTexts)
-    for (const [name, field] of names) key += name + this.key((value as Fields)[field], seen)
+    if (!this.keepsOrder)
+      fields.sort(hasOnlyPlainFields(value) ? undefined : (one, other) => this.compareFields(one, other))
+    if (!hasOnlyPlainFields(value))
+      key += fields.map((field) => (isEnumerable(value, field) ? '' : `-${this.key(field, seen)}`)).join('')
+    for (const field of fields) key += this.key(field, seen) + this.key((value as Fields)[field], seen)
     return key + '}'
+  }
+
+  private compareFields(one: PropertyKey, other: PropertyKey): number {
+    return compareTexts([this.key(one, new Map()), one], [this.key(other, new Map()), other])
   }
 
   private entriesKey(collection: Collection, seen: Map<object, number>): string {

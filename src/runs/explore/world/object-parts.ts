@@ -40,9 +40,30 @@ function throwReadOnly(): never {
   throw new TypeError('this snapshot of a process is read-only. Copy the Map or Set before you change it.')
 }
 
+/**
+ * The objects with a field that `Object.keys` omits, or that an assignment cannot copy because it has an inherited name. Reading all
+ * property descriptors is slow, so that is done only for the objects of a process, and the result is passed on to their copies.
+ */
+const irregular = new WeakSet<object>()
+
+/** Examines an object that a process has made. Call it before `listFields`. Returns the key of an own getter or setter, if there is one. */
+export function examineFields(value: object): PropertyKey | undefined {
+  const prototype = Object.getPrototypeOf(value) as object | null
+  for (const key of listAllFields(value)) {
+    const property = Object.getOwnPropertyDescriptor(value, key)!
+    if (!('value' in property)) return key
+    if (typeof key === 'symbol' || !property.enumerable || (prototype !== null && key in prototype))
+      irregular.add(value)
+  }
+  return undefined
+}
+
 /** Returns the keys of all own fields, including symbols, non-enumerable fields and the indexes of an array, but not those of a typed array. */
-export function listFields(value: object): (string | symbol)[] {
-  const keys = Reflect.ownKeys(value)
+export const listFields = (value: object): (string | symbol)[] =>
+  irregular.has(value) || isTypedArray(value) ? listAllFields(value) : Object.keys(value)
+
+function listAllFields(value: object): (string | symbol)[] {
+  const keys = [...Object.getOwnPropertyNames(value), ...Object.getOwnPropertySymbols(value)]
   if (Array.isArray(value)) keys.splice(keys.lastIndexOf('length'), 1)
   else if (isCollection(value))
     return keys.filter((key) => (value as unknown as Fields)[key] !== throwReadOnly)
@@ -50,13 +71,28 @@ export function listFields(value: object): (string | symbol)[] {
   return keys
 }
 
+export const hasOnlyPlainFields = (value: object): boolean => !irregular.has(value)
+
 export const isEnumerable = (value: object, key: PropertyKey): boolean =>
   Object.prototype.propertyIsEnumerable.call(value, key)
 
 /** Adds a field without calling an inherited setter. */
 export function addField(target: object, key: PropertyKey, value: unknown, enumerable: boolean): void {
-  if (enumerable && !(key in target)) (target as Fields)[key] = value
-  else Object.defineProperty(target, key, { value, enumerable, writable: true, configurable: true })
+  if (typeof key === 'symbol' || !enumerable) irregular.add(target)
+  Object.defineProperty(target, key, { value, enumerable, writable: true, configurable: true })
+}
+
+/** Copies these fields in this order, and passes each value through `map`. */
+export function copyFields(
+  from: object,
+  to: object,
+  keys: readonly PropertyKey[],
+  map: (value: unknown, key: PropertyKey) => unknown,
+): void {
+  if (irregular.has(from)) {
+    irregular.add(to)
+    for (const key of keys) addField(to, key, map((from as Fields)[key], key), isEnumerable(from, key))
+  } else for (const key of keys) (to as Fields)[key] = map((from as Fields)[key], key)
 }
 
 /** Returns an object of the same class, without fields and entries. An array keeps its length, and a typed array its numbers. */
@@ -70,7 +106,7 @@ export function createEmptyLike(value: object): object {
 }
 
 function createBuiltIn(value: object): object | undefined {
-  if (Array.isArray(value)) return Object.assign([], { length: value.length })
+  if (Array.isArray(value)) return new Array<unknown>(value.length)
   if (isCollection(value)) return isMap(value) ? new Map() : new Set()
   if (!isTypedArray(value)) return undefined
   // The getter of the built-in class, which returns a name such as `Uint8Array` for each subclass.

@@ -1,12 +1,10 @@
 import { RandomStream } from '../../../engine/kernel/index.js'
 import {
   addEntry,
-  addField,
+  copyFields,
   type Collection,
   createEmptyLike,
-  type Fields,
   isCollection,
-  isEnumerable,
   listEntries,
   listFields,
 } from './object-parts.js'
@@ -52,8 +50,7 @@ export class IterationOrderDetector {
     if (isCollection(value))
       for (const [key, item] of listEntries(value).reverse())
         addEntry(copy as Collection, part(key), part(item))
-    for (const key of listFields(value).reverse())
-      addField(copy, key, part((value as Fields)[key]), isEnumerable(value, key))
+    copyFields(value, copy, listFields(value).reverse(), part)
     if (Object.isFrozen(value)) Object.freeze(copy)
     if (snapshots.knowsImmutable(value)) snapshots.isImmutable(copy)
     return copy as T

@@ -4,13 +4,13 @@ import { RandomStream } from '../../../engine/kernel/index.js'
 import { PlainStyleError } from '../plain-style-error.js'
 import {
   addEntry,
-  addField,
+  copyFields,
+  examineFields,
   type Collection,
   createEmptyLike,
   describeHiddenState,
   type Fields,
   isCollection,
-  isEnumerable,
   isTypedArray,
   listEntries,
   listFields,
@@ -57,8 +57,8 @@ export class Snapshots {
   isImmutable(value: object): boolean {
     if (this.immutable.has(value)) return true
     if (!Object.isFrozen(value) || isCollection(value) || describeHiddenState(value) !== null) return false
+    if (examineFields(value) !== undefined) return false
     const parts = listFields(value).every((key) => {
-      if (isAccessor(value, key)) return false
       const part = (value as Fields)[key]
       return typeof part === 'object' && part !== null ? this.isImmutable(part) : typeof part !== 'function'
     })
@@ -89,6 +89,7 @@ export class Snapshots {
     if (one === other) return this.makeConstant(one)
     if (typeof one === 'function') throw this.notPlain('is a function made for this process alone, a closure')
     if (typeof other !== 'object' || other === null) return
+    examineFields(one)
     for (const key of listFields(one)) {
       this.path.push(String(key))
       this.walkBoth((one as Fields)[key], (other as Fields)[key], seen)
@@ -134,13 +135,7 @@ export class Snapshots {
     const copy = createEmptyLike(value)
     seen.set(value, copy)
     if (isCollection(value)) this.copyEntries(value, copy as Collection, seen, keep)
-    for (const key of listFields(value)) {
-      if (keep && isAccessor(value, key)) {
-        this.path.push(String(key))
-        throw this.notPlain('is computed')
-      }
-      addField(copy, key, this.part(key, (value as Fields)[key], seen, keep), isEnumerable(value, key))
-    }
+    copyFields(value, copy, listFields(value), (part, key) => this.part(key, part, seen, keep))
     if (keep) this.protect(copy, Object.isFrozen(value))
     else if (this.frozen.has(value)) Object.freeze(copy)
     return copy
@@ -176,6 +171,10 @@ export class Snapshots {
     if (hidden !== null) throw this.notPlain(hidden)
     if (isTypedArray(value) && [...seen.keys()].some((other) => isTypedArray(other) && overlap(value, other)))
       throw this.notPlain('shares its memory with another typed array')
+    const accessor = examineFields(value)
+    if (accessor === undefined) return
+    this.path.push(String(accessor))
+    throw this.notPlain('is computed')
   }
 
   private notPlain(what: string): PlainStyleError {
@@ -183,9 +182,6 @@ export class Snapshots {
     return new PlainStyleError(this.node, `${field} ${what}; ${PLAIN_STATE_ADVICE}`)
   }
 }
-
-const isAccessor = (value: object, key: PropertyKey): boolean =>
-  !('value' in Object.getOwnPropertyDescriptor(value, key)!)
 
 const overlap = (one: ArrayBufferView, other: ArrayBufferView): boolean =>
   one.buffer === other.buffer &&
