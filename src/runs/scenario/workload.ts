@@ -57,7 +57,7 @@ export function listSimplerInputs(
 ): Iterable<readonly unknown[]> {
   const own: { readonly simpler?: InputSimplifier & { readonly lazily?: LazyInputSimplifier } } =
     workload ?? {}
-  return own.simpler?.lazily?.(inputs) ?? copyData(own.simpler?.(copyData(inputs))) ?? []
+  return own.simpler?.lazily?.(inputs) ?? own.simpler?.(copyData(inputs)) ?? []
 }
 
 type LazyWorkloadGenerator = Workload['draw'] & { readonly timetable?: (site: WorkloadSite) => Timetable }

@@ -32,6 +32,7 @@ describe('a failure file', () => {
       'mutant',
       'seed',
       'strategy',
+      'plannedBy',
       'digest',
       'violation',
       'plan',
