@@ -51,7 +51,7 @@ describe('incidents', { timeout: 600_000 }, () => {
   it('replay from a file, and shrink to the length of outage that matters', async () => {
     const flawed = service('gives up')
     const result = await run(flawed, { seed: 3, trace: true, quiet: true })
-    expect([result.strategy, result.plan.duration]).toEqual(['incidents', 310_000])
+    expect([result.plannedBy, result.plan.duration]).toEqual(['incidents', 310_000])
     const failure = JSON.parse(JSON.stringify(failureOf(result, flawed.name)))
     expect(JSON.stringify(failure.situation.steps)).toContain(`has the fault ${result.plan.faults[0].fault}`)
     expect(await replay(failure, flawed)).toMatchObject({ reproduced: true, sameDigest: true })

@@ -10,7 +10,7 @@ it('workloadOf numbers the requests of a client consecutively, including recover
   expect(() => workloadOf(() => 1, { requests: -1 })).toThrow('workloadOf.requests')
 })
 
-describe('operations and faults that the user has excluded', () => {
+describe('operations and faults that the user has excluded', { tags: 'long' }, () => {
   const NONE = { get: 0, put: 0, append: 0, cas: 0, delete: 0 }
   /** Fails at its end, and records the operations that its server gets. */
   const createFailing = (workload: Workload, served = new Set<string>()) =>
@@ -23,7 +23,7 @@ describe('operations and faults that the user has excluded', () => {
       checks: [
         {
           name: 'few',
-          monitor: () => ({ end: ({ history }: any) => (history.length > 1 ? 'many' : undefined) }),
+          monitor: () => ({ end: ({ history }: any) => history.length < 2 || 'many' }),
         },
       ],
     })

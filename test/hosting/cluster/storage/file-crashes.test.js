@@ -277,7 +277,7 @@ describe('the default strategy', () => {
   const listStrategies = async (subject, strategy) => {
     const runSeed = seedRunner(subject, { strategy })
     const runs = []
-    for (const seed of [7, 23, 27, 28]) runs.push(await runSeed(seed))
+    for (const seed of [7, 23, 27, 28]) runs.push({ ...(await runSeed(seed)), strategy: undefined })
     return runs
   }
 
