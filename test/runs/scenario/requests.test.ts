@@ -23,7 +23,10 @@ describe('operations and faults that the user has excluded', { tags: 'long' }, (
       checks: [
         {
           name: 'few',
-          monitor: () => ({ end: ({ history }: any) => history.length < 2 || 'many' }),
+          monitor: () => ({
+            end: ({ history }) =>
+              history.length < 2 ? { verdict: 'pass' } : { verdict: 'fail', message: 'many' },
+          }),
         },
       ],
     })
