@@ -1,5 +1,6 @@
 import { invalidValue, rejectUnknownFields, unknownWord } from '../../engine/input/index.js'
 import { RandomStreams, type RandomStream } from '../../engine/kernel/index.js'
+import { guardModel } from './exploration-guard.js'
 import { validateProperties, getInitialStates, visitSuccessors } from './model-validation.js'
 import type { Counterexample, Model, Property, Step } from './model.js'
 
@@ -50,13 +51,15 @@ export function walk<State, Action>(model: Model<State, Action>, options: WalkOp
     if (!Number.isInteger(value) || value < 1) throw invalidValue(name, 'a positive integer', value)
   const streams = new RandomStreams(seed)
   let steps = 0
-  for (let walks = 1; walks <= most; walks++) {
-    const counterexample = walkOnce(model, judged, longest, streams.get(`walk/${walks}`))
-    steps += counterexample.path.length
-    if (counterexample.property !== undefined)
-      return { walks, steps, counterexample: { ...counterexample, property: counterexample.property } }
-  }
-  return { walks: most, steps }
+  return guardModel(model, () => {
+    for (let walks = 1; walks <= most; walks++) {
+      const counterexample = walkOnce(model, judged, longest, streams.get(`walk/${walks}`))
+      steps += counterexample.path.length
+      if (counterexample.property !== undefined)
+        return { walks, steps, counterexample: { ...counterexample, property: counterexample.property } }
+    }
+    return { walks: most, steps }
+  })
 }
 
 function selectInvariants<State, Action>(
