@@ -1,6 +1,7 @@
 // Measures the CPU time to find flaws in a hosted Raft, with and without a view of its members.
 //   npm run bench -- clusters [SECONDS] [TRIALS] [FLAW…]
-import { callers, kv, kvWorkload, linearizable, nemesis, recovers, scenario } from 'seedbed'
+import { callers, kvWorkload, linearizable, nemesis, recovers, scenario } from 'seedbed'
+import { kv } from 'seedbed/check'
 import { cluster, memberClient } from 'seedbed/node'
 import { electionSafety, leaderCompleteness, logMatching, stateMachineSafety } from 'seedbed/protocols/raft'
 import { seedRunner } from 'seedbed/search'

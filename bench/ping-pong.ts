@@ -1,4 +1,5 @@
-import { RandomStreams, World } from 'seedbed/kernel'
+import { RandomStreams } from 'seedbed/kernel'
+import { World } from '../src/engine/kernel/world.js'
 import { uniform, type Env, type NodeId, type Process } from 'seedbed'
 import { Network } from 'seedbed/network'
 import { SimulatedDisk } from 'seedbed/storage'

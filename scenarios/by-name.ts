@@ -1,5 +1,5 @@
 import type { Mutant, Scenario } from 'seedbed'
-import type { Explorable } from 'seedbed/search'
+import type { Explorable } from 'seedbed/explore'
 import type { Family } from '../protocols/family.js'
 import { families } from './families-by-name.js'
 import names from './names.json' with { type: 'json' }

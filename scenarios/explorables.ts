@@ -1,4 +1,4 @@
-import type { Explorable } from 'seedbed/search'
+import type { Explorable } from 'seedbed/explore'
 import { paxosSpec } from 'seedbed/protocols/paxos/specification'
 import { tcommitSpec, twoPhaseCrashes, twoPhaseSpec } from 'seedbed/protocols/two-phase-commit/specification'
 import { worlds } from './worlds/index.js'

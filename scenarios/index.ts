@@ -14,8 +14,47 @@ import { tccBookings } from '../protocols/tcc/scenarios.js'
 import { threePhaseScenarios } from '../protocols/three-phase-commit/scenarios.js'
 import { twoPhaseScenarios } from '../protocols/two-phase-commit/scenarios.js'
 
-export * from '../protocols/raft/scenarios/index.js'
-export * from '../protocols/multi-paxos/scenarios/index.js'
+export {
+  raftChangeUndone,
+  raftClockDrift,
+  raftClockJump,
+  raftElections,
+  raftExchange,
+  raftFigure8,
+  raftFull,
+  raftHandovers,
+  raftKv,
+  raftLateOrders,
+  raftLateReplies,
+  raftLateRounds,
+  raftLeaderCrash,
+  raftLeadsAgain,
+  raftLeases,
+  raftMembership,
+  raftMembershipPartition,
+  raftPlain,
+  raftReads,
+  raftRejoin,
+  raftReplacement,
+  raftRollingRestart,
+  raftSessions,
+  raftSlowAnswers,
+  raftSlowDisk,
+  raftSnapshotCrash,
+  raftSnapshots,
+  raftSplitVote,
+  raftStaleReads,
+  raftTransfers,
+} from '../protocols/raft/scenarios/index.js'
+export {
+  duellingProposers,
+  multiPaxosFlexible,
+  multiPaxosKv,
+  multiPaxosLateAcceptances,
+  multiPaxosLeaders,
+  multiPaxosLostAnswers,
+  multiPaxosMembership,
+} from '../protocols/multi-paxos/scenarios/index.js'
 export { zabKv, zabLeaders } from '../protocols/zab/scenarios.js'
 export {
   zookeeper,

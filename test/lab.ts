@@ -1,16 +1,9 @@
-import {
-  constant,
-  RandomStreams,
-  toMicros,
-  toMillis,
-  World,
-  type ClientEnv,
-  type Limits,
-  type NetworkOptions,
-  type Process,
-  type Watch,
-  type WorldListener,
-} from 'seedbed'
+import { constant, type ClientEnv, type Limits, type NetworkOptions, type Process } from 'seedbed'
+import { RandomStreams } from 'seedbed/kernel'
+import { toMicros, toMillis } from '../src/engine/kernel/time.js'
+import { World } from '../src/engine/kernel/world.js'
+import type { Watch } from '../src/engine/kernel/guard/world-guard.js'
+import type { WorldListener } from '../src/engine/kernel/sim-node.js'
 import { Injector, validateFaults, type Fault, type Written } from 'seedbed/faults'
 import { Network } from 'seedbed/network'
 import { SimulatedDisk } from 'seedbed/storage'

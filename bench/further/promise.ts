@@ -1,4 +1,5 @@
-import { callers, type Env, linearizable, nemesis, type NodeId, register, scenario, seconds } from 'seedbed'
+import { callers, type Env, linearizable, nemesis, type NodeId, scenario, seconds } from 'seedbed'
+import { register } from 'seedbed/check'
 
 type Request = { client: string; n: number } & ({ f: 'read' } | { f: 'write'; value: string })
 

@@ -6,7 +6,6 @@ import { cluster, type ClusterMember } from 'seedbed/node'
 import {
   callers,
   type Env,
-  kv,
   kvWorkload,
   linearizable,
   nemesis,
@@ -14,6 +13,7 @@ import {
   scenario,
   type Servers,
 } from 'seedbed'
+import { kv } from 'seedbed/check'
 import { electionSafety } from 'seedbed/protocols/raft'
 import { seedRunner } from 'seedbed/search'
 import { cpuSeconds } from '../cpu-seconds.js'

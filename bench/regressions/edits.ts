@@ -2,11 +2,11 @@
 import {
   type ClientEnv,
   type ClientProcess,
-  createProcess,
   type ProcessFactory,
   type ScenarioOptions,
   uniform,
 } from 'seedbed'
+import { createProcess } from 'seedbed/kernel'
 import { replaceServerFactory } from '../../src/runs/scenario/factory-traits.js'
 
 export type Edit = (parts: ScenarioOptions) => ScenarioOptions

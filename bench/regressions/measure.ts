@@ -1,7 +1,8 @@
 /** Stores a failure of one flaw with a test, and searches near it with changed code. index.mjs loads this file in a project of its own. */
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { configure, type Plan, run, type Scenario } from 'seedbed'
-import { campaign, type Failure, failureOf, type Nearby, parseFailure, searchNearby } from 'seedbed/search'
+import { campaign, type Failure, failureOf, parseFailure } from 'seedbed/search'
+import { type Nearby, searchNearby } from '../../src/runs/search/nearby/search.js'
 import { assertPasses, type AssertPassesOptions } from 'seedbed/test'
 import { getSharedWork } from '../../src/runs/search/work.js'
 import { keepRegression, readRegressions } from '../../src/tools/files/regressions.js'

@@ -1,7 +1,9 @@
 import { type Env, run, scenario } from 'seedbed'
 import { RandomStreams } from 'seedbed/kernel'
-import { cacheEntries, Coalescing, type Eviction, ReadThroughCache } from 'seedbed/protocols/cache'
-import { callLimit, type CallLimitOptions } from 'seedbed/protocols/gateway'
+import { Coalescing, ReadThroughCache } from 'seedbed/protocols/cache'
+import { cacheEntries, type Eviction } from '../../protocols/cache/entries.js'
+import type { CallLimitOptions } from 'seedbed/protocols/gateway'
+import { callLimit } from '../../protocols/gateway/limits.js'
 import { Context, openLoop, poisson, success } from 'seedbed/protocols/service'
 import { type Row, type Section, shareOf, table } from './section.js'
 

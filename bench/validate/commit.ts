@@ -1,4 +1,5 @@
-import { commitCost, Records, type BranchWork, type CommitCost } from 'seedbed/protocols/atomic-commit'
+import { commitCost, Records, type BranchWork } from 'seedbed/protocols/atomic-commit'
+import type { CommitCost } from '../../protocols/atomic-commit/commit-cost.js'
 import { paxosCommit } from 'seedbed/protocols/paxos-commit'
 import { threePhaseCommit } from 'seedbed/protocols/three-phase-commit'
 import { twoPhaseCommit } from 'seedbed/protocols/two-phase-commit'

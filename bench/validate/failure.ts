@@ -3,16 +3,16 @@ import type { FaultSource } from 'seedbed/faults'
 import { constant } from 'seedbed/network'
 import {
   detectorServer,
-  DetectorServer,
-  type FailureDetectorClass,
   FixedTimeout,
   type FixedTimeoutOptions,
-  phi,
   PhiAccrual,
   Swim,
   type SwimOptions,
   swimPresets,
 } from 'seedbed/protocols/failure-detection'
+import { DetectorServer } from '../../protocols/failure-detection/detector-server.js'
+import type { FailureDetectorClass } from '../../protocols/failure-detection/failure-detector.js'
+import { phi } from '../../protocols/failure-detection/heartbeats.js'
 import { meanOf, quantileOf, type Row, type Section, table } from './section.js'
 
 /** Compares the detection times of failure detectors with their rules. */

@@ -1,10 +1,6 @@
 import { at, type Check, type MessageView, run, scenario, services } from 'seedbed'
-import {
-  type Certificate,
-  certificateAuthority,
-  certificateTimes,
-  securedService,
-} from 'seedbed/protocols/mesh'
+import { type Certificate, certificateAuthority, securedService } from 'seedbed/protocols/mesh'
+import { certificateTimes } from '../../protocols/mesh/certificates.js'
 import { type Section, shareOf, table } from './section.js'
 
 /** Measures when certificates expire after the end of their authority. */

@@ -1,5 +1,6 @@
 import { at } from 'seedbed'
-import { kubelet, Kubelet, proxyClient } from 'seedbed/protocols/orchestrator'
+import { kubelet, Kubelet } from 'seedbed/protocols/orchestrator'
+import { proxyClient } from '../../protocols/orchestrator/client.js'
 import { exactly, watch } from './cluster.js'
 import { meanOf, type Row, type Section, table } from './section.js'
 

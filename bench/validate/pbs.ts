@@ -1,6 +1,7 @@
 import { type ClientEnv, type ClientProcess, type RandomStream, run, scenario } from 'seedbed'
 import { constant, exponential, type Latency, pareto, samplerOf } from 'seedbed/network'
-import { type Leg, quorumStore, type QuorumStoreOptions } from 'seedbed/protocols/quorum-store'
+import { quorumStore, type QuorumStoreOptions } from 'seedbed/protocols/quorum-store'
+import type { Leg } from '../../protocols/quorum-store/options.js'
 import { quantileOf, type Row, type Section, shareOf, table } from './section.js'
 
 /** Measures stale reads with partial quorums, and their advantage. */

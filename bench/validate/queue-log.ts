@@ -1,7 +1,8 @@
 import { at, run, scenario, services } from 'seedbed'
 import { constant } from 'seedbed/network'
-import { type Acks, partitionClient, partitionedLog } from 'seedbed/protocols/partitioned-log'
-import { ShardController } from 'seedbed/protocols/shards'
+import { partitionClient, partitionedLog } from 'seedbed/protocols/partitioned-log'
+import type { Acks } from '../../protocols/partitioned-log/messages.js'
+import { ShardController } from '../../protocols/shards/controller-server.js'
 import {
   jobPublisher,
   queueBroker,

@@ -1,5 +1,5 @@
 import { type Env, exponential, run, scenario } from 'seedbed'
-import { toMillis } from 'seedbed/kernel'
+import { toMillis } from '../../src/engine/kernel/time.js'
 import { samplerOf } from 'seedbed/network'
 import { openLoop, poisson, Service } from 'seedbed/protocols/service'
 import { meanOf, type Row, type Section, table } from './section.js'

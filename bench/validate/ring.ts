@@ -1,4 +1,5 @@
-import { Ring, type RangeMove } from 'seedbed/protocols/quorum-store'
+import { Ring } from 'seedbed/protocols/quorum-store'
+import type { RangeMove } from '../../protocols/quorum-store/ring.js'
 import { sampleStandardDeviation } from 'simple-statistics'
 import { type Estimate, meanOf, type Row, type Section, table } from './section.js'
 

@@ -1,11 +1,11 @@
 import { at, type Check, type Env, run, scenario, services } from 'seedbed'
-import { toMillis } from 'seedbed/kernel'
+import { toMillis } from '../../src/engine/kernel/time.js'
 import { constant, exponential, samplerOf } from 'seedbed/network'
-import { every, openLoop } from 'seedbed/protocols/service'
+import { openLoop } from 'seedbed/protocols/service'
+import { every } from '../../protocols/service/arrivals.js'
 import {
   checkpointCoordinator,
   type Counts,
-  type ResultsTransaction,
   StreamCounter,
   streamCounter,
   type StreamElement,
@@ -15,6 +15,7 @@ import {
   streamSource,
   StreamWindows,
 } from 'seedbed/protocols/stream'
+import type { ResultsTransaction } from '../../protocols/stream/results.js'
 import { meanOf, type Row, type Section, shareOf, table } from './section.js'
 
 /** Measures what checkpoints cost, and how many records arrive too late for their windows. */

@@ -1,6 +1,7 @@
 import { at, linearizable, nemesis, recovers, seconds, uniform, type Nemesis, type Workload } from 'seedbed'
 import { register } from 'seedbed/check'
-import { abdInvariants, abdRegister as server, abdSometimes, requestsAreAnswered } from './index.js'
+import { abdInvariants, abdRegister as server } from './index.js'
+import { abdSometimes, requestsAreAnswered } from './invariants.js'
 import { RegisterClient, registerClient, type RegisterMessage } from 'seedbed/protocols/register'
 import { together } from '../common/faults.js'
 import { ownScenario } from '../common/own-scenario.js'

@@ -1,5 +1,5 @@
 import type { ProcessFactory } from 'seedbed'
-import type { Factory } from 'seedbed/protocols/view'
+import type { Factory } from '../view/process-reader.js'
 import { attachFields } from '../common/field-readers.js'
 
 /** Values by transaction. A value may be null or undefined until it is known. @internal */

@@ -1,13 +1,13 @@
 import type { Env } from 'seedbed'
-import {
-  ConcurrencyLimit,
-  type ConcurrencyLimits,
-  type Context,
-  type Failure,
-  type Operation,
-  type Policy,
-  type Result,
+import type {
+  ConcurrencyLimits,
+  Context,
+  Failure,
+  Operation,
+  Policy,
+  Result,
 } from 'seedbed/protocols/service'
+import { ConcurrencyLimit } from '../service/service.js'
 import { readOptions } from '../common/read-options.js'
 import { CONCURRENCY_RULES } from '../common/service-rules.js'
 

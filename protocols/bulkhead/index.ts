@@ -1,1 +1,1 @@
-export { Bulkhead, bulkhead, type BulkheadQueueNote } from './bulkhead.js'
+export { Bulkhead, bulkhead } from './bulkhead.js'

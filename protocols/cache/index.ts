@@ -1,27 +1,10 @@
-export { cacheClient, CacheClient, type CacheClientOptions } from './client.js'
-export { cacheServer, CacheServer, type CacheClass, type CacheServerClasses } from './cache-server.js'
+export { cacheClient, type CacheClientOptions } from './client.js'
+export { cacheServer, CacheServer, type CacheClass } from './cache-server.js'
 export { Coalescing, type CoalescingOptions } from './coalescing.js'
-export { cacheEntries, type CacheEntries, type Eviction } from './entries.js'
-export * from './invariants.js'
-export * from './message-invariants.js'
-export type {
-  CacheInvalidation,
-  StoreCopy,
-  CacheMessage,
-  CacheAnswerNote,
-  CacheLoadNote,
-  CacheFillNote,
-  InvalidationNote,
-} from './messages.js'
-export type {
-  CacheServerOptions,
-  LateFills,
-  OriginStoreOptions,
-  ReadThroughCacheOptions,
-  ReadThroughCacheSettings,
-} from './options.js'
-export { OriginReplica, originStore, OriginStore } from './origin-store.js'
-export { cacheMutants } from './mutants.js'
+export { cacheInvariants } from './invariants.js'
+export type { CacheMessage } from './messages.js'
+export type { CacheServerOptions, OriginStoreOptions, ReadThroughCacheOptions } from './options.js'
+export { originStore, OriginStore } from './origin-store.js'
 export {
   ReadThroughCache,
   type CachedValue,

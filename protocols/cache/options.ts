@@ -1,5 +1,5 @@
 import type { Latency, NodeId } from 'seedbed'
-import { checkWholeNumber } from 'seedbed/protocols/replicated-log'
+import { checkWholeNumber } from '../replicated-log/replicated-log.js'
 import { CACHE_RULES } from '../common/cache-rules.js'
 import * as rule from '../common/option-rules.js'
 import type { Eviction } from './entries.js'

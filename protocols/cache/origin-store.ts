@@ -1,5 +1,5 @@
 import { uniform, type Env, type NodeId, type ProcessFactory } from 'seedbed'
-import { toMillis } from 'seedbed/kernel'
+import { toMillis } from '../../src/engine/kernel/internal.js'
 import { samplerOf } from 'seedbed/network'
 import { Service } from 'seedbed/protocols/service'
 import { kv, type Json, type KvCommand } from 'seedbed/protocols/state-machines'

@@ -17,22 +17,26 @@ import {
   cacheClient,
   cacheInvariants,
   cacheServer,
+  originStore,
+  type ReadThroughCacheOptions,
+} from './index.js'
+import {
   freshAfterInvalidation,
   lateFill,
-  originStore,
   readsAreRecent,
-  OriginReplica,
-  type CacheLoadNote,
-  answersComeFromTheStore,
   cacheSometimes,
+  staleAnswer,
+} from './invariants.js'
+import { OriginReplica } from './origin-store.js'
+import type { CacheLoadNote } from './messages.js'
+import {
+  answersComeFromTheStore,
   everyCacheIsTold,
   failedLoadsAreRetried,
   keepsToCapacity,
-  staleAnswer,
   staleAnswersAreMarked,
   toldCachesAreFresh,
-  type ReadThroughCacheOptions,
-} from './index.js'
+} from './message-invariants.js'
 import { ownScenario } from '../common/own-scenario.js'
 import { byOptionsOfServers } from '../common/options-of-servers.js'
 import { cacheSettings, type ReadThroughCacheSettings } from './options.js'

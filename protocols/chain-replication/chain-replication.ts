@@ -1,5 +1,5 @@
 import type { Env, NodeId, Process, ProcessFactory } from 'seedbed'
-import { ConfigurationService } from 'seedbed/protocols/primary-backup'
+import { ConfigurationService } from '../primary-backup/view-service.js'
 import {
   type Chain,
   type ChainMessage,

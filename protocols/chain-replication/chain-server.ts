@@ -2,15 +2,13 @@ import type { Disk, Env, NodeId, Process } from 'seedbed'
 import {
   AppliedState,
   type CatchUp,
-  Copy,
   type Entry,
-  isAfter,
-  same,
   type Snapshot,
   type Transfer,
   type Update,
-  ViewMember,
 } from 'seedbed/protocols/primary-backup'
+import { Copy, isAfter, same } from '../primary-backup/copy.js'
+import { ViewMember } from '../primary-backup/view-member.js'
 import type { Json, StateMachine } from 'seedbed/protocols/state-machines'
 import type { ClientRequest } from 'seedbed/protocols/replicated-log'
 import type {

@@ -1,7 +1,7 @@
-export { ChainMaster, chainReplication, type ChainReplicationClasses } from './chain-replication.js'
-export { ChainServer, VersionedCopy } from './chain-server.js'
+export { ChainMaster, chainReplication } from './chain-replication.js'
+export { ChainServer } from './chain-server.js'
 export { CraqServer } from './craq-server.js'
-export { ChainClient, chainClient, type ChainClientOptions } from './client.js'
+export { chainClient, type ChainClientOptions } from './client.js'
 export type {
   Chain,
   ChainAcknowledgement,
@@ -14,12 +14,4 @@ export type {
   VersionQuery,
   VersionReply,
 } from './messages.js'
-export { chainReplicationSometimes, craqSometimes } from './sometimes.js'
-export { chainReplicationMutants } from './mutants.js'
-export {
-  acknowledgementsRepeated,
-  chainReplicationInvariants,
-  inprocessRequests,
-  readsUnderLease,
-  updatePropagation,
-} from './invariants.js'
+export { chainReplicationInvariants } from './invariants.js'

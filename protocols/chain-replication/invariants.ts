@@ -1,15 +1,13 @@
 import { type NodeView, type RunView, invariant, type Check, type MessageView } from 'seedbed'
 import { reportedLast } from 'seedbed/protocols/view'
+import type { Position } from 'seedbed/protocols/primary-backup'
+import { same } from '../primary-backup/copy.js'
 import {
-  same,
-  type Position,
   acknowledgedWritesSurvive,
-  copiesAgree,
   deposedPrimariesCompleteNothing,
-  inSyncHoldAcknowledged,
-  keptOnDisk,
-  onePrimaryAView,
-} from 'seedbed/protocols/primary-backup'
+} from '../primary-backup/invariants/writes.js'
+import { copiesAgree, inSyncHoldAcknowledged, keptOnDisk } from '../primary-backup/invariants/copies.js'
+import { onePrimaryAView } from '../primary-backup/invariants/views.js'
 import { settingOf } from '../common/setting-of.js'
 import type { ChainServer } from './chain-server.js'
 import type { Chain, ChainMessage } from './messages.js'

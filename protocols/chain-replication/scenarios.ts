@@ -1,17 +1,20 @@
 import { kvWorkload, linearizable, nemesis, recovers, seconds, uniform } from 'seedbed'
 import { kv as kvModel } from 'seedbed/check'
-import { everyoneTakesPart, headAnswersRetries, viewsFollowPings } from 'seedbed/protocols/primary-backup'
-import { everyKindAnswered } from 'seedbed/protocols/replicated-log'
+import {
+  everyoneTakesPart,
+  headAnswersRetries,
+  viewsFollowPings,
+} from '../primary-backup/invariants/views.js'
+import { everyKindAnswered } from '../replicated-log/progress.js'
 import { kv } from 'seedbed/protocols/state-machines'
 import {
   chainClient,
   chainReplication as servers,
   chainReplicationInvariants,
-  chainReplicationSometimes,
-  craqSometimes,
-  readsUnderLease,
   type ChainReplicationSettings,
 } from './index.js'
+import { chainReplicationSometimes, craqSometimes } from './sometimes.js'
+import { readsUnderLease } from './invariants.js'
 import { lateMessages, together } from '../common/faults.js'
 import { ownScenario } from '../common/own-scenario.js'
 import { serversReturn } from '../common/fault-models.js'

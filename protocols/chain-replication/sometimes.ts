@@ -1,5 +1,5 @@
 import { sometimes, type NodeView, type RunView, type Sometimes } from 'seedbed'
-import { viewSometimes } from 'seedbed/protocols/primary-backup'
+import { viewSometimes } from '../primary-backup/sometimes.js'
 import type { ChainServer } from './chain-server.js'
 import type { Chain } from './messages.js'
 

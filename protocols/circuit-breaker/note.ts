@@ -1,4 +1,4 @@
-import type { ErrorCode } from 'seedbed/protocols/service'
+import type { ErrorCode } from '../service/context.js'
 import { shareAcrossCopies } from '../../src/engine/input/copies.js'
 import type { CircuitBreakerOptions } from './presets.js'
 

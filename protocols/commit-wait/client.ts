@@ -1,5 +1,5 @@
 import { type ClientEnv, type ClientProcess, type NodeId } from 'seedbed'
-import { ask } from 'seedbed/protocols/service'
+import { ask } from '../service/remote.js'
 import type { Json, KvCommand } from 'seedbed/protocols/state-machines'
 import { unsupportedOperation } from '../common/operations.js'
 import { checkServerKnows } from '../common/unknown-command.js'

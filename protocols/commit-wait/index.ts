@@ -1,16 +1,31 @@
-export { commitWait, CommitWaitServer, KeyLocks } from './commit-wait.js'
+export { commitWait, CommitWaitServer } from './commit-wait.js'
 export {
-  TimestampServer,
-  type PreparedTransaction,
   TrueTime,
   type TimeInterval,
-  Versions,
-  type Version,
   type CommitWaitOptions,
   type CommitWaitSettings,
 } from './timestamp-server.js'
-export * from './transactions/index.js'
-export { CommitWaitClient, serverOf } from './client.js'
-export * from './messages.js'
-export * from './invariants.js'
-export { commitWaitMutants } from './mutants.js'
+export {
+  commitWaitTransactions,
+  TimestampCoordinator,
+  TimestampTransactions,
+  type CommittedRecord,
+  type CommitTimestamp,
+  type CommitWaitTransactionsOptions,
+  type CommitWaitTransactionsSettings,
+  type CoordinateRequest,
+  type Locked,
+  type LockRequest,
+  type PreparedRecord,
+  type PrepareRequest,
+  type ReleaseLocks,
+  type TransactionBranch,
+  type TransactionDecision,
+  type TransactionEnd,
+  type TransactionRecord,
+  type TransactionRequest,
+  type Writes,
+} from './transactions/index.js'
+export { CommitWaitClient } from './client.js'
+export type { CommitRequest, Committed, SnapshotRead, TimeRequest } from './messages.js'
+export { snapshotsComplete, timestampsFollowTime } from './invariants.js'

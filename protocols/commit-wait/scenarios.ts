@@ -15,22 +15,24 @@ import {
 } from 'seedbed'
 import type { Operation } from 'seedbed/history'
 import {
-  causalReverse,
   CommitWaitClient,
+  commitWait as server,
+  snapshotsComplete,
+  timestampsFollowTime,
+  TimestampTransactions,
+  commitWaitTransactions as transactionServer,
+} from './index.js'
+import {
+  causalReverse,
   commitWaitRequestsAreAnswered,
   commitWaitSometimes,
   commitWaitTransactionsSometimes,
   participantsTold,
   readWaited,
   seenWhenPassed,
-  commitWait as server,
-  snapshotsComplete,
-  timestampAccountsClient,
-  timestampsFollowTime,
   timestampsInverted,
-  TimestampTransactions,
-  commitWaitTransactions as transactionServer,
-} from './index.js'
+} from './invariants.js'
+import { timestampAccountsClient } from './transactions/client.js'
 import { bank, kv } from 'seedbed/check'
 import type { AccountOperation } from 'seedbed/protocols/shards'
 import { freeLocksToOldest, locksLostToOlder } from './transactions/lock-invariants.js'

@@ -1,4 +1,5 @@
-import { type Check, PASS } from 'seedbed'
+import type { Check } from 'seedbed'
+import { PASS } from 'seedbed/check'
 import { settingOf } from './setting-of.js'
 
 /**

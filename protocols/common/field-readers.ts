@@ -1,5 +1,6 @@
 import type { ProcessFactory } from 'seedbed'
-import { seenAs, type Factory, type Fields } from 'seedbed/protocols/view'
+import { seenAs, type Fields } from 'seedbed/protocols/view'
+import type { Factory } from '../view/process-reader.js'
 import { invalidArgument, unknownWord } from '../../src/engine/input/input-error.js'
 import { isObject } from '../../src/engine/input/is-object.js'
 

@@ -1,4 +1,5 @@
-import { type Check, PASS, type RunEnd, type Workload } from 'seedbed'
+import type { Check, RunEnd, Workload } from 'seedbed'
+import { PASS } from 'seedbed/check'
 import type { OperatorCommand } from 'seedbed/protocols/raft'
 import type { BranchWork, RecordsWork } from 'seedbed/protocols/atomic-commit'
 

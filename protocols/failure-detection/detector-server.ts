@@ -15,7 +15,7 @@ import type {
 } from './failure-detector.js'
 import { PhiAccrual } from './heartbeats.js'
 import type { SwimOptions } from './swim/messages.js'
-import { ask } from 'seedbed/protocols/service'
+import { ask } from '../service/remote.js'
 import { checkOperation } from '../common/operations.js'
 import { isReadyDetector, readDetectorOptions } from './detector-options.js'
 

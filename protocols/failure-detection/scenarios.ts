@@ -10,20 +10,22 @@ import {
   everyFaultBut,
 } from 'seedbed'
 import {
-  adaptsToLoss,
   DetectorClient,
   detectorServer,
-  failuresNoticed,
   FixedTimeout,
-  heartbeatSometimes,
-  noFalseAlarms,
   PhiAccrual,
   viewsComeTrue,
-  membersProbedInTurn,
   Swim,
   swimInvariants,
-  swimSometimes,
 } from './index.js'
+import {
+  adaptsToLoss,
+  failuresNoticed,
+  heartbeatSometimes,
+  noFalseAlarms,
+  swimSometimes,
+} from './invariants.js'
+import { membersProbedInTurn } from './swim/invariants.js'
 import { ownScenario } from '../common/own-scenario.js'
 
 const detectors = {

@@ -1,6 +1,5 @@
 import type { Env, NodeId, ProcessFactory } from 'seedbed'
 import {
-  type AboutRegister,
   type Ballot,
   compareBallots,
   Paxos,
@@ -10,6 +9,7 @@ import {
   type PeerMessage,
   type Proposal,
 } from 'seedbed/protocols/paxos'
+import type { AboutRegister } from '../paxos/registers.js'
 import type { RegisterRequest } from 'seedbed/protocols/register'
 import * as rule from '../common/option-rules.js'
 import { readOptions } from '../common/read-options.js'

@@ -1,5 +1,4 @@
 export {
-  FAST,
   FastPaxos,
   type FastPaxosMessage,
   fastPaxosRegisters,
@@ -7,5 +6,4 @@ export {
   type Propose,
   type Voted,
 } from './fast-paxos.js'
-export { fastPaxosInvariants, fastPaxosSometimes, fastVotesSafe } from './invariants.js'
-export { fastPaxosMutants } from './mutants.js'
+export { fastPaxosInvariants } from './invariants.js'

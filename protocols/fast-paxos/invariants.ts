@@ -1,16 +1,10 @@
 import { type Check, type RunView, type Sometimes } from 'seedbed'
 import { readingInvariant } from 'seedbed/protocols/view'
-import {
-  type Acceptance,
-  agreement,
-  compareBallots,
-  majoritiesAnswered,
-  promisesKept,
-  showBallot,
-  validity,
-  votesKept,
-  WrittenVotes,
-} from 'seedbed/protocols/paxos'
+import { type Acceptance, compareBallots } from 'seedbed/protocols/paxos'
+import { agreement, majoritiesAnswered, validity } from '../paxos/invariants.js'
+import { promisesKept, votesKept } from '../paxos/acceptor-invariants.js'
+import { showBallot } from '../paxos/messages.js'
+import { WrittenVotes } from '../paxos/paxos-view.js'
 import { isFast, same } from './fast-paxos.js'
 import { noted } from '../common/noted.js'
 import { checkList, guarantee } from '../common/kinds.js'

@@ -1,5 +1,6 @@
 import type { Mutant } from 'seedbed'
-import { paxosRegisters, type PaxosClass, type Proposal } from 'seedbed/protocols/paxos'
+import { paxosRegisters, type Proposal } from 'seedbed/protocols/paxos'
+import type { PaxosClass } from '../paxos/paxos.js'
 import { FAST, FastPaxos, type Propose } from './fast-paxos.js'
 
 function mutant(description: Omit<Mutant, 'family' | 'scenario' | 'server'>, server: PaxosClass): Mutant {

@@ -1,5 +1,5 @@
 import type { ClientEnv, ClientProcess, NodeId, ProcessFactory } from 'seedbed'
-import { ask } from 'seedbed/protocols/service'
+import { ask } from '../service/remote.js'
 import { unsupportedOperation } from '../common/operations.js'
 import { readyFactory } from '../common/ready-factory.js'
 import type { DataRequest, Written } from './data-node.js'

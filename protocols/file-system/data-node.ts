@@ -1,6 +1,6 @@
 import type { Env, NodeId, Process, ProcessFactory } from 'seedbed'
 import { Journal } from 'seedbed/protocols/journal'
-import { ask } from 'seedbed/protocols/service'
+import { ask } from '../service/remote.js'
 import { readyFactory } from '../common/ready-factory.js'
 
 /** The requests to a data node. Each file has one block. A stamp says to which generation of the block a request belongs. @internal */

@@ -12,24 +12,9 @@ export {
   type DataRequest,
   type Recovered,
   type Replica,
-  type ReplicaEntry,
   type ReplicaState,
   type Written,
 } from './data-node.js'
 export { FileClient, fileClient, type FileOperation } from './client.js'
-export {
-  appendsAreComplete,
-  closedFilesAreReadable,
-  pipelinesAreKnown,
-  readsSeeConfirmed,
-  writersRenewLeases,
-} from './invariants.js'
-export { leasesHold, stampsAreStored } from './lease-invariants.js'
-export {
-  blocksAreCopied,
-  confirmedValuesSurvive,
-  replicasAreCounted,
-  replicasAreFenced,
-} from './replica-invariants.js'
-export { fileSystemSometimes } from './sometimes.js'
-export { fileSystemMutants } from './mutants.js'
+export { readsSeeConfirmed } from './invariants.js'
+export { confirmedValuesSurvive } from './replica-invariants.js'

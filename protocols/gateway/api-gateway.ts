@@ -4,12 +4,12 @@ import {
   failure,
   type Operation,
   remote,
-  request,
   type Result,
   Service,
   type ServiceMessage,
   success,
 } from 'seedbed/protocols/service'
+import { request } from '../service/remote.js'
 import type { Json } from 'seedbed/protocols/state-machines'
 import { Coalescing } from 'seedbed/protocols/cache'
 import { type CallLimitOptions, checkLimit, LIMIT_RULES, ClientLimits, type RateCounters } from './limits.js'

@@ -14,22 +14,23 @@ import {
   type ApiGatewayOptions,
   type ApiRoute,
   type TokenKey,
-  ApiBackend,
   apiGateway,
-  apiVisits,
   gatewayInvariants,
   tokenIssuer,
-  waitersIndependent,
-  earlyToken,
-  newTokensAccepted,
-  type ApiAnswerNote,
-  gatewaySometimes,
-  answeredWithinLimit,
   limitKept,
-  refusedForOwnRequests,
   rateCounters,
   type CallLimitOptions,
 } from './index.js'
+import { ApiBackend } from './api-backend.js'
+import { apiVisits, type ApiAnswerNote } from './client.js'
+import {
+  waitersIndependent,
+  earlyToken,
+  newTokensAccepted,
+  gatewaySometimes,
+  answeredWithinLimit,
+  refusedForOwnRequests,
+} from './invariants.js'
 import { ownScenario } from '../common/own-scenario.js'
 import { byOptionsOfServers } from '../common/options-of-servers.js'
 

@@ -1,25 +1,31 @@
-export * from './vector-clock.js'
-export * from './crdts.js'
-export { Gossip, type Rumour, gossipSettings, type GossipOptions, type GossipSettings } from './gossip.js'
-export { CausalBroadcast, causalBroadcast, messageName } from './causal-broadcast.js'
+export type { VectorClock } from './vector-clock.js'
 export {
-  REFUSED,
+  gCounter,
+  lwwRegister,
+  orMap,
+  orSet,
+  pnCounter,
+  type Dotted,
+  type LwwRegister,
+  type OrSet,
+} from './crdts.js'
+export { Gossip, type GossipOptions, type GossipSettings } from './gossip.js'
+export { CausalBroadcast, causalBroadcast } from './causal-broadcast.js'
+export {
   CrdtReplica,
   replicas,
   type Copy,
   type ReadRequest,
-  type ReplicaClass,
   type ReplicaOptions,
   type Replicated,
   account,
-  type AccountRequest,
   shoppingList,
-  type ShoppingList,
-  type ShoppingListRequest,
-  type ShoppingListValue,
 } from './replica.js'
-export { GossipClient, gossipClient, type GossipClientOptions } from './client.js'
+export { gossipClient, type GossipClientOptions } from './client.js'
 export * from './messages.js'
-export * from './invariants/index.js'
-export { accountSometimes, broadcastSometimes, shoppingListSometimes } from './sometimes.js'
-export { gossipMutants } from './mutants.js'
+export {
+  accountInvariants,
+  broadcastInvariants,
+  gossipInvariants,
+  shoppingListInvariants,
+} from './invariants/index.js'

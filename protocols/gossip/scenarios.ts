@@ -13,16 +13,14 @@ import {
 import {
   gossipClient,
   broadcastInvariants,
-  broadcastSometimes,
   causalBroadcast,
   account,
   accountInvariants,
-  accountSometimes,
   replicas,
   shoppingList,
   shoppingListInvariants,
-  shoppingListSometimes,
 } from './index.js'
+import { broadcastSometimes, accountSometimes, shoppingListSometimes } from './sometimes.js'
 import { ownScenarioOf } from '../common/own-scenario.js'
 import { honestDisks } from '../common/fault-models.js'
 

@@ -1,14 +1,14 @@
 import type { Env, NodeId } from 'seedbed'
 import {
   failure,
-  request,
   type Context,
-  type ErrorCode,
   type Policy,
   type Remote,
   type Result,
   type Service,
 } from 'seedbed/protocols/service'
+import { request } from '../service/remote.js'
+import type { ErrorCode } from '../service/context.js'
 import type { OutlierDetector } from './outlier-detector.js'
 import type { Picker, SlowStart, UpstreamHost } from './picker.js'
 import { timeOrInfinity } from '../common/number-limits.js'

@@ -1,4 +1,4 @@
-import { hashString, mix } from 'seedbed/kernel'
+import { hashString, mix } from '../../src/engine/kernel/internal.js'
 import type { RandomStream, NodeId } from 'seedbed'
 import { Ring } from 'seedbed/protocols/quorum-store'
 import type { Picker, PickRequest, UpstreamHost } from './picker.js'

@@ -1,6 +1,7 @@
 import type { Check, CheckResult, MessageView, NodeId, RunView } from 'seedbed'
 import { PASS } from 'seedbed/check'
-import type { Result, ServiceCancel, ServiceRequest } from 'seedbed/protocols/service'
+import type { Result, ServiceRequest } from 'seedbed/protocols/service'
+import type { ServiceCancel } from '../service/context.js'
 import { type HereIAm, ANNOUNCE_EVERY, SILENCE } from './front-end.js'
 import { type OutlierOptions, outlierSettings } from './outlier-detector.js'
 import { CLOCK_GRAIN, nodeOf } from '../common/nodes.js'

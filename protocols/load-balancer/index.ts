@@ -1,13 +1,4 @@
-export {
-  balanced,
-  Balancer,
-  type BalancedEndNote,
-  type BalancedNote,
-  type BalancedOptions,
-  type HostAddress,
-  type HostSource,
-  type Member,
-} from './balancer.js'
+export { balanced, type BalancedOptions } from './balancer.js'
 export {
   type Picker,
   type PickOutcome,
@@ -16,31 +7,21 @@ export {
   SlowStart,
   type SlowStartOptions,
 } from './picker.js'
-export * from './pickers.js'
-export * from './hash-pickers.js'
+export {
+  LeastRequest,
+  PeakEwma,
+  RandomHost,
+  RoundRobin,
+  TwoChoices,
+  WeightedRoundRobin,
+  type PeakEwmaOptions,
+} from './pickers.js'
+export { ClientAddress, Maglev, RingHash, type MaglevOptions, type RingHashOptions } from './hash-pickers.js'
 export {
   leastSuccessRate,
   OutlierDetector,
-  type EjectionCause,
   type HostHealth,
-  type OutlierNote,
   type OutlierOptions,
-  type OutlierSettings,
-  type RateJudgement,
 } from './outlier-detector.js'
-export {
-  FrontEnd,
-  frontEnd,
-  type FrontEndOptions,
-  HostBoard,
-  type HereIAm,
-  type Look,
-  // The released name.
-  BrowsingClient as LookingClient,
-  looks,
-  UpstreamServer,
-  upstreamServer,
-  type UpstreamServerOptions,
-} from './front-end.js'
-export * from './invariants.js'
-export { loadBalancerMutants } from './mutants.js'
+export { frontEnd, type FrontEndOptions } from './front-end.js'
+export { balancerInvariants, outlierInvariants } from './invariants.js'

@@ -1,4 +1,4 @@
-import { checkWholeNumber } from 'seedbed/protocols/replicated-log'
+import { checkWholeNumber } from '../replicated-log/replicated-log.js'
 import type { Env, NodeId } from 'seedbed'
 import { positive } from '../common/number-limits.js'
 import * as rule from '../common/option-rules.js'

@@ -1,24 +1,13 @@
 import { at, nemesis, type Nemesis, onlyFaults, recovers, seconds, services, uniform } from 'seedbed'
-import {
-  balancerInvariants,
-  balancerSometimes,
-  frontEnd,
-  idleHostsGetRequests,
-  looks,
-  mostAreAnswered,
-  outlierInvariants,
-  type OutlierOptions,
-  panicMode,
-  retriesReachOtherHosts,
-  pickers,
-  slowStartEnds,
-  upstreamServer,
-} from './index.js'
-import { goodputRecovers } from 'seedbed/protocols/resilience'
+import { balancerInvariants, frontEnd, outlierInvariants, type OutlierOptions } from './index.js'
+import { balancerSometimes, mostAreAnswered, panicMode } from './invariants.js'
+import { idleHostsGetRequests, retriesReachOtherHosts } from './host-invariants.js'
+import { BrowsingClient, looks, upstreamServer } from './front-end.js'
+import { pickers } from './pickers.js'
+import { BY_KEY, slowStartEnds } from './share-invariants.js'
+import { goodputRecovers } from '../resilience/invariants/index.js'
 import { ownScenario } from '../common/own-scenario.js'
 import { byOptionsOfServers } from '../common/options-of-servers.js'
-import { BrowsingClient } from './front-end.js'
-import { BY_KEY } from './share-invariants.js'
 
 /** Short times, so that hosts are ejected and return within a run. Two of five hosts may be ejected. */
 const outliers: OutlierOptions = {

@@ -1,7 +1,7 @@
 import type { Env, NodeId, Process, ProcessFactory } from 'seedbed'
 import type { ClientRequest } from 'seedbed/protocols/replicated-log'
 import type { Json, KvCommand } from 'seedbed/protocols/state-machines'
-import { ask } from 'seedbed/protocols/service'
+import { ask } from '../service/remote.js'
 import { readyFactory } from '../common/ready-factory.js'
 import { LeaseLock } from './lease-lock.js'
 import {

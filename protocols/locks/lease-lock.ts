@@ -1,5 +1,5 @@
 import type { Env, NodeId } from 'seedbed'
-import { ask } from 'seedbed/protocols/service'
+import { ask } from '../service/remote.js'
 import { type Lease, type LockClientSettings, type LockKeeper, validity } from './lease.js'
 import type { LeaseAnswer, LeaseRequest } from './messages.js'
 

@@ -1,7 +1,7 @@
 import type { ClientEnv, ClientProcess, NodeId, ProcessFactory } from 'seedbed'
 import type { ClientAnswer } from 'seedbed/protocols/replicated-log'
 import { kv, type Json, type KvCommand } from 'seedbed/protocols/state-machines'
-import { ask } from 'seedbed/protocols/service'
+import { ask } from '../service/remote.js'
 import { checkOperation } from '../common/operations.js'
 import { readyFactory } from '../common/ready-factory.js'
 import { LeaseLock } from './lease-lock.js'

@@ -1,5 +1,6 @@
 import { type MessageView, type RunView, type Check, type NodeView } from 'seedbed'
-import type { ClientReply, ClientRequest } from 'seedbed/protocols/replicated-log'
+import type { ClientRequest } from 'seedbed/protocols/replicated-log'
+import type { ClientReply } from '../replicated-log/messages.js'
 import type { Json, LockCommand } from 'seedbed/protocols/state-machines'
 import { LastHolders } from './invariants.js'
 

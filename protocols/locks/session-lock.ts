@@ -1,10 +1,6 @@
 import type { ClientEnv, NodeId, ProcessFactory } from 'seedbed'
-import {
-  type ClientAnswer,
-  type ClientRequest,
-  LogCalls,
-  type NumberedRequest,
-} from 'seedbed/protocols/replicated-log'
+import type { ClientAnswer, ClientRequest, NumberedRequest } from 'seedbed/protocols/replicated-log'
+import { LogCalls } from '../replicated-log/client.js'
 import { type LockCommand, LockService } from 'seedbed/protocols/state-machines'
 import * as rule from '../common/option-rules.js'
 import { majorityOfServers, readyFactory } from '../common/ready-factory.js'

@@ -1,5 +1,5 @@
 import type { ClientEnv, ClientProcess } from 'seedbed'
-import { ask } from 'seedbed/protocols/service'
+import { ask } from '../service/remote.js'
 import type { SecuredAnswer, SecuredRequest } from './certificates.js'
 import type { WebAnswer, WebRequest } from './config.js'
 import { checkOperation, unsupportedOperation } from '../common/operations.js'

@@ -1,6 +1,6 @@
 import { type Env, type NodeId, type Process, type ProcessFactory } from 'seedbed'
 import { countStart, Journal } from 'seedbed/protocols/journal'
-import { ask } from 'seedbed/protocols/service'
+import { ask } from '../service/remote.js'
 import type { ConfigPart, ConfigUpdate, MeshConfig, Subscribe, Weight } from './config.js'
 import type { RunVersions } from './host.js'
 import * as rule from '../common/option-rules.js'

@@ -1,16 +1,32 @@
-export * from './certificates.js'
-export { MeshClient, SecuredVisitor } from './client.js'
-export * from './config.js'
 export {
-  ControlPlane,
-  controlPlane,
-  type ControlPlaneOptions,
-  type MeshCommand,
-  type RolloutState,
-} from './control-plane.js'
+  certificateAuthority,
+  CertificateAuthority,
+  securedService,
+  SecuredService,
+  type Certificate,
+  type IssuerCertificate,
+  type SecuredAnswer,
+  type SecuredRequest,
+  type SecuredServiceOptions,
+  type SigningRequest,
+} from './certificates.js'
+export type {
+  ConfigPart,
+  ConfigUpdate,
+  MeshConfig,
+  Subscribe,
+  WebAnswer,
+  WebRequest,
+  Weight,
+} from './config.js'
+export { ControlPlane, controlPlane, type ControlPlaneOptions, type MeshCommand } from './control-plane.js'
 export { type HostRequest, MeshHost, type RunVersions } from './host.js'
-export * from './invariants/index.js'
-export { meshMutants } from './mutants/index.js'
+export { requestsFindAHost, schemaFitsPrograms } from './invariants/index.js'
 export { MeshProxy, meshProxy } from './proxy.js'
-export * from './releases.js'
-export * from './schema.js'
+export {
+  releasePipeline,
+  ReleasePipeline,
+  type PipelineCommand,
+  type ReleasePipelineOptions,
+} from './releases.js'
+export type { Migration } from './schema.js'

@@ -1,5 +1,5 @@
 import { type Env, type NodeId, type Process, type ProcessFactory } from 'seedbed'
-import { ask } from 'seedbed/protocols/service'
+import { ask } from '../service/remote.js'
 import type { Cluster, ConfigUpdate, MeshConfig, Subscribe, WebAnswer, WebRequest } from './config.js'
 import type { HostRequest } from './host.js'
 import { readyFactory } from '../common/ready-factory.js'

@@ -7,7 +7,7 @@ import {
   type ProcessFactory,
 } from 'seedbed'
 import { Journal } from 'seedbed/protocols/journal'
-import { ask } from 'seedbed/protocols/service'
+import { ask } from '../service/remote.js'
 import type { Column, Migration, Query, Row } from './schema.js'
 import * as rule from '../common/option-rules.js'
 import { checkOperation } from '../common/operations.js'

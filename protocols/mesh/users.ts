@@ -1,5 +1,5 @@
 import type { Env, NodeId, ProcessFactory } from 'seedbed'
-import { ask } from 'seedbed/protocols/service'
+import { ask } from '../service/remote.js'
 
 /** Makes a node that sends the commands of users to a server. As messages, the commands and their answers are visible to checks. */
 export const usersOf =

@@ -1,5 +1,6 @@
 import type { Env, NodeId } from 'seedbed'
-import { type Ballot, compareBallots, LOWEST } from 'seedbed/protocols/paxos'
+import { type Ballot, compareBallots } from 'seedbed/protocols/paxos'
+import { LOWEST } from '../paxos/messages.js'
 import type {
   Accept,
   Bulk,

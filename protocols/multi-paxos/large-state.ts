@@ -1,6 +1,6 @@
 import type { NodeId } from 'seedbed'
-import { encodedSize, fitsIn } from 'seedbed/kernel'
-import { linesOf } from 'seedbed/protocols/replicated-log'
+import { encodedSize, fitsIn } from '../../src/engine/kernel/internal.js'
+import { linesOf } from '../replicated-log/line.js'
 import type { Chosen } from './messages.js'
 import type { Snapshot, Value } from './storage.js'
 import { isResendDue, Transfers } from './transfers.js'

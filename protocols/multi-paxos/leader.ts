@@ -1,5 +1,6 @@
 import type { NodeId } from 'seedbed'
-import { type Ballot, compareBallots, LOWEST } from 'seedbed/protocols/paxos'
+import { type Ballot, compareBallots } from 'seedbed/protocols/paxos'
+import { LOWEST } from '../paxos/messages.js'
 import type { Accepted, MultiPaxosMessage, PromiseMessage, Refused } from './messages.js'
 import { type Quorums, quorumsOf } from './options.js'
 import { Replica } from './replica.js'

@@ -1,11 +1,6 @@
 import type { Ballot } from 'seedbed/protocols/paxos'
-import type {
-  ClientReply,
-  ClientRequest,
-  Failed,
-  NotLeader,
-  Refused as CommandRefused,
-} from 'seedbed/protocols/replicated-log'
+import type { ClientRequest, NotLeader } from 'seedbed/protocols/replicated-log'
+import type { ClientReply, Failed, Refused as CommandRefused } from '../replicated-log/messages.js'
 import type { Snapshot, Value, Vote } from './storage.js'
 
 /** Phase 1a, for all slots from one on at once ("Paxos Made Simple", §3). @internal */

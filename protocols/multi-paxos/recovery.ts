@@ -1,5 +1,6 @@
 import type { NodeId } from 'seedbed'
-import { isRestorable, remainingPeers } from 'seedbed/protocols/replicated-log'
+import { isRestorable } from '../replicated-log/restorable.js'
+import { remainingPeers } from '../replicated-log/commands.js'
 import { isMembershipChange, type MembershipChange } from './configurations.js'
 import { LargeState } from './large-state.js'
 import type { MultiPaxosMessage, Offer, Recovery, RecoveryReply } from './messages.js'

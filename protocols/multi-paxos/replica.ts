@@ -1,17 +1,9 @@
 import type { Env, NodeId } from 'seedbed'
-import { decodeSnapshot, encodeSnapshot } from 'seedbed/kernel'
-import {
-  applyLogged,
-  isRestorable,
-  newStateMachine,
-  recordedOptions,
-  recordOptions,
-  Sessions,
-  spareRestores,
-  type LogCommand,
-  type ReplicatedLog,
-  type Session,
-} from 'seedbed/protocols/replicated-log'
+import { decodeSnapshot, encodeSnapshot } from '../../src/engine/kernel/internal.js'
+import { Sessions, type LogCommand, type ReplicatedLog, type Session } from 'seedbed/protocols/replicated-log'
+import { applyLogged } from '../replicated-log/commands.js'
+import { isRestorable, newStateMachine, spareRestores } from '../replicated-log/restorable.js'
+import { recordedOptions, recordOptions } from '../replicated-log/stored-log.js'
 import type { Json, StateMachine } from 'seedbed/protocols/state-machines'
 import {
   Configurations,

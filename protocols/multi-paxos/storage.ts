@@ -1,7 +1,8 @@
 import type { Disk } from 'seedbed'
-import { type Ballot, LOWEST } from 'seedbed/protocols/paxos'
+import type { Ballot } from 'seedbed/protocols/paxos'
+import { LOWEST } from '../paxos/messages.js'
 import type { LogCommand } from 'seedbed/protocols/replicated-log'
-import { markOldCommands, sameJson } from 'seedbed/protocols/state-machines'
+import { markOldCommands, sameJson } from '../state-machines/machines.js'
 
 /** The value of a slot: a client's command, or null, a no-op that fills a gap ("Paxos Made Simple", §3). @internal */
 export type Value = LogCommand | null

@@ -1,6 +1,5 @@
 import type { Env, NodeId, ProcessFactory } from 'seedbed'
 import {
-  ask,
   Context,
   failure,
   type Failure,
@@ -9,6 +8,7 @@ import {
   type Result,
   Service,
 } from 'seedbed/protocols/service'
+import { ask } from '../service/remote.js'
 import * as rule from '../common/option-rules.js'
 import { readyFactory } from '../common/ready-factory.js'
 import {

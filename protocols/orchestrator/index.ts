@@ -1,36 +1,26 @@
-export * from './objects.js'
-export { Store, orchestratorStore, type Changes, type ChangesQuery, type Write } from './store.js'
-export * from './api-server.js'
-export { ApiServerClient, Informer } from './informer.js'
-export { ClusterController, Follower, type FollowerOptions } from './controller.js'
-export { ControllerManager, controllerManager, type ControllerClasses } from './controller-manager.js'
-export { Autoscaler, autoscalerTimes } from './autoscaler.js'
-export { DeploymentController } from './deployments.js'
-export { rollingLimits, type RollingLimits } from './rolling-limits.js'
-export { hasMoreErrors, MeasuredKubelet, CanaryPipeline, type ErrorCount } from './release-pipeline.js'
-export { electionTimes, ControllerElection } from './leader-election.js'
-export { StatefulSetController } from './stateful-sets.js'
-export { EndpointsController, PodScheduler } from './placement.js'
-export { CapacityScheduler, type Reservation } from './maintenance/scheduler.js'
-export { Drainer } from './maintenance/drainer.js'
-export * from './maintenance/invariants.js'
-export { CronJobController, GarbageCollector, JobController, jobLimits } from './maintenance/cron-jobs.js'
-export { NodeLifecycle, nodeTimes } from './node-lifecycle.js'
-export * from './kubelet.js'
-export * from './client.js'
-export { DatabaseOperator, databaseOperator } from './database-operator.js'
-export { apiInvariants, staleUpdatesAreRefused, watchesHaveNoGaps } from './invariants.js'
-export * from './database-invariants.js'
 export {
-  evictionsNeedAWitness,
-  oneActingLeader,
-  onePodPerIdentity,
-  silentMachinesAreLeft,
-} from './outage-invariants.js'
-export * from './update-invariants.js'
-export * from './rules/index.js'
+  ObjectMap,
+  type Change,
+  type Kind,
+  type KubeObject,
+  type Manifest,
+  type ObjectOf,
+  type ObjectRef,
+  type Snapshot,
+} from './objects.js'
+export { orchestratorStore, type Changes } from './store.js'
+export { ApiServer, orchestratorApi, type ListQuery, type Removal, type WatchQuery } from './api-server.js'
+export { ApiServerClient } from './informer.js'
+export { Follower, type FollowerOptions } from './controller.js'
+export { controllerManager, type ControllerClasses } from './controller-manager.js'
+export { Autoscaler } from './autoscaler.js'
+export { DeploymentController } from './deployments.js'
+export { rollingLimits } from './rolling-limits.js'
+export { hasMoreErrors } from './release-pipeline.js'
+export { StatefulSetController } from './stateful-sets.js'
+export { PodScheduler } from './placement.js'
+export { JobController } from './maintenance/cron-jobs.js'
+export { NodeLifecycle } from './node-lifecycle.js'
+export { kubelet, Kubelet, type KubeletOptions, type PodAnswer, type PodRequest } from './kubelet.js'
+export { apiInvariants } from './invariants.js'
 export { controllerTrial, type ControllerTrialOptions } from './trial/controller-trial.js'
-export { Declarations, type UserRequests, withFields } from './trial/declarations.js'
-export type { TrialChange, TrialObjects } from './trial/outcome.js'
-export { type EventLoss, type TrialCluster, trialOf, type TrialOptions } from './trial/trial.js'
-export { orchestratorMutants } from './mutants.js'

@@ -1,4 +1,5 @@
-import { type Check, type NodeView, PASS, type RunView } from 'seedbed'
+import type { Check, NodeView, RunView } from 'seedbed'
+import { PASS } from 'seedbed/check'
 import { checkOfAnswers } from '../common/answers.js'
 import type { WatchQuery } from './api-server.js'
 import { type Change, keyOf, type KubeObject, ObjectMap } from './objects.js'

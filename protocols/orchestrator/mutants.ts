@@ -1,5 +1,6 @@
 import { type Env, type Mutant, type ProcessFactory, services } from 'seedbed'
-import { ask, type Context, type Result } from 'seedbed/protocols/service'
+import type { Context, Result } from 'seedbed/protocols/service'
+import { ask } from '../service/remote.js'
 import { ApiServer, orchestratorApi } from './api-server.js'
 import { Autoscaler } from './autoscaler.js'
 import { type ControllerClasses, controllerManager } from './controller-manager.js'

@@ -1,6 +1,6 @@
 import type { Env, Process, ProcessFactory } from 'seedbed'
 import { Journal } from 'seedbed/protocols/journal'
-import { ask } from 'seedbed/protocols/service'
+import { ask } from '../service/remote.js'
 import { readyFactory } from '../common/ready-factory.js'
 import type { MetadataRequest } from './ledger-metadata.js'
 

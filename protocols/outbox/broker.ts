@@ -1,6 +1,6 @@
 import type { Env, Process, ProcessFactory } from 'seedbed'
 import { Journal, Outbox } from 'seedbed/protocols/journal'
-import { ask } from 'seedbed/protocols/service'
+import { ask } from '../service/remote.js'
 import { positiveTime, timeOrInfinity } from '../common/number-limits.js'
 import * as rule from '../common/option-rules.js'
 import { readyFactory } from '../common/ready-factory.js'

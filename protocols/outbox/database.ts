@@ -1,5 +1,5 @@
 import { type Env, exponential, type Process, type ProcessFactory } from 'seedbed'
-import { toMillis } from 'seedbed/kernel'
+import { toMillis } from '../../src/engine/kernel/internal.js'
 import { samplerOf } from 'seedbed/network'
 import { Journal } from 'seedbed/protocols/journal'
 import { positiveTime } from '../common/number-limits.js'

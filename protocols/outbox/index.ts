@@ -10,15 +10,9 @@ export {
   type RelayRequest,
 } from './database.js'
 export { ChangeCapture, OutboxRelay, outboxRelay, type OutboxRelayOptions } from './relay.js'
-export { Inbox, inbox, type InboxEntry, type OrderPlaced } from './inbox.js'
+export { Inbox, inbox, type OrderPlaced } from './inbox.js'
+export { TransactionProducer, transactionProducer, type TransactionProducerOptions } from './producer.js'
 export {
-  type LocalTransaction,
-  TransactionProducer,
-  transactionProducer,
-  type TransactionProducerOptions,
-} from './producer.js'
-export {
-  type BrokerEntry,
   type CheckBack,
   type EndTransaction,
   type HalfMessage,
@@ -32,27 +26,11 @@ export {
   type AddAnswer,
   Bookie,
   bookie,
-  type BookieRecord,
   type BookieRequest,
   type LedgerEntry,
   type ReadAnswer,
 } from './bookie.js'
-export { LedgerClient, type LogValue } from './ledger-client.js'
-export {
-  closedLedgersAreComplete,
-  confirmedInLedger,
-  ledgersHaveOneEnd,
-  ledgerSometimes,
-  recoveriesFindTheEnd,
-} from './ledger-invariants.js'
-export { bookiesRemember, fencesHold } from './bookie-invariants.js'
-export { checkBacksAreCounted, halvesEnd, reportsAreTrue } from './half-invariants.js'
-export {
-  LedgerMetadata,
-  type MetadataEntry,
-  type MetadataRequest,
-  type RegisteredDisk,
-} from './ledger-metadata.js'
+export { LedgerMetadata, type MetadataRequest } from './ledger-metadata.js'
 export {
   type Append,
   type Appended,
@@ -60,13 +38,4 @@ export {
   ledgerWriter,
   type LedgerWriterOptions,
 } from './ledger-writer.js'
-export {
-  answersHold,
-  committedArrive,
-  deliveredOnce,
-  deliveriesEnd,
-  effectsOnce,
-  onlyCommittedArrive,
-} from './invariants.js'
-export { halfMessageSometimes, outboxSometimes, slotSometimes } from './sometimes.js'
-export { outboxMutants } from './mutants.js'
+export { effectsOnce, onlyCommittedArrive } from './invariants.js'

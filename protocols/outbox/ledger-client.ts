@@ -1,5 +1,5 @@
 import type { ClientEnv, ClientProcess } from 'seedbed'
-import { ask } from 'seedbed/protocols/service'
+import { ask } from '../service/remote.js'
 import { unsupportedOperation } from '../common/operations.js'
 import type { Append, Appended } from './ledger-writer.js'
 

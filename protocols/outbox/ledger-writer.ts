@@ -1,5 +1,5 @@
 import type { Env, NodeId, Process, ProcessFactory } from 'seedbed'
-import { ask } from 'seedbed/protocols/service'
+import { ask } from '../service/remote.js'
 import { positiveTime } from '../common/number-limits.js'
 import * as rule from '../common/option-rules.js'
 import { readyFactory } from '../common/ready-factory.js'

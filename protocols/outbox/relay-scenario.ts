@@ -9,7 +9,7 @@ import {
   services,
   uniform,
 } from 'seedbed'
-import { ask } from 'seedbed/protocols/service'
+import { ask } from '../service/remote.js'
 import { OutboxDatabase, outboxDatabase, type Placed, type PlaceOrder } from './database.js'
 import { Inbox, inbox, type InboxEntry, type OrderPlaced } from './inbox.js'
 import {

@@ -1,5 +1,5 @@
 import type { Env, Process, ProcessFactory } from 'seedbed'
-import { ask } from 'seedbed/protocols/service'
+import { ask } from '../service/remote.js'
 import { positiveTime } from '../common/number-limits.js'
 import { readyFactory } from '../common/ready-factory.js'
 import type { Changes, OutboxRow, RelayRequest } from './database.js'

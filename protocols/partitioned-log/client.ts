@@ -1,5 +1,5 @@
 import type { ClientEnv, ClientFactory, ClientProcess, Env, NodeId } from 'seedbed'
-import { ask } from 'seedbed/protocols/service'
+import { ask } from '../service/remote.js'
 import type { Json } from 'seedbed/protocols/state-machines'
 import { checkOperation } from '../common/operations.js'
 import { checkServerKnows } from '../common/unknown-command.js'

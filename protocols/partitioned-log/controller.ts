@@ -1,5 +1,5 @@
 import type { Env, NodeId } from 'seedbed'
-import { ConfigurationService } from 'seedbed/protocols/primary-backup'
+import { ConfigurationService } from '../primary-backup/view-service.js'
 import type { NotLeader } from 'seedbed/protocols/replicated-log'
 import type {
   BrokerPing,

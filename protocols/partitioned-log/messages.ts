@@ -1,5 +1,5 @@
 import type { NodeId } from 'seedbed'
-import type { NewView } from 'seedbed/protocols/primary-backup'
+import type { NewView } from '../primary-backup/messages.js'
 import type { Json } from 'seedbed/protocols/state-machines'
 
 /** A message of a producer in the log of a partition. @internal */

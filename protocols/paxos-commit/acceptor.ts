@@ -1,6 +1,8 @@
 import type { Env, NodeId, Process } from 'seedbed'
-import { type Outcome, WriteAheadLog } from 'seedbed/protocols/atomic-commit'
-import { type Ballot, compareBallots, LOWEST } from 'seedbed/protocols/paxos'
+import type { Outcome } from 'seedbed/protocols/atomic-commit'
+import { WriteAheadLog } from '../atomic-commit/write-ahead-log.js'
+import { type Ballot, compareBallots } from 'seedbed/protocols/paxos'
+import { LOWEST } from '../paxos/messages.js'
 import {
   type Acceptance,
   acceptorsOf,

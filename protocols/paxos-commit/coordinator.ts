@@ -2,10 +2,10 @@ import type { Env, NodeId } from 'seedbed'
 import {
   type BranchWork,
   type Outcome,
-  participantsOf,
   type Transaction,
   TransactionManager,
 } from 'seedbed/protocols/atomic-commit'
+import { participantsOf } from '../atomic-commit/transaction-manager.js'
 import { ABORTED, type Attempt, CommitAcceptor, type Instances, outcomeOf } from './acceptor.js'
 import type {
   Acceptance,

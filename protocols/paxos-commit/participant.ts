@@ -1,6 +1,6 @@
 import type { Env, NodeId } from 'seedbed'
 import { ResourceManager, type Branch, type Prepare, type Vote } from 'seedbed/protocols/atomic-commit'
-import { LOWEST } from 'seedbed/protocols/paxos'
+import { LOWEST } from '../paxos/messages.js'
 import {
   acceptorsOf,
   type ConsensusMessage,

@@ -4,16 +4,12 @@ import {
   nobodyWaitsInVain,
   Records,
   recordsInvariants,
-  sometimesNoted,
   transactionClient,
   type Outcome,
 } from 'seedbed/protocols/atomic-commit'
-import {
-  paxosCommitInvariants,
-  paxosCommit as servers,
-  type Instances,
-  paxosCommitSometimes,
-} from './index.js'
+import { sometimesNoted } from '../atomic-commit/sometimes.js'
+import { paxosCommitInvariants, paxosCommit as servers, type Instances } from './index.js'
+import { paxosCommitSometimes } from './sometimes.js'
 import { transfers } from '../common/workloads.js'
 import { crashesBetweenEffects, together } from '../common/faults.js'
 import { ownScenarioOf } from '../common/own-scenario.js'

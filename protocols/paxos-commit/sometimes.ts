@@ -1,5 +1,5 @@
 import type { Sometimes } from 'seedbed'
-import { commitSometimes, sometimesNoted } from 'seedbed/protocols/atomic-commit'
+import { commitSometimes, sometimesNoted } from '../atomic-commit/sometimes.js'
 
 /** States that a campaign of Paxos Commit must reach to test it well. @internal */
 export const paxosCommitSometimes: readonly Sometimes[] = [

@@ -1,5 +1,5 @@
 import type { ProcessFactory } from 'seedbed'
-import type { Factory } from 'seedbed/protocols/view'
+import type { Factory } from '../view/process-reader.js'
 import { attachFields } from '../common/field-readers.js'
 
 /** A ballot: a number, or a round and the node that breaks ties. @internal */

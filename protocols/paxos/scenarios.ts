@@ -1,13 +1,8 @@
 import { linearizable, nemesis, recovers, seconds, uniform, at, type Nemesis } from 'seedbed'
 import { kv as kvModel } from 'seedbed/check'
-import {
-  paxosInvariants,
-  paxosRegisters as registers,
-  paxosSometimes,
-  registersClient,
-  registersWorkload,
-  requestsPursued,
-} from './index.js'
+import { paxosInvariants, paxosRegisters as registers, registersClient, registersWorkload } from './index.js'
+import { paxosSometimes } from './sometimes.js'
+import { requestsPursued } from './invariants.js'
 import { slowInboxes } from '../common/faults.js'
 import { ownScenario } from '../common/own-scenario.js'
 import { honestDisks } from '../common/fault-models.js'

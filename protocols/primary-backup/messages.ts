@@ -1,5 +1,6 @@
 import type { NodeId } from 'seedbed'
-import type { ClientMessage, ClientRequest } from 'seedbed/protocols/replicated-log'
+import type { ClientRequest } from 'seedbed/protocols/replicated-log'
+import type { ClientMessage } from '../replicated-log/messages.js'
 import type { Json, StateMachine } from 'seedbed/protocols/state-machines'
 import * as rule from '../common/option-rules.js'
 import { finiteInteger, positiveTime } from '../common/number-limits.js'

@@ -12,26 +12,22 @@ import {
   sometimes,
   uniform,
 } from 'seedbed'
+import { primaryBackupInvariants, Replica, replicationInvariants, primaryBackup as servers } from './index.js'
+import { acknowledgedWritesSurvive, losesAtMost } from './invariants/writes.js'
+import { Copy } from './copy.js'
 import {
-  acknowledgedWritesSurvive,
-  Copy,
   everyoneTakesPart,
   headAnswersRetries,
-  losesAtMost,
   onePrimaryAView,
-  primaryBackupInvariants,
-  primaryBackupSometimes,
-  Replica,
-  replicationInvariants,
-  primaryBackup as servers,
+  silentPrimariesAreReplaced,
   viewsFollowPings,
-  writesLost,
-} from './index.js'
-import { everyKindAnswered, logClient } from 'seedbed/protocols/replicated-log'
+} from './invariants/views.js'
+import { primaryBackupSometimes, writesLost } from './sometimes.js'
+import { logClient } from 'seedbed/protocols/replicated-log'
+import { everyKindAnswered } from '../replicated-log/progress.js'
 import { kv } from 'seedbed/protocols/state-machines'
 import { kv as kvModel } from 'seedbed/check'
 import { ownScenario } from '../common/own-scenario.js'
-import { silentPrimariesAreReplaced } from './invariants/views.js'
 import { serversReturn } from '../common/fault-models.js'
 
 /**

@@ -1,19 +1,5 @@
-export type { ChainMessage, ChainState, Confirmed, MinedBlock, Payment } from './blocks.js'
-export { Miner, miner, type MinerClasses, type MinerOptions } from './miner.js'
+export type { ChainMessage, Confirmed, MinedBlock, Payment } from './blocks.js'
+export { Miner, miner, type MinerOptions } from './miner.js'
 export { DoubleSpender } from './double-spender.js'
 export { Merchant } from './merchant.js'
-export {
-  chainsAgree,
-  confirmationsAreDeep,
-  minersExtendTheLongestChain,
-  paymentsMatchChain,
-  paymentsReturn,
-} from './invariants.js'
-export {
-  blocksMatchPower,
-  blocksSurviveCrashes,
-  merchantsWaitForConfirmation,
-  minersFollowTheSteps,
-} from './miner-invariants.js'
-export { chainSometimes } from './sometimes.js'
-export { proofOfWorkMutants } from './mutants.js'
+export { chainsAgree, confirmationsAreDeep } from './invariants.js'

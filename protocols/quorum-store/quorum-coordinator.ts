@@ -1,6 +1,7 @@
 import type { NodeId } from 'seedbed'
 import type { ClientRequest } from 'seedbed/protocols/replicated-log'
-import { sameJson, type Json } from 'seedbed/protocols/state-machines'
+import type { Json } from 'seedbed/protocols/state-machines'
+import { sameJson } from '../state-machines/machines.js'
 import { arrived, isNoAnswer, quorum, QuorumReplica, type Timed } from './quorum-replica.js'
 
 /** A server's copy of a record; null if it has none. @internal */

@@ -1,7 +1,8 @@
 import type { Disk, NodeId } from 'seedbed'
-import { type Json, sameJson } from 'seedbed/protocols/state-machines'
+import type { Json } from 'seedbed/protocols/state-machines'
+import { sameJson } from '../state-machines/machines.js'
 import { structureKey } from 'seedbed/check'
-import { hashString, mix } from 'seedbed/kernel'
+import { hashString, mix } from '../../src/engine/kernel/internal.js'
 
 interface Written<S> {
   readonly key: string

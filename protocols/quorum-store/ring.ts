@@ -1,5 +1,5 @@
 import type { NodeId } from 'seedbed'
-import { hashString, mix } from 'seedbed/kernel'
+import { hashString, mix } from '../../src/engine/kernel/internal.js'
 
 /** Options of `Ring`. @internal */
 export interface RingOptions {

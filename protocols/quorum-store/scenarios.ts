@@ -13,25 +13,28 @@ import {
 } from 'seedbed'
 import {
   cartClient,
-  deletedStaysDeleted,
   eventualInvariants,
-  graceSometimes,
-  membersAreRemembered,
-  memberSometimes,
   quorumClient,
   quorumInvariants,
-  quorumSometimes,
-  replacedVersionsVanish,
-  replicasConverge,
   Ring,
   quorumStore as servers,
-  siblingsSometimes,
   siblingsStore,
-  sloppySometimes,
-  steadyInvariants,
-  tombstonesArePurged,
 } from './index.js'
-import { withTimeFor } from './invariants/convergence.js'
+import { deletedStaysDeleted, steadyInvariants } from './invariants/index.js'
+import {
+  graceSometimes,
+  memberSometimes,
+  quorumSometimes,
+  siblingsSometimes,
+  sloppySometimes,
+} from './sometimes.js'
+import {
+  membersAreRemembered,
+  replacedVersionsVanish,
+  replicasConverge,
+  tombstonesArePurged,
+  withTimeFor,
+} from './invariants/convergence.js'
 import { setFull } from 'seedbed/check'
 import { crashesBetweenEffects } from '../common/faults.js'
 import { ownScenarioOf } from '../common/own-scenario.js'

@@ -1,5 +1,5 @@
 import type { ProcessFactory } from 'seedbed'
-import type { Factory } from 'seedbed/protocols/view'
+import type { Factory } from '../view/process-reader.js'
 import { attachFields } from '../common/field-readers.js'
 
 /** The log of a server: an array of its entries, of any type, or the entries that follow a snapshot. @internal */

@@ -1,5 +1,6 @@
 import type { NodeId } from 'seedbed'
-import type { ClientMessage, NumberedRequest } from 'seedbed/protocols/replicated-log'
+import type { NumberedRequest } from 'seedbed/protocols/replicated-log'
+import type { ClientMessage } from '../replicated-log/messages.js'
 import type { ConfigurationChange } from './extensions/configuration.js'
 import type { LogEntry } from './core/log.js'
 

@@ -1,5 +1,5 @@
-import { LARGEST_MESSAGE } from 'seedbed/kernel'
-import { checkLeaderTimes } from 'seedbed/protocols/replicated-log'
+import { LARGEST_MESSAGE } from '../../src/engine/kernel/internal.js'
+import { checkLeaderTimes } from '../replicated-log/replicated-log.js'
 import type { StateMachine } from 'seedbed/protocols/state-machines'
 import { asTestMistake, InputError } from '../../src/engine/input/input-error.js'
 import { LOG_SERVER_RULES } from '../common/consensus-rules.js'

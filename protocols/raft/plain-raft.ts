@@ -1,5 +1,5 @@
 import type { Env, NodeId, Process, View } from 'seedbed'
-import { rejectionOf } from 'seedbed/kernel'
+import { rejectionOf } from '../../src/engine/kernel/internal.js'
 import { kv } from 'seedbed/protocols/state-machines'
 import { hasTerm, RaftClients } from './core/clients.js'
 import { type Log, WholeLog } from './core/log.js'

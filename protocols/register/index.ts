@@ -1,2 +1,9 @@
 export { RegisterClient, registerClient, type RegisterClientOptions } from './client.js'
-export * from './single-copy-register.js'
+export {
+  SingleCopyRegister,
+  type Get,
+  type Put,
+  type RegisterMessage,
+  type RegisterReply,
+  type RegisterRequest,
+} from './single-copy-register.js'

@@ -15,15 +15,8 @@ import {
 } from './options.js'
 import { type Env, type ProcessFactory } from 'seedbed'
 import { countStart } from 'seedbed/protocols/journal'
-import {
-  Context,
-  failure,
-  type Failure,
-  remote,
-  type Remote,
-  request,
-  Service,
-} from 'seedbed/protocols/service'
+import { Context, failure, type Failure, remote, type Remote, Service } from 'seedbed/protocols/service'
+import { request } from '../service/remote.js'
 import type { RegistryCatalogue } from './catalogue.js'
 import { readyFactory } from '../common/ready-factory.js'
 

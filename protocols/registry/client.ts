@@ -1,5 +1,6 @@
 import { type ClientEnv, type ClientFactory } from 'seedbed'
-import { failure, request, ServiceClient, type Context, type Result } from 'seedbed/protocols/service'
+import { failure, ServiceClient, type Context, type Result } from 'seedbed/protocols/service'
+import { request } from '../service/remote.js'
 import {
   type Discovery,
   DNS_RULES,

@@ -16,17 +16,19 @@ import {
   registryCatalogue,
   registryInvariants,
   type RegistryCatalogue,
+  nameResolver,
+} from './index.js'
+import {
   deregisteredStaysRemoved,
-  registeredInstance,
   agentsListWins,
   agentsRenewInTime,
-  discoveringClient,
-  discoveriesReachTheCatalogue,
   indexFell,
-  nameResolver,
   registrySometimes,
   staleNameServed,
-} from './index.js'
+} from './invariants.js'
+import { registeredInstance } from './instance.js'
+import { discoveringClient } from './client.js'
+import { discoveriesReachTheCatalogue } from './discovery-invariants.js'
 import { ownScenario } from '../common/own-scenario.js'
 import { byOptionsOfServers } from '../common/options-of-servers.js'
 import { serversReturn } from '../common/fault-models.js'

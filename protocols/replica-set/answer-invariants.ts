@@ -1,5 +1,6 @@
 import type { Check, CheckResult, MessageView, NodeId, NodeView } from 'seedbed'
-import type { ClientReply, LogEntry, RaftMessage } from 'seedbed/protocols/raft'
+import type { LogEntry, RaftMessage } from 'seedbed/protocols/raft'
+import type { ClientReply } from '../replicated-log/messages.js'
 import { sameValue } from 'seedbed/check'
 import { reportedAtEnd } from '../common/reported-at-end.js'
 import { majorityOf, OPLOG, serversOf } from './invariants.js'

@@ -1,13 +1,7 @@
 import type { NodeId, ProcessFactory } from 'seedbed'
-import {
-  type ClientRequest,
-  type Json,
-  kv,
-  Raft,
-  raft,
-  type RaftMessage,
-  type RaftOptions,
-} from 'seedbed/protocols/raft'
+import { kv, Raft, raft, type RaftMessage, type RaftOptions } from 'seedbed/protocols/raft'
+import type { ClientRequest } from 'seedbed/protocols/replicated-log'
+import type { Json } from 'seedbed/protocols/state-machines'
 import * as rule from '../common/option-rules.js'
 import { readOptions } from '../common/read-options.js'
 import { UNKNOWN_COMMAND } from '../common/unknown-command.js'

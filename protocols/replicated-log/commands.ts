@@ -1,7 +1,8 @@
 /** Checks requests and limits messages, so that no request ends or blocks the servers of a replicated log. */
 import type { Env, NodeId } from 'seedbed'
-import { encodedSize, fitsIn, refusalIn, rejectionOf } from 'seedbed/kernel'
-import { asLogged, type Json } from 'seedbed/protocols/state-machines'
+import { encodedSize, fitsIn, refusalIn, rejectionOf } from '../../src/engine/kernel/internal.js'
+import type { Json } from 'seedbed/protocols/state-machines'
+import { asLogged } from '../state-machines/machines.js'
 import type { ClientReply, Failed, NumberedRequest, Refused } from './messages.js'
 import type { LogCommand, Session } from './replicated-log.js'
 

@@ -10,7 +10,8 @@ import {
 import type { ReplicatedLog } from './replicated-log.js'
 import { PASS } from 'seedbed/check'
 import type { NumberedRequest } from './messages.js'
-import { fieldsOf, readingInvariant } from 'seedbed/protocols/view'
+import { readingInvariant } from 'seedbed/protocols/view'
+import { fieldsOf } from '../view/process-reader.js'
 import { logOn } from './invariants.js'
 import { conformance } from '../common/kinds.js'
 

@@ -1,5 +1,5 @@
 import type { Env, NodeId } from 'seedbed'
-import type { Rejection } from 'seedbed/kernel'
+import type { Rejection } from '../../src/engine/kernel/refusal.js'
 import type { Json } from 'seedbed/protocols/state-machines'
 import type { ClientRequest, NotLeader } from './messages.js'
 

@@ -1,7 +1,8 @@
 /** Tries each snapshot on a spare state machine, so that no log is replaced by a snapshot that loses state. */
 import type { Env } from 'seedbed'
-import { decodeSnapshot, encodeSnapshot, rejectionOf } from 'seedbed/kernel'
-import { type Json, sameJson, type StateMachine } from 'seedbed/protocols/state-machines'
+import { decodeSnapshot, encodeSnapshot, rejectionOf } from '../../src/engine/kernel/internal.js'
+import type { Json, StateMachine } from 'seedbed/protocols/state-machines'
+import { sameJson } from '../state-machines/machines.js'
 import { MODEL_HINT } from '../common/consensus-rules.js'
 import { asTestMistake, InputError } from '../../src/engine/input/input-error.js'
 

@@ -3,7 +3,6 @@ import {
   compose,
   type Context,
   deploy,
-  type ErrorCode,
   failure,
   type Policy,
   remote,
@@ -12,6 +11,7 @@ import {
   ServiceClient,
   success,
 } from 'seedbed/protocols/service'
+import type { ErrorCode } from '../service/context.js'
 import { Bulkhead } from 'seedbed/protocols/bulkhead'
 import { CircuitBreaker, type CircuitBreakerOptions, standard } from 'seedbed/protocols/circuit-breaker'
 import { Hedging } from 'seedbed/protocols/hedging'

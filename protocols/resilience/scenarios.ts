@@ -1,18 +1,10 @@
 import { at, onlyFaults, recovers, seconds, sometimes, uniform, nemesis, type Nemesis } from 'seedbed'
-import type { HedgingNote } from 'seedbed/protocols/hedging'
-import {
-  behindGateway,
-  Backend,
-  Gateway,
-  resilienceInvariants,
-  Visitor,
-  visits,
-  resilienceSometimes,
-  goodputRecovers,
-  storm,
-  type StormNote,
-} from './index.js'
-import { breakerSometimes } from './invariants/sometimes.js'
+import type { HedgingNote } from '../hedging/hedging.js'
+import { behindGateway, Backend, Gateway, resilienceInvariants } from './index.js'
+import { Visitor, visits } from './gateway.js'
+import { breakerSometimes, resilienceSometimes } from './invariants/sometimes.js'
+import { goodputRecovers } from './invariants/index.js'
+import { storm, type StormNote } from './storm.js'
 import { ownScenario } from '../common/own-scenario.js'
 import { BREAKER_CHECKS } from './invariants/calls.js'
 

@@ -13,20 +13,17 @@ import {
 } from 'seedbed'
 import type { Json } from 'seedbed/protocols/state-machines'
 import {
-  scarce,
   type SagaResource,
   sagaClient,
   type SagaInput,
-  type SagaStep,
   choreographedSaga,
-  choreographedSometimes,
   choreographedInvariants,
-  dirtyRead,
   orchestratedInvariants,
   orchestratedSaga,
-  orchestratedSometimes,
-  backwardSometimes,
 } from './index.js'
+import { scarce } from './resource.js'
+import type { SagaStep } from './messages.js'
+import { choreographedSometimes, dirtyRead, orchestratedSometimes, backwardSometimes } from './sometimes.js'
 import { lastUnitsAreSold } from './invariants/outcomes.js'
 import { ownScenarioOf } from '../common/own-scenario.js'
 import { serversReturn } from '../common/fault-models.js'

@@ -1,4 +1,4 @@
-import { toMillis } from 'seedbed/kernel'
+import { toMillis } from '../../src/engine/kernel/internal.js'
 import type { Env, Latency, RandomStream } from 'seedbed'
 import { samplerOf } from 'seedbed/network'
 import { timeOrInfinity } from '../common/number-limits.js'

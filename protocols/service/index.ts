@@ -1,30 +1,21 @@
+export { closedLoop, openLoop, poisson } from './arrivals.js'
 export {
-  arrivalTimes,
-  closedLoop,
-  every,
-  openLoop,
-  poisson,
-  type Arrivals,
-  type ClosedLoopOptions,
-  type OpenLoopOptions,
-} from './arrivals.js'
-export {
-  ask,
   ServiceClient,
   compose,
   type Operation,
   type Policy,
   remote,
-  request,
   type Remote,
   type RemoteOptions,
 } from './remote.js'
+export { type ConcurrencyLimits, deploy, Service, type ServiceOptions } from './service.js'
 export {
-  ConcurrencyLimit,
-  type ConcurrencyLimits,
-  deploy,
-  type Deployment,
-  Service,
-  type ServiceOptions,
-} from './service.js'
-export * from './context.js'
+  Context,
+  failure,
+  isUnknown,
+  success,
+  type Failure,
+  type Result,
+  type ServiceMessage,
+  type ServiceRequest,
+} from './context.js'

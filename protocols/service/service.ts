@@ -9,7 +9,8 @@ import {
   type ServiceRequest,
   success,
 } from './context.js'
-import { createProcess, queued, toMillis } from 'seedbed/kernel'
+import { createProcess } from 'seedbed/kernel'
+import { queued, toMillis } from '../../src/engine/kernel/internal.js'
 import type { Env, Latency, NodeId, Process, ProcessFactory, Servers } from 'seedbed'
 import { type Sampler, samplerOf } from 'seedbed/network'
 import { latency, type OptionRules } from '../common/option-rules.js'

@@ -1,5 +1,6 @@
 import type { ClientEnv, ClientProcess, NodeId, ProcessFactory } from 'seedbed'
-import { envWith, LogClient, type NumberedRequest } from 'seedbed/protocols/replicated-log'
+import { LogClient, type NumberedRequest } from 'seedbed/protocols/replicated-log'
+import { envWith } from '../replicated-log/client.js'
 import type { Json } from 'seedbed/protocols/state-machines'
 import { isSimulated, unsupportedOperation } from '../common/operations.js'
 import { positiveTime, retryRange } from '../common/number-limits.js'

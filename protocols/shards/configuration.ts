@@ -1,6 +1,6 @@
 import type { NodeId, ProcessFactory } from 'seedbed'
 import { raft } from 'seedbed/protocols/raft'
-import { checkWholeNumber } from 'seedbed/protocols/replicated-log'
+import { checkWholeNumber } from '../replicated-log/replicated-log.js'
 import type { StateMachine } from 'seedbed/protocols/state-machines'
 import { finiteInteger, positiveTime } from '../common/number-limits.js'
 import { LOG_SERVER_RULES } from '../common/consensus-rules.js'

@@ -1,6 +1,7 @@
 import type { Env, NodeId, Process } from 'seedbed'
 import { createProcess } from 'seedbed/kernel'
-import { amongMembers, type ClientRequest, type ReplicatedLog } from 'seedbed/protocols/replicated-log'
+import type { ClientRequest, ReplicatedLog } from 'seedbed/protocols/replicated-log'
+import { amongMembers } from '../replicated-log/client.js'
 import type { Json, StateMachine } from 'seedbed/protocols/state-machines'
 import { type GroupId, replicaGroups, type ShardsSettings } from './configuration.js'
 import type { ShardMessage } from './messages.js'

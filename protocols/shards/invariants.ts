@@ -9,7 +9,8 @@ import {
   sometimes,
   type Sometimes,
 } from 'seedbed'
-import { agreement, PerNode, replicasAgree } from 'seedbed/protocols/replicated-log'
+import { agreement, replicasAgree } from '../replicated-log/invariants.js'
+import { PerNode } from '../replicated-log/progress.js'
 import type { GroupId, ShardConfiguration } from './configuration.js'
 import type { ConfigurationReply, ShardMessage } from './messages.js'
 import type { GroupMember } from './group-member.js'

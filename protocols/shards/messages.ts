@@ -1,4 +1,4 @@
-import type { ClientMessage } from 'seedbed/protocols/replicated-log'
+import type { ClientMessage } from '../replicated-log/messages.js'
 import type { Json } from 'seedbed/protocols/state-machines'
 import type { ShardConfiguration } from './configuration.js'
 

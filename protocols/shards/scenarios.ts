@@ -15,18 +15,16 @@ import {
 import { kv as kvModel, type Model, bank } from 'seedbed/check'
 import { kv } from 'seedbed/protocols/state-machines'
 import {
-  replicaGroups,
-  CONTROLLER,
   shardClient,
   shardInvariants,
   shards,
-  shardsArrive,
-  shardSometimes,
   type AccountOperation,
   accounts as accountsOf,
   shards as servers,
   transferClient,
 } from './index.js'
+import { replicaGroups, CONTROLLER } from './configuration.js'
+import { shardsArrive, shardSometimes } from './invariants.js'
 import { lateMessages } from '../common/faults.js'
 import { ownScenario } from '../common/own-scenario.js'
 import { serversReturn } from '../common/fault-models.js'

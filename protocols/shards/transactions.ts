@@ -1,6 +1,7 @@
 import type { Json, StateMachine } from 'seedbed/protocols/state-machines'
 import type { ClientEnv, ClientProcess, NodeId, ProcessFactory } from 'seedbed'
-import { envWith, type NumberedRequest } from 'seedbed/protocols/replicated-log'
+import type { NumberedRequest } from 'seedbed/protocols/replicated-log'
+import { envWith } from '../replicated-log/client.js'
 import { unsupportedOperation } from '../common/operations.js'
 import { positiveTime } from '../common/number-limits.js'
 import * as rule from '../common/option-rules.js'

@@ -1,4 +1,4 @@
-import { decodeSnapshot, encodeSnapshot } from 'seedbed/kernel'
+import { decodeSnapshot, encodeSnapshot } from '../../src/engine/kernel/internal.js'
 import { type Forms, type Json, NAME, NUMBER, refuseUnless, type StateMachine } from './machines.js'
 
 /**

@@ -1,21 +1,7 @@
-export {
-  type CoordinatorMessage,
-  type Restore,
-  type StreamElement,
-  type StreamRecord,
-  Task,
-  type TaskMessage,
-  type Watermark,
-} from './task.js'
-export {
-  type Checkpoint,
-  CheckpointCoordinator,
-  checkpointCoordinator,
-  type CoordinatorEntry,
-  type CoordinatorOptions,
-} from './coordinator.js'
+export { type CoordinatorMessage, type Restore, type StreamElement, type TaskMessage } from './task.js'
+export { CheckpointCoordinator, checkpointCoordinator, type CoordinatorOptions } from './coordinator.js'
 export { type AppendRecord, StreamSource, streamSource } from './source.js'
-export { AlignedTask, type Neighbours } from './aligned-task.js'
+export { type Neighbours } from './aligned-task.js'
 export { type Counts, StreamCounter, streamCounter } from './counter.js'
 export {
   StreamWindows,
@@ -27,29 +13,5 @@ export {
   type WindowsState,
 } from './windows.js'
 export { type PendingCommit, StreamSink, streamSink } from './sink.js'
-export {
-  type Result,
-  type ResultsRequest,
-  type ResultsTransaction,
-  StreamResults,
-  streamResults,
-} from './results.js'
-export {
-  attemptsBeginAnew,
-  checkpointsAreOfOneAttempt,
-  commitsFollowCheckpoints,
-  confirmedIsStored,
-} from './checkpoint-invariants.js'
-export { windowsFollowWatermarks } from './window-invariants.js'
-export {
-  countsAreCorrect,
-  type EventTime,
-  punctualRecordsCount,
-  recordsGetResults,
-  resultsAppearOnce,
-  resultsKeepOrder,
-  watermarksFollowRecords,
-  windowsEnd,
-} from './invariants.js'
-export { recordDropped, streamSometimes } from './sometimes.js'
-export { streamMutants } from './mutants.js'
+export { streamResults } from './results.js'
+export { resultsAppearOnce } from './invariants.js'

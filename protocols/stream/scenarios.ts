@@ -12,9 +12,9 @@ import {
   uniform,
   type Workload,
 } from 'seedbed'
-import { toMillis } from 'seedbed/kernel'
+import { toMillis } from '../../src/engine/kernel/internal.js'
 import { samplerOf } from 'seedbed/network'
-import { ask } from 'seedbed/protocols/service'
+import { ask } from '../service/remote.js'
 import {
   attemptsBeginAnew,
   checkpointsAreOfOneAttempt,

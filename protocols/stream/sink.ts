@@ -1,5 +1,5 @@
 import type { Env, ProcessFactory } from 'seedbed'
-import { ask } from 'seedbed/protocols/service'
+import { ask } from '../service/remote.js'
 import { readyFactory } from '../common/ready-factory.js'
 import type { Result, ResultsRequest } from './results.js'
 import { type StreamElement, Task } from './task.js'

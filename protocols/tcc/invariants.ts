@@ -1,5 +1,6 @@
 import { type NodeView, type RunView, type Check, type MessageView, recordInvariant } from 'seedbed'
-import { written, type WrittenReader, doneAsAsked, JournalReader } from 'seedbed/protocols/journal'
+import { written, doneAsAsked, JournalReader } from 'seedbed/protocols/journal'
+import type { WrittenReader } from '../journal/journal.js'
 import { eachEnds } from '../common/settling.js'
 import { TimedCalls } from '../common/timed-calls.js'
 import { branchKey, type FenceRecord, type TccResource } from './resource.js'

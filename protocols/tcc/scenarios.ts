@@ -1,5 +1,6 @@
 import { nemesis, recovers, seconds, uniform, type Workload } from 'seedbed'
-import { stock, tcc, tccClient, tccInvariants, tccSometimes, type Branch } from './index.js'
+import { stock, tcc, tccClient, tccInvariants, type Branch } from './index.js'
+import { tccSometimes } from './sometimes.js'
 import { lastUnitsAreSold } from './invariants.js'
 import { ownScenarioOf } from '../common/own-scenario.js'
 import { serversReturn } from '../common/fault-models.js'

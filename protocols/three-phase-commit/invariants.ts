@@ -1,13 +1,9 @@
 import type { Check, MessageView, NodeView, Sometimes } from 'seedbed'
-import {
-  bodyOf,
-  branchesOn,
-  type BranchStatus,
-  commitSometimes,
-  type Outcome,
-  past,
-  sometimesNoted,
-} from 'seedbed/protocols/atomic-commit'
+import type { Outcome } from 'seedbed/protocols/atomic-commit'
+import { bodyOf, branchesOn } from '../atomic-commit/invariants/facts.js'
+import type { BranchStatus } from '../atomic-commit/resource-manager.js'
+import { commitSometimes, sometimesNoted } from '../atomic-commit/sometimes.js'
+import { past } from '../atomic-commit/invariants/decisions.js'
 
 /** The states that no running participant may have when a decision is made. */
 const FORBIDDEN: Readonly<Record<Outcome, ReadonlySet<BranchStatus>>> = {

@@ -1,9 +1,9 @@
 import type {
-  BranchStatus,
   Resource,
   ResourceManagerSettings,
   TransactionManagerSettings,
 } from 'seedbed/protocols/atomic-commit'
+import type { BranchStatus } from '../atomic-commit/resource-manager.js'
 import type { CommitMessage, TwoPhaseMessage } from 'seedbed/protocols/two-phase-commit'
 import type { NodeId } from 'seedbed'
 import { positiveTime } from '../common/number-limits.js'

@@ -1,5 +1,6 @@
 import type { Mutant, NodeId } from 'seedbed'
-import { participantsOf, type BranchWork, type Branch } from 'seedbed/protocols/atomic-commit'
+import type { BranchWork, Branch } from 'seedbed/protocols/atomic-commit'
+import { participantsOf } from '../atomic-commit/transaction-manager.js'
 import type { CommitMessage } from 'seedbed/protocols/two-phase-commit'
 import type { ThirdPhaseMessage, ThreePhaseOptions } from './messages.js'
 import {

@@ -1,19 +1,15 @@
 import { at, everyFaultBut, seconds, sometimes, uniform, nemesis, onlyFaults, recovers } from 'seedbed'
 import {
-  commitOnlyIfAllVotedYes,
-  decisionsAreFinal,
-  locksAreHeld,
   Records,
   transactionClient,
   commitInvariants,
   recordsInvariants,
 } from 'seedbed/protocols/atomic-commit'
-import {
-  threePhaseCommit as servers,
-  nobodyIsUncertain,
-  precommitsKept,
-  threePhaseSometimes,
-} from './index.js'
+import { commitOnlyIfAllVotedYes } from '../atomic-commit/invariants/causes.js'
+import { decisionsAreFinal } from '../atomic-commit/invariants/decisions.js'
+import { locksAreHeld } from '../atomic-commit/invariants/records.js'
+import { threePhaseCommit as servers } from './index.js'
+import { nobodyIsUncertain, precommitsKept, threePhaseSometimes } from './invariants.js'
 import { transfers } from '../common/workloads.js'
 import { crashesBetweenEffects, powerFailure, together } from '../common/faults.js'
 import { ownScenario } from '../common/own-scenario.js'

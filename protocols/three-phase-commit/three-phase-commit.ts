@@ -2,19 +2,19 @@ import type { Env, NodeId, Process, ProcessFactory } from 'seedbed'
 import {
   type Branch,
   type BranchWork,
-  isInDoubt,
   type Outcome,
-  participantsOf,
   type Prepare,
   Records,
   type Transaction,
 } from 'seedbed/protocols/atomic-commit'
+import { isInDoubt } from '../atomic-commit/resource-manager.js'
+import { participantsOf } from '../atomic-commit/transaction-manager.js'
 import {
   type CommitMessage,
-  toBeTold,
   TwoPhaseCoordinator,
   TwoPhaseParticipant,
 } from 'seedbed/protocols/two-phase-commit'
+import { toBeTold } from '../two-phase-commit/coordinator.js'
 import { allServers, readyFactory } from '../common/ready-factory.js'
 import {
   roundTrip,

@@ -1,11 +1,11 @@
 import type { NodeId } from 'seedbed'
 import {
-  participantsOf,
   TransactionManager,
   type Outcome,
   type Transaction,
   type Work,
 } from 'seedbed/protocols/atomic-commit'
+import { participantsOf } from '../atomic-commit/transaction-manager.js'
 import type { CommitMessage, CoordinatorRecord, VoteMessage } from './messages.js'
 import { isSimulated, unsupportedOperation } from '../common/operations.js'
 

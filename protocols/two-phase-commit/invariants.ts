@@ -1,14 +1,10 @@
 import type { Check, MessageView, NodeView } from 'seedbed'
 import { JournalReader } from 'seedbed/protocols/journal'
 import { eachEnds, type OpenItem } from '../common/settling.js'
-import {
-  bodyOf,
-  branchesOn,
-  isInDoubt,
-  type Outcome,
-  past,
-  type Transaction,
-} from 'seedbed/protocols/atomic-commit'
+import type { Outcome, Transaction } from 'seedbed/protocols/atomic-commit'
+import { bodyOf, branchesOn } from '../atomic-commit/invariants/facts.js'
+import { isInDoubt } from '../atomic-commit/resource-manager.js'
+import { past } from '../atomic-commit/invariants/decisions.js'
 import type { HeuristicCoordinator } from './xa/heuristic-coordinator.js'
 import type { XaResourceManager } from './xa/xa-resource-manager.js'
 import { heuristicCode } from './xa/codes.js'

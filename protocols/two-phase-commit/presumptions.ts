@@ -1,4 +1,5 @@
-import { type Outcome, type Transaction, participantsOf } from 'seedbed/protocols/atomic-commit'
+import type { Outcome, Transaction } from 'seedbed/protocols/atomic-commit'
+import { participantsOf } from '../atomic-commit/transaction-manager.js'
 import type { Env, NodeId } from 'seedbed'
 import type {
   CommitMessage,

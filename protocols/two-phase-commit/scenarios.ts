@@ -12,31 +12,30 @@ import {
   type Sometimes,
 } from 'seedbed'
 import {
-  branchesOn,
   commitSafety,
   Records,
   recordsInvariants,
   transactionClient,
   answersShowReads,
-  locksAreHeld,
-  refusesOnlyForCause,
-  votesNoOnlyForCause,
-  recordsAddUp,
   commitInvariants,
 } from 'seedbed/protocols/atomic-commit'
+import { branchesOn } from '../atomic-commit/invariants/facts.js'
+import { locksAreHeld, recordsAddUp } from '../atomic-commit/invariants/records.js'
+import { refusesOnlyForCause, votesNoOnlyForCause } from '../atomic-commit/invariants/causes.js'
+import { twoPhaseCommit as servers, type TwoPhaseOptions } from './index.js'
 import {
-  twoPhaseCommit as servers,
   asksInTime,
   heuristicsAreKept,
   heuristicsAreReported,
-  heuristicSometimes,
   nothingStaysInDoubt,
   allIsForgotten,
+} from './invariants.js'
+import {
+  heuristicSometimes,
   cooperativeSometimes,
   presumptionSometimes,
   twoPhaseSometimes,
-  type TwoPhaseOptions,
-} from './index.js'
+} from './sometimes.js'
 import { transfers } from '../common/workloads.js'
 import { crashesBetweenEffects, lateMessages, together } from '../common/faults.js'
 import { ownScenarioOf } from '../common/own-scenario.js'

@@ -1,5 +1,6 @@
 import type { Sometimes } from 'seedbed'
-import { commitSometimes, sometimesNoted, type Outcome } from 'seedbed/protocols/atomic-commit'
+import type { Outcome } from 'seedbed/protocols/atomic-commit'
+import { commitSometimes, sometimesNoted } from '../atomic-commit/sometimes.js'
 
 const hasOutcome =
   (outcome: Outcome) =>

@@ -1,5 +1,6 @@
 import { type Env, type Process, type ProcessFactory } from 'seedbed'
-import { Colocated, Records } from 'seedbed/protocols/atomic-commit'
+import { Records } from 'seedbed/protocols/atomic-commit'
+import { Colocated } from '../atomic-commit/colocated.js'
 import {
   TWO_PHASE_OPTION_RULES,
   type TwoPhaseMessage,

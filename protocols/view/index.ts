@@ -1,12 +1,2 @@
-export {
-  describe,
-  type Expected,
-  type Factory,
-  type Fields,
-  fieldsOf,
-  nameOf,
-  ProcessReader,
-  seenAs,
-  Unreadable,
-} from './process-reader.js'
+export { type Expected, type Fields, ProcessReader, seenAs, Unreadable } from './process-reader.js'
 export { readingInvariant, readingMonitor, readingSometimes, reportedLast } from './checks.js'

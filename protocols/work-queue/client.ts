@@ -1,5 +1,5 @@
 import type { ClientEnv, ClientFactory, ClientProcess } from 'seedbed'
-import { ask } from 'seedbed/protocols/service'
+import { ask } from '../service/remote.js'
 import type { KvCommand } from 'seedbed/protocols/state-machines'
 import { unsupportedOperation } from '../common/operations.js'
 import { positiveTime } from '../common/number-limits.js'

@@ -16,18 +16,15 @@ import {
 import { kv } from 'seedbed/check'
 import {
   confirmedMessagesKept,
-  jobDoneTwice,
   jobPublisher,
   jobsDoneOnce,
-  publishedJobsGetDone,
   queueBroker,
   queueWorker,
   resultStore,
   workQueueInvariants,
-  deadLettersForCause,
-  jobLost,
-  workQueueSometimes,
 } from './index.js'
+import { jobDoneTwice, jobLost, workQueueSometimes } from './sometimes.js'
+import { publishedJobsGetDone, deadLettersForCause } from './invariants.js'
 import { ownScenarioOf } from '../common/own-scenario.js'
 import { permanentFaults } from '../common/fault-models.js'
 

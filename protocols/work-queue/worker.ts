@@ -1,6 +1,6 @@
 import type { Env, NodeId, Process, ProcessFactory } from 'seedbed'
 import { countStart } from 'seedbed/protocols/journal'
-import { ask } from 'seedbed/protocols/service'
+import { ask } from '../service/remote.js'
 import type { Json } from 'seedbed/protocols/state-machines'
 import { readyFactory } from '../common/ready-factory.js'
 import { checkServerKnows } from '../common/unknown-command.js'

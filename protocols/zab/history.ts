@@ -1,6 +1,6 @@
 import type { LogCommand } from 'seedbed/protocols/replicated-log'
 import type { Disk } from 'seedbed'
-import { markOldCommands } from 'seedbed/protocols/state-machines'
+import { markOldCommands } from '../state-machines/machines.js'
 
 /** The id of a transaction: the epoch of the leader that proposed it, and its number in that epoch. @internal */
 export interface Zxid {

@@ -1,5 +1,6 @@
 import { type NodeView, invariant, type Check, type MessageView } from 'seedbed'
-import { PerNode, replicatedLogInvariants } from 'seedbed/protocols/replicated-log'
+import { replicatedLogInvariants } from 'seedbed/protocols/replicated-log'
+import { PerNode } from '../replicated-log/progress.js'
 import type { Phase } from './follower.js'
 import { compareBy } from '../common/compare-by.js'
 import { type History, NO_ZXID, showZxid, type Transaction, type Zxid } from './history.js'

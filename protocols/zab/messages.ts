@@ -1,4 +1,5 @@
-import type { ClientReply, ClientRequest, NotLeader } from 'seedbed/protocols/replicated-log'
+import type { ClientRequest, NotLeader } from 'seedbed/protocols/replicated-log'
+import type { ClientReply } from '../replicated-log/messages.js'
 import type { Numbered, OnChannel } from './channel.js'
 import type { Transaction, ZabSnapshot, Zxid } from './history.js'
 import type { StateMachine } from 'seedbed/protocols/state-machines'

@@ -1,14 +1,11 @@
-import { linearizable, recovers, seconds, sometimesFault } from 'seedbed'
-import { kv as kvModel } from 'seedbed/check'
-import {
-  catchesUp,
-  everyKindAnswered,
-  leaderStays,
-  logStaysShort,
-  retriesAnswered,
-} from 'seedbed/protocols/replicated-log'
+import { linearizable, recovers, seconds } from 'seedbed'
+import { kv as kvModel, sometimesFault } from 'seedbed/check'
+import { catchesUp } from 'seedbed/protocols/replicated-log'
+import { everyKindAnswered, leaderStays, logStaysShort, retriesAnswered } from '../replicated-log/progress.js'
 import { kv } from 'seedbed/protocols/state-machines'
-import { zab, zabInvariants, zabSometimes, impatient } from './index.js'
+import { zab, zabInvariants } from './index.js'
+import { zabSometimes } from './sometimes.js'
+import { impatient } from './messages.js'
 import { ownScenario } from '../common/own-scenario.js'
 import { kvOnLog, kvUnderElections } from '../common/kv-on-log.js'
 

@@ -1,5 +1,6 @@
 import { type Check, type NodeView, invariant, type MessageView, type RunEnd, type RunView } from 'seedbed'
-import { PerNode, agreement, replicasAgree } from 'seedbed/protocols/replicated-log'
+import { PerNode } from '../replicated-log/progress.js'
+import { agreement, replicasAgree } from '../replicated-log/invariants.js'
 import type { Numbered } from 'seedbed/protocols/zab'
 import { kv, linearizable, checkSessionGuarantees } from 'seedbed/check'
 import type { Json } from 'seedbed/protocols/state-machines'

@@ -1,4 +1,4 @@
-import { checkWholeNumber } from 'seedbed/protocols/replicated-log'
+import { checkWholeNumber } from '../replicated-log/replicated-log.js'
 import { type ZabOptions, type ZabSettings } from 'seedbed/protocols/zab'
 import type * as rule from '../common/option-rules.js'
 import { finiteInteger } from '../common/number-limits.js'

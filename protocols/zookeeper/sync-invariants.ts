@@ -1,5 +1,6 @@
 import type { Check, MessageView } from 'seedbed'
-import { type ChannelEnd, compareZxids, type Zxid } from 'seedbed/protocols/zab'
+import type { ChannelEnd } from 'seedbed/protocols/zab'
+import { compareZxids, type Zxid } from '../zab/history.js'
 import type { ZooKeeperMessage } from './messages.js'
 
 /**

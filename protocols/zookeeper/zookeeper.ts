@@ -1,4 +1,5 @@
-import { zab, type ZabClass } from 'seedbed/protocols/zab'
+import { zab } from 'seedbed/protocols/zab'
+import type { ZabClass } from '../zab/zab.js'
 import type { ProcessFactory } from 'seedbed'
 import { readyFactory } from '../common/ready-factory.js'
 import type { ZooKeeperMessage } from './messages.js'

@@ -1,6 +1,7 @@
 import { at, type Fault, nemesis, type Nemesis, recovers, seconds, uniform } from 'seedbed'
-import { participantsDecide } from 'seedbed/protocols/atomic-commit'
-import { twoPhaseCommit, twoPhaseSometimes } from 'seedbed/protocols/two-phase-commit'
+import { participantsDecide } from '../../protocols/atomic-commit/invariants/progress.js'
+import { twoPhaseCommit } from 'seedbed/protocols/two-phase-commit'
+import { twoPhaseSometimes } from '../../protocols/two-phase-commit/sometimes.js'
 import { banks, Ledgers, openingOf } from './ledgers.js'
 import { abortedOnlyForCause, postedAsAsked, refusedOnlyForCause } from './causes.js'
 import {

@@ -1,5 +1,3 @@
 export { bank } from './bank.js'
-export { bankMutants } from './mutants.js'
-export { openingOf, Ledgers, type LedgerResult, type LedgerWork, type Posting } from './ledgers.js'
-export { audit, look, settle, transfer, type BankInput, type Seen } from './operations.js'
-export { banking, Teller, teller } from './teller.js'
+export { openingOf, Ledgers, type LedgerWork, type Posting } from './ledgers.js'
+export { Teller, teller } from './teller.js'

@@ -1,11 +1,7 @@
 import type { Mutant } from 'seedbed'
 import type { Prepared, Transaction } from 'seedbed/protocols/atomic-commit'
-import {
-  twoPhaseCommit,
-  TwoPhaseCoordinator,
-  TwoPhaseParticipant,
-  type TwoPhaseClasses,
-} from 'seedbed/protocols/two-phase-commit'
+import { twoPhaseCommit, TwoPhaseCoordinator, TwoPhaseParticipant } from 'seedbed/protocols/two-phase-commit'
+import type { TwoPhaseClasses } from '../../protocols/two-phase-commit/two-phase-commit.js'
 import { Ledgers, type LedgerWork, openingOf } from './ledgers.js'
 
 type Description = Omit<Mutant, 'family' | 'scenario' | 'server'>

@@ -1,5 +1,3 @@
 export { devices } from './devices.js'
-export { devicesMutants } from './mutants.js'
-export { Dashboard, devices as meters, looks, type Look } from './dashboard.js'
 export { Device, meterDevice } from './device.js'
-export { Ingest, ingestServer, type Shown, type Taken, type Reading } from './ingest.js'
+export { Ingest, ingestServer, type Shown, type Reading } from './ingest.js'

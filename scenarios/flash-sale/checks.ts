@@ -1,10 +1,9 @@
 import { sometimes, type Check, type Sometimes } from 'seedbed'
 import { leadsToRecord, recordedOnce } from 'seedbed/check'
-import type { BalancedEndNote } from 'seedbed/protocols/load-balancer'
+import type { BalancedEndNote } from '../../protocols/load-balancer/balancer.js'
 import { checkOfStock, paymentOf } from './causes.js'
 import { type PaymentNotice } from './payment-provider.js'
-import { LIMIT, type OrderState } from './stock.js'
-import type { StockEntry } from './stock.js'
+import { LIMIT, type OrderState, type StockEntry } from './stock.js'
 import { guarantee } from '../../protocols/common/kinds.js'
 
 /** Checks that the reserved and sold pieces are no more than there are. */

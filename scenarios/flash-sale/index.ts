@@ -1,8 +1,5 @@
 export { flashSale } from './flash-sale.js'
-export { flashSaleMutants } from './mutants.js'
-export { rush, SaleCustomer } from './customer.js'
 export {
-  LIMIT,
   SaleStock,
   stockServer,
   type OrderState,
@@ -13,4 +10,4 @@ export {
   type StockOptions,
 } from './stock.js'
 export { PaymentProvider, paymentServer, type PaymentNotice } from './payment-provider.js'
-export { fronts, frontServer, StoreFront } from './store-front.js'
+export { frontServer, StoreFront } from './store-front.js'

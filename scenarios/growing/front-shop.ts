@@ -1,7 +1,8 @@
 import type { ClientEnv, Env, NodeId } from 'seedbed'
 import { type CacheMessage, ReadThroughCache, type Versioned } from 'seedbed/protocols/cache'
 import { countStart } from 'seedbed/protocols/journal'
-import { type ClientAnswer, LogCalls, type NumberedRequest } from 'seedbed/protocols/replicated-log'
+import type { ClientAnswer, NumberedRequest } from 'seedbed/protocols/replicated-log'
+import { LogCalls } from '../../protocols/replicated-log/client.js'
 import {
   Context,
   failure,
@@ -12,7 +13,8 @@ import {
   success,
 } from 'seedbed/protocols/service'
 import { type Look, type Order, type Shop, shops, stores } from './shop.js'
-import { balanced, type HostAddress, RoundRobin } from 'seedbed/protocols/load-balancer'
+import { balanced, RoundRobin } from 'seedbed/protocols/load-balancer'
+import type { HostAddress } from '../../protocols/load-balancer/balancer.js'
 
 type List = readonly string[]
 

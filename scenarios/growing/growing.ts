@@ -14,7 +14,7 @@ import {
 import { createProcess } from 'seedbed/kernel'
 import { primaryBackup } from 'seedbed/protocols/primary-backup'
 import { raft } from 'seedbed/protocols/raft'
-import { amongMembers } from 'seedbed/protocols/replicated-log'
+import { amongMembers } from '../../protocols/replicated-log/client.js'
 import {
   FrontShop,
   FrontShopWithCache,

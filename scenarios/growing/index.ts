@@ -7,13 +7,4 @@ export {
   FrontShopWithCopies,
   FrontShopWithNews,
 } from './front-shop.js'
-export { Customer as GrowingCustomer, customers, PatientCustomer } from './customer.js'
-export {
-  OrderBook,
-  OrderBookOfNames,
-  type Look,
-  type Order,
-  Shop as GrowingShop,
-  ShopWithDisk,
-  ShopWithNames,
-} from './shop.js'
+export { type Look, type Order, Shop as GrowingShop, ShopWithDisk, ShopWithNames } from './shop.js'

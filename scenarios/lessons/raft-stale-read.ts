@@ -1,5 +1,5 @@
 import { lesson } from 'seedbed/lab'
-import { raftMutants } from 'seedbed/protocols/raft'
+import { raftMutants } from '../../protocols/raft/mutants/index.js'
 import { get, HOP, LINEARIZABLE, named, put, raftWith } from './systems.js'
 
 export default lesson(

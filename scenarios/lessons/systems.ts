@@ -14,14 +14,12 @@ import {
   workloadOf,
 } from 'seedbed'
 import { kv as kvModel } from 'seedbed/check'
-import {
-  commitOnlyIfAllVotedYes,
-  decidersAgree,
-  Records,
-  transactionClient,
-} from 'seedbed/protocols/atomic-commit'
+import { Records, transactionClient } from 'seedbed/protocols/atomic-commit'
+import { commitOnlyIfAllVotedYes } from '../../protocols/atomic-commit/invariants/causes.js'
+import { decidersAgree } from '../../protocols/atomic-commit/invariants/decisions.js'
 import { CircuitBreaker, standard, transitions, type Transitions } from 'seedbed/protocols/circuit-breaker'
-import { agreement, paxos } from 'seedbed/protocols/paxos'
+import { paxos } from 'seedbed/protocols/paxos'
+import { agreement } from '../../protocols/paxos/invariants.js'
 import { electionSafety, leaderCompleteness, logMatching, type Raft, raft } from 'seedbed/protocols/raft'
 import { registerClient } from 'seedbed/protocols/register'
 import { LogClient } from 'seedbed/protocols/replicated-log'

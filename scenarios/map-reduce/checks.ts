@@ -1,7 +1,7 @@
 import { type Check, type NodeId, sometimes, type Sometimes } from 'seedbed'
 import { recordedOnce } from 'seedbed/check'
 import type { Operation } from 'seedbed/history'
-import { sameJson } from 'seedbed/protocols/state-machines'
+import { sameJson } from '../../protocols/state-machines/machines.js'
 import { countAlone, type Counts, parts, type WordCount } from './word-count.js'
 import { settles } from 'seedbed/protocols/journal'
 import { checkOfAnswers } from '../../protocols/common/answers.js'

@@ -1,7 +1,5 @@
 export { mapReduce } from './map-reduce.js'
-export { mapReduceMutants } from './mutants.js'
 export { Master, masterServer, type JobState, type Task } from './master.js'
-export { Reader, texts } from './reader.js'
 export { Storage, storageServer, type Folder } from './storage.js'
-export { map, parts, reduce, type Counts, type WordCount } from './word-count.js'
+export { type Counts, type WordCount } from './word-count.js'
 export { Worker, workerServer } from './worker.js'

@@ -1,6 +1,6 @@
 import type { Check } from 'seedbed'
 import type { Operation } from 'seedbed/history'
-import { oneLoadAtATime } from 'seedbed/protocols/cache'
+import { oneLoadAtATime } from '../../protocols/cache/invariants.js'
 import { reportedLast } from 'seedbed/protocols/view'
 import { checkOfAnswers } from '../../protocols/common/answers.js'
 import type { Page, PageRequest } from './page-store.js'

@@ -1,5 +1,5 @@
 import { everyFaultBut, nemesis, recovers, seconds, services, uniform } from 'seedbed'
-import { cacheSometimes, lateFill, staleAnswer } from 'seedbed/protocols/cache'
+import { cacheSometimes, lateFill, staleAnswer } from '../../protocols/cache/invariants.js'
 import {
   ageWithinLifetime,
   errorsNotKept,

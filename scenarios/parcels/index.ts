@@ -1,6 +1,4 @@
 export { parcels } from './parcels.js'
-export { parcelsMutants } from './mutants.js'
-export { Courier, rounds, terminals, type ParcelsInput } from './courier.js'
-export { latestOf, Tracking, trackingServer, type Scan, type ScanKind } from './tracking.js'
+export { Tracking, trackingServer, type Scan } from './tracking.js'
 export { Terminal, terminalServer } from './terminal.js'
 export { Mailer, mailServer, type Notice } from './mailer.js'

@@ -1,13 +1,10 @@
 import type { Env, Process } from 'seedbed'
 import { Journal } from 'seedbed/protocols/journal'
-import {
-  SagaOrchestrator,
-  sagaSettings,
-  type OrchestratedMessage,
-  type SagaCourse,
-  type SagaStep,
-} from 'seedbed/protocols/saga'
-import { TccCoordinator, tccSettings, type TccMessage, type TccTransaction } from 'seedbed/protocols/tcc'
+import { SagaOrchestrator, type OrchestratedMessage, type SagaCourse } from 'seedbed/protocols/saga'
+import { sagaSettings } from '../../protocols/saga/options.js'
+import type { SagaStep } from '../../protocols/saga/messages.js'
+import { TccCoordinator, type TccMessage, type TccTransaction } from 'seedbed/protocols/tcc'
+import { tccSettings } from '../../protocols/tcc/options.js'
 import type { Goods } from './goods.js'
 import { partsOf, type CartRequest, type Checkout, type OrderPart } from './order.js'
 

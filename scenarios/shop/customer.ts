@@ -1,5 +1,5 @@
 import type { ClientEnv, ClientProcess, Workload } from 'seedbed'
-import { unanswered } from 'seedbed/protocols/saga'
+import { unanswered } from '../../protocols/common/unanswered.js'
 import { poisson } from 'seedbed/protocols/service'
 import { at, HOT, prices, type CartRequest, type Checkout } from './order.js'
 

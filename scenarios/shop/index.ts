@@ -1,7 +1,4 @@
 export { shop } from './shop.js'
-export { shopMutants } from './mutants.js'
 export { sagaShop, tccShop, type SagaServices, type TccServices } from './services.js'
-export { Cart, SagaCart, TccCart } from './cart.js'
-export { Customer, shopping, type ShopInput } from './customer.js'
-export type { Goods } from './goods.js'
+export { SagaCart, TccCart } from './cart.js'
 export type { CartRequest, Checkout, OrderPart } from './order.js'

@@ -1,18 +1,13 @@
 import { InputError, nemesis, recovers, seconds, uniform, type Check, type ProcessFactory } from 'seedbed'
-import {
-  allForwardOrCompensated,
-  everySagaEnds,
-  noOrphanStep,
-  sagaConservation,
-  stepsAtMostOnce,
-} from 'seedbed/protocols/saga'
+import { allForwardOrCompensated, everySagaEnds } from '../../protocols/saga/invariants/outcomes.js'
+import { noOrphanStep, sagaConservation, stepsAtMostOnce } from '../../protocols/saga/invariants/steps.js'
 import {
   branchesAgree,
   confirmCancelAtMostOnce,
   conservation,
   everyTransactionEnds,
   noOrphanReservation,
-} from 'seedbed/protocols/tcc'
+} from '../../protocols/tcc/invariants.js'
 import { orderedAsAsked, refusedForWant } from './causes.js'
 import {
   chargedOnce,
@@ -22,8 +17,7 @@ import {
   shopSometimes,
 } from './checks.js'
 import { Customer, shopping } from './customer.js'
-import { stock } from './order.js'
-import { at } from './order.js'
+import { at, stock } from './order.js'
 import { sagaShop, tccShop } from './services.js'
 import { ownScenarioOf } from '../../protocols/common/own-scenario.js'
 import { serversReturn } from '../../protocols/common/fault-models.js'

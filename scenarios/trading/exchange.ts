@@ -2,7 +2,7 @@ import type { Json, StateMachine } from 'seedbed/protocols/state-machines'
 import type { Env, ProcessFactory } from 'seedbed'
 import { createProcess } from 'seedbed/kernel'
 import { raft } from 'seedbed/protocols/raft'
-import { amongMembers } from 'seedbed/protocols/replicated-log'
+import { amongMembers } from '../../protocols/replicated-log/client.js'
 import { readyFactory } from '../../protocols/common/ready-factory.js'
 
 /** The side of an order. @internal */

@@ -1,6 +1,7 @@
 import type { ClientEnv, Env, NodeId, ProcessFactory } from 'seedbed'
 import { countStart, Journal } from 'seedbed/protocols/journal'
-import { type ClientAnswer, LogCalls, type NumberedRequest } from 'seedbed/protocols/replicated-log'
+import type { ClientAnswer, NumberedRequest } from 'seedbed/protocols/replicated-log'
+import { LogCalls } from '../../protocols/replicated-log/client.js'
 import { Service, type ServiceMessage } from 'seedbed/protocols/service'
 import * as rule from '../../protocols/common/option-rules.js'
 import { readyFactory } from '../../protocols/common/ready-factory.js'

@@ -1,5 +1,6 @@
 import type { ClientEnv, ClientProcess, NodeId, RandomStream, Workload } from 'seedbed'
-import { LogCalls, type ClientAnswer, type NumberedRequest } from 'seedbed/protocols/replicated-log'
+import type { ClientAnswer, NumberedRequest } from 'seedbed/protocols/replicated-log'
+import { LogCalls } from '../../protocols/replicated-log/client.js'
 import { Context, isUnknown, remote, type Result } from 'seedbed/protocols/service'
 import { type Cancel, exchanges, type Order, routers } from './exchange.js'
 import type { Investment, OrderRouter } from './router.js'

@@ -1,4 +1,4 @@
-import type { WorldProperty } from 'seedbed/search'
+import type { WorldProperty } from 'seedbed/explore'
 
 /**
  * Makes a property that depends only on the ghost variables. It is computed once for each value, even if many states share it.

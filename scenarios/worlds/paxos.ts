@@ -1,16 +1,14 @@
 import {
   type Acceptance,
-  acceptedOther,
-  type AcceptorState,
   compareBallots,
-  type Learned,
-  learnedOther,
-  paxosMutants,
   paxosRegisters,
   registersClient,
   Synod,
-  Votes,
 } from 'seedbed/protocols/paxos'
+import { acceptedOther, Votes } from '../../protocols/paxos/acceptor-invariants.js'
+import type { AcceptorState } from '../../protocols/paxos/acceptor.js'
+import { type Learned, learnedOther } from '../../protocols/paxos/invariants.js'
+import { paxosMutants } from '../../protocols/paxos/mutants/index.js'
 import {
   explorable,
   type Ghosts,
@@ -20,7 +18,7 @@ import {
   worldModel,
   type WorldNode,
   type WorldProperty,
-} from 'seedbed/search'
+} from 'seedbed/explore'
 import { agree, propertyOfGhosts } from './ghost-properties.js'
 import { adapted, type Mutant, type ProcessFactory } from 'seedbed'
 import { kv } from 'seedbed/check'

@@ -1,3 +1,4 @@
+import { kv, raft, raftClient } from 'seedbed/protocols/raft'
 import {
   appliedOther,
   type Committed,
@@ -5,14 +6,11 @@ import {
   type Elected,
   electedTwice,
   entriesIn,
-  kv,
   lacking,
   mismatch,
-  raft,
-  raftClient,
-  raftMutants,
-  type RaftView,
-} from 'seedbed/protocols/raft'
+} from '../../protocols/raft/invariants/figure-3.js'
+import { raftMutants } from '../../protocols/raft/mutants/index.js'
+import type { RaftView } from '../../protocols/raft/invariants/raft-view.js'
 import {
   explorable,
   type Ghosts,
@@ -22,7 +20,7 @@ import {
   worldModel,
   type WorldNode,
   type WorldProperty,
-} from 'seedbed/search'
+} from 'seedbed/explore'
 import { agree, propertyOfGhosts } from './ghost-properties.js'
 import { adapted, type ProcessFactory } from 'seedbed'
 import { kv as kvModel } from 'seedbed/check'

@@ -6,10 +6,11 @@ import {
   type Sizes,
   worldModel,
   type WorldModelOptions,
-} from 'seedbed/search'
+} from 'seedbed/explore'
 import { adapted, type Mutant, type NodeId, type ProcessFactory } from 'seedbed'
 import { register } from 'seedbed/check'
-import { abdMutants, AbdRegister, abdRegister } from 'seedbed/protocols/abd-register'
+import { AbdRegister, abdRegister } from 'seedbed/protocols/abd-register'
+import { abdMutants } from '../../protocols/abd-register/mutants.js'
 import { Synod } from 'seedbed/protocols/paxos'
 import { oneChosen, someChosen } from './paxos.js'
 

@@ -1,16 +1,8 @@
-import {
-  compareZxids,
-  type Delivered,
-  lackedBy,
-  type Led,
-  ledBy,
-  type NewEpoch,
-  Zab,
-  zab,
-  type ZabClass,
-  zabMutants,
-  type ZabView,
-} from 'seedbed/protocols/zab'
+import { type NewEpoch, Zab, zab } from 'seedbed/protocols/zab'
+import { compareZxids } from '../../protocols/zab/history.js'
+import { type Delivered, lackedBy, type Led, ledBy, type ZabView } from '../../protocols/zab/invariants.js'
+import type { ZabClass } from '../../protocols/zab/zab.js'
+import { zabMutants } from '../../protocols/zab/mutants.js'
 import {
   explorable,
   type Ghosts,
@@ -20,7 +12,7 @@ import {
   worldModel,
   type WorldNode,
   type WorldProperty,
-} from 'seedbed/search'
+} from 'seedbed/explore'
 import { agree, propertyOfGhosts } from './ghost-properties.js'
 import { kv as kvModel } from 'seedbed/check'
 import { logClient } from 'seedbed/protocols/replicated-log'

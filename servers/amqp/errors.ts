@@ -1,4 +1,4 @@
-import { notSimulated } from 'seedbed/server'
+import { notSimulated } from '../../src/hosting/server/internal.js'
 
 /** The errors of AMQP 0-9-1 and their codes. */
 const CODES = {

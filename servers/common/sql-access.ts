@@ -1,4 +1,5 @@
-import { analyseSql, type DataStatement } from 'seedbed/server'
+import type { DataStatement } from 'seedbed/server'
+import { analyseSql } from '../../src/hosting/server/internal.js'
 
 /** The tables that SQL reads and writes. */
 export type SqlAccess = Omit<DataStatement, 'text'>

@@ -1,4 +1,4 @@
-import type { DataColumn } from 'seedbed/server'
+import type { DataColumn } from '../../src/hosting/server/server-data.js'
 import type { SqlRow } from './sql-check.js'
 
 const TYPES: readonly (readonly [DataColumn['type'], RegExp])[] = [

@@ -1,6 +1,6 @@
 import { Broker, type ClusterView, type PartitionedLogMessage } from 'seedbed/protocols/partitioned-log'
 import type { HostEnv, NodeId } from 'seedbed'
-import { notSimulated } from 'seedbed/server'
+import { notSimulated } from '../../src/hosting/server/internal.js'
 import {
   COORDINATOR,
   isDone,

@@ -1,9 +1,9 @@
 import {
-  logFile,
   PartitionReplica,
   type LogEntry,
   type PartitionedLogSettings,
 } from 'seedbed/protocols/partitioned-log'
+import { logFile } from '../../protocols/partitioned-log/internal.js'
 import type { HostEnv, NodeId } from 'seedbed'
 
 /** The configuration of a topic by name, as clients write it. It replaces the settings of the brokers. */

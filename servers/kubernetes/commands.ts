@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util'
-import { Declarations, type EventLoss, withFields } from 'seedbed/protocols/orchestrator'
+import { Declarations, withFields } from '../../protocols/orchestrator/internal.js'
+import type { EventLoss } from '../../protocols/orchestrator/trial/trial.js'
 import { InputError } from 'seedbed'
 import { type Effects, shown } from 'seedbed/server'
 import type { ApiServer } from './api-server.js'

@@ -1,4 +1,4 @@
-import { notSimulated } from 'seedbed/server'
+import { notSimulated } from '../../src/hosting/server/internal.js'
 import { groupOf, KINDS } from './kinds.js'
 
 /** The error that a request gets, as an object of kind `Status`. */

@@ -1,4 +1,5 @@
-import { type TrialCluster, trialOf, type TrialOptions } from 'seedbed/protocols/orchestrator'
+import type { TrialCluster, TrialOptions } from '../../protocols/orchestrator/trial/trial.js'
+import { trialOf } from '../../protocols/orchestrator/internal.js'
 import { InputError } from 'seedbed'
 import { shown } from 'seedbed/server'
 import { changesOn } from './cluster.js'

@@ -1,6 +1,7 @@
 import http, { type IncomingMessage, type ServerResponse } from 'node:http'
 import type { Socket } from 'node:net'
-import { notSimulated, type ServerHost } from 'seedbed/server'
+import type { ServerHost } from 'seedbed/server'
+import { notSimulated } from '../../src/hosting/server/internal.js'
 import { ApiServer } from './api-server.js'
 import { Collector } from './collector.js'
 import { Commands } from './commands.js'

@@ -1,4 +1,4 @@
-import { notSimulated } from 'seedbed/server'
+import { notSimulated } from '../../src/hosting/server/internal.js'
 import { utf8 } from './content.js'
 
 /** The address in a command, or the answer that rejects the command. */

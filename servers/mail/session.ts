@@ -1,4 +1,5 @@
-import { notSimulated, type Peer, type PeerHandler } from 'seedbed/server'
+import type { Peer, PeerHandler } from 'seedbed/server'
+import { notSimulated } from '../../src/hosting/server/internal.js'
 import { recipientIn, senderIn } from './envelope.js'
 
 /** The functions of a mailbox that a session uses. */

@@ -1,6 +1,7 @@
 import { Binary, ObjectId } from 'bson'
 import { InputError } from 'seedbed'
-import type { DataEdit, DataRow, DataTables, ServerData } from 'seedbed/server'
+import type { DataRow, DataTables, ServerData } from 'seedbed/server'
+import type { DataEdit } from '../../src/hosting/server/server-data.js'
 import type { Index } from './indexes.js'
 import type { Instance } from './instance.js'
 import type { MongodbNode } from './mongodb-node.js'

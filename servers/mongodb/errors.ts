@@ -1,4 +1,4 @@
-import { notSimulated } from 'seedbed/server'
+import { notSimulated } from '../../src/hosting/server/internal.js'
 
 type Fields = Readonly<Record<string, unknown>>
 

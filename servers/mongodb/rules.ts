@@ -1,6 +1,7 @@
 import { InputError, type Operation } from 'seedbed'
 import { type Check, PASS, type Sometimes } from 'seedbed/check'
-import { canJudge, checkName, keepsConfirmed, sentenceFrom } from 'seedbed/server'
+import { canJudge, checkName, keepsConfirmed } from 'seedbed/server'
+import { sentenceFrom } from '../../src/hosting/server/internal.js'
 import { documentsOf, primaryIn } from './documents.js'
 import { type Document, keyOf, shown, valueAt } from './values.js'
 

@@ -1,4 +1,5 @@
-import type { DataColumn, DataEdit, DataRow, DataTables, ServerData } from 'seedbed/server'
+import type { DataRow, DataTables, ServerData } from 'seedbed/server'
+import type { DataColumn, DataEdit } from '../../src/hosting/server/server-data.js'
 import type { SqlRow } from '../common/sql-check.js'
 import { statementReader, tablesOf } from './access.js'
 import { type Connection, SqlError } from './connection.js'

@@ -1,5 +1,5 @@
 /** SQL with which `seedbed races` reads the constraints of tables, and changes rows. */
-import type { DataColumn, DataEdit } from 'seedbed/server'
+import type { DataColumn, DataEdit } from '../../src/hosting/server/server-data.js'
 import { columnOf } from '../common/sql-columns.js'
 import type { Connection } from './connection.js'
 import { literal, quoted } from './sql.js'

@@ -1,7 +1,8 @@
 import { existsSync } from 'node:fs'
 import path from 'node:path'
 import { InputError } from 'seedbed'
-import { type Installation, Installations, installCommand } from 'seedbed/server'
+import { type Installation, Installations } from 'seedbed/server'
+import { installCommand } from '../../src/hosting/server/internal.js'
 
 /** An installed MariaDB or MySQL. */
 export interface Edition extends Installation {

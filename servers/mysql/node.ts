@@ -4,11 +4,11 @@ import {
   type HostEnv,
   outsideHandlers,
   Pauses,
-  reportLocks,
   ServerPool,
   ServerProcess,
   setUpOf,
 } from 'seedbed/server'
+import { reportLocks } from '../../src/hosting/server/internal.js'
 import { Database } from './database.js'
 import { NEVER } from './functions.js'
 import type { Edition } from './installation.js'

@@ -1,5 +1,5 @@
 import { InputError } from 'seedbed'
-import { notSimulated } from 'seedbed/server'
+import { notSimulated } from '../../src/hosting/server/internal.js'
 import type { Statements } from '../common/migrations.js'
 import type { Connection } from './connection.js'
 import { codeOf, NO_CODE } from './sql.js'

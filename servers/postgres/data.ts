@@ -1,5 +1,6 @@
 import { InputError } from 'seedbed'
-import type { DataColumn, DataEdit, DataTables, ServerData } from 'seedbed/server'
+import type { DataTables, ServerData } from 'seedbed/server'
+import type { DataColumn, DataEdit } from '../../src/hosting/server/server-data.js'
 import { columnOf } from '../common/sql-columns.js'
 import { type Database, type DirectAccess, LockedError } from './database.js'
 import { statementReader } from './statements.js'

@@ -1,5 +1,6 @@
 import { InputError } from 'seedbed'
-import { type Installation, installCommand, shown } from 'seedbed/server'
+import { type Installation, shown } from 'seedbed/server'
+import { installCommand } from '../../src/hosting/server/internal.js'
 import type { Edition } from './edition.js'
 import { installations } from './installed/installation.js'
 import { installedEdition } from './installed/node.js'

@@ -1,5 +1,5 @@
 /** SQL with which `seedbed races` reads the constraints of tables, and changes rows. */
-import type { DataEdit } from 'seedbed/server'
+import type { DataEdit } from '../../src/hosting/server/server-data.js'
 import { literal } from './protocol.js'
 
 const nameOf = (relation: string): string =>

@@ -1,4 +1,5 @@
-import { type StatementReader, withSqlValues } from 'seedbed/server'
+import type { StatementReader } from 'seedbed/server'
+import { withSqlValues } from '../../src/hosting/server/internal.js'
 import { HEAD, type Message, messagesIn, parametersIn, textIn } from './protocol.js'
 import { accessOf, together } from '../common/sql-access.js'
 import { firstIn } from './startup.js'

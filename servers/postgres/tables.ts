@@ -1,4 +1,5 @@
-import type { DataEdit, DataRow } from 'seedbed/server'
+import type { DataRow } from 'seedbed/server'
+import type { DataEdit } from '../../src/hosting/server/server-data.js'
 import type { SqlRow } from '../common/sql-check.js'
 import { columnsSql, editSql } from './edits.js'
 import { literal } from './protocol.js'

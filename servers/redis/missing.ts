@@ -1,4 +1,4 @@
-import { notSimulated } from 'seedbed/server'
+import { notSimulated } from '../../src/hosting/server/internal.js'
 
 /** Matches the commands of Redis 7.0 that are not simulated, and the subcommands of those that are. */
 const MISSING = new RegExp(

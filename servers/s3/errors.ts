@@ -1,4 +1,4 @@
-import { notSimulated } from 'seedbed/server'
+import { notSimulated } from '../../src/hosting/server/internal.js'
 
 /** An error of S3, with its status and code. */
 export class S3Error extends Error {

@@ -15,7 +15,7 @@ export {
 export type { ProgramVersion, ReplicatedProgram } from './programs/deployment/replicated.js'
 export type { DeploymentStrategy } from './programs/deployment/rollout.js'
 export { failover } from './programs/failover.js'
-export { goTestPackages, goTestScenario } from './programs/go-test.js'
+export { goTestScenario } from './programs/go-test.js'
 export {
   maelstrom,
   type MaelstromOptions,
@@ -26,7 +26,6 @@ export {
 export { maelstromScenario } from './maelstrom/scenario.js'
 export type { MaelstromTopology } from './maelstrom/maelstrom.js'
 export type { ProgramOptions } from './machine/options.js'
-export { inspectProgram } from './node/inspect.js'
 export { oidcIssuer } from './programs/oidc-issuer.js'
 export { inProduction, inProductionWith } from './programs/production.js'
 export { programs, type ProgramFile } from './programs/programs.js'

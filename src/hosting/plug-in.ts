@@ -1,6 +1,7 @@
 /** Plugs services into the core. Each process of a program carries this object, and the core finds it with `getHosting`. */
 import { unwrapFunction } from '../engine/kernel/guard/wrappers.js'
-import { hosting as mark, type ProcessFactory } from '../engine/kernel/index.js'
+import type { ProcessFactory } from '../engine/kernel/index.js'
+import { hosting as mark } from '../engine/kernel/process.js'
 import { type HostingPlugIn, DEFAULT_HOSTING_TRAITS } from '../runs/run/hosting.js'
 import type { CampaignHooks } from '../tools/campaign/hooks.js'
 import type { TraceReader } from '../tools/report/trace-reader.js'

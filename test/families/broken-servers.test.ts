@@ -1,11 +1,7 @@
 import { expect, it } from 'vitest'
 import { services, variant, type Scenario } from 'seedbed'
-import {
-  Autoscaler,
-  controllerManager,
-  EndpointsController,
-  PodScheduler,
-} from 'seedbed/protocols/orchestrator'
+import { Autoscaler, controllerManager, PodScheduler } from 'seedbed/protocols/orchestrator'
+import { EndpointsController } from '../../protocols/orchestrator/placement.js'
 import { CertificateAuthority, certificateAuthority, type SigningRequest } from 'seedbed/protocols/mesh'
 import { meshExpiredCertificates, mutants, orchestratorAutoscaling, scenarios } from 'seedbed/scenarios'
 import { campaign } from 'seedbed/search'

@@ -1,13 +1,14 @@
 import { expect, it } from 'vitest'
-import { createProcess, services, variant, type Env, type Scenario } from 'seedbed'
+import { services, variant, type Env, type Scenario } from 'seedbed'
+import { createProcess } from 'seedbed/kernel'
 import {
   AbdRegister,
   abdRegister as register,
-  compareTimestamps,
-  type ReplicaRecord,
   type StampedValue,
   type Storing,
 } from 'seedbed/protocols/abd-register'
+import { compareTimestamps } from '../../protocols/abd-register/messages.js'
+import type { ReplicaRecord } from '../../protocols/abd-register/replica.js'
 import { chainReplication as chain } from 'seedbed/protocols/chain-replication'
 import { detectorServer, PhiAccrual } from 'seedbed/protocols/failure-detection'
 import { ApiGateway, apiGateway, type ApiRequest } from 'seedbed/protocols/gateway'

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { createProcess, invariant, run, variant, type Check, type Env, type Scenario } from 'seedbed'
+import { invariant, run, variant, type Check, type Env, type Scenario } from 'seedbed'
+import { createProcess } from 'seedbed/kernel'
 import { judgeCampaign } from 'seedbed/campaign'
 import { reachesAll } from 'seedbed/check'
 import { flashSale, mutants, sagaOrders, streamLateData } from 'seedbed/scenarios'

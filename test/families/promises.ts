@@ -1,6 +1,7 @@
 import { setImmediate } from 'node:timers/promises'
 import { afterAll, expect, it } from 'vitest'
-import { createProcess, run, variant, type Env, type Process, type RunResult, type Scenario } from 'seedbed'
+import { run, variant, type Env, type Process, type RunResult, type Scenario } from 'seedbed'
+import { createProcess } from 'seedbed/kernel'
 import { getTraits } from '../../src/runs/scenario/factory-traits.js'
 import { explainMissingStates, fewest, keepSeeds, seedsToTry } from './telling-seeds.js'
 

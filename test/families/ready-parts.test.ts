@@ -1,13 +1,5 @@
-import {
-  createProcess,
-  type Env,
-  InputError,
-  type ProcessFactory,
-  run,
-  type Scenario,
-  scenario,
-  workloadOf,
-} from 'seedbed'
+import { type Env, InputError, type ProcessFactory, run, type Scenario, scenario, workloadOf } from 'seedbed'
+import { createProcess } from 'seedbed/kernel'
 import { circuitBreaker } from 'seedbed/protocols/circuit-breaker'
 import { hedging } from 'seedbed/protocols/hedging'
 import { lockCell } from 'seedbed/protocols/locks'

@@ -1,7 +1,6 @@
 import {
   at,
   type Check,
-  createProcess,
   eventually,
   nemesis,
   type ProcessFactory,
@@ -12,6 +11,7 @@ import {
   variant,
   workloadOf,
 } from 'seedbed'
+import { createProcess } from 'seedbed/kernel'
 import * as commit from 'seedbed/protocols/atomic-commit'
 import * as gossip from 'seedbed/protocols/gossip'
 import * as quorum from 'seedbed/protocols/quorum-store'

@@ -1,12 +1,8 @@
 import { afterEach, describe, expect, it, vi } from 'vitest'
 import { at, InputError, type ProcessFactory, run, scenario, type ScenarioOptions, workloadOf } from 'seedbed'
 import { BlockClient, HotStuff, hotStuff, hotStuffInvariants, tendermint } from 'seedbed/protocols/byzantine'
-import {
-  commitWait,
-  CommitWaitClient,
-  commitWaitTransactions,
-  timestampAccountsClient,
-} from 'seedbed/protocols/commit-wait'
+import { commitWait, CommitWaitClient, commitWaitTransactions } from 'seedbed/protocols/commit-wait'
+import { timestampAccountsClient } from '../../protocols/commit-wait/transactions/client.js'
 import { detectorServer, Swim } from 'seedbed/protocols/failure-detection'
 import {
   account,

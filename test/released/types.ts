@@ -1,94 +1,35 @@
 // The names of all types that d5708c6 exported, entry by entry: the compiler reads them, and names one that is missing.
 export type {
-  Algorithm as root_Algorithm,
-  Anomaly as root_Anomaly,
-  AnomalyKind as root_AnomalyKind,
-  AppendLogInput as root_AppendLogInput,
-  BankOptions as root_BankOptions,
   CallOptions as root_CallOptions,
-  Carrier as root_Carrier,
-  CasRegisterInput as root_CasRegisterInput,
   Check as root_Check,
   CheckResult as root_CheckResult,
   ClientEnv as root_ClientEnv,
   ClientFactory as root_ClientFactory,
   ClientProcess as root_ClientProcess,
   Clients as root_Clients,
-  CollectionView as root_CollectionView,
-  ConsistencyLevel as root_ConsistencyLevel,
-  Contradiction as root_Contradiction,
-  CounterInput as root_CounterInput,
-  Counterexample as root_Counterexample,
-  CycleAnomaly as root_CycleAnomaly,
-  CycleKind as root_CycleKind,
-  Decision as root_Decision,
-  Delay as root_Delay,
-  Dependency as root_Dependency,
   Difficulty as root_Difficulty,
   Disk as root_Disk,
-  DiskDevice as root_DiskDevice,
-  DomainResult as root_DomainResult,
-  DrawOptions as root_DrawOptions,
   Env as root_Env,
-  EssentialOperation as root_EssentialOperation,
-  Evidence as root_Evidence,
-  ExplainOptions as root_ExplainOptions,
-  ExportFormat as root_ExportFormat,
-  FairPhase as root_FairPhase,
   Fault as root_Fault,
-  FaultKind as root_FaultKind,
   FaultModel as root_FaultModel,
-  FencedLockInput as root_FencedLockInput,
-  FencedLockState as root_FencedLockState,
-  HistoryFormat as root_HistoryFormat,
-  HistoryReaderOptions as root_HistoryReaderOptions,
-  Key as root_Key,
-  KvInput as root_KvInput,
   KvWorkloadOptions as root_KvWorkloadOptions,
   Latency as root_Latency,
   Limits as root_Limits,
-  LinearizabilityOptions as root_LinearizabilityOptions,
-  LinearizabilityResult as root_LinearizabilityResult,
-  LinearizableOptions as root_LinearizableOptions,
-  LiveNode as root_LiveNode,
-  LivenessOptions as root_LivenessOptions,
-  Lookahead as root_Lookahead,
-  Machine as root_Machine,
-  MachineState as root_MachineState,
-  MessageDecisions as root_MessageDecisions,
-  Micros as root_Micros,
-  Model as root_Model,
   Moment as root_Moment,
   Monitor as root_Monitor,
-  MultiRegisterInput as root_MultiRegisterInput,
   Mutant as root_Mutant,
-  MutexInput as root_MutexInput,
   Nemesis as root_Nemesis,
   NetworkOptions as root_NetworkOptions,
   NodeId as root_NodeId,
   NodeView as root_NodeView,
-  Note as root_Note,
-  Observer as root_Observer,
   Operation as root_Operation,
-  Outcome as root_Outcome,
-  Override as root_Override,
   Parameters as root_Parameters,
   ParametricScenario as root_ParametricScenario,
-  PartitionResult as root_PartitionResult,
   PlainScenario as root_PlainScenario,
   Plan as root_Plan,
-  PlannedOperation as root_PlannedOperation,
   Predicate as root_Predicate,
-  PriorityQueueInput as root_PriorityQueueInput,
-  Problem as root_Problem,
   Process as root_Process,
   ProcessFactory as root_ProcessFactory,
-  QueueInput as root_QueueInput,
-  RecoversOptions as root_RecoversOptions,
-  Recovery as root_Recovery,
-  RegisterInput as root_RegisterInput,
-  RegisterStep as root_RegisterStep,
-  RegisterView as root_RegisterView,
   Replacement as root_Replacement,
   RunEnd as root_RunEnd,
   RunOptions as root_RunOptions,
@@ -97,35 +38,104 @@ export type {
   RunView as root_RunView,
   Scenario as root_Scenario,
   ScenarioOptions as root_ScenarioOptions,
-  Schedule as root_Schedule,
+  Servers as root_Servers,
+  Sometimes as root_Sometimes,
+  TraceEvent as root_TraceEvent,
+  Violation as root_Violation,
+  Workload as root_Workload,
+  WorkloadSite as root_WorkloadSite,
+} from 'seedbed'
+export type {
+  Algorithm as root_Algorithm,
+  Anomaly as root_Anomaly,
+  AnomalyKind as root_AnomalyKind,
+  AppendLogInput as root_AppendLogInput,
+  BankOptions as root_BankOptions,
+  CasRegisterInput as root_CasRegisterInput,
+  CollectionView as root_CollectionView,
+  ConsistencyLevel as root_ConsistencyLevel,
+  Contradiction as root_Contradiction,
+  CounterInput as root_CounterInput,
+  Counterexample as root_Counterexample,
+  CycleAnomaly as root_CycleAnomaly,
+  CycleKind as root_CycleKind,
+  Decision as root_Decision,
+  Dependency as root_Dependency,
+  DomainResult as root_DomainResult,
+  DrawOptions as root_DrawOptions,
+  EssentialOperation as root_EssentialOperation,
+  Evidence as root_Evidence,
+  ExplainOptions as root_ExplainOptions,
+  FairPhase as root_FairPhase,
+  FencedLockInput as root_FencedLockInput,
+  FencedLockState as root_FencedLockState,
+  Key as root_Key,
+  KvInput as root_KvInput,
+  LinearizabilityOptions as root_LinearizabilityOptions,
+  LinearizabilityResult as root_LinearizabilityResult,
+  LinearizableOptions as root_LinearizableOptions,
+  LiveNode as root_LiveNode,
+  LivenessOptions as root_LivenessOptions,
+  Lookahead as root_Lookahead,
+  Machine as root_Machine,
+  MachineState as root_MachineState,
+  Model as root_Model,
+  MultiRegisterInput as root_MultiRegisterInput,
+  MutexInput as root_MutexInput,
+  Note as root_Note,
+  PartitionResult as root_PartitionResult,
+  PriorityQueueInput as root_PriorityQueueInput,
+  Problem as root_Problem,
+  QueueInput as root_QueueInput,
+  RecoversOptions as root_RecoversOptions,
+  Recovery as root_Recovery,
+  RegisterInput as root_RegisterInput,
+  RegisterStep as root_RegisterStep,
+  RegisterView as root_RegisterView,
   SequentialResult as root_SequentialResult,
   SerialCertificate as root_SerialCertificate,
-  Servers as root_Servers,
   SessionGuarantee as root_SessionGuarantee,
   SetFullResult as root_SetFullResult,
   SetInput as root_SetInput,
-  Sometimes as root_Sometimes,
   SometimesMonitor as root_SometimesMonitor,
   StackInput as root_StackInput,
   Step as root_Step,
-  TraceEvent as root_TraceEvent,
   Transaction as root_Transaction,
   TransactionInput as root_TransactionInput,
   TransactionModel as root_TransactionModel,
   TransactionOptions as root_TransactionOptions,
   TransactionResult as root_TransactionResult,
   Transition as root_Transition,
-  Transport as root_Transport,
   Verdict as root_Verdict,
-  Violation as root_Violation,
-  Watch as root_Watch,
   WeakerResult as root_WeakerResult,
-  Workload as root_Workload,
-  WorkloadSite as root_WorkloadSite,
+} from 'seedbed/check'
+export type {
+  Carrier as root_Carrier,
+  Micros as root_Micros,
+  Observer as root_Observer,
+  Override as root_Override,
+} from 'seedbed/kernel'
+export type {
+  Delay as root_Delay,
+  MessageDecisions as root_MessageDecisions,
+  Schedule as root_Schedule,
+} from 'seedbed/network'
+export type { DiskDevice as root_DiskDevice } from '../../src/engine/kernel/disk.js'
+export type {
+  ExportFormat as root_ExportFormat,
+  HistoryFormat as root_HistoryFormat,
+  HistoryReaderOptions as root_HistoryReaderOptions,
+  Outcome as root_Outcome,
+} from 'seedbed/history'
+export type { FaultKind as root_FaultKind } from 'seedbed/faults'
+export type { PlannedOperation as root_PlannedOperation } from 'seedbed/search'
+export type { Transport as root_Transport } from '../../src/engine/kernel/transport.js'
+export type { Watch as root_Watch } from '../../src/engine/kernel/guard/world-guard.js'
+export type {
   WorldListener as root_WorldListener,
-  WorldOptions as root_WorldOptions,
   SimNode as root_SimNode,
-} from 'seedbed'
+} from '../../src/engine/kernel/sim-node.js'
+export type { WorldOptions as root_WorldOptions } from '../../src/engine/kernel/world.js'
 export type {
   Algorithm as check_Algorithm,
   Anomaly as check_Anomaly,
@@ -241,29 +251,16 @@ export type {
 } from 'seedbed/storage'
 export type { TraceEvent as trace_TraceEvent } from 'seedbed/trace'
 export type {
-  BuiltModel as search_BuiltModel,
   CampaignOptions as search_CampaignOptions,
   CampaignResult as search_CampaignResult,
-  Counterexample as search_Counterexample,
   DescribePlanOptions as search_DescribePlanOptions,
   Divergence as search_Divergence,
-  EndedBy as search_EndedBy,
-  Explorable as search_Explorable,
-  ExplorableDefinition as search_ExplorableDefinition,
-  Exploration as search_Exploration,
-  ExplorationProgress as search_ExplorationProgress,
-  ExploreOptions as search_ExploreOptions,
   Failing as search_Failing,
   Failure as search_Failure,
-  Ghosts as search_Ghosts,
   Hunt as search_Hunt,
   HuntOptions as search_HuntOptions,
   Lesson as search_Lesson,
-  Model as search_Model,
-  ModelVariant as search_ModelVariant,
-  Note as search_Note,
   PlanSize as search_PlanSize,
-  Property as search_Property,
   Replay as search_Replay,
   RunSummary as search_RunSummary,
   SeedsRunner as search_SeedsRunner,
@@ -272,15 +269,30 @@ export type {
   ShrinkProgress as search_ShrinkProgress,
   Shrunk as search_Shrunk,
   Signal as search_Signal,
+  Strategy as search_Strategy,
+  StrategySite as search_StrategySite,
+  Verification as search_Verification,
+  VerifyOptions as search_VerifyOptions,
+} from 'seedbed/search'
+export type {
+  BuiltModel as search_BuiltModel,
+  Counterexample as search_Counterexample,
+  EndedBy as search_EndedBy,
+  Explorable as search_Explorable,
+  ExplorableDefinition as search_ExplorableDefinition,
+  Exploration as search_Exploration,
+  ExplorationProgress as search_ExplorationProgress,
+  ExploreOptions as search_ExploreOptions,
+  Ghosts as search_Ghosts,
+  Model as search_Model,
+  ModelVariant as search_ModelVariant,
+  Note as search_Note,
+  Property as search_Property,
   SizeParameter as search_SizeParameter,
   Sizes as search_Sizes,
   StateKey as search_StateKey,
   Step as search_Step,
-  Strategy as search_Strategy,
-  StrategySite as search_StrategySite,
   TimerBudget as search_TimerBudget,
-  Verification as search_Verification,
-  VerifyOptions as search_VerifyOptions,
   Visit as search_Visit,
   WalkOptions as search_WalkOptions,
   Walks as search_Walks,
@@ -292,78 +304,79 @@ export type {
   WorldProperty as search_WorldProperty,
   WorldState as search_WorldState,
   WorldView as search_WorldView,
-} from 'seedbed/search'
+} from 'seedbed/explore'
 export type { CampaignStory as report_CampaignStory } from 'seedbed/report'
 export type {
   Branch as protocolsAtomicCommit_Branch,
-  BranchStatus as protocolsAtomicCommit_BranchStatus,
   BranchWork as protocolsAtomicCommit_BranchWork,
-  CommitCost as protocolsAtomicCommit_CommitCost,
-  CommitTrial as protocolsAtomicCommit_CommitTrial,
   Ended as protocolsAtomicCommit_Ended,
   Executed as protocolsAtomicCommit_Executed,
-  Open as protocolsAtomicCommit_Open,
-  Opened as protocolsAtomicCommit_Opened,
   Outcome as protocolsAtomicCommit_Outcome,
   ParticipantRecord as protocolsAtomicCommit_ParticipantRecord,
   Prepare as protocolsAtomicCommit_Prepare,
   Prepared as protocolsAtomicCommit_Prepared,
   RecordsWork as protocolsAtomicCommit_RecordsWork,
-  RequestCommit as protocolsAtomicCommit_RequestCommit,
   Resource as protocolsAtomicCommit_Resource,
   ResourceManagerSettings as protocolsAtomicCommit_ResourceManagerSettings,
   Results as protocolsAtomicCommit_Results,
-  Started as protocolsAtomicCommit_Started,
   Transaction as protocolsAtomicCommit_Transaction,
   TransactionClientOptions as protocolsAtomicCommit_TransactionClientOptions,
   TransactionManagerSettings as protocolsAtomicCommit_TransactionManagerSettings,
   Vote as protocolsAtomicCommit_Vote,
   Work as protocolsAtomicCommit_Work,
   WorkMessage as protocolsAtomicCommit_WorkMessage,
-  Worked as protocolsAtomicCommit_Worked,
 } from 'seedbed/protocols/atomic-commit'
+export type { BranchStatus as protocolsAtomicCommit_BranchStatus } from '../../protocols/atomic-commit/resource-manager.js'
+export type {
+  CommitCost as protocolsAtomicCommit_CommitCost,
+  CommitTrial as protocolsAtomicCommit_CommitTrial,
+} from '../../protocols/atomic-commit/commit-cost.js'
+export type {
+  Open as protocolsAtomicCommit_Open,
+  Opened as protocolsAtomicCommit_Opened,
+  RequestCommit as protocolsAtomicCommit_RequestCommit,
+  Worked as protocolsAtomicCommit_Worked,
+} from '../../protocols/atomic-commit/messages.js'
+export type { Started as protocolsAtomicCommit_Started } from '../../protocols/atomic-commit/write-ahead-log.js'
 export type {
   FastPaxosMessage as protocolsFastPaxos_FastPaxosMessage,
   Propose as protocolsFastPaxos_Propose,
   Voted as protocolsFastPaxos_Voted,
 } from 'seedbed/protocols/fast-paxos'
-export type {
-  SettlesOptions as protocolsJournal_SettlesOptions,
-  Written as protocolsJournal_Written,
-} from 'seedbed/protocols/journal'
+export type { SettlesOptions as protocolsJournal_SettlesOptions } from 'seedbed/protocols/journal'
+export type { Written as protocolsJournal_Written } from '../../protocols/journal/journal.js'
 export type {
   Accept as protocolsMultiPaxos_Accept,
   Accepted as protocolsMultiPaxos_Accepted,
   CatchUp as protocolsMultiPaxos_CatchUp,
   Chosen as protocolsMultiPaxos_Chosen,
-  ElectorateOptions as protocolsMultiPaxos_ElectorateOptions,
   Heartbeat as protocolsMultiPaxos_Heartbeat,
   MembershipChange as protocolsMultiPaxos_MembershipChange,
-  MultiPaxosClass as protocolsMultiPaxos_MultiPaxosClass,
   MultiPaxosMessage as protocolsMultiPaxos_MultiPaxosMessage,
   MultiPaxosOptions as protocolsMultiPaxos_MultiPaxosOptions,
   MultiPaxosSettings as protocolsMultiPaxos_MultiPaxosSettings,
-  MultiPaxosView as protocolsMultiPaxos_MultiPaxosView,
-  PeerMessage as protocolsMultiPaxos_PeerMessage,
   Prepare as protocolsMultiPaxos_Prepare,
   PromiseMessage as protocolsMultiPaxos_PromiseMessage,
-  QuorumSize as protocolsMultiPaxos_QuorumSize,
   Quorums as protocolsMultiPaxos_Quorums,
   Refused as protocolsMultiPaxos_Refused,
-  Role as protocolsMultiPaxos_Role,
   Snapshot as protocolsMultiPaxos_Snapshot,
   Value as protocolsMultiPaxos_Value,
   Vote as protocolsMultiPaxos_Vote,
 } from 'seedbed/protocols/multi-paxos'
 export type {
-  AboutRegister as protocolsPaxos_AboutRegister,
+  ElectorateOptions as protocolsMultiPaxos_ElectorateOptions,
+  MultiPaxosView as protocolsMultiPaxos_MultiPaxosView,
+  QuorumSize as protocolsMultiPaxos_QuorumSize,
+} from '../../protocols/multi-paxos/invariants.js'
+export type { MultiPaxosClass as protocolsMultiPaxos_MultiPaxosClass } from '../../protocols/multi-paxos/multi-paxos.js'
+export type { PeerMessage as protocolsMultiPaxos_PeerMessage } from '../../protocols/multi-paxos/messages.js'
+export type { Role as protocolsMultiPaxos_Role } from '../../protocols/multi-paxos/leader.js'
+export type {
   Accept as protocolsPaxos_Accept,
   Acceptance as protocolsPaxos_Acceptance,
   Accepted as protocolsPaxos_Accepted,
-  AcceptorState as protocolsPaxos_AcceptorState,
   Ballot as protocolsPaxos_Ballot,
   Chosen as protocolsPaxos_Chosen,
-  PaxosClass as protocolsPaxos_PaxosClass,
   PaxosMessage as protocolsPaxos_PaxosMessage,
   PaxosOptions as protocolsPaxos_PaxosOptions,
   PaxosSettings as protocolsPaxos_PaxosSettings,
@@ -371,9 +384,14 @@ export type {
   Prepare as protocolsPaxos_Prepare,
   PromiseMessage as protocolsPaxos_PromiseMessage,
   Proposal as protocolsPaxos_Proposal,
-  Refused as protocolsPaxos_Refused,
-  RegistersInput as protocolsPaxos_RegistersInput,
 } from 'seedbed/protocols/paxos'
+export type {
+  AboutRegister as protocolsPaxos_AboutRegister,
+  RegistersInput as protocolsPaxos_RegistersInput,
+} from '../../protocols/paxos/registers.js'
+export type { AcceptorState as protocolsPaxos_AcceptorState } from '../../protocols/paxos/acceptor.js'
+export type { PaxosClass as protocolsPaxos_PaxosClass } from '../../protocols/paxos/paxos.js'
+export type { Refused as protocolsPaxos_Refused } from '../../protocols/paxos/messages.js'
 export type {
   Acceptance as protocolsPaxosCommit_Acceptance,
   AcceptorRecord as protocolsPaxosCommit_AcceptorRecord,
@@ -381,10 +399,7 @@ export type {
   Choice as protocolsPaxosCommit_Choice,
   Choices as protocolsPaxosCommit_Choices,
   ConsensusMessage as protocolsPaxosCommit_ConsensusMessage,
-  DecisionListener as protocolsPaxosCommit_DecisionListener,
-  DecisionMessage as protocolsPaxosCommit_DecisionMessage,
   Instances as protocolsPaxosCommit_Instances,
-  PaxosCommitClasses as protocolsPaxosCommit_PaxosCommitClasses,
   PaxosCommitMessage as protocolsPaxosCommit_PaxosCommitMessage,
   PaxosCommitOptions as protocolsPaxosCommit_PaxosCommitOptions,
   PaxosCommitSettings as protocolsPaxosCommit_PaxosCommitSettings,
@@ -392,168 +407,195 @@ export type {
   Phase1b as protocolsPaxosCommit_Phase1b,
   Phase2a as protocolsPaxosCommit_Phase2a,
   Phase2b as protocolsPaxosCommit_Phase2b,
-  Refused as protocolsPaxosCommit_Refused,
 } from 'seedbed/protocols/paxos-commit'
+export type { DecisionListener as protocolsPaxosCommit_DecisionListener } from '../../protocols/paxos-commit/coordinator.js'
+export type {
+  DecisionMessage as protocolsPaxosCommit_DecisionMessage,
+  Refused as protocolsPaxosCommit_Refused,
+} from '../../protocols/paxos-commit/messages.js'
+export type { PaxosCommitClasses as protocolsPaxosCommit_PaxosCommitClasses } from '../../protocols/paxos-commit/paxos-commit.js'
 export type {
   AppendEntries as protocolsRaft_AppendEntries,
   AppendEntriesReply as protocolsRaft_AppendEntriesReply,
   ChangeMembership as protocolsRaft_ChangeMembership,
-  ClientMessage as protocolsRaft_ClientMessage,
-  ClientReply as protocolsRaft_ClientReply,
-  ClientRequest as protocolsRaft_ClientRequest,
   Command as protocolsRaft_Command,
   Configuration as protocolsRaft_Configuration,
-  ConfigurationChange as protocolsRaft_ConfigurationChange,
-  HandsOverOptions as protocolsRaft_HandsOverOptions,
   InstallSnapshot as protocolsRaft_InstallSnapshot,
   InstallSnapshotReply as protocolsRaft_InstallSnapshotReply,
-  Json as protocolsRaft_Json,
-  KvCommand as protocolsRaft_KvCommand,
   LogEntry as protocolsRaft_LogEntry,
   NotLeader as protocolsRaft_NotLeader,
   OperatorCommand as protocolsRaft_OperatorCommand,
-  OperatorRequest as protocolsRaft_OperatorRequest,
-  PeerMessage as protocolsRaft_PeerMessage,
   PreVote as protocolsRaft_PreVote,
   PreVoteReply as protocolsRaft_PreVoteReply,
-  RaftClass as protocolsRaft_RaftClass,
-  RaftClientOptions as protocolsRaft_RaftClientOptions,
   RaftMessage as protocolsRaft_RaftMessage,
   RaftOptions as protocolsRaft_RaftOptions,
   RaftSettings as protocolsRaft_RaftSettings,
-  RaftView as protocolsRaft_RaftView,
   ReadIndex as protocolsRaft_ReadIndex,
   ReadIndexReply as protocolsRaft_ReadIndexReply,
-  ReadsAnsweredOptions as protocolsRaft_ReadsAnsweredOptions,
   RegisterClient as protocolsRaft_RegisterClient,
   RequestVote as protocolsRaft_RequestVote,
   RequestVoteReply as protocolsRaft_RequestVoteReply,
-  Role as protocolsRaft_Role,
   Session as protocolsRaft_Session,
-  SessionExpired as protocolsRaft_SessionExpired,
-  SessionOpened as protocolsRaft_SessionOpened,
   Snapshot as protocolsRaft_Snapshot,
   SnapshotContent as protocolsRaft_SnapshotContent,
-  StateMachine as protocolsRaft_StateMachine,
-  TermAndVote as protocolsRaft_TermAndVote,
   TimeoutNow as protocolsRaft_TimeoutNow,
   TransferLeadership as protocolsRaft_TransferLeadership,
 } from 'seedbed/protocols/raft'
 export type {
+  ClientMessage as protocolsRaft_ClientMessage,
+  ClientReply as protocolsRaft_ClientReply,
+  SessionExpired as protocolsRaft_SessionExpired,
+  SessionOpened as protocolsRaft_SessionOpened,
+} from '../../protocols/replicated-log/messages.js'
+export type {
+  ClientRequest as protocolsRaft_ClientRequest,
+  LogClientOptions as protocolsRaft_RaftClientOptions,
+} from 'seedbed/protocols/replicated-log'
+export type { ConfigurationChange as protocolsRaft_ConfigurationChange } from '../../protocols/raft/extensions/configuration.js'
+export type { HandsOverOptions as protocolsRaft_HandsOverOptions } from '../../protocols/raft/invariants/membership.js'
+export type {
+  Json as protocolsRaft_Json,
+  KvCommand as protocolsRaft_KvCommand,
+  StateMachine as protocolsRaft_StateMachine,
+} from 'seedbed/protocols/state-machines'
+export type {
+  OperatorRequest as protocolsRaft_OperatorRequest,
+  PeerMessage as protocolsRaft_PeerMessage,
+} from '../../protocols/raft/messages.js'
+export type { RaftClass as protocolsRaft_RaftClass } from '../../protocols/raft/raft.js'
+export type { RaftView as protocolsRaft_RaftView } from '../../protocols/raft/invariants/raft-view.js'
+export type { ReadsAnsweredOptions as protocolsRaft_ReadsAnsweredOptions } from '../../protocols/raft/invariants/reads.js'
+export type { Role as protocolsRaft_Role } from '../../protocols/raft/core/figure-2.js'
+export type { TermAndVote as protocolsRaft_TermAndVote } from '../../protocols/raft/core/log.js'
+export type {
   Get as protocolsRegister_Get,
-  GetOk as protocolsRegister_GetOk,
   Put as protocolsRegister_Put,
-  PutLost as protocolsRegister_PutLost,
-  PutOk as protocolsRegister_PutOk,
   RegisterClientOptions as protocolsRegister_RegisterClientOptions,
   RegisterMessage as protocolsRegister_RegisterMessage,
   RegisterReply as protocolsRegister_RegisterReply,
   RegisterRequest as protocolsRegister_RegisterRequest,
 } from 'seedbed/protocols/register'
 export type {
+  GetOk as protocolsRegister_GetOk,
+  PutLost as protocolsRegister_PutLost,
+  PutOk as protocolsRegister_PutOk,
+} from '../../protocols/register/single-copy-register.js'
+export type {
   CatchesUpOptions as protocolsReplicatedLog_CatchesUpOptions,
   ClientAnswer as protocolsReplicatedLog_ClientAnswer,
-  ClientMessage as protocolsReplicatedLog_ClientMessage,
-  ClientReply as protocolsReplicatedLog_ClientReply,
   ClientRequest as protocolsReplicatedLog_ClientRequest,
-  LeaderTimes as protocolsReplicatedLog_LeaderTimes,
   LogClientOptions as protocolsReplicatedLog_LogClientOptions,
   LogCommand as protocolsReplicatedLog_LogCommand,
   NotLeader as protocolsReplicatedLog_NotLeader,
   NumberedRequest as protocolsReplicatedLog_NumberedRequest,
   RegisterClient as protocolsReplicatedLog_RegisterClient,
   ReplicatedLog as protocolsReplicatedLog_ReplicatedLog,
-  RetriesAnsweredOptions as protocolsReplicatedLog_RetriesAnsweredOptions,
   Session as protocolsReplicatedLog_Session,
+} from 'seedbed/protocols/replicated-log'
+export type {
+  ClientMessage as protocolsReplicatedLog_ClientMessage,
+  ClientReply as protocolsReplicatedLog_ClientReply,
   SessionExpired as protocolsReplicatedLog_SessionExpired,
   SessionOpened as protocolsReplicatedLog_SessionOpened,
-} from 'seedbed/protocols/replicated-log'
+} from '../../protocols/replicated-log/messages.js'
+export type { LeaderTimes as protocolsReplicatedLog_LeaderTimes } from '../../protocols/replicated-log/replicated-log.js'
+export type { RetriesAnsweredOptions as protocolsReplicatedLog_RetriesAnsweredOptions } from '../../protocols/replicated-log/progress.js'
+export type {
+  BreakerNote as protocolsCircuitBreaker_BreakerNote,
+  CircuitBreakerOptions as protocolsCircuitBreaker_CircuitBreakerOptions,
+  Outcome as protocolsCircuitBreaker_Outcome,
+  Transitions as protocolsCircuitBreaker_Transitions,
+} from 'seedbed/protocols/circuit-breaker'
 export type {
   BreakerEffect as protocolsCircuitBreaker_BreakerEffect,
   BreakerEvent as protocolsCircuitBreaker_BreakerEvent,
-  BreakerNote as protocolsCircuitBreaker_BreakerNote,
   BreakerState as protocolsCircuitBreaker_BreakerState,
-  CircuitBreakerOptions as protocolsCircuitBreaker_CircuitBreakerOptions,
   Closed as protocolsCircuitBreaker_Closed,
   Counts as protocolsCircuitBreaker_Counts,
   Disabled as protocolsCircuitBreaker_Disabled,
   ForcedOpen as protocolsCircuitBreaker_ForcedOpen,
   HalfOpen as protocolsCircuitBreaker_HalfOpen,
   Open as protocolsCircuitBreaker_Open,
-  Outcome as protocolsCircuitBreaker_Outcome,
   Step as protocolsCircuitBreaker_Step,
-  Transitions as protocolsCircuitBreaker_Transitions,
-  WindowKind as protocolsCircuitBreaker_WindowKind,
-} from 'seedbed/protocols/circuit-breaker'
+} from '../../protocols/circuit-breaker/transitions.js'
+export type { WindowKind as protocolsCircuitBreaker_WindowKind } from '../../protocols/circuit-breaker/presets.js'
 export type { FallbackOptions as protocolsFallback_FallbackOptions } from 'seedbed/protocols/fallback'
-export type {
-  HedgingNote as protocolsHedging_HedgingNote,
-  HedgingOptions as protocolsHedging_HedgingOptions,
-} from 'seedbed/protocols/hedging'
+export type { HedgingOptions as protocolsHedging_HedgingOptions } from 'seedbed/protocols/hedging'
+export type { HedgingNote as protocolsHedging_HedgingNote } from '../../protocols/hedging/hedging.js'
 export type { RateLimiterOptions as protocolsRateLimiter_RateLimiterOptions } from 'seedbed/protocols/rate-limiter'
+export type { Work as protocolsResilience_Work } from 'seedbed/protocols/resilience'
+export type { GoodputOptions as protocolsResilience_GoodputOptions } from '../../protocols/resilience/invariants/index.js'
 export type {
-  GoodputOptions as protocolsResilience_GoodputOptions,
   StormNote as protocolsResilience_StormNote,
   StormOptions as protocolsResilience_StormOptions,
+} from '../../protocols/resilience/storm.js'
+export type {
   Visit as protocolsResilience_Visit,
   VisitNote as protocolsResilience_VisitNote,
-  Work as protocolsResilience_Work,
-} from 'seedbed/protocols/resilience'
+} from '../../protocols/resilience/gateway.js'
 export type {
   Backoff as protocolsRetry_Backoff,
-  GrowingBackoff as protocolsRetry_GrowingBackoff,
   RetryBudgetOptions as protocolsRetry_RetryBudgetOptions,
-  RetryNote as protocolsRetry_RetryNote,
   RetryOptions as protocolsRetry_RetryOptions,
 } from 'seedbed/protocols/retry'
 export type {
+  GrowingBackoff as protocolsRetry_GrowingBackoff,
+  RetryNote as protocolsRetry_RetryNote,
+} from '../../protocols/retry/retry.js'
+export type {
   Acknowledgement as protocolsSaga_Acknowledgement,
   ChoreographedMessage as protocolsSaga_ChoreographedMessage,
-  OrchestratedClasses as protocolsSaga_OrchestratedClasses,
   OrchestratedMessage as protocolsSaga_OrchestratedMessage,
   OutboxRecord as protocolsSaga_OutboxRecord,
-  Read as protocolsSaga_Read,
   ReadReply as protocolsSaga_ReadReply,
-  SagaAudit as protocolsSaga_SagaAudit,
   SagaClientOptions as protocolsSaga_SagaClientOptions,
   SagaCourse as protocolsSaga_SagaCourse,
   SagaEvent as protocolsSaga_SagaEvent,
   SagaInput as protocolsSaga_SagaInput,
-  SagaLogEntry as protocolsSaga_SagaLogEntry,
   SagaOptions as protocolsSaga_SagaOptions,
   SagaOutcome as protocolsSaga_SagaOutcome,
-  SagaRecovery as protocolsSaga_SagaRecovery,
   SagaResource as protocolsSaga_SagaResource,
   SagaSettings as protocolsSaga_SagaSettings,
-  SagaStep as protocolsSaga_SagaStep,
   Start as protocolsSaga_Start,
-  StepKind as protocolsSaga_StepKind,
   StepRecord as protocolsSaga_StepRecord,
   StepReply as protocolsSaga_StepReply,
   StepRequest as protocolsSaga_StepRequest,
   StepResult as protocolsSaga_StepResult,
   StepStatus as protocolsSaga_StepStatus,
 } from 'seedbed/protocols/saga'
+export type { OrchestratedClasses as protocolsSaga_OrchestratedClasses } from '../../protocols/saga/saga.js'
 export type {
-  Arrivals as protocolsService_Arrivals,
-  ClosedLoopOptions as protocolsService_ClosedLoopOptions,
+  Read as protocolsSaga_Read,
+  SagaStep as protocolsSaga_SagaStep,
+  StepKind as protocolsSaga_StepKind,
+} from '../../protocols/saga/messages.js'
+export type { SagaAudit as protocolsSaga_SagaAudit } from '../../protocols/saga/resource.js'
+export type { SagaLogEntry as protocolsSaga_SagaLogEntry } from '../../protocols/saga/orchestrator.js'
+export type { SagaRecovery as protocolsSaga_SagaRecovery } from '../../protocols/saga/options.js'
+export type {
   ConcurrencyLimits as protocolsService_ConcurrencyLimits,
-  Deployment as protocolsService_Deployment,
-  ErrorCode as protocolsService_ErrorCode,
   Failure as protocolsService_Failure,
-  OpenLoopOptions as protocolsService_OpenLoopOptions,
   Operation as protocolsService_Operation,
   Policy as protocolsService_Policy,
   Remote as protocolsService_Remote,
   RemoteOptions as protocolsService_RemoteOptions,
-  RequestName as protocolsService_RequestName,
   Result as protocolsService_Result,
-  ServiceCancel as protocolsService_ServiceCancel,
   ServiceMessage as protocolsService_ServiceMessage,
   ServiceOptions as protocolsService_ServiceOptions,
   ServiceRequest as protocolsService_ServiceRequest,
-  Success as protocolsService_Success,
 } from 'seedbed/protocols/service'
+export type {
+  Arrivals as protocolsService_Arrivals,
+  ClosedLoopOptions as protocolsService_ClosedLoopOptions,
+  OpenLoopOptions as protocolsService_OpenLoopOptions,
+} from '../../protocols/service/arrivals.js'
+export type { Deployment as protocolsService_Deployment } from '../../protocols/service/service.js'
+export type {
+  ErrorCode as protocolsService_ErrorCode,
+  RequestName as protocolsService_RequestName,
+  ServiceCancel as protocolsService_ServiceCancel,
+  Success as protocolsService_Success,
+} from '../../protocols/service/context.js'
 export type { TimeoutOptions as protocolsTimeout_TimeoutOptions } from 'seedbed/protocols/timeout'
 export type {
   CounterCommand as protocolsStateMachines_CounterCommand,
@@ -564,37 +606,34 @@ export type {
   StateMachine as protocolsStateMachines_StateMachine,
 } from 'seedbed/protocols/state-machines'
 export type {
-  Bits as protocolsPaxosSpecification_Bits,
   PaxosSizes as protocolsPaxosSpecification_PaxosSizes,
   PaxosSpecAction as protocolsPaxosSpecification_PaxosSpecAction,
   PaxosSpecState as protocolsPaxosSpecification_PaxosSpecState,
   Promised as protocolsPaxosSpecification_Promised,
   SpecAcceptor as protocolsPaxosSpecification_SpecAcceptor,
-  Sizing as protocolsPaxosSpecification_Sizing,
 } from 'seedbed/protocols/paxos/specification'
+export type {
+  Bits as protocolsPaxosSpecification_Bits,
+  Sizing as protocolsPaxosSpecification_Sizing,
+} from '../../protocols/paxos/specification/state.js'
+export type {
+  ThirdPhaseMessage as protocolsThreePhaseCommit_ThirdPhaseMessage,
+  ThreePhaseMessage as protocolsThreePhaseCommit_ThreePhaseMessage,
+  ThreePhaseOptions as protocolsThreePhaseCommit_ThreePhaseOptions,
+  ThreePhaseSettings as protocolsThreePhaseCommit_ThreePhaseSettings,
+} from 'seedbed/protocols/three-phase-commit'
 export type {
   Precommit as protocolsThreePhaseCommit_Precommit,
   Precommitted as protocolsThreePhaseCommit_Precommitted,
   State as protocolsThreePhaseCommit_State,
   StateReport as protocolsThreePhaseCommit_StateReport,
   StateRequest as protocolsThreePhaseCommit_StateRequest,
-  ThirdPhaseMessage as protocolsThreePhaseCommit_ThirdPhaseMessage,
-  ThreePhaseClasses as protocolsThreePhaseCommit_ThreePhaseClasses,
-  ThreePhaseMessage as protocolsThreePhaseCommit_ThreePhaseMessage,
-  ThreePhaseOptions as protocolsThreePhaseCommit_ThreePhaseOptions,
-  ThreePhaseSettings as protocolsThreePhaseCommit_ThreePhaseSettings,
-} from 'seedbed/protocols/three-phase-commit'
+} from '../../protocols/three-phase-commit/messages.js'
+export type { ThreePhaseClasses as protocolsThreePhaseCommit_ThreePhaseClasses } from '../../protocols/three-phase-commit/three-phase-commit.js'
 export type {
-  Acknowledgement as protocolsTwoPhaseCommit_Acknowledgement,
   CommitMessage as protocolsTwoPhaseCommit_CommitMessage,
   CoordinatorRecord as protocolsTwoPhaseCommit_CoordinatorRecord,
-  DecisionMessage as protocolsTwoPhaseCommit_DecisionMessage,
-  Forget as protocolsTwoPhaseCommit_Forget,
-  HeuristicMessage as protocolsTwoPhaseCommit_HeuristicMessage,
-  HeuristicReport as protocolsTwoPhaseCommit_HeuristicReport,
-  Inquiry as protocolsTwoPhaseCommit_Inquiry,
   ParticipantSettings as protocolsTwoPhaseCommit_ParticipantSettings,
-  TwoPhaseClasses as protocolsTwoPhaseCommit_TwoPhaseClasses,
   TwoPhaseMessage as protocolsTwoPhaseCommit_TwoPhaseMessage,
   TwoPhaseOptions as protocolsTwoPhaseCommit_TwoPhaseOptions,
   TwoPhaseSettings as protocolsTwoPhaseCommit_TwoPhaseSettings,
@@ -605,15 +644,26 @@ export type {
   Xid as protocolsTwoPhaseCommit_Xid,
 } from 'seedbed/protocols/two-phase-commit'
 export type {
-  RmSet as protocolsTwoPhaseCommitSpecification_RmSet,
+  Acknowledgement as protocolsTwoPhaseCommit_Acknowledgement,
+  DecisionMessage as protocolsTwoPhaseCommit_DecisionMessage,
+  Forget as protocolsTwoPhaseCommit_Forget,
+  HeuristicMessage as protocolsTwoPhaseCommit_HeuristicMessage,
+  HeuristicReport as protocolsTwoPhaseCommit_HeuristicReport,
+  Inquiry as protocolsTwoPhaseCommit_Inquiry,
+} from '../../protocols/two-phase-commit/messages.js'
+export type { TwoPhaseClasses as protocolsTwoPhaseCommit_TwoPhaseClasses } from '../../protocols/two-phase-commit/two-phase-commit.js'
+export type {
   RmState as protocolsTwoPhaseCommitSpecification_RmState,
   TCommitAction as protocolsTwoPhaseCommitSpecification_TCommitAction,
   TCommitState as protocolsTwoPhaseCommitSpecification_TCommitState,
-  TmState as protocolsTwoPhaseCommitSpecification_TmState,
   TwoPhaseAction as protocolsTwoPhaseCommitSpecification_TwoPhaseAction,
   TwoPhaseCrashesState as protocolsTwoPhaseCommitSpecification_TwoPhaseCrashesState,
-  TwoPhaseState as protocolsTwoPhaseCommitSpecification_TwoPhaseState,
 } from 'seedbed/protocols/two-phase-commit/specification'
+export type {
+  RmSet as protocolsTwoPhaseCommitSpecification_RmSet,
+  TmState as protocolsTwoPhaseCommitSpecification_TmState,
+  TwoPhaseState as protocolsTwoPhaseCommitSpecification_TwoPhaseState,
+} from '../../protocols/two-phase-commit/specification/two-phase.js'
 export type {
   Begin as protocolsTcc_Begin,
   Branch as protocolsTcc_Branch,
@@ -625,16 +675,16 @@ export type {
   FenceStatus as protocolsTcc_FenceStatus,
   LogEntry as protocolsTcc_LogEntry,
   Outcome as protocolsTcc_Outcome,
-  Stock as protocolsTcc_Stock,
-  TccClasses as protocolsTcc_TccClasses,
   TccClientOptions as protocolsTcc_TccClientOptions,
   TccMessage as protocolsTcc_TccMessage,
   TccOptions as protocolsTcc_TccOptions,
-  TccPatience as protocolsTcc_TccPatience,
   TccResource as protocolsTcc_TccResource,
   TccSettings as protocolsTcc_TccSettings,
   TccTransaction as protocolsTcc_TccTransaction,
 } from 'seedbed/protocols/tcc'
+export type { Stock as protocolsTcc_Stock } from '../../protocols/tcc/resource.js'
+export type { TccClasses as protocolsTcc_TccClasses } from '../../protocols/tcc/tcc.js'
+export type { TccPatience as protocolsTcc_TccPatience } from '../../protocols/tcc/options.js'
 export type {
   SimMatchers as vitest_SimMatchers,
   SimTestOptions as vitest_SimTestOptions,

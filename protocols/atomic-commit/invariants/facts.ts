@@ -1,5 +1,6 @@
 import type { MessageView, NodeView } from 'seedbed'
-import { describe, fieldsOf, nameOf, ProcessReader, Unreadable } from 'seedbed/protocols/view'
+import { ProcessReader, Unreadable } from 'seedbed/protocols/view'
+import { describe, fieldsOf, nameOf } from '../../view/process-reader.js'
 import { hasView } from '../../common/nodes.js'
 import type { BranchWork, Outcome, Vote } from '../messages.js'
 import type { Branch } from '../resource-manager.js'

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import type { Check, Finding, NodeView } from 'seedbed'
-import { commitOnlyIfAllVotedYes, decidersAgree } from 'seedbed/protocols/atomic-commit'
+import { commitOnlyIfAllVotedYes } from '../invariants/causes.js'
+import { decidersAgree } from '../invariants/decisions.js'
 
 const transaction = 't'
 type Noted = readonly [node: string, kind: string, data: object]

@@ -1,5 +1,6 @@
 import type { RunEnd } from 'seedbed'
-import { nobodyWaitsInVain, readsSeeCommits, Records } from 'seedbed/protocols/atomic-commit'
+import { nobodyWaitsInVain, Records } from 'seedbed/protocols/atomic-commit'
+import { readsSeeCommits } from '../invariants/records.js'
 import { describe, expect, it } from 'vitest'
 
 describe('the transactional resource Records', () => {

@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest'
 import { at, constant, run, scenario } from 'seedbed'
 import type { Written } from 'seedbed/faults'
-import { agreement, type CertifiedBlock, tendermint } from 'seedbed/protocols/byzantine'
+import { agreement, tendermint } from 'seedbed/protocols/byzantine'
+import type { CertifiedBlock } from '../tendermint-messages.js'
 import { bftSlowNetwork } from 'seedbed/scenarios'
 
 /** Runs four servers with the timeouts of CometBFT. Returns the time, s, and the round of each block on the disk of n1. */

@@ -3,12 +3,12 @@ import { at, run, scenario, services, type Env, type Fault } from 'seedbed'
 import { constant } from 'seedbed/network'
 import {
   cacheClient,
-  cacheEntries,
   cacheServer,
   Coalescing,
   originStore,
   type CacheServerOptions,
 } from 'seedbed/protocols/cache'
+import { cacheEntries } from '../entries.js'
 import { Context, success, type Result } from 'seedbed/protocols/service'
 
 const get = { f: 'get', key: 'k' }

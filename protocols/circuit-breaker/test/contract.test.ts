@@ -7,10 +7,10 @@ import {
   circuitBreaker,
   type CircuitBreakerOptions,
   opossum,
-  presets,
   resilience4j,
   standard,
 } from 'seedbed/protocols/circuit-breaker'
+import { presets } from '../presets.js'
 import { Context, failure, success } from 'seedbed/protocols/service'
 import { type Ending, Model } from './model.js'
 

@@ -5,10 +5,10 @@ import {
   CircuitBreaker,
   type CircuitBreakerOptions,
   type Outcome,
-  presets,
   standard,
   transitions,
 } from 'seedbed/protocols/circuit-breaker'
+import { presets } from '../presets.js'
 import { rateLimiter } from 'seedbed/protocols/rate-limiter'
 import { Backend, behindGateway, Gateway, resilienceInvariants } from 'seedbed/protocols/resilience'
 import { Context, failure, type Result, success } from 'seedbed/protocols/service'

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
-import { presets } from 'seedbed/protocols/circuit-breaker'
+import { presets } from '../presets.js'
 import { root } from '../../../scripts/entries.mjs'
 import { comparison } from './scripted.js'
 

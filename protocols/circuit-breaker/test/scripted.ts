@@ -1,11 +1,6 @@
-import {
-  CallWindow,
-  presets,
-  step,
-  type BreakerEvent,
-  type BreakerState,
-  type CircuitBreakerOptions,
-} from 'seedbed/protocols/circuit-breaker'
+import type { CircuitBreakerOptions } from 'seedbed/protocols/circuit-breaker'
+import { CallWindow, step, type BreakerEvent, type BreakerState } from '../transitions.js'
+import { presets } from '../presets.js'
 
 /** A breaker that the test drives one event at a time. */
 class Bench {

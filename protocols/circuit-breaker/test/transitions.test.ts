@@ -1,13 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import {
-  CallWindow,
-  standard,
-  step,
-  transitions,
-  type BreakerEvent,
-  type BreakerState,
-  type CircuitBreakerOptions,
-} from 'seedbed/protocols/circuit-breaker'
+import { standard, transitions, type CircuitBreakerOptions } from 'seedbed/protocols/circuit-breaker'
+import { CallWindow, step, type BreakerEvent, type BreakerState } from '../transitions.js'
 
 const options: CircuitBreakerOptions = {
   ...standard,

@@ -1,7 +1,8 @@
 import { expect } from 'vitest'
 import { at, run, scenario, type ClientEnv, type Fault, type ProcessFactory } from 'seedbed'
 import { constant } from 'seedbed/network'
-import type { CommitWaitRequest, TransactionRequest } from 'seedbed/protocols/commit-wait'
+import type { TransactionRequest } from 'seedbed/protocols/commit-wait'
+import type { CommitWaitRequest } from '../messages.js'
 
 export interface Question {
   readonly to: string

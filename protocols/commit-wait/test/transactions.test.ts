@@ -1,10 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { at, type Fault } from 'seedbed'
-import {
-  commitWaitTransactions,
-  WoundWaitLocks,
-  type TransactionRequest,
-} from 'seedbed/protocols/commit-wait'
+import { commitWaitTransactions, type TransactionRequest } from 'seedbed/protocols/commit-wait'
+import { WoundWaitLocks } from '../transactions/wound-wait-locks.js'
 import { askServers, clock, read, type Question } from './ask-servers.js'
 
 type Asked = readonly (readonly [number, Question])[]

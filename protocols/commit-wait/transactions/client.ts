@@ -1,5 +1,5 @@
 import type { ClientEnv, ClientFactory, ClientProcess, NodeId } from 'seedbed'
-import { ask } from 'seedbed/protocols/service'
+import { ask } from '../../service/remote.js'
 import type { Json } from 'seedbed/protocols/state-machines'
 import { PATIENCE, serverOf } from '../client.js'
 import type { SnapshotRead } from '../messages.js'

@@ -10,8 +10,8 @@ import type {
   TransactionRequest,
   Writes,
 } from './messages.js'
-import { WriteAheadLog } from 'seedbed/protocols/atomic-commit'
-import { ask } from 'seedbed/protocols/service'
+import { WriteAheadLog } from '../../atomic-commit/write-ahead-log.js'
+import { ask } from '../../service/remote.js'
 import type { Json } from 'seedbed/protocols/state-machines'
 import {
   type CommitWaitOptions,

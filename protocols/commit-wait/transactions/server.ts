@@ -1,5 +1,5 @@
 import type { Env, NodeId, ProcessFactory } from 'seedbed'
-import { ask } from 'seedbed/protocols/service'
+import { ask } from '../../service/remote.js'
 import { allServers, readyFactory } from '../../common/ready-factory.js'
 import {
   type CommittedRecord,

@@ -1,5 +1,5 @@
 import type { NodeId } from 'seedbed'
-import { checkWholeNumber } from 'seedbed/protocols/replicated-log'
+import { checkWholeNumber } from '../../replicated-log/replicated-log.js'
 import { checkTimes, type DetectorOptions } from '../failure-detector.js'
 
 /** Probes a member. @public */

@@ -5,14 +5,14 @@ import { constant } from 'seedbed/network'
 import {
   detectorServer,
   FixedTimeout,
-  outweighs,
-  phi,
   PhiAccrual,
   Swim,
   swimPresets,
-  type FailureDetectorClass,
   type MemberEvidence,
 } from 'seedbed/protocols/failure-detection'
+import { outweighs } from '../swim/messages.js'
+import { phi } from '../heartbeats.js'
+import type { FailureDetectorClass } from '../failure-detector.js'
 
 interface Happened {
   readonly time: number

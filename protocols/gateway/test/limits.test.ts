@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { run, scenario, type Env } from 'seedbed'
-import { apiGateway, callLimit, type CallLimitOptions } from 'seedbed/protocols/gateway'
+import { apiGateway, type CallLimitOptions } from 'seedbed/protocols/gateway'
+import { callLimit } from '../limits.js'
 
 /** Asks every 10 ms. Returns when calls went through, ms. */
 async function admitted(options: CallLimitOptions, from = 0): Promise<number[]> {

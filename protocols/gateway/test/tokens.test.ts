@@ -2,7 +2,8 @@ import { createHmac, createPrivateKey, generateKeyPairSync, sign } from 'node:cr
 import { describe, expect, it } from 'vitest'
 import fc from 'fast-check'
 import type { Env } from 'seedbed'
-import { signToken, TokenVerifier, type TokenClaims, type TokenKey } from 'seedbed/protocols/gateway'
+import { TokenVerifier, type TokenClaims, type TokenKey } from 'seedbed/protocols/gateway'
+import { signToken } from '../tokens.js'
 
 const claims: TokenClaims = { iss: 'issuer', aud: 'shop', sub: 'ann', nbf: 100, exp: 160 }
 const secret: TokenKey = { kid: 'a', alg: 'HS256', k: Buffer.from('a secret').toString('base64url') }

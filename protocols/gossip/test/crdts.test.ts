@@ -1,6 +1,7 @@
 import { fc, test } from '@fast-check/vitest'
 import { describe, expect, it } from 'vitest'
-import { gCounter, lwwRegister, orMap, orSet, pnCounter, type Crdt } from 'seedbed/protocols/gossip'
+import { gCounter, lwwRegister, orMap, orSet, pnCounter } from 'seedbed/protocols/gossip'
+import type { Crdt } from '../crdts.js'
 
 /** A data type, and what a replica may do to its copy. Times grow with each step, as the clocks of replicas do. */
 interface Subject<S = any> {

@@ -1,14 +1,9 @@
 import { describe, expect, it } from 'vitest'
 import { at, type Check, run, type Scenario, variant } from 'seedbed'
-import {
-  gCounter,
-  gossipMutants,
-  happenedBefore,
-  type Message,
-  messageName,
-  type ReplicaOptions,
-  replicas,
-} from 'seedbed/protocols/gossip'
+import { gCounter, type Message, type ReplicaOptions, replicas } from 'seedbed/protocols/gossip'
+import { gossipMutants } from '../mutants.js'
+import { happenedBefore } from '../vector-clock.js'
+import { messageName } from '../causal-broadcast.js'
 import { broadcast, crdtMap, scenarios } from 'seedbed/scenarios'
 
 describe('vector clocks', () => {

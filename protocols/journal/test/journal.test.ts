@@ -10,9 +10,9 @@ import {
   Outbox,
   Projection,
   settles,
-  WrittenReader,
   written,
 } from 'seedbed/protocols/journal'
+import { WrittenReader } from '../journal.js'
 
 describe('a journal', () => {
   const fails = (at: 'append' | 'flush') => ({

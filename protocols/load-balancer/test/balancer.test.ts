@@ -7,10 +7,10 @@ import {
   OutlierDetector,
   RoundRobin,
   SlowStart,
-  type HostAddress,
-  type OutlierNote,
   type OutlierOptions,
 } from 'seedbed/protocols/load-balancer'
+import type { HostAddress } from '../balancer.js'
+import type { OutlierNote } from '../outlier-detector.js'
 import { Context, failure, Service } from 'seedbed/protocols/service'
 import { balancedPanic, balancedSlowHost, balancedSmallCluster } from 'seedbed/scenarios'
 

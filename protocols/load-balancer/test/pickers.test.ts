@@ -6,7 +6,6 @@ import {
   LeastRequest,
   Maglev,
   PeakEwma,
-  pickers,
   RingHash,
   RoundRobin,
   TwoChoices,
@@ -14,6 +13,7 @@ import {
   type Picker,
   type UpstreamHost,
 } from 'seedbed/protocols/load-balancer'
+import { pickers } from '../pickers.js'
 
 const host = (id: string, weight = 1, active = 0) => ({ id, weight, active })
 const abc = [host('a'), host('b'), host('c')]

@@ -1,16 +1,8 @@
 import { at, kvWorkload, linearizable, recovers, seconds, services, uniform, type Nemesis } from 'seedbed'
 import { kv } from 'seedbed/check'
-import {
-  fencedStorage,
-  leaderLeaseSometimes,
-  leaseLeader,
-  leaseServer,
-  oldHoldersRefused,
-  oneHolder,
-  locksGivenBack,
-  releasedIsFree,
-  tokensGrow,
-} from '../index.js'
+import { fencedStorage, leaseLeader, leaseServer, oldHoldersRefused, oneHolder } from '../index.js'
+import { leaderLeaseSometimes } from '../sometimes.js'
+import { locksGivenBack, releasedIsFree, tokensGrow } from '../lease-invariants.js'
 import {
   anyTrouble,
   candidates,

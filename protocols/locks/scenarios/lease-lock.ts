@@ -1,17 +1,8 @@
 import { kvWorkload, linearizable, recovers, seconds, services, uniform } from 'seedbed'
 import { kv } from 'seedbed/check'
-import {
-  fencedStorage,
-  freeAfterTtl,
-  leaseLockSometimes,
-  leaseServer,
-  lockClient,
-  oldHoldersRefused,
-  oneHolder,
-  locksGivenBack,
-  releasedIsFree,
-  tokensGrow,
-} from '../index.js'
+import { fencedStorage, leaseServer, lockClient, oldHoldersRefused, oneHolder } from '../index.js'
+import { freeAfterTtl, locksGivenBack, releasedIsFree, tokensGrow } from '../lease-invariants.js'
+import { leaseLockSometimes } from '../sometimes.js'
 import {
   anyTrouble,
   lateWrites,

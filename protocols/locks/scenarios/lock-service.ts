@@ -1,17 +1,8 @@
 import { kvWorkload, linearizable, recovers, seconds, services, uniform } from 'seedbed'
 import { kv } from 'seedbed/check'
-import {
-  fencedStorage,
-  freeAfterFailure,
-  lockCell,
-  lockClient,
-  lockDelayKept,
-  lockServiceSometimes,
-  oldHoldersRefused,
-  oneHolder,
-  servedInTurn,
-  SessionLock,
-} from '../index.js'
+import { fencedStorage, lockCell, lockClient, oldHoldersRefused, oneHolder, SessionLock } from '../index.js'
+import { freeAfterFailure, lockDelayKept, servedInTurn } from '../service-invariants.js'
+import { lockServiceSometimes } from '../sometimes.js'
 import {
   anyTrouble,
   lateWrites,

@@ -1,14 +1,7 @@
 import { recovers, seconds, uniform } from 'seedbed'
-import {
-  freeAfterTtl,
-  leaseServer,
-  lockClient,
-  locksGivenBack,
-  oneHolder,
-  redlockSometimes,
-  releasedIsFree,
-  tokensGrow,
-} from '../index.js'
+import { leaseServer, lockClient, oneHolder } from '../index.js'
+import { freeAfterTtl, locksGivenBack, releasedIsFree, tokensGrow } from '../lease-invariants.js'
+import { redlockSometimes } from '../sometimes.js'
 import { anyTrouble, longPauses, survivesAnyTrouble, turns, wrongClocks } from './workload.js'
 import { ownScenario } from '../../common/own-scenario.js'
 

@@ -19,20 +19,17 @@ import {
   LockCellServer,
   lockClient,
   LockClient,
-  oldHolderRefused,
   oldHoldersRefused,
-  oldHolderWrites,
   oneHolder,
-  releasedIsFree,
   SessionLock,
-  tokensGrow,
-  twoHolders,
 } from '../index.js'
+import { oldHolderRefused, oldHolderWrites, twoHolders } from '../sometimes.js'
+import { releasedIsFree, tokensGrow } from '../lease-invariants.js'
 import { candidates, leaderClient, turns } from './workload.js'
 import { kv } from 'seedbed/check'
 import type { LockCommand } from 'seedbed/protocols/state-machines'
 import { ownScenario } from '../../common/own-scenario.js'
-import { agreement } from 'seedbed/protocols/replicated-log'
+import { agreement } from '../../replicated-log/invariants.js'
 
 /** A client that checks after a lost connection whether its lock still exists. It finds the lock of its old session. */
 class Returning extends SessionLock {

@@ -8,7 +8,8 @@ import {
   uniform,
   type Workload,
 } from 'seedbed'
-import { envWith, LogClient, type NumberedRequest } from 'seedbed/protocols/replicated-log'
+import { LogClient, type NumberedRequest } from 'seedbed/protocols/replicated-log'
+import { envWith } from '../../replicated-log/client.js'
 import type { Json } from 'seedbed/protocols/state-machines'
 import { permanentFaults } from '../../common/fault-models.js'
 

@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest'
 import { at, type Fault, run, scenario, type Violation } from 'seedbed'
 import { constant } from 'seedbed/network'
-import { freeAfterFailure, lockCell, lockClient, SessionLock } from 'seedbed/protocols/locks'
+import { lockCell, lockClient, SessionLock } from 'seedbed/protocols/locks'
+import { freeAfterFailure } from '../service-invariants.js'
 import { LockService, type LockSession } from 'seedbed/protocols/state-machines'
 import { lockService } from 'seedbed/scenarios'
 

@@ -10,9 +10,9 @@ import {
   lockClient,
   oneHolder,
   SessionLock,
-  validity,
   type LockClientOptions,
 } from 'seedbed/protocols/locks'
+import { validity } from '../lease.js'
 import { logClient } from 'seedbed/protocols/replicated-log'
 import { lockPause } from 'seedbed/scenarios'
 

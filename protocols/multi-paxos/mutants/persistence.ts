@@ -1,6 +1,5 @@
-import type { Mutant } from 'seedbed'
-import { CorruptRecordError } from 'seedbed'
-import { LOWEST } from 'seedbed/protocols/paxos'
+import { CorruptRecordError, type Mutant } from 'seedbed'
+import { LOWEST } from '../../paxos/messages.js'
 import { MultiPaxos } from '../multi-paxos.js'
 import type { Snapshot, Vote } from '../storage.js'
 import { mutant } from './define.js'

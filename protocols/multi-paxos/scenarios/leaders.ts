@@ -8,22 +8,19 @@ import {
   seconds,
 } from 'seedbed'
 import { kv as kvModel } from 'seedbed/check'
+import { type MembershipChange, multiPaxos, multiPaxosInvariants } from '../index.js'
+import { contending, flexible, reconfigured } from '../options.js'
 import {
-  contending,
-  flexible,
   gapFilled,
-  type MembershipChange,
-  multiPaxos,
-  multiPaxosInvariants,
   multiPaxosSometimes,
-  noEndlessDuel,
   reconfigurationSometimes,
-  reconfigured,
-  requestsProposed,
   secondPhaseAlone,
   windowFull,
-} from '../index.js'
-import { logClient, retriesAnswered } from 'seedbed/protocols/replicated-log'
+} from '../sometimes.js'
+import { noEndlessDuel } from '../invariants.js'
+import { requestsProposed } from '../requests-proposed.js'
+import { logClient } from 'seedbed/protocols/replicated-log'
+import { retriesAnswered } from '../../replicated-log/progress.js'
 import { kv } from 'seedbed/protocols/state-machines'
 import { withoutOperator } from '../../common/workloads.js'
 import { ownScenarioOf } from '../../common/own-scenario.js'

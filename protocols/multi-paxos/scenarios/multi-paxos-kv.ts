@@ -1,23 +1,11 @@
-import {
-  at,
-  type Fault,
-  linearizable,
-  type Nemesis,
-  nemesis,
-  recovers,
-  seconds,
-  sometimesFault,
-} from 'seedbed'
-import { kv as kvModel } from 'seedbed/check'
-import {
-  contending,
-  gapFilled,
-  multiPaxos,
-  multiPaxosInvariants,
-  multiPaxosSometimes,
-  requestsProposed,
-} from '../index.js'
-import { catchesUp, retriesAnswered } from 'seedbed/protocols/replicated-log'
+import { at, type Fault, linearizable, type Nemesis, nemesis, recovers, seconds } from 'seedbed'
+import { kv as kvModel, sometimesFault } from 'seedbed/check'
+import { multiPaxos, multiPaxosInvariants } from '../index.js'
+import { contending } from '../options.js'
+import { gapFilled, multiPaxosSometimes } from '../sometimes.js'
+import { requestsProposed } from '../requests-proposed.js'
+import { catchesUp } from 'seedbed/protocols/replicated-log'
+import { retriesAnswered } from '../../replicated-log/progress.js'
 import { kv } from 'seedbed/protocols/state-machines'
 import { votesDropped } from '../votes-dropped.js'
 import { together } from '../../common/faults.js'

@@ -1,5 +1,5 @@
 import { at, kvWorkload, type Fault, type Nemesis, type RandomStream } from 'seedbed'
-import { contending } from 'seedbed/protocols/multi-paxos'
+import { contending } from '../options.js'
 import { operated } from '../../common/workloads.js'
 import { losingDisks, operation } from './operation.js'
 

@@ -1,12 +1,7 @@
 // @module-tag long
-import {
-  contending,
-  MultiPaxos,
-  multiPaxos,
-  reconfigured,
-  type MultiPaxosClass,
-  type MultiPaxosOptions,
-} from 'seedbed/protocols/multi-paxos'
+import { MultiPaxos, multiPaxos, type MultiPaxosOptions } from 'seedbed/protocols/multi-paxos'
+import { contending, reconfigured } from '../options.js'
+import type { MultiPaxosClass } from '../multi-paxos.js'
 import type { LogCommand } from 'seedbed/protocols/replicated-log'
 import { kv } from 'seedbed/protocols/state-machines'
 import { multiPaxosKv, multiPaxosLeaders, multiPaxosMembership } from 'seedbed/scenarios'

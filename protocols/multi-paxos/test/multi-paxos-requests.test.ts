@@ -1,5 +1,5 @@
 import { at, run } from 'seedbed'
-import { encodeSnapshot } from 'seedbed/kernel'
+import { encodeSnapshot } from '../../../src/engine/kernel/encoding.js'
 import { multiPaxos } from 'seedbed/protocols/multi-paxos'
 import { type Json, kv } from 'seedbed/protocols/state-machines'
 import { describe, expect, it } from 'vitest'

@@ -13,15 +13,16 @@ import {
   type Workload,
 } from 'seedbed'
 import { kv as kvModel } from 'seedbed/check'
-import { encodedSize, fitsIn } from 'seedbed/kernel'
+import { encodedSize, fitsIn } from '../../../src/engine/kernel/encoding.js'
 import {
   MultiPaxos,
   multiPaxos,
-  type MultiPaxosClass,
   type MultiPaxosMessage,
   type MultiPaxosOptions,
 } from 'seedbed/protocols/multi-paxos'
-import { envWith, logClient, replicatedLogInvariants } from 'seedbed/protocols/replicated-log'
+import type { MultiPaxosClass } from '../multi-paxos.js'
+import { logClient, replicatedLogInvariants } from 'seedbed/protocols/replicated-log'
+import { envWith } from '../../replicated-log/client.js'
 import { kv } from 'seedbed/protocols/state-machines'
 import { withoutOperator } from '../../common/workloads.js'
 

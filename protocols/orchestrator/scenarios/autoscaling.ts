@@ -1,14 +1,8 @@
 import { at, type Nemesis, onlyFaults, seconds, services, uniform } from 'seedbed'
-import {
-  appsAreComplete,
-  enoughPodsAreAvailable,
-  kubelet,
-  type Manifest,
-  podsStayWithinSurge,
-  removedPodsStop,
-  replicasChangeInTime,
-  replicasFollowTheLoad,
-} from '../index.js'
+import { kubelet, type Manifest } from '../index.js'
+import { appsAreComplete, enoughPodsAreAvailable, podsStayWithinSurge } from '../update-invariants.js'
+import { removedPodsStop } from '../rules/machines.js'
+import { replicasChangeInTime, replicasFollowTheLoad } from '../rules/scaling.js'
 import { replicasReduced } from '../sometimes.js'
 import { clusterChecks, command, controlPlane, machines } from './cluster.js'
 import { ownScenarioOf } from '../../common/own-scenario.js'

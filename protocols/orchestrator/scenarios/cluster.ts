@@ -3,19 +3,16 @@ import {
   apiInvariants,
   controllerManager,
   type Kind,
-  listsAreFresh,
   type Manifest,
-  oneActingLeader,
   orchestratorApi,
   orchestratorStore,
-  partsReactInTime,
-  podsFollowTheirDeployment,
-  podsGetAFittingMachine,
-  probesDecideReadiness,
-  writesKeepTheirConditions,
 } from '../index.js'
+import { clientsKeepRevisionsAndUids, listsAreFresh, writesKeepTheirConditions } from '../rules/api.js'
+import { oneActingLeader } from '../outage-invariants.js'
+import { partsReactInTime } from '../rules/duties.js'
+import { podsFollowTheirDeployment, podsGetAFittingMachine } from '../rules/pods.js'
+import { probesDecideReadiness } from '../rules/machines.js'
 import { endpointsFollowPods, podsGetAnOpenMachine, recreatedPodsDoNotOverlap } from '../guarantees.js'
-import { clientsKeepRevisionsAndUids } from '../rules/api.js'
 
 /** Calls at random times. The first pods start within 10 s. */
 export const calls = (operations: number): Workload => ({

@@ -1,18 +1,13 @@
 import { at, type Nemesis, onlyFaults, seconds, services, uniform } from 'seedbed'
+import { JobController, orchestratorApi, orchestratorStore } from '../index.js'
+import { CronJobController, GarbageCollector } from '../maintenance/cron-jobs.js'
 import {
-  CronJobController,
   cronJobsRun,
   cronTimesHaveJobs,
-  GarbageCollector,
-  JobController,
-  jobsBackOff,
-  jobsFollowTheirSchedule,
-  jobsRunInTime,
-  orchestratorApi,
-  orchestratorStore,
   orphansDisappear,
   ownedJobsAreKept,
-} from '../index.js'
+} from '../maintenance/invariants.js'
+import { jobsBackOff, jobsFollowTheirSchedule, jobsRunInTime } from '../rules/jobs.js'
 import { jobFailed } from '../sometimes.js'
 import { apiChecks, command } from './cluster.js'
 import { ownScenarioOf } from '../../common/own-scenario.js'

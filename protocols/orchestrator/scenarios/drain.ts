@@ -1,18 +1,11 @@
 import { at, type Fault, type Nemesis, onlyFaults, seconds, services, uniform } from 'seedbed'
-import {
-  appsAreComplete,
-  CapacityScheduler,
-  controllerManager,
-  Drainer,
-  drainsAreComplete,
-  drainsEnd,
-  enoughPodsAreAvailable,
-  kubelet,
-  machinesAreNotOvercommitted,
-  orchestratorApi,
-  podsAreAccepted,
-  podsAreAdmitted,
-} from '../index.js'
+import { controllerManager, kubelet, orchestratorApi } from '../index.js'
+import { appsAreComplete, enoughPodsAreAvailable } from '../update-invariants.js'
+import { CapacityScheduler } from '../maintenance/scheduler.js'
+import { Drainer } from '../maintenance/drainer.js'
+import { drainsAreComplete } from '../rules/pods.js'
+import { drainsEnd, machinesAreNotOvercommitted, podsAreAccepted } from '../maintenance/invariants.js'
+import { podsAreAdmitted } from '../rules/api.js'
 import { podEvicted } from '../sometimes.js'
 import { apply, clusterChecks, controlPlane, machines } from './cluster.js'
 import { ownScenarioOf } from '../../common/own-scenario.js'

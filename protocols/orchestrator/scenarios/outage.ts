@@ -8,16 +8,11 @@ import {
   services,
   uniform,
 } from 'seedbed'
-import {
-  appsAreComplete,
-  evictionsNeedAWitness,
-  kubelet,
-  machinesGetTheirTime,
-  membersAreReplacedInOrder,
-  onePodPerIdentity,
-  podsStayWithinSurge,
-  silentMachinesAreLeft,
-} from '../index.js'
+import { kubelet } from '../index.js'
+import { appsAreComplete, podsStayWithinSurge } from '../update-invariants.js'
+import { evictionsNeedAWitness, onePodPerIdentity, silentMachinesAreLeft } from '../outage-invariants.js'
+import { machinesGetTheirTime } from '../rules/machines.js'
+import { membersAreReplacedInOrder } from '../rules/pods.js'
 import { podEvicted } from '../sometimes.js'
 import { apply, clusterChecks, controlPlane, machines } from './cluster.js'
 import { ownScenarioOf } from '../../common/own-scenario.js'

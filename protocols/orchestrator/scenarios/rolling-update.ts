@@ -1,14 +1,14 @@
 import { at, type Fault, type Nemesis, onlyFaults, recovers, seconds, services, uniform } from 'seedbed'
+import { kubelet } from '../index.js'
 import {
   appsAreComplete,
   constantLoadKeepsReplicas,
   enoughPodsAreAvailable,
-  kubelet,
   noRequestIsRefused,
   podsStayWithinSurge,
-  proxyClient,
   somePodsStayReady,
-} from '../index.js'
+} from '../update-invariants.js'
+import { proxyClient } from '../client.js'
 import { deletedPodCalled } from '../sometimes.js'
 import { apply, calls, clusterChecks, controlPlane, machines } from './cluster.js'
 import { ownScenarioOf } from '../../common/own-scenario.js'

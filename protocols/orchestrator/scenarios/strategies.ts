@@ -1,17 +1,15 @@
 import { type Env, type Fault, type Nemesis, onlyFaults, recovers, seconds, services, uniform } from 'seedbed'
+import { kubelet, type Manifest } from '../index.js'
 import {
   appsAreComplete,
-  CanaryPipeline,
   enoughPodsAreAvailable,
-  kubelet,
-  type Manifest,
-  MeasuredKubelet,
   noRequestIsRefused,
   podsStayWithinSurge,
-  proxyClient,
-  releasesAreJudged,
   somePodsStayReady,
-} from '../index.js'
+} from '../update-invariants.js'
+import { CanaryPipeline, MeasuredKubelet } from '../release-pipeline.js'
+import { proxyClient } from '../client.js'
+import { releasesAreJudged } from '../rules/releases.js'
 import { releaseWithdrawn } from '../sometimes.js'
 import { apply, calls, clusterChecks, controlPlane, machines } from './cluster.js'
 import { ownScenarioOf } from '../../common/own-scenario.js'

@@ -1,13 +1,12 @@
 import { at, type Fault, nemesis, type Nemesis, onlyFaults, seconds, services, uniform } from 'seedbed'
+import { orchestratorApi, orchestratorStore } from '../index.js'
+import { databaseOperator } from '../database-operator.js'
 import {
-  databaseOperator,
   databasesAreComplete,
   databasesEndInOrder,
   deletedDatabasesDisappear,
   liveVolumesAreKept,
-  orchestratorApi,
-  orchestratorStore,
-} from '../index.js'
+} from '../database-invariants.js'
 import { wentBackInTime } from '../sometimes.js'
 import { apiChecks } from './cluster.js'
 import { ownScenarioOf } from '../../common/own-scenario.js'

@@ -1,4 +1,5 @@
-import { controllerTrial, databaseOperator, type Manifest } from '../index.js'
+import { controllerTrial, type Manifest } from '../index.js'
+import { databaseOperator } from '../database-operator.js'
 import { ownScenarioOf } from '../../common/own-scenario.js'
 
 const ownScenario = ownScenarioOf('orchestrator')

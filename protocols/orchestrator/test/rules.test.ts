@@ -1,11 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { at, run, services, variant } from 'seedbed'
-import {
-  controllerManager,
-  NodeLifecycle,
-  orchestratorMutants,
-  rollingLimits,
-} from 'seedbed/protocols/orchestrator'
+import { controllerManager, NodeLifecycle, rollingLimits } from 'seedbed/protocols/orchestrator'
+import { orchestratorMutants } from '../mutants.js'
 import { keptFailures } from '../../../test/families/kept-failures.js'
 import { orchestratorControlPlaneOutage, orchestratorTimeTravel } from '../scenarios/index.js'
 

@@ -1,5 +1,5 @@
-import { type Check, type CheckResult, type NodeId, PASS, type RunView } from 'seedbed'
-import { ofRun } from 'seedbed/check'
+import type { Check, CheckResult, NodeId, RunView } from 'seedbed'
+import { ofRun, PASS } from 'seedbed/check'
 import { differences, type TrialOutcome } from './outcome.js'
 
 /** The time of the first state, ms. The cluster and the controller start before it. */

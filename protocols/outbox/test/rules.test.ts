@@ -1,6 +1,8 @@
 import { describe, expect, it } from 'vitest'
 import { at, type Fault, run, type Scenario, services, variant } from 'seedbed'
-import { type AddAnswer, Bookie, bookie, type BrokerEntry, type LogValue } from 'seedbed/protocols/outbox'
+import { type AddAnswer, Bookie, bookie } from 'seedbed/protocols/outbox'
+import type { BrokerEntry } from '../broker.js'
+import type { LogValue } from '../ledger-client.js'
 import { halfMessage, ledgerFencing } from '../scenarios.js'
 
 interface Given {

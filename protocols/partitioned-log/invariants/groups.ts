@@ -1,5 +1,5 @@
 import type { Check, MessageView, NodeId } from 'seedbed'
-import type { NewView } from 'seedbed/protocols/primary-backup'
+import type { NewView } from '../../primary-backup/messages.js'
 import { OFFSETS } from '../controller.js'
 import type { Assigned, Generation } from '../group-coordinator.js'
 import type { ClusterView, LogEntry, LogRequest } from '../messages.js'

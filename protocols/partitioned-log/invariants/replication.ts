@@ -7,7 +7,7 @@ import {
   type Operation,
   type RunView,
 } from 'seedbed'
-import { checkWholeNumber } from 'seedbed/protocols/replicated-log'
+import { checkWholeNumber } from '../../replicated-log/replicated-log.js'
 import type { Broker } from '../broker.js'
 import type { ClusterView, LogAnswer, LogEntry, LogRequest, PartitionState } from '../messages.js'
 import { type Controller, OUTPUT } from '../controller.js'

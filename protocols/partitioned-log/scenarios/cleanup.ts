@@ -1,20 +1,21 @@
 import { everyFaultBut, nemesis, operator, recovers, seconds, uniform, type Workload } from 'seedbed'
 import {
-  compactionKeepsNewest,
-  compactionSometimes,
-  deleteMarkersStay,
-  expirySometimes,
-  type KeyedValue,
-  logStartCommitted,
-  messagesStayInTime,
   partitionClient,
   partitionedLog,
   partitionedLogInvariants,
   type PartitionOperation,
-  skippedMessagesTold,
   TableReader,
-  tablesEqualLog,
 } from '../index.js'
+import {
+  compactionKeepsNewest,
+  deleteMarkersStay,
+  skippedMessagesTold,
+  tablesEqualLog,
+} from '../invariants/cleanup.js'
+import { compactionSometimes, expirySometimes } from '../sometimes.js'
+import type { KeyedValue } from '../messages.js'
+import { logStartCommitted } from '../invariants/replication.js'
+import { messagesStayInTime } from '../invariants/retention.js'
 import { messagesWorkload } from './messages-workload.js'
 import { logOffsets } from 'seedbed/check'
 import { ownScenarioOf } from '../../common/own-scenario.js'

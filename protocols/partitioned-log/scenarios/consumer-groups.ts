@@ -1,19 +1,17 @@
 import { type Check, nemesis, recovers, seconds, uniform, type Workload } from 'seedbed'
 import { leadsToRecord, logOffsets, recordedOnce } from 'seedbed/check'
 import {
-  allComesOut,
-  commitRefused,
   Consumer,
-  consumerGroupSometimes,
   type LogEntry,
-  logFile,
-  OUTPUT,
   partitionClient,
   partitionedLog,
   partitionedLogInvariants,
-  PROCESSED,
-  transactionAborted,
 } from '../index.js'
+import { allComesOut } from '../invariants/replication.js'
+import { commitRefused, consumerGroupSometimes, transactionAborted } from '../sometimes.js'
+import { logFile } from '../partition-log.js'
+import { OUTPUT } from '../controller.js'
+import { PROCESSED } from '../consumer.js'
 import { livingConsumersStay, silentConsumersLeave } from '../invariants/groups.js'
 import { messagesWorkload } from './messages-workload.js'
 import { ownScenarioOf } from '../../common/own-scenario.js'

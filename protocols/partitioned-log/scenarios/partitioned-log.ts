@@ -2,19 +2,18 @@ import { at, nemesis, type Nemesis, onlyFaults, operator, recovers, seconds, uni
 import { logOffsets } from 'seedbed/check'
 import {
   acknowledgedMessagesSurvive,
-  eligibleLeads,
-  enoughInSync,
-  everyoneInSync,
-  messagesLost,
-  oneLeaderAnEpoch,
   partitionClient,
   partitionedLogInvariants,
-  partitionedLogSometimes,
-  pollsShowMessages,
   partitionedLog as servers,
 } from '../index.js'
-import { everyKindAnswered } from 'seedbed/protocols/replicated-log'
-import { entriesCutOff } from '../sometimes.js'
+import { eligibleLeads, entriesCutOff, messagesLost, partitionedLogSometimes } from '../sometimes.js'
+import {
+  enoughInSync,
+  everyoneInSync,
+  oneLeaderAnEpoch,
+  pollsShowMessages,
+} from '../invariants/replication.js'
+import { everyKindAnswered } from '../../replicated-log/progress.js'
 import { lateMessages } from '../../common/faults.js'
 import { messagesWorkload } from './messages-workload.js'
 import { ownScenarioOf } from '../../common/own-scenario.js'

@@ -1,13 +1,8 @@
 import { describe, expect, it } from 'vitest'
 import type { Disk, Env } from 'seedbed'
-import {
-  CompactedReplica,
-  ExpiringReplica,
-  PartitionLog,
-  partitionedLog,
-  type LogEntry,
-  type PartitionState,
-} from 'seedbed/protocols/partitioned-log'
+import { partitionedLog, type LogEntry, type PartitionState } from 'seedbed/protocols/partitioned-log'
+import { CompactedReplica, ExpiringReplica } from '../cleaned-replica.js'
+import { PartitionLog } from '../partition-log.js'
 import type { Json } from 'seedbed/protocols/state-machines'
 import { partitionedLogSettings, type PartitionedLogOptions } from '../options.js'
 import { ask, poll, send } from './one-partition.js'

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { Disk } from 'seedbed'
-import { PartitionLog } from 'seedbed/protocols/partitioned-log'
+import { PartitionLog } from '../partition-log.js'
 
 /** A disk that stores nothing. */
 const disk = { append: () => {}, truncate: () => {} } as unknown as Disk

@@ -1,10 +1,3 @@
 export { PaxosSpecification, type Promised } from './paxos-specification.js'
-export {
-  type Bits,
-  type PaxosSizes,
-  type PaxosSpecAction,
-  type PaxosSpecState,
-  Sizing,
-  type SpecAcceptor,
-} from './state.js'
-export { paxosSpec, paxosVariants } from './variants.js'
+export { type PaxosSizes, type PaxosSpecAction, type PaxosSpecState, type SpecAcceptor } from './state.js'
+export { paxosSpec } from './variants.js'

@@ -1,7 +1,7 @@
 import { at, constant, run, scenario, type Env, type ProcessFactory } from 'seedbed'
 import { asPaxos, Paxos, paxosInvariants } from 'seedbed/protocols/paxos'
 import { registerClient } from 'seedbed/protocols/register'
-import { agreement } from 'seedbed/protocols/replicated-log'
+import { agreement } from '../../replicated-log/invariants.js'
 import { expect, it } from 'vitest'
 
 /** A server that decides alone: with its own number, or with one that all servers share. */

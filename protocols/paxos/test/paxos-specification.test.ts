@@ -1,6 +1,6 @@
 // @module-tag long
 import { describe, expect, it } from 'vitest'
-import { buildModel, explore } from 'seedbed/search'
+import { buildModel, explore } from 'seedbed/explore'
 import { PaxosSpecification, paxosSpec } from 'seedbed/protocols/paxos/specification'
 import { commuting } from '../../../test/runs/explore/commuting.js'
 import { follow, naive } from '../../../test/runs/explore/naive.js'

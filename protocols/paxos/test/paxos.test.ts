@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import { RandomStreams, type Env } from 'seedbed'
+import type { Env } from 'seedbed'
+import { RandomStreams } from 'seedbed/kernel'
 import { SimulatedDisk } from 'seedbed/storage'
 import {
   compareBallots,
-  LOWEST,
   type Paxos,
   paxos,
   type Acceptance,
@@ -11,6 +11,7 @@ import {
   type PaxosMessage,
   type Proposal,
 } from 'seedbed/protocols/paxos'
+import { LOWEST } from '../messages.js'
 
 const ballot = (round: number, node: string): Ballot => ({ round, node })
 const proposal = (client: string, value: string): Proposal => ({ client, id: 1, value })

@@ -1,7 +1,7 @@
 import type { Check, CheckResult, MessageView, NodeView } from 'seedbed'
 import type { Answer, Failover, Position, View } from '../messages.js'
 import { settles } from 'seedbed/protocols/journal'
-import { retriesAnswered } from 'seedbed/protocols/replicated-log'
+import { retriesAnswered } from '../../replicated-log/progress.js'
 import { settingOf } from '../../common/setting-of.js'
 import { guarantee } from '../../common/kinds.js'
 import { attributed } from '../../common/late-findings.js'

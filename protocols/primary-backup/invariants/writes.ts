@@ -1,6 +1,6 @@
 import type { Check, CheckResult, NodeView, RunView } from 'seedbed'
 import type { Replica } from '../primary-backup.js'
-import { checkWholeNumber } from 'seedbed/protocols/replicated-log'
+import { checkWholeNumber } from '../../replicated-log/replicated-log.js'
 
 /** A request that a primary has answered. */
 export interface Answered {

@@ -1,7 +1,8 @@
 import { expect, it } from 'vitest'
 import { at, type Plan, run, scenario } from 'seedbed'
 import { constant } from 'seedbed/network'
-import { hintsArrive, quorumStore } from 'seedbed/protocols/quorum-store'
+import { quorumStore } from 'seedbed/protocols/quorum-store'
+import { hintsArrive } from '../invariants/replicas.js'
 import { logClient } from 'seedbed/protocols/replicated-log'
 import { quorumStoreMembers, quorumStoreSloppy } from 'seedbed/scenarios'
 

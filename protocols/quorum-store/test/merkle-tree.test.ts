@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { MerkleTree } from 'seedbed/protocols/quorum-store'
+import { MerkleTree } from '../record-store.js'
 
 const records = Array.from({ length: 100 }, (_, n) => [`k${n}`, { value: n, time: n }] as const)
 

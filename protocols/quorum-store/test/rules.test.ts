@@ -18,10 +18,10 @@ import { kv } from 'seedbed/check'
 import {
   quorumStore,
   type QuorumStoreOptions,
-  type SiblingsRead,
   SiblingsStore,
   siblingsStore,
 } from 'seedbed/protocols/quorum-store'
+import type { SiblingsRead } from '../siblings.js'
 import { quorumStore as underFaults } from 'seedbed/scenarios'
 
 /** One-way, ms. */

@@ -8,7 +8,8 @@ import type {
 import { RaftLargeState } from './large-state.js'
 import type { Snapshot } from './snapshots.js'
 import type { NodeId } from 'seedbed'
-import { type ClientRequest, outcomeOf } from 'seedbed/protocols/replicated-log'
+import type { ClientRequest } from 'seedbed/protocols/replicated-log'
+import { outcomeOf } from '../../replicated-log/commands.js'
 
 /**
  * Leader stickiness (dissertation §4.2.3): a server that hears a leader ignores requests for votes, so that servers that were

@@ -1,5 +1,5 @@
 import type { NodeId } from 'seedbed'
-import { whyUnknown } from 'seedbed/protocols/replicated-log'
+import { whyUnknown } from '../../replicated-log/commands.js'
 import {
   applyConfigurationChange,
   type Configuration,

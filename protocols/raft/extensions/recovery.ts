@@ -1,5 +1,5 @@
 import type { NodeId } from 'seedbed'
-import { remainingPeers } from 'seedbed/protocols/replicated-log'
+import { remainingPeers } from '../../replicated-log/commands.js'
 import type { RaftMessage, Recovery, RecoveryReply, TimeoutNow } from '../messages.js'
 import { RaftSessionExpiry } from './session-expiry.js'
 import { aliasFields, unhidden } from '../../common/added-members.js'

@@ -1,14 +1,10 @@
-import {
-  type ClientRequest,
-  recordedOptions,
-  type RegisterClient,
-  type Session,
-} from 'seedbed/protocols/replicated-log'
+import type { ClientRequest, RegisterClient, Session } from 'seedbed/protocols/replicated-log'
+import { recordedOptions } from '../../replicated-log/stored-log.js'
 import { RaftReconfiguration } from './reconfiguration.js'
 import type { Command, LogEntry } from '../core/log.js'
 import type { RaftSettings } from '../options.js'
 import type { SnapshotContent } from './snapshots.js'
-import { fitsIn } from 'seedbed/kernel'
+import { fitsIn } from '../../../src/engine/kernel/internal.js'
 
 /** The servers whose sessions all have a timestamp. This is a cache, so it is kept outside the server's state. */
 const serversWithTimestampedSessions = new WeakSet<object>()

@@ -1,6 +1,7 @@
 import type { NodeView } from 'seedbed'
 import { sameValue, structureKey } from 'seedbed/check'
-import { describe, fieldsOf, nameOf, Unreadable } from 'seedbed/protocols/view'
+import { Unreadable } from 'seedbed/protocols/view'
+import { describe, fieldsOf, nameOf } from '../../view/process-reader.js'
 import type { LogEntry } from '../core/log.js'
 import { type LogView, isSameEntry } from './raft-view.js'
 import { asNumber, isHosted } from '../../common/views.js'

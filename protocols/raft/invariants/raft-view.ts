@@ -4,7 +4,7 @@ import type { Role } from '../core/figure-2.js'
 import { toJson } from '../../common/views.js'
 import { formatFirstDifference } from '../../common/first-difference.js'
 
-export { PerNode } from 'seedbed/protocols/replicated-log'
+export { PerNode } from '../../replicated-log/progress.js'
 
 /** The state that the invariants read: that of Figure 2, which every correct server must have. @internal */
 export interface RaftView {

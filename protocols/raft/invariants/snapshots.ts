@@ -1,4 +1,4 @@
-import { decodeSnapshot } from 'seedbed/kernel'
+import { decodeSnapshot } from '../../../src/engine/kernel/internal.js'
 import type { NodeView } from 'seedbed'
 import { readingInvariant, reportedLast } from 'seedbed/protocols/view'
 import { type Configuration, isSameConfiguration } from '../extensions/configuration.js'

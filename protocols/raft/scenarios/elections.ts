@@ -1,22 +1,12 @@
 import { at, linearizable, type Nemesis, recovers, seconds } from 'seedbed'
 import { kv as kvModel } from 'seedbed/check'
-import {
-  handsOver,
-  hasty,
-  kv,
-  leaderHearsMajority,
-  raft,
-  raftInvariants,
-  raftOperator,
-  raftSometimes,
-  requestsTakenUp,
-  steadyLeader,
-  streaming,
-  streamingSometimes,
-  votersWait,
-} from '../index.js'
+import { kv, raft, raftInvariants, raftOperator } from '../index.js'
+import { handsOver } from '../invariants/membership.js'
+import { hasty, streaming } from '../options.js'
+import { leaderHearsMajority, requestsTakenUp, steadyLeader, votersWait } from '../invariants/leaders.js'
+import { raftSometimes, streamingSometimes } from '../sometimes.js'
 import { oneVotePerTerm } from '../invariants/votes.js'
-import { everyKindAnswered, leaderStays, retriesAnswered } from 'seedbed/protocols/replicated-log'
+import { everyKindAnswered, leaderStays, retriesAnswered } from '../../replicated-log/progress.js'
 import { withoutOperator } from '../../common/workloads.js'
 import { ownScenario } from '../../common/own-scenario.js'
 import { byOptionsOfServers } from '../../common/options-of-servers.js'

@@ -10,24 +10,14 @@ import {
   type Sometimes,
 } from 'seedbed'
 import { kv as kvModel } from 'seedbed/check'
-import {
-  changesMade,
-  jointSometimes,
-  kv,
-  membershipSometimes,
-  oneChangeAtATime,
-  type OperatorCommand,
-  raft,
-  raftInvariants,
-  raftOperator,
-  type RaftOptions,
-  raftSometimes,
-  reconfiguring,
-  removedLeadersLeave,
-  replicasAgree,
-} from '../index.js'
+import { kv, type OperatorCommand, raft, raftInvariants, raftOperator, type RaftOptions } from '../index.js'
+import { changesMade, oneChangeAtATime, removedLeadersLeave } from '../invariants/membership.js'
+import { jointSometimes, membershipSometimes, raftSometimes } from '../sometimes.js'
+import { reconfiguring } from '../options.js'
+import { replicasAgree } from '../../replicated-log/invariants.js'
 import { snapshotsMatchLog } from '../invariants/snapshots.js'
-import { catchesUp, everyKindAnswered } from 'seedbed/protocols/replicated-log'
+import { catchesUp } from 'seedbed/protocols/replicated-log'
+import { everyKindAnswered } from '../../replicated-log/progress.js'
 import { electionStorm } from '../../common/faults.js'
 import { withoutOperator } from '../../common/workloads.js'
 import { ownScenario } from '../../common/own-scenario.js'

@@ -1,20 +1,11 @@
-import { linearizable, nemesis, recovers, seconds, sometimesFault } from 'seedbed'
-import {
-  kv,
-  leasedReadsConfirmed,
-  leaseSometimes,
-  leasing,
-  raft,
-  raftInvariants,
-  raftSometimes,
-  reading,
-  readsAnswered,
-  readsConfirmed,
-  readSometimes,
-} from '../index.js'
-import { kv as kvModel } from 'seedbed/check'
+import { linearizable, nemesis, recovers, seconds } from 'seedbed'
+import { kv as kvModel, sometimesFault } from 'seedbed/check'
+import { kv, raft, raftInvariants } from '../index.js'
+import { leasedReadsConfirmed, readsAnswered, readsConfirmed } from '../invariants/reads.js'
+import { leaseSometimes, raftSometimes, readSometimes } from '../sometimes.js'
+import { leasing, reading } from '../options.js'
 import { electionStorm, together } from '../../common/faults.js'
-import { everyKindAnswered } from 'seedbed/protocols/replicated-log'
+import { everyKindAnswered } from '../../replicated-log/progress.js'
 import { ownScenario } from '../../common/own-scenario.js'
 import { kvUnderElections } from '../../common/kv-on-log.js'
 import { type KvCommand } from 'seedbed/protocols/state-machines'

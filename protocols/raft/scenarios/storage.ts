@@ -1,29 +1,21 @@
 import { linearizable, nemesis, recovers, seconds } from 'seedbed'
 import { kv as kvModel } from 'seedbed/check'
+import { kv, raft, raftInvariants } from '../index.js'
+import { compacting, expiring, whole } from '../options.js'
 import {
-  compacting,
   electionSometimes,
-  expiring,
-  kv,
   leaseSometimes,
-  raft,
-  raftInvariants,
-  raftSessionOperator,
   raftSometimes,
   readSometimes,
-  replicasAgree,
-  sessionsLast,
   sessionSometimes,
   snapshotSometimes,
   streamingSometimes,
-  whole,
-} from '../index.js'
-import {
-  catchesUp,
-  everyKindAnswered,
-  logSessionClient,
-  logStaysShort,
-} from 'seedbed/protocols/replicated-log'
+} from '../sometimes.js'
+import { raftSessionOperator } from '../operator.js'
+import { replicasAgree } from '../../replicated-log/invariants.js'
+import { sessionsLast } from '../invariants/reads.js'
+import { catchesUp, logSessionClient } from 'seedbed/protocols/replicated-log'
+import { everyKindAnswered, logStaysShort } from '../../replicated-log/progress.js'
 import { electionStorm, together } from '../../common/faults.js'
 import { readLivenessCheck } from './reads.js'
 import { createMembershipScenario } from './raft-membership.js'

@@ -10,7 +10,8 @@ import {
   type ProcessFactory,
 } from 'seedbed'
 import { kv } from 'seedbed/check'
-import { asRaft, raftClient, raftInvariants, raftSometimes } from 'seedbed/protocols/raft'
+import { asRaft, raftClient, raftInvariants } from 'seedbed/protocols/raft'
+import { raftSometimes } from '../sometimes.js'
 import { describe, expect, it } from 'vitest'
 import { studentsFields, StudentsRaft, studentsRaft, type Mistake } from './students-raft.js'
 

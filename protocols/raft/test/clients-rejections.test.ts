@@ -1,13 +1,7 @@
 import { at, type Check, Refusal, run, scenario, seconds } from 'seedbed'
-import {
-  compacting,
-  kv,
-  PlainRaft,
-  raft,
-  type RaftMessage,
-  type RaftOptions,
-  type StateMachine,
-} from 'seedbed/protocols/raft'
+import { kv, PlainRaft, raft, type RaftMessage, type RaftOptions } from 'seedbed/protocols/raft'
+import { compacting } from '../options.js'
+import type { StateMachine } from 'seedbed/protocols/state-machines'
 import { integrity, logClient, replicatedLogInvariants } from 'seedbed/protocols/replicated-log'
 import { describe, expect, it } from 'vitest'
 import { command, matches, OneServer } from './one-server.js'

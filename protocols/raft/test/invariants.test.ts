@@ -1,6 +1,5 @@
 import type { Check, Finding, NodeView } from 'seedbed'
 import {
-  commitIndexWithinLog,
   committedOnQuorum,
   electionSafety,
   leaderAppendOnly,
@@ -8,12 +7,11 @@ import {
   logMatching,
   raftInvariants,
   stateMachineSafety,
-  steadyLeader,
-  termMonotone,
-  votersWait,
   type LogEntry,
-  type RaftView,
 } from 'seedbed/protocols/raft'
+import { commitIndexWithinLog } from '../invariants/commitment.js'
+import { steadyLeader, termMonotone, votersWait } from '../invariants/leaders.js'
+import type { RaftView } from '../invariants/raft-view.js'
 import { describe, expect, it } from 'vitest'
 
 /** The state of a server, which a test sets and a check reads. */

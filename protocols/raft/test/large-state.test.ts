@@ -1,5 +1,5 @@
 import { at, constant, type Nemesis, run, scenario, seconds } from 'seedbed'
-import { encodedSize } from 'seedbed/kernel'
+import { encodedSize } from '../../../src/engine/kernel/encoding.js'
 import {
   type AppendEntries,
   type InstallSnapshot,

@@ -10,7 +10,6 @@ import {
 } from 'seedbed'
 import { kv as kvModel } from 'seedbed/check'
 import {
-  commitsOwnTerm,
   type Configuration,
   electionSafety,
   kv,
@@ -24,10 +23,12 @@ import {
   raftOperator,
   type RaftOptions,
   type RaftSettings,
-  replicasAgree,
   stateMachineSafety,
 } from 'seedbed/protocols/raft'
-import { catchesUp, envWith } from 'seedbed/protocols/replicated-log'
+import { commitsOwnTerm } from '../invariants/commitment.js'
+import { replicasAgree } from '../../replicated-log/invariants.js'
+import { catchesUp } from 'seedbed/protocols/replicated-log'
+import { envWith } from '../../replicated-log/client.js'
 import { kvUnderElections } from '../../common/kv-on-log.js'
 import { withoutOperator } from '../../common/workloads.js'
 

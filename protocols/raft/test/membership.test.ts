@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import type { ChangeMembership, ConfigurationChange, LogEntry, RaftOptions } from 'seedbed/protocols/raft'
+import type { ChangeMembership, LogEntry, RaftOptions } from 'seedbed/protocols/raft'
+import type { ConfigurationChange } from '../extensions/configuration.js'
 import { appendEntries, conflicts, matches, OneServer, requestVote } from './one-server.js'
 
 const request = (serial: number, change: ConfigurationChange): ChangeMembership => ({

@@ -1,4 +1,5 @@
-import { RandomStreams, type Env } from 'seedbed'
+import type { Env } from 'seedbed'
+import { RandomStreams } from 'seedbed/kernel'
 import { SimulatedDisk } from 'seedbed/storage'
 import {
   kv,

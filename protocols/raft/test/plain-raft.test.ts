@@ -1,5 +1,6 @@
 import { run, variant, type Env, type ProcessFactory } from 'seedbed'
-import { hasty, PlainRaft, type RequestVote } from 'seedbed/protocols/raft'
+import { PlainRaft, type RequestVote } from 'seedbed/protocols/raft'
+import { hasty } from '../options.js'
 import { raftFigure8, raftHandovers, raftPlain } from 'seedbed/scenarios'
 import { describe, expect, it } from 'vitest'
 import { RaftClients } from '../core/clients.js'

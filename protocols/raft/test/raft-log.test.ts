@@ -1,15 +1,7 @@
 // @module-tag long
-import {
-  compacting,
-  kv,
-  Raft,
-  raft,
-  reconfiguring,
-  type Command,
-  type LogEntry,
-  type RaftClass,
-  type RaftOptions,
-} from 'seedbed/protocols/raft'
+import { kv, Raft, raft, type Command, type LogEntry, type RaftOptions } from 'seedbed/protocols/raft'
+import { compacting, reconfiguring } from '../options.js'
+import type { RaftClass } from '../raft.js'
 import { raftKv, raftMembership, raftSnapshots } from 'seedbed/scenarios'
 import { replicatedLogSuite } from '../../../test/families/replicated-log-suite.js'
 

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs'
-import { raftInvariants, raftMutants } from 'seedbed/protocols/raft'
+import { raftInvariants } from 'seedbed/protocols/raft'
+import { raftMutants } from '../mutants/index.js'
 import { scenarios } from 'seedbed/scenarios'
 import { describe, expect, it } from 'vitest'
 

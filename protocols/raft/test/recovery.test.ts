@@ -1,11 +1,6 @@
 import { run } from 'seedbed'
-import {
-  compacting,
-  type RaftMessage,
-  type RaftOptions,
-  streaming,
-  reconfiguring,
-} from 'seedbed/protocols/raft'
+import type { RaftMessage, RaftOptions } from 'seedbed/protocols/raft'
+import { compacting, streaming, reconfiguring } from '../options.js'
 import { describe, expect, it } from 'vitest'
 import type { Recovery, RecoveryReply } from '../messages.js'
 import { lostDisks } from './lost-disks.js'

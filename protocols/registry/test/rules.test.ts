@@ -3,15 +3,15 @@ import { at, type Env, run, seconds } from 'seedbed'
 import { balanced, RoundRobin } from 'seedbed/protocols/load-balancer'
 import {
   DnsDiscovery,
-  type HealthCheck,
-  type NameNote,
   nameResolver,
-  registeredInstance,
   registryAgent,
   registryCatalogue,
-  registryMutants,
   WatchDiscovery,
 } from 'seedbed/protocols/registry'
+import type { HealthCheck } from '../messages.js'
+import type { NameNote } from '../name-resolver.js'
+import { registeredInstance } from '../instance.js'
+import { registryMutants } from '../mutants.js'
 import { Context } from 'seedbed/protocols/service'
 import { registryZombie } from 'seedbed/scenarios'
 import { followed, follower, Web } from './followed.js'

@@ -1,4 +1,5 @@
-import { RandomStreams, type ClientEnv } from 'seedbed'
+import type { ClientEnv } from 'seedbed'
+import { RandomStreams } from 'seedbed/kernel'
 import {
   logClient,
   type ClientAnswer,

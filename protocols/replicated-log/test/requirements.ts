@@ -11,14 +11,8 @@ import {
   type ScenarioOptions,
 } from 'seedbed'
 import { kv as kvModel } from 'seedbed/check'
-import {
-  agreement,
-  catchesUp,
-  integrity,
-  replicasAgree,
-  replicatedLogInvariants,
-  validity,
-} from 'seedbed/protocols/replicated-log'
+import { catchesUp, integrity, replicatedLogInvariants } from 'seedbed/protocols/replicated-log'
+import { agreement, replicasAgree, validity } from '../invariants.js'
 import { kv } from 'seedbed/protocols/state-machines'
 
 /** The scenarios of one replicated log. */

@@ -1,5 +1,5 @@
 import { at, type Env } from 'seedbed'
-import { envWith } from 'seedbed/protocols/replicated-log'
+import { envWith } from '../client.js'
 import { describe, expect, it } from 'vitest'
 import { LOGS, runCluster } from './cluster.js'
 

@@ -1,7 +1,7 @@
 import { sometimes, type Sometimes } from 'seedbed'
 import type { BreakerNote } from 'seedbed/protocols/circuit-breaker'
-import type { HedgingNote } from 'seedbed/protocols/hedging'
-import type { RetryNote } from 'seedbed/protocols/retry'
+import type { HedgingNote } from '../../hedging/hedging.js'
+import type { RetryNote } from '../../retry/retry.js'
 
 const breakerReaches = (name: string, is: (note: BreakerNote) => boolean): Sometimes =>
   sometimes(name, () => ({

@@ -1,15 +1,17 @@
 import {
   CircuitBreaker,
-  closed,
-  step,
-  type BreakerEvent,
-  type BreakerState,
   type CircuitBreakerOptions,
-  type Step,
   transitions,
   type Outcome,
   type Transitions,
 } from 'seedbed/protocols/circuit-breaker'
+import {
+  closed,
+  step,
+  type BreakerEvent,
+  type BreakerState,
+  type Step,
+} from '../../circuit-breaker/transitions.js'
 import { Context, type Result } from 'seedbed/protocols/service'
 import { breakerOptions, Gateway, type Work } from '../gateway.js'
 import { mutant } from './policies.js'

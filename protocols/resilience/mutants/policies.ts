@@ -10,14 +10,8 @@ import {
 } from '../gateway.js'
 import { Bulkhead } from 'seedbed/protocols/bulkhead'
 import { RateLimiter } from 'seedbed/protocols/rate-limiter'
-import {
-  type Context,
-  type Failure,
-  type Operation,
-  REQUESTS_OF_A_LIFE,
-  type Result,
-  type ServiceMessage,
-} from 'seedbed/protocols/service'
+import type { Context, Failure, Operation, Result, ServiceMessage } from 'seedbed/protocols/service'
+import { REQUESTS_OF_A_LIFE } from '../../service/context.js'
 import { fullJitter, Retry, RetryBudget, type RetryOptions, transient } from 'seedbed/protocols/retry'
 import { stormServer } from '../storm.js'
 import { Hedging } from 'seedbed/protocols/hedging'

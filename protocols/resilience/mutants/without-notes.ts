@@ -1,5 +1,6 @@
 import { Bulkhead } from 'seedbed/protocols/bulkhead'
-import { CircuitBreaker, closed, transitions } from 'seedbed/protocols/circuit-breaker'
+import { CircuitBreaker, transitions } from 'seedbed/protocols/circuit-breaker'
+import { closed } from '../../circuit-breaker/transitions.js'
 import { Hedging } from 'seedbed/protocols/hedging'
 import { RateLimiter } from 'seedbed/protocols/rate-limiter'
 import { Retry, RetryBudget, type RetryOptions } from 'seedbed/protocols/retry'

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { RandomStreams, type Env } from 'seedbed'
+import type { Env } from 'seedbed'
+import { RandomStreams } from 'seedbed/kernel'
 import { bulkhead } from 'seedbed/protocols/bulkhead'
 import { CircuitBreaker, standard } from 'seedbed/protocols/circuit-breaker'
 import { fallback } from 'seedbed/protocols/fallback'

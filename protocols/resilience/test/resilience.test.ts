@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { run, scenario, type Env } from 'seedbed'
-import { goodputRecovers } from 'seedbed/protocols/resilience'
+import { goodputRecovers } from '../invariants/index.js'
 import { resilientCalls, retryStorm } from 'seedbed/scenarios'
 import { serviceSuite } from '../../../test/families/service-suite.js'
 

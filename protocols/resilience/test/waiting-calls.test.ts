@@ -1,7 +1,8 @@
 import { expect, it } from 'vitest'
 import { run, variant } from 'seedbed'
 import { CircuitBreaker } from 'seedbed/protocols/circuit-breaker'
-import { behindGateway, breakerOptions, Gateway } from 'seedbed/protocols/resilience'
+import { behindGateway, Gateway } from 'seedbed/protocols/resilience'
+import { breakerOptions } from '../gateway.js'
 import { resilientCalls } from 'seedbed/scenarios'
 
 it('calls that wait for the probes of a breaker are answered', async () => {

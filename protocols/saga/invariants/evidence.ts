@@ -1,6 +1,7 @@
 import type { NodeView, RunView } from 'seedbed'
 import { ofRun } from 'seedbed/check'
-import { Projection, written, type Written, type WrittenReader } from 'seedbed/protocols/journal'
+import { Projection, written } from 'seedbed/protocols/journal'
+import type { Written, WrittenReader } from '../../journal/journal.js'
 import type { SagaStep } from '../messages.js'
 import type { SagaCourse, SagaLogEntry } from '../orchestrator.js'
 import type { StepRecord, StepStatus } from '../participant.js'

@@ -1,12 +1,8 @@
 import { expect, it } from 'vitest'
 import { run, variant } from 'seedbed'
-import {
-  orchestratedSaga,
-  OrchestratedParticipant,
-  scarce,
-  stepKey,
-  type StepRecord,
-} from 'seedbed/protocols/saga'
+import { orchestratedSaga, OrchestratedParticipant, type StepRecord } from 'seedbed/protocols/saga'
+import { scarce } from '../resource.js'
+import { stepKey } from '../participant.js'
 import { sagaOrders } from 'seedbed/scenarios'
 
 /** A participant that removes each record from memory after it has written it. */

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import type { Env } from 'seedbed'
-import { OrchestratedParticipant, units, type StepKind, type StepStatus } from 'seedbed/protocols/saga'
+import { OrchestratedParticipant, units, type StepStatus } from 'seedbed/protocols/saga'
+import type { StepKind } from '../messages.js'
 
 /** Returns a participant with ten units and an in-memory disk. */
 function participant(): OrchestratedParticipant {

@@ -1,15 +1,8 @@
 import { describe, expect, it } from 'vitest'
-import { constant, RandomStreams } from 'seedbed'
-import {
-  arrivalTimes,
-  closedLoop,
-  Context,
-  deploy,
-  every,
-  openLoop,
-  poisson,
-  Service,
-} from 'seedbed/protocols/service'
+import { constant } from 'seedbed'
+import { RandomStreams } from 'seedbed/kernel'
+import { closedLoop, Context, deploy, openLoop, poisson, Service } from 'seedbed/protocols/service'
+import { arrivalTimes, every } from '../arrivals.js'
 import { Lab } from '../../../test/lab.js'
 
 describe('requests at random times', () => {

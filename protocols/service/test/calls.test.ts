@@ -1,5 +1,6 @@
 import { afterAll, describe, expect, it } from 'vitest'
-import { type ClientEnv, constant, createProcess, type Env, type Process, run, variant } from 'seedbed'
+import { type ClientEnv, constant, type Env, type Process, run, variant } from 'seedbed'
+import { createProcess } from 'seedbed/kernel'
 import { Context, failure, remote, type Result, Service } from 'seedbed/protocols/service'
 import { type Behaviour, Lab } from '../../../test/lab.js'
 import { readFile } from 'node:fs/promises'

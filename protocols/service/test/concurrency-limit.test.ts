@@ -2,7 +2,8 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { Env } from 'seedbed'
-import { ConcurrencyLimit, Context, type failure } from 'seedbed/protocols/service'
+import { Context, type failure } from 'seedbed/protocols/service'
+import { ConcurrencyLimit } from '../service.js'
 
 /** A clock that the test sets. No code here sleeps. */
 class Clock {

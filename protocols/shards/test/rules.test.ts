@@ -6,16 +6,14 @@ import { multiPaxos } from 'seedbed/protocols/multi-paxos'
 import { raft } from 'seedbed/protocols/raft'
 import {
   balanced,
-  CONTROLLER,
   type GroupId,
-  replicaGroups,
   shardClient,
   shardInvariants,
   shards,
-  shardsArrive,
-  shardsBalanced,
   type ShardsOptions,
 } from 'seedbed/protocols/shards'
+import { CONTROLLER, replicaGroups } from '../configuration.js'
+import { shardsArrive, shardsBalanced } from '../invariants.js'
 import { kv, type StateMachine } from 'seedbed/protocols/state-machines'
 import { zab } from 'seedbed/protocols/zab'
 

@@ -1,14 +1,8 @@
 import { expect, it } from 'vitest'
 import { at, run, scenario } from 'seedbed'
 import { constant } from 'seedbed/network'
-import {
-  accounts,
-  CONTROLLER,
-  replicaGroups,
-  shardInvariants,
-  shards,
-  transferClient,
-} from 'seedbed/protocols/shards'
+import { accounts, shardInvariants, shards, transferClient } from 'seedbed/protocols/shards'
+import { CONTROLLER, replicaGroups } from '../configuration.js'
 
 const layout = { shards: 2, replicas: 1, joined: 2 }
 const ids = ['n1', 'n2', 'n3']

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { at, type Fault, run } from 'seedbed'
-import type { CoordinatorEntry, ResultsTransaction } from 'seedbed/protocols/stream'
+import type { CoordinatorEntry } from '../coordinator.js'
+import type { ResultsTransaction } from '../results.js'
 import { streamExactlyOnce } from '../scenarios.js'
 
 /** Returns the number of attempts, and the counts in each committed transaction. Its name begins with the attempt that has prepared it. */

@@ -1,8 +1,7 @@
-import type { Mutant } from 'seedbed'
+import type { Mutant, NodeId } from 'seedbed'
 import {
   type Branch,
   type Executed,
-  isInDoubt,
   type Outcome,
   type ParticipantRecord,
   type Prepare,
@@ -10,7 +9,7 @@ import {
   Records,
   type RecordsWork,
 } from 'seedbed/protocols/atomic-commit'
-import type { NodeId } from 'seedbed'
+import { isInDoubt } from '../../atomic-commit/resource-manager.js'
 import { TwoPhaseParticipant } from '../participant.js'
 import { mutant } from './define.js'
 

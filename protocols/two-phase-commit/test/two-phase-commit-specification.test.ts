@@ -1,6 +1,6 @@
 // @module-tag long
 import { describe, expect, it } from 'vitest'
-import { buildModel, explore, type ExploreOptions, type Model } from 'seedbed/search'
+import { buildModel, explore, type ExploreOptions, type Model } from 'seedbed/explore'
 import {
   TCommit,
   tcommitSpec,

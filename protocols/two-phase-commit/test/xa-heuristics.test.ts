@@ -7,11 +7,9 @@ import {
   type RecordsWork,
   type WorkMessage,
 } from 'seedbed/protocols/atomic-commit'
-import {
-  twoPhaseCommit,
-  type HeuristicCoordinator,
-  type XaParticipant,
-} from 'seedbed/protocols/two-phase-commit'
+import { twoPhaseCommit } from 'seedbed/protocols/two-phase-commit'
+import type { HeuristicCoordinator } from '../xa/heuristic-coordinator.js'
+import type { XaParticipant } from '../xa/xa-participant.js'
 import { describe, expect, it } from 'vitest'
 import { Lab, type Behaviour } from '../../../test/lab.js'
 

@@ -1,11 +1,6 @@
 import type { Disk } from 'seedbed'
-import {
-  WriteAheadLog,
-  type Executed,
-  type Outcome,
-  type Prepared,
-  type Resource,
-} from 'seedbed/protocols/atomic-commit'
+import type { Executed, Outcome, Prepared, Resource } from 'seedbed/protocols/atomic-commit'
+import { WriteAheadLog } from '../../atomic-commit/write-ahead-log.js'
 import type { Json } from 'seedbed/protocols/state-machines'
 import { heuristicCode, type XaCode, type XaRecord, type XaState, type Xid, xidKey } from './codes.js'
 

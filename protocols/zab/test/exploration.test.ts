@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { buildModel, explore } from 'seedbed/search'
+import { buildModel, explore } from 'seedbed/explore'
 import { zabWorld } from '../../../scenarios/worlds/zab.js'
 
 const explored = (parameters: Record<string, number>, variant?: string) => {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { History } from 'seedbed/protocols/zab'
+import { History } from '../history.js'
 import { synchronise } from '../leader.js'
 import { transaction } from './bench.js'
 

@@ -1,16 +1,16 @@
 import type { ClientRequest } from 'seedbed/protocols/replicated-log'
 import { kv } from 'seedbed/protocols/state-machines'
 import {
-  impatient,
   Zab,
   zab,
   type Numbered,
   type ProposalMessage,
   type Transaction,
-  type ZabClass,
   type ZabOptions,
   type ZabSnapshot,
 } from 'seedbed/protocols/zab'
+import { impatient } from '../messages.js'
+import type { ZabClass } from '../zab.js'
 import { zabKv, zabLeaders } from 'seedbed/scenarios'
 import { replicatedLogSuite } from '../../../test/families/replicated-log-suite.js'
 

@@ -12,23 +12,12 @@ import {
   uniform,
   type Workload,
 } from 'seedbed'
-import {
-  clientOrder,
-  Lock,
-  lockExcludes,
-  LockWithOrphans,
-  Membership,
-  MembershipByName,
-  membersListed,
-  refusesLaterClient,
-  sessionGuarantees,
-  staleRead,
-  zookeeper,
-  zookeeperLock,
-  type ZooKeeperServer,
-  zookeeperStore,
-  ZooKeeperStore,
-} from '../index.js'
+import { Lock, Membership, zookeeper, type ZooKeeperServer, zookeeperStore } from '../index.js'
+import { clientOrder, lockExcludes, membersListed, sessionGuarantees } from '../invariants.js'
+import { LockWithOrphans, MembershipByName } from '../mutants.js'
+import { refusesLaterClient, staleRead } from '../sometimes.js'
+import { zookeeperLock } from '../lock-client.js'
+import { ZooKeeperStore } from '../store-client.js'
 import { syncAwaitsProposals } from '../sync-invariants.js'
 import { lockWorkload, registerWorkload } from './workloads.js'
 import { noStaleRead } from 'seedbed/check'

@@ -1,5 +1,5 @@
 import { kvWorkload, type Workload } from 'seedbed'
-import type { LockOperation } from '../index.js'
+import type { LockOperation } from '../lock-client.js'
 
 interface LockWorkloadOptions {
   /** The number of times that each client takes the lock. */

@@ -1,14 +1,10 @@
 import { at, nemesis, recovers, seconds, services, sometimes, uniform, type Nemesis } from 'seedbed'
 import { fencing } from 'seedbed/check'
 import { fencedStorage } from 'seedbed/protocols/locks'
-import {
-  ephemeralsWithTheirSessions,
-  lockExcludes,
-  sessionsLastTheirTimeout,
-  zookeeper,
-  zookeeperLock as lockClient,
-  type LockOperation,
-} from '../index.js'
+import { zookeeper } from '../index.js'
+import { ephemeralsWithTheirSessions, lockExcludes } from '../invariants.js'
+import { sessionsLastTheirTimeout } from '../session-invariants.js'
+import { zookeeperLock as lockClient, type LockOperation } from '../lock-client.js'
 import { lockWorkload } from './workloads.js'
 import { ownScenario } from '../../common/own-scenario.js'
 import { serversReturn } from '../../common/fault-models.js'

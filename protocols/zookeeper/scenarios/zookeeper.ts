@@ -1,14 +1,8 @@
 import { at, kvWorkload, nemesis, recovers, seconds, uniform, type Nemesis } from 'seedbed'
 import { catchesUp } from 'seedbed/protocols/replicated-log'
-import {
-  linearizableWrites,
-  membersListed,
-  sessionsInTime,
-  zookeeper as servers,
-  zookeeperInvariants,
-  zookeeperSometimes,
-  zookeeperStore,
-} from '../index.js'
+import { zookeeper as servers, zookeeperInvariants, zookeeperStore } from '../index.js'
+import { linearizableWrites, membersListed, sessionsInTime } from '../invariants.js'
+import { zookeeperSometimes } from '../sometimes.js'
 import { ownScenario } from '../../common/own-scenario.js'
 import { honestDisks } from '../../common/fault-models.js'
 

@@ -1,5 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { DataTree, type NodeChange, type WriteOperation } from 'seedbed/protocols/zookeeper'
+import type { NodeChange } from 'seedbed/protocols/zookeeper'
+import { DataTree } from '../data-tree.js'
+import type { WriteOperation } from '../operations.js'
 
 /** Returns a tree with one open session. */
 function treeWithSession() {

@@ -6,7 +6,7 @@ import {
   worldModel,
   type WorldModel,
   type WorldModelOptions,
-} from 'seedbed/search'
+} from 'seedbed/explore'
 import type { Mutant, ProcessFactory } from 'seedbed'
 import { commitFacts, commitProperties, abortOnlyForCause, someDecide } from './properties.js'
 

@@ -1,7 +1,8 @@
 import { adapted, type ProcessFactory } from 'seedbed'
 import { Records } from 'seedbed/protocols/atomic-commit'
-import { paxosCommit, paxosCommitMutants } from 'seedbed/protocols/paxos-commit'
-import { explorable, type Sizes } from 'seedbed/search'
+import { paxosCommit } from 'seedbed/protocols/paxos-commit'
+import { paxosCommitMutants } from '../../../protocols/paxos-commit/mutants.js'
+import { explorable, type Sizes } from 'seedbed/explore'
 import { type CommitSize, commitSizes, commitWorld, variantsOf } from './commit-world.js'
 
 type Size = CommitSize | 'f' | 'ballots'

@@ -1,18 +1,15 @@
+import type { Branch, Outcome, Vote } from 'seedbed/protocols/atomic-commit'
 import {
-  type Branch,
   countedVote,
   type Decided,
   decidedAnew,
   decidedOtherwise,
   type Decision,
-  isCause,
   isDecision,
-  objection,
-  type Outcome,
   toldOtherwise,
-  type Vote,
-} from 'seedbed/protocols/atomic-commit'
-import { type Ghosts, type WorldProperty } from 'seedbed/search'
+} from '../../../protocols/atomic-commit/invariants/decisions.js'
+import { isCause, objection } from '../../../protocols/atomic-commit/invariants/causes.js'
+import type { Ghosts, WorldProperty } from 'seedbed/explore'
 import { agree, propertyOfGhosts } from '../ghost-properties.js'
 
 /** The facts that nodes have noted about one transaction. */

@@ -1,7 +1,8 @@
 import { adapted, type ProcessFactory } from 'seedbed'
 import { Records } from 'seedbed/protocols/atomic-commit'
-import { threePhaseCommit, threePhaseMutants } from 'seedbed/protocols/three-phase-commit'
-import { explorable, type ModelVariant, type Sizes } from 'seedbed/search'
+import { threePhaseCommit } from 'seedbed/protocols/three-phase-commit'
+import { threePhaseMutants } from '../../../protocols/three-phase-commit/mutants.js'
+import { explorable, type ModelVariant, type Sizes } from 'seedbed/explore'
 import { type CommitSize, commitSizes, commitWorld, variantsOf } from './commit-world.js'
 
 const name = 'three-phase-commit'

@@ -1,7 +1,8 @@
 import { adapted } from 'seedbed'
 import { Records } from 'seedbed/protocols/atomic-commit'
-import { twoPhaseCommit, twoPhaseMutants, type TwoPhaseOptions } from 'seedbed/protocols/two-phase-commit'
-import { explorable, type Explorable } from 'seedbed/search'
+import { twoPhaseCommit, type TwoPhaseOptions } from 'seedbed/protocols/two-phase-commit'
+import { twoPhaseMutants } from '../../../protocols/two-phase-commit/mutants/index.js'
+import { explorable, type Explorable } from 'seedbed/explore'
 import { commitSizes, commitWorld, variantsOf } from './commit-world.js'
 
 /** Returns the processes of two-phase commit as a model, with the name of the scenario that runs them. */

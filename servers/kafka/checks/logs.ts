@@ -1,4 +1,5 @@
-import { logFile, type LogEntry } from 'seedbed/protocols/partitioned-log'
+import type { LogEntry } from 'seedbed/protocols/partitioned-log'
+import { logFile } from '../../../protocols/partitioned-log/internal.js'
 import { InputError } from 'seedbed'
 import type { NodeView, RunView } from 'seedbed/check'
 import { shown, unknownWord } from 'seedbed/server'

@@ -9,7 +9,8 @@ import {
   mailsIn,
 } from 'seedbed/mail'
 import { client, programs, stub, visitors } from 'seedbed/node'
-import { campaign, unjudged } from 'seedbed/search'
+import { campaign } from 'seedbed/search'
+import { unjudged } from '../../../src/runs/search/campaign-result.js'
 import receipts from '../../../examples/receipts/receipts.scenario.js'
 
 /** The options of a connection, and a mail. */

@@ -1,5 +1,6 @@
 import { deserialize, serialize } from 'bson'
-import type { DataEdit, DataRow, DataTables } from 'seedbed/server'
+import type { DataRow, DataTables } from 'seedbed/server'
+import type { DataEdit } from '../../../src/hosting/server/server-data.js'
 import { edited, plain } from '../data.js'
 import type { Document } from '../values.js'
 import { decode, encode, type Fields, timestamp } from './bson.js'

@@ -1,5 +1,6 @@
 import { InputError } from 'seedbed'
-import { type Installation, Installations, installCommand } from 'seedbed/server'
+import { type Installation, Installations } from 'seedbed/server'
+import { installCommand } from '../../../src/hosting/server/internal.js'
 
 /** The installed servers, best first: the folder in `SEEDBED_MONGODB`, then `PATH`. */
 export const installations = new Installations({

@@ -1,4 +1,4 @@
-import { notSimulated } from 'seedbed/server'
+import { notSimulated } from '../../../src/hosting/server/internal.js'
 
 /** The new body of a function of PostgreSQL or of an extension. Its parameters, its result and its volatility stay. */
 export interface Replacement {

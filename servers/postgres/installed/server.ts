@@ -1,6 +1,7 @@
 import net, { type Socket } from 'node:net'
 import { DiskError } from 'seedbed'
-import { type ServerHost, Pauses, reportLocks } from 'seedbed/server'
+import { type ServerHost, Pauses } from 'seedbed/server'
+import { reportLocks } from '../../../src/hosting/server/internal.js'
 import {
   type Answer,
   answerOf,

@@ -1,5 +1,6 @@
 import net, { type Socket } from 'node:net'
-import { notSimulated, type ServerHost } from 'seedbed/server'
+import type { ServerHost } from 'seedbed/server'
+import { notSimulated } from '../../../src/hosting/server/internal.js'
 import type { Backend } from './backend.js'
 import type { Admission } from '../admission.js'
 import type { PgliteDatabase } from './database.js'

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { withSqlValues } from 'seedbed/server'
+import { withSqlValues } from '../../../src/hosting/server/checks/sql/tokens.js'
 import { message, query, tagged } from '../protocol.js'
 import { accessOf } from '../../common/sql-access.js'
 import { statementReader } from '../statements.js'

@@ -1,4 +1,4 @@
-import { hashString } from 'seedbed/kernel'
+import { hashString } from '../../../src/engine/kernel/internal.js'
 import type { Keyspace } from '../keyspace.js'
 import { RedisError } from '../resp/reply.js'
 import { glob } from '../values/glob.js'

@@ -1,4 +1,4 @@
-import { notSimulated } from 'seedbed/server'
+import { notSimulated } from '../../../src/hosting/server/internal.js'
 import type { Keyspace } from '../keyspace.js'
 import { ByKey, NO_LIST, OK, Pairs, RedisError, type Reply } from '../resp/reply.js'
 import { integer } from '../values/numbers.js'

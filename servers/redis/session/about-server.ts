@@ -1,4 +1,4 @@
-import { notSimulated } from 'seedbed/server'
+import { notSimulated } from '../../../src/hosting/server/internal.js'
 import type { Appendfsync } from '../append-only-file.js'
 import type { Instance } from '../instance.js'
 import { OK, Pairs, RedisError, type Reply, Status, Verbatim } from '../resp/reply.js'

@@ -13,8 +13,28 @@ export {
   type Model,
   type RegisterView,
 } from './model.js'
-export * from './check.js'
-export * from './invariant.js'
+export {
+  ofRun,
+  PASS,
+  sometimes,
+  sometimesFault,
+  type Check,
+  type CheckResult,
+  type FairPhase,
+  type Finding,
+  type MessageView,
+  type Monitor,
+  type NodeView,
+  type Recovery,
+  type RecoveryRequest,
+  type RunEnd,
+  type RunView,
+  type ServerState,
+  type Sometimes,
+  type SometimesMonitor,
+  type Violation,
+} from './check.js'
+export { invariant, recordInvariant } from './invariant.js'
 export { linearizable, type LinearizableOptions } from './linearizability/check-linearizability.js'
 export { recovers, type RecoversOptions } from './recovers.js'
 export { always, eventually, leadsTo, never } from './properties.js'

@@ -1,4 +1,5 @@
-import { NodeClock, toMicros, type Micros } from '../kernel/index.js'
+import type { Micros } from '../kernel/index.js'
+import { NodeClock, toMicros } from '../kernel/time.js'
 import { describeEffect } from './describe-fault.js'
 import type { Fault } from './fault.js'
 import { clockFaults, applyClockFault, type ClockFault } from './kinds/clocks.js'

@@ -1,11 +1,5 @@
-import {
-  type Micros,
-  toMicros,
-  toMillis,
-  type Override,
-  type RandomStream,
-  type RandomStreams,
-} from '../kernel/index.js'
+import type { Micros, Override, RandomStream, RandomStreams } from '../kernel/index.js'
+import { toMicros, toMillis } from '../kernel/time.js'
 import { type NetworkLink, LinkDelays } from './link.js'
 import { createDelayFunctions, type Delay, type Loss, type Schedule, type DelayFunction } from './schedule.js'
 

@@ -1,4 +1,5 @@
-import { type Micros, type RandomStream, type RandomStreams, toMicros } from '../kernel/index.js'
+import type { Micros, RandomStream, RandomStreams } from '../kernel/index.js'
+import { toMicros } from '../kernel/time.js'
 import type { Condition, Trouble } from './condition.js'
 import { getCachedSampler, estimateMaxLatency, type Sampler } from './sampler.js'
 import type { DelayFunction } from './schedule.js'

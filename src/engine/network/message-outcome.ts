@@ -1,4 +1,6 @@
-import { damaged, type Micros, toMicros } from '../kernel/index.js'
+import type { Micros } from '../kernel/index.js'
+import { damaged } from '../kernel/seal.js'
+import { toMicros } from '../kernel/time.js'
 import { getMessageLabel } from '../kernel/label.js'
 import { type Condition, matchType, type PacketRule } from './condition.js'
 import type { NetworkLink } from './link.js'

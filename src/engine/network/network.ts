@@ -1,15 +1,8 @@
 import type { Condition, Trouble } from './condition.js'
-import {
-  type Carrier,
-  DROPPED,
-  encodedSize,
-  fitsIn,
-  KEPT,
-  type Micros,
-  type RandomStreams,
-  toMicros,
-  type Transport,
-} from '../kernel/index.js'
+import type { Carrier, Micros, RandomStreams } from '../kernel/index.js'
+import { DROPPED, KEPT, type Transport } from '../kernel/transport.js'
+import { encodedSize, fitsIn } from '../kernel/encoding.js'
+import { toMicros } from '../kernel/time.js'
 import { PlannedDeliveries, type MessageDecisions, type NetworkDecisions } from './decisions.js'
 import { MessageOutcome } from './message-outcome.js'
 import { estimateMaxLatency, type Latency, type Sampler, samplerOf, uniform } from './sampler.js'

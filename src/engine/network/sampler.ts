@@ -3,7 +3,8 @@ import lognormalQuantile from '@stdlib/stats-base-dists-lognormal-quantile'
 import normalQuantile from '@stdlib/stats-base-dists-normal-quantile'
 import paretoQuantile from '@stdlib/stats-base-dists-pareto-type1-quantile'
 import { invalidArgument } from '../input/index.js'
-import { type Micros, toMicros } from '../kernel/index.js'
+import type { Micros } from '../kernel/index.js'
+import { toMicros } from '../kernel/time.js'
 
 /**
  * Converts a random number from [0, 1) to a latency. Every distribution uses exactly one number per message, so a fault that changes the

@@ -1,4 +1,5 @@
-import { toMicros, type Micros, type RandomStreams } from '../kernel/index.js'
+import type { Micros, RandomStreams } from '../kernel/index.js'
+import { toMicros } from '../kernel/time.js'
 
 /** The additional delay of the n-th message (from 0) on a link, ms. @public */
 export interface Delay {

@@ -1,13 +1,13 @@
 import {
   CorruptRecordError,
-  damaged,
   DiskFullError,
-  toMicros,
-  type DiskDevice,
   type LostWrite,
   type Micros,
   type RandomStream,
 } from '../kernel/index.js'
+import { damaged } from '../kernel/seal.js'
+import { toMicros } from '../kernel/time.js'
+import type { DiskDevice } from '../kernel/disk.js'
 
 import {
   type DiskCondition,

@@ -1,5 +1,5 @@
 import { StringDecoder } from 'node:string_decoder'
-import { CRASH_SIGNAL } from '../../engine/kernel/index.js'
+import { CRASH_SIGNAL } from '../../engine/kernel/host-env.js'
 import { Failure } from '../machine/errors.js'
 import type { Running } from '../machine/program.js'
 import type { ProgramMachine, Runtime } from '../machine/runtime.js'

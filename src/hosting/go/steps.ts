@@ -1,4 +1,4 @@
-import { actingTurn } from '../../engine/kernel/index.js'
+import { actingTurn } from '../../engine/kernel/active-turn.js'
 import { addressOf, type Frame, parseReport } from './internals.js'
 import type { GoModule } from './module.js'
 import { ownFrame, tracebackOf } from './panics.js'

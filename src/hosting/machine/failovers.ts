@@ -1,5 +1,6 @@
 /** The old writers of a node. Each failover leaves one behind, at the address that the node had before. */
-import { CRASH_SIGNAL, type HostEnv, type NodeId } from '../../engine/kernel/index.js'
+import type { HostEnv, NodeId } from '../../engine/kernel/index.js'
+import { CRASH_SIGNAL } from '../../engine/kernel/host-env.js'
 
 export interface OldWriter {
   readonly address: string

@@ -1,4 +1,4 @@
-import { counter } from '../../engine/kernel/index.js'
+import { counter } from '../../engine/kernel/active-turn.js'
 
 /** The steps that a write costs. */
 const WRITE = 2_000

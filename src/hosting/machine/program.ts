@@ -1,15 +1,9 @@
 import { readFileSync, statSync } from 'node:fs'
 import { LATE_DISK_ERROR_RESTART_MS } from '../../engine/kernel/disk.js'
 import { isBug } from '../../engine/kernel/error-message.js'
-import { isCrashSignal } from '../../engine/kernel/host-env.js'
-import {
-  actingHost,
-  CRASH_SIGNAL,
-  type ClientProcess,
-  type HostEnv,
-  type HostHooks,
-  type NodeId,
-} from '../../engine/kernel/index.js'
+import { CRASH_SIGNAL, isCrashSignal } from '../../engine/kernel/host-env.js'
+import type { ClientProcess, HostEnv, HostHooks, NodeId } from '../../engine/kernel/index.js'
+import { actingHost } from '../../engine/kernel/active-turn.js'
 import { isError, isNativePromise } from '../../engine/input/any-realm.js'
 import { Addresses } from './addresses.js'
 import { CensusOfProgram } from './census.js'

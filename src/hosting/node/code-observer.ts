@@ -1,7 +1,8 @@
 /** Observes the code of Node programs: its conditions, its errors, and the variables that it reads. */
 import { relative } from 'node:path'
 import { outsideHandlers } from '../../engine/kernel/guard/index.js'
-import { counter, type HostEnv } from '../../engine/kernel/index.js'
+import type { HostEnv } from '../../engine/kernel/index.js'
+import { counter } from '../../engine/kernel/active-turn.js'
 import { OBSERVER, type ProgramObserver } from '../machine/record.js'
 import { reportedAt } from './graph/compile.js'
 import { current } from './incarnation.js'

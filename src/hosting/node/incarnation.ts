@@ -1,4 +1,4 @@
-import { actingHost } from '../../engine/kernel/index.js'
+import { actingHost } from '../../engine/kernel/active-turn.js'
 import type { Effects } from '../machine/effects.js'
 import type { ProgramMachine } from '../machine/runtime.js'
 import type { Connection } from '../machine/tcp/connection.js'

@@ -1,6 +1,7 @@
 import { defineFault, type FaultDefinition } from '../../engine/faults/index.js'
 import { InputError, invalidArgument, rejectUnknownFields, unknownWord } from '../../engine/input/index.js'
-import type { ConnectionFaults, HostEnv } from '../../engine/kernel/index.js'
+import type { HostEnv } from '../../engine/kernel/index.js'
+import type { ConnectionFaults } from '../../engine/kernel/host-env.js'
 import { NO_WRITER, type OldWriter } from '../machine/failovers.js'
 
 const STATES = ['read-only', 'away'] as const

@@ -1,4 +1,4 @@
-import { isHosting } from '../../engine/kernel/index.js'
+import { isHosting } from '../../engine/kernel/process.js'
 import type { ProgramWatch, ProgramWatchContext } from '../../runs/run/hosting.js'
 import { watchSurvey } from './incidents/survey.js'
 import { Connections, recordOf } from './smoke/connections.js'

@@ -1,19 +1,11 @@
 import { WriteSplitter } from '../../engine/kernel/splits.js'
 import { PROGRAM_RECORD } from './smoke/expectations.js'
 import { InputError } from '../../engine/input/index.js'
-import {
-  createProcess,
-  type Env,
-  hosting,
-  LimitError,
-  type NodeId,
-  RandomStreams,
-  type SimNode,
-  toMillis,
-  World,
-  type WorldListener,
-} from '../../engine/kernel/index.js'
-import { DEFAULT_START_DATE } from '../../engine/kernel/world.js'
+import { createProcess, type Env, LimitError, type NodeId, RandomStreams } from '../../engine/kernel/index.js'
+import { hosting } from '../../engine/kernel/process.js'
+import type { SimNode, WorldListener } from '../../engine/kernel/sim-node.js'
+import { toMillis } from '../../engine/kernel/time.js'
+import { DEFAULT_START_DATE, World } from '../../engine/kernel/world.js'
 import { Network } from '../../engine/network/index.js'
 import { SimulatedDisk } from '../../engine/storage/index.js'
 import { Recorder } from '../../engine/trace/index.js'

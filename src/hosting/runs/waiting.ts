@@ -1,5 +1,6 @@
 import { outsideHandlers } from '../../engine/kernel/guard/index.js'
-import { toMillis, type World } from '../../engine/kernel/index.js'
+import { toMillis } from '../../engine/kernel/time.js'
+import type { World } from '../../engine/kernel/world.js'
 import { waitFinder, type Waits } from './wait-finder.js'
 import type { ScenarioOptions } from '../../runs/scenario/index.js'
 import type { Connections } from './smoke/connections.js'

@@ -1,16 +1,7 @@
 export { defineServer, type Server, type ServerDefinition } from './define-server.js'
-export { notSimulated } from './not-simulated.js'
 export { option, type ServerOption } from './option.js'
 export { asData, ReceivedLog } from './received-log.js'
-export type {
-  DataColumn,
-  DataEdit,
-  DataRow,
-  DataStatement,
-  DataTables,
-  ServerData,
-  StatementReader,
-} from './server-data.js'
+export type { DataRow, DataStatement, DataTables, ServerData, StatementReader } from './server-data.js'
 export {
   type Peer,
   type PeerHandler,
@@ -22,7 +13,6 @@ export { type ServerHost, type ServerProgram, serverProgram, setUpOf } from './s
 export type { SetUpState } from '../../runs/scenario/set-up.js'
 export type { HostEnv } from '../../engine/kernel/index.js'
 export type { Effects } from '../machine/effects.js'
-export { reportLocks } from '../node/waits/locks.js'
 export { asText, type DecodedMessage, type MessageFormat } from '../../engine/trace/message-format.js'
 export {
   /** @public */
@@ -30,6 +20,31 @@ export {
   /** @public */
   unknownWord,
 } from '../../engine/input/index.js'
-export * from './checks/index.js'
-export * from './installed/index.js'
-export { sentenceFrom } from '../../checks/check/return-values.js'
+export {
+  canJudge,
+  checkName,
+  deliveryChecks,
+  isConfirmed,
+  keepsConfirmed,
+  tablesUsedBy,
+  type Delivery,
+  type DeliveryChecks,
+  type KeepsConfirmedOptions,
+  type SentMessage,
+  type TableAccess,
+} from './checks/index.js'
+export {
+  cachedTemplate,
+  giveUp,
+  Installations,
+  InstalledServer,
+  outsideHandlers,
+  Pauses,
+  ServerChannel,
+  ServerPool,
+  waitUntil,
+  type Installation,
+  type InstallationsOptions,
+  type InstalledServerOptions,
+  type StartOptions,
+} from './installed/index.js'

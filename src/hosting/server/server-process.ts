@@ -1,6 +1,5 @@
 import { InputError } from '../../engine/input/index.js'
 import {
-  CRASH_SIGNAL,
   DiskError,
   type Disk,
   type ExitOptions,
@@ -9,6 +8,7 @@ import {
   type NodeId,
   type Process,
 } from '../../engine/kernel/index.js'
+import { CRASH_SIGNAL } from '../../engine/kernel/host-env.js'
 import { Addresses } from '../machine/addresses.js'
 import { Effects } from '../machine/effects.js'
 import { oldWriterOf } from '../machine/failovers.js'

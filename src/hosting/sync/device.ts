@@ -5,13 +5,13 @@ import { InputError } from '../../engine/input/index.js'
 import {
   CallTimeoutError,
   type ClientEnv,
-  CRASH_SIGNAL,
   createProcess,
   DiskError,
   type HostEnv,
   type ProcessFactory,
   RemoteError,
 } from '../../engine/kernel/index.js'
+import { CRASH_SIGNAL } from '../../engine/kernel/host-env.js'
 import { isRequestBug } from '../../engine/kernel/error-message.js'
 import { Program, type Running } from '../machine/program.js'
 import { inNode } from '../node/runtime.js'

@@ -1,7 +1,7 @@
 /** Counts the exits of hosted programs with a non-zero status, and formats their warnings. */
 import { formatCount } from '../../engine/input/format-count.js'
 import { appendWarningCode } from '../../engine/input/index.js'
-import type { SimNode } from '../../engine/kernel/index.js'
+import type { SimNode } from '../../engine/kernel/sim-node.js'
 
 /** The non-zero exits at one source line. `node`, `reason` and `seed` describe one of them. */
 export interface ErrorExit {

@@ -5,7 +5,8 @@
  */
 import type { Check, Recovery } from '../../checks/check/index.js'
 import type { HistoryRecorder } from '../../checks/history/index.js'
-import type { SimNode, World, WorldListener } from '../../engine/kernel/index.js'
+import type { SimNode, WorldListener } from '../../engine/kernel/sim-node.js'
+import type { World } from '../../engine/kernel/world.js'
 import { findHostingPlugIn } from '../../engine/kernel/process.js'
 import type { Trace } from '../../engine/trace/index.js'
 import type { Mutant, Scenario, ScenarioOptions } from '../scenario/index.js'
@@ -14,8 +15,7 @@ import type { RunOutcome } from './run-outcome.js'
 import type { Plan } from './plan.js'
 import type { RunResult, SmokeResult } from './run-result.js'
 import type { SimulationOptions } from './simulation-options.js'
-import type { Rotation } from './strategies/strategy.js'
-import type { Strategy } from './strategies/strategy.js'
+import type { Rotation, Strategy } from './strategies/strategy.js'
 import type { ScenarioInstance } from './scenario-instance.js'
 
 /** The ways in which real programs differ from processes written against `Env`. The search for failing seeds adapts to them. */

@@ -1,14 +1,9 @@
 /** Decides during a run when clients send their requests. The chosen times are saved in the result's plan, so that it replays the same run. */
 import type { FaultTrigger } from '../../engine/faults/live/fault-triggers.js'
 import { type RunContext, drawSubset } from '../../engine/faults/live/run-context.js'
-import {
-  type Micros,
-  type NodeId,
-  type RandomStream,
-  toMicros,
-  toMillis,
-  type World,
-} from '../../engine/kernel/index.js'
+import type { Micros, NodeId, RandomStream } from '../../engine/kernel/index.js'
+import { toMicros, toMillis } from '../../engine/kernel/time.js'
+import type { World } from '../../engine/kernel/world.js'
 import type { ClientDriver } from './client-driver.js'
 import type { PlannedOperation } from './pending-operations.js'
 import { getRequestSignature, type RequestPoolOptions, collectPrimitives } from './trial-profile.js'

@@ -18,13 +18,10 @@ import type {
 import { type InputError, findRunningPackage, findThrowLocation } from '../../engine/input/index.js'
 import { wasThrownByRequest } from '../../engine/kernel/error-message.js'
 import { outsideHandlers } from '../../engine/kernel/guard/index.js'
-import {
-  type MissingHandlerError,
-  type SimNode,
-  toMillis,
-  type World,
-  type WorldListener,
-} from '../../engine/kernel/index.js'
+import type { MissingHandlerError } from '../../engine/kernel/missing-handler.js'
+import type { SimNode, WorldListener } from '../../engine/kernel/sim-node.js'
+import { toMillis } from '../../engine/kernel/time.js'
+import type { World } from '../../engine/kernel/world.js'
 import { CurrentNodeView, toMessageView } from './node-view.js'
 import {
   appendToMessage,

@@ -1,6 +1,9 @@
 import { getClusterMetadata, type HostedProcess, findMemberStatus } from '../../engine/kernel/member-state.js'
 import type { MessageView, NodeView } from '../../checks/check/index.js'
-import { isCallMessage, type Micros, type SimNode, toMillis } from '../../engine/kernel/index.js'
+import type { Micros } from '../../engine/kernel/index.js'
+import { isCallMessage } from '../../engine/kernel/calls.js'
+import type { SimNode } from '../../engine/kernel/sim-node.js'
+import { toMillis } from '../../engine/kernel/time.js'
 import { STORAGE_LABEL_PREFIX } from '../../engine/kernel/storage-event.js'
 
 /**

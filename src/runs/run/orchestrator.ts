@@ -2,7 +2,8 @@ import type { Fault } from '../../engine/faults/index.js'
 import type { ClusterCommand, Site, EffectCounter } from '../../engine/faults/kinds/site.js'
 import { getDowntime } from '../../engine/faults/most-down.js'
 import { InputError, invalidValue, rejectUnknownFields, unknownWord } from '../../engine/input/index.js'
-import { type SimNode, toMicros, toMillis } from '../../engine/kernel/index.js'
+import type { SimNode } from '../../engine/kernel/sim-node.js'
+import { toMicros, toMillis } from '../../engine/kernel/time.js'
 import {
   type ClusterRole,
   type HostedProcess,

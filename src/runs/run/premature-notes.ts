@@ -1,4 +1,5 @@
-import type { Micros, SimNode } from '../../engine/kernel/index.js'
+import type { Micros } from '../../engine/kernel/index.js'
+import type { SimNode } from '../../engine/kernel/sim-node.js'
 import type { SimulatedDisk } from '../../engine/storage/index.js'
 
 interface PendingNote {

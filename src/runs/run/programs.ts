@@ -1,5 +1,5 @@
 import { appendWarningCode } from '../../engine/input/index.js'
-import type { SimNode } from '../../engine/kernel/index.js'
+import type { SimNode } from '../../engine/kernel/sim-node.js'
 import type { ScenarioOptions } from '../scenario/index.js'
 import { getRefusals } from '../scenario/node-refusals.js'
 import { collectExits } from './error-exits.js'

@@ -1,5 +1,6 @@
 /** Slows down clients whose requests keep failing in the recovery phase, so that a failing run stays small. */
-import { type Micros, toMicros } from '../../engine/kernel/index.js'
+import type { Micros } from '../../engine/kernel/index.js'
+import { toMicros } from '../../engine/kernel/time.js'
 
 /** Returns the minimum time between the starts of two requests, after `failures` failed requests in a row. */
 export type Backoff = (failures: number, now: Micros) => Micros

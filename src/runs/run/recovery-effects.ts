@@ -1,13 +1,9 @@
 /** Finds the effects of faults that outlast them. The time limits of liveness checks begin when the last one has ended. */
-import {
-  defaultLimits,
-  type Limits,
-  type Micros,
-  type SimNode,
-  toMicros,
-  toMillis,
-  type World,
-} from '../../engine/kernel/index.js'
+import type { Limits, Micros } from '../../engine/kernel/index.js'
+import { defaultLimits } from '../../engine/kernel/limits.js'
+import type { SimNode } from '../../engine/kernel/sim-node.js'
+import { toMicros, toMillis } from '../../engine/kernel/time.js'
+import type { World } from '../../engine/kernel/world.js'
 import { QueuedKind } from '../../engine/kernel/scheduler.js'
 import type { Network } from '../../engine/network/index.js'
 

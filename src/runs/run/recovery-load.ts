@@ -1,5 +1,7 @@
 /** Keeps the clients sending requests after the faults, at their workload's rate, and counts the successes. */
-import { type Micros, RandomStreams, toMicros, toMillis, type World } from '../../engine/kernel/index.js'
+import { type Micros, RandomStreams } from '../../engine/kernel/index.js'
+import { toMicros, toMillis } from '../../engine/kernel/time.js'
+import type { World } from '../../engine/kernel/world.js'
 import type { ClientDriver, ClientLoad } from './client-driver.js'
 
 /** Configures the steady client traffic that tests whether the system recovers after the faults have ended. */

@@ -1,7 +1,7 @@
 /** The part of the default check `recovers` that remains when another liveness check replaces it. */
 import type { Recovery } from '../../checks/check/index.js'
 import { appendWarningCode } from '../../engine/input/index.js'
-import { toMillis } from '../../engine/kernel/index.js'
+import { toMillis } from '../../engine/kernel/time.js'
 import { DEFAULT_RECOVERY_MS, findCustomLivenessCheck } from '../scenario/default-checks.js'
 import { serverIds } from '../scenario/index.js'
 import type { Plan } from './plan.js'

@@ -5,7 +5,7 @@
 import type { Violation } from '../../checks/check/index.js'
 import { invalidValue } from '../../engine/input/index.js'
 import { canUseLightGuard } from '../../engine/kernel/guard/index.js'
-import type { Watch } from '../../engine/kernel/index.js'
+import type { Watch } from '../../engine/kernel/guard/world-guard.js'
 import type { Scenario, ScenarioOptions } from '../scenario/index.js'
 import { addExtraClients } from '../scenario/node-ids.js'
 import { type OptionsTransform, runBaselines } from './baselines.js'

@@ -1,7 +1,9 @@
 /** Records the debugging data of a traced run: call stacks, console output and process state. */
 import { captureShortStack } from '../../engine/kernel/guard/calling-line.js'
 import { outsideHandlers } from '../../engine/kernel/guard/index.js'
-import { type SimNode, toMillis, type World } from '../../engine/kernel/index.js'
+import type { SimNode } from '../../engine/kernel/sim-node.js'
+import { toMillis } from '../../engine/kernel/time.js'
+import type { World } from '../../engine/kernel/world.js'
 import { STORAGE_LABEL_PREFIX } from '../../engine/kernel/storage-event.js'
 import type { SocketTracer } from '../../engine/kernel/socket-tracer.js'
 import type { FailedEnvCall } from '../../engine/kernel/turn.js'

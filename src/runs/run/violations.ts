@@ -10,7 +10,8 @@ import {
   appendErrorHint,
   appendLocation,
 } from '../../engine/input/index.js'
-import type { SimNode, World } from '../../engine/kernel/index.js'
+import type { SimNode } from '../../engine/kernel/sim-node.js'
+import type { World } from '../../engine/kernel/world.js'
 import type { Check } from '../../checks/check/check.js'
 import { removeLivenessHints } from './liveness-hints.js'
 import { getEagerMessage } from './error-origin.js'

@@ -1,5 +1,5 @@
 import type { Check, Monitor, RunView } from '../../checks/check/index.js'
-import { toMicros } from '../../engine/kernel/index.js'
+import { toMicros } from '../../engine/kernel/time.js'
 
 /**
  * Returns a function that tells whether a check needs the run to continue after the faults have ended. That is the monitor's `waits`

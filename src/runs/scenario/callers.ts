@@ -7,8 +7,8 @@ import {
   type ClientProcess,
   type NodeId,
   type ProcessFactory,
-  seal,
 } from '../../engine/kernel/index.js'
+import { seal } from '../../engine/kernel/seal.js'
 import { PREPARE_INPUT } from '../../engine/kernel/process.js'
 import { formatOperationId } from '../../engine/kernel/request-id.js'
 import type { Clients } from './options.js'

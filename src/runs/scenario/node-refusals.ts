@@ -1,5 +1,5 @@
 /** Stores the commands that a node's server has refused as not simulated. Each refusal is a clause such as `cache has refused GEOADD`. */
-import type { SimNode } from '../../engine/kernel/index.js'
+import type { SimNode } from '../../engine/kernel/sim-node.js'
 
 const REFUSALS_KEY = 'seedbed/refusals'
 

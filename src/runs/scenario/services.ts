@@ -1,16 +1,10 @@
 import { InputError, invalidArgument, invalidValue, isObject, unknownWord } from '../../engine/input/index.js'
-import {
-  createProcess,
-  hosting,
-  isHosting,
-  type Env,
-  type ProcessFactory,
-} from '../../engine/kernel/index.js'
+import { createProcess, type Env, type ProcessFactory } from '../../engine/kernel/index.js'
+import { findHostingPlugIn, hosting, isHosting } from '../../engine/kernel/process.js'
 import { adapted } from './adaptable.js'
 import type { FactoryModifier } from './factory-traits.js'
 import type { Servers } from './options.js'
 import type { Makes, ProcessOf } from './types.js'
-import { findHostingPlugIn } from '../../engine/kernel/process.js'
 
 /** Maps each node's name to the class or function that creates its process. */
 export type Services = Readonly<Record<string, ProcessFactory>>

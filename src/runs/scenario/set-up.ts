@@ -1,4 +1,5 @@
-import type { NodeId, ProcessFactory, SimNode } from '../../engine/kernel/index.js'
+import type { NodeId, ProcessFactory } from '../../engine/kernel/index.js'
+import type { SimNode } from '../../engine/kernel/sim-node.js'
 
 /** A program that runs once before all runs, such as a migration. */
 export interface SetUpStep {

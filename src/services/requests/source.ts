@@ -1,4 +1,5 @@
-import type { DataColumn, DataEdit, DataRow, DataStatement, DataTables } from '../../hosting/server/index.js'
+import type { DataRow, DataStatement, DataTables } from '../../hosting/server/index.js'
+import type { DataColumn, DataEdit } from '../../hosting/server/server-data.js'
 
 /** An HTTP request with all its values. */
 export interface HttpRequest {

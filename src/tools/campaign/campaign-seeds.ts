@@ -1,12 +1,8 @@
 /** Runs the seeds of a campaign, and shows each result to the parts that store failures, repeat runs or report progress. */
 import { performance } from 'node:perf_hooks'
-import {
-  type CampaignResult,
-  campaignRuns,
-  type Repetition,
-  type RunSummary,
-  seedsOfShard,
-} from 'seedbed/search'
+import { type CampaignResult, type RunSummary, seedsOfShard } from 'seedbed/search'
+import { campaignRuns } from '../../runs/search/internal.js'
+import type { Repetition } from '../../runs/search/verify/repeat.js'
 import { InputError } from '../../engine/input/index.js'
 import { getHosting } from '../../runs/run/hosting.js'
 import { withExemption } from '../../runs/run/run-record.js'

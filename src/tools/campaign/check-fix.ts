@@ -1,11 +1,12 @@
 /** Tests a fix against a stored failure. The test adapters and `seedbed replay --nearby` display the result. */
 import { pickStrategies } from '../../runs/run/run-result.js'
 import { configure, type Mutant, type Parameters, type Scenario, type Violation } from 'seedbed'
-import { type Failure, type Nearby, searchNearby } from 'seedbed/search'
+import type { Failure } from 'seedbed/search'
+import type { Nearby, NearbyOptions } from '../../runs/search/nearby/search.js'
+import { searchNearby } from '../../runs/search/internal.js'
 import { formatCount, formatThousands } from '../../engine/input/format-count.js'
 import { formatExtraFaultCounts } from '../../runs/run/further/extra-fault-counts.js'
 import { withIgnoredChecks } from '../../runs/run/plan.js'
-import type { NearbyOptions } from '../../runs/search/nearby/search.js'
 import type { Review } from '../../runs/search/review-record.js'
 import type { RunReviewer } from './run-reviewer.js'
 

@@ -1,15 +1,8 @@
 import { pickStrategies } from '../../runs/run/run-result.js'
 import { performance } from 'node:perf_hooks'
 import { rmSync } from 'node:fs'
-import {
-  afresh,
-  FailureKinds,
-  outlives,
-  type Failure,
-  type Outliving,
-  type RunSummary,
-  type Signal,
-} from 'seedbed/search'
+import { afresh, outlives, type Failure, type Outliving, type RunSummary, type Signal } from 'seedbed/search'
+import { FailureKinds } from '../../runs/search/internal.js'
 import { shrunkPath } from '../files/failure-files.js'
 import { explainFailure } from './explain-failure.js'
 import type { CampaignContext } from './job.js'

@@ -1,6 +1,7 @@
 /** Prevents accepted bugs from hiding new bugs: runs continue past an accepted violation, and it is compared with what was recorded. */
 import { type Fault, run, type RunResult, type Scenario, type Violation } from 'seedbed'
-import { type CampaignResult, type Failure, storedPlan, summarize, tracingRunner } from 'seedbed/search'
+import { type CampaignResult, type Failure, summarize } from 'seedbed/search'
+import { storedPlan, tracingRunner } from '../../runs/search/internal.js'
 import { getFailureId } from '../../runs/run/failure-id.js'
 import { drawPlan, withIgnoredChecks } from '../../runs/run/plan.js'
 import {

@@ -1,4 +1,4 @@
-import { Repetition } from 'seedbed/search'
+import { Repetition } from '../../runs/search/internal.js'
 import type { CampaignContext } from './job.js'
 
 /** Creates the determinism check, which repeats passing runs. @param from - the first seed across all shards */

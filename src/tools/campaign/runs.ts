@@ -8,8 +8,8 @@ import {
   type RunSummary,
   type Signal,
   summarize,
-  tracingRunner,
 } from 'seedbed/search'
+import { tracingRunner } from '../../runs/search/internal.js'
 import { waitForMacrotask } from '../../engine/kernel/macrotask.js'
 import { exemptRun, type RecordedRun, RunRecord, withRecord } from '../../runs/run/run-record.js'
 import { cannotRun } from '../files/bad-input.js'

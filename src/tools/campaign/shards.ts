@@ -1,5 +1,6 @@
 /** Lets shards agree on a campaign's verdict without communicating. A shard reruns other shards' seeds when it needs their results. */
-import { campaignRuns, type CampaignOptions, type CampaignResult, type RunSummary } from 'seedbed/search'
+import type { CampaignOptions, CampaignResult, RunSummary } from 'seedbed/search'
+import { campaignRuns } from '../../runs/search/internal.js'
 import { keepCommonMessages } from '../../runs/search/campaign-result.js'
 import { findCoverageGaps } from '../../runs/search/verdict.js'
 import { estimateDefaultSeeds } from '../../runs/search/work.js'

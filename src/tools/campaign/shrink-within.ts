@@ -1,14 +1,8 @@
 import { performance } from 'node:perf_hooks'
 import type { Mutant, Parameters, Scenario } from 'seedbed'
-import {
-  type Failure,
-  type ShrinkOptions,
-  type ShrinkProgress,
-  shrinkTraced,
-  type Shrunk,
-  type Signal,
-  type TracedShrunk,
-} from 'seedbed/search'
+import type { Failure, ShrinkOptions, ShrinkProgress, Shrunk, Signal } from 'seedbed/search'
+import { shrinkTraced } from '../../runs/search/internal.js'
+import type { TracedShrunk } from '../../runs/search/shrink/shrink.js'
 import { waitForMacrotask } from '../../engine/kernel/macrotask.js'
 import { getHosting } from '../../runs/run/hosting.js'
 import type { ExplanationLines } from './explanation-layout.js'

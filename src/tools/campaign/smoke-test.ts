@@ -1,5 +1,6 @@
 import type { RunResult } from 'seedbed'
-import { failureOf, looksEmpty, runSmokeTest, type SmokeResult, worksAsScripted } from 'seedbed/search'
+import { failureOf, type SmokeResult } from 'seedbed/search'
+import { looksEmpty, runSmokeTest, worksAsScripted } from '../../runs/search/internal.js'
 import { refused } from '../files/bad-input.js'
 import type { CampaignContext } from './job.js'
 import type { SavedFailure } from './saved-failure.js'

@@ -1,4 +1,5 @@
-import type { Outliving, runAlone, Sharing } from 'seedbed/search'
+import type { Outliving, runAlone } from 'seedbed/search'
+import type { Sharing } from '../../runs/search/verify/sharing.js'
 import type { OuterStateSnapshot } from '../../runs/search/verify/outer-state.js'
 import type { Subject } from '../load/subject.js'
 import type { IsolatedRun, IsolatedRunTask } from './runs.js'

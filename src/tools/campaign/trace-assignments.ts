@@ -1,5 +1,5 @@
 import type { RunResult } from 'seedbed'
-import { runInSteps } from 'seedbed/search'
+import { runInSteps } from '../../runs/search/internal.js'
 import { getHosting } from '../../runs/run/hosting.js'
 import { getOriginalScenario } from '../../runs/run/run-record.js'
 import type { ProcessLog } from '../../engine/trace/process-log.js'

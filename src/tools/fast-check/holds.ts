@@ -1,13 +1,7 @@
 import { formatValue } from '../../engine/input/index.js'
 import type { Parameters, Scenario } from '../../runs/scenario/index.js'
-import {
-  afresh,
-  describePlan,
-  Repetition,
-  runAlone,
-  type RunSummary,
-  summarize,
-} from '../../runs/search/index.js'
+import { afresh, describePlan, runAlone, type RunSummary, summarize } from '../../runs/search/index.js'
+import { Repetition } from '../../runs/search/verify/repeat.js'
 import { pre, toStringMethod } from 'fast-check'
 import type { Plan, RunResult } from '../../runs/run/index.js'
 import { hasMethod, requiredRule } from '../../runs/run/option-rules.js'

@@ -1,4 +1,3 @@
 export { planFor, runOf, seeds, workloadFor } from './arbitraries.js'
-export type { SharedArbitrary } from './either-version.js'
 export { holds, passes } from './holds.js'
 export { Trial } from './holds.js'

@@ -2,7 +2,8 @@
 import { createHash } from 'node:crypto'
 import { existsSync, rmSync } from 'node:fs'
 import { relative } from 'node:path'
-import { type Failure, failureIn, parseFix } from 'seedbed/search'
+import type { Failure } from 'seedbed/search'
+import { failureIn, parseFix } from '../../runs/search/internal.js'
 import * as v from 'valibot'
 import { InputError, isObject, parseJson, toSchemaError, addLineNumber } from '../../engine/input/index.js'
 import {

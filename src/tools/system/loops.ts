@@ -1,7 +1,7 @@
 /** Makes compiled code count its steps, so that the kernel can stop a handler that never returns. */
 import { createRequire } from 'node:module'
 import type * as Acorn from 'acorn'
-import { COUNTER } from '../../engine/kernel/index.js'
+import { COUNTER } from '../../engine/kernel/active-turn.js'
 
 const require = createRequire(import.meta.url)
 

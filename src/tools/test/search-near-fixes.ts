@@ -1,4 +1,5 @@
-import type { CampaignResult, Failure, Nearby } from 'seedbed/search'
+import type { CampaignResult, Failure } from 'seedbed/search'
+import type { Nearby } from '../../runs/search/nearby/search.js'
 import { formatCount } from '../../engine/input/format-count.js'
 import { appendWarningCode } from '../../engine/input/index.js'
 import { getHosting } from '../../runs/run/hosting.js'

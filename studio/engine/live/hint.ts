@@ -1,6 +1,7 @@
 /** Searches for moves that violate a check: random walks from the present, and then the removal of all moves that are not needed. */
 import { type RandomStream, type Sim, story } from 'seedbed'
-import { RandomStreams, type World } from '../../../src/engine/kernel/index.js'
+import { RandomStreams } from '../../../src/engine/kernel/index.js'
+import type { World } from '../../../src/engine/kernel/world.js'
 import { simulate } from '../../../src/runs/run/simulate.js'
 import type { Film, Play } from './film.js'
 import { checkedMoves, make, type Move } from './moves.js'

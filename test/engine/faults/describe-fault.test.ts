@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { at, RandomStreams } from 'seedbed'
+import { at } from 'seedbed'
+import { RandomStreams } from 'seedbed/kernel'
 import {
   describeEffect,
   describeFault,

@@ -1,6 +1,7 @@
 // @module-tag long
 import { describe, expect, it } from 'vitest'
-import { at, nemesis, RandomStreams, run, scenario, variant, type Trace } from 'seedbed'
+import { at, nemesis, run, scenario, variant, type Trace } from 'seedbed'
+import { RandomStreams } from 'seedbed/kernel'
 import { type Fault, type NemesisOptions } from 'seedbed/faults'
 import { faultKinds } from '../../../src/engine/faults/fault.js'
 import { shop } from 'seedbed/scenarios'

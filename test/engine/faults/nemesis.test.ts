@@ -1,18 +1,19 @@
 import { describe, expect, it } from 'vitest'
-import { everyFaultBut, onlyFaults, RandomStreams, run, scenario } from 'seedbed'
+import { everyFaultBut, onlyFaults, run, scenario } from 'seedbed'
+import { RandomStreams } from 'seedbed/kernel'
 import {
   countedAs,
+  defaultFaultModel,
   familyOf,
+  type Fault,
+  type FaultModel,
   nemesis,
+  type NemesisOptions,
   outsideModel,
   partitionShapes,
   validateFaults,
-  type Fault,
-  type FaultModel,
-  type NemesisOptions,
 } from 'seedbed/faults'
 import { faultFamilies } from '../../../src/engine/faults/fault.js'
-import { defaultFaultModel } from 'seedbed'
 
 const everything: FaultModel = everyFaultBut()
 const servers = ['n1', 'n2', 'n3', 'n4', 'n5']

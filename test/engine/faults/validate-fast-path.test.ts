@@ -1,6 +1,7 @@
 import { nemesis, scenario } from 'seedbed'
 import { validateFaults } from 'seedbed/faults'
-import { seedPlanner, seedRunner } from 'seedbed/search'
+import { seedRunner } from 'seedbed/search'
+import { seedPlanner } from '../../../src/runs/run/run.js'
 import { describe, expect, it } from 'vitest'
 import { validateDrawnFaults, createCachedValidator } from '../../../src/engine/faults/validate.js'
 import { getPlanBounds } from '../../../src/runs/scenario/node-ids.js'

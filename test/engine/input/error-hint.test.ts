@@ -1,7 +1,7 @@
 import { EventEmitter } from 'node:events'
 import { expect, it } from 'vitest'
 import { appendErrorHint } from '../../../src/engine/input/index.js'
-import { seal } from '../../../src/engine/kernel/index.js'
+import { seal } from '../../../src/engine/kernel/seal.js'
 
 function thrownBy(act: () => unknown): unknown {
   try {

@@ -1,5 +1,5 @@
 import fc from 'fast-check'
-import { decodeSnapshot, encodedSize, encodeSnapshot, fitsIn } from 'seedbed/kernel'
+import { decodeSnapshot, encodedSize, encodeSnapshot, fitsIn } from '../../../src/engine/kernel/encoding.js'
 import { describe, expect, it } from 'vitest'
 
 const seeded = { seed: 1, numRuns: 300 }

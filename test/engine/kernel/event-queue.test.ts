@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { EventQueue } from 'seedbed'
-import { Scheduler } from '../../../src/engine/kernel/index.js'
+import { EventQueue } from '../../../src/engine/kernel/event-queue.js'
+import { Scheduler } from '../../../src/engine/kernel/scheduler.js'
 
 type Step = { push: number } | { pop: true }
 

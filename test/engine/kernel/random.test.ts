@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { RandomStreams } from 'seedbed'
+import { RandomStreams } from 'seedbed/kernel'
 
 const draws = (seed: number, name: string, count = 20) => {
   const stream = new RandomStreams(seed).get(name)

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { damaged } from 'seedbed'
+import { damaged } from '../../../src/engine/kernel/seal.js'
 
 const drawn = fc.nat(999).map((n) => n / 1000)
 

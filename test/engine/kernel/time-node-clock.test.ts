@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { NodeClock, toMicros } from 'seedbed'
+import { NodeClock, toMicros } from '../../../src/engine/kernel/time.js'
 
 const at = toMicros
 

@@ -1,16 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import {
-  constant,
-  empirical,
-  exponential,
-  lognormal,
-  normal,
-  pareto,
-  RandomStreams,
-  uniform,
-  type Latency,
-} from 'seedbed'
+import { constant, empirical, exponential, lognormal, normal, pareto, uniform, type Latency } from 'seedbed'
+import { RandomStreams } from 'seedbed/kernel'
 import { samplerOf } from 'seedbed/network'
 
 const SAMPLES = 20_000

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { constant, RandomStreams, uniform, type Schedule } from 'seedbed'
-import { Network, type NetworkDecisions, type NetworkOptions } from 'seedbed/network'
+import { constant, uniform } from 'seedbed'
+import { RandomStreams } from 'seedbed/kernel'
+import { Network, type NetworkDecisions, type NetworkOptions, type Schedule } from 'seedbed/network'
 
 const schedules: Schedule[] = [
   { kind: 'pct', window: 60, depth: 3 },

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { RandomStreams } from 'seedbed'
+import { RandomStreams } from 'seedbed/kernel'
 import { SimulatedDisk } from 'seedbed/storage'
 
 type Step =

@@ -1,5 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { CorruptRecordError, DiskError, DiskFullError, RandomStreams, toMicros } from 'seedbed'
+import { CorruptRecordError, DiskError, DiskFullError } from 'seedbed'
+import { RandomStreams } from 'seedbed/kernel'
+import { toMicros } from '../../../src/engine/kernel/time.js'
 import { SimulatedDisk, type DiskCondition, type DiskTrouble } from 'seedbed/storage'
 
 const ms = toMicros

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { eventKindNames, NONE } from 'seedbed'
+import { eventKindNames, NONE } from '../../../src/engine/kernel/observer.js'
 import { Digest, digestOf, Recorder, Trace } from 'seedbed/trace'
 import { Lab } from '../../lab.js'
 

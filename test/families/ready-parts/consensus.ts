@@ -1,16 +1,14 @@
 import { Records, transactionClient } from 'seedbed/protocols/atomic-commit'
 import { multiPaxos } from 'seedbed/protocols/multi-paxos'
 import { paxos, paxosRegisters, registersClient } from 'seedbed/protocols/paxos'
+import { kv, raft, raftClient, raftOperator } from 'seedbed/protocols/raft'
 import {
-  kv,
-  raft,
-  raftClient,
-  raftOperator,
-  raftSessionClient,
-  raftSessionOperator,
-} from 'seedbed/protocols/raft'
+  logClient,
+  logSessionClient as raftSessionClient,
+  logSessionClient,
+} from 'seedbed/protocols/replicated-log'
+import { raftSessionOperator } from '../../../protocols/raft/operator.js'
 import { registerClient } from 'seedbed/protocols/register'
-import { logClient, logSessionClient } from 'seedbed/protocols/replicated-log'
 import { twoPhaseCommit } from 'seedbed/protocols/two-phase-commit'
 import * as scenarios from 'seedbed/scenarios'
 

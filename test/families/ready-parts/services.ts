@@ -5,24 +5,22 @@ import { circuitBreaker } from 'seedbed/protocols/circuit-breaker'
 import { fallback } from 'seedbed/protocols/fallback'
 import { apiClient, apiGateway, rateCounters, tokenIssuer } from 'seedbed/protocols/gateway'
 import { hedging } from 'seedbed/protocols/hedging'
-import { balanced, frontEnd, RoundRobin, upstreamServer } from 'seedbed/protocols/load-balancer'
+import { balanced, frontEnd, RoundRobin } from 'seedbed/protocols/load-balancer'
+import { upstreamServer } from '../../../protocols/load-balancer/front-end.js'
 import {
   certificateAuthority,
   controlPlane,
-  customerProgram,
   meshProxy,
   releasePipeline,
   securedService,
 } from 'seedbed/protocols/mesh'
+import { customerProgram } from '../../../protocols/mesh/releases.js'
 import { rateLimiter } from 'seedbed/protocols/rate-limiter'
-import {
-  discoveringClient,
-  nameResolver,
-  registeredInstance,
-  registryAgent,
-  registryCatalogue,
-} from 'seedbed/protocols/registry'
-import { behindGateway, storm } from 'seedbed/protocols/resilience'
+import { nameResolver, registryAgent, registryCatalogue } from 'seedbed/protocols/registry'
+import { discoveringClient } from '../../../protocols/registry/client.js'
+import { registeredInstance } from '../../../protocols/registry/instance.js'
+import { behindGateway } from 'seedbed/protocols/resilience'
+import { storm } from '../../../protocols/resilience/storm.js'
 import { fixed, retry } from 'seedbed/protocols/retry'
 import { remote, success } from 'seedbed/protocols/service'
 import { timeout } from 'seedbed/protocols/timeout'

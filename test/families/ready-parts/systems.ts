@@ -3,12 +3,12 @@ import { dataNode, fileClient, nameNode } from 'seedbed/protocols/file-system'
 import { fencedStorage, leaseLeader, leaseServer, lockCell, lockClient } from 'seedbed/protocols/locks'
 import {
   controllerManager,
-  databaseOperator,
   kubelet,
   orchestratorApi,
   orchestratorStore,
-  proxyClient,
 } from 'seedbed/protocols/orchestrator'
+import { databaseOperator } from '../../../protocols/orchestrator/database-operator.js'
+import { proxyClient } from '../../../protocols/orchestrator/client.js'
 import {
   bookie,
   inbox,

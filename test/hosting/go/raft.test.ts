@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs'
-import { at, type Plan, type PlannedOperation, run, type RunResult, uniform } from 'seedbed'
+import { at, type Plan, run, type RunResult, uniform } from 'seedbed'
+import type { PlannedOperation } from 'seedbed/search'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import raft from '../../../examples/go-raft/raft.scenario.js'
 import { COLD, go, hasGo, settingOf } from './installed.js'

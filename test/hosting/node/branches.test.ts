@@ -1,6 +1,6 @@
 import { runInNewContext } from 'node:vm'
 import { expect, it } from 'vitest'
-import { COUNTER } from '../../../src/engine/kernel/index.js'
+import { COUNTER } from '../../../src/engine/kernel/active-turn.js'
 import { withReports } from '../../../src/hosting/node/graph/branches.js'
 import { inserted } from '../../../src/tools/system/loops.js'
 

@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
-import { canJudge, deliveryChecks, keepsConfirmed, sentenceFrom } from 'seedbed/server'
+import { canJudge, deliveryChecks, keepsConfirmed } from 'seedbed/server'
+import { sentenceFrom } from '../../../src/checks/check/return-values.js'
 import { root } from '../../../scripts/entries.mjs'
 import { checked, contractSuite, reached, ways, within } from '../../checks/contract.js'
 

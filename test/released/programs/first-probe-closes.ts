@@ -1,7 +1,9 @@
 // A half-open breaker closes after the first successful probe, though two are required
 import { variant } from 'seedbed'
-import { CircuitBreaker, closed, transitions } from 'seedbed/protocols/circuit-breaker'
-import { behindGateway, breakerOptions, Gateway } from 'seedbed/protocols/resilience'
+import { CircuitBreaker, transitions } from 'seedbed/protocols/circuit-breaker'
+import { closed } from '../../../protocols/circuit-breaker/transitions.js'
+import { behindGateway, Gateway } from 'seedbed/protocols/resilience'
+import { breakerOptions } from '../../../protocols/resilience/gateway.js'
 import { resilientCalls } from 'seedbed/scenarios'
 export class M extends Gateway {
   protected override makeBreaker() {

@@ -1,6 +1,8 @@
 // A leader that is deposed tells the clients that wait for it at once, before Raft forgets what it had under way
 import { variant } from 'seedbed'
-import { hasty, kv, Raft, raft, type ClientRequest, type LogEntry } from 'seedbed/protocols/raft'
+import { kv, Raft, raft, type LogEntry } from 'seedbed/protocols/raft'
+import { hasty } from '../../../protocols/raft/options.js'
+import type { ClientRequest } from 'seedbed/protocols/replicated-log'
 import { raftElections } from 'seedbed/scenarios'
 export class TellsClients extends Raft {
   private waiting: ClientRequest[] = []

@@ -1,6 +1,7 @@
 // A leader reports what it leaves undone: its fields still tell before `super.leaveOffice`, and are empty after it
 import { variant } from 'seedbed'
-import { kv, Raft, raft, streaming, type Command } from 'seedbed/protocols/raft'
+import { kv, Raft, raft, type Command } from 'seedbed/protocols/raft'
+import { streaming } from '../../../protocols/raft/options.js'
 import { raftTransfers } from 'seedbed/scenarios'
 export class Bookkeeper extends Raft {
   // Declared again, with a start of its own.

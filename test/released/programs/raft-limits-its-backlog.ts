@@ -1,6 +1,8 @@
 // A leader takes no more commands than it can commit soon, and a server counts the elections and votes it sees
 import { variant } from 'seedbed'
-import { kv, Raft, raft, reconfiguring, type ClientRequest, type RaftMessage } from 'seedbed/protocols/raft'
+import { kv, Raft, raft, type RaftMessage } from 'seedbed/protocols/raft'
+import { reconfiguring } from '../../../protocols/raft/options.js'
+import type { ClientRequest } from 'seedbed/protocols/replicated-log'
 import { raftMembership } from 'seedbed/scenarios'
 export class Limited extends Raft {
   private elections = 0

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { multiPaxos } from 'seedbed/protocols/multi-paxos'
 import { kv, raft } from 'seedbed/protocols/raft'
-import { decodeSnapshot, encodeSnapshot } from 'seedbed/kernel'
+import { decodeSnapshot, encodeSnapshot } from '../../../src/engine/kernel/encoding.js'
 import type { StateMachine } from 'seedbed/protocols/state-machines'
 import { violationsOf } from './store.js'
 

@@ -1,4 +1,4 @@
-import type { Model, StateKey } from 'seedbed/search'
+import type { Model, StateKey } from 'seedbed/explore'
 import { getActionKey } from '../../../src/runs/explore/model-paths.js'
 
 /** Of all pairs of steps that a model calls independent, wherever both are possible: how many there are, and those that are not. */

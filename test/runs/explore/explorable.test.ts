@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { buildModel, explorable } from 'seedbed/search'
+import { buildModel, explorable } from 'seedbed/explore'
 import { explorables } from 'seedbed/scenarios'
 import { paxosSpec } from 'seedbed/protocols/paxos/specification'
 import { tcommitSpec, twoPhaseCrashes, twoPhaseSpec } from 'seedbed/protocols/two-phase-commit/specification'

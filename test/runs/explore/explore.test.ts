@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { explore, exploring, type ExploreOptions, type Model } from 'seedbed/search'
+import { explore, exploring, type ExploreOptions, type Model } from 'seedbed/explore'
 import { follow, naive, nearest } from './naive.js'
 import { randomGraph, randomRules } from './random-models.js'
 

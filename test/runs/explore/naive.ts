@@ -1,4 +1,4 @@
-import type { Model } from 'seedbed/search'
+import type { Model } from 'seedbed/explore'
 
 /** What a plain breadth-first search finds, which keeps whole states as JSON. */
 export interface Naive {

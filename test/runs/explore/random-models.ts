@@ -1,5 +1,5 @@
-import { RandomStreams } from 'seedbed'
-import type { Model } from 'seedbed/search'
+import { RandomStreams } from 'seedbed/kernel'
+import type { Model } from 'seedbed/explore'
 
 /** A graph drawn from a seed: some states are never reached, some edges lead back, and one property may not hold somewhere. */
 export function randomGraph(seed: number, keys: 'number' | 'text'): Model<number, number> {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import type { Model } from 'seedbed/search'
+import type { Model } from 'seedbed/explore'
 import { SleepSets } from '../../../src/runs/explore/sleep-sets.js'
 
 /** Letters are actions; vowels and consonants do not meet. */

@@ -1,6 +1,6 @@
 // @module-tag long
 import { describe, expect, it } from 'vitest'
-import { buildModel, explore, shrinkPath, walk, type Explorable } from 'seedbed/search'
+import { buildModel, explore, shrinkPath, walk, type Explorable } from 'seedbed/explore'
 import { paxosSpec } from 'seedbed/protocols/paxos/specification'
 import { twoPhaseCrashes, twoPhaseSpec } from 'seedbed/protocols/two-phase-commit/specification'
 import { follow } from './naive.js'

@@ -1,6 +1,7 @@
 // @module-tag long
 import { describe, expect, it } from 'vitest'
-import { run, type Plan, type RunResult, type Schedule, type Scenario } from 'seedbed'
+import { run, type Plan, type RunResult, type Scenario } from 'seedbed'
+import type { Schedule } from 'seedbed/network'
 import { raftKv } from 'seedbed/scenarios'
 import { small } from './small.js'
 

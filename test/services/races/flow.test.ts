@@ -6,8 +6,8 @@ import { afterAll, beforeAll, expect, it } from 'vitest'
 import { run, scenario } from 'seedbed'
 import { mongodb } from 'seedbed/mongodb'
 import { programs } from 'seedbed/node'
-import { describeRaces, findFlow, findRaces, visitorsOf } from 'seedbed/races'
-import type { FoundFlow } from '../../../src/services/races/flow/find-flow.js'
+import { describeRaces, findRaces, visitorsOf } from 'seedbed/races'
+import { findFlow, type FoundFlow } from '../../../src/services/races/flow/find-flow.js'
 
 const folder = fileURLToPath(new URL('programs/club', import.meta.url))
 const home = mkdtempSync(join(tmpdir(), 'flow-'))

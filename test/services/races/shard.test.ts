@@ -1,10 +1,11 @@
 import { join } from 'node:path'
 import { scenario } from 'seedbed'
 import { programs } from 'seedbed/node'
-import { describeRaces, findRacesWith, RaceRunner, type RacesOptions, type RacesResult } from 'seedbed/races'
+import { describeRaces, type RacesOptions, type RacesResult } from 'seedbed/races'
+import { findRacesWith } from '../../../src/services/races/find-races.js'
+import { RaceRunner, type Runners, type Searched } from '../../../src/services/races/runner.js'
 import { redis } from 'seedbed/redis'
 import { describe, expect, test } from 'vitest'
-import type { Runners, Searched } from '../../../src/services/races/runner.js'
 
 const requests = join(import.meta.dirname, 'programs/counters.http')
 const BOTH = 'data in cache/both: POST /n00 twice'

@@ -19,7 +19,8 @@ import {
   story,
 } from 'seedbed'
 import { judgeCampaign, type JudgeOptions, type Reason } from 'seedbed/campaign'
-import { campaign, type CampaignResult, failureOf, Repetition, summarize } from 'seedbed/search'
+import { campaign, type CampaignResult, failureOf, summarize } from 'seedbed/search'
+import { Repetition } from '../../../src/runs/search/verify/repeat.js'
 import { assertPasses, type SimulationFailure } from 'seedbed/test'
 import { getVerdictReasons, deriveVerdict } from '../../../src/runs/search/verdict.js'
 import { main } from '../../../src/tools/cli/program.js'

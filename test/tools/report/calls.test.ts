@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest'
 import { Trace } from 'seedbed'
-import { EventKind, NONE } from 'seedbed/kernel'
+import { EventKind } from 'seedbed/kernel'
+import { NONE } from '../../../src/engine/kernel/observer.js'
 import { extractCalls } from '../../../src/tools/report/calls.js'
 
 const [client, server] = [0, 1]

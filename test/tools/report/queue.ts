@@ -1,5 +1,6 @@
 import { constant, scenario, type Env, type Fault, type Scenario } from 'seedbed'
-import { Context, deploy, remote, request, Service } from 'seedbed/protocols/service'
+import { Context, deploy, remote, Service } from 'seedbed/protocols/service'
+import { request } from '../../../protocols/service/remote.js'
 
 /** Works on one request at a time, 20 ms on each. */
 class Shop extends Service {

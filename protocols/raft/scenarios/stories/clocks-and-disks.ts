@@ -1,14 +1,8 @@
-import { at, type Fault, sometimesFault, type Workload, type WorkloadSite } from 'seedbed'
-import {
-  compacting,
-  leaseSometimes,
-  leasing,
-  type OperatorCommand,
-  raftSometimes,
-  reading,
-  snapshotSometimes,
-  streamingSometimes,
-} from '../../index.js'
+import { at, type Fault, type Workload, type WorkloadSite } from 'seedbed'
+import { sometimesFault } from 'seedbed/check'
+import type { OperatorCommand } from '../../index.js'
+import { compacting, leasing, reading } from '../../options.js'
+import { leaseSometimes, raftSometimes, snapshotSometimes, streamingSometimes } from '../../sometimes.js'
 import { blockOtherCandidates, createScriptedScenario } from './raft-story.js'
 
 const SERVER_COUNT = 5

@@ -1,14 +1,7 @@
 import { at, type Fault, uniform, type Workload, type WorkloadSite } from 'seedbed'
-import {
-  compacting,
-  hasty,
-  leaseSometimes,
-  type OperatorCommand,
-  raftSometimes,
-  reading,
-  snapshotSometimes,
-  streaming,
-} from '../../index.js'
+import type { OperatorCommand } from '../../index.js'
+import { compacting, hasty, reading, streaming } from '../../options.js'
+import { leaseSometimes, raftSometimes, snapshotSometimes } from '../../sometimes.js'
 import { planReelection, blockOtherCandidates, createScriptedScenario } from './raft-story.js'
 import { leaderReelected } from './elections.js'
 

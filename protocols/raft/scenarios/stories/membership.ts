@@ -1,12 +1,8 @@
 import { at, type NodeView, sometimes, type Sometimes } from 'seedbed'
-import {
-  type Configuration,
-  hasty,
-  membershipSometimes,
-  type OperatorCommand,
-  raftSometimes,
-  type RaftView,
-} from '../../index.js'
+import type { Configuration, OperatorCommand } from '../../index.js'
+import { hasty } from '../../options.js'
+import { membershipSometimes, raftSometimes } from '../../sometimes.js'
+import type { RaftView } from '../../invariants/raft-view.js'
 import { blockOtherCandidates, createScriptedScenario } from './raft-story.js'
 
 /** The commands that two operators repeat, each to the leader that it reaches. */

@@ -1,5 +1,7 @@
 import { isNativePromise } from '../../input/any-realm.js'
-import type { Env, Process, SimNode, World } from '../../kernel/index.js'
+import type { Env, Process } from '../../kernel/index.js'
+import type { SimNode } from '../../kernel/sim-node.js'
+import type { World } from '../../kernel/world.js'
 import type { CustomFault } from '../kinds/custom.js'
 import type { EffectCounter } from '../kinds/site.js'
 import { getFaultValues } from './causes.js'

@@ -1,6 +1,8 @@
 /** Faults of individual connections, like those that proxies, NAT gateways and overloaded servers cause. */
 import * as v from 'valibot'
-import type { ConnectionFaults, HostHooks, Process, SimNode } from '../../kernel/index.js'
+import type { HostHooks, Process } from '../../kernel/index.js'
+import type { ConnectionFaults } from '../../kernel/host-env.js'
+import type { SimNode } from '../../kernel/sim-node.js'
 import {
   type FaultSpecs,
   nodeIdSchema,

@@ -1,6 +1,7 @@
 /** Makes a single message arrive very late, while the other traffic of its link flows. */
 import { isCallMessage } from '../../kernel/calls.js'
-import { type Micros, toMicros } from '../../kernel/index.js'
+import type { Micros } from '../../kernel/index.js'
+import { toMicros } from '../../kernel/time.js'
 import { getMessageLabel } from '../../kernel/label.js'
 import { type QueuedEvent, QueuedKind } from '../../kernel/scheduler.js'
 import { type Condition, matchType } from '../../network/condition.js'

@@ -1,5 +1,6 @@
 import * as v from 'valibot'
-import { toMicros, type SimNode } from '../../kernel/index.js'
+import { toMicros } from '../../kernel/time.js'
+import type { SimNode } from '../../kernel/sim-node.js'
 import { type ConnectionFault, connectionFaults } from './connections.js'
 import {
   formatMs,

@@ -1,4 +1,5 @@
-import type { SimNode, World } from '../../kernel/index.js'
+import type { SimNode } from '../../kernel/sim-node.js'
+import type { World } from '../../kernel/world.js'
 import type { Network } from '../../network/index.js'
 import type { SimulatedDisk } from '../../storage/index.js'
 

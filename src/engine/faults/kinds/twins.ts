@@ -1,6 +1,7 @@
 import * as v from 'valibot'
 import { InputError } from '../../input/index.js'
-import { isHosting, type RandomStream } from '../../kernel/index.js'
+import type { RandomStream } from '../../kernel/index.js'
+import { isHosting } from '../../kernel/process.js'
 import { nodeIdSchema, NODE_FAULT_FIELDS, type FaultSpec, type NodeFaultBase } from './kind.js'
 import { restartIfAllowed } from './site.js'
 

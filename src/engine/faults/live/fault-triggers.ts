@@ -1,6 +1,7 @@
 import { getEmbeddedParts } from '../../kernel/embedding.js'
 import { isLeader } from '../../kernel/member-state.js'
-import { EventKind, type NodeId, type World } from '../../kernel/index.js'
+import { EventKind, type NodeId } from '../../kernel/index.js'
+import type { World } from '../../kernel/world.js'
 import { listDataFields, getMessageLabel, MAX_LABEL_LENGTH } from '../../kernel/label.js'
 
 /** A possible trigger for a fault: a node has just sent a kind of message, or changed a state field. */

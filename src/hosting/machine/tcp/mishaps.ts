@@ -1,5 +1,6 @@
 /** Carries out the faults of single connections at one machine. */
-import type { ConnectionFaults, HostEnv, NodeId } from '../../../engine/kernel/index.js'
+import type { HostEnv, NodeId } from '../../../engine/kernel/index.js'
+import type { ConnectionFaults } from '../../../engine/kernel/host-env.js'
 import type { Effects } from '../effects.js'
 import { Addresses } from '../addresses.js'
 import { addOldWriter, NO_WRITER, type OldWriter, oldWriterOf, writerOf } from '../failovers.js'

@@ -1,6 +1,6 @@
 /** Makes the code of a service report its conditions and the errors that it catches. V8's own counters depend on its optimizer and its cache. */
 import type { AnyNode, BlockStatement, Pattern } from 'acorn'
-import { COUNTER } from '../../../engine/kernel/index.js'
+import { COUNTER } from '../../../engine/kernel/active-turn.js'
 import { type Insertion, syntaxTreeOf } from '../../../tools/system/loops.js'
 
 const HAS_COUNTER = `typeof ${COUNTER}=="object"`

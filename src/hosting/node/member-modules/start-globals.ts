@@ -1,4 +1,5 @@
-import { actingTurn, type HostEnv } from '../../../engine/kernel/index.js'
+import type { HostEnv } from '../../../engine/kernel/index.js'
+import { actingTurn } from '../../../engine/kernel/active-turn.js'
 import { findGlobalsUse, type GlobalsUse } from '../../../engine/kernel/member-state.js'
 import { type GlobalName, globalDefined, GlobalNames, requiredNames } from '../global-names.js'
 import { exchange, isSame, type Slot } from '../own-built-ins.js'

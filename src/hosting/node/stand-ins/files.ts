@@ -1,5 +1,5 @@
 import fs from 'node:fs'
-import { counter } from '../../../engine/kernel/index.js'
+import { counter } from '../../../engine/kernel/active-turn.js'
 import { changes, unwatchFile, watch, watchFile } from '../files/watch.js'
 import { current, type Incarnation } from '../incarnation.js'
 import { type Answer, type AnyFunction, replace, route } from './route.js'

@@ -1,7 +1,7 @@
 import http from 'node:http'
 import { type AnyFunction, route } from './route.js'
 import net from 'node:net'
-import { counter } from '../../../engine/kernel/index.js'
+import { counter } from '../../../engine/kernel/active-turn.js'
 import { outsideHandlers } from '../../../engine/kernel/guard/index.js'
 import type { Socket, WhenWritten } from '../tcp/handle.js'
 import { setIdleTimeout, touch } from '../tcp/idle.js'

@@ -2,7 +2,7 @@ import { type Effects, inContext } from '../../machine/effects.js'
 import { current, currentEffects, type Incarnation } from '../incarnation.js'
 import { unsupportedCall } from '../../machine/refusal.js'
 import { registerWrapper } from '../../../engine/kernel/guard/wrappers.js'
-import { counter } from '../../../engine/kernel/index.js'
+import { counter } from '../../../engine/kernel/active-turn.js'
 
 export type AnyFunction = (this: unknown, ...given: any[]) => unknown
 

@@ -1,5 +1,5 @@
 import type { Fault } from '../../../engine/faults/index.js'
-import { isHosting } from '../../../engine/kernel/index.js'
+import { isHosting } from '../../../engine/kernel/process.js'
 import { memoiseByScenario } from '../../../runs/run/memoise-by-scenario.js'
 import { drawPlan, type Plan } from '../../../runs/run/plan.js'
 import { withExemption } from '../../../runs/run/run-record.js'

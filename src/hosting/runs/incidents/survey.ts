@@ -1,6 +1,8 @@
 /** Observes in a run without faults what programs depend on, so that incidents strike what is used. */
 import type { HistoryRecorder } from '../../../checks/history/index.js'
-import { type SimNode, toMicros, toMillis, type World } from '../../../engine/kernel/index.js'
+import type { SimNode } from '../../../engine/kernel/sim-node.js'
+import { toMicros, toMillis } from '../../../engine/kernel/time.js'
+import type { World } from '../../../engine/kernel/world.js'
 import type { ScenarioOptions } from '../../../runs/scenario/index.js'
 import { type Connections, type Link, recordOf } from '../smoke/connections.js'
 

@@ -1,5 +1,7 @@
 import { PROGRAM_RECORD, type ProgramRecord } from './expectations.js'
-import { type SimNode, toMillis, type World } from '../../../engine/kernel/index.js'
+import type { SimNode } from '../../../engine/kernel/sim-node.js'
+import { toMillis } from '../../../engine/kernel/time.js'
+import type { World } from '../../../engine/kernel/world.js'
 import { type Http2RequestTracker, getHttp2Format } from '../../../engine/trace/message-format.js'
 import { HttpStream } from './http-stream.js'
 import { READ, reasonOf } from './reasons.js'

@@ -1,4 +1,5 @@
-import type { SimNode, World } from '../../../engine/kernel/index.js'
+import type { SimNode } from '../../../engine/kernel/sim-node.js'
+import type { World } from '../../../engine/kernel/world.js'
 import { type Connections, type Link, recordOf } from './connections.js'
 
 /** An address that a node has never reached. */

@@ -1,4 +1,5 @@
-import { toMillis, type World } from '../../../engine/kernel/index.js'
+import { toMillis } from '../../../engine/kernel/time.js'
+import type { World } from '../../../engine/kernel/world.js'
 import type { ClientDriver } from '../../../runs/run/client-driver.js'
 import { splitOperationsByClient, type Plan, type PlannedOperation } from '../../../runs/run/plan.js'
 import type { SmokeTest } from './smoke-test.js'

@@ -1,5 +1,5 @@
 import { expectationsOf } from './expectations.js'
-import { isHosting } from '../../../engine/kernel/index.js'
+import { isHosting } from '../../../engine/kernel/process.js'
 import { drawPlan, getPlanFields, createPlan } from '../../../runs/run/plan.js'
 import { run } from '../../../runs/run/run.js'
 import type { RunResult, SmokeResult } from '../../../runs/run/run-result.js'

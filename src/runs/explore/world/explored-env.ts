@@ -1,5 +1,5 @@
-import { type ClientEnv, type Disk, type NodeId, RandomStream, seal } from '../../../engine/kernel/index.js'
-import { copyIfHasBytes } from '../../../engine/kernel/seal.js'
+import { type ClientEnv, type Disk, type NodeId, RandomStream } from '../../../engine/kernel/index.js'
+import { copyIfHasBytes, seal } from '../../../engine/kernel/seal.js'
 import { LoopGuard } from './loop-guard.js'
 import type { HandlerExecution } from './handler-execution.js'
 import type { Outcome } from '../../../checks/history/index.js'

@@ -1,10 +1,9 @@
-import { seal } from '../../../engine/kernel/index.js'
+import { seal } from '../../../engine/kernel/seal.js'
 import { requireDataReturnValue } from '../../../checks/check/return-values.js'
 import { readModelResult } from '../model-validation.js'
 import type { IterationOrderDetector } from './order-sensitivity.js'
 import type { ValueKeyEncoder } from './keys.js'
-import type { LocalState } from './local-state.js'
-import type { NodeEventOutcome } from './local-state.js'
+import type { LocalState, NodeEventOutcome } from './local-state.js'
 import type { Ghosts, InternedGhostVariables, WorldNode } from './world-state.js'
 
 /** Interns the values of the ghost (history) variables. */

@@ -1,5 +1,5 @@
 import type { Outcome } from '../../../checks/history/index.js'
-import { CRASH_SIGNAL } from '../../../engine/kernel/index.js'
+import { CRASH_SIGNAL } from '../../../engine/kernel/host-env.js'
 
 /** The start or the end of a client operation, recorded while a handler runs. */
 export type ClientEvent =

@@ -1,5 +1,7 @@
 import { findThrowLocation } from '../../../engine/input/index.js'
-import { counter, CRASH_SIGNAL, type NodeId, type RandomStream } from '../../../engine/kernel/index.js'
+import type { NodeId, RandomStream } from '../../../engine/kernel/index.js'
+import { counter } from '../../../engine/kernel/active-turn.js'
+import { CRASH_SIGNAL } from '../../../engine/kernel/host-env.js'
 import { CrashUnwinder } from '../../../engine/kernel/crash-unwinder.js'
 import { STEP_COST_PER_SIDE_EFFECT, MAX_STEPS, StepLimit } from '../../../engine/kernel/steps.js'
 import { PlainStyleError } from '../plain-style-error.js'

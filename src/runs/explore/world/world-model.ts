@@ -1,4 +1,4 @@
-import { seal } from '../../../engine/kernel/index.js'
+import { seal } from '../../../engine/kernel/seal.js'
 import { validateProperties } from '../model-validation.js'
 import type { Model } from '../model.js'
 import { encodeActionKey, encodeStateKey, type WorldAction, type WorldState } from './world-state.js'

@@ -1,6 +1,8 @@
 /** Runs a plan, and records the data from which the times and durations of additional faults are derived. */
 import type { SettingChoice, SeededSettings } from '../../../engine/faults/settings.js'
-import { type Micros, type SimNode, toMillis } from '../../../engine/kernel/index.js'
+import type { Micros } from '../../../engine/kernel/index.js'
+import type { SimNode } from '../../../engine/kernel/sim-node.js'
+import { toMillis } from '../../../engine/kernel/time.js'
 import type { StateChange } from '../../../engine/trace/index.js'
 import type { RunComponents } from '../recovery-phase.js'
 import { getHosting } from '../hosting.js'

@@ -3,14 +3,10 @@ import type { NodeView, Note } from '../../../checks/check/index.js'
 import type { Operation } from '../../../checks/history/index.js'
 import { at, type FaultDefinition, type FaultKind, type Written } from '../../../engine/faults/index.js'
 import { InputError, invalidArgument, formatValue, appendWarningCode } from '../../../engine/input/index.js'
-import {
-  type Process,
-  type RandomStream,
-  seal,
-  type SimNode,
-  toMillis,
-} from '../../../engine/kernel/index.js'
-import { copyIfHasBytes } from '../../../engine/kernel/seal.js'
+import type { Process, RandomStream } from '../../../engine/kernel/index.js'
+import { copyIfHasBytes, seal } from '../../../engine/kernel/seal.js'
+import type { SimNode } from '../../../engine/kernel/sim-node.js'
+import { toMillis } from '../../../engine/kernel/time.js'
 import type {
   RequestState,
   FaultHandle,

@@ -2,7 +2,7 @@
  * Lets a scripted test hold, drop and deliver in-flight messages. They are intercepted just before delivery, so that the network's random
  * draws stay the same.
  */
-import type { World } from '../../../engine/kernel/index.js'
+import type { World } from '../../../engine/kernel/world.js'
 import { getMessageLabel } from '../../../engine/kernel/label.js'
 import { QueuedKind, type QueuedEvent } from '../../../engine/kernel/scheduler.js'
 import { outsideHandlers } from '../../../engine/kernel/guard/index.js'

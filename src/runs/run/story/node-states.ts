@@ -1,5 +1,5 @@
 import { formatValue } from '../../../engine/input/index.js'
-import type { SimNode } from '../../../engine/kernel/index.js'
+import type { SimNode } from '../../../engine/kernel/sim-node.js'
 import { ProcessLog } from '../../../engine/trace/process-log.js'
 
 const MAX_SERVERS = 10

@@ -3,7 +3,7 @@
  * the fault that it intends.
  */
 import { findSimilarWord } from '../../../engine/input/index.js'
-import type { World } from '../../../engine/kernel/index.js'
+import type { World } from '../../../engine/kernel/world.js'
 import { getMessageLabel } from '../../../engine/kernel/label.js'
 import { toMessageView } from '../node-view.js'
 import type { SimCall } from './sim-call.js'

@@ -1,4 +1,6 @@
-import { type SimNode, toMillis, type World } from '../../../engine/kernel/index.js'
+import type { SimNode } from '../../../engine/kernel/sim-node.js'
+import { toMillis } from '../../../engine/kernel/time.js'
+import type { World } from '../../../engine/kernel/world.js'
 import { QueuedKind } from '../../../engine/kernel/scheduler.js'
 import type { SimTimer } from '../../scenario/sim.js'
 

@@ -1,7 +1,9 @@
 /** Alternates between a test script and the simulation: virtual time advances only while the script awaits a `sim` call. */
 import { InputError } from '../../../engine/input/index.js'
 import { outsideHandlers, type StoryGuard } from '../../../engine/kernel/guard/index.js'
-import { type Micros, toMicros, toMillis, type World } from '../../../engine/kernel/index.js'
+import type { Micros } from '../../../engine/kernel/index.js'
+import { toMicros, toMillis } from '../../../engine/kernel/time.js'
+import type { World } from '../../../engine/kernel/world.js'
 import { type SimCall, AwaitTrackingPromise } from './sim-call.js'
 import { PromiseRaceTracker } from './promise-races.js'
 

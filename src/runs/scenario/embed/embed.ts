@@ -8,15 +8,8 @@ import {
   isObject,
   rejectUnknownFields,
 } from '../../../engine/input/index.js'
-import {
-  type ClientFactory,
-  type Env,
-  isHosting,
-  type NodeId,
-  type Process,
-  type ProcessFactory,
-} from '../../../engine/kernel/index.js'
-import { assertProcess, isClass } from '../../../engine/kernel/process.js'
+import type { ClientFactory, Env, NodeId, Process, ProcessFactory } from '../../../engine/kernel/index.js'
+import { assertProcess, isClass, isHosting } from '../../../engine/kernel/process.js'
 import { adaptEmbedded } from '../adaptable.js'
 import { type FactoryModifier, type FactoryTraits, getQuorumOf, getTraits } from '../factory-traits.js'
 import type { Makes, ProcessOf } from '../types.js'

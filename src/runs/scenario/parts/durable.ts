@@ -1,6 +1,7 @@
 import { formatValue } from '../../../engine/input/index.js'
 import { RECORDS_TO_HASH_KEY } from '../../../engine/kernel/disk.js'
-import { type Disk, type Env, seal } from '../../../engine/kernel/index.js'
+import type { Disk, Env } from '../../../engine/kernel/index.js'
+import { seal } from '../../../engine/kernel/seal.js'
 import { ON_DISK_LABEL, DISPLAY_VALUE, PREVIOUS_VALUE_KEY } from '../../../engine/kernel/shown-as.js'
 import { executeOnce, type SessionTable } from './session-table.js'
 import {

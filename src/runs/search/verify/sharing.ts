@@ -1,4 +1,5 @@
-import { createProcess, isHosting, type Env } from '../../../engine/kernel/index.js'
+import { createProcess, type Env } from '../../../engine/kernel/index.js'
+import { isHosting } from '../../../engine/kernel/process.js'
 import { drawPlan } from '../../run/plan.js'
 import type { Plan, RunResult } from '../../run/index.js'
 import { run } from '../../run/run.js'

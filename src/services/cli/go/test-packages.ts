@@ -1,5 +1,5 @@
 /** `seedbed go test`: finds the tests of packages, runs their campaigns, and prints the outcomes in the order of the tests. */
-import { goTestPackages } from 'seedbed/node'
+import { goTestPackages } from '../../../hosting/node-internal.js'
 import { parseShard, seedsOfShard } from 'seedbed/search'
 import { InputError, formatValue } from '../../../engine/input/index.js'
 import { getDefaultWorkerCount } from '../../../tools/campaign/executor.js'

@@ -1,6 +1,6 @@
 import { existsSync, lstatSync, readFileSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
-import { orGuess } from 'seedbed/races'
+import { orGuess } from '../../races/internal.js'
 import { InputError, formatValue } from '../../../engine/input/index.js'
 import { isInputError } from '../../../tools/files/bad-input.js'
 import { FAILURES } from '../../../tools/files/reference.js'

@@ -1,6 +1,6 @@
 /** Says whether a service works in its scenario, and else shows the first cause and the line to change. */
 import { resolve } from 'node:path'
-import { findFlow } from 'seedbed/races'
+import { findFlow } from '../../races/internal.js'
 import { collectSmokeWarnings } from '../../../runs/search/campaign-warnings.js'
 import { type SavedSmokeTest, runAndSaveSmokeTest } from '../../../tools/campaign/smoke-test.js'
 import { isInputError } from '../../../tools/files/bad-input.js'

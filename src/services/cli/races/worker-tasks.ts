@@ -1,8 +1,8 @@
 /** The work of `seedbed races` in a worker thread. */
 import type { MessagePort } from 'node:worker_threads'
-import type { RaceRunner, RacesOptions } from 'seedbed/races'
+import type { RacesOptions } from 'seedbed/races'
+import type { Confirmed, RaceRunner, Searched } from '../../races/runner.js'
 import type { Attempt } from '../../races/candidates.js'
-import type { Confirmed, Searched } from '../../races/runner.js'
 import { refused } from '../../../tools/files/bad-input.js'
 import type { Reference } from '../../../tools/files/reference.js'
 import { loadScenario } from '../../../tools/load/scenario.js'

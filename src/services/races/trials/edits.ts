@@ -1,5 +1,5 @@
 /** A change of the data has the form of a request. So it has links, and stands among the requests that lead to a finding. */
-import type { DataEdit } from '../../../hosting/server/index.js'
+import type { DataEdit } from '../../../hosting/server/server-data.js'
 import { fieldsOf, type HttpAnswer, type HttpRequest, jsonIn } from '../../requests/index.js'
 
 const EDIT = 'EDIT'

@@ -1,4 +1,5 @@
-import type { DataColumn, DataRow, DataStatement, DataTables } from '../../../hosting/server/index.js'
+import type { DataRow, DataStatement, DataTables } from '../../../hosting/server/index.js'
+import type { DataColumn } from '../../../hosting/server/server-data.js'
 import { isScalar, plain, type Scalar, type Schema, textIn } from '../operation.js'
 import type { Inside, Session } from '../source.js'
 import type { User } from '../user.js'

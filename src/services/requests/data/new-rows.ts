@@ -1,5 +1,6 @@
 /** Inserts rows that no route creates. */
-import type { DataColumn, DataRow } from '../../../hosting/server/index.js'
+import type { DataRow } from '../../../hosting/server/index.js'
+import type { DataColumn } from '../../../hosting/server/server-data.js'
 import { uuid } from 'fast-check'
 import { shifted } from '../dates.js'
 import type { User } from '../user.js'

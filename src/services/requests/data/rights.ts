@@ -1,6 +1,7 @@
 /** Lists the changes of a user's rows that may give it more rights. The next request shows whether one does. */
 import { isObject } from '../../../engine/input/index.js'
-import type { DataColumn, DataRow, DataStatement } from '../../../hosting/server/index.js'
+import type { DataRow, DataStatement } from '../../../hosting/server/index.js'
+import type { DataColumn } from '../../../hosting/server/server-data.js'
 import { isScalar, type Scalar, textIn } from '../operation.js'
 import type { User } from '../user.js'
 import { HIDING, ROLE } from '../words/fields.js'

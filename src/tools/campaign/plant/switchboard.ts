@@ -1,6 +1,6 @@
 /** Enables and disables mutations in one thread, and records code coverage. */
 import { realpathSync } from 'node:fs'
-import { actingHost, actingTurn } from '../../../engine/kernel/index.js'
+import { actingHost, actingTurn } from '../../../engine/kernel/active-turn.js'
 import { editSources } from '../../system/edited-sources.js'
 import { isOwnFile } from '../../system/callers-folder.js'
 import { isOfPackage } from '../../system/loops.js'

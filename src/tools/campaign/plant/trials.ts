@@ -1,7 +1,8 @@
 /** The worker tasks of mutation testing. Such a worker runs no other tasks, because its modules are instrumented. */
 import { relative } from 'node:path'
 import { type Plan, run, type RunResult } from 'seedbed'
-import { seedPlanner, seedRunner } from 'seedbed/search'
+import { seedRunner } from 'seedbed/search'
+import { seedPlanner } from '../../../runs/search/internal.js'
 import { InputError } from '../../../engine/input/index.js'
 import { waitForMacrotask } from '../../../engine/kernel/macrotask.js'
 import { getHosting } from '../../../runs/run/hosting.js'

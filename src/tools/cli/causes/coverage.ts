@@ -1,7 +1,7 @@
 import type { Profiler } from 'node:inspector'
 import { Session } from 'node:inspector/promises'
 import { type Check, run, type Scenario } from 'seedbed'
-import { seedPlanner } from 'seedbed/search'
+import { seedPlanner } from '../../../runs/search/internal.js'
 import { cannotRun } from '../../files/bad-input.js'
 import { loaded, type Subject } from '../../load/subject.js'
 import { ScriptUnderTest } from './scripts.js'

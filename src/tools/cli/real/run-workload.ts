@@ -17,8 +17,7 @@ import { rejectCombination } from '../options.js'
 import { print, printNote } from '../output/print.js'
 import { loadScenarioOptions, type ScenarioArguments } from './parts.js'
 import { findFreePorts, ServerProcess } from './server-process.js'
-import { isHosting } from '../../../engine/kernel/index.js'
-import { prepareInput } from '../../../engine/kernel/process.js'
+import { isHosting, prepareInput } from '../../../engine/kernel/process.js'
 import { findOperatorCommandTest } from '../../../checks/history/command-marks.js'
 
 export interface RealCommandArguments extends ScenarioArguments {

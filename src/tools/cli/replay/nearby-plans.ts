@@ -1,6 +1,7 @@
 import { join, resolve } from 'node:path'
 import type { RunResult } from 'seedbed'
-import type { Failure, Nearby } from 'seedbed/search'
+import type { Failure } from 'seedbed/search'
+import type { Nearby } from '../../../runs/search/nearby/search.js'
 import { describeNearbyResult, checkFix } from '../../campaign/check-fix.js'
 import type { Review } from '../../../runs/search/review-record.js'
 import { RunReviewer } from '../../campaign/run-reviewer.js'

@@ -1,5 +1,6 @@
 import type { Violation } from 'seedbed'
-import { type Failure, replay, type Replay, replayOnce } from 'seedbed/search'
+import { type Failure, replay, type Replay } from 'seedbed/search'
+import { replayOnce } from '../../../runs/search/internal.js'
 import { InputError } from '../../../engine/input/index.js'
 import { excuseIdleChecks } from '../../../runs/search/idle-checks.js'
 import { REPLAY_ALL_STEPS } from '../../campaign/explanation-layout.js'

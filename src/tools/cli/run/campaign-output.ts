@@ -1,4 +1,5 @@
-import { type CampaignResult, ENOUGH_RUNS, neverReached, unjudged, unreached } from 'seedbed/search'
+import { type CampaignResult, ENOUGH_RUNS, neverReached, unreached } from 'seedbed/search'
+import { unjudged } from '../../../runs/search/internal.js'
 import { DEFAULT_COVERAGE_GOALS } from '../../../runs/scenario/default-checks.js'
 import { describeSkipped } from '../../../runs/scenario/index.js'
 import type { Reason } from '../../../runs/search/verdict.js'

@@ -1,4 +1,5 @@
-import { ClockReplay, type Fault } from '../../../engine/faults/index.js'
+import type { Fault } from '../../../engine/faults/index.js'
+import { ClockReplay } from '../../../engine/faults/clock-replay.js'
 import type { Trace, TraceEvent } from '../../../engine/trace/index.js'
 
 const MINUTE = 60_000

@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
-import { constant, type Env, nemesis, onlyFaults, RandomStreams, run, scenario } from 'seedbed'
+import { constant, type Env, nemesis, onlyFaults, run, scenario } from 'seedbed'
+import { RandomStreams } from 'seedbed/kernel'
 import { type Fault, type FaultKind, validateFaults } from 'seedbed/faults'
 import { root } from '../../../../scripts/entries.mjs'
 import { drawFault } from '../../../../src/engine/faults/draw-fault.js'

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { RandomStreams } from 'seedbed'
+import { RandomStreams } from 'seedbed/kernel'
 import { partitionShapes, type PartitionShape } from 'seedbed/faults'
 import { cutsOf } from 'seedbed/network'
 import { drawPartition } from '../../../../src/engine/faults/kinds/partitions.js'

@@ -1,8 +1,8 @@
 // @ts-nocheck
 import { fileURLToPath } from 'node:url'
 import { cluster, memberClient } from 'seedbed/node'
-import { callers, kv, kvWorkload, linearizable, nemesis } from 'seedbed'
-import { agreeOnMembers, oneLeader, reachesAll, uniqueIds } from 'seedbed/check'
+import { callers, kvWorkload, linearizable, nemesis } from 'seedbed'
+import { agreeOnMembers, kv, oneLeader, reachesAll, uniqueIds } from 'seedbed/check'
 import { startGossip } from '../members/gossip.mjs'
 import { requireRelease } from '../release.mjs'
 

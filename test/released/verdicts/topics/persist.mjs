@@ -1,7 +1,8 @@
 // @ts-nocheck
 // Stores that `persist` wraps, and accepted failures.
 import { cluster, memberClient } from 'seedbed/node'
-import { callers, kv, kvWorkload, linearizable, nemesis } from 'seedbed'
+import { callers, kvWorkload, linearizable, nemesis } from 'seedbed'
+import { kv } from 'seedbed/check'
 import { requireRelease } from '../release.mjs'
 
 function createSystem(open, seeds = 40) {

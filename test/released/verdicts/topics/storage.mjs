@@ -1,7 +1,8 @@
 // @ts-nocheck
 // Durable state and linearizability, in campaigns and stories.
 import assert from 'node:assert/strict'
-import { callers, counter, Durable, ensure, kv, kvWorkload, linearizable, nemesis, services } from 'seedbed'
+import { callers, Durable, ensure, kvWorkload, linearizable, nemesis, services } from 'seedbed'
+import { counter, kv } from 'seedbed/check'
 
 const createSystem = (db, clients, check) => ({
   servers: services({ db }),

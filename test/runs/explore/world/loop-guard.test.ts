@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { Env } from 'seedbed'
-import { explore, worldModel, type WorldModelOptions } from 'seedbed/search'
+import { explore, worldModel, type WorldModelOptions } from 'seedbed/explore'
 import { withSteps } from '../../../../src/tools/system/loops.js'
 
 type Handler = (env: Env) => void

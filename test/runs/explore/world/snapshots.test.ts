@@ -2,7 +2,7 @@ import { randomInt } from 'node:crypto'
 import * as timers from 'node:timers'
 import { describe, expect, it } from 'vitest'
 import type { Env, ProcessFactory } from 'seedbed'
-import { explore, PlainStyleError, walk, worldModel, type WorldModelOptions } from 'seedbed/search'
+import { explore, PlainStyleError, walk, worldModel, type WorldModelOptions } from 'seedbed/explore'
 
 const exploring = (process: ProcessFactory, more: Partial<WorldModelOptions> = {}) => {
   const model = worldModel({

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { Env } from 'seedbed'
-import { buildModel, explore, worldModel, type WorldModelOptions } from 'seedbed/search'
+import { buildModel, explore, worldModel, type WorldModelOptions } from 'seedbed/explore'
 import { synod } from '../../../../scenarios/worlds/paxos.js'
 
 /** Tells its peers once, and counts whom it has heard, in all the ways in which a process may write down names. */

@@ -1,6 +1,6 @@
 // @module-tag long
 import { describe, expect, it } from 'vitest'
-import { buildModel, explore } from 'seedbed/search'
+import { buildModel, explore } from 'seedbed/explore'
 import {
   paxosCommitWorld,
   threePhaseWorld,

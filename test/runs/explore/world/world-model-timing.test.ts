@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { Env } from 'seedbed'
-import { explore, worldModel, type WorldModelOptions } from 'seedbed/search'
+import { explore, worldModel, type WorldModelOptions } from 'seedbed/explore'
 
 /** The first asks the second, which answers; whoever waits too long takes the other to be down. */
 class Suspicious {

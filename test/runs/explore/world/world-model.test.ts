@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { Env, InputError } from 'seedbed'
-import { explore, worldModel, type WorldModel, type WorldModelOptions, type WorldView } from 'seedbed/search'
+import { explore, worldModel, type WorldModel, type WorldModelOptions, type WorldView } from 'seedbed/explore'
 import { enumerateAdder } from './enumerate-adder.js'
 
 /** Adds up on its disk how often it is asked, and says so. */

@@ -17,7 +17,8 @@ import {
   type Sim,
   story,
 } from 'seedbed'
-import { failureOf, searchNearby } from 'seedbed/search'
+import { failureOf } from 'seedbed/search'
+import { searchNearby } from '../../../../src/runs/search/nearby/search.js'
 import { describeTriedFaults } from '../../../../src/runs/run/further/extra-fault-counts.js'
 import { listOptionWarnings } from '../../../../src/runs/scenario/ignored-options.js'
 

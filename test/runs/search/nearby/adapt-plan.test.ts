@@ -2,7 +2,8 @@
 import { expect, it } from 'vitest'
 import { at, callers, type Env, ensure, nemesis, run, scenario, type Scenario, services } from 'seedbed'
 import { recordedOnce } from 'seedbed/check'
-import { campaign, failureOf, recordFailure, searchNearby } from 'seedbed/search'
+import { campaign, failureOf, recordFailure } from 'seedbed/search'
+import { searchNearby } from '../../../../src/runs/search/nearby/search.js'
 
 const cutOff = [at(50).partition(['n1'], ['n2'])]
 

@@ -1,7 +1,8 @@
 // @module-tag long
 import { describe, expect, it } from 'vitest'
 import { type Env, invariant, nemesis, type Plan, run, scenario } from 'seedbed'
-import { failureOf, replay, searchNearby } from 'seedbed/search'
+import { failureOf, replay } from 'seedbed/search'
+import { searchNearby } from '../../../../src/runs/search/nearby/search.js'
 
 interface Code {
   /** Whether the primary sends its value again until the backup has it. */

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { type Mutant, type Plan, run, type Scenario } from 'seedbed'
-import { type Failure, failureOf, runCandidate, shrink, type ShrinkOptions } from 'seedbed/search'
+import { type Failure, failureOf, shrink, type ShrinkOptions } from 'seedbed/search'
+import { runCandidate } from '../../../../src/runs/search/shrink/shrink-workers.js'
 import { adding, forgetful } from '../broken.js'
 import { densePlan, DURATION, elections } from './elections.js'
 

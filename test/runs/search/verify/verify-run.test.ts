@@ -13,7 +13,7 @@ import {
   type Scenario,
 } from 'seedbed'
 import { raftElections, raftKv, raftRejoin } from 'seedbed/scenarios'
-import { amongMembers } from 'seedbed/protocols/replicated-log'
+import { amongMembers } from '../../../../protocols/replicated-log/client.js'
 import { verifyRun } from 'seedbed/search'
 
 type Message = { type: 'count'; n: number }

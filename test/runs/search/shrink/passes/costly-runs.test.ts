@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { at, callers, type Check, ensure, type Env, run, type Scenario, scenario } from 'seedbed'
-import { recordFailure, type ShrinkProgress, shrinkTraced, type Shrunk } from 'seedbed/search'
+import { recordFailure, type ShrinkProgress, type Shrunk } from 'seedbed/search'
+import { shrinkTraced } from '../../../../../src/runs/search/shrink/shrink.js'
 
 /**
  * Shrinks the failure of a seed with a share of the default budget. A share of 0.04 affords about 60 short runs. `mostRuns` stops the work
