@@ -1,6 +1,6 @@
 // The import rules. `npm run arrows` enforces them.
 import { bundledLibraries, optionalPeers } from './scripts/bundled.mjs'
-import { entries, layers } from './scripts/entries.mjs'
+import { entries, internalEntries, layers } from './scripts/entries.mjs'
 
 /** The layers of `src/` that each layer may import. @type {Record<string, string[]>} */
 const layersBelow = {
@@ -214,13 +214,11 @@ const shared = [
   '^src/runs/scenario/factory-traits\\.ts$',
   // Checks read the traits of faults.
   '^src/engine/faults/fault\\.ts$',
-  // The family `resilience` checks its breaker by the same rules.
-  '^protocols/circuit-breaker/(invariants|rules)\\.ts$',
-  '^protocols/family\\.ts$',
-  '^protocols/[^/]+/(family|scenarios)\\.ts$',
-  '^protocols/[^/]+/scenarios/',
 ]
-const publicSources = entries().map(({ source }) => `^${source.replace('.', '\\.')}$`)
+/** @param {{ source: string }[]} files */
+const toPatterns = (files) => files.map(({ source }) => `^${source.replace('.', '\\.')}$`)
+/** The entries, and the files from which one bundle imports the internals of another. */
+const publicSources = toPatterns([...entries(), ...internalEntries()])
 /** The files that a module may import besides other modules. `init` runs scenarios and loads servers as a user would. @type {Record<string, string[]>} */
 const alsoImported = {
   init: [...publicSources, '^servers/by-word\\.ts$'],
@@ -304,7 +302,7 @@ const forbidden = [
     severity: 'error',
     from: {
       path: '^src/[^/]+/',
-      pathNot: ['^src/hosting/node-entry\\.ts$', plugIn, ...modules.map(({ folder }) => folder)],
+      pathNot: ['^src/hosting/node-(entry|internal)\\.ts$', plugIn, ...modules.map(({ folder }) => folder)],
     },
     to: {},
   },
@@ -353,20 +351,30 @@ const forbidden = [
     from: { path: pure, pathNot: tests },
     to: { dependencyTypes: ['core'] },
   },
-  {
+  ...[
+    { from: '^(servers/[^/]+)/', own: '^$1/' },
+    { from: '^(protocols|scenarios)/', own: '^(protocols|scenarios)/' },
+  ].map(({ from, own }) => ({
     name: 'public-entries-only',
-    comment:
-      "servers, protocols and scenarios import their own folder and public entries, as a user's code would",
-    severity: 'error',
-    from: { path: likeUsers, pathNot: tests },
-    to: { path: project, pathNot: ['^$1/', ...shared, ...publicSources] },
-  },
+    comment: 'a file of another bundle would exist twice: import its value from an entry or an internal.ts',
+    severity: /** @type {const} */ ('error'),
+    from: { path: from, pathNot: tests },
+    to: {
+      path: project,
+      pathNot: [own, ...shared, ...publicSources],
+      dependencyTypesNot: /** @type {['type-only']} */ (['type-only']),
+    },
+  })),
   {
     name: 'public-entries-by-name',
-    comment: "servers, protocols and scenarios write 'seedbed/…', never a path that leaves their folder",
+    comment: "servers, protocols and scenarios import an entry as 'seedbed/…', as a user's code would",
     severity: 'error',
     from: { path: likeUsers, pathNot: tests },
-    to: { path: project, pathNot: ['^$1/', ...shared], dependencyTypesNot: ['aliased-tsconfig-paths'] },
+    to: {
+      path: toPatterns(entries()),
+      pathNot: ['^$1/', ...shared],
+      dependencyTypesNot: ['aliased-tsconfig-paths'],
+    },
   },
   {
     name: 'protocols-know-no-scenarios',

@@ -2,14 +2,16 @@ import { existsSync } from 'node:fs'
 import { defineConfig, type Options } from 'tsup'
 import { bundledLibraries, optionalPeers } from './scripts/bundled.mjs'
 import { commonJs } from './scripts/commonjs.js'
-import { entries } from './scripts/entries.mjs'
+import { entries, internalEntries } from './scripts/entries.mjs'
+import { linkInternalImports, markInternalImports } from './scripts/internal-imports.js'
 import { mnemonistPlugin } from './scripts/mnemonist.mjs'
 import { pictureScript } from './scripts/picture-script.js'
 import { raceProgram } from './scripts/race-program.js'
 
-const inSrc = entries().filter(({ source }) => source.startsWith('src/'))
-const servers = entries().filter(({ source }) => source.startsWith('servers/'))
-const atRoot = entries().filter(({ source }) => /^(protocols|scenarios)\//.test(source))
+const all = [...entries(), ...internalEntries()]
+const inSrc = all.filter(({ source }) => source.startsWith('src/'))
+const servers = all.filter(({ source }) => source.startsWith('servers/'))
+const atRoot = all.filter(({ source }) => /^(protocols|scenarios)\//.test(source))
 
 /** Files that Node starts by path: the process, the thread that runs its command, and those that run seeds. The build imports the overview. */
 const started = ['main', 'command', 'worker']
@@ -58,7 +60,7 @@ const shared: Options = {
   // resolved at run time to the very modules a user gets.
   external: ['seedbed', ...optionalPeers].map((name) => new RegExp(`^${name}($|/)`)),
   noExternal: bundledLibraries.map((name) => new RegExp(`^${name}($|/)`)),
-  esbuildPlugins: [mnemonistPlugin],
+  esbuildPlugins: [mnemonistPlugin, markInternalImports],
   define: { ...pictureScript, ...raceProgram },
   // The configurations below run side by side into one folder, which scripts/build-if-stale.mjs empties.
   clean: false,
@@ -99,5 +101,9 @@ export default defineConfig(
       ({ entry, plugins }) =>
         Object.keys(entry).length > 0 && (contents !== 'js' || plugins !== commonJs.plugins),
     )
-    .map((options) => ({ ...shared, ...options })),
+    .map((options) => ({
+      ...shared,
+      ...options,
+      plugins: [linkInternalImports(outDir), ...(options.plugins ?? [])],
+    })),
 )

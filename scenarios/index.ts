@@ -4,15 +4,12 @@ import { abdRegister, abdRegisterOneRound } from '../protocols/abd-register/scen
 import { bank } from './bank/index.js'
 import { fastPaxosRegisters } from '../protocols/fast-paxos/scenarios.js'
 import { growing } from './growing/index.js'
-import { paxosCommitScenarios } from '../protocols/paxos-commit/scenarios.js'
 import { shop } from './shop/index.js'
 import { flashSale } from './flash-sale/index.js'
 import { mapReduce } from './map-reduce/index.js'
 import { parcels } from './parcels/index.js'
 import { devices } from './devices/index.js'
 import { tccBookings } from '../protocols/tcc/scenarios.js'
-import { threePhaseScenarios } from '../protocols/three-phase-commit/scenarios.js'
-import { twoPhaseScenarios } from '../protocols/two-phase-commit/scenarios.js'
 
 export {
   raftChangeUndone,
@@ -197,13 +194,6 @@ export { pageCache, pageCacheNewRule } from './page-cache/index.js'
 export { trading, tradingReusedFlag } from './trading/index.js'
 export { explorables } from './explorables.js'
 export { mutants } from './mutants.js'
-
-/** The scenarios of atomic commitment. @internal */
-export const commitScenarios = [
-  ...twoPhaseScenarios,
-  ...threePhaseScenarios,
-  ...paxosCommitScenarios,
-] as const
 
 /** All scenarios that the command runs by name. @public */
 export const scenarios: readonly Scenario[] = families.flatMap((family) => family.scenarios)

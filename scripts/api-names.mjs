@@ -1,8 +1,6 @@
 // A plugin of TypeDoc that decides which page of the API reference documents each name, and in which order.
-import { existsSync, readFileSync } from 'node:fs'
-import { dirname } from 'node:path'
 import { Converter, PageEvent, ReferenceType, ReflectionGroup, ReflectionKind } from 'typedoc'
-import { entries, root } from './entries.mjs'
+import { entries } from './entries.mjs'
 
 /** @typedef {import('typedoc').DeclarationReflection} Declaration */
 /** @typedef {import('typedoc').ProjectReflection} Project */
@@ -21,17 +19,6 @@ const pageOf = (specifier) => specifier.split('/').slice(1).join('-') || 'index'
 const specifierOf = (page) =>
   page === 'index' ? 'seedbed' : `seedbed/${page.replace('protocols-', 'protocols/')}`
 
-/** Returns the names in the `deprecated.ts` of an entry, each with the entry that has it now. @param {string} page */
-function deprecatedIn(page) {
-  const { source = '' } = entries().find(({ specifier }) => specifier === specifierOf(page)) ?? {}
-  const file = `${root}${dirname(source)}/deprecated.ts`
-  const text = existsSync(file) ? readFileSync(file, 'utf8') : ''
-  const found = text.matchAll(/@deprecated Import it from `(.+?)`.*\n\s*(?:type )?(?:\w+ as )?(\w+)/g)
-  return Array.from(found, ([, specifier, name]) => ({ name, specifier })).sort((a, b) =>
-    a.name.localeCompare(b.name, 'en'),
-  )
-}
-
 /** @param {import('typedoc').ContainerReflection | undefined} parent @param {string} name */
 const childOf = (parent, name) => parent?.children?.find((child) => child.name === name)
 
@@ -46,18 +33,12 @@ function adopt(reference) {
   from.addChild(Object.assign(reference, { parent: from }))
 }
 
-/** TypeDoc documents a name in the first entry that exports it, even if it is deprecated there. @param {Project} project */
+/** Names the pages, and documents the main names in the root entry. @param {Project} project */
 function placeNames(project) {
   const pages = new Map(
     entries().map(({ source, specifier }) => [source.replace(/(\/index)?\.ts$/, ''), specifier]),
   )
   for (const entry of project.children ?? []) entry.name = pageOf(pages.get(entry.name) ?? '')
-  for (const entry of project.children ?? [])
-    for (const { name, specifier } of deprecatedIn(entry.name)) {
-      adopt(childOf(childOf(project, pageOf(specifier)), name))
-      const old = childOf(entry, name)
-      if (old) project.removeReflection(old)
-    }
   for (const name of Object.values(MAIN).flat()) adopt(childOf(childOf(project, 'index'), name))
 }
 
@@ -66,7 +47,9 @@ function removeInherited(project) {
   const members = /** @type {Declaration[]} */ (project.getReflectionsByKind(ReflectionKind.SomeMember))
   for (const member of members) {
     const { extendedTypes = [] } = /** @type {Declaration} */ (member.parent)
-    const isLinked = extendedTypes.every((type) => type instanceof ReferenceType && type.reflection)
+    const isLinked =
+      member.parent?.kind === ReflectionKind.Class ||
+      extendedTypes.every((type) => type instanceof ReferenceType && type.reflection)
     if (member.inheritedFrom && isLinked && member.kind !== ReflectionKind.Constructor)
       project.removeReflection(member)
   }
@@ -100,17 +83,6 @@ function overview(linkTo) {
   return `${lists.join('')}- To run a scenario as a test, use ${linkTo('vitest', 'simTest')} of \`seedbed/vitest\`.\n`
 }
 
-/** Returns the folded list of the deprecated names of an entry. @param {string} page @param {LinkTo} linkTo */
-function foldedList(page, linkTo) {
-  const rows = deprecatedIn(page).map(
-    ({ name, specifier }) =>
-      `| <a name="${name.toLowerCase()}"></a>${linkTo(pageOf(specifier), name)} | \`${specifier}\` |\n`,
-  )
-  if (rows.length === 0) return ''
-  const summary = `<summary>${rows.length} names still work here, but belong to other entries</summary>`
-  return `\n## Deprecated names\n\n<details>\n${summary}\n\n| Name | Import it from |\n| ------ | ------ |\n${rows.join('')}\n</details>\n`
-}
-
 /** Returns the text of a page with its title, and with the parts that TypeDoc does not write. @param {import('typedoc').Reflection} model @param {string} text @param {LinkTo} linkTo */
 function framed(model, text, linkTo) {
   if (model.isProject()) {
@@ -119,7 +91,7 @@ function framed(model, text, linkTo) {
     return `# API reference\n\n## The root entry\n\nMost tests need only [\`seedbed\`](index.md).\n\n${overview(linkTo)}\n## Other entries\n\n${list}`
   }
   const title = `# \`${specifierOf(model.name)}\`\n${model.name === 'index' ? `\n${overview(linkTo)}` : ''}`
-  return text.replace(/^# .*\n/m, () => title) + foldedList(model.name, linkTo)
+  return text.replace(/^# .*\n/m, () => title)
 }
 
 /** @param {import('typedoc').Application} app */

@@ -65,7 +65,6 @@ function rewrite(folder) {
   const headings = new Map(pages.map(({ file, text }) => [file, headingsOf(text)]))
   const all = pages.map(({ text }) => text).join('')
   for (const { file, text } of pages) {
-    const taken = new Set(headings.get(file)?.values())
     const corrected = text
       .replace(
         /\]\(([\w-]+\.md)?#(.+?)\)/g,
@@ -74,10 +73,6 @@ function rewrite(folder) {
       )
       .replace(/^<a id=".+"><\/a>\n\n/gm, '')
       .replace(/<a id="(.+?)"><\/a> /g, (anchor, id) => (all.includes(`#${id})`) ? anchor : ''))
-      // Links to a deprecated name lead to its row, unless a heading has the same anchor.
-      .replace(/<a name="(.+?)"><\/a>/g, (_, /** @type {string} */ id) =>
-        taken.size < taken.add(id).size ? `<a id="${id}"></a>` : '',
-      )
     writeFileSync(join(folder, file), `${corrected.trimEnd()}\n`)
   }
 }

@@ -59,3 +59,13 @@ export function entries() {
     })
   })
 }
+
+/** Returns the `internal.ts` beside each entry that has one, as an entry that users cannot import. @returns {Entry[]} */
+export const internalEntries = () =>
+  entries()
+    .map((entry) => ({
+      ...entry,
+      name: entry.name.replace(/index$/, 'internal'),
+      source: entry.source.replace(/(index|entry)\.ts$/, 'internal.ts'),
+    }))
+    .filter(({ source }) => existsSync(root + source))

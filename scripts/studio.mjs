@@ -85,11 +85,9 @@ const lateFunctions = {
 /** The folders of `seedbed/check` that most protocols do not use. */
 const RARE_CHECKERS = ['domain', 'transactions', 'weaker', 'members']
 
-const DEPRECATED = /src[\\/]deprecated\.ts$/
-
 /**
  * Lets each file import only those of these folders whose exports it names. esbuild divides the code by imports, so every protocol would
- * otherwise load all that any protocol uses. Without the editor, no code imports them from the root entry.
+ * otherwise load all that any protocol uses.
  *
  * @type {import('esbuild').Plugin}
  */
@@ -109,16 +107,9 @@ const usedCheckers = {
       return new RegExp(`\\b(${Object.values(metafile.outputs)[0].exports.join('|')})\\b`)
     }
     const patterns = await Promise.all(RARE_CHECKERS.map(listExports))
-    const readImporter = (/** @type {string} */ file) => {
-      const lines = readFileSync(file, 'utf8').split('\n')
-      const isKept = (/** @type {string} */ line) => !patterns.some((names) => names.test(line))
-      return (
-        DEPRECATED.test(file) ? lines.filter((line) => !/^ {2}\w+,$/.test(line) || isKept(line)) : lines
-      ).join('\n')
-    }
     bundler.onResolve({ filter: /^seedbed\/check$|\/checks\/check\/index\.js$/ }, ({ importer }) => {
       const imports =
-        readImporter(importer)
+        readFileSync(importer, 'utf8')
           .match(/^(import|export) (type )?\{[^}]*\} from/gm)
           ?.join() ?? ''
       const unused = RARE_CHECKERS.filter((_, i) => !patterns[i].test(imports))
@@ -132,7 +123,6 @@ const usedCheckers = {
       loader: 'ts',
       resolveDir: folder,
     }))
-    bundler.onLoad({ filter: DEPRECATED }, ({ path }) => ({ contents: readImporter(path), loader: 'ts' }))
   },
 }
 

@@ -5,7 +5,7 @@ import { entries, root } from '../scripts/entries.mjs'
 
 /** An exported name. */
 interface Export {
-  /** What its comment says about its users: `public`, `internal` or `deprecated`. */
+  /** What its comment says about its users: `public`, or `internal` for a type that a public value needs. */
   readonly marks: readonly string[]
   /** Whether it exists at run time. */
   readonly isValue: boolean
@@ -38,7 +38,7 @@ function exportsOf(source: string): ReadonlyMap<string, Export> {
       const symbol = named.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(named) : named
       const marks = [...named.getJsDocTags(checker), ...symbol.getJsDocTags(checker)]
         .map(({ name }) => name)
-        .filter((name) => ['public', 'internal', 'deprecated'].includes(name))
+        .filter((name) => ['public', 'internal'].includes(name))
       const isTypeOnly = named.declarations!.some(ts.isTypeOnlyImportOrExportDeclaration)
       return [
         named.name,
@@ -50,25 +50,47 @@ function exportsOf(source: string): ReadonlyMap<string, Export> {
 
 const exported = new Map(entries().map(({ specifier, source }) => [specifier, exportsOf(source)]))
 
-/** Returns the names of an entry that are neither internal nor deprecated, sorted. */
+/** Returns the names of an entry that are not internal, sorted. */
 const publicNames = (specifier: string): string[] =>
   [...(exported.get(specifier) ?? [])]
-    .filter(([, { marks }]) => !marks.includes('internal') && !marks.includes('deprecated'))
+    .filter(([, { marks }]) => !marks.includes('internal'))
     .map(([name]) => name)
     .sort()
 
-it('each export is tagged @public, @internal or @deprecated, and public-names.txt lists the public ones', async () => {
+it('each export is tagged @public or @internal, and public-names.txt lists the public ones', async () => {
   const unmarked = [...exported].flatMap(([specifier, names]) =>
     [...names].filter(([, { marks }]) => marks.length === 0).map(([name]) => `${specifier}: ${name}`),
   )
   expect(unmarked).toEqual([])
-  // A new name is a promise to all later versions. `npm run fix` adds it to the list.
   const lists = [...exported.keys()].map(
     (specifier) => `${[specifier, ...publicNames(specifier)].join('\n  ')}\n`,
   )
   await expect(lists.join('\n'), 'public names have changed: run `npm run fix`').toMatchFileSnapshot(
     'public-names.txt',
   )
+})
+
+/** Returns the symbols that the declarations of these refer to, also indirectly. The bodies of functions do not count. */
+function collectReferences(first: Iterable<ts.Symbol>): Set<ts.Symbol> {
+  const found = new Set(first)
+  const visit = (node: ts.Node): void => {
+    const named = ts.isIdentifier(node) && checker.getSymbolAtLocation(node)
+    if (named) found.add(named.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(named) : named)
+    if (!ts.isBlock(node)) node.forEachChild(visit)
+  }
+  for (const { declarations = [] } of found)
+    declarations.filter((one) => !ts.isSourceFile(one)).forEach(visit)
+  return found
+}
+
+it('no export is dead: the manual presents it, or a name that it presents needs it', () => {
+  const imported = new Set(importsForUsers().map(({ specifier, name }) => `${specifier}: ${name}`))
+  const all = [...exported].flatMap(([specifier, names]) =>
+    [...names].map(([name, one]) => ({ ...one, key: `${specifier}: ${name}` })),
+  )
+  const presented = all.filter(({ key, marks }) => !marks.includes('internal') || imported.has(key))
+  const needed = collectReferences(presented.map(({ symbol }) => symbol))
+  expect(all.filter(({ symbol }) => !needed.has(symbol)).map(({ key }) => key)).toEqual([])
 })
 
 /** Returns the names in the first column of an entry's table in the section "API" of a page. */
@@ -88,7 +110,7 @@ describe('the public names of protocols and scenarios', () => {
 
   it.each(families)('of %s match the section "API" of its README', (specifier) => {
     const page = `${specifier.split('/').slice(1, 3).join('/')}/README.md`
-    expect(publicNames(specifier), `list a name in ${page}, or mark it as @internal`).toEqual(
+    expect(publicNames(specifier), `list a name in ${page}, or do not export it`).toEqual(
       documentedNames(page, specifier),
     )
   })
@@ -108,13 +130,6 @@ describe('the public names of protocols and scenarios', () => {
     )
     expect(hidden).toEqual([])
   })
-})
-
-it('the documentation, examples and labs import no deprecated name', () => {
-  const isDeprecated = ({ name, specifier }: { name: string; specifier: string }) =>
-    exported.get(specifier)?.get(name)?.marks.includes('deprecated')
-  expect(isDeprecated({ name: 'kv', specifier: 'seedbed' })).toBe(true)
-  expect(importsForUsers().filter(isDeprecated)).toEqual([])
 })
 
 /** Returns each name that a page, an example or a lab imports from this package. */
@@ -146,69 +161,3 @@ function filesForUsers(): string[] {
   ]
   return ts.sys.readDirectory(root, ['.md', '.ts', '.js'], [], include).map((file) => file.slice(root.length))
 }
-
-describe('compatibility with earlier releases', () => {
-  type Names = Record<string, Record<'values' | 'types', readonly string[]>>
-
-  it.each([
-    'exports.json',
-    'exports-5c578f8.json',
-    'exports-5a2f816d.json',
-    'exports-86e310b9.json',
-    'exports-924e5bdf.json',
-    'exports-22554bad.json',
-    'exports-2834dd13.json',
-    'exports-9d0333df.json',
-    'exports-abd0ec63.json',
-    'exports-684f63f6.json',
-    'exports-be962ecb.json',
-  ])('each name in %s is still exported', (file) => {
-    const released = JSON.parse(read(`test/released/${file}`)) as Names
-    const missing = Object.entries(released).flatMap(([specifier, { values, types }]) => {
-      const names = exported.get(specifier)
-      return [
-        ...values.filter((name) => names?.get(name)?.isValue !== true),
-        ...types.filter((name) => names?.has(name) !== true),
-      ].map((name) => `${specifier}: ${name}`)
-    })
-    expect(missing).toEqual([])
-  })
-
-  it('no class has a new member that can collide with that of a subclass', () => {
-    const released = JSON.parse(read('test/released/class-members.json')) as Record<string, string>
-    const added = Object.entries(released).flatMap(([key, members]) => {
-      const [specifier, name] = key.split(' ')
-      const known = new Set(members.split(' '))
-      // The compiler's name for a symbol begins with __@.
-      return checker
-        .getDeclaredTypeOfSymbol(exported.get(specifier)!.get(name)!.symbol)
-        .getProperties()
-        .filter((member) => !known.has(member.name) && !/^([$#]|__@)/.test(member.name))
-        .map((member) => `${key}.${member.name}`)
-    })
-    expect(
-      added,
-      'A subclass of a user may already have this name, even if our member is private. Use a function of the module, or begin the name with $. ' +
-        'A name with # also works, but not in a process or its state, which explore copies. Do not add the name to class-members.json',
-    ).toEqual([])
-  })
-
-  it('subclasses can still use each protected member', () => {
-    type Members = Record<string, Record<string, string>>
-    const released = JSON.parse(read('test/released/protected-members.json')) as Members
-    const isUsable = (member: ts.Symbol | undefined): boolean =>
-      member?.declarations?.every((one) => !(ts.getCombinedModifierFlags(one) & ts.ModifierFlags.Private)) ===
-      true
-    const missing = Object.entries(released).flatMap(([specifier, classes]) =>
-      Object.entries(classes).flatMap(([name, members]) => {
-        const symbol = exported.get(specifier)?.get(name)?.symbol
-        const type = symbol && checker.getDeclaredTypeOfSymbol(symbol)
-        return members
-          .split(' ')
-          .filter((member) => !isUsable(type?.getProperty(member)))
-          .map((member) => `${specifier}: ${name}.${member}`)
-      }),
-    )
-    expect(missing).toEqual([])
-  })
-})

@@ -67,12 +67,17 @@ export function isWhole({ code }: Snippet): boolean {
 }
 
 /** An example as a test module: what a line says after `// =>` is what its expression must come to. */
-export function asModule({ code }: Snippet): string {
+export function asModule({ code, file }: Snippet): string {
   const lines = code.split('\n').map((line) => {
     const claim = /^(?!\s*(?:import|const|let|class)\b)(\s*)(.+?);?\s*\/\/ => (.+)$/.exec(line)
     return claim === null ? line : `${claim[1]};__claims.push([await (${claim[2]}), ${claim[3]}])`
   })
-  const imports = lines.filter((line) => line.startsWith('import '))
+  // The example of an internal function imports it from its file.
+  const imports = lines
+    .filter((line) => line.startsWith('import '))
+    .map((line) =>
+      line.replace(/'(\.\.?\/.*)'/, (_, path: string) => JSON.stringify(join(root, file, '..', path))),
+    )
   const body = lines.filter((line) => !line.startsWith('import '))
   return [...imports, 'export const __claims: [unknown, unknown][] = []', ...body, ''].join('\n')
 }

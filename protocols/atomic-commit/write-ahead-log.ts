@@ -14,7 +14,7 @@ export interface Started {
  *
  * @example
  * ```ts
- * import { WriteAheadLog } from 'seedbed/protocols/atomic-commit'
+ * import { WriteAheadLog } from './write-ahead-log.js'
  * const disk = { recover: () => [{ type: 'started' }], append() {}, flush() {} }
  * const log = new WriteAheadLog(disk, 'log')
  * log.open(() => undefined)

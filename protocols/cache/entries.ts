@@ -21,7 +21,7 @@ export interface CacheEntries<V> {
  *
  * @example
  * ```ts
- * import { cacheEntries } from 'seedbed/protocols/cache'
+ * import { cacheEntries } from './entries.js'
  * const entries = cacheEntries<number>('lru', 2)
  * for (const key of ['a', 'b']) entries.set(key, 1)
  * entries.get('a')

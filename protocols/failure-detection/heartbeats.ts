@@ -209,7 +209,7 @@ export class IntervalHistory {
  *
  * @example
  * ```ts
- * import { phi } from 'seedbed/protocols/failure-detection'
+ * import { phi } from './heartbeats.js'
  * phi(1_000, 1_000, 100).toFixed(2) // => '0.30'
  * phi(1_523, 1_000, 100).toFixed(1) // => '8.0'
  * ```

@@ -105,7 +105,7 @@ export const tokenIssuer = readyFactory(
  *
  * @example
  * ```ts
- * import { signToken } from 'seedbed/protocols/gateway'
+ * import { signToken } from './tokens.js'
  * const claims = { iss: 'issuer', aud: 'shop', sub: 'ann', nbf: 0, exp: 60 }
  * signToken(claims, { kid: 'a', alg: 'HS256', k: 'c2VjcmV0' }).split('.').length // => 3
  * ```

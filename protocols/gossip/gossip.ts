@@ -30,7 +30,7 @@ export type GossipSettings = Required<GossipOptions>
  *
  * @example
  * ```ts
- * import { gossipSettings } from 'seedbed/protocols/gossip'
+ * import { gossipSettings } from './gossip.js'
  * gossipSettings({ interest: 4 }) // => { rumours: 50, antiEntropy: 200, interest: 4 }
  * ```
  * @internal

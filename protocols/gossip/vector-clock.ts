@@ -26,7 +26,7 @@ export function includes(clock: VectorClock, other: VectorClock): boolean {
  *
  * @example
  * ```ts
- * import { happenedBefore } from 'seedbed/protocols/gossip'
+ * import { happenedBefore } from './vector-clock.js'
  * happenedBefore({ n1: 1 }, { n1: 1, n2: 1 }) // => true
  * happenedBefore({ n1: 1 }, { n2: 1 }) // => false
  * ```

@@ -157,7 +157,7 @@ const TOLERANCE = 0.2
  *
  * @example
  * ```ts
- * import { freeAfterTtl } from 'seedbed/protocols/locks'
+ * import { freeAfterTtl } from './lease-invariants.js'
  * freeAfterTtl({ ttl: 300, clockError: 0.1 }).name // => 'free-after-ttl'
  * ```
  * @internal

@@ -40,7 +40,7 @@ export type LockKeeperClass = new (env: ClientEnv, settings: LockClientSettings)
  *
  * @example
  * ```ts
- * import { validity } from 'seedbed/protocols/locks'
+ * import { validity } from './lease.js'
  * Math.round(validity(10_000, 0.005)) // => 9900
  * ```
  * @internal

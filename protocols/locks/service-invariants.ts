@@ -18,7 +18,7 @@ export interface LockDelayKeptOptions {
  *
  * @example
  * ```ts
- * import { lockDelayKept } from 'seedbed/protocols/locks'
+ * import { lockDelayKept } from './service-invariants.js'
  * lockDelayKept({ lockDelay: 500, clockError: 0.1 }).name // => 'lock-delay-kept'
  * ```
  * @internal
@@ -106,7 +106,7 @@ class Claims {
  *
  * @example
  * ```ts
- * import { freeAfterFailure } from 'seedbed/protocols/locks'
+ * import { freeAfterFailure } from './service-invariants.js'
  * freeAfterFailure({ ttl: 300, lockDelay: 250 }).name // => 'free-after-failure'
  * ```
  * @internal

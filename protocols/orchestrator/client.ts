@@ -52,7 +52,7 @@ export class ProxyClient extends Follower {
  *
  * @example
  * ```ts
- * import { proxyClient } from 'seedbed/protocols/orchestrator'
+ * import { proxyClient } from './client.js'
  * const client = proxyClient({ app: 'web', proxyDelay: 3_000 })
  * ```
  * @internal

@@ -69,7 +69,7 @@ export class DatabaseOperator extends Follower {
  *
  * @example
  * ```ts
- * import { databaseOperator } from 'seedbed/protocols/orchestrator'
+ * import { databaseOperator } from './database-operator.js'
  * const operator = databaseOperator({ firstRead: 'any' })
  * ```
  * @internal

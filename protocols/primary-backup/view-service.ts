@@ -85,9 +85,6 @@ export abstract class ConfigurationService<
   }
 }
 
-/** The persistent state of the view service. @internal */
-export type ViewRecord = ConfigurationRecord<View>
-
 /** Chooses the primary and its backups. @public */
 export class ViewService extends ConfigurationService<View, PrimaryBackupMessage> {
   constructor(

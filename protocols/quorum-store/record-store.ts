@@ -133,7 +133,7 @@ const LEVELS = 2
  *
  * @example
  * ```ts
- * import { MerkleTree } from 'seedbed/protocols/quorum-store'
+ * import { MerkleTree } from './record-store.js'
  * const here = new MerkleTree([['a', 1], ['b', 2]])
  * const there = new MerkleTree([['b', 2], ['a', 1]])
  * here.hashes(0, [0]).join() === there.hashes(0, [0]).join() // => true

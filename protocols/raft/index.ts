@@ -8,11 +8,16 @@ export { type Command, type LogEntry } from './core/log.js'
 export { type Snapshot, type SnapshotContent } from './extensions/snapshots.js'
 export {
   type NotLeader,
+  type ClientRequest,
+  LogClient as RaftClient,
   logClient as raftClient,
+  type LogClientOptions as RaftClientOptions,
+  LogSessionClient as RaftSessionClient,
+  logSessionClient as raftSessionClient,
   type RegisterClient,
   type Session,
 } from 'seedbed/protocols/replicated-log'
-export { kv } from 'seedbed/protocols/state-machines'
+export { type Json, kv, type KvCommand, type StateMachine } from 'seedbed/protocols/state-machines'
 export type {
   AppendEntries,
   AppendEntriesReply,

@@ -70,7 +70,7 @@ export class DiscoveringClient extends ServiceClient {
  *
  * @example
  * ```ts
- * import { discoveringClient } from 'seedbed/protocols/registry'
+ * import { discoveringClient } from './client.js'
  * const client = discoveringClient({ service: 'web', by: 'dns', dns: { server: 'resolver' } })
  * ```
  * @internal

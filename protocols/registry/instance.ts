@@ -157,7 +157,7 @@ export class RegisteredInstance extends Service {
  *
  * @example
  * ```ts
- * import { registeredInstance } from 'seedbed/protocols/registry'
+ * import { registeredInstance } from './instance.js'
  * const web = registeredInstance({ service: 'web', agent: 'agent-1', check: { kind: 'ttl', every: 200 } })
  * ```
  * @internal

@@ -210,7 +210,8 @@ export const logSessionClient = readyFactory(
  *
  * @example
  * ```ts
- * import { envWith, LogClient } from 'seedbed/protocols/replicated-log'
+ * import { LogClient } from 'seedbed/protocols/replicated-log'
+ * import { envWith } from './client.js'
  * const client = (env) => new LogClient(envWith(env, { nodes: () => ['a', 'b'] }))
  * ```
  * @internal

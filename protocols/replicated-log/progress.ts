@@ -164,7 +164,7 @@ interface Ignored {
  *
  * @example
  * ```ts
- * import { retriesAnswered } from 'seedbed/protocols/replicated-log'
+ * import { retriesAnswered } from './progress.js'
  * retriesAnswered({ within: 1_000 }).name // => 'retries-answered'
  * ```
  * @internal
@@ -288,7 +288,7 @@ export interface LeaderStaysOptions {
  *
  * @example
  * ```ts
- * import { leaderStays } from 'seedbed/protocols/replicated-log'
+ * import { leaderStays } from './progress.js'
  * leaderStays({ lasting: 1_000, within: 15_000 }).fairPhase // => 15000
  * ```
  * @internal

@@ -39,7 +39,7 @@ export type SagaSettings = Required<SagaRecovery>
  *
  * @example
  * ```ts
- * import { sagaSettings } from 'seedbed/protocols/saga'
+ * import { sagaSettings } from './options.js'
  * sagaSettings({ retry: 10 }) // => { recovery: 'backward', stepTimeout: 30, retry: 10 }
  * ```
  * @internal

@@ -40,7 +40,7 @@ export function every(gap: Latency): Arrivals {
  * ```ts
  * import { constant } from 'seedbed'
  * import { RandomStreams } from 'seedbed/kernel'
- * import { arrivalTimes, every } from 'seedbed/protocols/service'
+ * import { arrivalTimes, every } from './arrivals.js'
  * arrivalTimes(every(constant(20)), new RandomStreams(1).get('arrivals'), 70) // => [20, 40, 60]
  * ```
  * @internal

@@ -140,7 +140,7 @@ export const CONTROLLER: GroupId = 'controller'
  *
  * @example
  * ```ts
- * import { replicaGroups } from 'seedbed/protocols/shards'
+ * import { replicaGroups } from './configuration.js'
  * replicaGroups(['n1', 'n2', 'n3', 'n4'], 2) // => { controller: ['n1', 'n2'], g1: ['n3', 'n4'] }
  * ```
  * @internal

@@ -79,7 +79,7 @@ function difference(before: ShardConfiguration, after: ShardConfiguration): stri
  *
  * @example
  * ```ts
- * import { agreement } from 'seedbed/protocols/replicated-log'
+ * import { agreement } from '../paxos/invariants.js'
  * import { ofEachGroup } from 'seedbed/protocols/shards'
  * ofEachGroup(agreement).name // => 'log-agreement'
  * ```
@@ -165,7 +165,7 @@ export interface ShardsArriveOptions {
  *
  * @example
  * ```ts
- * import { shardsArrive } from 'seedbed/protocols/shards'
+ * import { shardsArrive } from './invariants.js'
  * shardsArrive({ within: 5_000 }).fairPhase // => 5000
  * ```
  * @internal

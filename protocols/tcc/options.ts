@@ -36,7 +36,7 @@ export type TccSettings = Required<TccPatience>
  *
  * @example
  * ```ts
- * import { tccSettings } from 'seedbed/protocols/tcc'
+ * import { tccSettings } from './options.js'
  * tccSettings({ retry: 10 }) // => { tryTimeout: 60, callTimeout: 60, retry: 10 }
  * ```
  * @internal

@@ -50,7 +50,7 @@ export interface AsksInTimeOptions {
  *
  * @example
  * ```ts
- * import { asksInTime } from 'seedbed/protocols/two-phase-commit'
+ * import { asksInTime } from './invariants.js'
  * asksInTime({ within: 1_000 }).name // => 'asks-in-time'
  * ```
  * @internal

@@ -337,7 +337,7 @@ export interface SessionsInTimeOptions {
  *
  * @example
  * ```ts
- * import { sessionsInTime } from 'seedbed/protocols/zookeeper'
+ * import { sessionsInTime } from './invariants.js'
  * sessionsInTime({ timeout: 200 }).name // => 'sessions-in-time'
  * ```
  * @internal

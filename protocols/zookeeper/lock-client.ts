@@ -118,7 +118,7 @@ export class ZooKeeperLock extends ZooKeeperProcess<LockOperation> {
  *
  * @example
  * ```ts
- * import { zookeeperLock } from 'seedbed/protocols/zookeeper'
+ * import { zookeeperLock } from './lock-client.js'
  * typeof zookeeperLock({ storage: 'n4' }) // => 'function'
  * ```
  * @internal

@@ -1,5 +1,5 @@
 import type { Family } from '../../protocols/family.js'
 import { pageCacheMutants } from './mutants.js'
-import { pageCacheScenarios } from './index.js'
+import { pageCache, pageCacheNewRule } from './index.js'
 
-export const family: Family = { scenarios: pageCacheScenarios, mutants: pageCacheMutants }
+export const family: Family = { scenarios: [pageCache, pageCacheNewRule], mutants: pageCacheMutants }

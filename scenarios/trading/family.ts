@@ -1,5 +1,5 @@
 import type { Family } from '../../protocols/family.js'
 import { tradingMutants } from './mutants.js'
-import { tradingScenarios } from './index.js'
+import { trading, tradingReusedFlag } from './index.js'
 
-export const family: Family = { scenarios: tradingScenarios, mutants: tradingMutants }
+export const family: Family = { scenarios: [trading, tradingReusedFlag], mutants: tradingMutants }

@@ -8,7 +8,7 @@ afterAll(() => rmSync(cwd, { recursive: true, force: true }))
 
 writeFileSync(
   join(cwd, 'lock.ts'),
-  `import { explorable, type Model } from 'seedbed/search'
+  `import { explorable, type Model } from 'seedbed/explore'
 const model = (processes: number): Model<string, number> => ({
   name: 'lock',
   properties: [{ name: 'one-inside', kind: 'always', holds: (at) => at.split('in').length <= 2 }],

@@ -22,6 +22,8 @@ import { scenarios } from 'seedbed/scenarios'
 import { campaign, recordFailure, shrink } from 'seedbed/search'
 import { describe, expect, it } from 'vitest'
 import { findCustomLivenessCheck } from '../../src/runs/scenario/default-checks.js'
+import { sagaInvariants } from '../../protocols/saga/invariants/index.js'
+import { steadyInvariants } from '../../protocols/quorum-store/invariants/index.js'
 
 /** `REPLACED_SEEDS=300` runs that many fresh seeds of each correct system. */
 const SEEDS = process.env.REPLACED_SEEDS
@@ -36,10 +38,10 @@ const LISTS: [name: string, checks: readonly Check[], scenario: string][] = [
   ['shoppingListInvariants', gossip.shoppingListInvariants, 'crdt-map'],
   ['eventualInvariants', quorum.eventualInvariants, 'quorum-store-sloppy'],
   ['quorumInvariants', quorum.quorumInvariants, 'quorum-store'],
-  ['steadyInvariants', quorum.steadyInvariants, 'quorum-store'],
+  ['steadyInvariants', steadyInvariants, 'quorum-store'],
   ['choreographedInvariants', saga.choreographedInvariants, 'saga-choreographed'],
   ['orchestratedInvariants', saga.orchestratedInvariants, 'saga-orders'],
-  ['sagaInvariants', saga.sagaInvariants, 'saga-orders'],
+  ['sagaInvariants', sagaInvariants, 'saga-orders'],
   ['tccInvariants', tcc.tccInvariants, 'tcc-bookings'],
 ]
 

@@ -214,7 +214,7 @@ export class TimestampAccountsClient implements ClientProcess<never, AccountOper
  *
  * @example
  * ```ts
- * import { timestampAccountsClient } from 'seedbed/protocols/commit-wait'
+ * import { timestampAccountsClient } from './client.js'
  * typeof timestampAccountsClient({ opening: 10 }) // => 'function'
  * ```
  * @internal

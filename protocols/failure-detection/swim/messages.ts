@@ -69,7 +69,7 @@ const weights: Readonly<Record<MemberStatus, number>> = { alive: 0, suspect: 1, 
  *
  * @example
  * ```ts
- * import { outweighs } from 'seedbed/protocols/failure-detection'
+ * import { outweighs } from './messages.js'
  * const beats = (a, b) => outweighs({ status: a[0], incarnation: a[1] }, { status: b[0], incarnation: b[1] })
  * const answers = [beats(['suspect', 3], ['alive', 3]), beats(['alive', 3], ['suspect', 3]), beats(['alive', 4], ['dead', 3])]
  * answers // => [true, false, true]

@@ -43,7 +43,8 @@ const cluster: TrialCluster<KubeObject> = {
  * @example
  * ```ts
  * import { run, scenario } from 'seedbed'
- * import { controllerTrial, databaseOperator } from 'seedbed/protocols/orchestrator'
+ * import { controllerTrial } from 'seedbed/protocols/orchestrator'
+ * import { databaseOperator } from '../database-operator.js'
  * const trial = controllerTrial({
  *   servers: { operator: databaseOperator() },
  *   controller: 'operator',

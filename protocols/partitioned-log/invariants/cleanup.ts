@@ -149,7 +149,7 @@ export const compactionKeepsNewest: Check = guarantee(
  *
  * @example
  * ```ts
- * import { deleteMarkersStay } from 'seedbed/protocols/partitioned-log'
+ * import { deleteMarkersStay } from './cleanup.js'
  * deleteMarkersStay(1_000).name // => 'delete-markers-stay'
  * ```
  * @internal
@@ -207,7 +207,7 @@ export const skippedMessagesTold: Check = {
  *
  * @example
  * ```ts
- * import { tablesEqualLog } from 'seedbed/protocols/partitioned-log'
+ * import { tablesEqualLog } from './cleanup.js'
  * tablesEqualLog({ within: 5_000 }).name // => 'tables-equal-log'
  * ```
  * @internal

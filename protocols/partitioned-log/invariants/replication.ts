@@ -286,7 +286,7 @@ const partOf = (input: unknown): { readonly f: string; readonly key: string } =>
  *
  * @example
  * ```ts
- * import { allComesOut } from 'seedbed/protocols/partitioned-log'
+ * import { allComesOut } from './replication.js'
  * allComesOut({ within: 5_000 }).name // => 'all-comes-out'
  * ```
  * @internal

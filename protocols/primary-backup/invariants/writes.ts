@@ -75,7 +75,7 @@ const show = ({ client, serial, view }: Answered): string =>
  *
  * @example
  * ```ts
- * import { losesAtMost } from 'seedbed/protocols/primary-backup'
+ * import { losesAtMost } from './writes.js'
  * losesAtMost({ writes: 0 }).name // => 'loses-few-writes'
  * ```
  * @internal

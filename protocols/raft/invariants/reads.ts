@@ -188,7 +188,7 @@ interface SessionsView {
  *
  * @example
  * ```ts
- * import { sessionsLast } from 'seedbed/protocols/raft'
+ * import { sessionsLast } from './reads.js'
  * sessionsLast({ timeout: 800 }).name // => 'sessions-last'
  * ```
  * @internal

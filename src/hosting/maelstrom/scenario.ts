@@ -24,10 +24,10 @@ const SERVICES = Object.keys(servicesByName) as MaelstromService[]
 const BURSTS = 10
 
 /**
- * Returns the scenario of `seedbed maelstrom`.
+ * Returns the scenario of `seedbed maelstrom`, to which its failure files refer.
  *
  * @throws InputError unless seedbed can run the program
- * @internal
+ * @public
  */
 export function maelstromScenario(program: string): Scenario {
   const file = runnable(program)

@@ -20,9 +20,9 @@ import { TestRun } from '../go/tests/test-run.js'
 import { hosting } from '../plug-in.js'
 
 /**
- * Returns the scenario that runs one test of the package in this folder.
+ * Returns the scenario that runs one test of the package in this folder. The failure files of `seedbed go test` refer to it.
  *
- * @internal
+ * @public
  */
 export function goTestScenario(folder: string): Scenario {
   if (stampOf(folder) === '') throw new InputError('', `there is no folder ${folder}`)

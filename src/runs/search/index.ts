@@ -14,7 +14,6 @@ export {
   FAILURE_VERSION,
   failureOf,
   parseFailure,
-  parseStoredFailure,
   recordFailure,
   validateFailure,
   type Failure,

@@ -2,11 +2,12 @@ import { readFileSync } from 'node:fs'
 // With jsdom, jest has no such global.
 import { TextDecoder } from 'node:util'
 import { getHeapStatistics } from 'node:v8'
-import { type Failure, parseStoredFailure } from 'seedbed/search'
+import type { Failure } from 'seedbed/search'
 import { InputError } from '../../engine/input/index.js'
 import { getLineNumber } from '../../engine/input/json-text.js'
 import { refused } from './bad-input.js'
 import { statOf } from './write-whole.js'
+import { parseStoredFailure } from '../../runs/search/internal.js'
 
 const MB = 2 ** 20
 /** The size of the largest failure file, in bytes. It has room for about a million operations. */

@@ -182,7 +182,7 @@ export function runIgnoringAsyncResources(call: () => unknown): unknown {
   }
 }
 
-/** Runs code that only observes the run, such as a check or a logger. It is exempt from determinism checks and the infinite-loop limit. */
+/** Runs code that only observes the run, such as a check or a logger. It is exempt from determinism checks and the infinite-loop limit. @public */
 export function outsideHandlers<T>(call: () => T): T {
   observerDepth.calls++
   const turn = setActiveTurn(null)

@@ -1,7 +1,4 @@
-export {
-  /** @public */
-  outsideHandlers,
-} from '../../../engine/kernel/guard/index.js'
+export { outsideHandlers } from '../../../engine/kernel/guard/index.js'
 export { cachedTemplate } from './cached-template.js'
 export { giveUp } from './give-up.js'
 export { installCommand } from './install-command.js'

@@ -135,7 +135,7 @@ async function search(
   subject: RacesSubject,
   workers: number | undefined,
 ): Promise<{ result: RacesResult; isInterrupted: boolean }> {
-  const { findRacesWith, RaceRunner } = await import('seedbed/races')
+  const { findRacesWith, RaceRunner } = await import('../../races/internal.js')
   const interrupt = new Interrupt()
   const stop = new AbortController()
   const progress = new ShownSearch()

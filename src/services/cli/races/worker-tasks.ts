@@ -34,7 +34,9 @@ async function withRunner<T>(
 ): Promise<T> {
   const scenario = await loadScenario(reference, 'scenario')
   try {
-    return await work((runner ??= new (await import('seedbed/races')).RaceRunner(scenario, options)))
+    return await work(
+      (runner ??= new (await import('../../races/internal.js')).RaceRunner(scenario, options)),
+    )
   } catch (error) {
     throw refused(error, `the search in ${scenario.name} has failed`)
   }

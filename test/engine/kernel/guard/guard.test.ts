@@ -160,7 +160,8 @@ describe('the determinism guard', () => {
   })
 
   it('is disabled by watch: "none"', async () => {
-    const { World, RandomStreams } = await import('seedbed')
+    const { RandomStreams } = await import('seedbed/kernel')
+    const { World } = await import('../../../../src/engine/kernel/world.js')
     const { Network } = await import('seedbed/network')
     const { SimulatedDisk } = await import('seedbed/storage')
     const streams = new RandomStreams(1)
