@@ -85,6 +85,8 @@ export interface FileSystemDisk {
   /** The name of the records that store the names of files; undefined until a process uses its file system. */
   journal: string | undefined
   readonly isWritten: boolean
+  /** The time at which the writing thread reaches its next write, if it is still waiting; otherwise 0. Microseconds. */
+  issuedAt: number
   /**
    * Announces a write to a file of this size, in bytes.
    *
@@ -115,6 +117,14 @@ export interface FailingDisk {
   dropCache(): LostWrite[]
 }
 
+/** The flushes for which a thread waits. @internal */
+export interface PendingFlushes {
+  /** The time until the last one is complete, ms. */
+  readonly takes: number
+  /** Makes their data durable now. The thread may resume early, because its clock is fast or the faults have ended. */
+  readonly complete: () => void
+}
+
 /** A `Disk` with the extra operations needed to simulate a file system for ordinary Node.js programs. @public */
 export interface HostDisk extends Disk {
   /** @param needsSpace - false for a record that a full disk accepts too, such as the removal of a file. Default: true */
@@ -127,6 +137,8 @@ export interface HostDisk extends Disk {
   flushOnly(files: readonly string[]): void
   /** Flushes a file in zero virtual time. It is for asynchronous writes, whose delay has already been simulated. @internal */
   completeFlush(file: string): void
+  /** Runs the work of another thread, whose flushes do not stop the node. Returns them, unless they take no time. @internal */
+  runInThread(work: () => void): PendingFlushes | undefined
   /** @throws DiskFullError if a write would fail now @internal */
   assertSpace(file: string): void
   /** Whether an `io-error` has failed a flush or a read of this process. @internal */
@@ -204,6 +216,8 @@ export interface LostWrite {
   readonly isInternal?: true
   /** Whether it was lost because its flush had failed. */
   readonly hasFailed?: boolean
+  /** Whether its file has kept the new length, with zeros in place of the data. */
+  readonly leavesZeros?: true
 }
 
 /** The simulator's side of a node's disk: the operations of `Disk`, with explicit virtual times, plus crashes. @internal */
@@ -222,6 +236,8 @@ export interface DiskDevice extends Omit<Disk, 'flush' | 'append' | 'truncate' |
    * @param isInstant - whether it ends at once, however slow the disk is
    */
   flush(now: number, files?: readonly string[], isInstant?: boolean): number
+  /** Lets the flushes that would end by `due` end by `now` (both microseconds). @internal */
+  hasten?(now: number, due?: number): void
   /** @throws DiskFullError if the disk is full @internal */
   refuseWhenFull?(file: string): void
   /** Returns all records of a file without side effects, so that checks can inspect the disk without changing the run. */

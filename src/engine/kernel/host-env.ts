@@ -1,6 +1,7 @@
 import type { WriteSplitter } from './splits.js'
 import type { HostDisk } from './disk.js'
 import type { Env, NodeId } from './env.js'
+import type { MachineModel } from './machine-model.js'
 import type { SocketTracer } from './socket-tracer.js'
 import { shareAcrossCopies } from '../input/index.js'
 
@@ -62,6 +63,8 @@ export interface NodeDefaults {
   readonly storageModel?: number
   /** The version of seedbed's model of files: see `FILE_MODEL`. A run records it only if it has used a file system. */
   readonly fileModel?: number
+  /** The version of seedbed's model of clocks, disks and threads: see `MachineModel`. */
+  readonly machineModel?: number
 }
 
 /** Lets faults act on a machine's open connections. Each method returns the number of affected connections. @internal */
@@ -206,6 +209,12 @@ export interface HostEnv<M = any> extends Env<M> {
   readonly nodeDefaults: NodeDefaults | undefined
   /** Returns the time until all faults end, ms. @internal */
   faultsLeft(): number
+  /** @internal */
+  readonly machineModel: MachineModel
+  /** Registers a stall of asynchronous storage. If the faults end first, `end` is called in the background. Returns a function that removes it. @internal */
+  addStall(end: () => void): () => void
+  /** Declares that the program has seen the current time, so that its clock must never show an earlier one. @internal */
+  commitClock(): void
   /** Annotates the trace, if one is recorded, with a read or write of persistent storage. This adds no event to the run. @internal */
   $traceStorageCall?(describe: () => string, isWrite: boolean, openedAt?: Error): void
   /** Annotates the trace with a write that reaches the disk later. Returns the function to call then. @internal */

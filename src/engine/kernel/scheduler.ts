@@ -173,7 +173,7 @@ export class Scheduler {
   }
 
   /** Changes the times of waiting events. Events that then have the same time keep the order of their insertion. */
-  reschedule(timeOf: (event: WaitingEvent) => Micros): void {
+  reschedule(timeOf: (event: QueuedEvent) => Micros): void {
     const items = this.waiting
     let hasChanged = false
     for (const event of items) {

@@ -51,6 +51,8 @@ export class NodeClock {
   mostDrift = Infinity
   /** The maximum difference between the wall clock and the true time, ms. */
   $mostOffset = Infinity
+  /** Whether durations are rounded up, so that no timer is a microsecond early. */
+  roundsUp = false
   private anchor: Micros = 0
   private localAtAnchor: Micros = 0
   private rate = 1
@@ -74,7 +76,18 @@ export class NodeClock {
 
   /** Converts a duration in ms on this possibly drifting clock to global virtual time, in microseconds. */
   duration(ms: number): Micros {
-    return this.rate === 1 ? toMicros(ms) : Math.round((ms * 1000) / this.rate)
+    if (this.rate === 1) return toMicros(ms)
+    return this.roundsUp ? Math.ceil(toMicros(ms) / this.rate) : Math.round((ms * 1000) / this.rate)
+  }
+
+  /** Returns a function that maps a time to the one at which this clock will show the same after its next change of rate. */
+  prepareRateChange(): (time: Micros) => Micros {
+    const { anchor, localAtAnchor, rate } = this
+    return (time) => {
+      if (time <= this.anchor || rate === this.rate) return time
+      const shown = localAtAnchor + Math.round((time - anchor) * rate)
+      return this.anchor + Math.ceil((shown - this.localAtAnchor) / this.rate)
+    }
   }
 
   /** Adds to the offset of the wall clock, ms. */

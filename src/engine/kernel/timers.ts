@@ -38,6 +38,7 @@ export class TimerScheduler {
       node.timers.set(name, timer)
       this.names?.add(name)
     }
+    if (node.elapsed > 0) this.recordLateStart(node, timer)
     timer.cause = cause
     timer.armed = true
     timer.deadline = deadline
@@ -75,6 +76,13 @@ export class TimerScheduler {
     this.onSet?.(node, delay)
     turn.unsettled = true
     const at = scheduler.now + node.elapsed + delay
+    if (node.elapsed > 0) this.recordLateStart(node, action)
     scheduler.add(at, QueuedKind.wake, node.index, NONE, node.incarnation, turn.cause, action)
+  }
+
+  private recordLateStart(node: SimNode, wait: NodeTimer | WakeCallback): void {
+    const event = this.turn.cause
+    if (node.lateStarts?.event !== event) node.lateStarts = { event, times: new Map() }
+    node.lateStarts.times.set(wait, this.scheduler.now + node.elapsed)
   }
 }

@@ -53,6 +53,8 @@ export interface PendingWrite {
   readonly removed: FileContents | null
   /** The index of the first record in the file that this write changes. */
   at: number
+  /** The time before which the write has not happened, because its thread still waits, microseconds. */
+  issuedAt: Micros
   /** The time from which the write survives a crash, microseconds; Infinity before a flush has begun. */
   safeFrom: Micros
   /** The time from which the write is durable even without a flush, microseconds. */

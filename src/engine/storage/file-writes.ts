@@ -15,6 +15,7 @@ interface ContentRecord {
 export class FileWrites implements FileSystemDisk {
   model = FILE_MODEL
   journal: string | undefined
+  issuedAt = 0
   /** The file that the announced write renames over another one. */
   replacement: string | undefined
   /** The size of each changed file before its latest write, by the name of its records on the disk. */
@@ -78,6 +79,16 @@ export class FileWrites implements FileSystemDisk {
 /** Returns the number of bytes that a write puts into a file; 0 for other writes. */
 export function countFileBytes({ record, fileSize }: PendingWrite): number {
   return fileSize === undefined ? 0 : ((record as Partial<ContentRecord> | undefined)?.bytes?.length ?? 0)
+}
+
+/** Returns a write of zeros for the bytes by which a write has extended its file, if it has. */
+export function zeroAppendedBytes(write: PendingWrite): ContentRecord | undefined {
+  const count = countFileBytes(write)
+  if (count === 0) return undefined
+  const record = write.record as ContentRecord
+  const at = Math.max(record.at, write.fileSize!)
+  const added = record.at + count - at
+  return added > 0 ? Object.freeze({ ...record, at, bytes: '\0'.repeat(added) }) : undefined
 }
 
 /**

@@ -6,7 +6,7 @@ import type { FailingDisk, IoOperation, LostWrite } from '../kernel/disk.js'
 import { DiskIoError } from '../kernel/disk-io-error.js'
 import type { Micros } from '../kernel/index.js'
 import { FileContents, type PendingWrite, undoWrite } from './file-contents.js'
-import { countFileBytes } from './file-writes.js'
+import { countFileBytes, zeroAppendedBytes } from './file-writes.js'
 
 /** An active `io-error` fault. */
 interface IoErrorRule {
@@ -28,8 +28,10 @@ export class IoErrors implements FailingDisk {
   constructor(
     private readonly files: Map<string, FileContents>,
     private readonly disk: {
-      /** Returns the writes that are not durable at this time. */
+      /** Returns the writes that are not durable at this time, and belong to no flush in progress. */
       listUnflushed(now: Micros): PendingWrite[]
+      /** Decides whether a file keeps the length of its failed appends, as in ext4 and XFS. btrfs restores the old one. */
+      keepsLength(): boolean
       /** Makes sure that neither a flush nor a crash treats the writes to a file so far. */
       forget(file: string): void
     },
@@ -62,12 +64,21 @@ export class IoErrors implements FailingDisk {
    * @param undone - the writes that a crash has already undone
    */
   dropCache(undone: readonly PendingWrite[] = []): LostWrite[] {
-    const lost = [...this.failed].map(({ file, kind, record }) => ({ file, kind, record, hasFailed: true }))
+    const appends = [...this.failed].filter((write) => zeroAppendedBytes(write) !== undefined)
+    const longer = [...new Set(appends.map(({ file }) => file))].filter(() => this.disk.keepsLength())
+    const zeroed = new Set(appends.filter(({ file }) => longer.includes(file)))
+    const lost = [...this.failed].map((write): LostWrite => {
+      const { file, kind, record } = write
+      return { file, kind, record, hasFailed: true, ...(zeroed.has(write) && { leavesZeros: true }) }
+    })
     for (const [file, history] of this.histories) {
       const writes = history.filter((write) => !undone.includes(write))
       for (const write of writes.toReversed()) undoWrite(this.files, write)
       let contents = this.files.get(file)!
-      for (const write of writes) if (!this.failed.has(write)) contents = redoWrite(contents, write)
+      for (const write of writes) {
+        if (zeroed.has(write)) contents = redoWrite(contents, { ...write, record: zeroAppendedBytes(write) })
+        else if (!this.failed.has(write)) contents = redoWrite(contents, write)
+      }
       for (let i; (i = contents.records.lastIndexOf(HOLE)) >= 0;) contents.remove(i)
       this.files.set(file, contents)
       this.disk.forget(file)

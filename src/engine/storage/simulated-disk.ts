@@ -8,7 +8,7 @@ import {
   type Micros,
   type RandomStream,
 } from '../kernel/index.js'
-
+import type { MachineModel } from '../kernel/machine-model.js'
 import {
   type DiskCondition,
   type DiskTrouble,
@@ -139,7 +139,9 @@ export class SimulatedDisk implements DiskDevice {
       slow.touched++
       took += slow.trouble.by
     }
-    const done = isInstant ? now : now + toMicros(took)
+    let done = isInstant ? now : now + toMicros(took)
+    // Writes to a file become durable in order, so this flush also waits for those that another thread has yet to issue.
+    for (const write of this.pending) if (write.issuedAt > done && isFlushed(write)) done = write.issuedAt
     this.pending = this.pending.filter(
       (write) => isVolatile(write, now) && !(done === now && isFlushed(write)),
     )
@@ -147,10 +149,12 @@ export class SimulatedDisk implements DiskDevice {
     return done
   }
 
-  /** Ends all current flushes now, because the disk is no longer slow. */
-  hasten(now: Micros): void {
-    for (const write of this.pending)
-      if (write.safeFrom < Infinity) write.safeFrom = Math.min(write.safeFrom, now)
+  /** Ends the current flushes now, or only those that would end by `due`. */
+  hasten(now: Micros, due: Micros = Infinity): void {
+    for (const write of this.pending) {
+      if (write.issuedAt <= due) write.issuedAt = Math.min(write.issuedAt, now)
+      if (write.safeFrom <= due && write.safeFrom < Infinity) write.safeFrom = Math.min(write.safeFrom, now)
+    }
   }
 
   crash(now: Micros): readonly LostWrite[] {
@@ -167,10 +171,11 @@ export class SimulatedDisk implements DiskDevice {
     const survivors = new Set<PendingWrite>()
     for (const writes of this.$files.groupByOrder(unsafe)) {
       const kept = this.decisions.int(0, writes.length)
-      const survive = partial === undefined ? 0 : kept
+      const issued = countIssued(writes, now)
+      const survive = partial === undefined ? 0 : Math.min(kept, issued)
       if (survive > 0) partial!.touched++
       for (const write of writes.slice(0, survive)) survivors.add(write)
-      if (survive < writes.length) firstLost.push(writes[survive])
+      if (survive < issued) firstLost.push(writes[survive])
     }
     const lost = unsafe.filter((write) => !survivors.has(write))
     for (const { claimedUnder } of lost) if (claimedUnder !== null) claimedUnder.touched++
@@ -192,9 +197,11 @@ export class SimulatedDisk implements DiskDevice {
   }
 
   /** Returns the disk's `io-error` faults and the writes that they have failed. @internal */
-  $enableIoErrors(): IoErrors {
+  $enableIoErrors(model: MachineModel): IoErrors {
     return (this.$ioErrors ??= new IoErrors(this.files, {
-      listUnflushed: (now) => this.pending.filter((write) => isVolatile(write, now)),
+      listUnflushed: (now) =>
+        this.pending.filter((write) => isVolatile(write, now) && write.safeFrom === Infinity),
+      keepsLength: () => model.has('leavesZeros') && this.decisions.chance(0.5),
       forget: (file) => {
         this.pending = this.pending.filter((write) => write.file !== file)
         this.version++
@@ -297,6 +304,7 @@ export class SimulatedDisk implements DiskDevice {
       at,
       record,
       removed,
+      issuedAt: fileSize === undefined ? 0 : this.$files.issuedAt,
       safeFrom: Infinity,
       writtenBack,
       fileSize,
@@ -326,6 +334,12 @@ export class SimulatedDisk implements DiskDevice {
     if (contents === undefined) this.files.set(name, (contents = new FileContents()))
     return contents
   }
+}
+
+/** Returns the number of writes before the first that has not happened yet. */
+function countIssued(writes: readonly PendingWrite[], now: Micros): number {
+  const first = writes.findIndex(({ issuedAt }) => issuedAt > now)
+  return first < 0 ? writes.length : first
 }
 
 const isVolatile = ({ safeFrom, writtenBack }: PendingWrite, now: Micros): boolean =>

@@ -102,7 +102,7 @@ export class Waiting {
 
   /** The node's monotonic clock, ns. */
   private get uptime(): number {
-    return ORIGIN + Math.round(this.machine.effects.uptime() * MS)
+    return ORIGIN + Math.round(this.machine.effects.readUptime() * MS)
   }
 
   /** The program's monotonic clock, ns. It is ahead of the node's by the ticks of this event. */

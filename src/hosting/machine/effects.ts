@@ -45,6 +45,12 @@ export class Effects {
 
   /** Returns the wall clock, ms since 1970. */
   now(): number {
+    this.commitClock()
+    return this.peekNow()
+  }
+
+  /** Returns the wall clock for a time stamp that the program does not receive now. @internal */
+  peekNow(): number {
     this.lastTime = this.attempt(() => this.startDate + this.env.now(), this.lastTime)
     return this.$recorder?.read('now', this.lastTime) ?? this.lastTime
   }
@@ -52,6 +58,16 @@ export class Effects {
   /** Returns the monotonic clock, ms since this incarnation began. */
   uptime(): number {
     return (this.lastUptime = this.attempt(() => this.env.uptime(), this.lastUptime))
+  }
+
+  /** Returns the monotonic clock for the program itself, which must never see an earlier value afterwards. @internal */
+  readUptime(): number {
+    this.commitClock()
+    return this.uptime()
+  }
+
+  private commitClock(): void {
+    if (!this.over) this.env.commitClock()
   }
 
   /** Returns a number from 0 up to 1, determined by the seed. */

@@ -9,11 +9,19 @@ const LATENCIES = { write: [0.1, 0.1, 1, 1, 1, 2, 3, 20], result: [0.1, 0.1, 0.1
 /** The times after the faults, ms. A correct member may need thousands of calls to recover. */
 const RECOVERY_LATENCIES = { write: 1, result: 0.05 }
 const MAX_STALL = 500
+/** The longest time of a step without faults, ms. */
+export const MAX_LATENCY = Math.max(...LATENCIES.write)
 
 export type StorageStep = keyof typeof LATENCIES
 
+interface PendingStep {
+  readonly label: string
+  readonly act: () => void
+  readonly removeStall: (() => void) | undefined
+}
+
 export class StorageTiming {
-  private readonly pending = new Map<string, { readonly label: string; readonly act: () => void }>()
+  private readonly pending = new Map<string, PendingStep>()
   private readonly freeNames: string[] = []
 
   /** @param handles - holds what keeps a program running */
@@ -42,9 +50,15 @@ export class StorageTiming {
   /** Calls `act` in an event that reports show by its label. */
   after(ms: number, label: string, act: () => void): void {
     const name = this.freeNames.pop() ?? `${STORAGE_LABEL_PREFIX}${this.pending.size}`
-    this.pending.set(name, { label: STORAGE_LABEL_PREFIX + label, act })
+    const { effects } = this
+    const setTimer = (delay: number): void =>
+      effects.attempt(() => effects.env.setTimer(name, delay), undefined)
+    const endStall = (): void => setTimer(0)
+    const removeStall =
+      ms > MAX_LATENCY ? effects.attempt(() => effects.env.addStall(endStall), undefined) : undefined
+    this.pending.set(name, { label: STORAGE_LABEL_PREFIX + label, act, removeStall })
     this.handles()?.add(this)
-    this.effects.attempt(() => this.effects.env.setTimer(name, ms), undefined)
+    setTimer(ms)
   }
 
   labelOf(timer: string): string | undefined {
@@ -53,7 +67,8 @@ export class StorageTiming {
 
   /** Removes a timer that has expired, and returns its action. */
   take(timer: string): () => void {
-    const { act } = this.pending.get(timer)!
+    const { act, removeStall } = this.pending.get(timer)!
+    removeStall?.()
     this.pending.delete(timer)
     this.freeNames.push(timer)
     if (this.pending.size === 0) this.handles()?.delete(this)
@@ -74,7 +89,12 @@ export class StepQueue {
   private scheduleFirst(): void {
     const { timing, steps } = this
     const { due, label, act } = steps[0]
-    timing.after(Math.max(0, due - timing.effects.uptime()), label, () => {
+    const { env } = timing.effects
+    const left = Math.max(0, due - timing.effects.uptime())
+    // The stall of a step may have begun before the end of the faults was known, as in a story.
+    const hasEnded =
+      left > MAX_LATENCY && env.faultsLeft() === 0 && env.machineModel.has('endsLingeringEffects')
+    timing.after(hasEnded ? 0 : left, label, () => {
       steps.shift()
       if (steps.length > 0) this.scheduleFirst()
       act()

@@ -1,3 +1,4 @@
+import type { PendingFlushes } from '../../engine/kernel/disk.js'
 import type { Effects } from './effects.js'
 import type { Loop } from './loop.js'
 import type { Timers } from './timers.js'
@@ -6,18 +7,36 @@ import { StepQueue, type StorageTiming } from './storage-timing.js'
 /** The default size of Node's thread pool, which handles files, host names, compression and cryptography. */
 const THREADS = 4
 
+type Act = () => void
+
 interface Work {
   /** The effect outside the program, such as a write. It may happen even if the program ends before the callback. */
-  readonly effect?: () => void
+  readonly effect?: Act
   /** The number of an open file. Operations on one file keep their order. */
   readonly file?: number | undefined
-  /** The time that it takes, ms. Default: 0. */
+  /** The time that passes before it needs a thread, ms. Default: 0. */
   readonly takes?: number
+  /** The name of a call that the fault `disk-slow` delays. Its thread waits meanwhile. */
+  readonly diskCall?: string | undefined
+}
+
+interface Job extends Work {
+  readonly act: Act
+  readonly turn: number
+  /** A call on the disk is `new` until it gets a thread, and then `delayed` while the disk is slow. */
+  state: 'new' | 'delayed' | 'ready'
 }
 
 /** The thread pool of one program. Each piece of work ends in a separate event, in random order among those in progress. */
 export class Threads {
-  private readonly waiting: (Work & { readonly act: () => void; readonly turn: number })[] = []
+  /** The work that has not ended. The first jobs have the threads that are not held. */
+  private readonly waiting: Job[] = []
+  /** The number of threads that wait for a flush or a lock. */
+  private held = 0
+  /** The number of jobs whose event has found no work that could end. They get new events when a thread resumes. */
+  private postponed = 0
+  /** For each lock whose holder waits for a flush, the work that waits for the lock. */
+  private readonly locks = new Map<object, Act[]>()
   /** Present in the members of a cluster. */
   storage: StorageTiming | undefined
   private readonly queues = new Map<unknown, StepQueue>()
@@ -29,13 +48,52 @@ export class Threads {
   ) {}
 
   /** Calls `act` when the work is done. */
-  run(act: () => void, { takes = 0, ...work }: Work = {}): void {
+  run(act: Act, { takes = 0, ...work }: Work = {}): void {
+    const isNew = work.diskCall !== undefined && this.waitsForDisk
+    if (work.diskCall !== undefined && !isNew) takes += this.getDiskDelay()
     const begin = (): void => {
-      this.waiting.push({ act, turn: this.loop.turn, ...work })
+      this.waiting.push({ act, turn: this.loop.turn, state: isNew ? 'new' : 'ready', ...work })
       this.loop.add('threads', () => this.end())
     }
     if (takes > 0) this.timers.after(takes, begin)
     else begin()
+  }
+
+  /** Whether threads wait for the disk. In the plans of earlier releases they do not, and each flush stops the node. */
+  get waitsForDisk(): boolean {
+    return this.effects.env.machineModel.has('waitsInThreads')
+  }
+
+  /**
+   * Runs `work` now, as a thread would. Its flushes hold that thread, while the program keeps running.
+   *
+   * @param call - the name of the call in reports
+   * @param work - returns the function to call when its flushes are complete
+   * @param lock - work with the same lock waits until then, and holds a thread too
+   */
+  perform(call: string, work: () => Act, lock?: object): void {
+    const blocked = lock && this.locks.get(lock)
+    if (blocked !== undefined) {
+      const release = this.hold()
+      return void blocked.push(() => {
+        release()
+        this.perform(call, work, lock)
+      })
+    }
+    if (!this.waitsForDisk) return work()()
+    let finish!: Act
+    const flushes = this.effects.env.disk.runInThread(() => (finish = work()))
+    if (flushes === undefined) finish()
+    else this.awaitFlushes(call, flushes, finish, lock)
+  }
+
+  /** Occupies a thread until the returned function is called. */
+  hold(): Act {
+    this.held++
+    return () => {
+      this.held--
+      this.resume()
+    }
   }
 
   /**
@@ -58,7 +116,7 @@ export class Threads {
 
   /** Ends the threads with the program. Some of the work in progress still takes effect. */
   stop(): void {
-    for (const { effect } of this.waiting.splice(0, THREADS)) {
+    for (const { effect } of this.waiting.splice(0, this.available)) {
       if (effect === undefined || !this.draw([false, true])) continue
       try {
         effect()
@@ -69,20 +127,78 @@ export class Threads {
     }
   }
 
+  private get available(): number {
+    return Math.max(0, THREADS - this.held)
+  }
+
+  private awaitFlushes(call: string, flushes: PendingFlushes, finish: Act, lock: object | undefined): void {
+    const release = this.hold()
+    const blocked: Act[] = []
+    if (lock !== undefined) this.locks.set(lock, blocked)
+    this.waitForDisk(flushes.takes, `${call} reaches the disk`, () => {
+      flushes.complete()
+      release()
+      if (lock !== undefined) this.locks.delete(lock)
+      for (const act of blocked) this.loop.add('poll', act)
+      finish()
+    })
+  }
+
+  /** Returns the time that the fault `disk-slow` adds to an asynchronous operation, ms. */
+  private getDiskDelay(): number {
+    const { env } = this.effects
+    return this.effects.attempt(() => env.suffers(env.id, 'disk-slow') as number | undefined, undefined) ?? 0
+  }
+
+  /** Calls `act` after `ms`, or when the faults end. */
+  private waitForDisk(ms: number, label: string, act: Act): void {
+    const { effects, timers, storage } = this
+    if (storage !== undefined) return storage.after(ms, label, act)
+    const finish = (): void => {
+      removeStall?.()
+      act()
+    }
+    const timer = timers.after(ms, finish)
+    const endStall = (): void => {
+      timer.close()
+      timers.after(0, finish)
+    }
+    const removeStall = effects.attempt(() => effects.env.addStall(endStall), undefined)
+  }
+
+  private startDiskCall(job: Job): void {
+    const delay = this.getDiskDelay()
+    job.state = delay > 0 ? 'delayed' : 'ready'
+    if (delay > 0)
+      this.waitForDisk(delay, `${job.diskCall} gets its turn at the disk`, () => {
+        job.state = 'ready'
+        this.resume()
+      })
+  }
+
+  private resume(): void {
+    for (let i = 0; i < THREADS && this.postponed > 0; i++, this.postponed--)
+      this.loop.add('threads', () => this.end())
+  }
+
   private end(): void {
     const files = new Set<number>()
     const underWay: number[] = []
-    for (const [i, { file }] of this.waiting.slice(0, THREADS).entries()) {
+    for (const [i, job] of this.waiting.slice(0, this.available).entries()) {
+      if (job.state === 'new') this.startDiskCall(job)
+      const { file, state } = job
       if (file !== undefined && files.has(file)) continue
       if (file !== undefined) files.add(file)
-      underWay.push(i)
+      if (state === 'ready') underWay.push(i)
     }
+    if (underWay.length === 0) return void this.postponed++
     const which = underWay.length === 1 ? underWay[0] : this.draw(underWay)
     const { act, turn } = this.waiting[which]
     // Work cannot end in the turn of the event loop in which it began. That shows only if this turn has more to do.
     if (turn === this.loop.turn && this.loop.hasLaterPhases)
       return void this.loop.add('threads', () => this.end())
     this.waiting.splice(which, 1)
+    this.resume()
     act()
   }
 

@@ -2,7 +2,7 @@ import net from 'node:net'
 import stream from 'node:stream'
 import { type HostEnv, type NodeDefaults, STORAGE_MODEL } from '../../engine/kernel/host-env.js'
 
-export type CompleteDefaults = Required<Omit<NodeDefaults, 'fileModel'>>
+export type CompleteDefaults = Required<Omit<NodeDefaults, 'fileModel' | 'machineModel'>>
 
 const highWaterMark = stream.getDefaultHighWaterMark(false)
 

@@ -49,14 +49,14 @@ export function beginningOf(subject: ScenarioInstance, installed: InstalledVersi
       parameters,
       mutant?.name,
       software,
-      nodeDefaults && { ...nodeDefaults, fileModel: undefined },
+      nodeDefaults && { ...nodeDefaults, fileModel: undefined, machineModel: undefined },
     ])
   const runSteps = async (): Promise<SetUpResults> => {
     const setUp = new SetUpRun(parts, parts.servers.setUp!, installed)
     const beginning = await setUp.run()
     // The plans of finished runs name the versions that were chosen, and the defaults of Node.
-    const { software, nodes } = setUp.world
-    const { nodeDefaults } = collectProgramInfo(nodes, undefined)
+    const { software } = setUp.world
+    const { nodeDefaults } = collectProgramInfo(setUp.world, undefined)
     for (const used of [software.used, installed.software])
       known.set(keyFor({ software: used, nodeDefaults }), Promise.resolve(beginning))
     return beginning

@@ -1,5 +1,5 @@
 import { appendWarningCode } from '../../engine/input/index.js'
-import type { SimNode } from '../../engine/kernel/index.js'
+import type { SimNode, World } from '../../engine/kernel/index.js'
 import type { ScenarioOptions } from '../scenario/index.js'
 import { getRefusals } from '../scenario/node-refusals.js'
 import { collectExits } from './error-exits.js'
@@ -19,7 +19,7 @@ export function getStartDate(parts: ScenarioOptions, plan: Plan): string | undef
  * included only if the run has a start date.
  */
 export function collectProgramInfo(
-  nodes: readonly SimNode[],
+  { nodes, machineModel }: World,
   startDate: string | undefined,
 ): Pick<RunResult, 'startDate' | 'timeZones' | 'longTimers' | 'loadedModules' | 'exits' | 'refusals'> &
   Pick<Plan, 'nodeDefaults'> {
@@ -38,6 +38,9 @@ export function collectProgramInfo(
   }
   const fileModel = nodes.find(({ disk }) => disk.$files?.journal !== undefined)?.disk.$files!.model
   if (fileModel !== undefined) nodeDefaults = { ...nodeDefaults, fileModel }
+  // Defaults without this field mean version 1.
+  if (nodeDefaults === undefined ? machineModel.isUsed : machineModel.version > 1)
+    nodeDefaults = { ...nodeDefaults, machineModel: machineModel.version }
   const exits = collectExits(nodes)
   return {
     ...(exits.length > 0 && { exits }),

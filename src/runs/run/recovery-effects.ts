@@ -16,7 +16,7 @@ const MAX_EFFECT_MS = 300_000
 
 /**
  * Returns the time at which the last effect of the faults ends, ms. Call it right after the faults have ended. Asynchronous storage needs no
- * wait, because `StorageTiming` ends its stalls with the faults.
+ * wait, because its stalls end with the faults.
  *
  * @param connected - the nodes that can reach each other from now on
  * @param horizon - effects that end after this time are ignored, ms
@@ -33,6 +33,7 @@ export function findEndOfEffects(
     if (node.up)
       ends.push(
         Math.min(node.$slowUntil, node.busyUntil),
+        node.graceEnd > world.now && world.machineModel.has('endsLingeringEffects') ? node.graceEnd : 0,
         ...listRetransmissionEnds(world, network, node, nodes),
       )
   const latest = toMicros(horizon)

@@ -74,7 +74,7 @@ export function toRunResult(
 }
 
 function completePlan(plan: Plan, added: readonly Fault[], used: Partial<Plan>): Plan {
-  const { live, supply: _, $fileModel, ...fields } = getPlanFields(plan)
-  if ((live ?? $fileModel) === undefined && Object.keys(used).length === 0) return plan
+  const { live, supply: _, $fileModel, $machineModel, ...fields } = getPlanFields(plan)
+  if ((live ?? $fileModel ?? $machineModel) === undefined && Object.keys(used).length === 0) return plan
   return createPlan({ ...fields, faults: [...fields.faults, ...added], ...used })
 }

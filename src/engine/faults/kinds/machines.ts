@@ -98,6 +98,7 @@ export const machineFaults: FaultSpecs<MachineFault> = {
       const release = keepNodeDown(site, node)
       const { incarnation } = node
       world.stopWithin(node, toMicros(grace))
+      node.graceEnd = Math.min(node.graceEnd || Infinity, world.now + toMicros(grace))
       // If the fault ends during the grace period, the process is still up and cannot be restarted yet. So try again after the grace period.
       world.schedule(world.now + toMicros(grace), () => {
         if (node.incarnation === incarnation) restartIfAllowed(site, node)

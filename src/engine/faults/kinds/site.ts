@@ -1,4 +1,5 @@
-import type { SimNode, World } from '../../kernel/index.js'
+import { type SimNode, toMicros, type World } from '../../kernel/index.js'
+import { shortenEvent } from '../../kernel/retiming.js'
 import type { Network } from '../../network/index.js'
 import type { SimulatedDisk } from '../../storage/index.js'
 
@@ -73,12 +74,21 @@ export function restartIfAllowed(site: Site, node: SimNode): void {
   if (!node.up && canNodeRun(site, node)) site.world.lifecycle.start(node)
 }
 
-/** Cuts short a node's remaining busy time when a `slow` or `disk-slow` fault ends, unless another such fault is still active. */
-export function endNodeSlowdown({ world, disks }: Site, node: SimNode): void {
-  const disk = disks.get(node.id)!
-  if (node.slowness > 0 || disk.condition('slow') !== undefined) return
-  if (world.lifecycle.hasten(node)) disk.hasten(world.now)
-  node.$slowUntil = node.busyUntil
+/**
+ * Registers a `slow` or `disk-slow` fault. Returns the function to call at its end, which cuts short the node's remaining busy time unless
+ * another such fault is still active.
+ */
+export function beginNodeSlowdown({ world, disks }: Site, node: SimNode, until = Infinity): () => void {
+  const { slowdownEnds } = node
+  const end = Math.min(toMicros(until), world.timers.faultsEnd)
+  slowdownEnds.push(end)
+  return () => {
+    slowdownEnds.splice(slowdownEnds.indexOf(end), 1)
+    const disk = disks.get(node.id)!
+    if (node.slowness > 0 || disk.condition('slow') !== undefined) return
+    if (shortenEvent(world, node)) disk.hasten(node.busyUntil)
+    node.$slowUntil = node.busyUntil
+  }
 }
 
 /** Calls `action` now and then every `ms`, passing 0, 1, 2, …, until the returned function is called. */

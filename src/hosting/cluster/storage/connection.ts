@@ -1,4 +1,5 @@
-import { StepQueue, type StorageTiming } from '../../machine/storage-timing.js'
+import { MAX_LATENCY, StepQueue, type StorageTiming } from '../../machine/storage-timing.js'
+import type { Threads } from '../../machine/threads.js'
 
 /** Simulates the latency between a member and one store. Writes become durable in order. A read waits for earlier writes, because it may have seen them. */
 export class StoreConnection {
@@ -11,6 +12,7 @@ export class StoreConnection {
   /** @param isOrdered - whether store calls complete in the order in which they were made, as on a single database connection */
   constructor(
     private readonly timing: StorageTiming,
+    private readonly threads: Threads,
     isOrdered: boolean,
   ) {
     this.commits = new StepQueue(timing)
@@ -36,11 +38,14 @@ export class StoreConnection {
     this.pendingCommits.clear()
   }
 
-  /** Simulates the time until a write is durable. */
+  /** Simulates the time until a write is durable. A stalled write occupies a thread. */
   write(call: string, commit: () => void, waiting: (() => void)[] = []): void {
     this.waiting = waiting
     this.pendingCommits.add(commit)
-    this.commits.add(this.timing.draw('write'), `${call} reaches the disk`, () => {
+    const takes = this.timing.draw('write')
+    const release = takes > MAX_LATENCY && this.threads.waitsForDisk ? this.threads.hold() : undefined
+    this.commits.add(takes, `${call} reaches the disk`, () => {
+      release?.()
       if (this.waiting === waiting) this.waiting = undefined
       this.pendingCommits.delete(commit)
       commit()

@@ -265,6 +265,6 @@ export class Volume {
   }
 
   private now(): number {
-    return this.effects.now()
+    return this.effects.peekNow()
   }
 }

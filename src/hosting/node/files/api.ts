@@ -3,7 +3,7 @@ import path from 'node:path/posix'
 import { promisify } from 'node:util'
 import { inContext } from '../../machine/effects.js'
 import { AbortError } from '../../machine/errors.js'
-import { Calls, delayOfDisk, FileHandle, type Host, type FileOperation, type Steps } from './calls.js'
+import { Calls, FileHandle, FLUSH_STEP, type Host, type FileOperation, type Steps } from './calls.js'
 import { copiesOf, withStreams } from './copies.js'
 import type { FileSystem } from '../../machine/files/file-system.js'
 import { globOf } from './glob.js'
@@ -45,7 +45,7 @@ export function filesApi(files: FileSystem, host: Host): FilesApi {
       host.threads.complete(call, () => done(...results), typeof file === 'number' ? file : undefined)
     }
     // Errors about invalid arguments are thrown by this call, not passed to the callback.
-    inThreads(host, operations[name](...all), { file, signal, done: complete })
+    inThreads(host, operations[name](...all), { call, file, signal, done: complete })
     if (WRITING_CALL.test(name) && !signal?.aborted) onEnd = host.threads.$traceWrite(call)
   }
   const promised = (name: string, given: readonly unknown[]): Promise<unknown> =>
@@ -109,6 +109,8 @@ function disposable(folder: unknown, rm: AnyFunction, dispose: symbol): object {
 type Done = (error: Error | null, value?: unknown) => void
 
 interface Work {
+  /** The name of the call in reports. */
+  readonly call: string
   /** The number of an open file. Operations on one file keep their order. */
   readonly file: unknown
   readonly signal: AbortSignal | undefined
@@ -124,23 +126,25 @@ function atOnce<T>(steps: Steps<T>): T {
 }
 
 /** Runs the steps of a function in the thread pool, one after the other. */
-function inThreads(host: Host, steps: Steps, { file, signal, done }: Work): void {
+function inThreads({ threads }: Host, steps: Steps, { call, file, signal, done }: Work): void {
   let begun = false
-  const resume = (how: 'next' | 'throw', given?: unknown): void => {
-    let result: IteratorResult<unknown, unknown>
+  /** Runs the next step. Returns the function that handles its result. */
+  const runStep = (how: 'next' | 'throw', given: unknown): (() => void) => {
     try {
       // An abort after the call does not stop the first step.
       if (begun && signal?.aborted === true) {
         steps.return(undefined)
-        return done(new AbortError(signal))
+        return () => done(new AbortError(signal))
       }
       begun = true
-      result = steps[how](given)
+      const result = steps[how](given)
+      return () => follow(result)
     } catch (error) {
-      return done(error as Error)
+      return () => done(error as Error)
     }
-    follow(result)
   }
+  const resume = (how: 'next' | 'throw', given?: unknown): void =>
+    threads.perform(call, () => runStep(how, given))
   const follow = ({ done: isOver, value }: IteratorResult<unknown, unknown>): void => {
     if (isOver === true) done(null, ...(value === undefined ? [] : [value]))
     else if (value instanceof Promise)
@@ -149,9 +153,9 @@ function inThreads(host: Host, steps: Steps, { file, signal, done }: Work): void
         (error) => resume('throw', error),
       )
     else {
-      const takes = delayOfDisk(host)
+      const diskCall = value === FLUSH_STEP && threads.waitsForDisk ? undefined : call
       const number = typeof file === 'number' ? file : undefined
-      host.threads.run(() => resume('next', value), { file: number, effect: () => steps.next(value), takes })
+      threads.run(() => resume('next', value), { file: number, effect: () => steps.next(value), diskCall })
     }
   }
   const first = steps.next()

@@ -35,10 +35,8 @@ const REFUSED_FLAGS = [
   ['O_WRONLY | O_RDWR', O_WRONLY | O_RDWR, 'Use one of them'],
 ] as const
 
-/** Returns the time that the fault `disk-slow` adds to an asynchronous operation, ms. */
-export const delayOfDisk = ({ effects }: Host): number =>
-  effects.attempt(() => effects.env.suffers(effects.env.id, 'disk-slow') as number | undefined, undefined) ??
-  0
+/** The value that an operation yields before a step that only flushes. `disk-slow` delays that flush, and not the step too. */
+export const FLUSH_STEP = Symbol('flush')
 
 /** Calls to the operating system, with Node's error messages. */
 export class Calls {

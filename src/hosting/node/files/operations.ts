@@ -1,7 +1,7 @@
 import type { Dirent } from 'node:fs'
 import { inContext } from '../../machine/effects.js'
 import { fileError, nodeError } from '../../machine/errors.js'
-import type { Calls, Host, FileOperation } from './calls.js'
+import { type Calls, FLUSH_STEP, type Host, type FileOperation } from './calls.js'
 import path from 'node:path/posix'
 import { bytesOf, encoded, fdOf, flagsOf, modeOf, optionsOf, type Path, pathOf, spanOf } from './arguments.js'
 import { entryOf, Folder, type Inode, statfsOf, statsOf } from '../../machine/files/inodes.js'
@@ -64,11 +64,12 @@ export function operationsOf(calls: Calls): Record<string, FileOperation> {
       return calls.call(syscall, () => act(file, to), file, takesTwo ? to : undefined)
     }
 
-  const flush: FileOperation = function* (given) {
-    const fd = fdOf(given)
-    yield
-    calls.call('fsync', (files) => files.flush(fd))
-  }
+  const flush = (syscall: string): FileOperation =>
+    function* (given) {
+      const fd = fdOf(given)
+      yield FLUSH_STEP
+      calls.call(syscall, (files) => files.flush(fd))
+    }
 
   const realpath = (syscall: string): FileOperation =>
     function* (given: unknown, options?: StatOptions) {
@@ -158,8 +159,8 @@ export function operationsOf(calls: Calls): Record<string, FileOperation> {
       calls.call('ftruncate', (files) => files.truncate(fd, Math.max(0, Number(length))))
       calls.close(fd)
     },
-    fsync: flush,
-    fdatasync: flush,
+    fsync: flush('fsync'),
+    fdatasync: flush('fdatasync'),
     stat: statAt('stat', true),
     lstat: statAt('lstat', false),
     *fstat(given: unknown, options?: StatOptions) {

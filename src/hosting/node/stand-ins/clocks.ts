@@ -14,11 +14,11 @@ const NANOS_A_SECOND = 1_000_000_000n
 export function routeClocks(): void {
   routeFile()
   route(Object.getPrototypeOf(performance) as object, {
-    now: (incarnation) => incarnation.effects.uptime(),
+    now: (incarnation) => incarnation.effects.readUptime(),
     // Node would inform observers with a real timer.
     markResourceTiming: () => undefined,
   })
-  route(process, { uptime: (incarnation) => incarnation.effects.uptime() / 1000 })
+  route(process, { uptime: (incarnation) => incarnation.effects.readUptime() / 1000 })
   const originals: Record<'hrtime', AnyFunction> = route(process, {
     hrtime(incarnation, since: readonly [number, number] = [0, 0]) {
       // Node's own function throws the error.
@@ -38,7 +38,7 @@ export function routeClocks(): void {
 
 /** Includes the time that the program took to start, as the clock of a machine does. So programs that start at different times read different values. */
 const uptimeNanos = ({ effects }: Incarnation): bigint =>
-  BigInt(Math.round(effects.attempt(() => effects.env.uptime(), effects.uptime()) * 1e6))
+  BigInt(Math.round(effects.attempt(() => effects.env.uptime(), effects.readUptime()) * 1e6))
 
 /** Replaces the parts of `Date` that read the clock or use the local time zone. Other dates are unchanged. */
 export function routeDate(realm: Realm): void {

@@ -69,7 +69,7 @@ export function routeMeasurements(): void {
 function routeEvents(): void {
   const times = new WeakMap<object, number>()
   function timeStamp(this: object, { effects }: Incarnation): number {
-    if (!times.has(this)) times.set(this, effects.uptime())
+    if (!times.has(this)) times.set(this, effects.readUptime())
     return times.get(this)!
   }
   routeProperties(Event.prototype, { timeStamp })
@@ -87,13 +87,13 @@ function routeEvents(): void {
   }
 }
 
-const timeOrigin = ({ effects }: Incarnation): number => effects.now() - effects.uptime()
+const timeOrigin = ({ effects }: Incarnation): number => effects.now() - effects.readUptime()
 
 const nodeTiming = ({ effects }: Incarnation): object => ({
   name: 'node',
   entryType: 'node',
   startTime: 0,
-  duration: effects.uptime(),
+  duration: effects.readUptime(),
   nodeStart: 0,
   v8Start: 0,
   environment: 0,
@@ -115,7 +115,7 @@ function markOf({ effects }: Incarnation, ...given: MarkArguments): PerformanceE
   const [name, options] = given
   // Node's own function throws the error.
   if (given.length === 0) return new Mark()
-  return new Mark(name, { ...options, startTime: options?.startTime ?? effects.uptime() })
+  return new Mark(name, { ...options, startTime: options?.startTime ?? effects.readUptime() })
 }
 
 type Callback = (list: EntryList, observer: Observer) => void
@@ -170,7 +170,7 @@ class Timeline extends EntryList {
   measure(name: string, from?: MarkOrTime | Span, to?: MarkOrTime): PerformanceEntry {
     const { start, end, duration, detail = null } = typeof from === 'object' ? from : { start: from, end: to }
     const begun = start !== undefined && end === undefined && duration !== undefined
-    const until = begun ? this.at(start) + duration : this.at(end ?? this.incarnation.effects.uptime())
+    const until = begun ? this.at(start) + duration : this.at(end ?? this.incarnation.effects.readUptime())
     const startTime = start === undefined && duration !== undefined ? until - duration : this.at(start ?? 0)
     const values = { name, entryType: 'measure', startTime, duration: until - startTime, detail }
     const own = Object.getOwnPropertyDescriptors({ ...values, toJSON: () => values })

@@ -12,6 +12,7 @@ import { preventsCampaignPass } from '../../run/run-result.js'
 import { simulate } from '../../run/simulate.js'
 import { chosen, strategies, type Strategy } from '../../run/strategies/index.js'
 import { chooseFileModel } from '../../run/add-nodes.js'
+import { MACHINE_MODEL } from '../../../engine/kernel/machine-model.js'
 import { STORAGE_MODEL } from '../../../engine/kernel/host-env.js'
 import type { Mutant, Parameters, Scenario, ScenarioOptions } from '../../scenario/index.js'
 import { type Failure, storedPlan } from '../failure.js'
@@ -152,11 +153,15 @@ export function searchNearby(
 
 const hasNodeRuntime = (plan: Plan): boolean => plan.nodeDefaults?.highWaterMark !== undefined
 
-/** Upgrades a stored plan to the current model of storage timing, because a fix must also hold under that model. */
-const withCurrentStorage = (plan: Plan, fileModel: number): Plan =>
-  hasNodeRuntime(plan)
-    ? { ...plan, nodeDefaults: { ...plan.nodeDefaults!, storageModel: STORAGE_MODEL, fileModel } }
-    : plan
+/** Upgrades a stored plan to the current models of machines and storage, because a fix must also hold under these. */
+const withCurrentModels = (plan: Plan, fileModel: number): Plan => ({
+  ...plan,
+  nodeDefaults: {
+    ...plan.nodeDefaults,
+    ...(hasNodeRuntime(plan) && { storageModel: STORAGE_MODEL, fileModel }),
+    machineModel: MACHINE_MODEL,
+  },
+})
 
 /** A search method. Each iteration executes one run and evaluates it. */
 type SearchStage = AsyncGenerator<void, void>
@@ -193,7 +198,7 @@ class RegressionSearch {
   async run(): Promise<Nearby> {
     const { fix } = this
     const first = [
-      await this.attempt(withCurrentStorage(storedPlan(this.failure), chooseFileModel(this.parts))),
+      await this.attempt(withCurrentModels(storedPlan(this.failure), chooseFileModel(this.parts))),
     ]
     // The known failures may have changed since the fix was recorded.
     const { ignoredChecks = [] } = this.failure.plan

@@ -78,7 +78,7 @@ export function describeLoss(loss: Loss | undefined, show: ValueFormatter, most:
     (partial.length === 0 ? '' : ` during ${truncateList(partial, most).join(', ')}`) +
     (kept.length === 0 ? '' : `, and kept ${truncateList(kept, most).join('; ')}`) +
     list(
-      failed.map((write) => describeLostWrite(write, show)),
+      failed.map((write) => describeLostWrite(write, show) + (write.leavesZeros ? ', leaving zeros' : '')),
       'write whose flush had failed',
       'writes whose flush had failed',
     ) +

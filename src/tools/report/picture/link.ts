@@ -28,12 +28,12 @@ export interface RunSpec {
   readonly origin?: ScenarioOrigin | undefined
 }
 
-const LINK_FORMAT_VERSION = 7
+const LINK_FORMAT_VERSION = 8
 
 /** What a link to the studio contains: everything that decides the run, and the selected time. */
 export interface SharedRun<Change = unknown> {
-  /** In format 1, a seed without a plan means the run of `portfolio-1`. In formats 2 to 5, the default is `portfolio-2` to `portfolio-5`, and in format 6 `portfolio-7`. */
-  readonly format: 1 | 2 | 3 | 4 | 5 | 6 | typeof LINK_FORMAT_VERSION
+  /** In format 1, a seed without a plan means the run of `portfolio-1`. In formats 2 to 5, the default is `portfolio-2` to `portfolio-5`, and in formats 6 and 7 `portfolio-7` and `portfolio-8`. */
+  readonly format: 1 | 2 | 3 | 4 | 5 | 6 | 7 | typeof LINK_FORMAT_VERSION
   /** The version of seedbed that made the link. In another version, a seed may mean another run. */
   readonly version?: string
   /** The digest of the run without changes. */
@@ -64,7 +64,7 @@ export async function encodeForUrl(data: object): Promise<string> {
 export async function fromHash<Change>(hash: string): Promise<SharedRun<Change>> {
   const shared = await decodeFromUrl<SharedRun<Change>>(hash.replace(/^#/, ''))
   const { format, subject, changes } = shared
-  if (![1, 2, 3, 4, 5, 6, LINK_FORMAT_VERSION].includes(format))
+  if (![1, 2, 3, 4, 5, 6, 7, LINK_FORMAT_VERSION].includes(format))
     throw new Error(
       `This link has format ${String(format)}; this version of the studio reads formats 1 to ${String(LINK_FORMAT_VERSION)}.`,
     )
@@ -73,7 +73,7 @@ export async function fromHash<Change>(hash: string): Promise<SharedRun<Change>>
   const isFormer =
     format === 1 || (format < LINK_FORMAT_VERSION && (subject.strategy ?? 'portfolio') === 'portfolio')
   return isFormer
-    ? { ...shared, subject: { ...subject, strategy: `portfolio-${format === 6 ? 7 : format}` } }
+    ? { ...shared, subject: { ...subject, strategy: `portfolio-${format >= 6 ? format + 1 : format}` } }
     : shared
 }
 

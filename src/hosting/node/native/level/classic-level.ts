@@ -80,7 +80,7 @@ const version3 = {
     return deliver(db, undefined)
   },
   db_clear: (db: Database, options: Options, snapshot?: Snapshot) =>
-    db.run(undefined, clearing(db, rangeOf(options), options, snapshot)),
+    db.change(undefined, clearing(db, rangeOf(options), options, snapshot)),
   iterator_init: iterate,
   iterator_nextv: (iterator: Iterator, count: number, done?: Callback) =>
     iterator.db.run(done, () => read(iterator, count)),
@@ -104,7 +104,7 @@ const version1 = {
   db_get_many: (db: Database, keys: unknown[], options: Options, done: Callback) =>
     deliver(db, findMany(db, keys, options), done),
   db_clear: (db: Database, options: Options, done: Callback) =>
-    db.run(done, clearing(db, rangeOf(options), options)),
+    db.change(done, clearing(db, rangeOf(options), options)),
   iterator_init: (db: Database, options: Options) => iterate(db, undefined, options),
 }
 

@@ -36,11 +36,11 @@ export function clearing(
 ): () => void {
   const cursor = new Cursor(snapshot ?? db.store.table.snapshot(), range, { reverse, limit, values: false })
   return () => {
-    while (!cursor.isFinished)
-      db.store.write(
-        cursor.read(Infinity).map(([key]) => [key]),
-        false,
-      )
+    while (!cursor.isFinished) {
+      const changes = cursor.read(Infinity).map(([key]): Change => [key])
+      db.store.append(changes, false)
+      db.store.table.apply(changes)
+    }
   }
 }
 
@@ -76,7 +76,7 @@ export function commonCalls(thread: Incarnation, name: 'classic-level' | 'leveld
         return [entries.reduce((sum, [key, value]) => sum + key.length + value.length, 0)]
       }),
     db_compact_range: (db: Database, _start: unknown, _end: unknown, done?: Callback) =>
-      db.run(done, () => db.store.compact()),
+      db.change(done, () => db.store.compact()),
     db_get_property: refuse('getProperty'),
     destroy_db: (location: string, done?: Callback) => create().destroy(location, done),
     repair_db: refuse('repair'),

@@ -1,6 +1,5 @@
 import { inContext } from '../../../machine/effects.js'
 import { pathOf } from '../../files/arguments.js'
-import { delayOfDisk } from '../../files/calls.js'
 import type { Incarnation } from '../../incarnation.js'
 import type { Options } from './cursor.js'
 import { Status, Store } from './store.js'
@@ -11,6 +10,18 @@ export type Callback = (error?: Error | null, ...results: unknown[]) => void
 export type Answer = Promise<unknown> | undefined
 /** The part of an operation that runs in the thread pool. Returns the results for the callback. */
 type Work = () => unknown[] | void
+
+interface Operation {
+  readonly work: Work
+  /** Whether it changes the files. Such operations wait for each other's flushes. */
+  readonly isWrite?: true
+  /** Whether it begins only after all other operations have ended. */
+  readonly isLast?: true
+  /** Shows a successful write to readers, once its flush is complete. */
+  readonly publish?: () => void
+}
+
+const CALL = 'a LevelDB call'
 
 /** The time of an operation without its flush, ms. */
 const LATENCY = 0.1
@@ -40,7 +51,7 @@ export class Database {
     const { thread } = this
     const store = this.storeAt(location)
     if (thread !== thread.main) thread.leftovers.add(this)
-    return this.run(done, () => {
+    return this.change(done, () => {
       if (location === '') throw new Status('IO error: /LOCK: Permission denied', 'LEVEL_IO_ERROR')
       this.opened = store.open(options)
     })
@@ -48,12 +59,12 @@ export class Database {
 
   destroy(location: string, done?: Callback): Answer {
     const store = this.storeAt(location)
-    return this.run(done, () => (location === '' ? undefined : store.destroy()))
+    return this.change(done, () => (location === '' ? undefined : store.destroy()))
   }
 
   close(done?: Callback): Answer {
     this.closings++
-    return this.run(done, () => this.disable(), true)
+    return this.add(done, { work: () => this.disable(), isLast: true })
   }
 
   /** Closes the database at once. */
@@ -73,26 +84,39 @@ export class Database {
 
   write(changes: readonly Change[], options: Options | undefined, done?: Callback): Answer {
     const sync = options?.sync === true
-    return this.run(done, () => this.store.write(changes, sync))
+    return this.add(done, {
+      work: () => this.store.append(changes, sync),
+      publish: () => this.opened?.table.apply(changes),
+      isWrite: true,
+    })
   }
 
-  /** @param waits - whether the work begins only after all other operations have ended */
-  run(done: Callback | undefined, work: Work, waits = false): Answer {
+  /** Runs work that only reads. */
+  run(done: Callback | undefined, work: Work): Answer {
+    return this.add(done, { work })
+  }
+
+  /** Runs work that changes the files. */
+  change(done: Callback | undefined, work: Work): Answer {
+    return this.add(done, { work, isWrite: true })
+  }
+
+  private add(done: Callback | undefined, operation: Operation): Answer {
     if (done === undefined)
       return new Promise(
         (resolve, reject) =>
-          void this.run((error, result) => (error ? reject(error) : resolve(result)), work, waits),
+          void this.add((error, result) => (error ? reject(error) : resolve(result)), operation),
       )
     const answer = inContext(done)
-    if (waits && this.pending > 0) this.whenIdle.push(() => this.start(work, answer))
-    else this.start(work, answer)
+    if (operation.isLast && this.pending > 0) this.whenIdle.push(() => this.start(operation, answer))
+    else this.start(operation, answer)
     return undefined
   }
 
-  private start(work: Work, done: Callback): void {
-    const { thread } = this
-    const act = (): void => {
-      const results = this.resultsOf(work)
+  private start({ work, isWrite, publish }: Operation, done: Callback): void {
+    const { threads, timers } = this.thread
+    const finish = (results: Parameters<Callback>): void => {
+      if (results[0] === null) publish?.()
       const deliver = (): void => {
         try {
           done(...results)
@@ -100,11 +124,17 @@ export class Database {
           if (--this.pending === 0) this.whenIdle.shift()?.()
         }
       }
-      if (thread.threads.storage === undefined) thread.timers.after(LATENCY, deliver)
-      else thread.threads.complete('a LevelDB call', deliver, this)
+      if (threads.storage === undefined) timers.after(LATENCY, deliver)
+      else threads.complete(CALL, deliver, this)
+    }
+    const act = (): void =>
+      threads.perform(CALL, () => finish.bind(null, this.resultsOf(work)), isWrite && this)
+    const effect = (): void => {
+      work()
+      publish?.()
     }
     this.pending++
-    thread.threads.run(act, { effect: work, takes: delayOfDisk(thread) })
+    threads.run(act, { effect, diskCall: CALL })
   }
 
   private resultsOf(work: Work): Parameters<Callback> {

@@ -49,7 +49,7 @@ const ownCalls = {
     return db.run(done, () => [values])
   },
   db_clear: (db: Database, options: Options, done: Callback) =>
-    db.run(done, clearing(db, rangeOf(options), options)),
+    db.change(done, clearing(db, rangeOf(options), options)),
   iterator_init(db: Database, options: Options = {}): Iterator {
     return {
       db,

@@ -47,6 +47,8 @@ export class Store {
   private fd: number | undefined
   private isShared = false
   private users = 1
+  /** The error of a failed flush. LevelDB returns it for all writes until the database is opened again. */
+  private flushError: Error | undefined
 
   constructor(
     private readonly main: Incarnation,
@@ -86,7 +88,9 @@ export class Store {
     this.files.closeSync(this.fd!)
   }
 
-  write(changes: readonly Change[], sync: boolean): void {
+  /** Writes changes to the log. The caller then applies them to `table`. */
+  append(changes: readonly Change[], sync: boolean): void {
+    if (this.flushError !== undefined) throw this.flushError
     if (changes.length === 0) return
     const { files } = this
     const line = lineOf(changes)
@@ -98,8 +102,14 @@ export class Store {
       if (written > 0) files.ftruncateSync(this.fd!, files.fstatSync(this.fd!).size - written)
       throw Object.assign(error as Error, { path: `${this.folder.shown}/${this.log}` })
     }
-    if (sync) this.files.fsyncSync(this.fd!)
-    this.table.apply(changes)
+    try {
+      if (sync) files.fsyncSync(this.fd!)
+    } catch (error) {
+      // The log may now have a gap, which would hide later records.
+      if (this.main.effects.env.machineModel.has('stopsLevelAfterFailedFlush'))
+        this.flushError = error as Error
+      throw error
+    }
   }
 
   /** Begins a new log, which makes all earlier writes durable. */

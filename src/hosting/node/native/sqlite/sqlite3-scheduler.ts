@@ -4,42 +4,49 @@ import type { Incarnation } from '../../incarnation.js'
 
 type Act = () => void
 
+/** The work of a call in its thread. It returns the function that delivers the result. */
+export type Task = () => Act
+
+const CALL = 'an SQLite call'
+
 /** The order of the calls on one database. */
 export interface Scheduler {
   /** Whether `serialize` is in effect. */
   isSerial: boolean
   /** Adds a call on the database. @param isExclusive - whether it must run alone, as `exec` and `close` do */
-  add(act: Act, isExclusive: boolean): void
+  add(task: Task, isExclusive: boolean): void
   /** Adds a call on a prepared statement. It waits only for earlier calls on that statement. */
-  addTo(statement: object, act: Act): void
+  addTo(statement: object, task: Task): void
 }
 
-export function createScheduler({ threads, effects }: Incarnation): Scheduler {
-  const inThread = (act: Act): void => threads.run(() => threads.complete('an SQLite call', act))
+export function createScheduler({ threads, effects, main }: Incarnation): Scheduler {
+  // SQLite keeps its locks during a flush, so no other connection may see the data yet.
+  const inThread = (task: Task): void =>
+    threads.run(() => threads.complete(CALL, () => threads.perform(CALL, task, main)))
   return new (getBehaviour(effects.env).runsSqliteInParallel ? ParallelScheduler : OrderedScheduler)(inThread)
 }
 
 /** Runs different statements at the same time, so that the seed decides their order, unless `serialize` is in effect. */
 class ParallelScheduler implements Scheduler {
   isSerial = false
-  private readonly waiting: { readonly act: Act; readonly isExclusive: boolean }[] = []
+  private readonly waiting: { readonly task: Task; readonly isExclusive: boolean }[] = []
   /** The calls on each busy statement. The first is running. */
-  private readonly callsByStatement = new Map<object, Act[]>()
+  private readonly callsByStatement = new Map<object, Task[]>()
   private running = 0
   /** Whether the running calls exclude others. */
   private isLocked = false
 
-  constructor(private readonly inThread: (act: Act) => void) {}
+  constructor(private readonly inThread: (task: Task) => void) {}
 
-  add(act: Act, isExclusive: boolean): void {
+  add(task: Task, isExclusive: boolean): void {
     // As in the package, a serial statement excludes later ones only if it has had to wait itself.
     if (this.running > 0 && (this.isLocked || isExclusive || this.isSerial))
-      return void this.waiting.push({ act, isExclusive: isExclusive || this.isSerial })
+      return void this.waiting.push({ task, isExclusive: isExclusive || this.isSerial })
     this.isLocked = isExclusive
-    this.start(act)
+    this.start(task)
   }
 
-  addTo(statement: object, act: Act): void {
+  addTo(statement: object, task: Task): void {
     const calls = this.callsByStatement.get(statement) ?? []
     this.callsByStatement.set(statement, calls)
     const startNext = (): void => {
@@ -47,18 +54,21 @@ class ParallelScheduler implements Scheduler {
       if (calls.length > 0) this.start(calls[0], startNext)
       else this.callsByStatement.delete(statement)
     }
-    if (calls.push(act) === 1) this.start(act, startNext)
+    if (calls.push(task) === 1) this.start(task, startNext)
   }
 
-  private start(act: Act, then?: Act): void {
+  private start(task: Task, then?: Act): void {
     this.running++
     this.inThread(() => {
-      try {
-        act()
-      } finally {
-        this.running--
-        then?.()
-        this.startWaiting()
+      const deliver = task()
+      return () => {
+        try {
+          deliver()
+        } finally {
+          this.running--
+          then?.()
+          this.startWaiting()
+        }
       }
     })
   }
@@ -66,9 +76,9 @@ class ParallelScheduler implements Scheduler {
   private startWaiting(): void {
     const { waiting } = this
     while (waiting.length > 0 && (this.running === 0 || !(this.isLocked || waiting[0].isExclusive))) {
-      const { act, isExclusive } = waiting.shift()!
+      const { task, isExclusive } = waiting.shift()!
       this.isLocked = isExclusive
-      this.start(act)
+      this.start(task)
     }
   }
 }
@@ -76,19 +86,19 @@ class ParallelScheduler implements Scheduler {
 /** Runs all calls one after the other. Stored plans of earlier releases need it. */
 class OrderedScheduler implements Scheduler {
   isSerial = false
-  private readonly ofDatabase: Act[] = []
-  private readonly ofStatements: Act[] = []
+  private readonly ofDatabase: Task[] = []
+  private readonly ofStatements: Task[] = []
   private isRunning = false
 
-  constructor(private readonly inThread: (act: Act) => void) {}
+  constructor(private readonly inThread: (task: Task) => void) {}
 
-  add(act: Act): void {
-    this.ofDatabase.push(act)
+  add(task: Task): void {
+    this.ofDatabase.push(task)
     this.run()
   }
 
-  addTo(_: object, act: Act): void {
-    this.ofStatements.push(act)
+  addTo(_: object, task: Task): void {
+    this.ofStatements.push(task)
     this.run()
   }
 
@@ -96,10 +106,10 @@ class OrderedScheduler implements Scheduler {
     if (this.isRunning || this.ofStatements.length + this.ofDatabase.length === 0) return
     this.isRunning = true
     this.inThread(() => {
-      const act = this.ofStatements.shift() ?? this.ofDatabase.shift()!
+      const task = this.ofStatements.shift() ?? this.ofDatabase.shift()!
       this.isRunning = false
       this.run()
-      act()
+      return task()
     })
   }
 }

@@ -4,7 +4,7 @@ import { inContext } from '../../../machine/effects.js'
 import type { Incarnation } from '../../incarnation.js'
 import { unsupportedCall } from '../../../machine/refusal.js'
 import { Connection, type Prepared, type Value } from './connection.js'
-import { createScheduler, type Scheduler } from './sqlite3-scheduler.js'
+import { createScheduler, type Scheduler, type Task } from './sqlite3-scheduler.js'
 
 type Callback = (this: unknown, ...given: unknown[]) => void
 type Parameter = readonly [key: number | string, value: Value | undefined]
@@ -60,17 +60,23 @@ function parametersOf(given: readonly unknown[]): Parameter[] {
  *
  * @param self - `this` of the callback. The package adds the methods of `EventEmitter` to its classes
  */
-function task(self: object, callback: Callback | undefined, work: () => unknown[] | void): () => void {
-  return inContext(() => {
-    let results: unknown[]
-    try {
-      results = [null, ...(work() ?? [])]
-    } catch (error) {
-      if (callback === undefined) (self as EventEmitter).emit('error', error)
-      results = [error]
-    }
-    callback?.apply(self, results)
-  })
+function task(self: object, callback: Callback | undefined, work: () => unknown[] | void): Task {
+  const run = inContext((act: () => void) => act())
+  return () => {
+    let results: unknown[] = []
+    run(() => {
+      try {
+        results = [null, ...(work() ?? [])]
+      } catch (error) {
+        results = [error]
+      }
+    })
+    return () =>
+      run(() => {
+        if (callback !== undefined) callback.apply(self, results)
+        else if (results[0] !== null) (self as EventEmitter).emit('error', results[0])
+      })
+  }
 }
 
 /** The state and the work of one database. */
@@ -133,7 +139,10 @@ function databaseClass(incarnation: Incarnation): object {
         connection.sqlite.c.busy_timeout(connection.handle, BUSY_TIMEOUT)
         for (const option of DOUBLE_QUOTES) connection.configure(option, true)
       })
-      queue.scheduler.add(() => (open(), this.open && this.#emit('open')), true)
+      queue.scheduler.add(() => {
+        const deliver = open()
+        return () => (deliver(), this.open && this.#emit('open'))
+      }, true)
     }
 
     get open(): boolean {
@@ -222,7 +231,7 @@ class Statement {
   readonly #queue: Queue
   #prepared: Prepared | undefined
   /** Calls that wait until it is prepared. They never run if that fails. */
-  #waiting: (() => void)[] | undefined = []
+  #waiting: Task[] | undefined = []
   #isFinalized = false
   /** Whether `get` has passed the last row. */
   #isDone = false
@@ -294,11 +303,12 @@ class Statement {
       this.#isFinalized = true
       callback?.call(this)
     }
-    this.#add(inContext(finalize))
+    const deliver = inContext(finalize)
+    this.#add(() => deliver)
     return this.#database
   }
 
-  #add(act: () => void): void {
+  #add(act: Task): void {
     if (this.#waiting === undefined) this.#queue.scheduler.addTo(this, act)
     else this.#waiting.push(act)
   }
