@@ -9,7 +9,7 @@ const THREADS = 4
 
 type Act = () => void
 
-interface Work {
+export interface Work {
   /** The effect outside the program, such as a write. It may happen even if the program ends before the callback. */
   readonly effect?: Act
   /** The number of an open file. Operations on one file keep their order. */
@@ -17,7 +17,11 @@ interface Work {
   /** The time that passes before it needs a thread, ms. Default: 0. */
   readonly takes?: number
   /** The name of a call that the fault `disk-slow` delays. Its thread waits meanwhile. */
-  readonly diskCall?: string | undefined
+  readonly diskCall?: string
+  /** Whether that call only flushes. The fault then delays the flush alone. */
+  readonly isFlush?: boolean
+  /** Whether Node does it without the pool, so that it ends even while all threads wait. */
+  readonly isOutsidePool?: boolean
 }
 
 interface Job extends Work {
@@ -168,8 +172,8 @@ export class Threads {
 
   private startDiskCall(job: Job): void {
     const delay = this.getDiskDelay()
-    job.state = delay > 0 ? 'delayed' : 'ready'
-    if (delay > 0)
+    job.state = delay > 0 && !job.isFlush ? 'delayed' : 'ready'
+    if (job.state === 'delayed')
       this.waitForDisk(delay, `${job.diskCall} gets its turn at the disk`, () => {
         job.state = 'ready'
         this.resume()
@@ -181,18 +185,26 @@ export class Threads {
       this.loop.add('threads', () => this.end())
   }
 
-  private end(): void {
+  /** Starts the jobs that have got a thread, and returns the positions of those that can end now. */
+  private findReadyJobs(): number[] {
     const files = new Set<number>()
-    const underWay: number[] = []
+    const ready: number[] = []
     for (const [i, job] of this.waiting.slice(0, this.available).entries()) {
       if (job.state === 'new') this.startDiskCall(job)
       const { file, state } = job
       if (file !== undefined && files.has(file)) continue
       if (file !== undefined) files.add(file)
-      if (state === 'ready') underWay.push(i)
+      if (state === 'ready') ready.push(i)
     }
-    if (underWay.length === 0) return void this.postponed++
-    const which = underWay.length === 1 ? underWay[0] : this.draw(underWay)
+    if (ready.length > 0) return ready
+    const outside = this.waiting.findIndex(({ isOutsidePool }) => isOutsidePool)
+    return outside < 0 ? [] : [outside]
+  }
+
+  private end(): void {
+    const ready = this.findReadyJobs()
+    if (ready.length === 0) return void this.postponed++
+    const which = ready.length === 1 ? ready[0] : this.draw(ready)
     const { act, turn } = this.waiting[which]
     // Work cannot end in the turn of the event loop in which it began. That shows only if this turn has more to do.
     if (turn === this.loop.turn && this.loop.hasLaterPhases)

@@ -104,8 +104,8 @@ describe('env.call', () => {
       n2: () => ({ serve: () => new Promise(() => undefined) }),
     })
     await lab.faults({ at: 0.5, fault: 'clock-drift', node: 'n1', rate: 2 }).run(1000)
-    // The timer of 1 ms was set before the drift.
-    expect(lab.said).toEqual(['51 n1: gave up'])
+    // The second half of the timer of 1 ms runs at twice the speed.
+    expect(lab.said).toEqual(['50.75 n1: gave up'])
   })
 
   it.each([
@@ -237,7 +237,7 @@ describe('env.sleep', () => {
       }),
     })
     await lab.faults({ at: 5, fault: 'clock-drift', node: 'n1', rate: 0.5 }).run(1000)
-    expect(lab.said).toEqual(['10 n1: awake', '10 n1: awake again', '210 n1: late'])
+    expect(lab.said).toEqual(['15 n1: awake', '15 n1: awake again', '215 n1: late'])
   })
 
   it.each([NaN, -1, Infinity])('rejects a duration of %d ms', async (ms) => {

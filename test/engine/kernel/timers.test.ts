@@ -111,7 +111,7 @@ describe('a timer', () => {
     ])
   })
 
-  it('follows the clock rate at the time it was set, and ignores clock jumps and freezes', async () => {
+  it('follows the clock rate, and ignores clock jumps and freezes', async () => {
     const lab: Lab = new Lab({
       n1: (env) => ({
         receive: () => env.setTimer('a', 100),
@@ -126,5 +126,41 @@ describe('a timer', () => {
     )
     await lab.run(1000)
     expect(lab.said).toEqual(['51 n1: a'])
+  })
+})
+
+describe('a timer of 500 ms in a handler whose slow flush is cut short at 200 ms', () => {
+  async function expiries(handle: (env: ClientEnv) => void, isEndKnown: boolean): Promise<string[]> {
+    const lab: Lab = new Lab({
+      n1: (env) => ({
+        start: () => env.setTimer('begin', 150),
+        timeout: (name) => (name === 'begin' ? handle(env) : lab.say('n1', name)),
+      }),
+    })
+    const slow = { at: 100, fault: 'disk-slow', node: 'n1', by: 5000 } as const
+    if (isEndKnown) lab.faults({ ...slow, until: 200 })
+    else lab.faults(slow).at(200, () => lab.injector.heal(['n1']))
+    return (await lab.run(10_000)).said
+  }
+  const around = (env: ClientEnv) => {
+    env.setTimer('before', 500)
+    env.disk.flush()
+    env.setTimer('between', 500)
+    env.disk.flush()
+    env.setTimer('after', 500)
+  }
+  const afterReading = (env: ClientEnv) => {
+    env.disk.flush()
+    env.setTimer(`set at ${env.uptime()}`, 500)
+    env.disk.flush()
+  }
+
+  it.each([true, false])('loses only the part of the flush that came before it', async (isEndKnown) => {
+    expect(await expiries(around, isEndKnown)).toEqual(['650 n1: before', '700 n1: between', '700 n1: after'])
+  })
+
+  it('begins at the time that the handler has read', async () => {
+    expect(await expiries(afterReading, true)).toEqual(['700 n1: set at 200'])
+    expect(await expiries(afterReading, false)).toEqual(['5650 n1: set at 5150'])
   })
 })

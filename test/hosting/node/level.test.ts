@@ -124,3 +124,20 @@ describe('LevelDB', () => {
     expect((await linesOf(withBinding(version, code)))[0]).toContain(message)
   })
 })
+
+describe('a flush of LevelDB', () => {
+  const file = program('flushes-in-thread.cjs')
+  const slow = at(50).fault('disk-slow', { node: 'db', by: 2000 })
+  const observe = (...faults: (typeof slow)[]) => linesOf(file, { faults, duration: 20_000 }, 1, ['level'])
+
+  it('stops only the writers, and readers do not see its data before', async () => {
+    expect(await observe(slow)).toEqual(['read undefined', 'saved a', 'saved b', 'longest gap 50'])
+    expect(await observe(slow, at(4000).crash('db').lasting(10))).toContain('found undefined')
+    expect(await observe(slow, at(4200).crash('db').lasting(10))).toContain('found 1')
+  })
+
+  it('that has failed makes later writes fail', async () => {
+    const lines = await observe(at(50).fault('io-error', { node: 'db', nth: 1 }))
+    expect(lines.filter((line) => /^(saved|failed)/.test(line))).toEqual(['failed a', 'failed b'])
+  })
+})

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import path from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { nemesis, run, scenario } from 'seedbed'
+import { at, nemesis, run, scenario } from 'seedbed'
 import { programs } from 'seedbed/node'
 import { hasBetterSqlite } from './better-sqlite3.js'
 import { written } from './stand-ins.lab.js'
@@ -159,4 +159,24 @@ describe('a refusal names the package and a remedy:', () => {
     })
     expect(line).toMatch(message)
   })
+})
+
+it('a slow flush of sqlite3 stops only its calls, and is durable at their callbacks', async () => {
+  const app = writeProject({
+    'node_modules/sqlite3/index.js': `module.exports = require('bindings')('node_sqlite3.node')`,
+    'app.cjs': readFileSync(new URL('programs/flushes-in-thread.cjs', import.meta.url), 'utf8'),
+  })
+  const servers = programs({ app }, { args: ['sqlite'], restartAfter: Infinity })
+  const slow = at(50).fault('disk-slow', { node: 'app', by: 2000 })
+  const observe = async (...faults: (typeof slow)[]): Promise<string[]> => {
+    const subject = scenario({ name: 'flush', servers, faults, duration: 30_000, checks: [] })
+    const { trace } = await run(subject, { seed: 1, trace: true })
+    return [...trace!].filter(({ kind }) => kind === 'log').map(({ payload }) => String(payload))
+  }
+  expect(await observe(slow)).toEqual(['saved a', 'read 1', 'saved b', 'longest gap 50'])
+  const damage = (['partial-write', 'torn-write'] as const).map((kind) => at(0).fault(kind, { node: 'app' }))
+  for (let ms = 1000; ms < 12_000; ms += 1000) {
+    const lines = await observe(slow, ...damage, at(ms).crash('app').lasting(10))
+    expect(lines.at(-1)).toMatch(lines.includes('saved a') ? /^found 1$/ : /^found (1|undefined)$/)
+  }
 })

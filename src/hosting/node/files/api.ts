@@ -74,7 +74,7 @@ export function filesApi(files: FileSystem, host: Host): FilesApi {
   functions['realpathSync.native'] = (...given: unknown[]) =>
     atOnce(operations['realpath of links'](...given))
   promises.open = async (...given) =>
-    new FileHandle((await promised('open', given)) as number, functions, promises)
+    new FileHandle((await promised('open', given)) as number, functions, promises, host.threads.waitsForDisk)
   promises.glob = async function* (...given) {
     yield* (await promised('glob', given)) as unknown[]
   }
@@ -153,9 +153,13 @@ function inThreads({ threads }: Host, steps: Steps, { call, file, signal, done }
         (error) => resume('throw', error),
       )
     else {
-      const diskCall = value === FLUSH_STEP && threads.waitsForDisk ? undefined : call
       const number = typeof file === 'number' ? file : undefined
-      threads.run(() => resume('next', value), { file: number, effect: () => steps.next(value), diskCall })
+      threads.run(() => resume('next', value), {
+        file: number,
+        effect: () => steps.next(value),
+        diskCall: call,
+        isFlush: value === FLUSH_STEP,
+      })
     }
   }
   const first = steps.next()

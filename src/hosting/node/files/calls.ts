@@ -89,13 +89,17 @@ const asyncDispose: typeof Symbol.asyncDispose = Symbol.asyncDispose ?? Symbol.f
 /** An open file, as `fs.promises.open` returns it. */
 export class FileHandle extends EventEmitter {
   #isStreamed = false
+  /** The calls in progress, if `close` waits for them. */
+  readonly #pending: Set<Promise<unknown>> | undefined
 
   constructor(
     public fd: number,
     private readonly functions: Functions,
     private readonly promises: Functions,
+    closesLast: boolean,
   ) {
     super()
+    if (closesLast) this.#pending = new Set()
   }
 
   readonly appendFile = (...given: unknown[]): unknown => this.whole('appendFile', given)
@@ -147,7 +151,8 @@ export class FileHandle extends EventEmitter {
     const { fd } = this
     if (fd === -1) return
     this.fd = -1
-    const closed: unknown = (promisify(this.functions.close) as AnyFunction)(fd)
+    const close = (): unknown => (promisify(this.functions.close) as AnyFunction)(fd)
+    const closed = this.#pending?.size ? Promise.allSettled(this.#pending).then(close) : close()
     this.emit('close')
     await closed
   };
@@ -158,12 +163,20 @@ export class FileHandle extends EventEmitter {
 
   private async whole(name: string, given: readonly unknown[]): Promise<unknown> {
     this.refuseClosed(name)
-    return this.promises[name](this, ...given) as Promise<unknown>
+    return this.#track(this.promises[name](this, ...given) as Promise<unknown>)
   }
 
   private async ask(name: string, ...given: unknown[]): Promise<unknown> {
     this.refuseClosed(name)
-    return (promisify(this.functions[name]) as AnyFunction)(this.fd, ...given) as Promise<unknown>
+    return this.#track(
+      (promisify(this.functions[name]) as AnyFunction)(this.fd, ...given) as Promise<unknown>,
+    )
+  }
+
+  #track(call: Promise<unknown>): Promise<unknown> {
+    const remove = (): void => void this.#pending?.delete(call)
+    if (this.#pending?.add(call)) call.then(remove, remove)
+    return call
   }
 
   private refuseClosed(syscall: string): void {

@@ -3,7 +3,7 @@ import { isLocalhost } from '../../machine/addresses.js'
 import { nodeError } from '../../machine/errors.js'
 import { canonical, isLoopback, LOOPBACK, numericHost } from '../../machine/ip.js'
 import type { Incarnation } from '../incarnation.js'
-import { type Answer, answerLater, type AnyFunction, promiseLater, route } from './route.js'
+import { type Answer, answerLater, type AnyFunction, OUTSIDE_POOL, promiseLater, route } from './route.js'
 import dns from 'node:dns'
 
 type Callback = (error: unknown, address?: unknown, family?: number) => void
@@ -171,9 +171,9 @@ function resolving(promises: boolean): Record<string, Answer> {
     if (typeof host !== 'string') throw invalid('name', 'of type string', host)
     const callback = promises ? undefined : given.pop()
     const make = (): unknown => ask(incarnation, name, host, given[0] as object | undefined)
-    if (promises) return promiseLater(incarnation, make)
+    if (promises) return promiseLater(incarnation, make, OUTSIDE_POOL)
     if (typeof callback !== 'function') throw invalid('callback', 'of type function', callback)
-    answerLater(incarnation, callback as () => void, make)
+    answerLater(incarnation, callback as () => void, make, OUTSIDE_POOL)
     return {}
   }
   const functions: Record<string, Answer> = {

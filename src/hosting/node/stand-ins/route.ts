@@ -1,4 +1,5 @@
 import { type Effects, inContext } from '../../machine/effects.js'
+import type { Work } from '../../machine/threads.js'
 import { current, currentEffects, type Incarnation } from '../incarnation.js'
 import { unsupportedCall } from '../../machine/refusal.js'
 import { registerWrapper } from '../../../engine/kernel/guard/wrappers.js'
@@ -156,9 +157,12 @@ export function later({ loop }: Incarnation, act: () => void): void {
   loop.add('poll', inContext(act))
 }
 
+/** Work that ends like that of the thread pool, but needs none of its threads. */
+export const OUTSIDE_POOL: Work = { isOutsidePool: true }
+
 /** Calls `act` when a piece of work in the thread pool is done. Later work may finish before. */
-export function inThread({ threads }: Incarnation, act: () => void): void {
-  threads.run(inContext(act))
+export function inThread({ threads }: Incarnation, act: () => void, work?: Work): void {
+  threads.run(inContext(act), work)
 }
 
 /** Calls `make` and passes its result or error to a callback in a separate event, like Node after work in a thread. */
@@ -166,6 +170,7 @@ export function answerLater(
   incarnation: Incarnation,
   callback: (error: Error | null, value?: unknown) => void,
   make: () => unknown,
+  work?: Work,
 ): void {
   let value: unknown
   try {
@@ -173,15 +178,20 @@ export function answerLater(
   } catch (error) {
     // Errors about invalid arguments are thrown by the call itself.
     if (error instanceof TypeError || error instanceof RangeError) throw error
-    return inThread(incarnation, () => callback(error as Error))
+    return inThread(incarnation, () => callback(error as Error), work)
   }
-  inThread(incarnation, () => callback(null, value))
+  inThread(incarnation, () => callback(null, value), work)
 }
 
 /** Does the same as `answerLater`, but returns a promise. */
-export function promiseLater<T>(incarnation: Incarnation, make: () => T): Promise<T> {
+export function promiseLater<T>(incarnation: Incarnation, make: () => T, work?: Work): Promise<T> {
   return new Promise((resolve, reject) =>
-    answerLater(incarnation, (error, value) => (error === null ? resolve(value as T) : reject(error)), make),
+    answerLater(
+      incarnation,
+      (error, value) => (error === null ? resolve(value as T) : reject(error)),
+      make,
+      work,
+    ),
   )
 }
 

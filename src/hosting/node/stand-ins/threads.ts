@@ -1,7 +1,15 @@
 import crypto from 'node:crypto'
 import zlib from 'node:zlib'
 import type { Incarnation } from '../incarnation.js'
-import { answerLater, inThread, promiseLater, route, type AnyFunction, type Realm } from './route.js'
+import {
+  answerLater,
+  inThread,
+  OUTSIDE_POOL,
+  promiseLater,
+  route,
+  type AnyFunction,
+  type Realm,
+} from './route.js'
 
 /** Replaces functions that use Node's thread pool. The work is done immediately, and the callback runs in a separate event. */
 export function routeThreads(): void {
@@ -118,16 +126,16 @@ export function routeWebAssembly(realm: Realm): void {
   const codeOf = async (response: Response | Promise<Response>): Promise<ArrayBuffer> =>
     (await response).arrayBuffer()
   route(wasm, {
-    compile: (incarnation, code: Bytes) => promiseLater(incarnation, () => compile(code)),
+    compile: (incarnation, code: Bytes) => promiseLater(incarnation, () => compile(code), OUTSIDE_POOL),
     instantiate: (incarnation, code: Bytes | object, imports?: object) =>
-      promiseLater(incarnation, () => instantiate(code, imports)),
+      promiseLater(incarnation, () => instantiate(code, imports), OUTSIDE_POOL),
     async compileStreaming(incarnation, response: Response) {
       const code = await codeOf(response)
-      return promiseLater(incarnation, () => compile(code))
+      return promiseLater(incarnation, () => compile(code), OUTSIDE_POOL)
     },
     async instantiateStreaming(incarnation, response: Response, imports?: object) {
       const code = await codeOf(response)
-      return promiseLater(incarnation, () => instantiate(code, imports))
+      return promiseLater(incarnation, () => instantiate(code, imports), OUTSIDE_POOL)
     },
   })
 }

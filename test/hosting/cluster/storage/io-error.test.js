@@ -69,6 +69,51 @@ describe('a failed flush of a file', () => {
     },
   )
 
+  const overwrite = (text, position) => {
+    const fd = fs.openSync('/data/a', 'r+')
+    fs.writeSync(fd, text, position)
+    fs.fsyncSync(fd)
+  }
+  it.each([
+    ['an append may leave zeros', () => append('bc'), ['a', 'a\0\0']],
+    ['an overwrite leaves the old bytes', () => overwrite('b', 0), ['a']],
+    [
+      'an overwrite beyond the end leaves the old bytes before any zeros',
+      () => overwrite('bc', 0),
+      ['a', 'a\0'],
+    ],
+  ])('after %s', async (_, act, expected) => {
+    const servers = alone(({ note }) => {
+      if (fs.existsSync('/data/a')) return note('found', read())
+      append('a')
+      setTimeout(() => void attempt(act), 100)
+    })
+    const collect = async (faults, nodeDefaults) => {
+      const found = new Set()
+      for (let seed = 0; seed < 8; seed++) {
+        const { trace } = await run(of(servers), {
+          seed,
+          trace: true,
+          plan: { faults, operations: [], nodeDefaults },
+        })
+        found.add([...trace].find(({ payload }) => payload?.kind === 'found').payload.data)
+      }
+      return [...found].sort()
+    }
+    expect(await collect([fail(), crash])).toEqual(expected)
+    expect(await collect([fail(), at(500).fault('exit', { node: 'n1' }).lasting(10)])).toEqual(expected)
+    expect(await collect([fail(), crash], { storageModel: 4, fileModel: 2 })).toEqual(['a'])
+  })
+
+  it.each(['fsync', 'fdatasync'])('names the call %s', async (name) => {
+    const act = async () => {
+      fs.appendFileSync('/data/a', 'b')
+      const { syscall, message } = await new Promise((resolve) => fs[name](fs.openSync('/data/a'), resolve))
+      return [syscall, message]
+    }
+    expect((await observeFile(act))[0]).toEqual([name, `EIO: i/o error, ${name}`])
+  })
+
   it('leaves zeros before later bytes', async () => {
     const act = async () => [await attempt(() => append('b')), await attempt(() => append('c'))]
     expect(await observeFile(act)).toEqual([['EIO', 'ok'], 'a\0c'])

@@ -160,13 +160,23 @@ function databaseClass(incarnation: Incarnation): object {
     }
 
     close(callback?: Callback): this {
-      return this.#add(callback, (connection) => {
+      let isClosed = false
+      const close = task(this, callback, () => {
+        const connection = this.#queue.opened()
         if (connection.statements.size > 0)
           throw errorOf('unable to close due to unfinalized statements or unfinished backups', 'SQLITE_BUSY')
         connection.close()
         this.#queue.connection = undefined
-        process.nextTick(() => this.#emit('close'))
+        isClosed = true
       })
+      this.#queue.scheduler.add(() => {
+        const deliver = close()
+        return () => {
+          if (isClosed) process.nextTick(() => this.#emit('close'))
+          deliver()
+        }
+      }, true)
+      return this
     }
 
     serialize(act?: Callback): this {
