@@ -211,8 +211,8 @@ export interface HostEnv<M = any> extends Env<M> {
   faultsLeft(): number
   /** @internal */
   readonly machineModel: MachineModel
-  /** Registers a stall of asynchronous storage. If the faults end first, `end` is called in the background. Returns a function that removes it. @internal */
-  addStall(end: () => void): () => void
+  /** For each stall of asynchronous storage, a function that ends it. The end of the faults calls them in the background. @internal */
+  readonly stalls: Set<() => void>
   /** Declares that the program has seen the current time, so that its clock must never show an earlier one. @internal */
   commitClock(): void
   /** Annotates the trace, if one is recorded, with a read or write of persistent storage. This adds no event to the run. @internal */

@@ -9,8 +9,24 @@ const MAX_SLOW_EVENT_OVERRUN: Micros = 1_000_000
 
 type Parts = Pick<WorldServices, 'timers' | 'machineModel'> & { readonly scheduler: Scheduler }
 
-/** Returns the time that the current handler of a node has reached. It allows for the planned end of the slowdown, which may cut it short. */
-export function predictTime(node: SimNode, now: Micros): Micros {
+/**
+ * Returns the time that the current handler of a node has reached.
+ *
+ * @param commits - whether the process sees this time, so that its event must not end earlier
+ */
+export function readTime(
+  world: Pick<WorldServices, 'now' | 'turn'>,
+  node: SimNode,
+  commits: boolean,
+): Micros {
+  if (node.elapsed === 0) return world.now
+  const time = predictTime(node, world.now)
+  if (commits && !world.turn.watched) node.clockReadAt = time
+  return time
+}
+
+/** Allows for the planned end of a node's slowdown, which may cut its event short. */
+function predictTime(node: SimNode, now: Micros): Micros {
   const time = now + node.elapsed
   if (node.elapsed <= MAX_SLOW_EVENT_OVERRUN || node.slowdownEnds.length === 0) return time
   const end = Math.max(now, ...node.slowdownEnds)

@@ -82,6 +82,12 @@ export class Effects {
     this.attempt(() => this.env.background(ms, act), undefined)
   }
 
+  /** Registers a stall of asynchronous storage; see `HostEnv.stalls`. Returns a function that removes it. @internal */
+  addStall(end: () => void): () => void {
+    if (!this.over) this.env.stalls.add(end)
+    return () => void this.env.stalls.delete(end)
+  }
+
   /** See `HostEnv.contact`. @internal */
   contact(to: string): number | undefined {
     return this.attempt(() => this.env.contact(to), undefined)

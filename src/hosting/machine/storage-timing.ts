@@ -54,8 +54,7 @@ export class StorageTiming {
     const setTimer = (delay: number): void =>
       effects.attempt(() => effects.env.setTimer(name, delay), undefined)
     const endStall = (): void => setTimer(0)
-    const removeStall =
-      ms > MAX_LATENCY ? effects.attempt(() => effects.env.addStall(endStall), undefined) : undefined
+    const removeStall = ms > MAX_LATENCY ? effects.addStall(endStall) : undefined
     this.pending.set(name, { label: STORAGE_LABEL_PREFIX + label, act, removeStall })
     this.handles()?.add(this)
     setTimer(ms)

@@ -159,7 +159,7 @@ export class Threads {
     const { effects, timers, storage } = this
     if (storage !== undefined) return storage.after(ms, label, act)
     const finish = (): void => {
-      removeStall?.()
+      removeStall()
       act()
     }
     const timer = timers.after(ms, finish)
@@ -167,7 +167,7 @@ export class Threads {
       timer.close()
       timers.after(0, finish)
     }
-    const removeStall = effects.attempt(() => effects.env.addStall(endStall), undefined)
+    const removeStall = effects.addStall(endStall)
   }
 
   private startDiskCall(job: Job): void {

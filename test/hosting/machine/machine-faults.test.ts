@@ -109,7 +109,8 @@ it('disk-slow: asynchronous functions of fs take longer', async () => {
     checks: [],
   })
   const { history } = await run(of, { seed: 1 })
-  expect([...new Set(history.map(({ output }) => output as number))]).toEqual([0, 200])
+  // The last call ends with the faults.
+  expect([...new Set(history.map(({ output }) => output as number))]).toEqual([0, 200, 169])
 })
 
 it('disk-slow: a connection works if the fault ends while its program waits for the disk', async () => {

@@ -134,7 +134,7 @@ describe('the thread pool', () => {
   async function measure(count, act, occupy = flush) {
     const servers = alone((member) => {
       setTimeout(() => Array.from({ length: count }, (_, i) => occupy(member, i)), 100)
-      setTimeout(async () => (await act(), member.note('took', performance.now() - 200)), 200)
+      setTimeout(() => void act().then(() => member.note('took', performance.now() - 200)), 200)
     })
     return (await notesOf(servers, { faults: [slow()], duration: 12_000 }))[0]
   }

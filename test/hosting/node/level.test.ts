@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os'
 import { fileURLToPath } from 'node:url'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { at, run, scenario, type ScenarioOptions } from 'seedbed'
+import type { Fault, Written } from 'seedbed/faults'
 import { programs } from 'seedbed/node'
 
 const program = (name: string): string => fileURLToPath(new URL(`programs/${name}`, import.meta.url))
@@ -128,7 +129,8 @@ describe('LevelDB', () => {
 describe('a flush of LevelDB', () => {
   const file = program('flushes-in-thread.cjs')
   const slow = at(50).fault('disk-slow', { node: 'db', by: 2000 })
-  const observe = (...faults: (typeof slow)[]) => linesOf(file, { faults, duration: 20_000 }, 1, ['level'])
+  const observe = (...faults: (Fault | Written)[]) =>
+    linesOf(file, { faults, duration: 20_000 }, 1, ['level'])
 
   it('stops only the writers, and readers do not see its data before', async () => {
     expect(await observe(slow)).toEqual(['read undefined', 'saved a', 'saved b', 'longest gap 50'])

@@ -4,6 +4,7 @@ import path from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { at, nemesis, run, scenario } from 'seedbed'
+import type { Fault, Written } from 'seedbed/faults'
 import { programs } from 'seedbed/node'
 import { hasBetterSqlite } from './better-sqlite3.js'
 import { written } from './stand-ins.lab.js'
@@ -168,12 +169,12 @@ it('a slow flush of sqlite3 stops only its calls, and is durable at their callba
   })
   const servers = programs({ app }, { args: ['sqlite'], restartAfter: Infinity })
   const slow = at(50).fault('disk-slow', { node: 'app', by: 2000 })
-  const observe = async (...faults: (typeof slow)[]): Promise<string[]> => {
+  const observe = async (...faults: (Fault | Written)[]): Promise<string[]> => {
     const subject = scenario({ name: 'flush', servers, faults, duration: 30_000, checks: [] })
     const { trace } = await run(subject, { seed: 1, trace: true })
     return [...trace!].filter(({ kind }) => kind === 'log').map(({ payload }) => String(payload))
   }
-  expect(await observe(slow)).toEqual(['saved a', 'read 1', 'saved b', 'longest gap 50'])
+  expect(await observe(slow)).toEqual(['saved a', 'saved b', 'read 1', 'longest gap 50'])
   const damage = (['partial-write', 'torn-write'] as const).map((kind) => at(0).fault(kind, { node: 'app' }))
   for (let ms = 1000; ms < 12_000; ms += 1000) {
     const lines = await observe(slow, ...damage, at(ms).crash('app').lasting(10))

@@ -12,8 +12,7 @@ import { preventsCampaignPass } from '../../run/run-result.js'
 import { simulate } from '../../run/simulate.js'
 import { chosen, strategies, type Strategy } from '../../run/strategies/index.js'
 import { chooseFileModel } from '../../run/add-nodes.js'
-import { MACHINE_MODEL } from '../../../engine/kernel/machine-model.js'
-import { STORAGE_MODEL } from '../../../engine/kernel/host-env.js'
+import { hasNodeRuntime, withCurrentModels } from './current-models.js'
 import type { Mutant, Parameters, Scenario, ScenarioOptions } from '../../scenario/index.js'
 import { type Failure, storedPlan } from '../failure.js'
 import { excuseIdleChecks, findIdleReason, hasCheck } from '../idle-checks.js'
@@ -150,18 +149,6 @@ export function searchNearby(
     options,
   ).run()
 }
-
-const hasNodeRuntime = (plan: Plan): boolean => plan.nodeDefaults?.highWaterMark !== undefined
-
-/** Upgrades a stored plan to the current models of machines and storage, because a fix must also hold under these. */
-const withCurrentModels = (plan: Plan, fileModel: number): Plan => ({
-  ...plan,
-  nodeDefaults: {
-    ...plan.nodeDefaults,
-    ...(hasNodeRuntime(plan) && { storageModel: STORAGE_MODEL, fileModel }),
-    machineModel: MACHINE_MODEL,
-  },
-})
 
 /** A search method. Each iteration executes one run and evaluates it. */
 type SearchStage = AsyncGenerator<void, void>

@@ -16,7 +16,7 @@ function watchTimers(report) {
   const flush = () => fs.appendFileSync('/data/log', 'a', { flush: true })
   let round = 0
   const tick = () => {
-    watch(500, (done) => setTimeout(done, 500))
+    watch(500, (done) => setTimeout(() => done(), 500))
     if (++round % 2 === 0) flush()
     watch(70, (done) => void sleep(70).then(done))
     fs.appendFile('/data/other', 'a', { flush: true }, () => {})
