@@ -70,11 +70,16 @@ export async function fromHash<Change>(hash: string): Promise<SharedRun<Change>>
     )
   if (typeof subject?.scenario !== 'string' || !Number.isSafeInteger(subject.seed) || !Array.isArray(changes))
     throw new Error('This link names no scenario and seed.')
-  const isFormer =
-    format === 1 || (format < LINK_FORMAT_VERSION && (subject.strategy ?? 'portfolio') === 'portfolio')
-  return isFormer
-    ? { ...shared, subject: { ...subject, strategy: `portfolio-${format >= 6 ? format + 1 : format}` } }
-    : shared
+  if (format === LINK_FORMAT_VERSION) return shared
+  const { plan, strategy = 'portfolio' } = subject
+  const former = {
+    ...((format === 1 || strategy === 'portfolio') && {
+      strategy: `portfolio-${format >= 6 ? format + 1 : format}`,
+    }),
+    // Without `nodeDefaults`, the plan would get the current model of clocks.
+    ...(plan && { plan: { nodeDefaults: {}, ...plan } }),
+  }
+  return { ...shared, subject: { ...subject, ...former } }
 }
 
 /** @throws (rejects) Error if the text is not from `encodeForUrl` */

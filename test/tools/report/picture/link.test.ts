@@ -34,7 +34,14 @@ it('a studio link of format 6 keeps the default strategy of its release', async 
   expect((await fromHash(hashOf({ format: 6, subject, changes: [] }))).subject.strategy).toBe('portfolio-7')
 })
 
+it('a studio link of format 7 keeps the clocks of its release, with a seed or a plan', async () => {
+  const open = async (spec: object) =>
+    (await fromHash(hashOf({ format: 7, subject: spec, changes: [] }))).subject
+  expect((await open(subject)).strategy).toBe('portfolio-8')
+  expect((await open({ ...subject, plan: { faults: [], operations: [] } })).plan!.nodeDefaults).toEqual({})
+})
+
 it('a studio link of the current format round-trips, and one of a newer format is rejected', async () => {
   expect((await fromHash(await toHash({ subject, changes: [] }))).subject).toEqual(subject)
-  await expect(fromHash(hashOf({ format: 8, subject, changes: [] }))).rejects.toThrow('reads formats 1 to 7')
+  await expect(fromHash(hashOf({ format: 9, subject, changes: [] }))).rejects.toThrow('reads formats 1 to 8')
 })
