@@ -1,5 +1,4 @@
 /** Maps the `machineModel` of a plan to the behaviour of clocks, disks and threads, so that a stored failure replays as it was recorded. */
-import type { NodeDefaults } from './host-env.js'
 
 /** The `machineModel` of new plans. Releases up to 1.6.0 have model 1, and do not record it. */
 export const MACHINE_MODEL = 2
@@ -33,5 +32,7 @@ export class MachineModel {
 }
 
 /** Returns the version with which a plan was made. @param ofNewPlan - the version if the plan has not been run yet */
-export const chooseMachineModel = (recorded: NodeDefaults | undefined, ofNewPlan = MACHINE_MODEL): number =>
-  recorded === undefined ? ofNewPlan : (recorded.machineModel ?? 1)
+export const chooseMachineModel = (
+  recorded: { readonly machineModel?: number } | undefined,
+  ofNewPlan = MACHINE_MODEL,
+): number => (recorded === undefined ? ofNewPlan : (recorded.machineModel ?? 1))
