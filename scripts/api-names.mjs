@@ -48,7 +48,7 @@ function removeInherited(project) {
   for (const member of members) {
     const { extendedTypes = [] } = /** @type {Declaration} */ (member.parent)
     const isLinked =
-      member.parent?.kind === ReflectionKind.Class ||
+      member.inheritedFrom?.reflection?.parent?.parent?.kind === ReflectionKind.Module ||
       extendedTypes.every((type) => type instanceof ReferenceType && type.reflection)
     if (member.inheritedFrom && isLinked && member.kind !== ReflectionKind.Constructor)
       project.removeReflection(member)

@@ -1,6 +1,7 @@
 import type { WriteSplitter } from './splits.js'
 import type { HostDisk } from './disk.js'
 import type { Env, NodeId } from './env.js'
+import type { MachineModel } from './machine-model.js'
 import type { SocketTracer } from './socket-tracer.js'
 import { shareAcrossCopies } from '../input/index.js'
 
@@ -64,6 +65,8 @@ export interface NodeDefaults {
   readonly fileModel?: number
   /** The version of the requests that test recovery. A run records it only for a `kvWorkload` without `put`. */
   readonly probeModel?: number
+  /** The version of seedbed's model of clocks, disks and threads: see `MachineModel`. */
+  readonly machineModel?: number
 }
 
 /** Lets faults act on a machine's open connections. Each method returns the number of affected connections. @internal */
@@ -208,6 +211,12 @@ export interface HostEnv<M = any> extends Env<M> {
   readonly nodeDefaults: NodeDefaults | undefined
   /** Returns the time until all faults end, ms. @internal */
   faultsLeft(): number
+  /** @internal */
+  readonly machineModel: MachineModel
+  /** For each stall of asynchronous storage, a function that ends it. The end of the faults calls them in the background. @internal */
+  readonly stalls: Set<() => void>
+  /** Declares that the program has seen the current time, so that its clock must never show an earlier one. @internal */
+  commitClock(): void
   /** Annotates the trace, if one is recorded, with a read or write of persistent storage. This adds no event to the run. @internal */
   $traceStorageCall?(describe: () => string, isWrite: boolean, openedAt?: Error): void
   /** Annotates the trace with a write that reaches the disk later. Returns the function to call then. @internal */

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os'
 import { fileURLToPath } from 'node:url'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { at, run, scenario, type ScenarioOptions } from 'seedbed'
+import type { Fault, Written } from 'seedbed/faults'
 import { programs } from 'seedbed/node'
 
 const program = (name: string): string => fileURLToPath(new URL(`programs/${name}`, import.meta.url))
@@ -122,5 +123,23 @@ describe('LevelDB', () => {
     ],
   ])('refuses what is not simulated (%#)', async (version, code, message) => {
     expect((await linesOf(withBinding(version, code)))[0]).toContain(message)
+  })
+})
+
+describe('a flush of LevelDB', () => {
+  const file = program('flushes-in-thread.cjs')
+  const slow = at(50).fault('disk-slow', { node: 'db', by: 2000 })
+  const observe = (...faults: (Fault | Written)[]) =>
+    linesOf(file, { faults, duration: 20_000 }, 1, ['level'])
+
+  it('stops only the writers, and readers do not see its data before', async () => {
+    expect(await observe(slow)).toEqual(['read undefined', 'saved a', 'saved b', 'longest gap 50'])
+    expect(await observe(slow, at(4000).crash('db').lasting(10))).toContain('found undefined')
+    expect(await observe(slow, at(4200).crash('db').lasting(10))).toContain('found 1')
+  })
+
+  it('that has failed makes later writes fail', async () => {
+    const lines = await observe(at(50).fault('io-error', { node: 'db', nth: 1 }))
+    expect(lines.filter((line) => /^(saved|failed)/.test(line))).toEqual(['failed a', 'failed b'])
   })
 })

@@ -5,14 +5,13 @@ import { InputError, toSchemaError } from '../../../engine/input/index.js'
 import { runWithGlobalsPatched } from '../../../engine/kernel/guard/guard.js'
 import { waitForMacrotask } from '../../../engine/kernel/macrotask.js'
 import type { Plan, RunResult } from '../../run/index.js'
-import { addProbeModel, planSchema, withIgnoredChecks } from '../../run/plan.js'
+import { planSchema, withIgnoredChecks } from '../../run/plan.js'
 import { StrategyRunner } from '../../run/run.js'
 import { type Exemption, withExemption } from '../../run/run-record.js'
 import { preventsCampaignPass } from '../../run/run-result.js'
 import { simulate } from '../../run/simulate.js'
 import { chosen, strategies, type Strategy } from '../../run/strategies/index.js'
-import { chooseFileModel } from '../../run/add-nodes.js'
-import { STORAGE_MODEL } from '../../../engine/kernel/host-env.js'
+import { hasNodeRuntime, withCurrentModels } from './current-models.js'
 import type { Mutant, Parameters, Scenario, ScenarioOptions } from '../../scenario/index.js'
 import { type Failure, storedPlan } from '../failure.js'
 import { excuseIdleChecks, findIdleReason, hasCheck } from '../idle-checks.js'
@@ -148,14 +147,6 @@ export function searchNearby(
       instantiateScenario(withExemption(scenario, exemption), { parameters, mutant }),
     options,
   ).run()
-}
-
-const hasNodeRuntime = (plan: Plan): boolean => plan.nodeDefaults?.highWaterMark !== undefined
-
-/** Upgrades a stored plan to the current models of storage timing and recovery requests, because a fix must also hold under these. */
-function withCurrentModels(plan: Plan, parts: ScenarioOptions): Plan {
-  const storage = hasNodeRuntime(plan) && { storageModel: STORAGE_MODEL, fileModel: chooseFileModel(parts) }
-  return { ...plan, nodeDefaults: addProbeModel({ ...plan.nodeDefaults, ...storage }, parts)! }
 }
 
 /** A search method. Each iteration executes one run and evaluates it. */
