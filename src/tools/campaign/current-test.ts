@@ -31,7 +31,6 @@ export interface VitestTask {
   readonly context?: { readonly signal?: { readonly aborted: boolean } }
   readonly result?: {
     readonly state?: string
-    readonly startTime?: number
     readonly duration?: number
     readonly retryCount?: number
   }

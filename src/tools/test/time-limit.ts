@@ -1,35 +1,9 @@
 import { performance } from 'node:perf_hooks'
-import timers from 'node:timers'
 import type { CurrentTest } from '../campaign/current-test.js'
 import type { TitledTest } from './test-title.js'
 
 /** The fraction of the available time after which a failing test stops working. The rest is reserved for reporting the failure. */
 const FAILING_TIMEOUT_FRACTION = 0.8
-
-/** Saved before a test can install fake timers. */
-const { setTimeout, clearTimeout } = timers
-
-/** The private fields of a timer. Node links the pending timers of one duration, from the newest to the oldest. */
-interface LinkedTimer {
-  readonly _idleStart?: number
-  readonly _idleNext?: LinkedTimer | null
-}
-
-/**
- * Returns how much of its timeout the test has spent, in ms, or 0 if that is unknown. It reads the runner's timer, because the start
- * times that runners record include hooks and earlier attempts. A newer timer of the same duration makes the result too small.
- */
-function measureSpentTime({ timeout, task }: CurrentTest): number {
-  // Node warns of a longer duration.
-  if (!timeout || timeout >= 2 ** 31) return 0
-  const probe = setTimeout(() => {}, timeout)
-  const { _idleStart: now = 0, _idleNext: newest } = probe as LinkedTimer
-  clearTimeout(probe)
-  const spent = now - (newest?._idleStart ?? now)
-  // Some versions of vitest leave the timers of earlier tests pending.
-  const age = performance.timeOrigin + performance.now() - (task?.result?.startTime ?? 0)
-  return Math.max(0, Math.min(spent, age))
-}
 
 /** Adds a missing timeout. After an `await` in `node:test`, and among concurrent tests, only the runner's own object has it. */
 export function withTimeoutOf(titled: TitledTest | undefined, test: CurrentTest): CurrentTest {
@@ -37,11 +11,11 @@ export function withTimeoutOf(titled: TitledTest | undefined, test: CurrentTest)
   return { ...test, timeout: test.timeout ?? handle.timeout ?? undefined }
 }
 
-/** Aborts a test just before the runner's timeout, so that the test can report how far it got. */
+/** Aborts a test just before the runner's timeout, so that the test can report how far it got. It counts from its creation. */
 export class TimeLimit {
   /** Whether the test has found a failure. */
   isFailing = false
-  private readonly begun: number
+  private readonly begun = performance.now()
   private readonly ofRunner: number
   private readonly ofFailure: number
   private readonly ofPass: number
@@ -53,10 +27,8 @@ export class TimeLimit {
     private readonly isSimTest: boolean,
   ) {
     this.ofRunner = Math.max((isSimTest ? timeout : test.timeout) || Infinity, timeout ?? 0)
-    const spent = measureSpentTime(test)
-    this.begun = performance.now() - spent
-    this.ofFailure = spent + FAILING_TIMEOUT_FRACTION * Math.min(timeout || Infinity, this.ofRunner - spent)
-    this.ofPass = this.ofRunner - Math.min((this.ofRunner - spent) / 20, 2000)
+    this.ofFailure = FAILING_TIMEOUT_FRACTION * Math.min(timeout || Infinity, this.ofRunner)
+    this.ofPass = this.ofRunner - Math.min(this.ofRunner / 20, 2000)
   }
 
   private get elapsed(): number {

@@ -1,6 +1,5 @@
 import { performance } from 'node:perf_hooks'
-import { afterEach, describe, expect, it, vi } from 'vitest'
-import type { CurrentTest } from '../../../src/tools/campaign/current-test.js'
+import { afterEach, expect, it, vi } from 'vitest'
 import { TestProgress } from '../../../src/tools/test/progress.js'
 import { TimeLimit } from '../../../src/tools/test/time-limit.js'
 
@@ -43,50 +42,13 @@ it('a test that will exceed its timeout warns once, after a few seeds', () => {
   ])
 })
 
-describe('the time that a test has spent before its campaign', () => {
-  const timeout = 10_000_001
-  const timers: NodeJS.Timeout[] = []
-  afterEach(() => timers.splice(0).forEach(clearTimeout))
-
-  /** Starts a timer like that of a runner, which seems to have started earlier. */
-  function startTimer(duration: number, age: number): void {
-    const timer = setTimeout(() => {}, duration) as NodeJS.Timeout & { _idleStart: number }
-    timer._idleStart -= age
-    timers.push(timer)
-  }
-  const countMillionsLeft = (test: CurrentTest): number =>
-    Math.round(new TimeLimit(test, undefined, false).remaining / 1e6)
-
-  it('counts against its timeout', () => {
-    startTimer(timeout, 6e6)
-    expect(countMillionsLeft({ timeout })).toBe(4)
-  })
-
-  it('leaves a short campaign most of the remaining time', () => {
-    startTimer(timeout, timeout - 1900)
-    expect(new TimeLimit({ timeout }, undefined, false).aborted).toBe(false)
-  })
-
-  it('leaves a failure time to shrink', () => {
-    startTimer(timeout, 9e6)
-    expect(Object.assign(new TimeLimit({ timeout }, undefined, false), { isFailing: true }).aborted).toBe(
-      false,
-    )
-  })
-
-  it('excludes hooks, earlier attempts, and timers of other durations', () => {
-    startTimer(timeout, 8e6)
-    startTimer(timeout, 1e6)
-    startTimer(timeout + 1, 5e6)
-    expect(countMillionsLeft({ timeout, task: { name: 't', result: { startTime: Date.now() - 9e6 } } })).toBe(
-      9,
-    )
-  })
-
-  it('excludes a timer that an earlier test has left', () => {
-    startTimer(timeout, 8e6)
-    expect(countMillionsLeft({ timeout, task: { name: 't', result: { startTime: Date.now() } } })).toBe(10)
-  })
+it('a time limit counts from the start of the campaign, and leaves a failure time to be reported', () => {
+  let now = 5_000_000
+  vi.spyOn(performance, 'now').mockImplementation(() => now)
+  const limit = new TimeLimit({ timeout: 10_000 }, undefined, false)
+  now += 8500
+  expect([limit.remaining, limit.aborted]).toEqual([1500, false])
+  expect(Object.assign(limit, { isFailing: true }).aborted).toBe(true)
 })
 
 it('slow first seeds cause no warning', () => {
