@@ -338,6 +338,7 @@ const forbidden = [
           '^studio/',
           '^src/tools/report/',
           '^src/tools/lab/(page-data|steps|advice|solution-module|newer-built-ins)\\.ts$',
+          '^src/engine/input/decode-text\\.ts$',
           '^src/engine/trace/view\\.ts$',
           '^src/runs/search/failure\\.ts$',
           '^scenarios/(by-name\\.ts|names\\.json)$',

@@ -2,6 +2,7 @@ import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import path from 'node:path'
 import { InputError } from 'seedbed'
 import { option, type ServerOption } from 'seedbed/server'
+import { decodeText } from '../../src/engine/input/decode-text.js'
 
 /** SQL that runs in a new database, and the option that contains it. */
 export interface Statements {
@@ -52,7 +53,7 @@ export function scriptsOf(
   })
 }
 
-const textOf = (file: string): string => readFileSync(file, 'utf8').replace(/^\uFEFF/, '')
+const textOf = (file: string): string => decodeText(readFileSync(file), file)
 
 /** Returns the migrations of a folder in the order of their numbers. Some tools give each its own folder. */
 function migrationsIn(folder: string): string[] {

@@ -1,5 +1,6 @@
 import example from 'studio:example'
 import version from 'studio:version'
+import { decodeText } from '../../src/engine/input/decode-text.js'
 import names from '../../scenarios/names.json' with { type: 'json' }
 import { reportStyle } from '../../src/tools/report/html/page.js'
 import { addHtml } from '../../src/tools/report/picture/dom.js'
@@ -9,6 +10,9 @@ import { element } from './elements.js'
 import { EXPLORE, given, type Given, handOver } from './address.js'
 import { Engine, Stopped } from './engine.js'
 import { fromHash, toHash, type SharedRun, type RunSpec } from '../../src/tools/report/picture/link.js'
+
+const readText = async (file: File): Promise<string> =>
+  decodeText(new Uint8Array(await file.arrayBuffer()), file.name)
 
 const scenarios = element<HTMLSelectElement>('scenario')
 const mistakes = element<HTMLSelectElement>('mutant')
@@ -202,7 +206,7 @@ function listen(): void {
   scenarios.addEventListener('change', () => void work(describe))
   const file = element<HTMLInputElement>('file')
   element('open').addEventListener('click', () => file.click())
-  file.addEventListener('change', () => void work(async () => openFile(await file.files![0].text())))
+  file.addEventListener('change', () => void work(async () => openFile(await readText(file.files![0]))))
   for (const button of document.querySelectorAll<HTMLElement>('[data-view]'))
     button.addEventListener('click', () => runs.show(button.dataset.view as Shown))
   for (const button of document.querySelectorAll<HTMLElement>('[data-fault]'))
@@ -226,7 +230,7 @@ function listen(): void {
     event.preventDefault()
     document.body.classList.remove('dropping')
     const dropped = event.dataTransfer?.files[0]
-    if (dropped !== undefined) void work(async () => openFile(await dropped.text()))
+    if (dropped !== undefined) void work(async () => openFile(await readText(dropped)))
   })
 }
 

@@ -129,15 +129,15 @@ describe.skipIf(installed === undefined)('the studio in a browser', () => {
     const mutant = (await mutantNamed('majority-suffices')) as Mutant
     const result = await run(scenario, { seed: 1, mutant, trace: true })
     const { page, problems } = await open(context, studio + SHORT_RUN)
-    const give = async (text: string) => {
+    const give = async (text: string, encoding: BufferEncoding = 'utf8') => {
       await page.setInputFiles('#file', {
         name: 'f.json',
         mimeType: 'application/json',
-        buffer: Buffer.from(text),
+        buffer: Buffer.from(text, encoding),
       })
       return idle(page)
     }
-    await give(`\uFEFF${JSON.stringify(failureOf(result, scenario.name), null, 2)}`)
+    await give(`\uFEFF${JSON.stringify(failureOf(result, scenario.name), null, 2)}`, 'utf16le')
     expect(await page.locator('#original .digest').innerText()).toBe(result.digest)
     expect(await page.locator('#original').innerText()).toContain(result.violations[0].message)
     expect(await give('{"seedbed": "campaign"}')).toMatch(/^this is not a failure file/)

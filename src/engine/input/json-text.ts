@@ -1,3 +1,4 @@
+import { getLineNumber } from './line-number.js'
 import { InputError, formatValue } from './input-error.js'
 
 /** The path to a JSON value: property names and array indexes. */
@@ -111,14 +112,6 @@ class JsonScanner {
   private error(problem: string, at = this.at): InputError {
     return new InputError('', problem, `line ${getLineNumber(this.text, at)}`)
   }
-}
-
-/** Returns the line of a position in a text, from 1. */
-export function getLineNumber(text: string, at: number): number {
-  const breaks = /\r\n?|\n/g
-  let line = 1
-  while (breaks.test(text) && breaks.lastIndex <= at) line++
-  return line
 }
 
 /**

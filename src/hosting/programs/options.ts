@@ -2,6 +2,7 @@ import { readFileSync, realpathSync, statSync } from 'node:fs'
 import path from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { parse as parseEnv } from 'dotenv'
+import { decodeConfiguration } from '../../engine/input/decode-text.js'
 import { parseComposeEnv, invalidValue } from '../../engine/input/index.js'
 import { located } from '../../tools/system/callers-folder.js'
 import { isGo } from '../go/load.js'
@@ -71,7 +72,8 @@ export function prepared(
   const textsOf = (option: 'envFile' | 'valuesFrom'): string[] =>
     [all[option] ?? []]
       .flat()
-      .map((one) => readFileSync(located(`${field}.${option}`, one, folder), 'utf8').replace(/^\uFEFF/, ''))
+      .map((one) => located(`${field}.${option}`, one, folder))
+      .map((path) => decodeConfiguration(readFileSync(path), path))
   const filled = fillerFrom(textsOf('valuesFrom'))
   const given = options
     .flatMap((one) => Object.entries(one.env ?? {}))

@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseDocument } from 'yaml'
+import { decodeConfiguration, decodeSource } from '../../engine/input/decode-text.js'
 import { InputError, isObject } from '../../engine/input/index.js'
 import {
   fieldsOf,
@@ -39,14 +40,14 @@ export const invalid = (file: string, line: number, cause: string): InputError =
   new InputError(`${nameOf(file)}, line ${line}`, cause)
 
 /**
- * Returns the text of a file in UTF-8, UTF-16 or Latin-1, without a byte order mark, and with `\n` as its line break.
+ * Returns the text of a file of the project, with `\n` as its line break.
  *
  * @throws InputError when it is missing, too large or no text
  */
 export function readText(file: string): string {
   if (isFile(file) && statOf(file)!.size > LARGEST)
     throw new InputError(nameOf(file), 'the file is larger than 4 MB')
-  return documentText(file)
+  return documentText(file, decodeConfiguration)
 }
 
 /** Returns the strings in a list, or the one that stands in its place. */
@@ -154,7 +155,7 @@ export function sourcesIn(folder: string): Sources {
     folder,
     files,
     prisma: prisma.join(),
-    code: new Map(files.filter(isCode).map((file) => [file, readFileSync(file, 'utf8')])),
+    code: new Map(files.filter(isCode).map((file) => [file, decodeSource(readFileSync(file))])),
   }
 }
 

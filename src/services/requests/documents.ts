@@ -2,6 +2,7 @@ import { hash } from 'node:crypto'
 import { readFileSync, type Stats, statSync } from 'node:fs'
 import { isAbsolute, relative, sep } from 'node:path'
 import { type Document, isAlias, LineCounter, parseDocument, visit } from 'yaml'
+import { decodeText } from '../../engine/input/decode-text.js'
 import { InputError } from '../../engine/input/index.js'
 
 /** The sizes of the largest documents, in bytes. YAML is much slower to parse than JSON. */
@@ -34,16 +35,12 @@ export function sizeOf(path: string): number | undefined {
 }
 
 /**
- * Returns the text of a file in UTF-8, UTF-16 or Latin-1, without a byte order mark, and with `\n` as its line break.
+ * Returns the text of a file, with `\n` as its line break.
  *
  * @throws InputError when it is missing, too large or no text
  */
-export function textOf(file: string): string {
-  const text = decoded(bytesOf(file)).replace(/\r\n?/g, '\n')
-  if (text.includes('\0'))
-    throw atLine(nameOf(file), lineAt(text, text.indexOf('\0')), 'found a zero byte; save the file as UTF-8')
-  return text
-}
+export const textOf = (file: string, decode = decodeText): string =>
+  decode(bytesOf(file), nameOf(file)).replace(/\r\n?/g, '\n')
 
 /** @throws InputError when the file is missing or too large */
 export function bytesOf(file: string, largest = LARGEST, what = 'a document'): Buffer {
@@ -54,18 +51,6 @@ export function bytesOf(file: string, largest = LARGEST, what = 'a document'): B
     return readFileSync(file)
   } catch (error) {
     throw new InputError(nameOf(file), `the file cannot be read (${(error as NodeJS.ErrnoException).code})`)
-  }
-}
-
-export function decoded(bytes: Buffer): string {
-  const isLittle = bytes.toString('hex', 0, 2) === 'fffe' || (bytes[1] === 0 && bytes[0] !== 0)
-  const isBig = bytes.toString('hex', 0, 2) === 'feff' || (bytes[0] === 0 && bytes[1] !== 0)
-  try {
-    return new TextDecoder(isLittle ? 'utf-16le' : isBig ? 'utf-16be' : 'utf-8', { fatal: true }).decode(
-      bytes,
-    )
-  } catch {
-    return bytes.toString('latin1')
   }
 }
 

@@ -1,5 +1,6 @@
 import { type Dirent, readdirSync } from 'node:fs'
 import { join } from 'node:path'
+import { decodeConfiguration } from '../../engine/input/decode-text.js'
 import { InputError } from '../../engine/input/index.js'
 import { parsed, sizeOf, textOf } from './documents.js'
 import { fieldsOf, jsonIn, type Operation } from './operation.js'
@@ -38,9 +39,10 @@ export function filesIn(folder: string): string[] {
   return files
 }
 
+/** Returns the text by which a file is recognized. It allows invalid bytes, so that the file's reader reports them. */
 export function textOrNothing(file: string, largest: number): string {
   try {
-    return (sizeOf(file) ?? Infinity) > largest ? '' : textOf(file)
+    return (sizeOf(file) ?? Infinity) > largest ? '' : textOf(file, decodeConfiguration)
   } catch {
     return ''
   }

@@ -1,5 +1,6 @@
 import { readFileSync, realpathSync } from 'node:fs'
 import { basename, dirname, join, relative, resolve } from 'node:path'
+import { decodeText } from '../../engine/input/decode-text.js'
 import { appendWarningCode, InputError, formatValue } from '../../engine/input/index.js'
 import { escapeUnprintable } from '../report/text/safe-text.js'
 import {
@@ -15,7 +16,6 @@ import {
 import { withLock } from './lock.js'
 import { refused } from './bad-input.js'
 import { assertWritableFile, statOf, writeWhole } from './write-whole.js'
-import { decoded } from './read-failure.js'
 import type { Reference } from './reference.js'
 
 export type { AcceptedOwner, AcceptingTest, Frequency }
@@ -222,7 +222,7 @@ function textIn(file: string, option = OPTION): string {
   if (!stats.isFile()) throw new InputError(option, `${file} is not a file`)
   if (stats.size > LARGEST) throw new InputError(option, `${file} has more than 10 MB`)
   try {
-    return decoded(readFileSync(file))
+    return decodeText(readFileSync(file))
   } catch (error) {
     throw refused(error, `${file} cannot be read`, file)
   }

@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs'
 import { dirname, isAbsolute, join, sep } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import type { Failure } from 'seedbed/search'
+import { decodeText } from '../../engine/input/decode-text.js'
 import { version } from '../system/own-package.js'
 import { refuseTooLarge } from './read-failure.js'
 import { type Reference, writeReference } from './reference.js'
@@ -62,7 +63,7 @@ const portableName = (name: string): string =>
 /** Returns the fields of a failure file of any version, or none if it cannot be read. */
 function contentOf(path: string): Partial<Failure> {
   try {
-    return Object(JSON.parse(readFileSync(path, 'utf8'))) as Partial<Failure>
+    return Object(JSON.parse(decodeText(readFileSync(path)))) as Partial<Failure>
   } catch {
     return {}
   }

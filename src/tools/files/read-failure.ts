@@ -1,10 +1,8 @@
 import { readFileSync } from 'node:fs'
-// With jsdom, jest has no such global.
-import { TextDecoder } from 'node:util'
 import { getHeapStatistics } from 'node:v8'
 import { type Failure, parseFailure } from 'seedbed/search'
+import { decodeText } from '../../engine/input/decode-text.js'
 import { InputError } from '../../engine/input/index.js'
-import { getLineNumber } from '../../engine/input/json-text.js'
 import { refused } from './bad-input.js'
 import { statOf } from './write-whole.js'
 
@@ -31,7 +29,7 @@ export function readWith<T>(file: string, parse: (text: string) => T): T {
   try {
     refuseTooLarge(stat.size)
     refuseBeyondMemory(stat.size)
-    return parse(decoded(readFileSync(file)))
+    return parse(decodeText(readFileSync(file)))
   } catch (error) {
     throw refused(error, `${file} cannot be read`, file)
   }
@@ -52,19 +50,4 @@ function refuseBeyondMemory(size: number): void {
     '',
     `it has ${inMb(size)}, too much for the ${inMb(limit)} of memory that Node may use; set ${option}`,
   )
-}
-
-/** Decodes UTF-8, or UTF-16 as Windows writes it. */
-export function decoded(bytes: Buffer): string {
-  const isLittle = (bytes[0] === 0xff && bytes[1] === 0xfe) || (bytes[0] !== 0 && bytes[1] === 0)
-  const isBig = (bytes[0] === 0xfe && bytes[1] === 0xff) || (bytes[0] === 0 && bytes[1] !== 0)
-  if (isLittle || isBig) return new TextDecoder(isLittle ? 'utf-16le' : 'utf-16be').decode(bytes)
-  try {
-    return new TextDecoder('utf-8', { fatal: true }).decode(bytes)
-  } catch {
-    // A guessed encoding could change the values of operations.
-    const text = bytes.toString()
-    const line = getLineNumber(text, text.indexOf('\uFFFD'))
-    throw new InputError('', 'this is not UTF-8; save the file with that encoding', `line ${line}`)
-  }
 }

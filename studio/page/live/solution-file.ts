@@ -1,4 +1,5 @@
 /** The file that a student hands in. Its last line tells `seedbed lab --grade` the score that the student saw. */
+import { decodeSource } from '../../../src/engine/input/decode-text.js'
 
 const SCORE_LINE = /^\/\/ seedbed: \d+ of \d+ points in the browser[ \t]*(\r?\n|$)/gm
 
@@ -17,11 +18,7 @@ export function withScore(text: string, score: string | undefined): string {
 export async function codeIn(file: File): Promise<string> {
   if (file.size > MAX_BYTES)
     throw new Error(`${file.name} has ${file.size} bytes; a solution may have ${MAX_BYTES}.`)
-  const bytes = new Uint8Array(await file.arrayBuffer())
-  // Some editors on Windows save files as UTF-16.
-  const text = new TextDecoder(
-    bytes[0] === 0xff ? 'utf-16le' : bytes[0] === 0xfe ? 'utf-16be' : 'utf-8',
-  ).decode(bytes)
+  const text = decodeSource(new Uint8Array(await file.arrayBuffer()))
   if (text.includes('\0'))
     throw new Error(`${file.name} is no text; open a file of TypeScript or JavaScript.`)
   return withScore(text, undefined)

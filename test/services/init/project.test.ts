@@ -159,6 +159,7 @@ describe('compose and .env files', () => {
 
   it.each([
     ['BOM and CRLF', windows(ENV), windows(COMPOSE)],
+    ['Latin-1 in a comment', Buffer.from(`# café\n${ENV}`, 'latin1'), COMPOSE],
     ['UTF-16', Buffer.from(windows(ENV), 'utf16le'), Buffer.from(windows(COMPOSE), 'utf16le')],
     [
       'export, quotes and comments',

@@ -18,6 +18,18 @@ describe('an invalid document', () => {
   it.each<[string, string, unknown, RegExp]>([
     ['broken JSON', 'a.json', '{\n"openapi": "3.0.0",\n"paths": {,}\n}', /a\.json, line 3: this is not JSON/],
     ['broken YAML', 'a.yml', 'openapi: 3.0.0\npaths:\n\t/a: 1', /a\.yml, line 3: this is not YAML: Tabs/],
+    [
+      'one invalid byte',
+      'a.http',
+      Buffer.from('GET /a\n# caf\xe9\n', 'latin1'),
+      /a\.http, line 2: this is not UTF-8/,
+    ],
+    [
+      'UTF-16 without a mark',
+      'a.http',
+      Buffer.from('GET /é', 'utf16le'),
+      /a\.http, line 1: found a zero byte/,
+    ],
     ['no text', 'a.json', Buffer.from([80, 75, 3, 0, 0]), /a\.json, line 1: found a zero byte/],
     ['nothing', 'a.json', '', /a\.json: expected an OpenAPI document/],
     [

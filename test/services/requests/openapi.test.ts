@@ -68,7 +68,7 @@ describe('a shop with an OpenAPI document', () => {
       { 'api.yml': yaml },
       { 'api.yml': windows },
       { 'api.yml': Buffer.from(windows, 'utf16le') },
-      { 'api.json': Buffer.from(JSON.stringify(SHOP), 'utf16le').swap16() },
+      { 'api.json': Buffer.from(`\uFEFF${JSON.stringify(SHOP)}`, 'utf16le').swap16() },
     ]) {
       const service = shop()
       await missed(files, service)

@@ -56,14 +56,22 @@ describe('seedbed check with different file formats and encodings', () => {
   it.each([
     ['a byte-order mark', `\uFEFF${stale}`],
     ['UTF-16 LE and a byte-order mark', Buffer.from(`\uFEFF${stale}`, 'utf16le')],
-    ['UTF-16 LE and no byte-order mark', Buffer.from(stale, 'utf16le')],
+    ['a zero byte in a string', stale.replace('é', '\0')],
+    ['characters that span the pieces of a stream', stale.replace('é', '→'.repeat(50_000))],
+    ['UTF-16 in several pieces', Buffer.from(`\uFEFF${stale.replace('é', 'a😀'.repeat(30_000))}`, 'utf16le')],
     ['UTF-16 BE', Buffer.from(`\uFEFF${stale}`, 'utf16le').swap16()],
   ])('reads a file with %s', async (_what, text) => {
     expect((await check(file(text), { model: 'register' })).verdict).toBe('violation')
   })
 
   it.each([
-    ['a Latin-1 file', Buffer.from(stale, 'latin1'), /is not valid UTF-8; save it as UTF-8$/],
+    ['a Latin-1 file', Buffer.from(stale, 'latin1'), /this is not UTF-8; save the file as UTF-8$/],
+    ['UTF-16 without a byte-order mark', Buffer.from(stale, 'utf16le'), /line 1: found a zero byte; save/],
+    [
+      'half a character at the end',
+      Buffer.from(`\uFEFF${stale}\n`, 'utf16le').subarray(0, -1),
+      /not UTF-16LE/,
+    ],
     ['a compressed file', Buffer.from([0x1f, 0x8b, 8, 0]), /compressed; try: zcat/],
     ['an empty file', ' \n', /found an empty file$/],
     ['an empty list', '[]', /found no operation of any client$/],

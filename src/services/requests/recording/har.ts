@@ -1,8 +1,9 @@
 /** Reads HAR 1.2, as Chromium, Firefox, Safari and Playwright write it. No error quotes the file, because it has secrets. */
 import { readFileSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
+import { decodeText } from '../../../engine/input/decode-text.js'
 import { InputError } from '../../../engine/input/index.js'
-import { bytesOf, decoded, fromJson, isInside, nameOf, sizeOf } from '../documents.js'
+import { bytesOf, fromJson, isInside, nameOf, sizeOf } from '../documents.js'
 import { queryOf } from '../encoding.js'
 import { type Fields, fieldsOf, itemsOf, jsonIn, textIn } from '../operation.js'
 import type { HttpAnswer } from '../source.js'
@@ -53,7 +54,7 @@ export const isHar = (value: unknown): boolean => Array.isArray(fieldsOf(fieldsO
 export function readHar(file: string): Entry[] {
   const name = nameOf(file)
   const { bytes, attachments } = opened(file)
-  const value = fromJson(name, decoded(bytes))
+  const value = fromJson(name, decodeText(bytes, name))
   if (!isHar(value)) throw new InputError(name, 'expected a HAR file, with a list in `log.entries`')
   const { entries, creator } = fieldsOf(fieldsOf(value).log)
   const hasEncodedParams = fieldsOf(creator).name === 'WebInspector'

@@ -1,6 +1,6 @@
 import { createReadStream, readFileSync } from 'node:fs'
-import { TextDecoder } from 'node:util'
 import { HistoryFormatError, HistoryReader, type HistoryReaderOptions, type Operation } from 'seedbed/history'
+import { createStreamDecoder, START_BYTES } from '../../../engine/input/decode-text.js'
 import { InputError } from '../../../engine/input/index.js'
 import { statOf } from '../../files/write-whole.js'
 import { isDataOperation } from '../../../checks/history/command-marks.js'
@@ -89,20 +89,18 @@ export async function readHistoryFile(
 
 /** Yields the text of a file in pieces. */
 async function* readTextChunks(file: string, source: string): AsyncGenerator<string> {
-  let decoder: TextDecoder | undefined
-  let begun = Buffer.alloc(0)
+  let decode: ((piece?: Buffer) => string) | undefined
+  let start = Buffer.alloc(0)
   for await (const bytes of readByteChunks(file)) {
     let piece = bytes
-    if (decoder === undefined) {
-      begun = piece = Buffer.concat([begun, bytes])
-      // The first bytes determine the encoding.
-      if (begun.length < 4) continue
-      decoder = createDecoder(begun, source)
+    if (decode === undefined) {
+      start = piece = Buffer.concat([start, bytes])
+      if (start.length < START_BYTES) continue
+      decode = createDecoder(start, source)
     }
-    yield decodeStrictly(decoder, piece, source)
+    yield decode(piece)
   }
-  if (decoder === undefined) yield decodeStrictly(createDecoder(begun, source), begun, source)
-  else yield decodeStrictly(decoder, undefined, source)
+  yield decode === undefined ? createDecoder(start, source)(start) : decode()
 }
 
 /** The size up to which a file is read at once, bytes. For such a file, a stream costs more than the reading. */
@@ -114,20 +112,8 @@ function readByteChunks(file: string): Iterable<Buffer> | AsyncIterable<Buffer> 
   return stat?.isFile() && stat.size <= MAX_UNSTREAMED_BYTES ? [readFileSync(file)] : createReadStream(file)
 }
 
-/** Returns the decoder for a file, by its byte order mark. Without one, UTF-16 is recognized by the zero bytes in ASCII text. */
-function createDecoder([first, second, third]: Buffer, source: string): TextDecoder {
-  if (first === 0x1f && second === 0x8b)
+function createDecoder(start: Buffer, source: string): (piece?: Buffer) => string {
+  if (start[0] === 0x1f && start[1] === 0x8b)
     throw new InputError(source, 'the file is compressed; try: zcat FILE | seedbed check -')
-  const little = (first === 0xff && second === 0xfe) || (first > 0 && second === 0 && third > 0)
-  const big = (first === 0xfe && second === 0xff) || (first === 0 && second > 0)
-  return new TextDecoder(little ? 'utf-16le' : big ? 'utf-16be' : 'utf-8', { fatal: true })
-}
-
-/** Decodes bytes. Invalid ones are an error, because replacing them could make different values equal. */
-function decodeStrictly(decoder: TextDecoder, bytes: Buffer | undefined, source: string): string {
-  try {
-    return decoder.decode(bytes, { stream: bytes !== undefined })
-  } catch {
-    throw new InputError(source, `the file is not valid ${decoder.encoding.toUpperCase()}; save it as UTF-8`)
-  }
+  return createStreamDecoder(start, source)
 }

@@ -1,6 +1,7 @@
 /** Collects what the studio needs to explore a scenario or a failure. */
 import { readFileSync } from 'node:fs'
 import { replay } from 'seedbed/search'
+import { decodeText } from '../../../engine/input/decode-text.js'
 import { mutantNamed } from '../../../../scenarios/by-name.js'
 import { InputError } from '../../../engine/input/index.js'
 import { isInputError } from '../../files/bad-input.js'
@@ -57,7 +58,7 @@ export async function loadFailureContent(file: string): Promise<ExplorerContent>
   const scenario = name ?? failure.scenario
   // Parsing a failure may fill in the private values of a recording, so a file is passed on as it is.
   const text =
-    reference.test === undefined ? readFileSync(file, 'utf8') : JSON.stringify({ ...failure, scenario })
+    reference.test === undefined ? decodeText(readFileSync(file)) : JSON.stringify({ ...failure, scenario })
   try {
     return { failure: text, ...(module !== undefined && toEditorContent(collectSourceFiles(module), member)) }
   } catch (error) {

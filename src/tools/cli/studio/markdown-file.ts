@@ -1,9 +1,10 @@
 /** Reads a Markdown file of a course into tokens, without its front matter and its comments. */
+import { readFileSync } from 'node:fs'
 import { relative } from 'node:path'
 import { getDefaults, Lexer, type Token, Tokenizer, type Tokens } from 'marked'
+import { decodeText } from '../../../engine/input/decode-text.js'
 import { InputError } from '../../../engine/input/index.js'
 import { statOf } from '../../files/write-whole.js'
-import { readSourceText } from '../lab/compile.js'
 
 /** The parser recurses for each level, and its time can grow with the square of a paragraph's length. */
 const PARSER_LIMITS = { bytes: 1_000_000, levels: 20, paragraph: 10_000 }
@@ -75,10 +76,8 @@ export class MarkdownFile {
     const size = statOf(path)?.size ?? 0
     if (size > PARSER_LIMITS.bytes)
       throw new InputError(this.name, `it has ${size} bytes; at most ${PARSER_LIMITS.bytes} are allowed`)
-    this.text = readSourceText(path).replaceAll(/\r\n?/g, '\n')
+    this.text = decodeText(readFileSync(path), this.name).replaceAll(/\r\n?/g, '\n')
     this.lines = this.text.split('\n').map((_, i) => i + 1)
-    if (this.text.includes('\0'))
-      throw new InputError(this.name, 'it is not text in UTF-8, or in UTF-16 with a byte order mark')
     const [front = '', yaml = ''] = new RegExp(FRONT_MATTER).exec(this.text) ?? []
     this.frontMatter = yaml
     this.remove([[0, front.length]])
