@@ -2,6 +2,8 @@ import { createHash } from 'node:crypto'
 import { truncateSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
+import { zipSync } from 'fflate/browser'
+import { unzipped } from '../../../src/services/requests/recording/zip.js'
 import { sourcesOf } from '../../../src/services/requests/index.js'
 import { Browser, replayed } from './browser.js'
 import { type Call, FakeService, folderWith, type Reply, type Routes, siteOf } from './fake-service.js'
@@ -385,6 +387,19 @@ describe('an invalid recording is refused without its secrets', () => {
   const entry = (request: object) => ({ log: { entries: [{ request, response: { status: 200 } }] } })
   const post = { request: { method: 'POST', url: 'http://localhost/' }, response: { status: 200 } }
   const errorOf = (file: string) => sourcesOf({ requests: file }, siteOf('.')).then(() => '', String)
+
+  test('a ZIP archive is read up to the limit for all its files', () => {
+    const archive = Buffer.from(
+      zipSync({ 'é.har': Buffer.alloc(6e5, 'a'), b: [Buffer.alloc(6e5, 'b'), { level: 0 }] }),
+    )
+    const files = unzipped('a.zip', archive, 2e6)
+    expect([...files].map(([name, bytes]) => [name, bytes.length, bytes.toString('utf8', 0, 2)])).toEqual([
+      ['é.har', 6e5, 'aa'],
+      ['b', 6e5, 'bb'],
+    ])
+    expect(() => unzipped('a.zip', archive, 1e6)).toThrow('a.zip: its files have more than 1 MB')
+    expect(() => unzipped('a.zip', archive.subarray(0, -30), 2e6)).toThrow('ZIP archive is damaged')
+  })
 
   test.each([
     ['{"log":{"entries":[{"password": hunter2}]}}', /line 1: this is not JSON/],

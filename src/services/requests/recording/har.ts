@@ -107,7 +107,7 @@ function opened(file: string): { bytes: Buffer; attachments: Attachments } {
   const files = unzipped(nameOf(file), bytes, LARGEST)
   const [, har] = [...files].find(([name]) => /^(?!__MACOSX).*\.har$/i.test(name)) ?? []
   if (har === undefined) throw new InputError(nameOf(file), 'this ZIP archive has no .har file')
-  return { bytes: har(), attachments: (name) => files.get(name)?.().toString() }
+  return { bytes: har, attachments: (name) => files.get(name)?.toString() }
 }
 
 function entryOf(

@@ -1,6 +1,7 @@
 /** Reads the names of the files in an archive, without unpacking it. */
 import { readFileSync } from 'node:fs'
 import { gunzipSync } from 'node:zlib'
+import { type UnzipFileInfo, unzipSync } from 'fflate/browser'
 
 const MAX_UNPACKED_BYTES = 2 ** 28
 const TAR_BLOCK = 512
@@ -16,16 +17,14 @@ export function listArchive(path: string): string[] {
   }
 }
 
-/** Reads the central directory (PKWARE's APPNOTE, 4.3.12 and 4.3.16). */
 function listZip(bytes: Buffer): string[] {
-  const end = bytes.lastIndexOf('PK\x05\x06')
   const names: string[] = []
-  if (end === -1) return names
-  for (let at = bytes.readUInt32LE(end + 16); bytes.toString('latin1', at, at + 4) === 'PK\x01\x02';) {
-    const [name, extra, comment] = [28, 30, 32].map((offset) => bytes.readUInt16LE(at + offset))
-    names.push(bytes.toString('utf8', at + 46, at + 46 + name))
-    at += 46 + name + extra + comment
+  const filter = ({ name }: UnzipFileInfo): boolean => {
+    names.push(name)
+    return false
   }
+  // Some archivers write names in UTF-8 without the flag that says so.
+  unzipSync(bytes, { filter, filenameDecoder: (name) => Buffer.from(name).toString() })
   return names
 }
 
