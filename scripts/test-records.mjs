@@ -1,5 +1,6 @@
 // Reads and writes the records of test runs in build/test-runs/.
 import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import escapeStringRegexp from 'escape-string-regexp'
 import { root } from './entries.mjs'
 
 /**
@@ -53,7 +54,7 @@ export function unlistedSkips(records, allowed = readFileSync(`${root}test/allow
     const [, pattern] = /^(\S.*?) # \S/.exec(line) ?? []
     if (pattern === undefined)
       throw new Error(`test/allowed-skips.txt: found "${line}"; expected "PATTERN # REASON"`)
-    return [new RegExp(`^${pattern.replaceAll(/[$()+.?[\\\]^{|}]/g, '\\$&').replaceAll('*', '.*')}$`, 's')]
+    return [new RegExp(`^${pattern.split('*').map(escapeStringRegexp).join('.*')}$`, 's')]
   })
   const named = (/** @type {'ran' | 'skipped'} */ kind) =>
     new Set(records.flatMap((record) => record[kind].map((name) => `${record.file} > ${name}`)))

@@ -1,4 +1,5 @@
 /** Separates the identity of a violation from its message, so that rewording changes no id, no group and no result of shrinking. */
+import escapeStringRegexp from 'escape-string-regexp'
 import type { Counterexample, Violation } from '../../checks/check/index.js'
 import type { Finding } from '../../checks/check/released-wording.js'
 import { REWORDED_PHRASES } from './reworded-phrases.js'
@@ -13,7 +14,7 @@ const PHRASES = REWORDED_PHRASES.map(([current, released]) => {
   const names: readonly string[] = current.match(PLACEHOLDER) ?? []
   return {
     literals,
-    pattern: new RegExp(literals.map((text) => text.replace(/[^\w ]/g, '\\$&')).join('(.*?)'), 'g'),
+    pattern: new RegExp(literals.map(escapeStringRegexp).join('(.*?)'), 'g'),
     replacement: released.replace(PLACEHOLDER, (name) => `$${names.indexOf(name) + 1}`),
   }
 })

@@ -1,3 +1,4 @@
+import escapeStringRegexp from 'escape-string-regexp'
 import { PLACEHOLDER, withoutSecret } from './env-files.js'
 
 const REFERENCE = /\$\{([\w.-]+)\}/g
@@ -38,7 +39,7 @@ export class PrivateValues {
     const patterns = [...texts.keys()]
       .sort((a, b) => b.length - a.length)
       .map((value) => {
-        const literal = value.replace(/\W/g, '\\$&')
+        const literal = escapeStringRegexp(value)
         return value.length < 6 ? `(?<![a-zA-Z\\d])${literal}(?![a-zA-Z\\d])` : literal
       })
     return texts.size === 0

@@ -1,4 +1,5 @@
 /** Scans the source of a check and of the system under test for values to try as altered data. The source text is used only as a hint. */
+import escapeStringRegexp from 'escape-string-regexp'
 import type { AlterationHints } from '../../../checks/check/altered/alterations.js'
 import type { PropertyPath } from '../../../checks/check/altered/property-path.js'
 import type { NodeView } from '../../../checks/check/index.js'
@@ -109,7 +110,7 @@ export class SystemCode {
   /** Returns whether the system's code seems to assign a field. A field that only a bug would set never exists in a correct run. */
   maySet({ key, parent }: PropertyPath): boolean {
     if (parent === undefined || parent.what !== undefined) return OPTIONAL_FIELDS.has(key)
-    const name = key.replace(/\W/g, '\\$&')
+    const name = escapeStringRegexp(key)
     const isPlain = !this.isProcess(parent) && isObjectPrototype(Object.getPrototypeOf(parent.sample ?? {}))
     const sets = new RegExp(
       `\\.${name}\\s*(\\?\\?|\\|\\|)?=[^=]${isPlain ? `|[{,]\\s*${name}\\s*[:,}]` : ''}`,

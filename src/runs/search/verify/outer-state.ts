@@ -1,3 +1,4 @@
+import escapeStringRegexp from 'escape-string-regexp'
 import { getSource, isCoverageCounter, isNative, listMentioned, listWords } from './closures.js'
 import { isObjectOrFunction } from '../../../engine/input/is-object.js'
 import { isClockOrRandomReference } from '../../../engine/kernel/guard/saved-calls.js'
@@ -140,7 +141,7 @@ export class OuterStateSnapshot {
   mayAssign(): boolean {
     return [...this.variables].some(([code, variables]) =>
       Object.keys(variables).some((variable) => {
-        const name = `(?<![\\w$.]|(let|const|var) )${variable.replaceAll('$', '\\$')}(?![\\w$.[])`
+        const name = `(?<![\\w$.]|(let|const|var) )${escapeStringRegexp(variable)}(?![\\w$.[])`
         const assigns = new RegExp(`${name}\\s*(\\+\\+|--|[-+*/|&?]*=(?![=>]))|(\\+\\+|--)${name}`)
         return assigns.test(getSource(code))
       }),

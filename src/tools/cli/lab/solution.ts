@@ -1,3 +1,4 @@
+import escapeStringRegexp from 'escape-string-regexp'
 import { InputError, findThrowLocation, appendLocation } from '../../../engine/input/index.js'
 import type { Env, Process, ProcessFactory } from 'seedbed'
 import type { Lab } from 'seedbed/lab'
@@ -69,7 +70,7 @@ export class Solution {
 
   /** Returns `file:line` of a method; undefined if it is not found. */
   placeOf(method: string): string | undefined {
-    const name = method.replaceAll(/\W/g, '\\$&')
+    const name = escapeStringRegexp(method)
     const declared = new RegExp(
       `^\\s*(?:(?:async|private|protected|public|override|readonly)\\s+)*${name}\\s*[(<=]`,
     )

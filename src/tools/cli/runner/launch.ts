@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { dirname, join, relative, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
+import escapeStringRegexp from 'escape-string-regexp'
 import { InputError, invalidValue } from '../../../engine/input/index.js'
 import type { TestRunner } from '../../../runs/search/failing-test.js'
 import { isInProject, packageOf, textOf } from '../../files/project.js'
@@ -118,7 +119,7 @@ const toFlags = (values: Readonly<Record<string, string | undefined>>): string[]
 
 /** Builds the runner's arguments. Coverage and configured reporters are disabled, because they would overwrite the files of the last real test run. */
 function buildRunnerArguments({ name, root, config, project, mode, title }: Runner): string[] {
-  const pattern = title && `${title.replace(/[\\^$.*+?()[\]{}|/]/g, '\\$&').replaceAll(' ', ' (> )?')}$`
+  const pattern = title && `${escapeStringRegexp(title).replaceAll(' ', ' (> )?')}$`
   switch (name) {
     case 'vitest':
       return [

@@ -2,6 +2,7 @@
 import { parse, resolve } from 'node:path'
 import { run, story } from 'seedbed'
 import type { Lesson } from 'seedbed/lab'
+import escapeStringRegexp from 'escape-string-regexp'
 import { InputError, unknownWord } from '../../../engine/input/index.js'
 import type { LessonItem, SourceFile } from '../../lab/page-data.js'
 import { loadModule } from '../../load/module.js'
@@ -31,7 +32,7 @@ export const mayHaveLessons = (files: readonly SourceFile[]): boolean =>
 export async function loadLessons(path: string, files: readonly SourceFile[]): Promise<LessonItem[]> {
   const exports = await loadModule(resolve(path), 'lesson')
   const position = (name: string): number =>
-    files[0].text.search(new RegExp(`\\bexport\\b[^=;(]*?\\b${name.replaceAll('$', '\\$')}\\b`))
+    files[0].text.search(new RegExp(`\\bexport\\b[^=;(]*?\\b${escapeStringRegexp(name)}\\b`))
   const found = Object.entries(exports)
     .filter(
       (entry): entry is [string, Lesson] =>

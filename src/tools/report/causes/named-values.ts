@@ -1,4 +1,5 @@
 /** Follows the values that a violation names through the state of the servers. */
+import escapeStringRegexp from 'escape-string-regexp'
 import type { Violation } from '../../../checks/check/index.js'
 import type { Operation } from '../../../checks/history/index.js'
 import { parseStall } from '../html/stall.js'
@@ -74,7 +75,7 @@ export function findStepsWithValues(
 }
 
 /** Returns a pattern that finds `k1`, but not `k10`. */
-const toPattern = (value: string): RegExp => new RegExp(`(?<!\\w)${value.replace(/[^\w\s]/g, '\\$&')}(?!\\w)`)
+const toPattern = (value: string): RegExp => new RegExp(`(?<!\\w)${escapeStringRegexp(value)}(?!\\w)`)
 
 interface SearchableStep {
   readonly step: TraceStep
