@@ -3,6 +3,7 @@ import { defineConfig, type Options } from 'tsup'
 import { bundledLibraries, optionalPeers } from './scripts/bundled.mjs'
 import { commonJs } from './scripts/commonjs.js'
 import { entries } from './scripts/entries.mjs'
+import { jsoncParserPlugin } from './scripts/jsonc-parser.mjs'
 import { mnemonistPlugin } from './scripts/mnemonist.mjs'
 import { pictureScript } from './scripts/picture-script.js'
 import { raceProgram } from './scripts/race-program.js'
@@ -58,7 +59,7 @@ const shared: Options = {
   // resolved at run time to the very modules a user gets.
   external: ['seedbed', ...optionalPeers].map((name) => new RegExp(`^${name}($|/)`)),
   noExternal: bundledLibraries.map((name) => new RegExp(`^${name}($|/)`)),
-  esbuildPlugins: [mnemonistPlugin],
+  esbuildPlugins: [mnemonistPlugin, jsoncParserPlugin],
   define: { ...pictureScript, ...raceProgram },
   // The configurations below run side by side into one folder, which scripts/build-if-stale.mjs empties.
   clean: false,

@@ -1,4 +1,5 @@
 import { defineConfig } from 'tsup'
+import { jsoncParserPlugin } from '../scripts/jsonc-parser.mjs'
 import { mnemonistPlugin } from '../scripts/mnemonist.mjs'
 import { pictureScript } from '../scripts/picture-script.js'
 import { raceProgram } from '../scripts/race-program.js'
@@ -19,6 +20,6 @@ export default defineConfig({
     ...(usesBuild ? [/^seedbed($|\/)/] : []),
   ],
   noExternal: [...(usesBuild ? [] : [/^seedbed($|\/)/]), /^mnemonist\//, /^@stdlib\//],
-  esbuildPlugins: [mnemonistPlugin],
+  esbuildPlugins: [mnemonistPlugin, jsoncParserPlugin],
   define: { ...pictureScript, ...raceProgram },
 })

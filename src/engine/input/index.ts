@@ -24,7 +24,7 @@ export {
 } from './capture-stack.js'
 export { parseStackFrame, formatFrameLocation, tryDecodeUri } from './stack-frame.js'
 export { findEmitterClass, appendErrorHint } from './error-hint.js'
-export { parseJson, parseJsonOrString, addLineNumber } from './json-text.js'
+export { parseJsonOrString } from './json-or-string.js'
 export { toSchemaError } from './schema-error.js'
 export { isObject } from './is-object.js'
 export { parseComposeEnv, interpolateVariables, substituteVariable } from './compose-variables.js'

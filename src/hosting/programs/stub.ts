@@ -1,7 +1,7 @@
 import http from 'node:http'
 import type { RunView } from '../../checks/check/index.js'
 import { InputError, invalidValue, rejectUnknownFields, formatValue } from '../../engine/input/index.js'
-import { parseJsonOrString } from '../../engine/input/json-text.js'
+import { parseJsonOrString } from '../../engine/input/json-or-string.js'
 import type { HostEnv, ProcessFactory } from '../../engine/kernel/index.js'
 import { Program } from '../machine/program.js'
 import { inNode } from '../node/runtime.js'

@@ -1,15 +1,10 @@
+import { addLineNumber, parseJson } from '../../engine/input/json-text.js'
 import { extractFailurePattern, failurePatternSchema } from './nearby/failure-pattern.js'
 import * as v from 'valibot'
 import type { Violation } from '../../checks/check/index.js'
 import { validateFaults } from '../../engine/faults/index.js'
 import { assertPlanSize } from '../../engine/faults/plan-limits.js'
-import {
-  InputError,
-  invalidValue,
-  parseJson,
-  toSchemaError,
-  addLineNumber,
-} from '../../engine/input/index.js'
+import { InputError, invalidValue, toSchemaError } from '../../engine/input/index.js'
 import { validateOperations, type Plan, type RunResult } from '../run/index.js'
 import { clientIds, configure, type Mutant, type Scenario, serverIds } from '../scenario/index.js'
 import { getPlanBounds, addExtraClients } from '../scenario/node-ids.js'
@@ -168,7 +163,9 @@ function getMainViolation({ verdict, violations, undecided }: RunResult): Violat
  * @public
  */
 export function parseFailure(text: string): Failure {
-  if (!/^\uFEFF?\s*[{[/#]/.test(text.slice(0, 1_000)))
+  // The caller has decoded the file, and `readFileSync` keeps a byte order mark.
+  text = text.replace(/^\uFEFF/, '')
+  if (!/^\s*[{[/#]/.test(text.slice(0, 1_000)))
     throw new InputError('', 'this is not a failure file: it is not valid JSON that begins with {')
   const data = parseJson(text)
   const failure = withLineNumbers(text, () => failureIn(data))

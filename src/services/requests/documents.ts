@@ -2,6 +2,7 @@ import { hash } from 'node:crypto'
 import { readFileSync, type Stats, statSync } from 'node:fs'
 import { isAbsolute, relative, sep } from 'node:path'
 import { type Document, isAlias, LineCounter, parseDocument, visit } from 'yaml'
+import { assertJson } from '../../engine/input/json-text.js'
 import { decodeText } from '../../engine/input/decode-text.js'
 import { InputError } from '../../engine/input/index.js'
 
@@ -87,13 +88,8 @@ export function fromJson(name: string, text: string): unknown {
   try {
     return JSON.parse(text)
   } catch (error) {
-    const { message } = error as Error
-    // For an unexpected token, Node quotes the text around it and names no position.
-    const quoted = /, (?:\.\.\.)?"(.*)"(?:\.\.\.)? is not valid/s.exec(message)?.[1]
-    const near = quoted === undefined ? text.length : text.indexOf(quoted) + Math.min(10, quoted.length)
-    const position = Number(/position (\d+)/.exec(message)?.[1] ?? near)
-    const cause = message.replace(/ in JSON at .*|, (\.\.\.)?".*/s, '')
-    throw atLine(name, lineAt(text, position), `this is not JSON: ${cause}`)
+    assertJson(name, text, false)
+    throw error
   }
 }
 

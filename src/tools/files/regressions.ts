@@ -4,7 +4,8 @@ import { existsSync, rmSync } from 'node:fs'
 import { relative } from 'node:path'
 import { type Failure, failureIn, parseFix } from 'seedbed/search'
 import * as v from 'valibot'
-import { InputError, isObject, parseJson, toSchemaError, addLineNumber } from '../../engine/input/index.js'
+import { addLineNumber, parseJson } from '../../engine/input/json-text.js'
+import { InputError, isObject, toSchemaError } from '../../engine/input/index.js'
 import {
   type FailingTestInfo,
   TEST_METADATA_SCHEMAS,

@@ -73,7 +73,10 @@ it.each([
   ['"calm": true', '"faults": []', 'line 14: the field "faults" occurs twice'],
   ['"calm"', '// ticket 12\n"calm"', 'line 14: JSON allows no comments'],
   ['"n1"}', '"n1"},', 'line 11: JSON allows no comma before ]'],
-  ['[],', '[]', 'line 14: this is not JSON: found "calm":; expected a comma or }'],
+  ['[],', '[]', 'line 14: this is not JSON: found "calm":; expected a comma'],
+  ['"seed": 0', '"seed": 01', 'line 6: this is not JSON: found 1; expected a comma'],
+  ['"idle"', '"id\tle"', 'line 4: this is not JSON: found "id; expected a string without tabs'],
+  ['"calm"', '<<<<<<< HEAD\n"calm"', 'line 14: this is a merge conflict'],
   ['"idle"', '"C:\\work"', 'line 4: a backslash in a string must be written twice'],
   ['"seed": 0', '"seed":\u00a00', 'line 6: this is not JSON: found the character U+00A0'],
 ])('the error for a failure file has the line number if %s is replaced with %s', (right, wrong, message) => {
