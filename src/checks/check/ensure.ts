@@ -1,6 +1,6 @@
 import { isNativePromise } from '../../engine/input/any-realm.js'
 import { formatValue, unknownWord } from '../../engine/input/index.js'
-import { assertOptions, FUNCTION_OPTION } from './assert-options.js'
+import { parseOptions, FUNCTION_OPTION } from '../../engine/input/parse-options.js'
 import { type Check, type NodeView, PASS } from './check.js'
 import { interpretCondition, requireDataReturnValue, UnusableCheck } from './return-values.js'
 import { DEFAULT_MESSAGES } from './default-message.js'
@@ -47,7 +47,7 @@ export function ensure<S extends object = Readonly<Record<string, any>>, M = any
   condition: (servers: S, memory: M) => boolean | string,
   options: { readonly memory?: () => M } = {},
 ): Check {
-  assertOptions('ensure', options, { memory: FUNCTION_OPTION })
+  parseOptions('ensure', options, { memory: FUNCTION_OPTION })
   return {
     name,
     origin: new DefinitionSite(condition, options.memory),

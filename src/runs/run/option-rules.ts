@@ -1,57 +1,69 @@
-/** Validates run and campaign options. The library, the test adapters and the CLI all use these rules. */
-import { InputError, invalidValue, isObject, rejectUnknownFields } from '../../engine/input/index.js'
+/** The rules for run and campaign options. The library, the test adapters and the CLI all use them. */
+import * as v from 'valibot'
+import { invalidValue, isObject } from '../../engine/input/index.js'
+import {
+  ANY_VALUE_OPTION,
+  BOOLEAN_OPTION,
+  FUNCTION_OPTION,
+  isPromise,
+  type OptionRule,
+  parseOption,
+  parseOptions,
+} from '../../engine/input/parse-options.js'
 import { isScenario } from '../scenario/scenario.js'
-
-/** Validates an option and returns its normalised value; undefined if the option is absent. @throws InputError */
-export type OptionValidator = (found: unknown, field: string) => unknown
 
 /** The maximum number of seeds that one test may run to reach its verdict. */
 export const MAX_SEEDS = 1e9
 
-/**
- * Validates an options object with one rule per field, and returns a copy without the absent fields.
- *
- * @param entry - the name of the public function that received the options
- * @throws InputError for an unknown field or an invalid value
- */
-export function applyOptionRules<T extends object>(
+/** Like `parseOptions`. Errors name an option without its function, because a command may have supplied it. */
+export const applyOptionRules = <T extends object>(
   entry: string,
   options: T,
-  rules: Readonly<Record<string, OptionValidator>>,
-): T {
-  if (Array.isArray(options) || isPromise(options))
-    throw new InputError(entry, invalidOption('options', 'an object', options).message)
-  rejectUnknownFields(entry, options, rules as never)
-  const checked: Record<string, unknown> = {}
-  for (const [field, rule] of Object.entries(rules)) {
-    const value = rule(Reflect.get(options, field), field)
-    if (value !== undefined) checked[field] = value
-  }
-  return checked as T
-}
+  rules: Readonly<Record<string, OptionRule>>,
+): T => parseOptions(entry, options, rules, '')
 
 /**
- * Parses an integer, which may be a string of digits from a command line or an environment variable.
+ * Returns the rule for a required integer, which may be a string of digits from a command line or an environment variable.
  *
- * @param others - the other valid values, appended to the range in the error message
- * @throws InputError
+ * @param words - the valid values besides integers
  */
-export function parseInteger(
+const integerWhere = (
+  least: number,
+  most: number,
+  expected: string,
+  words: readonly unknown[] = [],
+): OptionRule =>
+  v.pipe(
+    v.unknown(),
+    v.transform((found) => (typeof found === 'string' && /^\d+$/.test(found) ? Number(found) : found)),
+    v.check(
+      (value) =>
+        words.includes(value) ||
+        (Number.isSafeInteger(value) && (value as number) >= least && (value as number) <= most),
+      expected,
+    ),
+  )
+
+const describeRange = (least: number, most: number): string => `an integer from ${least} to ${most}`
+
+/** @param others - the other valid values, appended to the range in the error message @throws InputError */
+export const parseInteger = (
   field: string,
   found: unknown,
   least: number,
   most: number,
   others = '',
-): number {
-  const value = typeof found === 'string' && /^\d+$/.test(found) ? Number(found) : found
-  if (Number.isSafeInteger(value) && (value as number) >= least && (value as number) <= most)
-    return value as number
-  throw invalidValue(field, `an integer from ${least} to ${most}${others}`, found)
-}
+): number =>
+  parseOption(integerWhere(least, most, describeRange(least, most) + others), found, field) as number
+
+const requiredSeedCountRule = integerWhere(1, MAX_SEEDS, `${describeRange(1, MAX_SEEDS)}, or "auto"`, [
+  'auto',
+])
+export const seedCountRule: OptionRule = v.optional(requiredSeedCountRule)
 
 /** @throws InputError if the value is neither a number of seeds nor `auto` */
 export const parseSeedCount = (field: string, found: unknown): number | 'auto' =>
-  found === 'auto' ? found : parseInteger(field, found, 1, MAX_SEEDS, ', or "auto"')
+  parseOption(requiredSeedCountRule, found, field) as number | 'auto'
 
 /** @throws InputError if `seed` is not a valid seed */
 export function checkSeed(seed: unknown): void {
@@ -60,60 +72,47 @@ export function checkSeed(seed: unknown): void {
   }
 }
 
-const isPromise = (value: unknown): boolean => hasMethod(value, 'then')
-
 export const getField = (value: unknown, name: PropertyKey): unknown =>
   typeof value === 'object' && value !== null ? Reflect.get(value, name) : undefined
 
 export const hasMethod = (value: unknown, name: PropertyKey): boolean =>
   typeof getField(value, name) === 'function'
 
-/** Creates the error for an invalid option. A promise gets a hint about the missing `await`, because it would otherwise be printed as `{}`. */
-const invalidOption = (field: string, expected: string, found: unknown): InputError =>
-  isPromise(found)
-    ? new InputError(field, `${field} must be ${expected}, but got a promise without await.`, '')
-    : invalidValue(field, expected, found)
+/** Returns the rule for a required option. */
+export const requiredRule = (expected: string, accepts: (found: unknown) => boolean): OptionRule =>
+  v.custom(accepts, expected)
 
-/** Returns a validator for a required option. */
-export const requiredRule =
-  (expected: string, accepts: (found: unknown) => boolean): OptionValidator =>
-  (found, field) => {
-    if (accepts(found)) return found
-    throw invalidOption(field, expected, found)
-  }
+/** Lets an option be undefined or null, which both mean absent. */
+const orAbsent = (rule: OptionRule): OptionRule =>
+  v.pipe(
+    v.nullish(rule),
+    v.transform((value) => value ?? undefined),
+  )
 
-/** Returns a validator for an option that may be absent or null. */
-export function optionalRule(expected: string, accepts: (found: unknown) => boolean): OptionValidator {
-  const rule = requiredRule(expected, accepts)
-  return (found, field) => (found === undefined || found === null ? undefined : rule(found, field))
-}
+/** Returns the rule for an option that may be absent or null. */
+export const optionalRule = (expected: string, accepts: (found: unknown) => boolean): OptionRule =>
+  orAbsent(requiredRule(expected, accepts))
 
-/** Returns the validation rule for an optional integer. */
-export const integerRule =
-  (least: number, most = Number.MAX_SAFE_INTEGER): OptionValidator =>
-  (found, field) =>
-    found === undefined ? undefined : parseInteger(field, found, least, most)
+/** Returns the rule for an optional integer. */
+export const integerRule = (least: number, most = Number.MAX_SAFE_INTEGER): OptionRule =>
+  v.optional(integerWhere(least, most, describeRange(least, most)))
 
-/** Returns the validation rule for a required run count. With `Infinity`, only an abort signal or a failure ends the runs. */
-export const runCountRule =
-  (least: number): OptionValidator =>
-  (found, field) => {
-    if (found === Infinity || (found === 0 && least === 0)) return found
-    if (found !== 'auto') return parseInteger(field, found, 1, Number.MAX_SAFE_INTEGER)
-    throw invalidValue(
-      field,
-      'a positive integer',
-      found,
-      'For "auto", use judgeCampaign from seedbed/campaign.',
-    )
-  }
+/** Returns the rule for a required run count. With `Infinity`, only an abort signal or a failure ends the runs. */
+export const runCountRule = (least: number): OptionRule =>
+  v.pipe(
+    integerWhere(least, Number.MAX_SAFE_INTEGER, describeRange(1, Number.MAX_SAFE_INTEGER), [Infinity]),
+    v.metadata({
+      remedy: (found: unknown) =>
+        found === 'auto' ? 'For "auto", use judgeCampaign from seedbed/campaign.' : undefined,
+    }),
+  )
 
-export const booleanRule = optionalRule('true or false', (found) => typeof found === 'boolean')
-export const functionRule = optionalRule('a function', (found) => typeof found === 'function')
-export const stringRule = optionalRule('a string', (found) => typeof found === 'string')
+export const booleanRule = orAbsent(BOOLEAN_OPTION)
+export const functionRule = orAbsent(FUNCTION_OPTION)
+export const stringRule = orAbsent(v.string('a string'))
 export const objectRule = optionalRule('an object', (found) => isObject(found) && !isPromise(found))
-/** A validator that accepts anything. It is for options that are validated elsewhere, or that only seedbed sets. */
-export const anyValueRule: OptionValidator = (found) => found
+/** Accepts anything. It is for options that are validated elsewhere, or that only seedbed sets. */
+export const anyValueRule = ANY_VALUE_OPTION
 
 export const signalRule = optionalRule(
   'a signal with the field `aborted`, such as controller.signal',
@@ -129,10 +128,13 @@ export const mutantRule = requiredRule('a mutant, such as one of `mutants` of se
 export const VARIANT_OPTION_RULES = {
   parameters: objectRule,
   // Treat false as absent, so that users can write `mutant: isBroken && mutant`.
-  mutant: (found, field) =>
-    found === undefined || found === null || found === false ? undefined : mutantRule(found, field),
+  mutant: v.pipe(
+    v.unknown(),
+    v.transform((found) => (found === false ? undefined : found)),
+    orAbsent(mutantRule),
+  ) as OptionRule,
   strategy: optionalRule(
     'a strategy or its name',
     (found) => typeof found === 'string' || hasMethod(found, 'plan'),
   ),
-} satisfies Record<string, OptionValidator>
+} satisfies Record<string, OptionRule>

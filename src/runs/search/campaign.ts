@@ -1,3 +1,4 @@
+import type { OptionRule } from '../../engine/input/parse-options.js'
 import { runWithGlobalsPatched } from '../../engine/kernel/guard/guard.js'
 import { invalidValue } from '../../engine/input/index.js'
 import {
@@ -8,7 +9,6 @@ import {
   booleanRule,
   hasMethod,
   optionalRule,
-  type OptionValidator,
   runCountRule,
   signalRule,
   integerRule,
@@ -92,7 +92,7 @@ export interface CampaignOptions {
   readonly more?: ((result: CampaignResult) => number) | undefined
 }
 
-const CAMPAIGN_OPTION_RULES: Record<keyof CampaignOptions, OptionValidator> = {
+const CAMPAIGN_OPTION_RULES: Record<keyof CampaignOptions, OptionRule> = {
   seeds: runCountRule(0),
   from: integerRule(0),
   ...VARIANT_OPTION_RULES,

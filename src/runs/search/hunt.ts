@@ -1,3 +1,4 @@
+import { type OptionRule, parseOption } from '../../engine/input/parse-options.js'
 import type { RunResult } from '../run/index.js'
 import type { Mutant, Scenario } from '../scenario/index.js'
 import {
@@ -5,7 +6,6 @@ import {
   applyOptionRules,
   VARIANT_OPTION_RULES,
   mutantRule,
-  type OptionValidator,
   runCountRule,
   signalRule,
   integerRule,
@@ -38,7 +38,7 @@ export interface HuntOptions {
   readonly signal?: { readonly aborted: boolean }
 }
 
-const HUNT_OPTION_RULES: Record<keyof HuntOptions, OptionValidator> = {
+const HUNT_OPTION_RULES: Record<keyof HuntOptions, OptionRule> = {
   runs: runCountRule(1),
   from: integerRule(0),
   strategy: VARIANT_OPTION_RULES.strategy,
@@ -54,7 +54,7 @@ const HUNT_OPTION_RULES: Record<keyof HuntOptions, OptionValidator> = {
  */
 export async function hunt(scenario: Scenario, mutant: Mutant, options: HuntOptions): Promise<Hunt> {
   checkScenario(scenario)
-  mutantRule(mutant, 'mutant')
+  parseOption(mutantRule, mutant, 'mutant')
   const {
     runs: most,
     from = 0,

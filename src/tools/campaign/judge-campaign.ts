@@ -1,12 +1,9 @@
 import type { RunVerdict, Scenario, Violation } from 'seedbed'
 import { type CampaignResult, type Failure, groupFailures, parseShard, type Shard } from 'seedbed/search'
+import * as v from 'valibot'
+import type { OptionRule } from '../../engine/input/parse-options.js'
 import { isObject, formatValue } from '../../engine/input/index.js'
-import {
-  applyOptionRules,
-  booleanRule,
-  type OptionValidator,
-  signalRule,
-} from '../../runs/run/option-rules.js'
+import { applyOptionRules, booleanRule, signalRule } from '../../runs/run/option-rules.js'
 import { checkScenario } from '../../runs/scenario/scenario.js'
 import type { Reason } from '../../runs/search/verdict.js'
 import { findCallingFile } from './scenario-module.js'
@@ -56,9 +53,9 @@ function parseShardOption(found: unknown): Shard | undefined {
   )
 }
 
-const OPTION_RULES: Record<keyof JudgeOptions, OptionValidator> = {
+const OPTION_RULES: Record<keyof JudgeOptions, OptionRule> = {
   ...SHARED_OPTION_RULES,
-  shard: parseShardOption,
+  shard: v.pipe(v.unknown(), v.transform(parseShardOption)),
   bail: booleanRule,
   signal: signalRule,
 }

@@ -1,4 +1,5 @@
 import { integer, noShrink } from 'fast-check'
+import { parseOption } from '../../engine/input/parse-options.js'
 import { InputError } from '../../engine/input/index.js'
 import {
   applyOptionRules,
@@ -126,7 +127,7 @@ function createTrialArbitrary(
   source: TrialPlanSource,
 ): SharedArbitrary<Trial> {
   checkScenario(scenario)
-  VARIANT_OPTION_RULES.parameters(given, 'parameters')
+  parseOption(VARIANT_OPTION_RULES.parameters, given, 'parameters')
   const parameters = configure(scenario, given)
   const parts = scenario.options(parameters)
   const { workload } = applyOptionRules('options', options, OPTION_RULES)

@@ -1,3 +1,4 @@
+import { parseOption } from '../../engine/input/parse-options.js'
 import { formatValue } from '../../engine/input/index.js'
 import type { Parameters, Scenario } from '../../runs/scenario/index.js'
 import {
@@ -84,7 +85,7 @@ async function checkDeterminism(
   return failure ?? passed
 }
 
-const requireTrial = requiredRule('a trial from planFor, workloadFor or runOf', (found) =>
+const trialRule = requiredRule('a trial from planFor, workloadFor or runOf', (found) =>
   hasMethod(found, 'run'),
 )
 
@@ -105,7 +106,7 @@ function withOrigin(run: RunResult): RunResult {
 async function evaluateTrial(
   trial: Trial,
 ): Promise<Pick<RunSummary, 'verdict' | 'violations' | 'undecided'>> {
-  requireTrial(trial, 'trial')
+  parseOption(trialRule, trial, 'trial')
   const found = await trial.run()
   pre(found.discarded === undefined)
   const extra = await reviewTrial(trial.scenario, found, trialsOfWholeScenario.has(trial))

@@ -1,4 +1,5 @@
 import { type Scenario, type Sim, story, type StoryOptions } from 'seedbed'
+import { parseOption } from '../../engine/input/parse-options.js'
 import { InputError, formatValue } from '../../engine/input/index.js'
 import { objectRule } from '../../runs/run/option-rules.js'
 import { checkScenario } from '../../runs/scenario/scenario.js'
@@ -16,7 +17,8 @@ export function readSimTest<O>(given: readonly unknown[]): { name: string; scena
       'simTest',
       `unexpected argument ${formatValue(second)}. Pass at most one options object and one script function`,
     )
-  const { handOver, furtherFaults, ...options } = (objectRule(first, 'simTest') ?? {}) as StoryOptions
+  const { handOver, furtherFaults, ...options } = (parseOption(objectRule, first, 'simTest') ??
+    {}) as StoryOptions
   if (script !== undefined)
     return { name, scenario: story(scenario, script, { handOver, furtherFaults }), options: options as O }
   for (const [option, value] of Object.entries({ handOver, furtherFaults }))

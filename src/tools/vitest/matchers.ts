@@ -1,6 +1,7 @@
 import type { Operation, RunResult } from 'seedbed'
 import { checkLinearizability, drawHistory, type Model } from 'seedbed/check'
 import { describePlan, type CampaignResult } from 'seedbed/search'
+import { parseOption } from '../../engine/input/parse-options.js'
 import { isObject, unknownWord } from '../../engine/input/index.js'
 import { getField, requiredRule } from '../../runs/run/option-rules.js'
 import { getDisplayedMessage } from '../../runs/run/displayed-message.js'
@@ -37,22 +38,22 @@ const createResult = (pass: boolean, describe: () => string): MatcherResult => (
 })
 
 // These validators throw, so that `.not` cannot turn an invalid argument into a pass.
-const requireRunResult = requiredRule('the result of a run', (found) =>
+const runResultRule = requiredRule('the result of a run', (found) =>
   Array.isArray(getField(found, 'violations')),
 )
-const requireHistory = requiredRule('the result of a run, or a history', (found) =>
+const historyRule = requiredRule('the result of a run, or a history', (found) =>
   Array.isArray(getField(found, 'history') ?? found),
 )
-const requireRunOrCampaign = requiredRule(
+const runOrCampaignRule = requiredRule(
   'the result of a run or a campaign',
   (found) => typeof getField(found, 'reached') === 'object',
 )
-const requireStateName = requiredRule('the name of a state', (found) => typeof found === 'string')
+const stateNameRule = requiredRule('the name of a state', (found) => typeof found === 'string')
 
 /** The matchers in the format of `expect.extend`. */
 export const matchers = {
   toBeLinearizable(found: RunResult | readonly Operation[], model: Model<any, any, any>): MatcherResult {
-    requireHistory(found, 'toBeLinearizable')
+    parseOption(historyRule, found, 'toBeLinearizable')
     const history = 'history' in found ? found.history : found
     const { verdict, counterexample, steps, partition } = checkLinearizability(history as never, model)
     if (verdict === 'unknown')
@@ -71,7 +72,7 @@ export const matchers = {
   },
 
   toPass(found: RunResult): MatcherResult {
-    requireRunResult(found, 'toPass')
+    parseOption(runResultRule, found, 'toPass')
     const { scenario, seed, verdict, violations, undecided, plan } = found
     const reasons = [...violations.map((one) => `${one.check}: ${getDisplayedMessage(one)}`), ...undecided]
     const planLines = (): string[] => describePlan(plan, { byTime: true, sendTimes: findSendTimes(found) })
@@ -83,8 +84,8 @@ export const matchers = {
   },
 
   toHaveReached(found: RunResult | CampaignResult, state: string): MatcherResult {
-    requireRunOrCampaign(found, 'toHaveReached')
-    requireStateName(state, 'toHaveReached')
+    parseOption(runOrCampaignRule, found, 'toHaveReached')
+    parseOption(stateNameRule, state, 'toHaveReached')
     const { reached } = found
     if (isObject(reached) && !Object.hasOwn(reached, state))
       throw unknownWord('toHaveReached', state, Object.keys(reached), 'a state of this scenario')

@@ -2,13 +2,9 @@ import { relative } from 'node:path'
 import type { Parameters, Scenario, Sim } from 'seedbed'
 import { assertPasses, type AssertPassesOptions } from 'seedbed/test'
 import { test, type TestContext } from 'vitest'
+import { type OptionRule, parseOption } from '../../engine/input/parse-options.js'
 import { InputError, invalidArgument } from '../../engine/input/index.js'
-import {
-  anyValueRule,
-  applyOptionRules,
-  objectRule,
-  type OptionValidator,
-} from '../../runs/run/option-rules.js'
+import { anyValueRule, applyOptionRules, objectRule } from '../../runs/run/option-rules.js'
 import { advise } from '../files/advise.js'
 import { quotedPath } from '../files/quoted.js'
 import { getCurrentTest, getTestNamePath, type VitestTask } from '../campaign/current-test.js'
@@ -31,7 +27,7 @@ export interface SimTestOptions<G = Parameters> extends Omit<
   readonly furtherFaults?: 0 | 1 | 2
 }
 
-const OPTION_RULES: Record<keyof SimTestOptions, OptionValidator> = {
+const OPTION_RULES: Record<keyof SimTestOptions, OptionRule> = {
   ...TEST_OPTION_RULES,
   handOver: anyValueRule,
   furtherFaults: anyValueRule,
@@ -101,7 +97,7 @@ simTest.each =
         typeof scenario === 'function' ? scenario(row) : scenario,
         ...rest,
       ])
-      const ofRow = typeof scenario === 'function' ? {} : objectRule(row, 'simTest.each')
+      const ofRow = typeof scenario === 'function' ? {} : parseOption(objectRule, row, 'simTest.each')
       const parameters = { ...call.options.parameters, ...(ofRow as Parameters) }
       return runTest(call.scenario, { ...call.options, parameters }, { task, skip }, definition)
     })

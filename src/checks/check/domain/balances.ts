@@ -1,6 +1,12 @@
 import { InputError, formatValue } from '../../../engine/input/index.js'
 import { selectDataOperations } from '../operator-commands.js'
-import { assertOptions, BOOLEAN_OPTION, NUMBER_OPTION, type OptionRule } from '../assert-options.js'
+import {
+  optionWhere,
+  parseOptions,
+  BOOLEAN_OPTION,
+  NUMBER_OPTION,
+  type OptionRule,
+} from '../../../engine/input/parse-options.js'
 import type { Operation } from '../../history/operation.js'
 import type { Check } from '../check.js'
 import { formatHistoryValue } from '../values.js'
@@ -27,7 +33,7 @@ export interface BankOptions {
 
 const BANK_OPTIONS: Readonly<Record<keyof BankOptions, OptionRule>> = {
   total: NUMBER_OPTION,
-  accounts: ['a non-empty array of accounts', (value) => Array.isArray(value) && value.length > 0],
+  accounts: optionWhere('a non-empty array of accounts', (value) => Array.isArray(value) && value.length > 0),
   overdraft: BOOLEAN_OPTION,
 }
 
@@ -46,7 +52,7 @@ export function checkBank(
   options: BankOptions = {},
 ): DomainResult<'wrong-total' | 'negative-balance' | 'wrong-accounts'> {
   history = selectDataOperations(history, { timed: false })
-  assertOptions('checkBank', options, BANK_OPTIONS)
+  parseOptions('checkBank', options, BANK_OPTIONS)
   const { total: given, accounts, overdraft = false } = options
   const problems: Problem<'wrong-total' | 'negative-balance' | 'wrong-accounts'>[] = []
   const reads = history.filter(
@@ -134,7 +140,7 @@ export function checkCounterBounds(
 ): DomainResult<'out-of-bounds'> {
   history = selectDataOperations(history)
   assertOperationNames('counter-bounds', history, ['add', 'read'])
-  assertOptions('checkCounterBounds', options, { initial: NUMBER_OPTION })
+  parseOptions('checkCounterBounds', options, { initial: NUMBER_OPTION })
   const { initial = 0 } = options
   const events: { at: number; order: number; operation: CounterOperation; end: boolean }[] = []
   for (const operation of history) {

@@ -1,5 +1,5 @@
 import { selectDataOperations } from '../operator-commands.js'
-import { assertOptions, BOOLEAN_OPTION } from '../assert-options.js'
+import { parseOptions, BOOLEAN_OPTION } from '../../../engine/input/parse-options.js'
 import type { Operation } from '../../history/operation.js'
 import type { Check } from '../check.js'
 import { mentionFailedWrite } from '../released-wording.js'
@@ -48,7 +48,7 @@ export function checkSetFull(
 function judgeSet(history: readonly SetOperation[], options: { linearizable?: boolean }): SetFullResult {
   history = selectDataOperations(history)
   assertOperationNames('set-full', history, ['add', 'read'])
-  assertOptions('checkSetFull', options, { linearizable: BOOLEAN_OPTION })
+  parseOptions('checkSetFull', options, { linearizable: BOOLEAN_OPTION })
   const problems: Problem<'lost' | 'stale' | 'unexpected'>[] = []
   const reads = history.filter(
     ({ input, outcome, output }) => input.f === 'read' && outcome === 'ok' && output !== undefined,

@@ -1,5 +1,5 @@
 import { wrapDataCallback, sentenceFrom, InvalidReturnValue } from '../return-values.js'
-import { assertOptions, FUNCTION_OPTION, type OptionRule } from '../assert-options.js'
+import { parseOptions, FUNCTION_OPTION, type OptionRule } from '../../../engine/input/parse-options.js'
 import type { Operation } from '../../history/operation.js'
 import { isTransactionStepArray, describeStepMismatch } from '../response-steps.js'
 import { type Check, type CheckResult, PASS, sometimes } from '../check.js'
@@ -72,7 +72,7 @@ export function parseCheckOptions<T extends HistoryCheckOptions>(
   options: T,
   rules: Readonly<Record<string, OptionRule>> = {},
 ): Omit<T, 'view'> {
-  assertOptions(place, options, { ...rules, view: FUNCTION_OPTION })
+  parseOptions(place, options, { ...rules, view: FUNCTION_OPTION })
   const { view: _, ...own } = options
   return own
 }

@@ -3,7 +3,7 @@ import { wrapDataCallback } from '../return-values.js'
 import { tryOrFalse } from '../check-coverage.js'
 import { formatAsJson, formatHistoryValue, valueKey } from '../values.js'
 import { invalidValue } from '../../../engine/input/index.js'
-import { ANY_VALUE_OPTION, assertOptions } from '../assert-options.js'
+import { ANY_VALUE_OPTION, parseOptions } from '../../../engine/input/parse-options.js'
 import type { Operation } from '../../history/operation.js'
 import { createCheckerResult, createHistoryCheck, type Problem } from './history-check.js'
 import { DefinitionSite } from '../definition-site.js'
@@ -184,7 +184,7 @@ export function leadsToRecord<R = any>(
   to: string | readonly string[],
   options: LeadsToRecordOptions<R>,
 ): Check {
-  assertOptions('leadsToRecord', options, { key: ANY_VALUE_OPTION, within: ANY_VALUE_OPTION })
+  parseOptions('leadsToRecord', options, { key: ANY_VALUE_OPTION, within: ANY_VALUE_OPTION })
   const { within } = options
   if (typeof options.key !== 'function')
     throw invalidValue('leadsToRecord.key', "a function that returns a record's key", options.key)

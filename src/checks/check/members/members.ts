@@ -1,7 +1,7 @@
 /** Finds the cluster members of a run and their states, for `oneLeader`, `agreeOnMembers`, `reachesAll` and `sameState`. */
 import { invalidArgument, unknownWord } from '../../../engine/input/index.js'
 import { UnusableCheck } from '../return-values.js'
-import { assertOptions, type OptionRule } from '../assert-options.js'
+import { optionWhere, parseOptions, type OptionRule } from '../../../engine/input/parse-options.js'
 import type { CheckResult, NodeView, RunView } from '../check.js'
 import { isHosted } from '../../../engine/kernel/member-state.js'
 
@@ -13,14 +13,14 @@ export interface MemberOptions {
 }
 
 export const MEMBER_OPTION_RULES: Record<keyof MemberOptions, OptionRule> = {
-  among: [
+  among: optionWhere(
     'a non-empty array of node names, or "client"',
     (value) => value === 'client' || (Array.isArray(value) && value.length > 0),
-  ],
-  within: [
+  ),
+  within: optionWhere(
     'a positive number of milliseconds',
     (value) => typeof value === 'number' && value > 0 && value < Infinity,
-  ],
+  ),
 }
 
 /** Validates the arguments of a cluster check such as `oneLeader`, and returns its `within` option, ms. @throws InputError */
@@ -33,7 +33,7 @@ export function parseMemberTimeLimit(
 ): number {
   if (typeof read !== 'function')
     throw invalidArgument(place, 'the first argument', `a function, such as ${example}`, read)
-  assertOptions(place, options, { ...MEMBER_OPTION_RULES, ...more })
+  parseOptions(place, options, { ...MEMBER_OPTION_RULES, ...more })
   return options.within ?? 30_000
 }
 

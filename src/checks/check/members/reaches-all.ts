@@ -1,5 +1,5 @@
 import { interpretAsBoolean } from '../return-values.js'
-import { BOOLEAN_OPTION, FUNCTION_OPTION } from '../assert-options.js'
+import { BOOLEAN_OPTION, FUNCTION_OPTION } from '../../../engine/input/parse-options.js'
 import {
   type Check,
   type CheckResult,

@@ -1,6 +1,6 @@
 import { invalidArgument } from '../../../engine/input/index.js'
 import { hashString } from '../../../engine/kernel/hash.js'
-import { assertOptions } from '../assert-options.js'
+import { parseOptions } from '../../../engine/input/parse-options.js'
 import { type Check, type CheckResult, type NodeView, PASS } from '../check.js'
 import { DefinitionSite } from '../definition-site.js'
 import { InvalidReturnValue, wrapDataCallback } from '../return-values.js'
@@ -51,7 +51,7 @@ export function sameState<S = any>(
 ): Check {
   if (typeof applied !== 'function')
     throw invalidArgument('sameState', 'the first argument', `a function, such as ${EXAMPLE}`, applied)
-  assertOptions('sameState', options, { among: MEMBER_OPTION_RULES.among })
+  parseOptions('sameState', options, { among: MEMBER_OPTION_RULES.among })
   const read = wrapDataCallback(applied, EXPECTED_RETURN_VALUE)
   return {
     name: CHECK_NAME,

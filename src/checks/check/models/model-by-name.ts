@@ -1,5 +1,5 @@
 import { distance } from 'fastest-levenshtein'
-import { ANY_VALUE_OPTION, assertOptions } from '../assert-options.js'
+import { ANY_VALUE_OPTION, parseOptions } from '../../../engine/input/parse-options.js'
 import type { Model } from '../model.js'
 import { appendLog, priorityQueue, queue, set, stack, unorderedQueue } from './collections.js'
 import { casRegister, counter, kv, multiRegister, register } from './registers.js'
@@ -36,7 +36,7 @@ export const modelNames: readonly string[] = Object.keys(MODEL_FACTORIES)
  * @public
  */
 export function modelByName(name: string, options: { initial?: unknown } = {}): Model {
-  assertOptions('modelByName', options, { initial: ANY_VALUE_OPTION })
+  parseOptions('modelByName', options, { initial: ANY_VALUE_OPTION })
   const make = Object.hasOwn(MODEL_FACTORIES, name) ? MODEL_FACTORIES[name] : undefined
   if (make) return make(options)
   const nearest = [...modelNames].sort((a, b) => distance(name, a) - distance(name, b))[0]

@@ -1,4 +1,4 @@
-import { ANY_VALUE_OPTION, assertOptions, NUMBER_OPTION } from '../assert-options.js'
+import { ANY_VALUE_OPTION, parseOptions, NUMBER_OPTION } from '../../../engine/input/parse-options.js'
 import { describeStepMismatch } from '../response-steps.js'
 import { type Model, createUnknownOperationError } from '../model.js'
 import { sameValue, formatAsJson, formatHistoryValue, formatKey, toKeyName } from '../values.js'
@@ -6,7 +6,7 @@ import { markBuiltIn } from './collections.js'
 
 /** Returns the option `initial` of a model, `null` by default. */
 function parseInitialOption<V>(model: string, options: { initial?: V }): V {
-  assertOptions(model, options, { initial: ANY_VALUE_OPTION })
+  parseOptions(model, options, { initial: ANY_VALUE_OPTION })
   return options.initial ?? (null as V)
 }
 
@@ -303,7 +303,7 @@ export type CounterInput = { f: 'add'; value: number } | { f: 'add-and-get'; val
  * @public
  */
 export function counter(options: { initial?: number } = {}): Model<number, CounterInput, number> {
-  assertOptions('counter', options, { initial: NUMBER_OPTION })
+  parseOptions('counter', options, { initial: NUMBER_OPTION })
   const { initial = 0 } = options
   return markBuiltIn({
     name: 'counter',

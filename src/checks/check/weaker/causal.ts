@@ -1,6 +1,6 @@
 import { assertHistory } from '../assert-history.js'
 import { assertKeysAreSeparated } from '../assert-keys.js'
-import { assertOptions, BOOLEAN_OPTION } from '../assert-options.js'
+import { optionWhere, parseOptions, BOOLEAN_OPTION } from '../../../engine/input/parse-options.js'
 import type { Operation } from '../../history/operation.js'
 import { assertKnownOperations, describeCall, type Model } from '../model.js'
 import { DependencyGraph, findStrongComponents } from '../transactions/dependency-graph.js'
@@ -58,7 +58,7 @@ function judgeCausalOrder(
   model: Model,
   options: { convergent?: boolean },
 ): WeakerResult {
-  assertOptions('checkCausalConsistency', options, { convergent: BOOLEAN_OPTION })
+  parseOptions('checkCausalConsistency', options, { convergent: BOOLEAN_OPTION })
   const sessions = buildSessionOrder(history, model)
   const causal = new CausalOrder(sessions)
   const last = new LastWrites(sessions)
@@ -187,8 +187,8 @@ function judgeConvergence(
   options: { after?: number },
 ): WeakerResult {
   assertHistory(history)
-  assertOptions('checkConvergence', options, {
-    after: ['a finite number', (value) => value === -Infinity || Number.isFinite(value)],
+  parseOptions('checkConvergence', options, {
+    after: optionWhere('a finite number', (value) => value === -Infinity || Number.isFinite(value)),
   })
   const view = model.register
   if (!view)

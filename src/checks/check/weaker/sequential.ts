@@ -1,6 +1,6 @@
 import { assertHistory } from '../assert-history.js'
 import { assertKeysAreSeparated } from '../assert-keys.js'
-import { assertOptions, STEP_BUDGET_OPTION } from '../assert-options.js'
+import { parseOptions, STEP_BUDGET_OPTION } from '../../../engine/input/parse-options.js'
 import type { Operation } from '../../history/operation.js'
 import { callModelStep, assertKnownOperations, type Model } from '../model.js'
 import { adaptToNullElements } from '../linearizability/null-elements.js'
@@ -38,7 +38,7 @@ export function checkSequentialConsistency<S, I, O>(
   options: { steps?: number } = {},
 ): SequentialResult {
   assertHistory(operations)
-  assertOptions('checkSequentialConsistency', options, { steps: STEP_BUDGET_OPTION })
+  parseOptions('checkSequentialConsistency', options, { steps: STEP_BUDGET_OPTION })
   const { steps: budget = 2_000_000 } = options
   operations = dropUnknownCommands(operations, model)
   assertModel('model', model)

@@ -1,4 +1,4 @@
-import { assertOptions, type OptionRule } from '../assert-options.js'
+import { optionWhere, parseOptions, type OptionRule } from '../../../engine/input/parse-options.js'
 import { bisectFirst } from '../../history/bisect.js'
 import type { Operation } from '../../history/operation.js'
 import type { Model } from '../model.js'
@@ -26,11 +26,11 @@ const SESSION_GUARANTEES: readonly SessionGuarantee[] = [
   'writes-follow-reads',
 ]
 
-const GUARANTEES_OPTION: OptionRule = [
+const GUARANTEES_OPTION: OptionRule = optionWhere(
   `an array with at least one of ${SESSION_GUARANTEES.join(', ')}`,
   (only) =>
     Array.isArray(only) && only.length > 0 && only.every((one) => SESSION_GUARANTEES.includes(one as never)),
-]
+)
 
 /**
  * Checks the session guarantees on a history of reads and writes. A read is a violation if it returns an older version than its session may
@@ -60,7 +60,7 @@ function judgeSessions(
   model: Model,
   options: { only?: readonly SessionGuarantee[] },
 ): WeakerResult {
-  assertOptions('checkSessionGuarantees', options, { only: GUARANTEES_OPTION })
+  parseOptions('checkSessionGuarantees', options, { only: GUARANTEES_OPTION })
   const { only = SESSION_GUARANTEES } = options
   const sessions = buildSessionOrder(history, model)
   const causal = new CausalOrder(sessions)

@@ -1,3 +1,4 @@
+import type { OptionRule } from '../../../engine/input/parse-options.js'
 import { run, type RunResult } from '../../run/index.js'
 import { getFixedSettings } from '../../scenario/fixed-settings.js'
 import { configure, type Parameters, type Scenario } from '../../scenario/index.js'
@@ -8,7 +9,6 @@ import {
   VARIANT_OPTION_RULES,
   optionalRule,
   requiredRule,
-  type OptionValidator,
   runCountRule,
   signalRule,
   integerRule,
@@ -89,7 +89,7 @@ export interface CompareOptions {
   readonly signal?: Signal
 }
 
-const COMPARE_OPTION_RULES: Record<keyof CompareOptions, OptionValidator> = {
+const COMPARE_OPTION_RULES: Record<keyof CompareOptions, OptionRule> = {
   by: requiredRule('the name of a parameter', (found) => typeof found === 'string'),
   values: optionalRule('an array of values', Array.isArray),
   seeds: runCountRule(1),

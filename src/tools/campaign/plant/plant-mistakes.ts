@@ -1,11 +1,11 @@
 import { dirname, resolve } from 'node:path'
 import type { Scenario } from 'seedbed'
+import type { OptionRule } from '../../../engine/input/parse-options.js'
 import { InputError } from '../../../engine/input/index.js'
 import {
   functionRule,
   applyOptionRules,
   optionalRule,
-  type OptionValidator,
   signalRule,
   integerRule,
 } from '../../../runs/run/option-rules.js'
@@ -30,7 +30,7 @@ interface PlantOptions extends Pick<JudgeOptions, 'from' | 'parameters' | 'modul
 const { from, parameters, module, workers } = SHARED_OPTION_RULES
 const isPathArray = (found: unknown): boolean =>
   Array.isArray(found) && found.length > 0 && found.every((path) => typeof path === 'string')
-const OPTION_RULES: Record<keyof PlantOptions, OptionValidator> = {
+const OPTION_RULES: Record<keyof PlantOptions, OptionRule> = {
   from,
   parameters,
   module,
