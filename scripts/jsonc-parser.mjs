@@ -10,6 +10,7 @@ export const jsoncParserPlugin = {
   setup(build) {
     build.onResolve({ filter: /^jsonc-parser$/ }, () => ({
       path: `${root}node_modules/jsonc-parser/lib/esm/main.js`,
+      sideEffects: false,
     }))
   },
 }

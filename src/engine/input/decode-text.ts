@@ -1,9 +1,22 @@
 /** Turns the bytes of users' files into text. A byte order mark selects UTF-16 or UTF-8, and is removed. Without one, the text is UTF-8. */
-import { getBOMEncoding, TextDecoder } from '@exodus/bytes/encoding-lite.js'
+import { getBOMEncoding } from '@exodus/bytes/encoding-lite.js'
 import { InputError } from './input-error.js'
 import { createLineError } from './line-number.js'
 
-const createDecoder = (start: Uint8Array, fatal: boolean): InstanceType<typeof TextDecoder> =>
+interface Decoder {
+  readonly encoding: string
+  decode(bytes?: Uint8Array, options?: { stream: boolean }): string
+}
+interface Runtime {
+  readonly TextDecoder: new (encoding: string, options: { fatal: boolean }) => Decoder
+  readonly process?: { getBuiltinModule?(name: 'node:util'): Runtime }
+}
+
+// A browser has only the global. With jsdom, jest has only the module.
+const runtime = globalThis as unknown as Runtime
+const { TextDecoder } = runtime.process?.getBuiltinModule?.('node:util') ?? runtime
+
+const createDecoder = (start: Uint8Array, fatal: boolean): Decoder =>
   new TextDecoder(getBOMEncoding(start) ?? 'utf-8', { fatal })
 
 const describeInvalidBytes = (encoding: string): string =>

@@ -56,9 +56,12 @@ describe('seedbed check with different file formats and encodings', () => {
   it.each([
     ['a byte-order mark', `\uFEFF${stale}`],
     ['UTF-16 LE and a byte-order mark', Buffer.from(`\uFEFF${stale}`, 'utf16le')],
-    ['a zero byte in a string', stale.replace('é', '\0')],
-    ['characters that span the pieces of a stream', stale.replace('é', '→'.repeat(50_000))],
-    ['UTF-16 in several pieces', Buffer.from(`\uFEFF${stale.replace('é', 'a😀'.repeat(30_000))}`, 'utf16le')],
+    ['a zero byte in a string', stale.replaceAll('é', '\0')],
+    ['characters that span the pieces of a stream', stale.replaceAll('é', '→'.repeat(50_000))],
+    [
+      'UTF-16 in several pieces',
+      Buffer.from(`\uFEFF${stale.replaceAll('é', 'a😀'.repeat(30_000))}`, 'utf16le'),
+    ],
     ['UTF-16 BE', Buffer.from(`\uFEFF${stale}`, 'utf16le').swap16()],
   ])('reads a file with %s', async (_what, text) => {
     expect((await check(file(text), { model: 'register' })).verdict).toBe('violation')
