@@ -1,4 +1,5 @@
 import http from 'node:http'
+import escapeStringRegexp from 'escape-string-regexp'
 import type { RunView } from '../../checks/check/index.js'
 import { InputError, invalidValue, rejectUnknownFields, formatValue } from '../../engine/input/index.js'
 import { parseJsonOrString } from '../../engine/input/json-or-string.js'
@@ -100,7 +101,7 @@ function read(route: string): Omit<Route, 'answer'> {
   if (method === undefined) throw invalidValue('stub', 'called with routes such as "GET /users/:id"', route)
   const parts = path.split('/').map((part) => {
     const name = /^:(\w+)$/.exec(part)?.[1]
-    return name === undefined ? part.replace(/[.*+?^${}()|[\]\\]/g, String.raw`\$&`) : `(?<${name}>[^/]+)`
+    return name === undefined ? escapeStringRegexp(part) : `(?<${name}>[^/]+)`
   })
   return { method, path: new RegExp(`^${parts.join('/')}$`) }
 }

@@ -403,9 +403,9 @@ describe('an invalid recording is refused without its secrets', () => {
 
   test.each([
     ['{"log":{"entries":[{"password": hunter2}]}}', /line 1: this is not JSON/],
-    ['{"log":{"entries":[{"password":"hunter2', /line 1: this is not JSON/],
+    ['{"log":{"entries":[{"password":"hunter2', /line 1: it is not whole JSON/],
     ['hunter2', /line 1: this is not JSON/],
-    ['', /this is not JSON/],
+    ['', /it is not whole JSON/],
     ['PK hunter2', /ZIP archive is damaged/],
     [{ log: 'hunter2' }, /expected a HAR file/],
     [

@@ -1,4 +1,5 @@
 /** Recognises a request that does nothing and says so with a status below 400, as after a try-lock. Statuses and words do not decide. */
+import escapeStringRegexp from 'escape-string-regexp'
 import type { HttpRequest } from '../../requests/index.js'
 import { isSuccess } from '../trials/http.js'
 import type { StatementInFlight } from '../trials/line.js'
@@ -65,7 +66,7 @@ export function answersOtherwise(
 }
 
 /** Returns the pattern for a value in JSON. */
-const literal = (value: unknown): string => String(JSON.stringify(value)).replace(/[^\w\s]/g, String.raw`\$&`)
+const literal = (value: unknown): string => escapeStringRegexp(String(JSON.stringify(value)))
 
 /** Returns the scalars of a value by path. Of a list, only whether it is empty counts, because it may also show the work of the other request. */
 function leavesOf(value: unknown, path: string): [string, unknown][] {

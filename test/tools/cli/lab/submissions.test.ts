@@ -4,6 +4,7 @@ import { dirname, join, relative, sep } from 'node:path'
 import { gzipSync } from 'node:zlib'
 import type { Lab } from 'seedbed/lab'
 import { afterAll, describe, expect, it } from 'vitest'
+import { zipSync } from 'fflate/browser'
 import { toCanvasCsv } from '../../../../src/tools/cli/lab/formats.js'
 import { findSingleSubmission, findSubmissions } from '../../../../src/tools/cli/lab/submissions.js'
 
@@ -29,15 +30,8 @@ function graded(...names: string[]) {
   )
 }
 
-/** Returns only the central directory and its end. */
-function createZip(names: readonly string[]) {
-  const entries = names.map((name) => {
-    const header = Buffer.from('PK\x01\x02'.padEnd(46, '\0') + name)
-    header.writeUInt16LE(name.length, 28)
-    return header
-  })
-  return Buffer.concat([...entries, Buffer.from('PK\x05\x06'.padEnd(22, '\0'))])
-}
+const createZip = (names: readonly string[]) =>
+  zipSync(Object.fromEntries(names.map((name) => [name, new Uint8Array()])))
 
 const createTarGz = (names: readonly string[]) =>
   gzipSync(
