@@ -4,6 +4,7 @@ import { bundledLibraries, optionalPeers } from './scripts/bundled.mjs'
 import { commonJs } from './scripts/commonjs.js'
 import { entries, internalEntries } from './scripts/entries.mjs'
 import { linkInternalImports, markInternalImports } from './scripts/internal-imports.js'
+import { jsoncParserPlugin } from './scripts/jsonc-parser.mjs'
 import { mnemonistPlugin } from './scripts/mnemonist.mjs'
 import { pictureScript } from './scripts/picture-script.js'
 import { raceProgram } from './scripts/race-program.js'
@@ -60,7 +61,7 @@ const shared: Options = {
   // resolved at run time to the very modules a user gets.
   external: ['seedbed', ...optionalPeers].map((name) => new RegExp(`^${name}($|/)`)),
   noExternal: bundledLibraries.map((name) => new RegExp(`^${name}($|/)`)),
-  esbuildPlugins: [mnemonistPlugin, markInternalImports],
+  esbuildPlugins: [mnemonistPlugin, jsoncParserPlugin, markInternalImports],
   define: { ...pictureScript, ...raceProgram },
   // The configurations below run side by side into one folder, which scripts/build-if-stale.mjs empties.
   clean: false,

@@ -1,6 +1,6 @@
+import escapeStringRegexp from 'escape-string-regexp'
 import { toBytes } from './encodings.js'
 
-export const escapeRegExp = (text: string): string => text.replace(/[\\^$.*+?()[\]{}|]/g, String.raw`\$&`)
 const hex = (code: number, digits: number): string =>
   code
     .toString(16)
@@ -15,7 +15,7 @@ function spellings(character: string): string {
   const letter = /^"\\([a-z])"$/.exec(JSON.stringify(character))?.[1]
   const inHtml = `&(?:${/[&<>"']/.test(character) ? 'amp|lt|gt|quot|apos|' : ''}#0?${character.codePointAt(0)}|#x${hex(character.codePointAt(0)!, 2)});`
   const forms = [
-    /["'/\\]/.test(character) && `${slash}{1,7}(?:${escapeRegExp(character)}|${inUrl}|${inHtml})`,
+    /["'/\\]/.test(character) && `${slash}{1,7}(?:${escapeStringRegexp(character)}|${inUrl}|${inHtml})`,
     letter && `${slash}{1,4}${letter}`,
     character.replace(/[^]/g, (unit) => `${slash}{1,4}u${hex(unit.charCodeAt(0), 4)}`),
     inUrl,
@@ -24,7 +24,7 @@ function spellings(character: string): string {
     character === "'" && "''",
     bytes.length > 1 && String.fromCharCode(...bytes),
     bytes.length > 1 && bytes.map((byte) => `${slash}{1,2}x${hex(byte, 2)}`).join(''),
-    escapeRegExp(character),
+    escapeStringRegexp(character),
   ]
   return `(?:${forms.filter(Boolean).join('|')})`
 }
