@@ -267,12 +267,12 @@ const forbidden = [
           },
         },
   ),
-  ...['init', 'requests'].map((name) => ({
-    name: `${name}-by-index`,
-    comment: `other modules import ${name} through its index.ts`,
+  ...['services/init', 'services/requests', 'runs/search/probes'].map((folder) => ({
+    name: `${folder.split('/').at(-1)}-by-index`,
+    comment: `other folders import src/${folder}/ through its index.ts`,
     severity: /** @type {const} */ ('error'),
-    from: { path: '^src/', pathNot: `^src/services/${name}/` },
-    to: { path: `^src/services/${name}/`, pathNot: `^src/services/${name}/index\\.ts$` },
+    from: { path: '^src/', pathNot: `^src/${folder}/` },
+    to: { path: `^src/${folder}/`, pathNot: `^src/${folder}/index\\.ts$` },
   })),
   {
     name: 'core-knows-no-services',

@@ -243,3 +243,10 @@ export function addSmokeTest(result: CampaignResult, smokeTest: SmokeResult): vo
     result.traffic = addTraffic(result.traffic, { ...rest, answers: [] })
   }
 }
+
+/** Returns the result of a campaign in which one run that has passed is replaced by a failure. */
+export function withFailure(result: CampaignResult, failure: RunSummary): CampaignResult {
+  const count = failure.verdict === 'fail' ? 'failed' : 'undecided'
+  const failures = [...result.failures, failure].sort((a, b) => a.seed - b.seed)
+  return { ...result, failures, passed: result.passed - 1, [count]: result[count] + 1 }
+}

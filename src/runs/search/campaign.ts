@@ -18,14 +18,19 @@ import { listUnusedClusterOptions } from './cluster-warnings.js'
 import { listOptionWarnings } from '../scenario/ignored-options.js'
 import { checkScenario } from '../scenario/scenario.js'
 import type { Mutant, Parameters, Scenario, ScenarioOptions } from '../scenario/index.js'
-import { addRun, addSmokeTest, createEmptyResult, type CampaignResult } from './campaign-result.js'
+import {
+  addRun,
+  addSmokeTest,
+  createEmptyResult,
+  type CampaignResult,
+  withFailure,
+} from './campaign-result.js'
 import { OrderedRuns } from './ordered-runs.js'
 import { type RunSummary, type SmokeResult, preventsCampaignPass } from '../run/run-result.js'
 import { run, seedRunner } from '../run/run.js'
 import type { Strategy } from '../run/strategies/index.js'
-import { confirmFailures, runFromSnapshot } from './verify/confirm.js'
-import { OuterStateSnapshot } from './verify/outer-state.js'
-import { Repetition, withFailure } from './verify/repeat.js'
+import { confirmFailures, Repetition, runFromSnapshot } from './probes/index.js'
+import { OuterStateSnapshot } from './reflection/outer-state.js'
 import { instantiateScenario } from '../run/scenario-instance.js'
 import { RunRecord, withRecord } from '../run/run-record.js'
 import {

@@ -44,11 +44,11 @@ export {
   runAlone,
   verifyRun,
   type Divergence,
-  type Outliving,
   type RunAlone,
   type Verification,
   type VerifyOptions,
-} from './verify/index.js'
+} from './probes/index.js'
+export type { Outliving } from './reflection/outer-state.js'
 export { type OutageResult, runOutages } from './outages.js'
 export type { SmokeResult } from '../run/run-result.js'
 export type { RouteAnswers, Traffic } from '../run/traffic.js'

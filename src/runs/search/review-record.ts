@@ -6,8 +6,7 @@ import { preventsCampaignPass, type RunResult, summarize } from '../run/run-resu
 import type { RunOptions } from '../run/run.js'
 import { withFallbackLoad } from '../run/under-load.js'
 import type { Mutant, Scenario } from '../scenario/index.js'
-import type { CampaignResult } from './campaign-result.js'
-import { withFailure } from './verify/repeat.js'
+import { type CampaignResult, withFailure } from './campaign-result.js'
 import { getDisplayedMessage } from '../run/displayed-message.js'
 
 export type RunInput = Pick<RunResult, 'seed' | 'parameters' | 'plan'>

@@ -2,7 +2,7 @@
 import { performance } from 'node:perf_hooks'
 import { type CampaignResult, type RunSummary, seedsOfShard } from 'seedbed/search'
 import { campaignRuns } from '../../runs/search/internal.js'
-import type { Repetition } from '../../runs/search/verify/repeat.js'
+import type { Repetition } from '../../runs/search/probes/index.js'
 import { InputError } from '../../engine/input/index.js'
 import { getHosting } from '../../runs/run/hosting.js'
 import { withExemption } from '../../runs/run/run-record.js'

@@ -3,7 +3,7 @@ import type { RunVerdict } from 'seedbed'
 import type { CampaignResult, RunSummary } from 'seedbed/search'
 import { addReview, type Review } from '../../runs/search/review-record.js'
 import { deriveVerdict, getVerdictReasons, type Reason } from '../../runs/search/verdict.js'
-import { withFailure } from '../../runs/search/verify/repeat.js'
+import { withFailure } from '../../runs/search/campaign-result.js'
 
 /** Everything on which the verdict depends. */
 export interface OutcomeData {

@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto'
 import { dirname } from 'node:path'
 import { inspect, types } from 'node:util'
-import { findScope, getSource, isNative } from '../../runs/search/verify/closures.js'
+import { findScope, getSource, isNative } from '../../runs/search/reflection/closures.js'
 import { isObjectOrFunction } from '../../engine/input/is-object.js'
 import { unwrapFunction } from '../../engine/kernel/guard/wrappers.js'
 import { getClusterMetadata } from '../../engine/kernel/member-state.js'
@@ -12,7 +12,7 @@ import {
   isModule,
   ScopeInspector,
   type ScopeVariables,
-} from '../../runs/search/verify/scopes.js'
+} from '../../runs/search/reflection/scopes.js'
 import type { CodeUnderTest } from './code-under-test.js'
 import { type FreeVariablePath, serializeFunction } from './function-shape.js'
 import { toFilePath } from './scenario-module.js'

@@ -1,10 +1,10 @@
 /** Detects when seedbed's loader and the test runner have loaded different code. This heuristic tolerates compiler changes; `fingerprint.ts` is the strict comparison. */
 import { existsSync, realpathSync } from 'node:fs'
 import { isAbsolute, relative } from 'node:path'
-import { listWords } from '../../runs/search/verify/closures.js'
+import { listWords } from '../../runs/search/reflection/closures.js'
 import { isObjectOrFunction } from '../../engine/input/is-object.js'
-import { OuterStateSnapshot } from '../../runs/search/verify/outer-state.js'
-import { ScopeInspector } from '../../runs/search/verify/scopes.js'
+import { OuterStateSnapshot } from '../../runs/search/reflection/outer-state.js'
+import { ScopeInspector } from '../../runs/search/reflection/scopes.js'
 import { toFilePath } from './scenario-module.js'
 import type { CodeUnderTest } from './code-under-test.js'
 

@@ -1,10 +1,9 @@
 /** Collects the outcome of a campaign from the facts of its phases and its records. Nothing here runs a scenario or changes its arguments. */
 import type { RunVerdict } from 'seedbed'
 import type { CampaignResult, RunSummary } from 'seedbed/search'
-import type { Repetition } from '../../runs/search/verify/repeat.js'
 import { addExtraRefusals, type Review } from '../../runs/search/review-record.js'
 import type { Reason } from '../../runs/search/verdict.js'
-import { SHARED_STATE_CHECK } from '../../runs/search/verify/sharing.js'
+import { type Repetition, SHARED_STATE_CHECK } from '../../runs/search/probes/index.js'
 import { hasOnlyAccepted } from './acceptance-rules.js'
 import { deriveOutcome, type OutcomeData } from './derive-outcome.js'
 import {

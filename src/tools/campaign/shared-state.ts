@@ -1,7 +1,7 @@
 import { basename } from 'node:path'
 import type { Violation } from 'seedbed'
 import type { CampaignResult, RunSummary } from 'seedbed/search'
-import { SHARED_STATE_CHECK, type Sharing } from '../../runs/search/verify/sharing.js'
+import { SHARED_STATE_CHECK, type Sharing } from '../../runs/search/probes/index.js'
 import { countKeptRuns } from '../../runs/search/campaign-result.js'
 import type { CampaignSeeds } from './campaign-seeds.js'
 import type { SavedOutage } from './findings.js'

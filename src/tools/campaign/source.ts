@@ -1,6 +1,6 @@
 import type { Outliving, runAlone } from 'seedbed/search'
-import type { Sharing } from '../../runs/search/verify/sharing.js'
-import type { OuterStateSnapshot } from '../../runs/search/verify/outer-state.js'
+import type { Sharing } from '../../runs/search/probes/index.js'
+import type { OuterStateSnapshot } from '../../runs/search/reflection/outer-state.js'
 import type { Subject } from '../load/subject.js'
 import type { IsolatedRun, IsolatedRunTask } from './runs.js'
 import { type WorkerCallOptions, TaskThread } from './threads/thread.js'

@@ -4,7 +4,7 @@ import { runInNewContext } from 'node:vm'
 import { isObjectOrFunction } from '../../engine/input/is-object.js'
 import { mainRealm } from '../../engine/kernel/guard/host.js'
 import { unwrapFunction } from '../../engine/kernel/guard/wrappers.js'
-import { ScopeInspector } from '../../runs/search/verify/scopes.js'
+import { ScopeInspector } from '../../runs/search/reflection/scopes.js'
 
 /** The globals in which Node, seedbed and test runners keep their own state. */
 const INTERNAL_GLOBALS =

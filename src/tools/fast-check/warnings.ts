@@ -8,7 +8,7 @@ import { collectTrialWarnings } from '../../runs/search/campaign-warnings.js'
 import { PORTFOLIO_CYCLE_SEEDS } from '../../runs/search/check-warnings.js'
 import { listUnusedClusterOptions } from '../../runs/search/cluster-warnings.js'
 import { summarize } from '../../runs/search/index.js'
-import { examineChecks } from '../../runs/search/examine/examine-checks.js'
+import { examineChecks } from '../../runs/search/probes/index.js'
 import { describeResult } from '../../runs/search/review-record.js'
 import { ReviewedRuns } from './reviewed-runs.js'
 

@@ -1,7 +1,7 @@
 /** Finds a spy or a changed setting in a module with many exports. It is much faster than `readExportedState`, because it reads few closures. */
-import { findScope, getSource, listWords } from '../../runs/search/verify/closures.js'
+import { findScope, getSource, listWords } from '../../runs/search/reflection/closures.js'
 import { isObjectOrFunction } from '../../engine/input/is-object.js'
-import { isModule, type ScopeInspector } from '../../runs/search/verify/scopes.js'
+import { isModule, type ScopeInspector } from '../../runs/search/reflection/scopes.js'
 import { isSpy } from './exported-state.js'
 
 const MAX_OBJECTS = 2000

@@ -2,7 +2,7 @@
 import { createRequire, isBuiltin } from 'node:module'
 import { pathToFileURL } from 'node:url'
 import type { MemberImport } from '../../engine/kernel/member-state.js'
-import { ScopeInspector } from '../../runs/search/verify/scopes.js'
+import { ScopeInspector } from '../../runs/search/reflection/scopes.js'
 import { isOfPackage } from '../system/loops.js'
 import type { CurrentTest } from '../campaign/current-test.js'
 import {

@@ -2,7 +2,7 @@ import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { callers, type Check, scenario } from 'seedbed'
 import { cluster, memberClient } from 'seedbed/node'
-import { findUnknownFields } from '../../../src/runs/search/examine/examine-checks.js'
+import { findUnknownFields } from '../../../src/runs/search/probes/examine/examine-checks.js'
 import { project } from '../node/modules-project.js'
 
 const member = `exports.seen = []; exports.add = () => {}; setInterval(() => {}, 1000)`

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import { always, ensure, scenario } from 'seedbed'
 import { judgeCampaign } from 'seedbed/campaign'
 import { cluster } from 'seedbed/node'
-import { examineChecks } from '../../../src/runs/search/examine/examine-checks.js'
+import { examineChecks } from '../../../src/runs/search/probes/examine/examine-checks.js'
 
 it.each([
   ['view.errors', ({ view }) => !view.errors, false],

@@ -20,7 +20,7 @@ import {
 } from 'seedbed'
 import { judgeCampaign, type JudgeOptions, type Reason } from 'seedbed/campaign'
 import { campaign, type CampaignResult, failureOf, summarize } from 'seedbed/search'
-import { Repetition } from '../../../src/runs/search/verify/repeat.js'
+import { Repetition } from '../../../src/runs/search/probes/repeat.js'
 import { assertPasses, type SimulationFailure } from 'seedbed/test'
 import { getVerdictReasons, deriveVerdict } from '../../../src/runs/search/verdict.js'
 import { main } from '../../../src/tools/cli/program.js'

@@ -1,7 +1,7 @@
 /** The campaign tasks that a worker thread offers. Each task loads the scenario first. */
 import type { Signal } from 'seedbed/search'
 import { findSharing, runCandidate } from '../../../runs/search/internal.js'
-import type { Sharing } from '../../../runs/search/verify/sharing.js'
+import type { Sharing } from '../../../runs/search/probes/index.js'
 import { getClusterMetadata, type ResolvedImport } from '../../../engine/kernel/member-state.js'
 import { isScenario } from '../../../runs/scenario/scenario.js'
 import type { Reference } from '../../files/reference.js'

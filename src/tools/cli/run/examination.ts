@@ -1,5 +1,5 @@
 import type { Signal } from 'seedbed/search'
-import type { Sharing } from '../../../runs/search/verify/sharing.js'
+import type { Sharing } from '../../../runs/search/probes/index.js'
 import { LocalExecutor } from '../../campaign/executor.js'
 import type { CampaignContext, CampaignListener } from '../../campaign/job.js'
 import { ModuleSource } from '../../campaign/source.js'

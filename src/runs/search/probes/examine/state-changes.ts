@@ -1,7 +1,7 @@
 /** Finds out whether the state that a check reads ever changes, and lists the values for a warning. */
-import type { ObservedRead } from '../../../checks/check/altered/read-interceptor.js'
-import { type PropertyPath, getCollectionSize } from '../../../checks/check/altered/property-path.js'
-import { formatValue } from '../../../engine/input/index.js'
+import type { ObservedRead } from '../../../../checks/check/altered/read-interceptor.js'
+import { type PropertyPath, getCollectionSize } from '../../../../checks/check/altered/property-path.js'
+import { formatValue } from '../../../../engine/input/index.js'
 
 /** The values that a field had when a check first read it on one node. Later reads are compared with them to detect a change. */
 interface FirstReadValues {

@@ -1,18 +1,18 @@
 /** Detects checks that read nonexistent fields or otherwise misuse their data. Each misuse can make a check pass, but may be intended. */
-import type { SpecialAccessKind } from '../../../checks/check/altered/read-interceptor.js'
+import type { SpecialAccessKind } from '../../../../checks/check/altered/read-interceptor.js'
 import {
   ANY_ITEM_PATH_SEGMENT,
   NODE_PATH_DESCRIPTION,
   type PropertyPath,
-} from '../../../checks/check/altered/property-path.js'
-import type { NodeView } from '../../../checks/check/index.js'
+} from '../../../../checks/check/altered/property-path.js'
+import type { NodeView } from '../../../../checks/check/index.js'
 import {
   parseStackFrame,
   findSimilarWord,
   formatFrameLocation,
   appendWarningCode,
-} from '../../../engine/input/index.js'
-import { isOwnCode, findPackageFolder } from '../../../engine/kernel/own-code.js'
+} from '../../../../engine/input/index.js'
+import { isOwnCode, findPackageFolder } from '../../../../engine/kernel/own-code.js'
 import { MemberReads, type MisplacedRead } from './member-fields.js'
 import { OPTIONAL_FIELDS, type SystemCode } from './source-hints.js'
 

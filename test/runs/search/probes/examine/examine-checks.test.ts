@@ -22,7 +22,7 @@ import {
 import { judgeCampaign } from 'seedbed/campaign'
 import * as ready from 'seedbed/check'
 import { raftElections } from 'seedbed/scenarios'
-import { examineChecks } from '../../../../src/runs/search/examine/examine-checks.js'
+import { examineChecks } from '../../../../../src/runs/search/probes/examine/examine-checks.js'
 
 /** A correct office with four seats. */
 class Office {

@@ -1,13 +1,13 @@
 /** Scans the source of a check and of the system under test for values to try as altered data. The source text is used only as a hint. */
 import escapeStringRegexp from 'escape-string-regexp'
-import type { AlterationHints } from '../../../checks/check/altered/alterations.js'
-import type { PropertyPath } from '../../../checks/check/altered/property-path.js'
-import type { NodeView } from '../../../checks/check/index.js'
-import { isObjectPrototype } from '../../../engine/input/any-realm.js'
-import type { ScenarioOptions } from '../../scenario/index.js'
-import { OuterStateSnapshot } from '../verify/outer-state.js'
+import type { AlterationHints } from '../../../../checks/check/altered/alterations.js'
+import type { PropertyPath } from '../../../../checks/check/altered/property-path.js'
+import type { NodeView } from '../../../../checks/check/index.js'
+import { isObjectPrototype } from '../../../../engine/input/any-realm.js'
+import type { ScenarioOptions } from '../../../scenario/index.js'
+import { OuterStateSnapshot } from '../../reflection/outer-state.js'
 import { MemberFields } from './member-fields.js'
-import { isHosted } from '../../../engine/kernel/member-state.js'
+import { isHosted } from '../../../../engine/kernel/member-state.js'
 
 /** The strings that seedbed itself passes to checks, and the optional fields of its objects. */
 const BUILT_IN_STRINGS = ['ok', 'fail', 'info', 'message', 'request', 'reply']

@@ -5,8 +5,8 @@ import { describe, expect, it } from 'vitest'
 import { type Check, ensure, type Env, nemesis, scenario } from 'seedbed'
 import { judgeCampaign } from 'seedbed/campaign'
 import { holds, planFor } from 'seedbed/fast-check'
-import { CheckExamination } from '../../../../src/runs/search/examine/examination.js'
-import { SystemCode } from '../../../../src/runs/search/examine/source-hints.js'
+import { CheckExamination } from '../../../../../src/runs/search/probes/examine/examination.js'
+import { SystemCode } from '../../../../../src/runs/search/probes/examine/source-hints.js'
 
 const SETTINGS = Object.freeze({ limit: 3 })
 

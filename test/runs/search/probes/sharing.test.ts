@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { callers, scenario, services, type Env, type Process } from 'seedbed'
-import { findSharing } from '../../../../src/runs/search/verify/sharing.js'
+import { findSharing } from '../../../../src/runs/search/probes/sharing.js'
 
 /** A scenario whose servers a and b are made by `module`, called anew as if it were loaded anew. */
 const load = (module: () => (env: Env) => Process) => () => {

@@ -6,10 +6,10 @@ import {
   type Alteration,
   listAlterations,
   type AlterationHints,
-} from '../../../checks/check/altered/alterations.js'
-import type { ObservedRead, ReadObserver } from '../../../checks/check/altered/read-interceptor.js'
-import type { PropertyPath } from '../../../checks/check/altered/property-path.js'
-import type { RandomStream } from '../../../engine/kernel/index.js'
+} from '../../../../checks/check/altered/alterations.js'
+import type { ObservedRead, ReadObserver } from '../../../../checks/check/altered/read-interceptor.js'
+import type { PropertyPath } from '../../../../checks/check/altered/property-path.js'
+import type { RandomStream } from '../../../../engine/kernel/index.js'
 
 /** One way to falsify a field that a check reads, limited to certain objects and events. */
 class ScopedAlteration {

@@ -5,7 +5,7 @@ import type { Plan, RunResult } from '../../run/index.js'
 import { run } from '../../run/run.js'
 import { configure, serverIds, type Parameters, type Scenario } from '../../scenario/index.js'
 import { findDivergence } from './divergence.js'
-import { OuterStateSnapshot, type Outliving } from './outer-state.js'
+import { OuterStateSnapshot, type Outliving } from '../reflection/outer-state.js'
 import { replaceServerFactory } from '../../scenario/factory-traits.js'
 
 export const SHARED_STATE_CHECK = 'shared-state'

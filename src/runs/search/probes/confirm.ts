@@ -1,5 +1,5 @@
 import { pickStrategies, type RunSummary, summarize } from '../../run/run-result.js'
-import { OuterStateSnapshot, type Outliving } from './outer-state.js'
+import { OuterStateSnapshot, type Outliving } from '../reflection/outer-state.js'
 import type { RunResult } from '../../run/index.js'
 import type { Scenario } from '../../scenario/index.js'
 import { run, type RunOptions } from '../../run/run.js'

@@ -1,8 +1,8 @@
 /** Finds reads of a member's field in the wrong place, such as `n1.leads` for `n1.view.leads`. Such a read never gets the value. */
-import type { ObservedRead } from '../../../checks/check/altered/read-interceptor.js'
-import { NODE_PATH_DESCRIPTION, type PropertyPath } from '../../../checks/check/altered/property-path.js'
-import { isObjectPrototype } from '../../../engine/input/any-realm.js'
-import type { HostedProcess } from '../../../engine/kernel/member-state.js'
+import type { ObservedRead } from '../../../../checks/check/altered/read-interceptor.js'
+import { NODE_PATH_DESCRIPTION, type PropertyPath } from '../../../../checks/check/altered/property-path.js'
+import { isObjectPrototype } from '../../../../engine/input/any-realm.js'
+import type { HostedProcess } from '../../../../engine/kernel/member-state.js'
 
 /** The fields of a member's process that hold its state, in the order in which messages recommend them. */
 const STATE_HOLDERS = ['view', 'exports'] as const

@@ -3,7 +3,7 @@ import {
   takeFullSnapshot,
   SnapshotBudget,
   takeSnapshot,
-} from '../../../../src/runs/search/verify/object-snapshot.js'
+} from '../../../../src/runs/search/reflection/object-snapshot.js'
 
 const numbers = (count: number): number[] => Array.from({ length: count }, (_, index) => index)
 

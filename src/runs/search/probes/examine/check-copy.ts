@@ -1,8 +1,8 @@
-import { ObjectCopy, ReadInterceptor } from '../../../checks/check/altered/read-interceptor.js'
-import { NODE_PATH_DESCRIPTION, PropertyPath } from '../../../checks/check/altered/property-path.js'
-import { getErrorMessage } from '../../../engine/kernel/error-message.js'
-import { isUnusableCheck } from '../../../checks/check/return-values.js'
-import type { Check, Monitor, NodeView, Note, RunEnd, RunView } from '../../../checks/check/index.js'
+import { ObjectCopy, ReadInterceptor } from '../../../../checks/check/altered/read-interceptor.js'
+import { NODE_PATH_DESCRIPTION, PropertyPath } from '../../../../checks/check/altered/property-path.js'
+import { getErrorMessage } from '../../../../engine/kernel/error-message.js'
+import { isUnusableCheck } from '../../../../checks/check/return-values.js'
+import type { Check, Monitor, NodeView, Note, RunEnd, RunView } from '../../../../checks/check/index.js'
 
 export type EventHookName = 'changed' | 'wrote' | 'noted' | 'sent' | 'received' | 'operates'
 

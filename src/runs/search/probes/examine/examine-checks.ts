@@ -2,18 +2,17 @@
  * Tests user-defined checks after a campaign has passed. In separate runs, copies of each check read their data through proxies. One copy gets the real
  * data, and shows what the check reads. The others get altered data, until one of them fails. Altered data gives only warnings.
  */
-import type { Check } from '../../../checks/check/index.js'
-import { maskValues } from '../../run/failure-id.js'
-import { getHosting } from '../../run/hosting.js'
-import { drawPlan } from '../../run/plan.js'
-import { getRecording, type RecordedRun, withExemption } from '../../run/run-record.js'
-import { withFallbackLoad } from '../../run/under-load.js'
-import { simulate } from '../../run/simulate.js'
-import { type ScenarioInstance, instantiateScenario, renewInstance } from '../../run/scenario-instance.js'
-import type { Mutant, Parameters, Scenario } from '../../scenario/index.js'
-import type { Signal } from '../campaign.js'
-import { OuterStateSnapshot } from '../verify/outer-state.js'
-import { ScopeInspector } from '../verify/scopes.js'
+import type { Check } from '../../../../checks/check/index.js'
+import { maskValues } from '../../../run/failure-id.js'
+import { getHosting } from '../../../run/hosting.js'
+import { drawPlan } from '../../../run/plan.js'
+import { getRecording, type RecordedRun, withExemption } from '../../../run/run-record.js'
+import { withFallbackLoad } from '../../../run/under-load.js'
+import { simulate } from '../../../run/simulate.js'
+import { type ScenarioInstance, instantiateScenario, renewInstance } from '../../../run/scenario-instance.js'
+import type { Mutant, Parameters, Scenario } from '../../../scenario/index.js'
+import { OuterStateSnapshot } from '../../reflection/outer-state.js'
+import { ScopeInspector } from '../../reflection/scopes.js'
 import { SystemCode } from './source-hints.js'
 import { CheckExamination } from './examination.js'
 
@@ -26,7 +25,7 @@ const MAX_RUNS = { processes: { altered: 10, all: 20 }, programs: { altered: 2, 
 interface ExamineChecksOptions {
   readonly parameters?: Parameters
   readonly mutant?: Mutant
-  readonly signal?: Signal
+  readonly signal?: { readonly aborted: boolean }
   /** The snapshot of module and closure state from the start of the campaign. */
   readonly outer?: OuterStateSnapshot | undefined
 }

@@ -1,9 +1,9 @@
-import { isNative } from './closures.js'
+import { isNative } from '../reflection/closures.js'
 import { isMap, isSet } from '../../../engine/input/any-realm.js'
 import { isObjectOrArray } from '../../../engine/input/is-object.js'
 import { formatValue } from '../../../engine/input/index.js'
 import { type Check, type NodeView, PASS } from '../../../checks/check/index.js'
-import { listEntries, type ObjectSnapshot, takeSnapshot } from './object-snapshot.js'
+import { listEntries, type ObjectSnapshot, takeSnapshot } from '../reflection/object-snapshot.js'
 
 /** The largest number of objects to check for one node. */
 const MAX_OBJECTS = 20_000

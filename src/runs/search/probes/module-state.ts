@@ -1,11 +1,16 @@
 /** Finds the module variables and objects that given functions can reach and have changed, including those in packages. */
-import { getSource, isCoverageCounter, isNative, listMentioned, listWords } from './closures.js'
+import { getSource, isCoverageCounter, isNative, listMentioned, listWords } from '../reflection/closures.js'
 import { isObjectOrFunction } from '../../../engine/input/is-object.js'
 import { isClockOrRandomReference } from '../../../engine/kernel/guard/saved-calls.js'
 import { unwrapFunction } from '../../../engine/kernel/guard/wrappers.js'
 import type { ClusterMetadata } from '../../../engine/kernel/member-state.js'
-import { SnapshotBudget, takeFullSnapshot, type ObjectSnapshot, takeSnapshot } from './object-snapshot.js'
-import { isModule, ScopeInspector, type ScopeVariables } from './scopes.js'
+import {
+  SnapshotBudget,
+  takeFullSnapshot,
+  type ObjectSnapshot,
+  takeSnapshot,
+} from '../reflection/object-snapshot.js'
+import { isModule, ScopeInspector, type ScopeVariables } from '../reflection/scopes.js'
 
 /** The maximum numbers of functions and objects that the breadth-first search for module state visits. */
 const TRAVERSAL_LIMITS = { functions: 1_000, objects: 10_000 }

@@ -3,11 +3,10 @@ import { findNondeterministicCall } from '../../../engine/kernel/guard/saved-cal
 import { run } from '../../run/run.js'
 import { type RunSummary, summarize } from '../../run/run-result.js'
 import type { Scenario } from '../../scenario/index.js'
-import type { CampaignResult } from '../campaign-result.js'
 import { outlives, runFromSnapshot } from './confirm.js'
 import { MemberSharingDetector } from './member-sharing.js'
 import type { Plan } from '../../run/plan.js'
-import { OuterStateSnapshot, type Outliving } from './outer-state.js'
+import { OuterStateSnapshot, type Outliving } from '../reflection/outer-state.js'
 import { runTwice, type VerifyOptions } from './verify-run.js'
 import { instantiateScenario } from '../../run/scenario-instance.js'
 import { getHosting } from '../../run/hosting.js'
@@ -221,10 +220,3 @@ const markUndecided = (passed: RunSummary, reason: string): RunSummary => ({
   verdict: 'undecided',
   undecided: [reason],
 })
-
-/** Returns the result of a campaign in which one run that has passed is replaced by a failure. */
-export function withFailure(result: CampaignResult, failure: RunSummary): CampaignResult {
-  const count = failure.verdict === 'fail' ? 'failed' : 'undecided'
-  const failures = [...result.failures, failure].sort((a, b) => a.seed - b.seed)
-  return { ...result, failures, passed: result.passed - 1, [count]: result[count] + 1 }
-}

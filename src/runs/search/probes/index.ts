@@ -1,0 +1,15 @@
+/**
+ * The probes: extra runs that test a test. Each takes a scenario, and returns what it has found. Other folders import only this file.
+ */
+
+// Does a run depend on more than its seed?
+export { afresh, confirmFailures, outlives, runAlone, runFromSnapshot, type RunAlone } from './confirm.js'
+export type { Divergence } from './divergence.js'
+export { Repetition } from './repeat.js'
+export { verifyRun, type Verification, type VerifyOptions } from './verify-run.js'
+
+// Do nodes share a variable?
+export { findSharing, SHARED_STATE_CHECK, type Sharing } from './sharing.js'
+
+// Can each check fail, and does it read fields that exist?
+export { examineChecks } from './examine/examine-checks.js'

@@ -1,7 +1,0 @@
-export type { Divergence } from './divergence.js'
-export { afresh, outlives } from './confirm.js'
-export type { Outliving } from './outer-state.js'
-export { runAlone, type RunAlone } from './confirm.js'
-export { Repetition } from './repeat.js'
-export { findSharing, type Sharing, type SharingOptions } from './sharing.js'
-export { verifyRun, type Verification, type VerifyOptions } from './verify-run.js'
