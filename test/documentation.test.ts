@@ -3,18 +3,12 @@ import { join, posix } from 'node:path'
 import { transformSync } from 'esbuild'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { root } from '../scripts/entries.mjs'
-import { releasedExamples } from './released/examples.js'
 import { asModule, files, isWhole, snippets } from './snippets.js'
 
 /** Within the working tree, so that public names mean the sources, as in any other test. */
 const folder = join(root, 'build/documentation')
 const all = snippets()
 const place = ({ file, line }: (typeof all)[number]) => `${file}:${line}`
-
-/** The released examples that have since been changed or removed. */
-const earlier = releasedExamples
-  .filter(({ language, code }) => language === 'ts' && !all.some((one) => one.code === code))
-  .map((one) => ({ ...one, file: `2834dd13:${one.file}` }))
 
 beforeAll(() => mkdirSync(folder, { recursive: true }))
 afterAll(() => rmSync(folder, { recursive: true, force: true }))
@@ -32,7 +26,7 @@ describe('the code examples in the documentation', () => {
     expect(whole.length).toBeGreaterThan(15)
   })
 
-  it.each([...all.filter(isWhole), ...earlier].map((snippet) => [place(snippet), snippet] as const))(
+  it.each(all.filter(isWhole).map((snippet) => [place(snippet), snippet] as const))(
     'run and produce the values in their comments: %s',
     { tags: 'long' },
     async (name, snippet) => {

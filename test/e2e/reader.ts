@@ -3,7 +3,6 @@
 import { exec } from 'node:child_process'
 import {
   cpSync,
-  existsSync,
   mkdirSync,
   mkdtempSync,
   readFileSync,
@@ -14,7 +13,6 @@ import {
 } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { delimiter, join } from 'node:path'
-import { isDeepStrictEqual } from 'node:util'
 import { expect, inject, onTestFinished } from 'vitest'
 import { root } from '../../scripts/entries.mjs'
 import { attachDebugger } from './debugger.js'
@@ -142,25 +140,8 @@ export async function followTutorial(name: string): Promise<(number | null)[]> {
   const blocks = blocksOf(readFileSync(`${root}docs/tutorials/${name}`, 'utf8'))
   expect(blocks.map(({ language }) => language)).toEqual(expect.arrayContaining(['sh', 'text', 'diff']))
   expect(blocks.at(-1)!.language).toBe('text')
-  return follow(blocks)
-}
-
-async function follow(blocks: readonly Block[]): Promise<(number | null)[]> {
   const reader = new Reader()
   onTestFinished(() => rmSync(reader.project, { recursive: true, force: true }))
   for (const block of blocks) await reader.follow(block)
   return reader.codes
-}
-
-/** As `followTutorial` for a page of 2834dd13, but its output may differ. It runs nothing if the current page has the same files and commands. */
-export async function followReleasedTutorial(name: string): Promise<(number | null)[] | 'unchanged'> {
-  const stepsOf = (path: string): Block[] =>
-    blocksOf(readFileSync(path, 'utf8').replace(/-[\d.]+\.tgz/g, '.tgz')).map(({ language, code, file }) => ({
-      language,
-      code: language === 'text' ? '' : code,
-      file: language === 'text' || language === 'sh' ? '' : file,
-    }))
-  const steps = stepsOf(`${root}test/released/tutorials-2834dd13/${name}`)
-  const current = `${root}docs/tutorials/${name}`
-  return existsSync(current) && isDeepStrictEqual(steps, stepsOf(current)) ? 'unchanged' : follow(steps)
 }

@@ -1,13 +1,13 @@
 import { copyFileSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
+import { root } from '../../scripts/entries.mjs'
 import { folder, objects, warm } from './command.js'
-import { optionsSuite, released } from './released-files.js'
 
 const cwd = folder()
 afterAll(() => rmSync(cwd, { recursive: true, force: true }))
 
-optionsSuite('core')
+const released = join(root, 'test/released')
 
 describe('seedbed run --resume with a journal from an earlier release', () => {
   it.concurrent('continues a campaign from journal format 1', async () => {

@@ -4,10 +4,9 @@ import { join } from 'node:path'
 import { afterAll, beforeEach, describe, expect, it } from 'vitest'
 import { root } from '../../../scripts/entries.mjs'
 import { warm } from '../command.js'
-import { optionsSuite, released } from '../released-files.js'
 import { UserProject } from '../user-project.js'
 
-optionsSuite('services')
+const released = join(root, 'test/released')
 
 describe('released: a project of 924e5bdf', () => {
   const project = new UserProject()

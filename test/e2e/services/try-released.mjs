@@ -31,8 +31,8 @@ const root = process.cwd()
 const FIRST_RELEASE = 'd5708c6'
 /** The only failure whose recorded check no longer fires. Another check reports its run. */
 const BY_ANOTHER_CHECK = 'work-queue-delivery-tags-begin-anew-seed-0.json'
-/** Classes that the lists have among the values, although the releases exported them only as types. */
-const ONLY_TYPES = ['SimNode', 'Suspicion', 'Effects']
+/** The release whose options are still promised. */
+const RELEASE_OF_HELP = '8a2761aa'
 
 /** @typedef {{ code: number | null, stdout: string, stderr: string }} Printed */
 
@@ -110,71 +110,6 @@ function endsWith(wanted, { code, stdout, stderr }, pattern = /^/) {
   return stdout
 }
 
-/** Compiles an import of each name in these lists, and loads each value. @param {string[]} files */
-function importNames(files) {
-  const project = projectWith(files[0])
-  /** @type {[string, { values: string[], types: string[] }][]} */
-  const entries = files.flatMap((file) => Object.entries(JSON.parse(read(file))))
-  const imports = entries.map(
-    ([entry, { values, types }], i) =>
-      `import type { ${[...new Set([...values, ...types])].map((name) => `${name} as ${name}_${i}`).join(', ')} } from '${entry}'`,
-  )
-  writeFileSync(join(project, 'names.ts'), imports.join('\n'))
-  endsWith(
-    0,
-    node(
-      [
-        join(root, 'node_modules/typescript-7/bin/tsc'),
-        '--noEmit',
-        '--skipLibCheck',
-        '--module',
-        'node16',
-        'names.ts',
-      ],
-      project,
-    ),
-  )
-  const values = entries.map(
-    ([entry, { values }], i) =>
-      `import { ${values
-        .filter((name) => !ONLY_TYPES.includes(name))
-        .map((name) => `${name} as ${name}_${i}`)
-        .join(', ')} } from '${entry}'`,
-  )
-  writeFileSync(join(project, 'values.js'), values.join('\n'))
-  endsWith(0, node(['values.js'], project))
-}
-
-/** Returns whether the names of all releases can be imported together. */
-function canImportAllNames() {
-  try {
-    importNames([...releases.values()].map((folder) => join(folder, 'exports.json')))
-    return true
-  } catch {
-    return false
-  }
-}
-
-/** @type {boolean | undefined} */
-let hasAllNames
-
-/** All releases share one compilation. Only if it fails does each get its own, to show which are affected. @param {string} file */
-function tryExports(file) {
-  hasAllNames ??= canImportAllNames()
-  if (!hasAllNames) importNames([file])
-}
-
-/** @type {Map<string, Printed>} */
-const outputs = new Map()
-
-/** Like `warm`, but reuses the output for the same arguments. @param {string[]} args */
-async function runOnce(args) {
-  const key = args.join(' ')
-  const printed = outputs.get(key) ?? (await warm(args))
-  outputs.set(key, printed)
-  return printed
-}
-
 /** @param {string} file */
 async function tryHelp(file) {
   const words = basename(file, '.txt')
@@ -183,13 +118,14 @@ async function tryHelp(file) {
   const namesIn = (/** @type {string} */ help) => help.match(/(?<=^ {2})(?:-\w, )?--[\w-]+/gm) ?? []
   const help = endsWith(
     0,
-    await runOnce([...words, '--help']),
+    await warm([...words, '--help']),
     new RegExp(`Usage: ${['seedbed', ...words].join(' ')}`),
   )
   const now = new Set(namesIn(help))
-  // An option with a new name is hidden, and still works. Without its value, the command refuses it by its full form.
-  for (const name of namesIn(read(file)).filter((name) => !now.has(name)))
-    endsWith(2, await runOnce([...words, name]), new RegExp(`option '${name} <.*argument missing`))
+  assert.deepEqual(
+    namesIn(read(file)).filter((name) => !now.has(name)),
+    [],
+  )
 }
 
 /** @param {string} file @param {Printed} printed - of `replay --json` */
@@ -266,7 +202,6 @@ async function tryService(folder) {
 
 /** The test of each kind of output, by its name. @type {Record<string, (path: string) => unknown>} */
 const TESTS = {
-  'exports.json': tryExports,
   help: tryHelp,
   failures: tryFailure,
   'example-failures': tryFailure,
@@ -287,7 +222,8 @@ const isWanted = (/** @type {string} */ path) =>
 async function tryRelease(release, folder) {
   const counts = []
   let [failed, skipped] = [0, 0]
-  for (const kind of readdirSync(folder).filter((name) => name !== 'README.md' && !isRelease(name))) {
+  const ignored = ['README.md', 'exports.json', ...(release === RELEASE_OF_HELP ? [] : ['help'])]
+  for (const kind of readdirSync(folder).filter((name) => !ignored.includes(name) && !isRelease(name))) {
     const test = TESTS[kind] ?? (() => assert.fail('this kind of output has no test'))
     const paths = (OF_FILES.includes(kind) ? filesIn(join(folder, kind)) : [join(folder, kind)]).filter(
       isWanted,

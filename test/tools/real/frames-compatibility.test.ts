@@ -5,6 +5,7 @@ import net from 'node:net'
 import { crc32 } from 'node:zlib'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import type { Env } from 'seedbed'
+import type { RealTransport } from 'seedbed/real'
 import { localNodes } from './nodes.js'
 
 const recorded: Record<string, [header: string, content: string][]> = JSON.parse(
@@ -62,4 +63,28 @@ it.each([
     seen: role === 'server' ? ['e59d01051753', 1, false] : '~u',
     objection: '~u',
   })
+})
+
+const idle = () => ({ serve() {} })
+
+it('logs the upgrade step for a frame of 1.0', async () => {
+  const { start, ports, logs } = await localNodes()
+  await start('a', idle)
+  net
+    .connect(ports.a, '127.0.0.1')
+    .on('error', String)
+    .resume()
+    .end(Buffer.from([1, 0, 0, 0, 0, 0, 0, 0, 0]))
+  await expect.poll(() => logs.join(), { timeout: 60_000 }).toContain('upgrade them together')
+})
+
+it('logs the upgrade step for a message of 1.0 from a custom transport', async () => {
+  const { start, logs } = await localNodes()
+  const transport: RealTransport = {
+    start: (receive) => void receive('b', Buffer.from('{}')),
+    send() {},
+    stop() {},
+  }
+  await start('a', idle, { transport })
+  expect(logs.join()).toContain('upgrade them together')
 })

@@ -105,3 +105,8 @@ describe('TLS between real nodes', () => {
     expect(() => trust({ ...keysOf('a'), key: file('b.key') })).toThrow('Node cannot use these keys')
   })
 })
+
+it('tells a client without ca how to trust the public authorities', async () => {
+  const { start } = await localNodes()
+  await expect(start('c1', () => ({ serve() {} }), { tls: {} })).rejects.toThrow('ca: tls.rootCertificates')
+})
