@@ -12,7 +12,6 @@ import type {
 } from './messages.js'
 import type { MultiPaxosSettings } from './options.js'
 import { AcceptorStorage, type Snapshot, type Value, type Vote, VoteLog } from './storage.js'
-import { unhidden } from '../common/added-members.js'
 
 /** The acceptor of all slots ("Paxos Made Simple", §2.2 and §3): one promise for all of them, and a vote in each. */
 abstract class Acceptor {
@@ -55,7 +54,7 @@ abstract class Acceptor {
     if (compareBallots(ballot, this.promised) < 0) return this.refuse(ballot, proposer)
     if (compareBallots(ballot, this.promised) === 0) this.env.note('promised-again', { ballot })
     this.observe(ballot)
-    unhidden(this, 'sendBulk').sendBulk(proposer, this.promiseFor(ballot, from))
+    this.sendBulk(proposer, this.promiseFor(ballot, from))
   }
 
   /** Returns a promise with the votes from a slot on, and with the snapshot if it has replaced some of them. */
@@ -200,7 +199,7 @@ export abstract class Learner extends Acceptor {
     const end = Math.min(this.lastApplied, slot + this.settings.catchUpLimit - 1)
     for (let at = slot; at <= end; at++) values.push(this.learned.get(at)!)
     const chosen = { type: 'chosen', promised: this.promised, slot, values } as const
-    unhidden(this, 'sendBulk').sendBulk(to, from < slot ? { ...chosen, snapshot: this.snapshot! } : chosen)
+    this.sendBulk(to, from < slot ? { ...chosen, snapshot: this.snapshot! } : chosen)
   }
 
   protected handleChosen({ promised, snapshot, slot, values }: Chosen): void {

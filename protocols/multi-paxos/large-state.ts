@@ -4,7 +4,6 @@ import { linesOf } from 'seedbed/protocols/replicated-log'
 import type { Chosen } from './messages.js'
 import type { Snapshot, Value } from './storage.js'
 import { isResendDue, Transfers } from './transfers.js'
-import { unhidden } from '../common/added-members.js'
 
 /** Three rules for large state, large values and slow learners. */
 export abstract class LargeState extends Transfers {
@@ -46,7 +45,7 @@ export abstract class LargeState extends Transfers {
     const first = replaced.length - (this.snapshotSlot + 1 - from)
     if (from > this.snapshotSlot || first < 0) return super.sendChosen(to, from)
     const values = replaced.slice(first, first + this.settings.catchUpLimit).map(({ value }) => value)
-    unhidden(this, 'sendBulk').sendBulk(to, {
+    this.sendBulk(to, {
       type: 'chosen',
       promised: this.promised,
       slot: from,

@@ -4,7 +4,6 @@ import { isMembershipChange, type MembershipChange } from './configurations.js'
 import { LargeState } from './large-state.js'
 import type { MultiPaxosMessage, Offer, Recovery, RecoveryReply } from './messages.js'
 import type { Vote } from './storage.js'
-import { unhidden } from '../common/added-members.js'
 
 /** The file that marks a recovery from a lost disk. It is empty otherwise. */
 const RECOVERY_FILE = 'recovery'
@@ -56,11 +55,10 @@ export abstract class RecoveringServer extends LargeState {
   private $beginRound(informed: readonly NodeId[]): void {
     const nonce = this.env.random('recovery').int(0, 2 ** 30)
     this.$recoveryRound = { nonce, informed: new Set(informed), answered: new Set(), votes: new Map() }
-    unhidden(this, 'askForRecovery').askForRecovery()
+    this.askForRecovery()
   }
 
   protected askForRecovery(): void {
-    // A subclass may have a timer with the name `recovery`.
     if (this.$recoveryRound === undefined) return
     const { nonce, informed, answered } = this.$recoveryRound
     // The first round needs no votes.
@@ -86,7 +84,7 @@ export abstract class RecoveringServer extends LargeState {
   protected handleRecovery({ nonce, from }: Recovery, server: NodeId): void {
     for (const { acceptors } of this.proposals.values())
       if (acceptors.includes(server)) acceptors.splice(acceptors.indexOf(server), 1)
-    unhidden(this, 'sendBulk').sendBulk(server, {
+    this.sendBulk(server, {
       ...this.promiseFor(this.promised, from),
       type: 'recoveryReply',
       nonce,
@@ -143,7 +141,7 @@ export abstract class RecoveringServer extends LargeState {
     if (this.lastApplied > this.snapshotSlot) {
       if (!isRestorable(this.env, this.stateMachine, this.settings, Infinity))
         throw new TypeError('a server that has lost its disk needs a snapshot that can be restored')
-      unhidden(this, 'saveApplied').saveApplied()
+      this.saveApplied()
     }
     const best = new Map<number, Vote>()
     for (const vote of [...this.votes.from(0), ...open]) this.preferHighest(best, vote)

@@ -24,7 +24,6 @@ import { Learner } from './acceptor.js'
 import type { MultiPaxosMessage } from './messages.js'
 import { checkEarlierQuorums, type MultiPaxosSettings } from './options.js'
 import { type Snapshot, type Value, VOTES_FILE } from './storage.js'
-import { setOwn, unhidden } from '../common/added-members.js'
 
 /** The content of a snapshot. */
 interface SnapshotContent {
@@ -53,10 +52,6 @@ export abstract class Replica extends Learner implements ReplicatedLog {
   /** The initial acceptors. `seedbed/real` connects two servers only if they agree on this set. */
   get firstMembers(): readonly NodeId[] {
     return this.env.nodes('server').slice(0, this.settings.members)
-  }
-
-  set firstMembers(value: readonly NodeId[]) {
-    setOwn(this, 'firstMembers', value)
   }
 
   /** Implements `ReplicatedLog`, which the checks read. Its indexes are slots. */
@@ -134,7 +129,7 @@ export abstract class Replica extends Learner implements ReplicatedLog {
   /** Replaces the applied slots by a snapshot. */
   protected takeSnapshot(): void {
     if (this.snapshotIsDue() && isRestorable(this.env, this.stateMachine, this.settings, this.lastApplied))
-      unhidden(this, 'saveApplied').saveApplied()
+      this.saveApplied()
   }
 
   protected saveApplied(): void {

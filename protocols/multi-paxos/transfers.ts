@@ -5,7 +5,6 @@ import { batchOf, LARGE, linesOf, lineTo, pieceOf } from 'seedbed/protocols/repl
 import { Leader } from './leader.js'
 import type { Bulk, Fetch, MultiPaxosMessage, Offer, Piece, Preparing } from './messages.js'
 import type { Value, Vote } from './storage.js'
-import { setOwn, unhidden } from '../common/added-members.js'
 
 /** The maximum number of votes or values in one piece. */
 const MAX_ITEMS_PER_PIECE = 4_096
@@ -84,15 +83,11 @@ export abstract class Transfers extends Leader {
     return Math.min(LARGE, this.settings.maxMessageBytes)
   }
 
-  protected set largeFrom(value: number) {
-    setOwn(this, 'largeFrom', value)
-  }
-
   protected override sendBulk(to: NodeId, message: Bulk): void {
     if (!this.$isLarge(message)) return this.$sendPaced(to, toRetransmissionKey(message), message)
     // A counter would repeat its ids after a restart.
     const id = this.env.random('transfer').int(0, 2 ** 30)
-    if (this.$transfers().outgoing.has(id)) return unhidden(this, 'sendBulk').sendBulk(to, message)
+    if (this.$transfers().outgoing.has(id)) return this.sendBulk(to, message)
     const pace = { bytes: MIN_PIECE_BYTES, offset: -1, sentAt: this.env.uptime(), roundTrip: Infinity }
     this.$transfers().outgoing.set(id, { message, idle: 0, ...pace })
     const sizes = { characters: getSnapshotData(message).length, items: getItems(message).length }
@@ -121,11 +116,7 @@ export abstract class Transfers extends Leader {
   protected handleOffer(offer: Offer, sender: NodeId): void {
     const key = toTransferKey(offer, sender)
     const current = this.$transfers().incoming.get(key)
-    if (
-      !unhidden(this, 'needs').needs(offer, sender) ||
-      (current && unhidden(this, 'needs').needs(current.offer, current.sender))
-    )
-      return
+    if (!this.needs(offer, sender) || (current && this.needs(current.offer, current.sender))) return
     const transfer = { sender, offer, data: '', items: [], idle: 0 }
     this.$transfers().incoming.set(key, transfer)
     this.$fetchPiece(transfer)
@@ -208,11 +199,11 @@ export abstract class Transfers extends Leader {
     for (const [id, transfer] of this.$transfers().outgoing)
       if (++transfer.idle > maxIdle) this.$transfers().outgoing.delete(id)
     for (const [key, transfer] of this.$transfers().incoming)
-      if (++transfer.idle > maxIdle || !unhidden(this, 'needs').needs(transfer.offer, transfer.sender))
+      if (++transfer.idle > maxIdle || !this.needs(transfer.offer, transfer.sender))
         this.$transfers().incoming.delete(key)
       else if (isResendDue(transfer.idle)) this.$fetchPiece(transfer)
     if ([...this.$transfers().incoming.values()].some(({ offer }) => offer.head.type === 'promise'))
-      unhidden(this, 'prolongBallot').prolongBallot()
+      this.prolongBallot()
     this.$transfers().isTimerSet = false
     if (this.$transfers().outgoing.size + this.$transfers().incoming.size > 0) this.$watchTransfers()
   }

@@ -11,7 +11,6 @@ import {
 } from './options.js'
 import { RaftRecovery } from './extensions/recovery.js'
 import { formatMessageLabel, createServerView } from './view.js'
-import { unhidden } from '../common/added-members.js'
 import { readyFactory } from '../common/ready-factory.js'
 
 /**
@@ -36,7 +35,7 @@ export class Raft extends RaftRecovery implements Process<RaftMessage> {
   }
 
   receive(message: RaftMessage, from: string): void {
-    if (!unhidden(this, 'isWellFormed').isWellFormed(message, from) || this.ignores(message)) return
+    if (!this.isWellFormed(message, from) || this.ignores(message)) return
     if (hasTerm(message)) this.observeTerm(message.term)
     switch (message.type) {
       case 'appendEntries':
@@ -62,9 +61,9 @@ export class Raft extends RaftRecovery implements Process<RaftMessage> {
       case 'timeoutNow':
         return this.handleTimeoutNow(message)
       case 'recovery':
-        return unhidden(this, 'handleRecovery').handleRecovery(message, from)
+        return this.handleRecovery(message, from)
       case 'recoveryReply':
-        return unhidden(this, 'handleRecoveryReply').handleRecoveryReply(message, from)
+        return this.handleRecoveryReply(message, from)
       case 'transferLeadership':
         return this.handleTransferLeadership(message)
       case 'changeMembership':
@@ -103,7 +102,7 @@ export class Raft extends RaftRecovery implements Process<RaftMessage> {
       case 'diskWrite':
         return this.diskWritten()
       case 'catchUp':
-        return unhidden(this, 'checkProgress').checkProgress()
+        return this.checkProgress()
       case 'catchUpRound':
         return this.catchUpIsSlow()
       case 'reconfigure':
@@ -111,7 +110,7 @@ export class Raft extends RaftRecovery implements Process<RaftMessage> {
       case 'removed':
         return this.leaveCluster()
       case 'recovery':
-        return unhidden(this, 'askForRecovery').askForRecovery()
+        return this.askForRecovery()
     }
   }
 

@@ -50,9 +50,8 @@ export function answerOf(
   maxMessageBytes: number,
 ): ClientReply | Refused | Failed {
   const type = rejection?.isCertain ? 'refused' : 'failed'
-  // The sessions of a subclass may have a field `rejection` of their own.
   const answer: ClientReply | Refused | Failed =
-    rejection?.isCertain !== undefined
+    rejection !== undefined
       ? { type, serial, reason: rejection.reason }
       : { type: 'clientReply', serial, result }
   if (fitsIn(answer, maxMessageBytes)) return answer

@@ -4,7 +4,6 @@ import { batchOf, LARGE, type Line, linesOf, lineTo } from 'seedbed/protocols/re
 import type { LogEntry } from '../core/log.js'
 import type { AppendEntries, AppendEntriesReply, InstallSnapshotReply } from '../messages.js'
 import { RaftSnapshots, type Snapshot } from './snapshots.js'
-import { unhidden } from '../../common/added-members.js'
 
 /** The entries that a snapshot has replaced, and the term of the preceding entry. */
 interface CompactedEntries {
@@ -162,9 +161,7 @@ export abstract class RaftLargeState extends RaftSnapshots {
     const next = this.nextIndex[follower]
     if (next > this.log.lastIndex) return super.sendAppendEntries(follower)
     const isReplaced = next <= this.log.snapshotIndex
-    const entries = isReplaced
-      ? this.appendEntries(next).entries
-      : unhidden(this, 'entriesFrom').entriesFrom(next)
+    const entries = isReplaced ? this.appendEntries(next).entries : this.entriesFrom(next)
     const line = lineTo(this, follower)
     const batch = batchesInFlight.get(line)
     const first = batch !== undefined && batch.first <= next && next <= batch.last ? batch.first : next

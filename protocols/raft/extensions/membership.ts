@@ -7,7 +7,6 @@ import type { LogEntry } from '../core/log.js'
 import { findHighestReplicatedIndex } from '../core/figure-2.js'
 import { isVoter, type Configuration, listMembers } from './configuration.js'
 import type { SnapshotContent } from './snapshots.js'
-import { setOwn } from '../../common/added-members.js'
 
 /** The configuration in force (dissertation ch. 4): the latest in the log, whether committed or not. */
 export abstract class RaftMembership extends RaftParallelWrite {
@@ -34,10 +33,6 @@ export abstract class RaftMembership extends RaftParallelWrite {
   override get firstMembers(): readonly NodeId[] {
     const { membership, members } = this.settings
     return super.firstMembers.slice(0, membership === 'fixed' ? undefined : members)
-  }
-
-  override set firstMembers(value: readonly NodeId[]) {
-    setOwn(this, 'firstMembers', value)
   }
 
   /** A server uses a configuration as soon as it is in its log, committed or not (§4.1). */

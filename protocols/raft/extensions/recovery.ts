@@ -2,7 +2,6 @@ import type { NodeId } from 'seedbed'
 import { remainingPeers } from 'seedbed/protocols/replicated-log'
 import type { RaftMessage, Recovery, RecoveryReply, TimeoutNow } from '../messages.js'
 import { RaftSessionExpiry } from './session-expiry.js'
-import { aliasFields, unhidden } from '../../common/added-members.js'
 
 /**
  * The file that marks a recovery from a lost disk. It holds null until the peers have responded, and then the end of
@@ -29,21 +28,6 @@ const isAtLeastAsUpToDate = (log: LogEnd, other: LogEnd): boolean =>
  * are upper bounds for what it has lost. It then behaves as if it had voted in that term and acknowledged that log.
  */
 export abstract class RaftRecovery extends RaftSessionExpiry {
-  /**
-   * Aliases for the field names of version 1.1; see `aliasFields`. An index signature lets subclasses declare these
-   * names with any type or visibility.
-   */
-  [alias: `${'recovering' | 'lostLog' | 'replacedEntries' | 'largeSent'}${string}`]: any
-
-  static {
-    aliasFields(this.prototype, {
-      recovering: 'isLast',
-      lostLog: 'lastLogTerm',
-      replacedEntries: 'prevLogTerm',
-      largeSent: 'place',
-    })
-  }
-
   /** Volatile: the current round of recovery requests; undefined unless the server is recovering. */
   declare private $recovering: RecoveryRound | undefined
   /** Persistent: the end of the most up-to-date log that this server may have had. */
@@ -74,7 +58,7 @@ export abstract class RaftRecovery extends RaftSessionExpiry {
 
   private $beginQuestion(isLast: boolean): void {
     this.$recovering = { nonce: this.env.random('recovery').int(0, 2 ** 30), isLast, replies: new Map() }
-    unhidden(this, 'askForRecovery').askForRecovery()
+    this.askForRecovery()
   }
 
   /**
@@ -82,7 +66,6 @@ export abstract class RaftRecovery extends RaftSessionExpiry {
    * knows the voters.
    */
   protected askForRecovery(): void {
-    // A subclass may have a timer, a message or a file with the name `recovery`.
     if (this.$recovering === undefined) return
     const { nonce } = this.$recovering
     for (const peer of this.env.peers)
@@ -96,7 +79,6 @@ export abstract class RaftRecovery extends RaftSessionExpiry {
    * wait until it has these entries.
    */
   protected handleRecovery({ nonce }: Recovery, from: NodeId): void {
-    if (nonce === undefined) return
     const leads = this.role === 'leader'
     if (leads && this.peers.includes(from)) this.expectNothingOf(from)
     if (this.durableIndex < this.log.lastIndex) this.diskWritten()

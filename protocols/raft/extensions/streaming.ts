@@ -3,7 +3,6 @@ import type { AppendEntriesReply } from '../messages.js'
 import type { Command, LogEntry } from '../core/log.js'
 import { RaftTransfer } from './transfer.js'
 import type { Snapshot } from './snapshots.js'
-import { unhidden } from '../../common/added-members.js'
 
 /**
  * Batching and pipelining (dissertation §10.2.2): commands that arrive together share one write and one message, and
@@ -53,10 +52,7 @@ abstract class RaftPipelining extends RaftTransfer {
 
   /** Assumes that the entries sent will arrive. Returns the last index that was sent. */
   protected advanceNextIndex(follower: NodeId): number {
-    const last =
-      this.nextIndex[follower] +
-      unhidden(this, 'entriesFrom').entriesFrom(this.nextIndex[follower]).length -
-      1
+    const last = this.nextIndex[follower] + this.entriesFrom(this.nextIndex[follower]).length - 1
     this.nextIndex[follower] = last + 1
     return last
   }
