@@ -6,12 +6,12 @@ import {
   isFaultDefinition,
 } from './custom/definition.js'
 import type { FaultField } from './custom/fields.js'
-import type { AnyFault, AnyFaultKind, Fault } from './fault.js'
+import type { Fault, FaultKind } from './fault.js'
 import type { PartitionShape } from './kinds/partitions.js'
 
 type FaultTimes = Pick<Fault, 'at' | 'until'>
-export type FaultParameters<K extends AnyFaultKind> = Omit<
-  Extract<AnyFault, { fault: K }>,
+export type FaultParameters<K extends FaultKind> = Omit<
+  Extract<Fault, { fault: K }>,
   'at' | 'until' | 'fault' | 'shape'
 > &
   (K extends 'partition' ? { readonly shape?: PartitionShape } : unknown)
@@ -105,19 +105,19 @@ export class FaultsAt {
   }
 
   /** Adds a fault of any built-in kind. */
-  fault<K extends AnyFaultKind>(kind: K, parameters: FaultParameters<K>): Written
+  fault<K extends FaultKind>(kind: K, parameters: FaultParameters<K>): Written
   /** Adds a fault of a kind from `defineFault`. The scenario must list that kind in `customFaults`. */
   fault<F extends Readonly<Record<string, FaultField>>>(
     kind: FaultDefinition<F>,
     values: FaultValues<F>,
   ): Written
-  fault(kind: AnyFaultKind | FaultDefinition, parameters: object): Written {
+  fault(kind: FaultKind | FaultDefinition, parameters: object): Written {
     if (!isFaultDefinition(kind)) return this.write(kind, parameters)
     const { node, ...fields } = { ...parameters } as FaultValues
     return this.write('custom', createCustomFault(kind, node, fields))
   }
 
-  private write<K extends AnyFaultKind>(fault: K, parameters: FaultParameters<K>): Written {
+  private write<K extends FaultKind>(fault: K, parameters: FaultParameters<K>): Written {
     const data = { at: this.ms, fault, ...parameters } as unknown as Fault
     const ending = (until: number): Fault => ({ ...data, until }) satisfies FaultTimes
     const methods = {

@@ -4,7 +4,6 @@ import {
   faultFamilies,
   faultKinds,
   getFaultSpec,
-  type AnyFaultKind,
   type Fault,
   type FaultFamily,
   type FaultKind,
@@ -57,7 +56,7 @@ export type IncidentName = 'crowds' | 'quietTimes' | 'reconnects'
  * @throws InputError for an unknown kind or family
  * @public
  */
-export function everyFaultBut(...excluded: readonly (AnyFaultKind | FaultFamily)[]): FaultModel {
+export function everyFaultBut(...excluded: readonly (FaultKind | FaultFamily)[]): FaultModel {
   const out = resolveFaultKinds('everyFaultBut', excluded)
   return { survives: faultKinds.filter((kind) => !out.has(kind) && !getFaultSpec(kind).isNew) }
 }
@@ -68,7 +67,7 @@ export function everyFaultBut(...excluded: readonly (AnyFaultKind | FaultFamily)
  * @throws InputError for an unknown kind or family
  * @public
  */
-export function onlyFaults(...included: readonly (AnyFaultKind | FaultFamily)[]): FaultModel {
+export function onlyFaults(...included: readonly (FaultKind | FaultFamily)[]): FaultModel {
   const kinds = resolveFaultKinds('onlyFaults', included)
   return { survives: faultKinds.filter((kind) => kinds.has(kind)) }
 }

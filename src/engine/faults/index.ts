@@ -1,5 +1,12 @@
-export { countedAs, familyOf, type Fault, type FaultFamily, type FaultKind } from './fault.js'
-export { faultFamilies, faultKinds } from './public-lists.js'
+export {
+  countedAs,
+  familyOf,
+  faultFamilies,
+  faultKinds,
+  type Fault,
+  type FaultFamily,
+  type FaultKind,
+} from './fault.js'
 export { partitionShapes, type PartitionShape } from './kinds/partitions.js'
 export { describeEffect, describeFault } from './describe-fault.js'
 export { at, FaultsAt, type Written } from './at.js'

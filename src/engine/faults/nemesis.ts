@@ -16,7 +16,6 @@ import {
   getFaultSpec,
   type Fault,
   type FaultFamily,
-  type AnyFaultKind,
   type FaultKind,
 } from './fault.js'
 import { resolveFaultKinds, validateMostDown, type FaultModel } from './fault-model.js'
@@ -78,14 +77,14 @@ export interface NemesisSite extends NamedNodes {
 }
 
 /** Options of `nemesis`, the random fault generator. @public */
-export interface NemesisOptions<Kind extends AnyFaultKind = FaultKind> {
+export interface NemesisOptions {
   /**
    * The kinds and families to use, as far as the fault model contains them. Torn writes, partial writes and `io-error` also cause the crash that
    * reveals them, if the model has crashes. A custom fault is given by its definition. Default: all faults of the model, and all custom faults.
    */
-  readonly only?: readonly (Kind | FaultFamily | FaultDefinition)[]
+  readonly only?: readonly (FaultKind | FaultFamily | FaultDefinition)[]
   /** The fault kinds and families to exclude, in the same format as `only`. Default: none. */
-  readonly except?: readonly (Kind | FaultFamily | FaultDefinition)[]
+  readonly except?: readonly (FaultKind | FaultFamily | FaultDefinition)[]
   /**
    * Skips all random faults until this time in ms, or until this predicate first returns true. It receives the state that each cluster member
    * exposes (its view), or else each server's process: `(views) => views.some(({ role }) => role === 'leader')`. Default: 0.
@@ -148,7 +147,7 @@ const ROLE_NAMES: readonly string[] = ['server', 'client']
  * ```
  * @public
  */
-export function nemesis(options: NemesisOptions<AnyFaultKind> = {}): Nemesis {
+export function nemesis(options: NemesisOptions = {}): Nemesis {
   validateOptions(options)
   const { most = DEFAULT_MAX_FAULTS, nodes, spare, mostDown, restartAfter } = options
   const only = getAllowedKinds(options)

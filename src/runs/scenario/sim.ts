@@ -2,7 +2,7 @@ import type { MessageView, NodeView, Note, RunEnd } from '../../checks/check/ind
 import type { FaultParameters } from '../../engine/faults/at.js'
 import type { FaultDefinition, FaultValues } from '../../engine/faults/custom/definition.js'
 import type { FaultField } from '../../engine/faults/custom/fields.js'
-import type { AnyFaultKind } from '../../engine/faults/fault.js'
+import type { FaultKind } from '../../engine/faults/fault.js'
 import type { RandomStream } from '../../engine/kernel/index.js'
 import type { Scenario } from './scenario.js'
 import type { ServeRequest, ProcessAt, MatchingResults, KnownName, NameOf, ReplyTo } from './types.js'
@@ -201,9 +201,9 @@ export interface Sim<S = Scenario> {
     ...groups: AreKnownNodeNames<S, T> extends true ? T : readonly (readonly AnyNode<S>[])[]
   ): FaultHandle
   /** Begins a fault of any kind, or one from `defineFault`, with the fields that it has in a plan. Nodes may be names or objects. */
-  inject<K extends AnyFaultKind | FaultDefinition<any>, T extends string>(
+  inject<K extends FaultKind | FaultDefinition<any>, T extends string>(
     kind: K,
-    fields: K extends AnyFaultKind
+    fields: K extends FaultKind
       ? WithNodeRefs<FaultParameters<K>, SimNodeRef<S, T>>
       : K extends FaultDefinition<infer F extends Readonly<Record<string, FaultField>>>
         ? WithNodeRef<FaultValues<F>, SimNodeRef<S, T>>

@@ -3,7 +3,6 @@ import { everyFaultBut, onlyFaults } from 'seedbed'
 import { outsideModel, refuseOutsideModel, type Fault } from 'seedbed/faults'
 import * as exported from 'seedbed/faults'
 import { faultFamilies, faultKinds, getFaultSpec } from '../../../src/engine/faults/fault.js'
-import { isListedKind } from '../../../src/engine/faults/listed-kinds.js'
 
 describe('a fault model', () => {
   it('is built from kinds or families with everyFaultBut and onlyFaults', () => {
@@ -29,10 +28,10 @@ describe('a fault model', () => {
   })
 })
 
-it('does not add io-error to a fault model that is built from the exported lists', () => {
-  expect(faultKinds).toContain('io-error')
-  expect(exported.faultKinds).toEqual(faultKinds.filter(isListedKind))
-  expect(exported.faultKinds).not.toContain('io-error')
+it('lists io-error, but adds it only to a fault model that names it', () => {
+  expect(exported.faultKinds).toContain('io-error')
+  for (const { survives } of [everyFaultBut(), onlyFaults('disks'), exported.defaultFaultModel])
+    expect(survives).not.toContain('io-error')
   expect(Object.values(exported.faultFamilies).flat()).toEqual(exported.faultKinds)
   expect(exported.familyOf('io-error')).toBe('disks')
 })
