@@ -239,11 +239,3 @@ export const cacheSometimes: readonly Sometimes[] = [
     noted: (_node, _kind, { failed }: CacheLoadNote) => failed === true,
   })),
 ]
-
-/** Makes a check of notes that keeps a separate memory for each incarnation of each node. Only released programs use it. @internal */
-export const ofLives = <N, Memory>(
-  name: string,
-  kinds: readonly string[],
-  begin: () => Memory,
-  judge: (kind: string, note: N, memory: Memory) => string | undefined,
-): Check => perIncarnation(name, kinds, begin, (note: N, memory, kind) => judge(kind, note, memory))

@@ -49,7 +49,7 @@ describe('seedbed shrink', () => {
     expect(stopped.code).toBe(0)
     expect(stopped.stdout).toContain('stopped after 0 s')
     expect(stopped.stdout).toContain(`npx seedbed shrink ${small}`)
-    const ended = await warm(['shrink', small, '--budget', '1h'], cwd)
+    const ended = await warm(['shrink', small, '--shrink-for', '1h'], cwd)
     expect(ended.stdout).toMatch(/shrunk from \d+ faults, \d+ operations to .* nothing more can be removed/)
     expect(ended.stdout).toContain(`npx seedbed replay ${small}`)
   })

@@ -171,14 +171,6 @@ export interface Wait {
 
 /** The events of one run. Iterate over it to read them. `JSON.stringify` writes them as an array. @public */
 export class Trace {
-  // The method is not in the type, so that a subclass with its own `toJSON` still compiles.
-  static {
-    function toJSON(this: Trace): TraceEvent[] {
-      return [...this]
-    }
-    Object.defineProperty(this.prototype, 'toJSON', { value: toJSON, writable: true, configurable: true })
-  }
-
   /** One byte of the run's rolling hash after each event, for locating where two runs diverge. */
   readonly trail = new DigestTrail()
   /** The requests that were queued at a `Service`, keyed by the id of their delivery event. Empty in a partial trace. */
@@ -196,6 +188,11 @@ export class Trace {
 
   /** Returns the names of the nodes, by their index. */
   readonly nodeIds = (): readonly string[] => [...this.$ids()]
+
+  /** Returns the events as an array. */
+  toJSON(): TraceEvent[] {
+    return [...this]
+  }
 
   get length(): number {
     return this.columns.length

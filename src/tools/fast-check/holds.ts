@@ -11,7 +11,7 @@ import {
 import { pre, toStringMethod } from 'fast-check'
 import type { Plan, RunResult } from '../../runs/run/index.js'
 import { hasMethod, requiredRule } from '../../runs/run/option-rules.js'
-import { type CheckedTrace, run, type RunOptions, type TraceArgument } from '../../runs/run/run.js'
+import { run, type RunOptions } from '../../runs/run/run.js'
 import { ReviewedRuns, runReviewed } from './reviewed-runs.js'
 import { reviewTrial } from './warnings.js'
 import { getDisplayedMessage } from '../../runs/run/displayed-message.js'
@@ -134,9 +134,7 @@ export class Trial {
    *
    * @throws InputError when the seed or a parameter is invalid
    */
-  run<T = 'events'>(
-    options: Pick<RunOptions<unknown, TraceArgument<T>>, 'trace' | 'guard'> & CheckedTrace<T> = {},
-  ): Promise<RunResult> {
+  run(options: Pick<RunOptions, 'trace' | 'guard'> = {}): Promise<RunResult> {
     const { scenario, seed, parameters, plan } = this
     return runReviewed(scenario, (recorded) => run(recorded, { ...options, seed, parameters, plan }))
   }

@@ -2,7 +2,7 @@ import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { callers, type Check, scenario } from 'seedbed'
 import { cluster, memberClient } from 'seedbed/node'
-import { findUnknownFields } from '../../../src/runs/search/index.js'
+import { examineChecks } from '../../../src/runs/search/examine/examine-checks.js'
 import { project } from '../node/modules-project.js'
 
 const member = `exports.seen = []; exports.add = () => {}; setInterval(() => {}, 1000)`
@@ -27,6 +27,8 @@ it.each<[(process: any) => unknown, string[]]>([
     duration: 100,
     checks: [check],
   })
-  const found = await findUnknownFields(of, {})
-  expect(found.map(({ message }) => /reads "(.*?)"/.exec(message)?.[1])).toEqual(unknown)
+  const { unknownFields, misplacedFields } = await examineChecks(of, {})
+  expect([...unknownFields, ...misplacedFields].map((message) => /reads "(.*?)"/.exec(message)?.[1])).toEqual(
+    unknown,
+  )
 })

@@ -75,18 +75,6 @@ export async function examineChecks(
   }
 }
 
-/** Returns warnings about checks that read nonexistent fields. Kept for compatibility, because earlier releases exported it. @internal */
-export const findUnknownFields = async (
-  scenario: Scenario,
-  options: ExamineChecksOptions,
-): Promise<{ message: string; isBlind: boolean }[]> => {
-  const { unknownFields, misplacedFields } = await examineChecks(scenario, options)
-  return [...unknownFields, ...misplacedFields].map((message) => ({
-    message,
-    isBlind: misplacedFields.includes(message),
-  }))
-}
-
 const getKeys = ({ seed, violations }: RecordedRun): string[] =>
   violations.map(({ check, message }, i) => `${seed} ${i} ${check} ${maskValues(message)}`)
 

@@ -1,6 +1,6 @@
-import { Command, Option } from 'commander'
+import { Command } from 'commander'
 import type { Exit } from '../exit-code.js'
-import { durationParser, integerParser } from '../options.js'
+import { integerParser } from '../options.js'
 import type { ShrinkArguments } from './shrink-loaded.js'
 import { createCampaignOption } from '../campaign-options.js'
 
@@ -30,9 +30,6 @@ export function createShrinkCommand(done: (exit: Exit) => void): Command {
       integerParser('--runs', 1, 1e9),
     )
     .addOption(createCampaignOption('shrinkFor', 'time limit, such as 30s or 5m (default: none)'))
-    .addOption(
-      new Option('--budget <time>').argParser(durationParser('--budget')).conflicts('shrinkFor').hideHelp(),
-    )
     .option('--json', 'print one JSON object')
     .addHelpText('after', HELP_FOOTER)
     .action(async (file: string, options: ShrinkArguments) => {

@@ -33,7 +33,7 @@ export async function shrinkStoredFailure(
   load: () => Promise<LoadedFailureCode>,
   options: ShrinkArguments,
 ): Promise<Exit> {
-  const { runs, shrinkFor = options.budget, json = false, out = getDefaultOutputPath(file) } = options
+  const { runs, shrinkFor, json = false, out = getDefaultOutputPath(file) } = options
   if (failure.verdict === 'undecided')
     throw new InputError('', `${file} contains an undecided run: there is no violation to shrink`)
   if (options.out !== undefined && resolve(out) === resolve(file))
@@ -175,7 +175,5 @@ export interface ShrinkArguments {
   readonly runs?: number
   /** The time limit for shrinking, in ms. */
   readonly shrinkFor?: number
-  /** The former name of `shrinkFor`. */
-  readonly budget?: number
   readonly json?: boolean
 }
