@@ -196,12 +196,9 @@ function checkService(object: Field, old: Field): void {
 
 function checkClaimSpec(spec: Field): void {
   const size = spec.at('resources.requests.storage')
-  // A claim with an empty spec stays valid, because the example of a released version creates one.
-  if (spec.at('accessModes').isSet || size.isSet || spec.at('storageClassName').isSet) {
-    for (const mode of spec.at('accessModes').required().items())
-      mode.oneOf('ReadWriteOnce', 'ReadOnlyMany', 'ReadWriteMany', 'ReadWriteOncePod')
-    if ((amountOf(size.required().text) ?? 1n) <= 0n) size.invalid('must be greater than zero')
-  }
+  for (const mode of spec.at('accessModes').required().items())
+    mode.oneOf('ReadWriteOnce', 'ReadOnlyMany', 'ReadWriteMany', 'ReadWriteOncePod')
+  if ((amountOf(size.required().text) ?? 1n) <= 0n) size.invalid('must be greater than zero')
 }
 
 function checkClaim(object: Field, old: Field): void {

@@ -15,7 +15,4 @@ comparisonSuite('Kubernetes', {
     'a watch with initial events',
     'other built-in groups',
   ],
-  different: {
-    'a claim with an empty spec': 'it is accepted, because the example of a released version creates one',
-  },
 })
