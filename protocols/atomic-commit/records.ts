@@ -50,7 +50,7 @@ export class Records implements Resource<RecordsWork, Amounts, Amounts> {
   }
 
   /** Returns the error for work that `execute` would not carry out. A subclass that overrides `execute` defines its own work. @internal */
-  $findWorkError?(work: unknown): Error | undefined {
+  findWorkError?(work: unknown): Error | undefined {
     if (this.execute !== Records.prototype.execute || isRecordsWork(work)) return undefined
     return unsupportedOperation(
       'Records',

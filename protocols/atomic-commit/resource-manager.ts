@@ -130,7 +130,7 @@ export abstract class ResourceManager<M extends { readonly type: string } = any>
   }
 
   private execute(transaction: string, work: Json, coordinator: NodeId): Branch | null {
-    const error = this.resource.$findWorkError?.(work)
+    const error = this.resource.findWorkError?.(work)
     if (error && isSimulated(this.env)) throw error
     if (error) return null
     const id = `${this.env.id}.${this.life}.${this.begun + 1}`
@@ -330,5 +330,5 @@ export interface Resource<W extends Json = any, R extends Json = any, C extends 
   /** Returns what the studio and reports show of the data. */
   toView?(): View
   /** Returns the error for unknown work, which ends a simulation. A real participant rejects the work. @internal */
-  $findWorkError?(work: unknown): Error | undefined
+  findWorkError?(work: unknown): Error | undefined
 }

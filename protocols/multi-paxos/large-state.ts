@@ -8,7 +8,7 @@ import { isResendDue, Transfers } from './transfers.js'
 /** Three rules for large state, large values and slow learners. */
 export abstract class LargeState extends Transfers {
   /** Volatile: the most recent compacted values, contiguous up to the snapshot's slot. */
-  declare private $replacedValues: { readonly value: Value; readonly bytes: number }[] | undefined
+  declare private replacedValues: { readonly value: Value; readonly bytes: number }[] | undefined
 
   /**
    * Rule 1: a server keeps compacted values in memory, up to the size of the snapshot. Otherwise, a learner that is one
@@ -17,18 +17,18 @@ export abstract class LargeState extends Transfers {
   protected override save(snapshot: Snapshot): void {
     const isSmall = snapshot.data.length <= this.largeFrom && fitsIn(snapshot.data, this.largeFrom)
     const isNeeded = !isSmall || [...linesOf(this).values()].some(({ isSlow }) => isSlow)
-    if (isNeeded && this.$knowsAllUpTo(snapshot.slot)) this.$keepReplaced(snapshot)
-    else this.$replacedValues &&= undefined
+    if (isNeeded && this.knowsAllUpTo(snapshot.slot)) this.keepReplacedValues(snapshot)
+    else this.replacedValues &&= undefined
     super.save(snapshot)
   }
 
-  private $knowsAllUpTo(slot: number): boolean {
+  private knowsAllUpTo(slot: number): boolean {
     for (let at = this.snapshotSlot + 1; at <= slot; at++) if (!this.learned.has(at)) return false
     return true
   }
 
-  private $keepReplaced({ slot, data }: Snapshot): void {
-    const replaced = (this.$replacedValues ??= [])
+  private keepReplacedValues({ slot, data }: Snapshot): void {
+    const replaced = (this.replacedValues ??= [])
     for (let at = this.snapshotSlot + 1; at <= slot; at++) {
       const value = this.learned.get(at)!
       replaced.push({ value, bytes: encodedSize(value) })
@@ -41,7 +41,7 @@ export abstract class LargeState extends Transfers {
   }
 
   protected override sendChosen(to: NodeId, from: number): void {
-    const replaced = this.$replacedValues ?? []
+    const replaced = this.replacedValues ?? []
     const first = replaced.length - (this.snapshotSlot + 1 - from)
     if (from > this.snapshotSlot || first < 0) return super.sendChosen(to, from)
     const values = replaced.slice(first, first + this.settings.catchUpLimit).map(({ value }) => value)

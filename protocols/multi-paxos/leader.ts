@@ -217,12 +217,12 @@ export abstract class Leader extends Proposer {
   }
 
   protected mayProposeIn(slot: number): boolean {
-    if (slot > this.lastApplied + this.settings.window || this.$followsUnappliedChange(slot)) return false
+    if (slot > this.lastApplied + this.settings.window || this.followsUnappliedChange(slot)) return false
     return this.havePromised(this.configurations.of(slot))
   }
 
   /** Returns whether a change of an earlier leader, which had a smaller window, may give this slot other acceptors. */
-  private $followsUnappliedChange(slot: number): boolean {
+  private followsUnappliedChange(slot: number): boolean {
     for (let at = this.lastApplied + 1; at < slot && at <= this.lastBegun; at++) {
       const window = getLoggedWindow(this.learned.get(at) ?? this.inherited.get(at)?.value)
       if (window && at + window <= slot) return true
@@ -257,7 +257,7 @@ export abstract class Leader extends Proposer {
     const { value, acceptors } = this.proposals.get(slot)!
     for (const peer of this.configurations.of(slot))
       if (this.env.peers.includes(peer) && !acceptors.includes(peer))
-        this.$sendPaced(peer, `accept ${this.ballot.round} ${slot}`, {
+        this.sendPaced(peer, `accept ${this.ballot.round} ${slot}`, {
           type: 'accept',
           ballot: this.ballot,
           slot,
@@ -266,7 +266,7 @@ export abstract class Leader extends Proposer {
   }
 
   /** Sends a message, unless a slow server may still get an earlier copy. @param key - the same for all copies */
-  protected abstract $sendPaced(to: NodeId, key: string, message: MultiPaxosMessage): void
+  protected abstract sendPaced(to: NodeId, key: string, message: MultiPaxosMessage): void
 
   /** Counts a vote. When a quorum has voted for a value, it is chosen. */
   protected handleAccepted({ ballot, slot }: Accepted, acceptor: NodeId): void {

@@ -33,51 +33,51 @@ function listAddedAcceptors({ value }: Vote): readonly NodeId[] {
  */
 export abstract class RecoveringServer extends LargeState {
   /** Volatile: the current round, while this server recovers. */
-  declare private $recoveryRound: RecoveryRound | undefined
+  declare private recoveryRound: RecoveryRound | undefined
 
   /** Tells this server, after its start, that its disk replaces a lost one. `seedbed/real` calls it for the option `admit`. */
   admitted(): void {
     this.env.disk.replace(RECOVERY_FILE, [true])
     this.env.disk.flush()
-    this.$beginRecovery()
+    this.beginDiskRecovery()
   }
 
   protected override restore(): void {
     super.restore()
-    if (this.env.disk.read(RECOVERY_FILE)[0] === true) this.$beginRecovery()
+    if (this.env.disk.read(RECOVERY_FILE)[0] === true) this.beginDiskRecovery()
   }
 
-  private $beginRecovery(): void {
+  private beginDiskRecovery(): void {
     this.env.log('takes no part until all other acceptors have answered, because it has lost its disk')
-    this.$beginRound([])
+    this.beginRecoveryRound([])
   }
 
-  private $beginRound(informed: readonly NodeId[]): void {
+  private beginRecoveryRound(informed: readonly NodeId[]): void {
     const nonce = this.env.random('recovery').int(0, 2 ** 30)
-    this.$recoveryRound = { nonce, informed: new Set(informed), answered: new Set(), votes: new Map() }
+    this.recoveryRound = { nonce, informed: new Set(informed), answered: new Set(), votes: new Map() }
     this.askForRecovery()
   }
 
   protected askForRecovery(): void {
-    if (this.$recoveryRound === undefined) return
-    const { nonce, informed, answered } = this.$recoveryRound
+    if (this.recoveryRound === undefined) return
+    const { nonce, informed, answered } = this.recoveryRound
     // The first round needs no votes.
     const from = informed.size === 0 ? Number.MAX_SAFE_INTEGER : this.lastApplied + 1
     for (const peer of this.env.peers)
       if (!answered.has(peer)) this.env.send(peer, { type: 'recovery', nonce, from })
     this.env.setTimer('recovery', this.settings.heartbeat)
-    this.$endRound()
+    this.endRecoveryRound()
   }
 
   /** Returns whether a message needs the promises and votes that this server has lost. */
   protected abstainsFrom({ type }: MultiPaxosMessage): boolean {
     return (
-      this.$recoveryRound !== undefined && (type === 'prepare' || type === 'accept' || type === 'recovery')
+      this.recoveryRound !== undefined && (type === 'prepare' || type === 'accept' || type === 'recovery')
     )
   }
 
   protected override mayLead(): boolean {
-    return this.$recoveryRound === undefined && super.mayLead()
+    return this.recoveryRound === undefined && super.mayLead()
   }
 
   /** Discards the sender's votes for pending proposals, and reports this acceptor's state. */
@@ -94,26 +94,26 @@ export abstract class RecoveringServer extends LargeState {
   protected override needs(offer: Offer, sender: NodeId): boolean {
     const { head } = offer
     if (head.type !== 'recoveryReply') return super.needs(offer, sender)
-    return head.nonce === this.$recoveryRound?.nonce && !this.$recoveryRound.answered.has(sender)
+    return head.nonce === this.recoveryRound?.nonce && !this.recoveryRound.answered.has(sender)
   }
 
   protected handleRecoveryReply({ nonce, ballot, votes, snapshot }: RecoveryReply, sender: NodeId): void {
-    const round = this.$recoveryRound
+    const round = this.recoveryRound
     if (nonce !== round?.nonce) return
     this.observe(ballot)
     if (snapshot !== undefined) this.install(snapshot)
     for (const vote of votes) this.preferHighest(round.votes, vote)
     round.answered.add(sender)
-    this.$endRound()
+    this.endRecoveryRound()
   }
 
-  private $endRound(): void {
-    const { informed, answered, votes } = this.$recoveryRound!
+  private endRecoveryRound(): void {
+    const { informed, answered, votes } = this.recoveryRound!
     const open = [...votes.values()].filter(({ slot }) => slot > this.lastApplied)
-    const witnesses = this.$witnesses(open).filter((id) => id !== this.env.id)
+    const witnesses = this.recoveryWitnesses(open).filter((id) => id !== this.env.id)
     if (!witnesses.every((id) => answered.has(id))) return
-    if (witnesses.every((id) => informed.has(id))) this.$rejoin(open)
-    else this.$beginRound([...informed, ...answered])
+    if (witnesses.every((id) => informed.has(id))) this.rejoinAsAcceptor(open)
+    else this.beginRecoveryRound([...informed, ...answered])
   }
 
   /**
@@ -121,7 +121,7 @@ export abstract class RecoveringServer extends LargeState {
    * learned. All servers are required if this one was a quorum by itself. They are also required for α slots after a
    * membership change, while a removed leader can still propose.
    */
-  private $witnesses(open: readonly Vote[]): readonly NodeId[] {
+  private recoveryWitnesses(open: readonly Vote[]): readonly NodeId[] {
     const next = this.lastApplied + 1
     const configurations = this.configurations.after(next)
     const choseAlone = configurations.some(
@@ -137,7 +137,7 @@ export abstract class RecoveringServer extends LargeState {
   }
 
   /** Adopts the reported votes. A snapshot replaces the lost votes in the slots that this server has learned. */
-  private $rejoin(open: readonly Vote[]): void {
+  private rejoinAsAcceptor(open: readonly Vote[]): void {
     if (this.lastApplied > this.snapshotSlot) {
       if (!isRestorable(this.env, this.stateMachine, this.settings, Infinity))
         throw new TypeError('a server that has lost its disk needs a snapshot that can be restored')
@@ -148,7 +148,7 @@ export abstract class RecoveringServer extends LargeState {
     this.vote([...best.values()].filter((vote) => vote !== this.votes.voteIn(vote.slot)))
     this.env.disk.replace(RECOVERY_FILE, [])
     this.env.disk.flush()
-    this.$recoveryRound = undefined
+    this.recoveryRound = undefined
     this.env.cancelTimer('recovery')
     this.env.log('takes part again')
   }

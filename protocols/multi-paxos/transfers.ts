@@ -70,10 +70,10 @@ export const isResendDue = (intervals: number): boolean =>
  */
 export abstract class Transfers extends Leader {
   /** Volatile: the active transfers. It is created on first use. */
-  declare private $underWay: ActiveTransfers | undefined
+  declare private activeTransfers: ActiveTransfers | undefined
 
-  private $transfers(): ActiveTransfers {
-    return (this.$underWay ??= { outgoing: new Map(), incoming: new Map(), isTimerSet: false })
+  private getActiveTransfers(): ActiveTransfers {
+    return (this.activeTransfers ??= { outgoing: new Map(), incoming: new Map(), isTimerSet: false })
   }
 
   abstract receive(message: MultiPaxosMessage, from: NodeId): void
@@ -84,19 +84,19 @@ export abstract class Transfers extends Leader {
   }
 
   protected override sendBulk(to: NodeId, message: Bulk): void {
-    if (!this.$isLarge(message)) return this.$sendPaced(to, toRetransmissionKey(message), message)
+    if (!this.isLargeMessage(message)) return this.sendPaced(to, toRetransmissionKey(message), message)
     // A counter would repeat its ids after a restart.
     const id = this.env.random('transfer').int(0, 2 ** 30)
-    if (this.$transfers().outgoing.has(id)) return this.sendBulk(to, message)
+    if (this.getActiveTransfers().outgoing.has(id)) return this.sendBulk(to, message)
     const pace = { bytes: MIN_PIECE_BYTES, offset: -1, sentAt: this.env.uptime(), roundTrip: Infinity }
-    this.$transfers().outgoing.set(id, { message, idle: 0, ...pace })
+    this.getActiveTransfers().outgoing.set(id, { message, idle: 0, ...pace })
     const sizes = { characters: getSnapshotData(message).length, items: getItems(message).length }
     this.env.send(to, { type: 'offer', id, head: withContent(message, '', []), ...sizes })
-    this.$watchTransfers()
+    this.watchTransfers()
   }
 
   /** Sends a message. If an earlier copy may still be in flight to a slow server, sends a probe instead; see `Line`. */
-  protected override $sendPaced(to: NodeId, key: string, message: MultiPaxosMessage): void {
+  protected override sendPaced(to: NodeId, key: string, message: MultiPaxosMessage): void {
     const line = lineTo(this, to)
     if (line.admits(key, message)) return this.env.send(to, message)
     const probe = line.nextProbe(this.env.uptime(), this.settings.heartbeat / 2)
@@ -107,7 +107,7 @@ export abstract class Transfers extends Leader {
    * Returns whether a message must be sent in pieces. Its parts are measured first, because the whole may exceed the
    * maximum string length.
    */
-  private $isLarge(message: Bulk): boolean {
+  private isLargeMessage(message: Bulk): boolean {
     let room = this.largeFrom - getSnapshotData(message).length
     if (room < 0 || getItems(message).some((item) => (room -= encodedSize(item)) < 0)) return true
     return !fitsIn(message, this.largeFrom)
@@ -115,12 +115,12 @@ export abstract class Transfers extends Leader {
 
   protected handleOffer(offer: Offer, sender: NodeId): void {
     const key = toTransferKey(offer, sender)
-    const current = this.$transfers().incoming.get(key)
+    const current = this.getActiveTransfers().incoming.get(key)
     if (!this.needs(offer, sender) || (current && this.needs(current.offer, current.sender))) return
     const transfer = { sender, offer, data: '', items: [], idle: 0 }
-    this.$transfers().incoming.set(key, transfer)
-    this.$fetchPiece(transfer)
-    this.$watchTransfers()
+    this.getActiveTransfers().incoming.set(key, transfer)
+    this.fetchPiece(transfer)
+    this.watchTransfers()
   }
 
   /** Returns whether an offered message is still of use. */
@@ -130,7 +130,7 @@ export abstract class Transfers extends Leader {
     return this.configurations.after(this.lastApplied + 1).some((acceptors) => !this.havePromised(acceptors))
   }
 
-  private $fetchPiece(transfer: Incoming): void {
+  private fetchPiece(transfer: Incoming): void {
     this.env.send(transfer.sender, {
       type: 'fetch',
       id: transfer.offer.id,
@@ -139,16 +139,16 @@ export abstract class Transfers extends Leader {
   }
 
   protected handleFetch({ id, offset }: Fetch, receiver: NodeId): void {
-    const transfer = this.$transfers().outgoing.get(id)
+    const transfer = this.getActiveTransfers().outgoing.get(id)
     if (transfer === undefined) return this.env.send(receiver, { type: 'piece', id, offset, content: null })
     transfer.idle = 0
-    if (offset > transfer.offset) this.$adaptPieces(transfer, offset)
-    const content = this.$contentAt(transfer, offset)
-    this.$sendPaced(receiver, `piece ${id} ${offset}`, { type: 'piece', id, offset, content })
+    if (offset > transfer.offset) this.adaptPieces(transfer, offset)
+    const content = this.pieceContentAt(transfer, offset)
+    this.sendPaced(receiver, `piece ${id} ${offset}`, { type: 'piece', id, offset, content })
   }
 
   /** Doubles or halves the piece size, so that a heartbeat queued behind a piece arrives within an election timeout. */
-  private $adaptPieces(transfer: Outgoing, offset: number): void {
+  private adaptPieces(transfer: Outgoing, offset: number): void {
     const now = this.env.uptime()
     const [timeout] = this.settings.electionTimeout
     transfer.roundTrip = Math.min(transfer.roundTrip, now - transfer.sentAt)
@@ -159,7 +159,7 @@ export abstract class Transfers extends Leader {
     transfer.sentAt = now
   }
 
-  private $contentAt({ message, bytes }: Outgoing, offset: number): Piece['content'] {
+  private pieceContentAt({ message, bytes }: Outgoing, offset: number): Piece['content'] {
     const maxMessageBytes = Math.min(bytes, this.settings.maxMessageBytes)
     const data = getSnapshotData(message)
     if (offset < data.length) return pieceOf(data, offset, Infinity, maxMessageBytes)
@@ -169,43 +169,44 @@ export abstract class Transfers extends Leader {
 
   protected handlePiece({ id, offset, content }: Piece, sender: NodeId): void {
     if (id === PROBE_ID) return linesOf(this).get(sender)?.answered(offset)
-    const transfer = [...this.$transfers().incoming.values()].find(
+    const transfer = [...this.getActiveTransfers().incoming.values()].find(
       (one) => one.sender === sender && one.offer.id === id,
     )
     if (transfer === undefined || offset !== getReceivedOffset(transfer)) return
     const { offer } = transfer
-    if (content === null) return void this.$transfers().incoming.delete(toTransferKey(offer, sender))
+    if (content === null) return void this.getActiveTransfers().incoming.delete(toTransferKey(offer, sender))
     if (typeof content === 'string') transfer.data += content
     else transfer.items.push(...content)
     transfer.idle = 0
-    if (getReceivedOffset(transfer) < offer.characters + offer.items) return this.$fetchPiece(transfer)
-    this.$transfers().incoming.delete(toTransferKey(offer, sender))
+    if (getReceivedOffset(transfer) < offer.characters + offer.items) return this.fetchPiece(transfer)
+    this.getActiveTransfers().incoming.delete(toTransferKey(offer, sender))
     this.receive(withContent(offer.head, transfer.data, transfer.items), sender)
   }
 
   protected override askForChosen(leader: NodeId): void {
-    if (!this.$underWay?.incoming.has('chosen')) super.askForChosen(leader)
+    if (!this.activeTransfers?.incoming.has('chosen')) super.askForChosen(leader)
   }
 
-  private $watchTransfers(): void {
-    if (!this.$transfers().isTimerSet) this.env.setTimer('transfers', this.settings.heartbeat)
-    this.$transfers().isTimerSet = true
+  private watchTransfers(): void {
+    if (!this.getActiveTransfers().isTimerSet) this.env.setTimer('transfers', this.settings.heartbeat)
+    this.getActiveTransfers().isTimerSet = true
   }
 
   /** Asks again for lost pieces, and ends the transfers that are stuck or no longer needed. */
   protected checkTransfers(): void {
     const { heartbeat, electionTimeout } = this.settings
     const maxIdle = (MAX_IDLE_TIMEOUTS * electionTimeout[1]) / heartbeat
-    for (const [id, transfer] of this.$transfers().outgoing)
-      if (++transfer.idle > maxIdle) this.$transfers().outgoing.delete(id)
-    for (const [key, transfer] of this.$transfers().incoming)
+    for (const [id, transfer] of this.getActiveTransfers().outgoing)
+      if (++transfer.idle > maxIdle) this.getActiveTransfers().outgoing.delete(id)
+    for (const [key, transfer] of this.getActiveTransfers().incoming)
       if (++transfer.idle > maxIdle || !this.needs(transfer.offer, transfer.sender))
-        this.$transfers().incoming.delete(key)
-      else if (isResendDue(transfer.idle)) this.$fetchPiece(transfer)
-    if ([...this.$transfers().incoming.values()].some(({ offer }) => offer.head.type === 'promise'))
+        this.getActiveTransfers().incoming.delete(key)
+      else if (isResendDue(transfer.idle)) this.fetchPiece(transfer)
+    if ([...this.getActiveTransfers().incoming.values()].some(({ offer }) => offer.head.type === 'promise'))
       this.prolongBallot()
-    this.$transfers().isTimerSet = false
-    if (this.$transfers().outgoing.size + this.$transfers().incoming.size > 0) this.$watchTransfers()
+    this.getActiveTransfers().isTimerSet = false
+    if (this.getActiveTransfers().outgoing.size + this.getActiveTransfers().incoming.size > 0)
+      this.watchTransfers()
   }
 
   /** Delays the next ballot on all servers. Otherwise, promises that take longer than an election timeout would never count. */

@@ -68,7 +68,7 @@ export class OutboxDatabase implements Process<PlaceOrder | RelayRequest> {
   /** The position of each replication slot in the outbox. A standby has no slots, so a failover loses them. */
   protected readonly slots = new Map<string, number>()
   /** The position at which each slot was last created. */
-  private readonly $starts = new Map<string, number>()
+  private readonly slotStarts = new Map<string, number>()
   protected readonly log: Journal<DatabaseEntry>
   private lastId = 0
   private readonly duration: (drawn: number) => number
@@ -94,11 +94,11 @@ export class OutboxDatabase implements Process<PlaceOrder | RelayRequest> {
       case 'sent':
         return this.log.commit({ sent: request.ids })
       case 'create-slot':
-        this.$starts.set(request.slot, this.outbox.length)
+        this.slotStarts.set(request.slot, this.outbox.length)
         return this.createSlot(request.slot)
       case 'changes':
         // A late copy of `create-slot` creates the slot again. It then lacks the rows since the relay's snapshot.
-        if ((this.$starts.get(request.slot) ?? 0) > (request.snapshot ?? Infinity)) return null
+        if ((this.slotStarts.get(request.slot) ?? 0) > (request.snapshot ?? Infinity)) return null
         return this.changes(request.slot)
       case 'advance':
         return void this.slots.set(request.slot, request.to)

@@ -21,7 +21,7 @@ export class RegisterClient<M = RegisterMessage> implements ClientProcess<M> {
   /** The number of sent requests, plus the position of the first server. */
   protected turn: number
   /** The key by which the workload names the register, if any. */
-  declare private $key?: unknown
+  declare private firstRegisterKey?: unknown
 
   constructor(
     protected readonly env: ClientEnv<M>,
@@ -35,7 +35,11 @@ export class RegisterClient<M = RegisterMessage> implements ClientProcess<M> {
     checkOperation('registerClient', input, ['write', 'read', 'put', 'get'])
     const { key } = input as { key?: unknown }
     // A subclass that overrides `ask` may send the key.
-    if (key !== undefined && key !== (this.$key ??= key) && this.ask === RegisterClient.prototype.ask)
+    if (
+      key !== undefined &&
+      key !== (this.firstRegisterKey ??= key) &&
+      this.ask === RegisterClient.prototype.ask
+    )
       throw unsupportedOperation(
         'registerClient',
         input,

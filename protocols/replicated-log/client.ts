@@ -29,7 +29,7 @@ export class LogClient implements ClientProcess<ClientAnswer, Json> {
   /** The number of redirects since the last retry, because redirects may lead in a circle. */
   protected hints = 0
   /** The number of commands since the last success that a ready state machine did not know. */
-  declare private $unknownCommands?: number
+  declare private unknownCommandCount?: number
   protected readonly servers: readonly NodeId[]
   protected readonly options: Required<LogClientOptions>
 
@@ -78,7 +78,7 @@ export class LogClient implements ClientProcess<ClientAnswer, Json> {
   }
 
   protected answered(result: Json, from: NodeId): void {
-    this.$unknownCommands &&= 0
+    this.unknownCommandCount &&= 0
     this.target = from
     this.finish()
     this.env.ok(result)
@@ -86,8 +86,8 @@ export class LogClient implements ClientProcess<ClientAnswer, Json> {
 
   protected refused(reason: string): void {
     if (isSimulated(this.env) && String(reason).startsWith(UNKNOWN_COMMAND)) {
-      this.$unknownCommands = (this.$unknownCommands ?? 0) + 1
-      reportUnknownCommand((this.request as ClientRequest | null)?.command, reason, this.$unknownCommands)
+      this.unknownCommandCount = (this.unknownCommandCount ?? 0) + 1
+      reportUnknownCommand((this.request as ClientRequest | null)?.command, reason, this.unknownCommandCount)
     }
     this.finish()
     this.env.fail(reason)

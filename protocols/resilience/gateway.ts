@@ -77,7 +77,7 @@ export class Gateway extends Service {
   }
   private readonly backend = remote<Backend>(this.env, 'n2', {
     timeout: this.callTimeout(),
-    through: this.$through(),
+    through: this.createCallPolicy(),
   })
 
   toView(): View {
@@ -89,7 +89,7 @@ export class Gateway extends Service {
   }
 
   /** Returns the policy through which the backend is called. @internal */
-  protected $through(): Policy {
+  protected createCallPolicy(): Policy {
     return compose(...Object.values(this.ownPolicies).map(({ policy }) => policy))
   }
 
@@ -138,11 +138,11 @@ interface GatewayOptions {
 const withBreakerOnly = (gateway: new (env: Env) => Gateway): new (env: Env) => Gateway =>
   class PlainGateway extends gateway {
     /** Tells checks that the limits of the other policies do not apply. */
-    get $isBreakerOnly(): boolean {
+    get isBreakerOnly(): boolean {
       return true
     }
 
-    protected override $through(): Policy {
+    protected override createCallPolicy(): Policy {
       return this.ownPolicies.breaker.policy
     }
   }

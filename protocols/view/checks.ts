@@ -36,10 +36,10 @@ function copyMonitor<M extends Monitor | SometimesMonitor>(monitor: M): M {
 export function readingMonitor(run: RunView, watching: Monitor): Monitor {
   /** The missing field of each node at the last read. */
   const lacking = new Map<NodeView, Unreadable>()
-  const tell = ({ message, $isMistake }: Unreadable, prefix = ''): string | undefined => {
+  const tell = ({ message, isMistake }: Unreadable, prefix = ''): string | undefined => {
     const sentence = prefix + message
     // A run turns an error of this name into an InputError.
-    if ($isMistake)
+    if (isMistake)
       throw Object.assign(new Error(`cannot read the view: ${sentence}`), { name: 'WrongAnswer' })
     if (reportedRuns.has(run)) return undefined
     reportedRuns.add(run)

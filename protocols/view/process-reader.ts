@@ -41,7 +41,7 @@ export class Unreadable extends Error {
     /** Whether the process may still set the field, which exists but has no value yet. */
     readonly mayCome = false,
     /** Whether the view in the test is wrong, and not the code under test. @internal */
-    readonly $isMistake = false,
+    readonly isMistake = false,
   ) {
     super(message)
   }

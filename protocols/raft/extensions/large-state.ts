@@ -35,9 +35,9 @@ const batchesInFlight = new WeakMap<Line, { readonly first: number; readonly las
 /** Four rules that let a follower catch up while clients go on writing, if the state is large or the follower is slow. */
 export abstract class RaftLargeState extends RaftSnapshots {
   /** Volatile, on leaders: the most recent compacted entries, as contiguous ranges. */
-  declare private $replacedEntries: CompactedEntries[] | undefined
+  declare private replacedEntries: CompactedEntries[] | undefined
   /** Volatile, on leaders: for each follower, the start position and the send time of the last large message. */
-  declare private $largeSent: Record<NodeId, { readonly place: string; readonly at: number }> | undefined
+  declare private largeSent: Record<NodeId, { readonly place: string; readonly at: number }> | undefined
 
   /**
    * Rule 1: a leader keeps compacted entries in memory, up to the size of the snapshot. Otherwise, a follower that is
@@ -50,16 +50,16 @@ export abstract class RaftLargeState extends RaftSnapshots {
     if (this.role === 'leader' && isNeeded) {
       const entries = this.log.from(snapshotIndex + 1, lastIndex - snapshotIndex)
       const bytes = entries.reduce((sum, entry) => sum + encodedSize(entry), 0)
-      const all = [...(this.$replacedEntries ?? []), { prevLogTerm: snapshotTerm, entries, bytes }]
+      const all = [...(this.replacedEntries ?? []), { prevLogTerm: snapshotTerm, entries, bytes }]
       let room = data.length
       const first = all.findLastIndex(({ bytes }) => (room -= bytes) <= 0)
-      this.$replacedEntries = all.slice(Math.max(0, first))
-    } else if (this.$replacedEntries !== undefined) this.$replacedEntries = undefined
+      this.replacedEntries = all.slice(Math.max(0, first))
+    } else if (this.replacedEntries !== undefined) this.replacedEntries = undefined
     super.discardLog(snapshot)
   }
 
   protected override appendEntries(next: number): AppendEntries {
-    const replaced = this.$replacedAt(next)
+    const replaced = this.replacedAt(next)
     if (replaced === undefined) return super.appendEntries(next)
     const { maxEntriesPerMessage, maxMessageBytes } = this.settings
     const at = next - replaced.entries[0].index
@@ -73,8 +73,8 @@ export abstract class RaftLargeState extends RaftSnapshots {
     }
   }
 
-  private $replacedAt(index: number): CompactedEntries | undefined {
-    return this.$replacedEntries?.find(
+  private replacedAt(index: number): CompactedEntries | undefined {
+    return this.replacedEntries?.find(
       ({ entries }) => entries[0].index <= index && index <= entries.at(-1)!.index,
     )
   }
@@ -85,28 +85,28 @@ export abstract class RaftLargeState extends RaftSnapshots {
    */
   protected override sendAppendEntries(follower: NodeId): void {
     const next = this.nextIndex[follower]
-    if (next > this.log.snapshotIndex && this.$isTinyFrom(next)) return this.$sendEntries(follower)
-    const last = this.$largeSent?.[follower]
+    if (next > this.log.snapshotIndex && this.isTinyFrom(next)) return this.sendPacedEntries(follower)
+    const last = this.largeSent?.[follower]
     const isRecent = last !== undefined && this.env.uptime() - last.at < this.settings.heartbeat / 2
-    if (isRecent && last.place === this.$placeOf(follower)) return
-    if (this.$canSend(next)) this.$sendEntries(follower)
+    if (isRecent && last.place === this.transferPlaceOf(follower)) return
+    if (this.canSendFromIndex(next)) this.sendPacedEntries(follower)
     else super.sendAppendEntries(follower)
-    if (this.$isLargeFrom(next)) this.$sentLarge(follower)
+    if (this.isLargeFrom(next)) this.recordLargeSend(follower)
   }
 
-  private $isLargeFrom(next: number): boolean {
+  private isLargeFrom(next: number): boolean {
     if (next <= this.log.snapshotIndex) return this.snapshot!.data.length >= LARGE
     const entries = this.log.from(next, this.settings.maxEntriesPerMessage)
     return batchOf(entries, LARGE).length < entries.length || !fitsIn(entries[0], LARGE)
   }
 
   protected override entriesFrom(next: number): readonly LogEntry[] {
-    if (this.$isTinyFrom(next)) return this.log.from(next, this.settings.maxEntriesPerMessage)
+    if (this.isTinyFrom(next)) return this.log.from(next, this.settings.maxEntriesPerMessage)
     return super.entriesFrom(next)
   }
 
   /** Returns whether every batch from this index on is small. Each entry is measured only once. */
-  private $isTinyFrom(next: number): boolean {
+  private isTinyFrom(next: number): boolean {
     const { lastIndex } = this.log
     if (next > lastIndex) return true
     let measured = measuredRanges.get(this)
@@ -115,12 +115,12 @@ export abstract class RaftLargeState extends RaftSnapshots {
         this,
         (measured = { term: this.currentTerm, first: next, last: next - 1, notTiny: 0 }),
       )
-    while (measured.first > next) this.$measure(--measured.first, measured)
-    while (measured.last < lastIndex) this.$measure(++measured.last, measured)
+    while (measured.first > next) this.measureEntry(--measured.first, measured)
+    while (measured.last < lastIndex) this.measureEntry(++measured.last, measured)
     return next > measured.notTiny
   }
 
-  private $measure(index: number, measured: MeasuredRange): void {
+  private measureEntry(index: number, measured: MeasuredRange): void {
     const { maxEntriesPerMessage, maxMessageBytes } = this.settings
     const tiny = Math.min(LARGE, maxMessageBytes / 2) / maxEntriesPerMessage - 1
     if (index > measured.notTiny && !fitsIn(this.log.entryAt(index), tiny)) measured.notTiny = index
@@ -133,31 +133,31 @@ export abstract class RaftLargeState extends RaftSnapshots {
     const { snapshot, offset } = sending ?? { snapshot: this.snapshot!, offset: 0 }
     const piece = snapshot.data.slice(offset, offset + this.settings.snapshotChunk)
     if (!lineTo(this, follower).admits(`${this.nextIndex[follower]} ${offset}`, piece))
-      return this.$probe(follower)
-    if (isLarge && sending?.offset === 0 && !this.$canSend(snapshot.lastIndex + 1))
+      return this.sendLineProbe(follower)
+    if (isLarge && sending?.offset === 0 && !this.canSendFromIndex(snapshot.lastIndex + 1))
       delete this.outgoing[follower]
     super.sendSnapshot(follower)
-    if (isLarge) this.$sentLarge(follower)
+    if (isLarge) this.recordLargeSend(follower)
   }
 
-  private $canSend(index: number): boolean {
-    return index > this.log.snapshotIndex || this.$replacedAt(index) !== undefined
+  private canSendFromIndex(index: number): boolean {
+    return index > this.log.snapshotIndex || this.replacedAt(index) !== undefined
   }
 
-  private $sentLarge(follower: NodeId): void {
-    this.$largeSent = {
-      ...this.$largeSent,
-      [follower]: { place: this.$placeOf(follower), at: this.env.uptime() },
+  private recordLargeSend(follower: NodeId): void {
+    this.largeSent = {
+      ...this.largeSent,
+      [follower]: { place: this.transferPlaceOf(follower), at: this.env.uptime() },
     }
   }
 
   /** Returns where the next message for a follower begins: in the log, and in a snapshot. */
-  private $placeOf(follower: NodeId): string {
+  private transferPlaceOf(follower: NodeId): string {
     return `${this.nextIndex[follower]} ${this.outgoing[follower]?.offset}`
   }
 
   /** Rule 4: a slow follower gets each entry once, unless it is lost. `Line` implements this flow control. */
-  private $sendEntries(follower: NodeId): void {
+  private sendPacedEntries(follower: NodeId): void {
     const next = this.nextIndex[follower]
     if (next > this.log.lastIndex) return super.sendAppendEntries(follower)
     const isReplaced = next <= this.log.snapshotIndex
@@ -165,7 +165,7 @@ export abstract class RaftLargeState extends RaftSnapshots {
     const line = lineTo(this, follower)
     const batch = batchesInFlight.get(line)
     const first = batch !== undefined && batch.first <= next && next <= batch.last ? batch.first : next
-    if (!line.admits(first, entries)) return this.$probe(follower)
+    if (!line.admits(first, entries)) return this.sendLineProbe(follower)
     batchesInFlight.set(line, { first, last: next + entries.length - 1 })
     if (isReplaced) this.env.send(follower, this.appendEntries(next))
     else super.sendAppendEntries(follower)
@@ -175,7 +175,7 @@ export abstract class RaftLargeState extends RaftSnapshots {
    * Sends a probe: an empty AppendEntries that matches every log. Its number is in `round`, which followers of all
    * versions echo.
    */
-  private $probe(follower: NodeId): void {
+  private sendLineProbe(follower: NodeId): void {
     const probe = lineTo(this, follower).nextProbe(this.env.uptime(), this.settings.heartbeat / 2)
     if (probe === undefined) return
     const heartbeat = { prevLogIndex: 0, prevLogTerm: 0, entries: [], leaderCommit: this.commitIndex }
@@ -186,7 +186,7 @@ export abstract class RaftLargeState extends RaftSnapshots {
     if (!this.answersThisTerm(reply)) return super.handleAppendEntriesReply(reply, from)
     linesOf(this).get(from)?.heard()
     const { round = 0 } = reply
-    if (round < 0) return this.$probeAnswered(from, -round)
+    if (round < 0) return this.handleLineProbeReply(from, -round)
     super.handleAppendEntriesReply(reply, from)
     // The follower has caught up, so reset its flow control.
     if (this.matchIndex[from] >= this.log.lastIndex) linesOf(this).delete(from)
@@ -197,7 +197,7 @@ export abstract class RaftLargeState extends RaftSnapshots {
     super.handleInstallSnapshotReply(reply, from)
   }
 
-  private $probeAnswered(follower: NodeId, probe: number): void {
+  private handleLineProbeReply(follower: NodeId, probe: number): void {
     if (!this.heard.includes(follower)) this.heard.push(follower)
     linesOf(this).get(follower)?.answered(probe)
   }

@@ -24,7 +24,7 @@ export abstract class RaftReconfiguration extends RaftMembership {
    * Volatile, on leaders: the progress of each new server at the last check, and the backlog at the start of the last
    * round.
    */
-  declare private $joined: { progress?: number[]; backlog?: number } | undefined
+  declare private joinProgress: { progress?: number[]; backlog?: number } | undefined
 
   protected handleChangeMembership(request: ChangeMembership): void {
     const { client, serial } = request
@@ -32,7 +32,7 @@ export abstract class RaftReconfiguration extends RaftMembership {
       return this.env.send(client, { type: 'notLeader', serial, leader: this.leaderId })
     }
     if (this.change?.client === client && this.change.serial === serial) return
-    const reason = this.$whyInvalid(request)
+    const reason = this.whyInvalidChange(request)
     if (reason !== undefined) return this.env.send(client, { type: 'refused', serial, reason })
     if (!this.mayChange() || !this.isAllowed(this.targetOf(request))) {
       return this.answer(client, { serial, result: false })
@@ -48,7 +48,7 @@ export abstract class RaftReconfiguration extends RaftMembership {
    * Returns why a change is invalid, or undefined. A member can be removed even if it is missing from this leader's list
    * of servers.
    */
-  private $whyInvalid({ add, learn, remove }: ChangeMembership): string | undefined {
+  private whyInvalidChange({ add, learn, remove }: ChangeMembership): string | undefined {
     const servers = this.env.nodes('server')
     const removable = [...new Set([...servers, ...(this.members ?? [])])]
     return whyUnknown({ add, learn }, servers) ?? whyUnknown({ remove }, removable)
@@ -96,17 +96,17 @@ export abstract class RaftReconfiguration extends RaftMembership {
     this.joining = servers
     this.updatePeers()
     this.catchUp = { round: 0, target: 0, slow: false }
-    this.$awaitProgress()
+    this.awaitJoinProgress()
     this.beginCatchUpRound()
   }
 
-  private $awaitProgress(): void {
-    this.$joined = { ...this.$joined, progress: this.joining.map((id) => this.$progressOf(id)) }
+  private awaitJoinProgress(): void {
+    this.joinProgress = { ...this.joinProgress, progress: this.joining.map((id) => this.joinProgressOf(id)) }
     this.env.setTimer('catchUp', 10 * this.settings.electionTimeout[1])
   }
 
   /** Returns a number that changes with each entry and each piece of a snapshot that a server gets. */
-  private $progressOf(id: NodeId): number {
+  private joinProgressOf(id: NodeId): number {
     return this.matchIndex[id] + (this.outgoing[id]?.offset ?? 0)
   }
 
@@ -115,15 +115,17 @@ export abstract class RaftReconfiguration extends RaftMembership {
    * deadline, because a large snapshot may take any time.
    */
   protected checkProgress(): void {
-    const stalled = this.joining.filter((id, i) => this.$progressOf(id) === this.$joined?.progress?.[i])
+    const stalled = this.joining.filter(
+      (id, i) => this.joinProgressOf(id) === this.joinProgress?.progress?.[i],
+    )
     const isBehind = (id: NodeId): boolean => this.matchIndex[id] < this.catchUp.target
     if (stalled.length === this.joining.length || stalled.some(isBehind)) this.abandonChange()
-    else this.$awaitProgress()
+    else this.awaitJoinProgress()
   }
 
   /** Each round replicates the entries that the log had when the round began. */
   protected beginCatchUpRound(): void {
-    this.$joined = { ...this.$joined, backlog: this.log.lastIndex - this.catchUp.target }
+    this.joinProgress = { ...this.joinProgress, backlog: this.log.lastIndex - this.catchUp.target }
     this.catchUp = { round: this.catchUp.round + 1, target: this.log.lastIndex, slow: false }
     this.env.setTimer('catchUpRound', this.settings.electionTimeout[0])
     for (const server of this.joining) this.sendAppendEntries(server)
@@ -146,7 +148,7 @@ export abstract class RaftReconfiguration extends RaftMembership {
     const { target, slow, round } = this.catchUp
     if (this.joining.some((id) => this.matchIndex[id] < target)) return
     if (!slow) this.env.setTimer('reconfigure', 0)
-    else if (round < 10 || this.log.lastIndex - target < (this.$joined?.backlog ?? 0))
+    else if (round < 10 || this.log.lastIndex - target < (this.joinProgress?.backlog ?? 0))
       this.beginCatchUpRound()
     else this.abandonChange()
   }

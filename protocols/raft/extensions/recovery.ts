@@ -29,17 +29,17 @@ const isAtLeastAsUpToDate = (log: LogEnd, other: LogEnd): boolean =>
  */
 export abstract class RaftRecovery extends RaftSessionExpiry {
   /** Volatile: the current round of recovery requests; undefined unless the server is recovering. */
-  declare private $recovering: RecoveryRound | undefined
+  declare private recovering: RecoveryRound | undefined
   /** Persistent: the end of the most up-to-date log that this server may have had. */
-  declare private $lostLog: LogEnd | undefined
+  declare private lostLog: LogEnd | undefined
 
   /** Tells this server, after its start, that its disk replaces a lost one. `seedbed/real` calls it for the option `admit`. */
   admitted(): void {
-    this.$writeRecovery(null)
-    this.$beginRecovery()
+    this.writeRecovery(null)
+    this.beginDiskRecovery()
   }
 
-  private $writeRecovery(lostLog: LogEnd | null): void {
+  private writeRecovery(lostLog: LogEnd | null): void {
     this.env.disk.replace(RECOVERY_FILE, [lostLog])
     this.env.disk.flush()
   }
@@ -47,17 +47,17 @@ export abstract class RaftRecovery extends RaftSessionExpiry {
   protected override restore(): void {
     super.restore()
     const [lostLog] = this.env.disk.read<LogEnd | null>(RECOVERY_FILE)
-    if (lostLog === null) this.$beginRecovery()
-    else if (lostLog?.lastLogTerm !== undefined) this.$lostLog = lostLog
+    if (lostLog === null) this.beginDiskRecovery()
+    else if (lostLog?.lastLogTerm !== undefined) this.lostLog = lostLog
   }
 
-  private $beginRecovery(): void {
+  private beginDiskRecovery(): void {
     this.env.log('takes no part until all other voters have answered, because it has lost its disk')
-    this.$beginQuestion(false)
+    this.beginRecoveryRound(false)
   }
 
-  private $beginQuestion(isLast: boolean): void {
-    this.$recovering = { nonce: this.env.random('recovery').int(0, 2 ** 30), isLast, replies: new Map() }
+  private beginRecoveryRound(isLast: boolean): void {
+    this.recovering = { nonce: this.env.random('recovery').int(0, 2 ** 30), isLast, replies: new Map() }
     this.askForRecovery()
   }
 
@@ -66,12 +66,12 @@ export abstract class RaftRecovery extends RaftSessionExpiry {
    * knows the voters.
    */
   protected askForRecovery(): void {
-    if (this.$recovering === undefined) return
-    const { nonce } = this.$recovering
+    if (this.recovering === undefined) return
+    const { nonce } = this.recovering
     for (const peer of this.env.peers)
       this.env.send(peer, { type: 'recovery', term: this.currentTerm, nonce })
     this.env.setTimer('recovery', this.settings.heartbeat)
-    this.$continueRecovery()
+    this.continueDiskRecovery()
   }
 
   /**
@@ -86,17 +86,17 @@ export abstract class RaftRecovery extends RaftSessionExpiry {
       type: 'recoveryReply',
       term: this.currentTerm,
       nonce,
-      ...this.$reportedEnd,
-      voters: this.$knownVoters,
+      ...this.reportedEnd,
+      voters: this.knownVoters,
       isSettled:
         leads && this.isVoter() && this.knowsCommitIndex() && this.configurationIndex <= this.commitIndex,
     })
   }
 
   protected handleRecoveryReply(reply: RecoveryReply, from: NodeId): void {
-    if (this.$recovering === undefined || reply.nonce !== this.$recovering.nonce) return
-    this.$recovering.replies.set(from, reply)
-    this.$continueRecovery()
+    if (this.recovering === undefined || reply.nonce !== this.recovering.nonce) return
+    this.recovering.replies.set(from, reply)
+    this.continueDiskRecovery()
   }
 
   /**
@@ -104,26 +104,26 @@ export abstract class RaftRecovery extends RaftSessionExpiry {
    * commit an entry with acknowledgements from the lost disk and from a follower that has already responded. A leader
    * that writes in parallel may then lose that entry itself.
    */
-  private $continueRecovery(): void {
-    const { replies, isLast } = this.$recovering!
+  private continueDiskRecovery(): void {
+    const { replies, isLast } = this.recovering!
     const answers = [...replies.values()]
-    const own = { ...this.$logEnd, voters: this.$knownVoters }
+    const own = { ...this.ownLogEnd, voters: this.knownVoters }
     const best = answers.reduce((best, reply) => (isAtLeastAsUpToDate(reply, best) ? reply : best), own)
     // Only a leader knows the latest voters. In any other log, even the best one so far, they may be outdated.
     const leader = answers.find(({ isSettled, term }) => isSettled && term === this.currentTerm)
     const needed = leader?.voters ?? [...remainingPeers(this.env), ...best.voters]
     if (!needed.every((id) => id === this.env.id || replies.has(id))) return
-    if (isLast) this.$endRecovery(best)
-    else this.$beginQuestion(true)
+    if (isLast) this.endDiskRecovery(best)
+    else this.beginRecoveryRound(true)
   }
 
   /** Rejoins the cluster. The server gives up its vote in `currentTerm`, because the lost disk may have voted in it. */
-  private $endRecovery({ lastLogIndex, lastLogTerm }: LogEnd): void {
+  private endDiskRecovery({ lastLogIndex, lastLogTerm }: LogEnd): void {
     this.votedFor ??= this.env.id
     this.persistState()
-    this.$lostLog = { lastLogIndex, lastLogTerm }
-    this.$writeRecovery(this.$lostLog)
-    this.$recovering = undefined
+    this.lostLog = { lastLogIndex, lastLogTerm }
+    this.writeRecovery(this.lostLog)
+    this.recovering = undefined
     this.env.cancelTimer('recovery')
     this.env.log('takes part again')
   }
@@ -132,16 +132,16 @@ export abstract class RaftRecovery extends RaftSessionExpiry {
    * The log position to report. A server that cannot become a candidate reports only committed entries: if no candidate
    * had its other entries, the recovering server could never vote.
    */
-  private get $reportedEnd(): LogEnd {
-    if (this.isVoter() || this.mayBeNeeded()) return this.$logEnd
+  private get reportedEnd(): LogEnd {
+    if (this.isVoter() || this.mayBeNeeded()) return this.ownLogEnd
     return { lastLogIndex: this.commitIndex, lastLogTerm: this.log.termAt(this.commitIndex) }
   }
 
-  private get $knownVoters(): readonly NodeId[] {
+  private get knownVoters(): readonly NodeId[] {
     return (this.members ?? this.env.nodes('server')).filter((id) => this.isVoter(id))
   }
 
-  private get $logEnd(): LogEnd {
+  private get ownLogEnd(): LogEnd {
     return { lastLogIndex: this.log.lastIndex, lastLogTerm: this.log.lastTerm }
   }
 
@@ -150,32 +150,32 @@ export abstract class RaftRecovery extends RaftSessionExpiry {
    * a majority.
    */
   protected override ignores(message: RaftMessage): boolean {
-    if (this.$recovering === undefined) return super.ignores(message)
+    if (this.recovering === undefined) return super.ignores(message)
     return 'term' in message && message.type !== 'recovery' && message.type !== 'recoveryReply'
   }
 
   /** Votes only for a candidate that has everything that the lost disk may have had. */
   protected override upToDate(lastLogIndex: number, lastLogTerm: number): boolean {
-    const lostLog = this.$lostLog
+    const lostLog = this.lostLog
     if (lostLog !== undefined && !isAtLeastAsUpToDate({ lastLogIndex, lastLogTerm }, lostLog)) return false
     return super.upToDate(lastLogIndex, lastLogTerm)
   }
 
   /** Whether this server may become a candidate. Its own log must have everything that the lost disk may have had. */
-  private get $mayStand(): boolean {
+  private get mayStandAfterRecovery(): boolean {
     return (
-      this.$recovering === undefined &&
-      (this.$lostLog === undefined || isAtLeastAsUpToDate(this.$logEnd, this.$lostLog))
+      this.recovering === undefined &&
+      (this.lostLog === undefined || isAtLeastAsUpToDate(this.ownLogEnd, this.lostLog))
     )
   }
 
   protected override startElection(): void {
-    if (this.$mayStand) super.startElection()
+    if (this.mayStandAfterRecovery) super.startElection()
     else this.forgetLeader()
   }
 
   /** A late TimeoutNow may be meant for the lost disk, whose log was complete. */
   protected override handleTimeoutNow(message: TimeoutNow): void {
-    if (this.$mayStand) super.handleTimeoutNow(message)
+    if (this.mayStandAfterRecovery) super.handleTimeoutNow(message)
   }
 }

@@ -39,7 +39,7 @@ export abstract class RaftSessionExpiry extends RaftReconfiguration {
 
   protected override commandOf(request: ClientRequest): Command {
     const command = super.commandOf(request)
-    if (!this.sessionsExpire && !this.$hasEarlierSession(request)) return command
+    if (!this.sessionsExpire && !this.hasEarlierSession(request)) return command
     // A large value cannot be a session id, and might not fit into an AppendEntries.
     const session = fitsIn(request.session, 100) ? request.session : 0
     const sessionTimeout = this.sessionsExpire ? this.settings.sessionTimeout : Infinity
@@ -47,14 +47,14 @@ export abstract class RaftSessionExpiry extends RaftReconfiguration {
   }
 
   /** Returns whether a request names a session that an earlier leader may have opened. If it has expired, a retry must not be applied. */
-  private $hasEarlierSession({ session }: ClientRequest): boolean {
+  private hasEarlierSession({ session }: ClientRequest): boolean {
     if (typeof session !== 'number') return false
     if (this.sessions.time > 0) return true
     return this.log.from(this.lastApplied + 1, Infinity).some(({ command }) => command?.registers)
   }
 
   /** Returns the timeout under which a command was logged; 0 if it needs no session. Versions 1.0 and 1.1 did not log it. */
-  private $timeoutOf({ session, registers, time, sessionTimeout }: Command): number {
+  private loggedSessionTimeoutOf({ session, registers, time, sessionTimeout }: Command): number {
     if (time === undefined || (session === undefined && !registers)) return 0
     if (sessionTimeout !== undefined) return sessionTimeout
     const all = [...recordedOptions<RaftSettings>(this.env.disk), this.settings]
@@ -64,12 +64,12 @@ export abstract class RaftSessionExpiry extends RaftReconfiguration {
   protected override applyEntry(entry: LogEntry): void {
     const { command } = entry
     if (command === null) return super.applyEntry(entry)
-    const timeout = this.$timeoutOf(command)
+    const timeout = this.loggedSessionTimeoutOf(command)
     if (timeout === 0) {
       serversWithTimestampedSessions.delete(this)
       return super.applyEntry(entry)
     }
-    this.$expire(this.timeOf(command), timeout)
+    this.expireIdleSessions(this.timeOf(command), timeout)
     if (command.registers) this.openSession(command, entry)
     else if (this.isOpen(command)) super.applyEntry(entry)
     else this.refuseExpired(command, entry)
@@ -79,7 +79,7 @@ export abstract class RaftSessionExpiry extends RaftReconfiguration {
    * Expires sessions. Results that were stored without a session get their timestamp now, so that retries are recognised
    * for a full timeout.
    */
-  private $expire(time: number, timeout: number): void {
+  private expireIdleSessions(time: number, timeout: number): void {
     if (!serversWithTimestampedSessions.has(this)) {
       const { latest } = this.sessions.snapshot() as unknown as { latest: [string, Session][] }
       for (const [client, last] of latest)
@@ -118,7 +118,7 @@ export abstract class RaftSessionExpiry extends RaftReconfiguration {
 
   protected override sessionAfter(command: Command, serial: number, result: Session['result']): Session {
     const session = super.sessionAfter(command, serial, result)
-    if (this.$timeoutOf(command) === 0) return session
+    if (this.loggedSessionTimeoutOf(command) === 0) return session
     return { ...session, session: command.session ?? 0, time: this.sessions.time }
   }
 }

@@ -65,14 +65,14 @@ export const electionSafety: Check = guarantee({
       changed(node: NodeView) {
         const server = serverOn(node)
         if (server?.role === 'leader') return addLeader(node, server)
-        if (elections.has(node.id) && !server?.$isSteppingDown) elections.delete(node.id)
+        if (elections.has(node.id) && !server?.isSteppingDown) elections.delete(node.id)
         return undefined
       },
       // A leader that waits for nothing, and still has its role, has not stepped down.
       end() {
         for (const node of run.nodes) {
           const server = elections.has(node.id) ? serverOn(node) : null
-          if (!server?.$isSteppingDown || node.awaitsStorage || node.isHeldUp) continue
+          if (!server?.isSteppingDown || node.awaitsStorage || node.isHeldUp) continue
           const message = addLeader(node, server)
           if (message !== undefined) return { verdict: 'fail', message }
         }

@@ -10,7 +10,7 @@ export { PerNode } from 'seedbed/protocols/replicated-log'
 export interface RaftView {
   readonly role: Role
   /** Whether the server still has the role of a leader, although `role` is `follower`: see `UserServerView`. */
-  readonly $isSteppingDown?: boolean
+  readonly isSteppingDown?: boolean
   readonly currentTerm: number
   readonly commitIndex: number
   readonly lastApplied: number

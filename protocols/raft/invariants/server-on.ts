@@ -127,7 +127,7 @@ class UserServerView implements RaftView {
     return role
   }
 
-  get $isSteppingDown(): boolean {
+  get isSteppingDown(): boolean {
     return this.role !== 'leader' && this.leadership !== undefined
   }
 

@@ -189,7 +189,7 @@ export class CallLog {
     this.last = message
     if (this.gateway.incarnation !== this.incarnation) this.restart(this.gateway)
     this.isBreakerOnly ||=
-      (this.gateway.process as { $isBreakerOnly?: boolean } | null)?.$isBreakerOnly === true
+      (this.gateway.process as { isBreakerOnly?: boolean } | null)?.isBreakerOnly === true
     if (this.load >= this.crowd) this.lastCrowded = this.now
     if (this.calls.size > 0) this.lastCall = this.now
     // Messages that the gateway sent in the meantime may leave a slow node at the same instant.

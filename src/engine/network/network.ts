@@ -70,10 +70,10 @@ export class Network implements Transport {
   /** The indexes in `links` of the links that exist. A link is created on first use. */
   private readonly used: number[] = []
   private readonly unused = new UnusedLinks()
-  private $ids: readonly string[] = []
+  private nodeNames: readonly string[] = []
   private size = 0
   private readonly fifo: boolean
-  private readonly $maxBytes: number | undefined
+  private readonly maxBytes: number | undefined
   /** The sampler for all links without their own latency. */
   private readonly sampler: Sampler
   /** The number of active link faults in the whole network. While it is 0, deliveries skip the test for a cut link. */
@@ -89,14 +89,14 @@ export class Network implements Transport {
     decisions: NetworkDecisions = {},
   ) {
     this.fifo = options.fifo ?? false
-    this.$maxBytes = options.maxMessageBytes
+    this.maxBytes = options.maxMessageBytes
     this.sampler = samplerOf(options.latency ?? uniform(1, 10))
     this.decided = new PlannedDeliveries(streams, decisions)
   }
 
   attach(carrier: Carrier): void {
     this.carrier = carrier
-    const ids = (this.$ids = carrier.nodeIds)
+    const ids = (this.nodeNames = carrier.nodeIds)
     this.size = ids.length
     const places = this.size > MAX_DENSE_TABLE_NODES ? 0 : this.size * this.size
     this.links = new Array<NetworkLink | undefined>(places).fill(undefined)
@@ -109,8 +109,8 @@ export class Network implements Transport {
     if (this.awaited.size > 0) this.awaited.delete((message as { type?: unknown } | null)?.type)
     const link = this.link(from, to)
     const latency = link.nextLatency()
-    if (this.$maxBytes !== undefined && !fitsIn(message, this.$maxBytes)) {
-      this.reason = `it has ${encodedSize(message)} bytes, and maxMessageBytes is ${this.$maxBytes}`
+    if (this.maxBytes !== undefined && !fitsIn(message, this.maxBytes)) {
+      this.reason = `it has ${encodedSize(message)} bytes, and maxMessageBytes is ${this.maxBytes}`
       return DROPPED
     }
     if (link.troubled) return this.routeThrough(link, from, to, message, now, sent, latency)
@@ -119,7 +119,7 @@ export class Network implements Transport {
 
   /** Returns whether a message is small enough for this network. @internal */
   $carries(message: unknown): boolean {
-    return this.$maxBytes === undefined || fitsIn(message, this.$maxBytes)
+    return this.maxBytes === undefined || fitsIn(message, this.maxBytes)
   }
 
   /** @internal */
@@ -182,10 +182,10 @@ export class Network implements Transport {
     spares?: (from: string, to: string) => boolean,
   ): () => void {
     const area: LinkSelection = {
-      from: this.$positionsOf(from),
-      to: this.$positionsOf(to),
+      from: this.positionsOf(from),
+      to: this.positionsOf(to),
       condition,
-      spares: spares && ((a, b) => spares(this.$ids[a], this.$ids[b])),
+      spares: spares && ((a, b) => spares(this.nodeNames[a], this.nodeNames[b])),
     }
     this.unused.addArea(area)
     this.conditions++
@@ -197,7 +197,7 @@ export class Network implements Transport {
     }
   }
 
-  private $positionsOf(ids: readonly string[]): Map<number, number> {
+  private positionsOf(ids: readonly string[]): Map<number, number> {
     const positions = new Map<number, number>()
     for (let i = 0; i < ids.length; i++) positions.set(this.indexOf(ids[i]), i)
     return positions
@@ -377,7 +377,7 @@ export class Network implements Transport {
   }
 
   private newLink(from: number, to: number): NetworkLink {
-    const ids = this.$ids
+    const ids = this.nodeNames
     const name = `${ids[from]}>${ids[to]}`
     const own = this.options.links?.[name]
     const sampler = own === undefined ? this.sampler : samplerOf(own)

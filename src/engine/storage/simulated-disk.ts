@@ -103,7 +103,7 @@ export class SimulatedDisk implements DiskDevice {
     if (needsSpace) this.refuseWhenFull(file)
     this.version++
     const state = this.file(file)
-    this.$addPending(file, 'append', state.records.length, record, null, safeFrom)
+    this.addPending(file, 'append', state.records.length, record, null, safeFrom)
     state.records.push(record)
   }
 
@@ -112,14 +112,14 @@ export class SimulatedDisk implements DiskDevice {
     const state = this.file(file)
     if (length >= state.records.length) return
     this.version++
-    this.$addPending(file, 'truncate', length, undefined, state.cut(length), safeFrom)
+    this.addPending(file, 'truncate', length, undefined, state.cut(length), safeFrom)
   }
 
   replace(file: string, records: readonly unknown[], safeFrom?: Micros, needsSpace = true): void {
     this.opened.add(file)
     if (needsSpace) this.refuseWhenFull(file)
     this.version++
-    this.$addPending(file, 'replace', 0, records, this.file(file), safeFrom)
+    this.addPending(file, 'replace', 0, records, this.file(file), safeFrom)
     const contents = new FileContents()
     // The records are frozen, which makes `slice` many times slower than a loop.
     for (let i = 0; i < records.length; i++) contents.records.push(records[i])
@@ -282,7 +282,7 @@ export class SimulatedDisk implements DiskDevice {
     return part.bytes.length
   }
 
-  private $addPending(
+  private addPending(
     file: string,
     kind: PendingWrite['kind'],
     at: number,

@@ -176,8 +176,8 @@ export class StateLog implements States {
   readonly logs: LogChange[] = []
   /** @internal */
   readonly views: LastView[] = []
-  private readonly $lastView = new Map<string, View>()
-  private readonly $committed = new CommittedEntries()
+  private readonly lastView = new Map<string, View>()
+  private readonly committedEntries = new CommittedEntries()
   private readonly lastRole = new Map<string, string | undefined>()
   private readonly last = new Map<
     string,
@@ -205,9 +205,9 @@ export class StateLog implements States {
   /** Finishes the recording: stores each process's last `toView()` result, and infers roles for servers that report none. @internal */
   end(micros: number): void {
     for (const { id, process, clock } of this.nodes) {
-      const view = this.$lastView.get(id)
+      const view = this.lastView.get(id)
       if (!view) continue
-      const committed = this.$committed.of(id)
+      const committed = this.committedEntries.of(id)
       this.views.push({ ...copyView(view), id, isDown: !process, clock: clock?.read(micros) ?? 0, committed })
     }
     for (const [node, { best }] of this.unnamed)
@@ -220,7 +220,7 @@ export class StateLog implements States {
     const process = getNodeState(node)
     const fields = process as Readonly<Record<string, unknown>> | null
     const view = readProcessView(process)
-    if (view) this.$lastView.set(id, view)
+    if (view) this.lastView.set(id, view)
     const role = fields === null ? undefined : (view?.role ?? getProcessRole(fields))
     if (!this.lastRole.has(id) && !env?.host && kind !== 'client') {
       if (!this.unnamed.has(id)) this.unnamed.set(id, new RoleFieldFinder())
@@ -242,7 +242,7 @@ export class StateLog implements States {
     const changed: Record<string, string> = {}
     const view = readProcessView(process) ?? {}
     const { role, values } = copyView(view)
-    this.$committed.look(id, values)
+    this.committedEntries.look(id, values)
     for (const [name, value] of Object.entries({ ...(role !== undefined && { role }), ...values })) {
       // Skip quorum fields. Their names change, as in "votes in term 3", and removed fields are not tracked, so old ones would stay listed.
       if (isQuorum(value)) continue

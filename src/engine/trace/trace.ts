@@ -184,10 +184,10 @@ export class Trace {
   private readonly columns = new TraceColumns()
 
   /** @param ids - returns the names of the nodes, by their index */
-  constructor(private readonly $ids: () => readonly string[]) {}
+  constructor(private readonly nodeNames: () => readonly string[]) {}
 
   /** Returns the names of the nodes, by their index. */
-  readonly nodeIds = (): readonly string[] => [...this.$ids()]
+  readonly nodeIds = (): readonly string[] => [...this.nodeNames()]
 
   /** Returns the events as an array. */
   toJSON(): TraceEvent[] {
@@ -256,8 +256,8 @@ export class Trace {
   equals(id: number, other: Trace, otherId: number): boolean {
     const a = this.columns
     const b = other.columns
-    const ids = this.$ids()
-    const otherIds = other.$ids()
+    const ids = this.nodeNames()
+    const otherIds = other.nodeNames()
     return (
       a.time(id) === b.time(otherId) &&
       a.kind(id) === b.kind(otherId) &&
@@ -302,7 +302,7 @@ export class Trace {
     payload: unknown,
     ordinal = NONE,
   ): TraceEvent {
-    const ids = this.$ids()
+    const ids = this.nodeNames()
     return {
       id,
       kind: eventKindNames[kind],

@@ -19,7 +19,7 @@ export async function testSharedState(
   const failed = whole.failures.find(({ verdict }) => verdict === 'fail')
   const kept =
     failed && failed.violations[0]?.check !== 'determinism' ? found.kept.get(failed.seed) : undefined
-  const ofMembers = await repetition.$sharing(kept?.failure)
+  const ofMembers = await repetition.sharing(kept?.failure)
   if (
     ofMembers === undefined &&
     (programs ? whole : removeAccepted({ whole, outages }, seeds).result).failed > 0

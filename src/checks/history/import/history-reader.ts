@@ -84,7 +84,7 @@ export class HistoryReader {
   private elements = 0
   private events = 0
   /** The line of the first compare-and-set of the form `[key from to]`. */
-  private $keyedCas: number | undefined
+  private keyedCas: number | undefined
 
   constructor(private readonly options: HistoryReaderOptions = {}) {
     assertOptions(options)
@@ -150,10 +150,10 @@ export class HistoryReader {
    */
   operations(order = this.options.order): readonly Operation[] {
     this.cutter?.assertWhole()
-    this.$assertWrittenValues()
-    const history = this.$withKeys(this.pairs.operations())
+    this.assertWrittenValues()
+    const history = this.withKeys(this.pairs.operations())
     const { times } = this.pairs
-    if (order !== 'lines') this.$assertTimes()
+    if (order !== 'lines') this.assertTimes()
     if (order === 'lines' || (order === undefined && !times.decreases)) return history
     if (times.unusable === undefined) return times.ordered(history, order)
     throw new HistoryFormatError(
@@ -164,7 +164,7 @@ export class HistoryReader {
   }
 
   /** @throws HistoryFormatError if a time cannot be read, or cannot be compared with the others @internal */
-  $assertTimes(): void {
+  assertTimes(): void {
     const { invalid } = this.pairs.times
     if (invalid === undefined) return
     const remedy = 'If the lines are in the true order, set order to "lines" (--order lines)'
@@ -172,7 +172,7 @@ export class HistoryReader {
   }
 
   /** The line number of the first timestamp that is neither a number nor a date. @internal */
-  get $ignoredTime(): number | undefined {
+  get ignoredTime(): number | undefined {
     return this.pairs.times.ignored
   }
 
@@ -186,7 +186,7 @@ export class HistoryReader {
     return this.pairs.times.conflict(this.pairs.operations())
   }
 
-  private $assertWrittenValues(): void {
+  private assertWrittenValues(): void {
     const late = this.pairs.lateValues?.found
     if (late === undefined) return
     throw new HistoryFormatError(
@@ -197,7 +197,7 @@ export class HistoryReader {
   }
 
   /** Splits `[key value]` pairs, if `independent: 'auto'` detects them. */
-  private $withKeys(history: readonly ImportedOperation[]): readonly Operation[] {
+  private withKeys(history: readonly ImportedOperation[]): readonly Operation[] {
     if (this.options.independent !== 'auto') return history
     const independent = detectIndependentKeys(history)
     if (independent === 'unclear')
@@ -206,10 +206,10 @@ export class HistoryReader {
         history[0].invoked,
         'every value is a pair, which may be [key value] of independent keys or one value; choose with the option independent (--independent or --no-independent)',
       )
-    if (independent === 'no' && this.$keyedCas !== undefined)
+    if (independent === 'no' && this.keyedCas !== undefined)
       throw new HistoryFormatError(
         this.source,
-        this.$keyedCas,
+        this.keyedCas,
         'cas: found a value of [key from to], but not all other values are [key value]; expected one form for all operations',
       )
     if (independent === 'no') return history
@@ -261,7 +261,7 @@ export class HistoryReader {
       const event = parse()
       if (event === undefined) return
       this.events++
-      this.pairs.add(this.$withPairedCas(this.translated(event), line), { line, number })
+      this.pairs.add(this.withPairedCas(this.translated(event), line), { line, number })
     } catch (error) {
       const place = this.countsEvents ? `event ${number}: ` : ''
       throw new HistoryFormatError(this.source, line, place + (error as Error).message)
@@ -269,11 +269,11 @@ export class HistoryReader {
   }
 
   /** Converts a compare-and-set of the form `[key from to]` to Jepsen's `[key [from to]]`. */
-  private $withPairedCas(event: HistoryEvent, line: number): HistoryEvent {
+  private withPairedCas(event: HistoryEvent, line: number): HistoryEvent {
     const { f, value } = event
     if (f !== 'cas' || !this.options.independent || !Array.isArray(value) || value.length !== 3) return event
     // Remembers the first such line for error messages. Completions are skipped, because a `fail` event's value may be an error instead.
-    if (event.type === 'invoke') this.$keyedCas ??= line
+    if (event.type === 'invoke') this.keyedCas ??= line
     return { ...event, value: [value[0], value.slice(1)] }
   }
 

@@ -55,9 +55,9 @@ export class Repetition {
   >()
   private readonly early = new Set<number>()
   /** The runs of the campaign's first `MAX_WATCHED_SEEDS` seeds, with any verdict. The test for shared variables reports on one of them. */
-  private readonly $firstRuns: RunSummary[] = []
-  private readonly $members: MemberSharingDetector | undefined
-  private $shared: Promise<RunSummary | undefined> | undefined
+  private readonly firstRuns: RunSummary[] = []
+  private readonly memberSharing: MemberSharingDetector | undefined
+  private sharedRun: Promise<RunSummary | undefined> | undefined
 
   /** @param from - the first seed of all shards */
   constructor(
@@ -65,7 +65,7 @@ export class Repetition {
     private readonly from: number,
     private readonly options: RepeatOptions,
   ) {
-    this.$members = options.isListed
+    this.memberSharing = options.isListed
       ? undefined
       : MemberSharingDetector.of(instantiateScenario(scenario, options))
   }
@@ -74,7 +74,7 @@ export class Repetition {
   look(first: RunSummary, origin: RunProvenance = 'here'): void {
     const { seed, verdict } = first
     const offset = seed - this.from
-    if (offset < MAX_WATCHED_SEEDS) this.$firstRuns.push(first)
+    if (offset < MAX_WATCHED_SEEDS) this.firstRuns.push(first)
     if (verdict !== 'pass') return
     if (offset < MAX_WATCHED_SEEDS) this.early.add(seed)
     // Skip seeds that end in 9. They are coverage-guided, so rebuilding their plan would take three more runs.
@@ -87,13 +87,14 @@ export class Repetition {
   async failure(): Promise<RunSummary | undefined> {
     const { scenario, options } = this
     const { isIsolated } = getHosting(instantiateScenario(scenario, options).parts)
-    const outer = isIsolated || options.isListed ? undefined : this.$outer
-    const shared = await this.$sharing()
+    const outer = isIsolated || options.isListed ? undefined : this.outer
+    const shared = await this.sharing()
     if (shared !== undefined) return shared
     // Decide whether to look for calls through saved references, as in `const now = Date.now`. In `cluster` nodes, only a reference to the
     // real function is suspect. In other processes, one to the simulated replacement is too.
     const reachesSaved =
-      this.$members?.hasSavedClock === true || (!this.$members?.areAllServers && outer?.reachesSaved)
+      this.memberSharing?.hasSavedClock === true ||
+      (!this.memberSharing?.areAllServers && outer?.reachesSaved)
     const work = async (): Promise<RunSummary | undefined> =>
       (await this.differing()) ?? (reachesSaved ? this.calling() : undefined)
     // Hide the side effects of the reruns, because a test may collect values in its checks and expect them only once per seed.
@@ -106,22 +107,22 @@ export class Repetition {
    *
    * @param failure - a failure of the campaign. If it also occurs without sharing, it counts, and the result is undefined
    */
-  async $sharing(failure?: { readonly seed: number; readonly plan: Plan }): Promise<RunSummary | undefined> {
-    const shared = await (this.$shared ??= this.$findSharing())
+  async sharing(failure?: { readonly seed: number; readonly plan: Plan }): Promise<RunSummary | undefined> {
+    const shared = await (this.sharedRun ??= this.findSharing())
     if (shared === undefined || failure === undefined) return shared
-    return (await this.$members!.failsApart(failure.seed, failure.plan)) ? undefined : shared
+    return (await this.memberSharing!.failsApart(failure.seed, failure.plan)) ? undefined : shared
   }
 
   /** Returns the warning about module state that nodes share, if any. @param repeats - whether the campaign's runs were reproducible */
   $warning(repeats: boolean): string | undefined {
-    return repeats ? this.$members?.warning : this.$members?.advice
+    return repeats ? this.memberSharing?.warning : this.memberSharing?.advice
   }
 
-  private async $findSharing(): Promise<RunSummary | undefined> {
-    const runs = this.$firstRuns.sort((a, b) => a.seed - b.seed)
+  private async findSharing(): Promise<RunSummary | undefined> {
+    const runs = this.firstRuns.sort((a, b) => a.seed - b.seed)
     if (runs.length === 0) return undefined
     // Test more seeds than have run. The campaign may have stopped at its first seed, while the sharing shows only in a seed with a crash.
-    const found = await this.$members?.find(
+    const found = await this.memberSharing?.find(
       Array.from({ length: MAX_WATCHED_SEEDS }, (_, i) => runs[0].seed + i),
     )
     if (found === undefined) return undefined
@@ -129,7 +130,7 @@ export class Repetition {
     return { ...run, verdict: 'fail', violations: [found.violation], undecided: [] }
   }
 
-  private get $outer(): OuterStateSnapshot | undefined {
+  private get outer(): OuterStateSnapshot | undefined {
     return this.options.outer ?? OuterStateSnapshot.latest(this.scenario, this.options.parameters)
   }
 
@@ -181,7 +182,7 @@ export class Repetition {
     if (difference !== undefined && call !== undefined)
       return markNondeterministic(first, `${head}: ${call.sentence}\n${difference}`)
     const alone = await this.runFirst(seed)
-    const outliving = this.$outlivingIn(alone)
+    const outliving = this.outlivingIn(alone)
     if (difference !== undefined) {
       const isNamed = outliving === undefined || difference.includes(outliving)
       return markNondeterministic(first, `${head}: ${isNamed ? '' : `${outliving}\n`}${difference}`)
@@ -194,14 +195,14 @@ export class Repetition {
     return markNondeterministic(first, `${head}: ${outliving ?? call?.sentence ?? outlives([])}`)
   }
 
-  private $outlivingIn(alone: IsolatedRunResult | undefined): string | undefined {
-    const variables = alone?.outliving ?? this.$outer?.changed() ?? []
+  private outlivingIn(alone: IsolatedRunResult | undefined): string | undefined {
+    const variables = alone?.outliving ?? this.outer?.changed() ?? []
     return variables.length > 0 ? outlives(variables) : undefined
   }
 
   private async runFirst(seed: number): Promise<IsolatedRunResult | undefined> {
     if (this.options.runFirst !== undefined) return this.options.runFirst(seed)
-    const { result, outliving } = await runFromSnapshot(this.$outer, this.scenario, {
+    const { result, outliving } = await runFromSnapshot(this.outer, this.scenario, {
       ...this.optionsOf(seed),
       quiet: true,
     })

@@ -23,7 +23,12 @@ export function environmentNear(file: string, service: string): [string, string]
   const names = Object.keys({ ...open, ...secret }).filter((key) => key !== '$shared')
   const chosen = names.find((key) => LOCAL.isIn(key)) ?? names[0] ?? ''
   // The secrets of production are of no use in a simulation.
-  const parts = [open.$shared, secret.$shared, open[chosen], PRODUCTION.isIn(chosen) ? {} : secret[chosen]]
+  const parts = [
+    open.sharedRun,
+    secret.sharedRun,
+    open[chosen],
+    PRODUCTION.isIn(chosen) ? {} : secret[chosen],
+  ]
   return parts.flatMap((part) => flat(fieldsOf(part), ''))
 }
 

@@ -65,7 +65,7 @@ export async function readHistoryFile(
     // An empty file is probably a failed recording, not a history without operations.
     if (blank) throw new InputError(`${source}:1`, 'expected a history, found an empty file')
     reader.end()
-    if (options.order !== 'lines') reader.$assertTimes()
+    if (options.order !== 'lines') reader.assertTimes()
     // The command has only built-in models, and none of them knows the commands of operators.
     const history = reader.operations('lines').filter(isDataOperation)
     if (history.length === 0)
@@ -77,7 +77,7 @@ export async function readHistoryFile(
       completionsOnly,
       lacksAnswers,
       timeConflict,
-      ignoredTime: options.order === 'lines' ? undefined : reader.$ignoredTime,
+      ignoredTime: options.order === 'lines' ? undefined : reader.ignoredTime,
       ordered: (order) => reader.operations(order).filter(isDataOperation),
     }
   } catch (error) {
