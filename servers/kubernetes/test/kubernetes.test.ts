@@ -310,9 +310,9 @@ it.each([
 
 it('keepsDependents finds a deleted volume of a live owner, and needs an owner to judge', async () => {
   const core = 'http://kubernetes:6443/api/v1/namespaces/default'
-  const post = async (resource: string, metadata: object) =>
+  const post = async (resource: string, metadata: object, spec = {}) =>
     (
-      await fetch(`${core}/${resource}`, { method: 'POST', body: JSON.stringify({ metadata, spec: {} }) })
+      await fetch(`${core}/${resource}`, { method: 'POST', body: JSON.stringify({ metadata, spec }) })
     ).json() as Promise<any>
   const deleting = (isOwned: boolean) =>
     scenario({
@@ -323,7 +323,8 @@ it('keepsDependents finds a deleted volume of a live owner, and needs an owner t
         process: client(async () => {
           const { uid } = (await post('configmaps', { name: 'db' })).metadata
           const ownerReferences = isOwned ? [{ apiVersion: 'v1', kind: 'ConfigMap', name: 'db', uid }] : []
-          await post('persistentvolumeclaims', { name: 'data', ownerReferences })
+          const spec = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } }
+          await post('persistentvolumeclaims', { name: 'data', ownerReferences }, spec)
           await fetch(`${core}/persistentvolumeclaims/data`, { method: 'DELETE' })
         }),
         workload: { draw: () => [{ at: 100, input: null }], probe: () => null },

@@ -42,11 +42,6 @@ it('rejects another value of trace', async () => {
   )
 })
 
-it('keeps trace a boolean for programs that derive their options from run', () => {
-  expectTypeOf<Parameters<typeof run>[1]['trace']>().toEqualTypeOf<boolean | undefined>()
-  const wrapper: typeof run = (tested, options) =>
-    run(tested, { ...options, trace: options.trace satisfies boolean | undefined })
-  // @ts-expect-error -- a call still accepts only the three values
-  const misspelt = (tested: Parameters<typeof run>[0]) => wrapper(tested, { seed: 1, trace: 'event' })
-  expectTypeOf(misspelt).toBeFunction()
+it('has the three values of trace in its options', () => {
+  expectTypeOf<Parameters<typeof run>[1]['trace']>().toEqualTypeOf<boolean | 'events' | undefined>()
 })
