@@ -93,7 +93,10 @@ describe('controllers', () => {
   const selector = { matchLabels: template.metadata.labels }
   const web = { metadata: { name: 'web' }, spec: { replicas: 2, selector, template } }
   const changed = { ...template, spec: { containers: [{ name: 'web', image: 'web:2' }] } }
-  const volume = { metadata: { name: 'data' }, spec: {} }
+  const volume = {
+    metadata: { name: 'data' },
+    spec: { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } },
+  }
   const db = {
     metadata: { name: 'db' },
     spec: { replicas: 2, selector, template, volumeClaimTemplates: [volume] },
