@@ -47,9 +47,7 @@ function removeInherited(project) {
   const members = /** @type {Declaration[]} */ (project.getReflectionsByKind(ReflectionKind.SomeMember))
   for (const member of members) {
     const { extendedTypes = [] } = /** @type {Declaration} */ (member.parent)
-    const isLinked =
-      member.inheritedFrom?.reflection?.parent?.parent?.kind === ReflectionKind.Module ||
-      extendedTypes.every((type) => type instanceof ReferenceType && type.reflection)
+    const isLinked = extendedTypes.every((type) => type instanceof ReferenceType && type.reflection)
     if (member.inheritedFrom && isLinked && member.kind !== ReflectionKind.Constructor)
       project.removeReflection(member)
   }

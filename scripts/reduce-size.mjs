@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { setImmediate } from 'node:timers/promises'
 import { decode, encode } from '@jridgewell/sourcemap-codec'
 import { parse, tokTypes } from 'acorn'
@@ -91,9 +91,16 @@ async function reduceReadable(files) {
     // Lets esbuild receive the other files, which it reduces meanwhile.
     await setImmediate()
     if (!existsSync(`${file}.map`)) continue
+    const map = readFileSync(`${file}.map`, 'utf8')
+    // A file that only imports and exports has nothing to map.
+    if (map.includes('"mappings":""')) {
+      writeFileSync(file, reduced.replace(/\/\/# sourceMappingURL=.*$/, ''))
+      rmSync(`${file}.map`)
+      continue
+    }
     const lines = reduced.split('\n')
     const shifts = indented.split('\n').map(({ length }, n) => length - lines[n].length)
-    writeFileSync(`${file}.map`, reducedMap(readFileSync(`${file}.map`, 'utf8'), shifts))
+    writeFileSync(`${file}.map`, reducedMap(map, shifts))
   }
 }
 

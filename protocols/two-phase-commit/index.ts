@@ -9,6 +9,12 @@ export type {
   TwoPhaseSettings,
   VoteMessage,
 } from './messages.js'
-export { acknowledges, PresumedAbort, PresumedCommit, PresumedNothing } from './presumptions.js'
+export {
+  acknowledges,
+  type ForgetfulCoordinator,
+  PresumedAbort,
+  PresumedCommit,
+  PresumedNothing,
+} from './presumptions.js'
 export { type XaCode, type XaRecord, type XaState, type Xid } from './xa/codes.js'
 export { XaResourceManager } from './xa/xa-resource-manager.js'

@@ -36,9 +36,9 @@ const batchesInFlight = new WeakMap<Line, { readonly first: number; readonly las
 /** Four rules that let a follower catch up while clients go on writing, if the state is large or the follower is slow. */
 export abstract class RaftLargeState extends RaftSnapshots {
   /** Volatile, on leaders: the most recent compacted entries, as contiguous ranges. */
-  declare private replacedEntries: CompactedEntries[] | undefined
+  declare protected replacedEntries: CompactedEntries[] | undefined
   /** Volatile, on leaders: for each follower, the start position and the send time of the last large message. */
-  declare private largeSent: Record<NodeId, { readonly place: string; readonly at: number }> | undefined
+  declare protected largeSent: Record<NodeId, { readonly place: string; readonly at: number }> | undefined
 
   /**
    * Rule 1: a leader keeps compacted entries in memory, up to the size of the snapshot. Otherwise, a follower that is

@@ -29,9 +29,9 @@ const isAtLeastAsUpToDate = (log: LogEnd, other: LogEnd): boolean =>
  */
 export abstract class RaftRecovery extends RaftSessionExpiry {
   /** Volatile: the current round of recovery requests; undefined unless the server is recovering. */
-  declare private recovering: RecoveryRound | undefined
+  declare protected recovering: RecoveryRound | undefined
   /** Persistent: the end of the most up-to-date log that this server may have had. */
-  declare private lostLog: LogEnd | undefined
+  declare protected lostLog: LogEnd | undefined
 
   /** Tells this server, after its start, that its disk replaces a lost one. `seedbed/real` calls it for the option `admit`. */
   admitted(): void {
