@@ -8,6 +8,7 @@ import { jsoncParserPlugin } from './scripts/jsonc-parser.mjs'
 import { mnemonistPlugin } from './scripts/mnemonist.mjs'
 import { pictureScript } from './scripts/picture-script.js'
 import { raceProgram } from './scripts/race-program.js'
+import { wholeRoot } from './scripts/whole-root.js'
 
 const all = [...entries(), ...internalEntries()]
 const inSrc = all.filter(({ source }) => source.startsWith('src/'))
@@ -67,6 +68,8 @@ const shared: Options = {
   clean: false,
 }
 
+const libraryPlugins = [...shared.esbuildPlugins!, wholeRoot]
+
 const esm: Options = { format: 'esm' }
 /** `--causes` names lines of protocols and scenarios by their source maps. Nothing reads maps of other code, or embedded sources. */
 const mapped: Options = {
@@ -82,7 +85,7 @@ const files = (list: { name: string; source: string }[]) =>
 
 export default defineConfig(
   [
-    { entry: files(inSrc), ...esm },
+    { entry: files(inSrc), ...esm, esbuildPlugins: libraryPlugins },
     { entry: files(servers.length === 0 ? [] : [...servers, createDatabase]), ...esm },
     // Apart, so that its chunks, which use Node's built-ins, stay in its folder. It imports the library by its public names.
     {
@@ -94,6 +97,7 @@ export default defineConfig(
     {
       entry: files(inSrc.filter(({ needsNode }) => !needsNode)),
       ...cjs,
+      esbuildPlugins: libraryPlugins,
     },
     { entry: files([...atRoot, byName]), ...mapped },
     { entry: files(atRoot), ...cjs },

@@ -264,7 +264,7 @@ function swapVariable(slot: RestorableVariable, from: SavedVariables, to: SavedV
 }
 
 const LOAD_MODULE_REMEDY =
-  "replace the static import by a line in the function of cluster: const { Server } = await loadModule(() => import('../verify/server.js'))"
+  "replace the static import by a line in the function of cluster: const { Server } = await loadModule(() => import('./server.js'))"
 
 function describeVariable({ name, file }: VariableLabel): string {
   const [, inPackage] = /.*node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(file ?? '') ?? []
