@@ -16,6 +16,7 @@ import { createInstanceMarker } from './message-label.js'
 import type { FigureOptions } from './options.js'
 import { findRepetitions } from './repetitions.js'
 import { createScene, getLane, getLife, getSource, type Scene } from './scene.js'
+import { concealSecrets } from '../../../engine/input/secrets/conceal.js'
 
 /** A server without any step keeps its lane if there are at most this many servers, because it counts for a majority. */
 const MAX_IDLE_SERVERS = 7
@@ -33,7 +34,8 @@ export function buildFigure(result: RunResult, options: FigureOptions): Figure {
   const mark = createInstanceMarker(options.label ? [] : messages)
   const arrows = messages.map((message) => {
     const arrow = toArrow(message, scene, rowOf, departures.get(message.sending?.id))
-    return { ...arrow, text: mark(message, arrow.text) }
+    // The layout must measure the text that is shown.
+    return { ...arrow, text: concealSecrets(mark(message, arrow.text)) }
   })
   const losses = arrows.flatMap(({ isLost, end }) => (isLost ? end! : []))
   const rows = [...listHeadings(scene, rowOf), ...rowOf.values(), ...departures.values(), ...losses].sort(
