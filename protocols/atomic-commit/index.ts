@@ -16,7 +16,7 @@ export {
   type TransactionManagerSettings,
 } from './transaction-manager.js'
 export { TransactionClient, transactionClient, type TransactionClientOptions } from './client.js'
-export { commitCost } from './commit-cost.js'
+export { commitCost, type CommitCost } from './commit-cost.js'
 export { answersShowReads } from './invariants/records.js'
 export { nobodyWaitsInVain } from './invariants/progress.js'
 export { commitInvariants, commitSafety, recordsInvariants } from './invariants/index.js'

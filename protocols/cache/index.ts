@@ -4,7 +4,7 @@ export { Coalescing, type CoalescingOptions } from './coalescing.js'
 export { cacheInvariants } from './invariants.js'
 export type { CacheMessage } from './messages.js'
 export type { CacheServerOptions, OriginStoreOptions, ReadThroughCacheOptions } from './options.js'
-export { originStore, OriginStore } from './origin-store.js'
+export { originStore, OriginStore, type OriginReplica } from './origin-store.js'
 export {
   ReadThroughCache,
   type CachedValue,

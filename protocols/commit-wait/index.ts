@@ -27,5 +27,5 @@ export {
   type Writes,
 } from './transactions/index.js'
 export { CommitWaitClient } from './client.js'
-export type { CommitRequest, Committed, SnapshotRead, TimeRequest } from './messages.js'
+export type { CommitRequest, Committed, SnapshotRead, TimeRequest, CommitWaitRequest } from './messages.js'
 export { snapshotsComplete, timestampsFollowTime } from './invariants.js'

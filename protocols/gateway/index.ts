@@ -27,3 +27,4 @@ export {
 } from './limits.js'
 export { apiClient, type ApiClientOptions } from './client.js'
 export { gatewayInvariants, limitKept } from './invariants.js'
+export type { ApiBackend } from './api-backend.js'

@@ -8,6 +8,9 @@ export {
   type Dotted,
   type LwwRegister,
   type OrSet,
+  type GCounter,
+  type OrMap,
+  type PNCounter,
 } from './crdts.js'
 export { Gossip, type GossipOptions, type GossipSettings } from './gossip.js'
 export { CausalBroadcast, causalBroadcast } from './causal-broadcast.js'
@@ -20,6 +23,10 @@ export {
   type Replicated,
   account,
   shoppingList,
+  type AccountRequest,
+  type ShoppingList,
+  type ShoppingListValue,
+  type ShoppingListRequest,
 } from './replica.js'
 export { gossipClient, type GossipClientOptions } from './client.js'
 export * from './messages.js'

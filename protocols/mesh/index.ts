@@ -29,4 +29,4 @@ export {
   type PipelineCommand,
   type ReleasePipelineOptions,
 } from './releases.js'
-export type { Migration } from './schema.js'
+export type { Migration, SchemaDatabase } from './schema.js'

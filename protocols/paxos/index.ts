@@ -15,6 +15,6 @@ export {
 export { Acceptor } from './acceptor.js'
 export { Proposer } from './proposer.js'
 export { paxos, Paxos, type PaxosOptions, type PaxosSettings, Synod } from './paxos.js'
-export { paxosRegisters, registersClient } from './registers.js'
+export { paxosRegisters, registersClient, type AboutRegister } from './registers.js'
 export { registersWorkload } from './workload.js'
 export { paxosInvariants } from './invariants.js'

@@ -1,4 +1,4 @@
-export { closedLoop, openLoop, poisson } from './arrivals.js'
+export { closedLoop, openLoop, poisson, type Arrivals } from './arrivals.js'
 export {
   ServiceClient,
   compose,
@@ -8,7 +8,7 @@ export {
   type Remote,
   type RemoteOptions,
 } from './remote.js'
-export { type ConcurrencyLimits, deploy, Service, type ServiceOptions } from './service.js'
+export { type ConcurrencyLimits, deploy, Service, type ServiceOptions, type Deployment } from './service.js'
 export {
   Context,
   failure,
@@ -18,4 +18,5 @@ export {
   type Result,
   type ServiceMessage,
   type ServiceRequest,
+  type Success,
 } from './context.js'

@@ -1,7 +1,7 @@
 export { tcc } from './tcc.js'
 export { TccCoordinator } from './coordinator.js'
 export { TccParticipant } from './participant.js'
-export { stock, type TccResource, type FenceRecord, type FenceStatus } from './resource.js'
+export { stock, type TccResource, type FenceRecord, type FenceStatus, type Stock } from './resource.js'
 export { type TccOptions, type TccSettings } from './options.js'
 export { tccClient, type TccClientOptions } from './client.js'
 export type {

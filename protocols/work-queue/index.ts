@@ -18,5 +18,6 @@ export type {
   SettlementOutcome,
   Subscription,
   WorkQueueMessage,
+  JobDone,
 } from './messages.js'
 export { confirmedMessagesKept, jobsDoneOnce, workQueueInvariants } from './invariants.js'

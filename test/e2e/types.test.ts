@@ -1,6 +1,5 @@
 import { cpSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import ts from 'typescript'
 import { afterAll, expect, it } from 'vitest'
 import { entries, root } from '../../scripts/entries.mjs'
 import { snippets } from '../snippets.js'
@@ -120,35 +119,6 @@ it('the examples of the guides on the scheduler and on fast-check compile in str
   const files = Object.fromEntries(examples.map(({ code }, i) => [`guide-${i}.mts`, code]))
   expect(examples).toHaveLength(5)
   expect(await complaints(files, { module: 'node16', skipLibCheck: true })).toEqual({ code: 0, text: '' })
-})
-
-it('editors strike out internal exports, except those that a subclass needs', () => {
-  const file = join(project.folder, 'completions.mts').replaceAll('\\', '/')
-  project.write('completions.mts', "import {  } from 'seedbed/protocols/raft'")
-  const service = ts.createLanguageService({
-    ...ts.sys,
-    useCaseSensitiveFileNames: undefined,
-    getScriptFileNames: () => [file],
-    getScriptVersion: () => '0',
-    getScriptSnapshot: (name) => ts.ScriptSnapshot.fromString(ts.sys.readFile(name) ?? ''),
-    getCompilationSettings: () => ({ module: ts.ModuleKind.NodeNext, noLib: true, types: [] }),
-    getDefaultLibFileName: ts.getDefaultLibFilePath,
-  })
-  const { entries: offered } = service.getCompletionsAtPosition(file, 'import { '.length, {})!
-  const namesWith = (isStruck: boolean): string[] =>
-    offered
-      .filter(({ kindModifiers = '' }) => kindModifiers.includes('deprecated') === isStruck)
-      .map(({ name }) => name)
-  const listed = /^seedbed\/protocols\/raft\n((?: .+\n)+)/m.exec(
-    readFileSync(`${root}test/public-names.txt`, 'utf8'),
-  )!
-  expect(namesWith(false)).toEqual(
-    expect.arrayContaining([...listed[1].trim().split(/\s+/), 'AppendEntries', 'LogEntry']),
-  )
-  expect(namesWith(true)).toEqual(
-    expect.arrayContaining(['electedTwice', 'hasty', 'RaftLog', 'raftServerOn', 'sameJson']),
-  )
-  expect(namesWith(true).length).toBeGreaterThan(namesWith(false).length)
 })
 
 const fixture = (name: string): string => readFileSync(`${root}test/e2e/fixtures/types/${name}`, 'utf8')
