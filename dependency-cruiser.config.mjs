@@ -7,6 +7,7 @@ const layersBelow = {
   engine: [],
   checks: ['engine'],
   runs: ['engine', 'checks'],
+  stored: ['engine', 'checks', 'runs'],
   tools: ['engine', 'checks', 'runs'],
   hosting: ['engine', 'checks', 'runs', 'tools'],
   services: ['engine', 'checks', 'runs', 'tools', 'hosting'],
@@ -196,9 +197,24 @@ const modules = Object.entries(modulesOf).flatMap(([layer, own]) =>
     folder: `^src/${layer}/${name.split('/').at(-1)}/`,
   })),
 )
+/** The readers of data that earlier releases have stored. Only these loaders may import them. */
+const stored = '^src/stored/'
+const loaders = [
+  // Failures, plans and names of strategies.
+  '^src/runs/search/(failure|replay|shrink/shrink)\\.ts$',
+  '^src/runs/run/(run|strategies/named)\\.ts$',
+  // Journals, links, and what real nodes read.
+  '^src/tools/(cli/run/journal|report/picture/link|real/(journal-format|frames|start-node))\\.ts$',
+]
+/** The files that compare a violation with accepted lines, and so may import `src/stored/accepted/`. */
+const matchers = [
+  '^src/runs/run/(baselines|monitors)\\.ts$',
+  '^src/tools/(campaign/(acceptance-rules|known-failures)|files/accepted-lines)\\.ts$',
+  '^src/hosting/campaign/findings/(causes-in|causes-of-run|findings)\\.ts$',
+]
 const plugIn = '^src/hosting/plug-in\\.ts$'
 /** Code that runs in a browser and gives the same result on every machine. */
-const pure = '^(src/(engine|checks|runs|hosting/runs|tools/(lab|fast-check))|protocols|scenarios)/'
+const pure = '^(src/(engine|checks|runs|stored|hosting/runs|tools/(lab|fast-check))|protocols|scenarios)/'
 
 const project = '^(src|servers|protocols|scenarios|studio|test|bench|scripts)/'
 /** Tests stand beside what they test, and import what they need. */
@@ -247,7 +263,7 @@ const forbidden = [
     comment: `${layer} imports ${layersBelow[layer].join(', ') || 'no other layer'}`,
     severity: /** @type {const} */ ('error'),
     from: { path: `^src/${layer}/` },
-    to: { path: '^src/[^/]+/', pathNot: `^src/(${[layer, ...layersBelow[layer]].join('|')})/` },
+    to: { path: '^src/[^/]+/', pathNot: `^src/(${[layer, 'stored', ...layersBelow[layer]].join('|')})/` },
   })),
   ...modules.flatMap(({ name, folder, mayImport }) =>
     mayImport === null
@@ -261,12 +277,23 @@ const forbidden = [
             path: project,
             pathNot: [
               folder,
+              stored,
               ...modules.filter((one) => mayImport.includes(one.name)).map((one) => one.folder),
               ...(alsoImported[name] ?? []),
             ],
           },
         },
   ),
+  ...[
+    { importers: loaders, to: { path: stored, pathNot: `${stored}accepted/` } },
+    { importers: matchers, to: { path: `${stored}accepted/` } },
+  ].map(({ importers, to }) => ({
+    name: 'stored-by-loaders',
+    comment: 'only a loader imports src/stored/; all other code sees the current format',
+    severity: /** @type {const} */ ('error'),
+    from: { path: '^(src|servers|protocols|scenarios|studio)/', pathNot: [stored, tests, ...importers] },
+    to,
+  })),
   ...['init', 'requests'].map((name) => ({
     name: `${name}-by-index`,
     comment: `other modules import ${name} through its index.ts`,
@@ -302,7 +329,12 @@ const forbidden = [
     severity: 'error',
     from: {
       path: '^src/[^/]+/',
-      pathNot: ['^src/hosting/node-(entry|internal)\\.ts$', plugIn, ...modules.map(({ folder }) => folder)],
+      pathNot: [
+        '^src/hosting/node-(entry|internal)\\.ts$',
+        plugIn,
+        stored,
+        ...modules.map(({ folder }) => folder),
+      ],
     },
     to: {},
   },

@@ -13,8 +13,8 @@ import { fileURLToPath } from 'node:url'
 
 export const root = fileURLToPath(new URL('..', import.meta.url))
 
-/** The folders of `src/`, from the lowest layer to the highest. */
-export const layers = ['engine', 'checks', 'runs', 'tools', 'hosting', 'services']
+/** The folders of `src/`, from the lowest layer to the highest. Loaders in any layer may import `stored`. */
+export const layers = ['engine', 'checks', 'runs', 'stored', 'tools', 'hosting', 'services']
 
 /** The folders whose contents are built into `dist/`. */
 const places = [...layers.map((layer) => `src/${layer}/`), 'src/', 'servers/', '']

@@ -58,7 +58,15 @@ const planted: [file: string, source: string, rules: string[]][] = [
   ['servers/redis/index.ts', "import './codec.js'", []],
   ['src/services/cli/with.ts', "import 'seedbed/redis'; import '../../tools/cli/main.js'", []],
 
+  ['src/stored/journal.ts', "export { links } from '../engine/network/links.js'", []],
+  ['src/stored/accepted/ids.ts', 'export const id = 1', []],
+  ['src/runs/search/failure.ts', "import '../../stored/journal.js'", []],
+  ['src/runs/run/monitors.ts', "import '../../stored/accepted/ids.js'", []],
+
   // Arrows that are not.
+  ['src/runs/run/old.ts', "import '../../stored/journal.js'", ['stored-by-loaders']],
+  ['src/runs/search/replay.ts', "import '../../stored/accepted/ids.js'", ['stored-by-loaders']],
+  ['src/stored/up.ts', "import '../tools/report/text.js'", ['stored-layer']],
   ['src/engine/kernel/up.ts', "import '../network/links.js'", ['kernel-arrows']],
   [
     'src/engine/kernel/up-type.ts',

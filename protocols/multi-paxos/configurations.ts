@@ -15,8 +15,8 @@ export function isMembershipChange(input: unknown): boolean {
 }
 
 /**
- * Returns the window size α that was logged with a membership change; 0 if the quorum sizes were fixed. Versions 1.0 and
- * 1.1 did not log it.
+ * Returns the window size α that was logged with a membership change; 0 if the quorum sizes were fixed. An old entry of a
+ * real disk may lack it.
  */
 export const getLoggedWindow = (value: Value | undefined): number | undefined =>
   value && isMembershipChange(value.input) ? (value as { window?: number }).window : undefined

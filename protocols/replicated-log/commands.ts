@@ -19,7 +19,7 @@ type Outcome = Pick<Session, 'result' | 'rejection'>
 
 /**
  * Applies a command of the log, and returns its result or its refusal. Any other error ends the server, because other servers may not
- * throw it. Servers of version 1.1 went on, so a command of their logs may still fail in this way.
+ * throw it. An old command of a real disk may still fail in this way.
  * @internal
  */
 export function applyLogged(env: Env, command: LogCommand, apply: () => Json): Outcome {

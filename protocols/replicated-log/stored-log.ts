@@ -1,5 +1,5 @@
 /**
- * Keeps the meaning of entries that real servers of versions 1.0 and 1.1 have logged. These entries lack the options on which their results
+ * Keeps the meaning of old entries on the disks of real servers. These entries lack the options on which their results
  * depend. A simulated disk has no such past, so nothing is written to it.
  */
 import type { Disk } from 'seedbed'

@@ -37,7 +37,7 @@ export const NAME = ['string', 'number', 'boolean', 'bigint', 'undefined']
 
 const validation = { isOn: true }
 
-/** Applies a command of a log. One of version 1.0 may have been acknowledged in any form, so no ready-made state machine validates it. @internal */
+/** Applies a command of a log. One that `markOldCommands` has marked may have been acknowledged in any form, so no ready-made state machine validates it. @internal */
 export function asLogged<T>(command: object, apply: () => T): T {
   if (!('$isOfVersion1' in command)) return apply()
   validation.isOn = false
@@ -49,7 +49,7 @@ export function asLogged<T>(command: object, apply: () => T): T {
 }
 
 /**
- * Marks the commands in a file for `asLogged`, if version 1.0 has written this real disk. The marks become durable with the flush that
+ * Marks the commands in a file for `asLogged`, if this real disk has the first journal format. The marks become durable with the flush that
  * converts the journal. They are replicated with their commands, so all servers agree on them.
  *
  * @param field - the field of a record that has its command, or null

@@ -17,7 +17,7 @@ import { standardOutages } from './runs/incidents/standard.js'
 import { everyKind, incidentsBy } from './runs/incidents/strategy.js'
 import { fullSurveyOf } from './runs/incidents/survey-run.js'
 import { explain } from './runs/observed.js'
-import { drawsIncidents, portfolioOf } from './runs/portfolio.js'
+import { drawsIncidents, forPortfolio } from './runs/portfolio.js'
 import { watchPrograms } from './runs/program-watch.js'
 import { looksEmpty, runSmokeTest, worksAsScripted } from './runs/smoke/smoke-run.js'
 
@@ -52,7 +52,7 @@ const plugIn: HostingPlugIn = {
   inspect,
   explain,
 
-  portfolio: portfolioOf,
+  ...forPortfolio,
   incidents: incidentsBy((seed) => seed, everyKind),
   smokeTest: { run: runSmokeTest, looksEmpty, worksAsScripted },
   async outages(subject) {

@@ -1,4 +1,4 @@
-import type { Parameters } from 'seedbed'
+import type { Parameters, Plan } from 'seedbed'
 import type { LabFiles, LessonItem } from '../../src/tools/lab/page-data.js'
 import type { StateTimeline } from '../../src/tools/report/html/states.js'
 import type { RunSpec } from '../../src/tools/report/picture/link.js'
@@ -84,6 +84,8 @@ export interface Ran {
   readonly scenario: string
   readonly verdict: 'pass' | 'fail' | 'undecided'
   readonly digest: string
+  /** The plan, if it is plain JSON that a link can store. */
+  readonly plan?: Plan
   readonly events: number
   /** The end of the faults, ms. Later changes have no effect. */
   readonly faultsEnd: number

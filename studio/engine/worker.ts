@@ -72,6 +72,16 @@ function planOf(scenario: Scenario, before: RunResult, changes: readonly Change[
   })
 }
 
+/** Returns whether a plan may be small enough for a link, and JSON keeps its requests. */
+const fitsLink = ({ operations }: Plan): boolean =>
+  operations.length <= 1_000 && operations.every(({ input }) => input === undefined || isJson(input))
+
+const isJson = (value: unknown): boolean =>
+  typeof value === 'object' && value !== null
+    ? (Array.isArray(value) || Object.getPrototypeOf(value) === Object.prototype) &&
+      Object.values(value).every(isJson)
+    : value === null || typeof value === 'string' || typeof value === 'boolean' || Number.isFinite(value)
+
 async function draw({ subject, changes, around }: RequestOf<'run'>): Promise<Ran> {
   const scenario = await scenarioOf(subject)
   const before = await originalOf(scenario, subject)
@@ -93,6 +103,7 @@ async function draw({ subject, changes, around }: RequestOf<'run'>): Promise<Ran
     scenario: scenario.name,
     verdict,
     digest,
+    ...(!isChanged && fitsLink(result.plan) && { plan: result.plan }),
     events,
     faultsEnd: faultsEndOf(scenario, result),
     violations: violations.map(({ check, message }) => ({ check, message })),
@@ -158,10 +169,10 @@ async function search({ subject, seeds }: RequestOf<'search'>): Promise<Found> {
 }
 
 async function open({ text }: RequestOf<'open'>): Promise<Answers['open']> {
-  const { parseFailure, storedPlan } = await import('../../src/runs/search/failure.js')
+  const { parseFailure } = await import('../../src/runs/search/failure.js')
   const failure = parseFailure(text)
-  const { scenario, mutant, seed, parameters, digest } = failure
-  const subject = { scenario, seed, parameters, plan: storedPlan(failure), ...(mutant && { mutant }) }
+  const { scenario, mutant, seed, parameters, digest, plan } = failure
+  const subject = { scenario, seed, parameters, plan, ...(mutant && { mutant }) }
   return { subject, digest }
 }
 

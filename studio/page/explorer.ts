@@ -140,7 +140,10 @@ async function toggleEditor(text?: string): Promise<void> {
 async function share(): Promise<void> {
   const { changes, original } = runs
   const subject = runs.subject!
-  const hash = await toHash({ version, digest: original.digest, subject, changes, at: runs.at() })
+  const hash = await toHash(
+    { version, digest: original.digest, subject, changes, at: runs.at() },
+    original.plan,
+  )
   history.replaceState(null, '', `#${hash}`)
 }
 

@@ -49,7 +49,7 @@ export abstract class RaftSessionExpiry extends RaftReconfiguration {
     return this.log.from(this.lastApplied + 1, Infinity).some(({ command }) => command?.registers)
   }
 
-  /** Returns the timeout under which a command was logged; 0 if it needs no session. Versions 1.0 and 1.1 did not log it. */
+  /** Returns the timeout under which a command was logged; 0 if it needs no session. An old entry of a real disk may lack it. */
   private $timeoutOf({ session, registers, time, sessionTimeout }: Command): number {
     if (time === undefined || (session === undefined && !registers)) return 0
     if (sessionTimeout !== undefined) return sessionTimeout

@@ -71,17 +71,12 @@ export function checkRecords(records: unknown): void {
     )
 }
 
-/**
- * The version of the model of files. In version 1, all files share one order of writes, a torn write keeps its first half, and a full disk
- * also rejects truncation. Up to version 2, a rename can survive without its file's content even without `partial-write`. Stored plans
- * replay with their version, and `chooseFileModel` selects that of new ones.
- */
-export const FILE_MODEL = 3
-
 /** The part of a disk that only a file system uses. @internal */
 export interface FileSystemDisk {
-  /** The version of the model of files: see `FILE_MODEL`. */
-  readonly model: number
+  /** Whether the run has the switch `simple-files`. */
+  readonly isSimple: boolean
+  /** Whether a rename over another file survives a crash only with its content. */
+  readonly protectsRenames: boolean
   /** The name of the records that store the names of files; undefined until a process uses its file system. */
   journal: string | undefined
   readonly isWritten: boolean

@@ -1,7 +1,7 @@
 import type { WriteSplitter } from './splits.js'
 import type { HostDisk } from './disk.js'
 import type { Env, NodeId } from './env.js'
-import type { MachineModel } from './machine-model.js'
+import type { Legacy } from './legacy.js'
 import type { SocketTracer } from './socket-tracer.js'
 import { shareAcrossCopies } from '../input/index.js'
 
@@ -46,9 +46,6 @@ export interface MachineResource {
   $listUnused?(): readonly string[]
 }
 
-/** The `storageModel` of new plans. */
-export const STORAGE_MODEL = 4
-
 /** The defaults that differ between versions of Node, and that programs can notice. @internal */
 export interface NodeDefaults {
   /** The size of the buffers of streams, bytes. */
@@ -59,14 +56,8 @@ export interface NodeDefaults {
   readonly autoSelectFamilyAttemptTimeout?: number
   /** The value of `Buffer.poolSize`, bytes. */
   readonly bufferPoolSize?: number
-  /** The version of seedbed's model of the members of a cluster, mainly of their storage. */
-  readonly storageModel?: number
-  /** The version of seedbed's model of files: see `FILE_MODEL`. A run records it only if it has used a file system. */
-  readonly fileModel?: number
-  /** The version of the requests that test recovery. A run records it only for a `kvWorkload` without `put`. */
-  readonly probeModel?: number
-  /** The version of seedbed's model of clocks, disks and threads: see `MachineModel`. */
-  readonly machineModel?: number
+  /** Whether a rename over another file survives a crash only with its content. Default: if the scenario excludes `partial-write`. */
+  readonly protectsRenames?: boolean
 }
 
 /** Lets faults act on a machine's open connections. Each method returns the number of affected connections. @internal */
@@ -212,7 +203,7 @@ export interface HostEnv<M = any> extends Env<M> {
   /** Returns the time until all faults end, ms. @internal */
   faultsLeft(): number
   /** @internal */
-  readonly machineModel: MachineModel
+  readonly legacy: Legacy
   /** For each stall of asynchronous storage, a function that ends it. The end of the faults calls them in the background. @internal */
   readonly stalls: Set<() => void>
   /** Declares that the program has seen the current time, so that its clock must never show an earlier one. @internal */

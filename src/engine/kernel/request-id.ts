@@ -21,7 +21,7 @@ export const formatOperationId = (client: NodeId, serial: number): string =>
 interface ParsedOperationId {
   readonly client: string
   readonly serial: number
-  /** False if a suffix was appended to a client's request id, as in "request 3 of c1-credit". Session tables from seedbed 1.1 contain such ids. */
+  /** False if a suffix was appended to a client's request id, as in "request 3 of c1-credit". Stored session tables may contain such ids. */
   readonly isOfClient: boolean
 }
 

@@ -7,7 +7,7 @@ import type { WorldServices } from './world-services.js'
 /** How long a node may stay busy with its current event after a slowdown fault has ended. If more time remains, the event is cut short. */
 const MAX_SLOW_EVENT_OVERRUN: Micros = 1_000_000
 
-type Parts = Pick<WorldServices, 'timers' | 'machineModel'> & { readonly scheduler: Scheduler }
+type Parts = Pick<WorldServices, 'timers' | 'legacy'> & { readonly scheduler: Scheduler }
 
 /**
  * Returns the time that the current handler of a node has reached.
@@ -55,7 +55,7 @@ export function shortenEvent(parts: Parts, node: SimNode): boolean {
 
 /** Calls `change`, which changes the rate of a node's clock. Each running timer then fires when that clock shows its original deadline. */
 export function changeClockRate<T>(parts: Parts, node: SimNode, change: () => T): T {
-  if (!parts.machineModel.has('timersFollowClock')) return change()
+  if (parts.legacy.has('timers-keep-rate')) return change()
   const convert = node.clock.prepareRateChange()
   const result = change()
   node.clock.roundsUp = true

@@ -1,4 +1,5 @@
 import type { NodeId } from './env.js'
+import type { Legacy } from './legacy.js'
 
 /**
  * Tracks which version of an installed program, such as PostgreSQL, each node runs. That depends on the machine and not on the seed, so a run
@@ -10,14 +11,16 @@ export class SoftwareVersions {
   missing: string | undefined
 
   /** @param recorded - the versions to use, by node */
-  constructor(private readonly recorded: Readonly<Record<NodeId, string>> | undefined) {}
+  constructor(
+    private readonly recorded: Readonly<Record<NodeId, string>> | undefined,
+    private readonly legacy: Legacy,
+  ) {}
 
   choose(node: NodeId, available: readonly string[]): string {
     const wanted = this.recorded?.[node]
-    // A plan without a version for this node is from an older seedbed, which used the last entry of `available`. New runs use the first.
     const found =
       wanted === undefined
-        ? available.at(this.recorded === undefined ? 0 : -1)!
+        ? available.at(this.legacy.has('last-software') ? -1 : 0)!
         : (available.find((one) => one === wanted) ??
           available.find((one) => toMajorVersion(one) === toMajorVersion(wanted)))
     if (found === undefined) {

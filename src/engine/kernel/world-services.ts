@@ -26,7 +26,7 @@ export interface WorldServices {
   readonly startDate: string
   readonly splits: HostEnv['splits']
   readonly nodeDefaults: HostEnv['nodeDefaults']
-  readonly machineModel: HostEnv['machineModel']
+  readonly legacy: HostEnv['legacy']
   readonly now: Micros
   /** Ends the process of a node, with this reason. */
   exit(node: SimNode, reason: string): void

@@ -15,7 +15,7 @@ import {
 } from './guard/index.js'
 import { EventRunner, SIGTERM_COMMAND } from './event-runner.js'
 import { CRASH_SIGNAL } from './host-env.js'
-import { chooseMachineModel, MachineModel } from './machine-model.js'
+import type { Legacy, LegacySwitch } from './legacy.js'
 import { Lifecycle } from './lifecycle.js'
 import type { Limits } from './limits.js'
 import { repeatInMacrotasks, type BatchHooks } from './macrotask.js'
@@ -69,8 +69,8 @@ export interface WorldOptions {
   readonly software?: Readonly<Record<NodeId, string>>
   /** For a replay: the version-dependent Node.js defaults, such as stream buffer sizes. Default: those of the running Node.js. */
   readonly nodeDefaults?: NodeDefaults | undefined
-  /** The version of `MachineModel` if there are no `nodeDefaults`. Default: the current one. */
-  readonly machineModel?: number | undefined
+  /** For a replay: the former behaviours that the plan needs. */
+  readonly legacy?: readonly LegacySwitch[] | undefined
 }
 
 /**
@@ -98,7 +98,7 @@ export class World implements WorldServices, BatchHooks {
   /** @internal */
   readonly splits: WriteSplitter
   readonly nodeDefaults: NodeDefaults | undefined
-  readonly machineModel: MachineModel
+  readonly legacy: Legacy
   /** An optional hook that the event loop calls between events, while no handler is running. */
   onRest: (() => void) | undefined
   /** Called after each batch of events, before other code runs. @internal */
@@ -127,11 +127,11 @@ export class World implements WorldServices, BatchHooks {
     this.listener = listener
     this.placesOfCalls = placesOfCalls ?? false
     this.$stacks = options.stacks ?? true
-    this.software = new SoftwareVersions(options.software)
+    this.legacy = new Set(options.legacy)
+    this.software = new SoftwareVersions(options.software, this.legacy)
     this.startDate = options.startDate ?? DEFAULT_START_DATE
     this.splits = options.splits ?? new WriteSplitter()
     this.nodeDefaults = options.nodeDefaults
-    this.machineModel = new MachineModel(chooseMachineModel(options.nodeDefaults, options.machineModel))
     this.silence = quiet === true ? new ConsoleSilencer() : undefined
     this.budget = new RunBudget(limits, roster)
     const { scheduler } = this.budget

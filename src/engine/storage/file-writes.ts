@@ -1,5 +1,5 @@
 /** Tracks a program's files, so that the disk can treat them as a file system does. */
-import { FILE_MODEL, type FileSystemDisk } from '../kernel/disk.js'
+import type { FileSystemDisk } from '../kernel/disk.js'
 import type { RandomStream } from '../kernel/index.js'
 import type { DiskCondition, FileContents, PendingWrite } from './file-contents.js'
 
@@ -13,7 +13,8 @@ interface ContentRecord {
 }
 
 export class FileWrites implements FileSystemDisk {
-  model = FILE_MODEL
+  isSimple = false
+  protectsRenames = true
   journal: string | undefined
   issuedAt = 0
   /** The file that the announced write renames over another one. */
@@ -33,12 +34,12 @@ export class FileWrites implements FileSystemDisk {
 
   beginWrite(file: string, size: number, replacement?: string): void {
     this.sizes.set(file, size)
-    this.replacement = this.model > 2 ? replacement : undefined
+    this.replacement = this.protectsRenames ? replacement : undefined
   }
 
-  /** Returns the size of a file before its latest write; undefined for other records, and for all in version 1. */
+  /** Returns the size of a file before its latest write; undefined for other records, and for all simple files. */
   sizeOf(file: string): number | undefined {
-    return this.model > 1 ? this.sizes.get(file) : undefined
+    return this.isSimple ? undefined : this.sizes.get(file)
   }
 
   /** Divides writes into the groups that reach the disk in order. A file system writes each file back on its own. */

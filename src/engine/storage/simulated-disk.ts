@@ -6,7 +6,7 @@ import {
   type RandomStream,
 } from '../kernel/index.js'
 import type { DiskDevice } from '../kernel/disk.js'
-import type { MachineModel } from '../kernel/machine-model.js'
+import type { Legacy } from '../kernel/legacy.js'
 import { damaged } from '../kernel/seal.js'
 import { toMicros } from '../kernel/time.js'
 import {
@@ -163,7 +163,7 @@ export class SimulatedDisk implements DiskDevice {
     this.version++
     if (unsafe.length === 0) return this.$ioErrors?.dropCache() ?? unsafe
     const partial = this.condition('partial-write')
-    if (partial === undefined && this.$files.model > 2) {
+    if (partial === undefined && this.$files.protectsRenames) {
       const volatile = new Set(unsafe)
       unsafe = unsafe.filter(({ precedes }) => precedes === undefined || volatile.has(precedes))
     }
@@ -197,11 +197,11 @@ export class SimulatedDisk implements DiskDevice {
   }
 
   /** Returns the disk's `io-error` faults and the writes that they have failed. @internal */
-  $enableIoErrors(model: MachineModel): IoErrors {
+  $enableIoErrors(legacy: Legacy): IoErrors {
     return (this.$ioErrors ??= new IoErrors(this.files, {
       listUnflushed: (now) =>
         this.pending.filter((write) => isVolatile(write, now) && write.safeFrom === Infinity),
-      keepsLength: () => model.has('leavesZeros') && this.decisions.chance(0.5),
+      keepsLength: () => !legacy.has('appends-leave-no-zeros') && this.decisions.chance(0.5),
       forget: (file) => {
         this.pending = this.pending.filter((write) => write.file !== file)
         this.version++

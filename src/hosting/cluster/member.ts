@@ -16,7 +16,6 @@ import { Program, type Running } from '../machine/program.js'
 import { isSegment } from '../machine/tcp/segment.js'
 import { isUdp } from '../machine/udp/datagram.js'
 import { hasPackedInstances, packValueIncrementally, unpackValue } from './packed-values.js'
-import { getBehaviour } from '../node/behaviour.js'
 import type { ClusterMember } from './cluster-member.js'
 import { isCurrentMember, ClusterRun } from './cluster-run.js'
 import type { MemberContext } from './member-context.js'
@@ -63,11 +62,11 @@ export class Member extends Program implements MemberContext {
     const main = (exports: unknown): unknown => this.#start(exports)
     super(env, role.start === undefined ? options : Object.assign({ main, keepsRunning: true }, options))
     this.#role = role
-    const behaviour = this.language === 'Node' ? getBehaviour(env) : undefined
-    if (behaviour?.timesStorageCalls)
+    const isNode = this.language === 'Node'
+    if (isNode && !env.legacy.has('instant-storage'))
       this.threads.storage = new StorageTiming(this.effects, () => current()?.handles)
     this.#run = ClusterRun.of(env)
-    this.#run.choosesByRole = behaviour?.choosesMembersByRole === true
+    this.#run.choosesByRole = isNode && !env.legacy.has('clients-ignore-roles')
     if (!this.#run.members.has(env.id)) this.#run.members.set(env.id, { names: role.names })
     this.#transport = role.start && new MemberTransport(this, (name, from) => this.#needs(name, from))
   }

@@ -91,8 +91,7 @@ export class StepQueue {
     const { env } = timing.effects
     const left = Math.max(0, due - timing.effects.uptime())
     // The stall of a step may have begun before the end of the faults was known, as in a story.
-    const hasEnded =
-      left > MAX_LATENCY && env.faultsLeft() === 0 && env.machineModel.has('endsLingeringEffects')
+    const hasEnded = left > MAX_LATENCY && env.faultsLeft() === 0 && !env.legacy.has('effects-outlast-faults')
     timing.after(hasEnded ? 0 : left, label, () => {
       steps.shift()
       if (steps.length > 0) this.scheduleFirst()

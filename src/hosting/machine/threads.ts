@@ -65,7 +65,7 @@ export class Threads {
 
   /** Whether threads wait for the disk. In the plans of earlier releases they do not, and each flush stops the node. */
   get waitsForDisk(): boolean {
-    return this.effects.env.machineModel.has('waitsInThreads')
+    return !this.effects.env.legacy.has('flushes-stop-node')
   }
 
   /**

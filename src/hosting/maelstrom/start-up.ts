@@ -3,9 +3,6 @@ import type { HostEnv, NodeId } from '../../engine/kernel/index.js'
 /** The key among the belongings of the first node. */
 const KEY = 'maelstrom/start-up'
 
-/** The first client records one of these in the plan. Plans that have recorded none get the last, with which they were made. */
-const VERSIONS = ['Maelstrom with staggered starts', 'Maelstrom with equal starts']
-
 /** The time within which nodes start, ms. More than ten nodes get 2 ms each. */
 const SPREAD = 20
 
@@ -40,8 +37,7 @@ export class StartUp {
     const belongings = env.belongingsOf(nodes[0])
     const startUp = (belongings.get(KEY) as StartUp | undefined) ?? new StartUp(env, nodes)
     belongings.set(KEY, startUp)
-    // A node cannot record the version, because its entry in the plan names its Go module.
-    if (env.id === env.nodes('client')[0]) startUp.isStaggered = env.choose(VERSIONS) === VERSIONS[0]
+    if (env.id === env.nodes('client')[0]) startUp.isStaggered = !env.legacy.has('equal-starts')
     return startUp
   }
 

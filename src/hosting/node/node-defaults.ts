@@ -1,8 +1,8 @@
 import net from 'node:net'
 import stream from 'node:stream'
-import { type HostEnv, type NodeDefaults, STORAGE_MODEL } from '../../engine/kernel/host-env.js'
+import type { HostEnv, NodeDefaults } from '../../engine/kernel/host-env.js'
 
-export type CompleteDefaults = Required<Omit<NodeDefaults, 'fileModel' | 'machineModel' | 'probeModel'>>
+export type CompleteDefaults = Required<Omit<NodeDefaults, 'protectsRenames'>>
 
 const highWaterMark = stream.getDefaultHighWaterMark(false)
 
@@ -12,22 +12,12 @@ const RUNNING: CompleteDefaults = {
   http2HighWaterMark: highWaterMark,
   autoSelectFamilyAttemptTimeout: net.getDefaultAutoSelectFamilyAttemptTimeout(),
   bufferPoolSize: Buffer.poolSize,
-  storageModel: STORAGE_MODEL,
 }
 
-/** The defaults for the portfolios of 1.4.0 and earlier, whose journals must still resume. */
-const OF_EARLIER_PORTFOLIO: CompleteDefaults = { ...RUNNING, storageModel: 3 }
-
-/** The defaults of the releases whose failure files record none. They had fixed sizes of stream buffers on every version of Node. */
-const RELEASED: CompleteDefaults = {
-  ...RUNNING,
-  highWaterMark: 65_536,
-  http2HighWaterMark: 16_384,
-  storageModel: 1,
-}
+const FIXED_BUFFERS: CompleteDefaults = { ...RUNNING, highWaterMark: 65_536, http2HighWaterMark: 16_384 }
 
 /** Returns the defaults of Node for the programs of a run: those that its plan has recorded, or else those of the running Node. */
-export function defaultsOf({ nodeDefaults, disk }: HostEnv): CompleteDefaults {
-  if (nodeDefaults !== undefined) return { ...RELEASED, ...nodeDefaults }
-  return disk.$files?.model === 1 ? OF_EARLIER_PORTFOLIO : RUNNING
+export function defaultsOf({ nodeDefaults, legacy }: HostEnv): CompleteDefaults {
+  const unrecorded = legacy.has('fixed-stream-buffers') ? FIXED_BUFFERS : RUNNING
+  return nodeDefaults === undefined ? unrecorded : { ...unrecorded, ...nodeDefaults }
 }

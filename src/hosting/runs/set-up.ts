@@ -41,12 +41,8 @@ export function beginningOf(subject: ScenarioInstance, installed: InstalledVersi
       parameters,
       mutant?.name,
       software,
-      nodeDefaults && {
-        ...nodeDefaults,
-        fileModel: undefined,
-        machineModel: undefined,
-        probeModel: undefined,
-      },
+      nodeDefaults && { ...nodeDefaults, protectsRenames: undefined },
+      installed.legacy,
     ])
   const runSteps = async (): Promise<SetUpResults> => {
     const setUp = new SetUpRun(parts, parts.servers.setUp!, installed)
@@ -75,7 +71,7 @@ class SetUpRun implements WorldListener {
   constructor(
     parts: ScenarioOptions,
     private readonly setUp: SetUp,
-    { software, nodeDefaults }: InstalledVersions,
+    { software, nodeDefaults, legacy }: InstalledVersions,
   ) {
     const streams = new RandomStreams(0)
     const network = new Network(streams, undefined, { until: 0 })
@@ -94,6 +90,7 @@ class SetUpRun implements WorldListener {
       limits: { virtualMs: setUp.steps.reduce((sum, { within }) => sum + within + SLICE, 3 * REST) },
       ...(software && { software }),
       nodeDefaults,
+      legacy,
       splits: new WriteSplitter(parts.network?.splitWrites),
       startDate: setUp.startBefore([parts.startDate ?? DEFAULT_START_DATE].flat()),
     })

@@ -1,4 +1,3 @@
-import { FILE_MODEL } from '../../engine/kernel/disk.js'
 import type { Fault } from '../../engine/faults/index.js'
 import type { RandomStreams } from '../../engine/kernel/index.js'
 import { toMillis } from '../../engine/kernel/time.js'
@@ -10,7 +9,6 @@ import { clientIds, type ScenarioOptions, serverIds } from '../scenario/index.js
 import { addRefusal } from '../scenario/node-refusals.js'
 import { storeSetUpState, type SetUpResults } from '../scenario/set-up.js'
 import { GLOBALS_ISOLATION_KEY } from '../../engine/kernel/member-state.js'
-import type { Plan } from './plan.js'
 import type { SimulationOptions } from './simulation-options.js'
 
 /**
@@ -52,26 +50,29 @@ export function addNodes(
   return disks
 }
 
-/** Returns the model of files for a new plan. Only a scenario that excludes `partial-write` relies on ext4's protection of renames. */
-export function chooseFileModel(parts: ScenarioOptions): number {
+/** Returns whether a scenario excludes `partial-write`, and so relies on ext4's protection of renames. */
+function excludesPartialWrites(parts: ScenarioOptions): boolean {
   const { faults } = parts.story?.replaced ?? parts
   const nemeses = typeof faults === 'function' ? (faults.builtIn ?? []) : []
-  const isExcluded =
+  return (
     parts.faultModel?.survives.includes('partial-write') === false ||
     (nemeses.length > 0 &&
       nemeses.every(({ except = [] }) => except.includes('partial-write') || except.includes('disks')))
-  return isExcluded ? FILE_MODEL : 2
+  )
 }
 
-/** Gives the disks the model of files with which the plan was made. A stored plan without one has version 1. */
+/** Gives the disks the model of files with which the plan was made. */
 export function applyFileModel(
   disks: Iterable<SimulatedDisk>,
-  { nodeDefaults, $fileModel }: Plan,
+  { nodeDefaults, legacy }: World,
   parts: ScenarioOptions,
 ): void {
-  const model =
-    nodeDefaults === undefined ? ($fileModel ?? chooseFileModel(parts)) : (nodeDefaults.fileModel ?? 1)
-  for (const disk of disks) disk.$files.model = model
+  const protectsRenames =
+    !legacy.has('unprotected-renames') && (nodeDefaults?.protectsRenames ?? excludesPartialWrites(parts))
+  for (const { $files: files } of disks) {
+    files.protectsRenames = protectsRenames
+    files.isSimple = legacy.has('simple-files')
+  }
 }
 
 export function attachGlobalsTracking(world: World, { globalsUse }: SimulationOptions): void {

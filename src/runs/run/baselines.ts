@@ -1,7 +1,7 @@
 import type { Check, RunView } from '../../checks/check/index.js'
 import { copyData } from '../../engine/input/copy-data.js'
 import type { Mutant, Scenario, ScenarioOptions } from '../scenario/index.js'
-import { getPlanFields, type Plan, createPlan } from './plan.js'
+import { getPlanFields, type Plan, createPlan, pickInstalledVersions } from './plan.js'
 import type { ScenarioInstance } from './scenario-instance.js'
 import { type Exemption, getOriginalScenario } from './run-record.js'
 import type { RunResult } from './run-result.js'
@@ -30,7 +30,7 @@ export async function runBaselines(
   simulate: (plan: Plan, adapt: OptionsTransform, exemption: Exemption) => Promise<RunResult>,
 ): Promise<OptionsTransform> {
   if (checks.every(({ baseline }) => baseline === undefined)) return (parts) => parts
-  const { faults, operations, software, nodeDefaults, startDate, crowd, duration = 0 } = getPlanFields(plan)
+  const { faults, operations, startDate, crowd, duration = 0 } = getPlanFields(plan)
   const prepared = new Map<number, (check: Check) => Check['monitor']>()
   for (const [index, { baseline }] of checks.entries()) {
     if (baseline === undefined) continue
@@ -40,8 +40,7 @@ export async function runBaselines(
     const other = createPlan({
       faults: baseline.faults(copyData(faults)),
       ...(idleFor === undefined ? { operations, ...(crowd && { crowd }) } : { operations: [], chanceOf: 0 }),
-      ...(software && { software }),
-      ...(nodeDefaults && { nodeDefaults }),
+      ...pickInstalledVersions(plan),
       ...(startDate !== undefined && { startDate }),
     })
     const adapt: OptionsTransform = (parts) => ({

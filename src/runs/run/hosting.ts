@@ -15,7 +15,7 @@ import type { RunOutcome } from './run-outcome.js'
 import type { Plan } from './plan.js'
 import type { RunResult, SmokeResult } from './run-result.js'
 import type { SimulationOptions } from './simulation-options.js'
-import type { Rotation, Strategy } from './strategies/strategy.js'
+import type { IncidentKinds, ScenarioKind, Strategy } from './strategies/strategy.js'
 import type { ScenarioInstance } from './scenario-instance.js'
 
 /** The ways in which real programs differ from processes written against `Env`. The search for failing seeds adapts to them. */
@@ -43,8 +43,12 @@ export interface HostingPlugIn extends HostingTraits {
     again: (changes: SimulationOptions) => Promise<RunOutcome>,
   ): Promise<RunOutcome>
 
-  /** Returns the strategies among which the portfolio rotates. */
-  portfolio(parts: ScenarioOptions): Rotation
+  /** Returns which rows of the portfolio a scenario gets. */
+  classify(parts: ScenarioOptions): ScenarioKind
+  /** Returns whether the programs depend on a server that an incident can affect. */
+  hasIncidentTargets(subject: ScenarioInstance, kinds: IncidentKinds): Promise<boolean>
+  /** @param countEarlier - returns the number of earlier seeds that have an incident of these kinds */
+  createIncidents(countEarlier: (seed: number) => number, kinds: IncidentKinds): Strategy
   /** The search strategy named `incidents`, which generates production-style outages. */
   readonly incidents: Strategy
   readonly smokeTest: SmokeTesting

@@ -16,11 +16,11 @@ export function memoiseByScenario<T, S extends ScenarioInstance = ScenarioInstan
   const known = new WeakMap<object, WeakMap<object, Results<T>>>()
   return async (subject) => {
     const scenario = getOriginalScenario(subject.scenario)
-    const { mutant = scenario, parameters } = subject
+    const { mutant = scenario, parameters, legacy } = subject
     const mutants = known.get(scenario) ?? new WeakMap<object, Results<T>>()
     const results = mutants.get(mutant) ?? (new Map() as Results<T>)
     known.set(scenario, mutants.set(mutant, results))
-    const key = JSON.stringify(parameters)
+    const key = JSON.stringify([parameters, legacy])
     if (!results.has(key)) {
       const record = new RunRecord()
       const value = await observe({ ...subject, scenario: withRecord(scenario, record) })

@@ -20,7 +20,7 @@ export function getStartDate(parts: ScenarioOptions, plan: Plan): string | undef
  * included only if the run has a start date.
  */
 export function collectProgramInfo(
-  { nodes, machineModel }: World,
+  { nodes }: World,
   startDate: string | undefined,
 ): Pick<RunResult, 'startDate' | 'timeZones' | 'longTimers' | 'loadedModules' | 'exits' | 'refusals'> &
   Pick<Plan, 'nodeDefaults'> {
@@ -37,11 +37,8 @@ export function collectProgramInfo(
     if (timeZone !== undefined) timeZones[id] = timeZone
     for (const [timer, fired] of own) longTimers[`${timer} of ${id}`] = fired
   }
-  const fileModel = nodes.find(({ disk }) => disk.$files?.journal !== undefined)?.disk.$files!.model
-  if (fileModel !== undefined) nodeDefaults = { ...nodeDefaults, fileModel }
-  // Defaults without this field mean version 1.
-  if (nodeDefaults === undefined ? machineModel.isUsed : machineModel.version > 1)
-    nodeDefaults = { ...nodeDefaults, machineModel: machineModel.version }
+  const files = nodes.find(({ disk }) => disk.$files?.journal !== undefined)?.disk.$files
+  if (files !== undefined) nodeDefaults = { ...nodeDefaults, protectsRenames: files.protectsRenames }
   const exits = collectExits(nodes)
   return {
     ...(exits.length > 0 && { exits }),

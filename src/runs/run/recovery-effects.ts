@@ -29,7 +29,7 @@ export function findEndOfEffects(
     if (node.up)
       ends.push(
         Math.min(node.$slowUntil, node.busyUntil),
-        node.graceEnd > world.now && world.machineModel.has('endsLingeringEffects') ? node.graceEnd : 0,
+        node.graceEnd > world.now && !world.legacy.has('effects-outlast-faults') ? node.graceEnd : 0,
         ...listRetransmissionEnds(world, network, node, nodes),
       )
   const latest = toMicros(horizon)

@@ -1,13 +1,6 @@
 import type { Fault } from '../../engine/faults/index.js'
 import type { FailedRecovery } from './recovery-load.js'
-import {
-  addProbeModel,
-  usesReleasedProbe,
-  getPlanFields,
-  type InstalledVersions,
-  type Plan,
-  createPlan,
-} from './plan.js'
+import { getPlanFields, type InstalledVersions, type Plan, createPlan } from './plan.js'
 import type { RunResult } from './run-result.js'
 import { toAbsoluteTimes, type StoryEnd } from './story/plan-times.js'
 import type { ScenarioInstance } from './scenario-instance.js'
@@ -15,7 +8,9 @@ import { appendToMessage } from './violations.js'
 
 /** The result of a simulation, without the fields that identify the run. */
 export interface RunOutcome
-  extends Omit<RunResult, 'scenario' | 'seed' | 'parameters' | 'plan' | 'returned'>, InstalledVersions {
+  extends
+    Omit<RunResult, 'scenario' | 'seed' | 'parameters' | 'plan' | 'returned'>,
+    Omit<InstalledVersions, 'legacy'> {
   /** The faults that were generated while the run executed, rather than planned in advance. */
   readonly added?: readonly Fault[]
   /** The operations that were sent, if their times were chosen during the run (`plan.supply`). */
@@ -63,12 +58,9 @@ export function toRunResult(
     storyValue,
     ...rest
   } = more
-  const defaults = usesReleasedProbe(plan)
-    ? nodeDefaults
-    : addProbeModel(nodeDefaults ?? plan.nodeDefaults, subject.parts)
   const whole = completePlan(plan, added, {
     ...(software && { software }),
-    ...(defaults && { nodeDefaults: defaults }),
+    ...(nodeDefaults && { nodeDefaults }),
     ...(sent && { operations: sent }),
   })
   const result = {
@@ -84,7 +76,7 @@ export function toRunResult(
 }
 
 function completePlan(plan: Plan, added: readonly Fault[], used: Partial<Plan>): Plan {
-  const { live, supply: _, $fileModel, $machineModel, ...fields } = getPlanFields(plan)
-  if ((live ?? $fileModel ?? $machineModel) === undefined && Object.keys(used).length === 0) return plan
+  const { live, supply: _, ...fields } = getPlanFields(plan)
+  if (live === undefined && Object.keys(used).length === 0) return plan
   return createPlan({ ...fields, faults: [...fields.faults, ...added], ...used })
 }

@@ -1,4 +1,5 @@
 import { InputError } from '../../engine/input/index.js'
+import type { LegacySwitch } from '../../engine/kernel/legacy.js'
 import {
   configure,
   type Mutant,
@@ -16,6 +17,8 @@ export interface ScenarioInstance {
   readonly parts: ScenarioOptions
   /** The options that an extra run replaces, such as its checks. A new instance for a rerun keeps them. */
   readonly overrides?: Partial<ScenarioOptions>
+  /** The former behaviour of a stored strategy. The runs with which it measures the scenario need that too. */
+  readonly legacy?: readonly LegacySwitch[]
 }
 
 export const withOverrides = (

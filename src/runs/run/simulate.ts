@@ -12,7 +12,7 @@ import { type OptionsTransform, runBaselines } from './baselines.js'
 import { getHosting } from './hosting.js'
 import { type RerunOptions, retryIfOverdue } from './overdue-checks.js'
 import { type RunOutcome, toRunResult } from './run-outcome.js'
-import type { Plan } from './plan.js'
+import { type Plan, withLegacy } from './plan.js'
 import { PlanRuns } from './plan-runs.js'
 import {
   type Exemption,
@@ -62,7 +62,7 @@ export async function simulate(
   options: SimulateOptions,
 ): Promise<RunResult> {
   const { scenario, parts } = subject
-  const plan = options.adapt ? given : toStoryRelativeTimes(given, parts)
+  const plan = withLegacy(options.adapt ? given : toStoryRelativeTimes(given, parts), subject.legacy)
   const runs = new PlanRuns()
   const planned = { subject, plan, seed, runs }
   const attempts: { digest?: string; readonly variation: RerunOptions }[] = []

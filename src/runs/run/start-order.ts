@@ -7,7 +7,7 @@ import { canAffectAnyServer, getDeferrableNemeses } from './live-faults.js'
 /** The orders by `seed % 9`. This period is coprime to that of the portfolio, so each strategy meets each order. */
 const ORDERS: Readonly<Record<number, string | undefined>> = { 2: 'together', 7: 'random' }
 
-/** Lower seeds keep the runs of earlier releases, because users' tests often hard-code them. */
+/** Lower seeds keep the usual order, so that short tests begin with the common case. */
 const FIRST_SEED = 20
 
 /**

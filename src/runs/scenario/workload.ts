@@ -112,20 +112,14 @@ export function attachExtraRequests(workload: Workload, further: ExtraRequests):
   return workload
 }
 
-const RELEASED_PROBE_KEY = Symbol.for('seedbed.released-probe')
+const PUT_PROBE_KEY = Symbol.for('seedbed.put-probe')
 
-/** The value of `nodeDefaults.probeModel` in a plan whose recovery requests follow the mix. */
-export const PROBE_MODEL = 2
+/** Gives a `probe` the function that replaces it under the switch `probes-always-put`. */
+export const attachPutProbe = (probe: Workload['probe'], put: Workload['probe']): Workload['probe'] =>
+  Object.assign(probe, { [PUT_PROBE_KEY]: put })
 
-/** Gives a `probe` the function that it has replaced, which stored plans without a `probeModel` still use. */
-export const attachReleasedProbe = (
-  probe: Workload['probe'],
-  released: Workload['probe'],
-): Workload['probe'] => Object.assign(probe, { [RELEASED_PROBE_KEY]: released })
-
-export const getReleasedProbe = (workload: Workload | undefined): Workload['probe'] | undefined =>
-  (workload as { readonly probe?: { readonly [RELEASED_PROBE_KEY]?: Workload['probe'] } } | undefined)
-    ?.probe?.[RELEASED_PROBE_KEY]
+export const getPutProbe = (workload: Workload): Workload['probe'] | undefined =>
+  (workload as { readonly probe: { readonly [PUT_PROBE_KEY]?: Workload['probe'] } }).probe[PUT_PROBE_KEY]
 
 export function getExtraRequests(workload: Workload): ExtraRequests | undefined {
   const of = (name: 'draw' | 'probe'): unknown =>

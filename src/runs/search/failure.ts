@@ -21,16 +21,17 @@ import { type FailingTestInfo, failingTestSchema } from './failing-test.js'
 import { pickStrategies } from '../run/run-result.js'
 import { run, type RunOptions } from '../run/run.js'
 import { getDetection } from '../run/late-findings.js'
+import { upgradeFailure } from '../../stored/failure.js'
 import { concealFailure, revealFailure } from './failure-secrets.js'
 
-/** The version of the failure file. Files of other versions are rejected. @public */
-export const FAILURE_VERSION = 1
+/** The version of the failure file. Older files are converted when they are read. @public */
+export const FAILURE_VERSION = 2
 
 /** A run that did not pass, in the form of its file: all data to run it again, and its result. @public */
 export interface Failure {
   readonly seedbed: 'failure'
   readonly version: typeof FAILURE_VERSION
-  /** The version of seedbed that has made the run. Files of 1.1.0 and earlier lack it. */
+  /** The version of seedbed that has made the run. Older files lack it. */
   readonly writtenBy?: string
   /** The name of a scenario, or its file. */
   readonly scenario: string
@@ -39,7 +40,7 @@ export interface Failure {
   readonly seed: number
   /** The name of the strategy with which the seed repeats the run, or for a shrunk failure the original run. */
   readonly strategy?: string
-  /** The strategy to which `strategy` has assigned the seed. `seedbed replay --nearby` runs new seeds with it. Files of 1.x have it in `strategy`. */
+  /** The strategy to which `strategy` has assigned the seed. `seedbed replay --nearby` runs new seeds with it. */
   readonly plannedBy?: string
   /** Present if the run was undecided. Its `violation` then has the check name `undecided` and contains the reason. */
   readonly verdict?: 'undecided'
@@ -117,7 +118,6 @@ export function failureOf(result: RunResult, scenario: string): Failure {
   const violation = getMainViolation(result)
   if (violation === undefined || trace === null)
     throw new RangeError(`the run of seed ${seed} was not traced, or passed`)
-  const { software = {}, nodeDefaults = {}, ...others } = plan
   const { check, kind, message, at, node, detectedLater, place, stack, waiting } = violation
   // Similar plans must follow the steps up to the detection.
   const situation =
@@ -144,26 +144,12 @@ export function failureOf(result: RunResult, scenario: string): Failure {
       ...(stack !== undefined && { stack }),
       ...(waiting !== undefined && { waiting }),
     },
-    plan: {
-      ...others,
-      ...(Object.keys(software).length > 0 && { software }),
-      ...(Object.keys(nodeDefaults).length > 0 && { nodeDefaults }),
-    },
+    plan: { ...plan },
     ...(situation && { situation }),
     trail: trace.trail.toString(),
   }
   return Object.defineProperty(failure, 'toJSON', { value: () => concealFailure(failure) })
 }
-
-/**
- * Returns a stored failure's plan, with empty `software` and `nodeDefaults` if it has none. Otherwise nodes would use the preferred software
- * versions, which earlier releases did not have, and the defaults of the running Node. @internal
- */
-export const storedPlan = ({ plan }: Pick<Failure, 'plan'>): Plan => ({
-  ...plan,
-  software: plan.software ?? {},
-  nodeDefaults: plan.nodeDefaults ?? {},
-})
 
 /** Returns the violation that describes a run that did not pass. */
 function getMainViolation({ verdict, violations, undecided }: RunResult): Violation | undefined {
@@ -202,7 +188,8 @@ function withLineNumbers<T>(text: string | undefined, check: () => T): T {
 }
 
 /** Validates the parsed JSON of a failure file. @throws InputError as `parseFailure` does @internal */
-export function failureIn(data: unknown): Failure {
+export function failureIn(stored: unknown): Failure {
+  const data = upgradeFailure(stored)
   const { seedbed, version, plan } = (data ?? {}) as {
     seedbed?: unknown
     version?: unknown
@@ -213,7 +200,7 @@ export function failureIn(data: unknown): Failure {
   if (version !== FAILURE_VERSION)
     throw invalidValue(
       'version',
-      String(FAILURE_VERSION),
+      `an integer from 1 to ${FAILURE_VERSION}`,
       version,
       'This release of seedbed reads no other failure file format.',
     )
@@ -239,7 +226,9 @@ export function failureIn(data: unknown): Failure {
 export function validateFailure(failure: Failure, scenario: Scenario): void {
   if (failure.variables !== undefined)
     throw new InputError('variables', 'this failure refers to secrets. Read its file with parseFailure')
-  withLineNumbers(failureFileTexts.get(failure.plan.faults), () => validateAgainstScenario(failure, scenario))
+  withLineNumbers(failureFileTexts.get(failure.plan.faults), () =>
+    validateAgainstScenario(upgradeFailure(failure), scenario),
+  )
 }
 
 function validateAgainstScenario(failure: Failure, scenario: Scenario): void {

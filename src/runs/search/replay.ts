@@ -5,7 +5,8 @@ import { simulate } from '../run/simulate.js'
 import type { Mutant, Scenario, ScenarioOptions } from '../scenario/index.js'
 import { run, type RunOptions } from '../run/run.js'
 import { partingOf, type TraceEvent } from '../../engine/trace/index.js'
-import { storedPlan, validateFailure, type Failure } from './failure.js'
+import { upgradeFailure } from '../../stored/failure.js'
+import { validateFailure, type Failure } from './failure.js'
 import { excuseIdleChecks, hasCheck } from './idle-checks.js'
 import { instantiateScenario } from '../run/scenario-instance.js'
 import type { OnStep } from '../run/simulation-options.js'
@@ -88,7 +89,7 @@ export async function replayOnce(
   const options = {
     seed,
     parameters,
-    plan: storedPlan(failure),
+    plan: upgradeFailure(failure).plan,
     outsideModel: true,
     ...(mutant && { mutant }),
   }

@@ -48,7 +48,7 @@ export async function checkFix(
   if (failed === undefined) return { ...nearby, warnings }
   // No seed generates a similar plan, so it has no `strategy`.
   const names = pickStrategies({
-    plannedBy: failure.plannedBy ?? failure.strategy,
+    plannedBy: failure.plannedBy,
     ...(nearby.failed && pickStrategies(nearby.failed)),
   })
   return {

@@ -124,12 +124,19 @@ export class FoundFailures {
     signal: Signal,
   ): Promise<void> {
     const records = this.working.length < MAX_FAILURE_FILES && { records: { width: getTraceWidth() } }
-    const received = ({ recorded, ...summary }: AnnotatedRunSummary): void => {
+    const { onPlan } = this.job.listener
+    const received = ({ recorded, plan, ...summary }: AnnotatedRunSummary): void => {
+      if (plan !== undefined) onPlan?.(summary.seed, plan)
       if (recorded !== undefined) this.records.set(summary.seed, recorded)
       onRun(summary)
     }
     const { known, job } = this
-    const task = { seeds, notesCauses: this.causes !== undefined, ...records }
+    const task = {
+      seeds,
+      notesCauses: this.causes !== undefined,
+      notesPlans: onPlan !== undefined,
+      ...records,
+    }
     if (known?.rules.isActive !== true) return job.executor.runSeeds(task, received, signal)
     let queue = Promise.resolve()
     const enqueue = (summary: AnnotatedRunSummary): void => {

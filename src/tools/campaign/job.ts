@@ -1,3 +1,4 @@
+import type { Plan } from 'seedbed'
 import type { CampaignResult, Failure, RunSummary, Shard, ShrinkProgress, Signal } from 'seedbed/search'
 import type { Executor } from './executor.js'
 import type { FailureFiles, SavedFailure } from './saved-failure.js'
@@ -11,6 +12,8 @@ export interface CampaignListener {
   /** Called with the seed when the smoke test starts, and with null when it ends. */
   readonly onSmokeTest?: (seed: number | null) => void
   readonly onOutage?: (of: { readonly outage: string; readonly node: string }) => void
+  /** Called before `onRun` with the plan of a run that prevents a pass. */
+  readonly onPlan?: (seed: number, plan: Plan) => void
   readonly onRun?: (summary: RunSummary, sofar: CampaignResult) => void
   /** Called as soon as a run fails, before the failure is recorded. */
   readonly onFound?: (found: Pick<Failure, 'scenario' | 'seed' | 'violation'>) => void

@@ -1,7 +1,7 @@
 /** Prevents accepted bugs from hiding new bugs: runs continue past an accepted violation, and it is compared with what was recorded. */
 import { type Fault, run, type RunResult, type Scenario, type Violation } from 'seedbed'
 import { type CampaignResult, type Failure, summarize } from 'seedbed/search'
-import { storedPlan, tracingRunner } from '../../runs/search/internal.js'
+import { tracingRunner } from '../../runs/search/internal.js'
 import { getFailureId } from '../../runs/run/failure-id.js'
 import { drawPlan, withIgnoredChecks } from '../../runs/run/plan.js'
 import {
@@ -42,7 +42,7 @@ const FAULT_FREE_RUNS = { accepting: 20, acceptingPrograms: 5, later: 5 }
 /** Returns the input of a stored failure. Its plan ignores nothing, because other failures may be accepted by now. */
 export const getStoredInput = (failure: Failure): RunInput => ({
   ...failure,
-  plan: withIgnoredChecks(storedPlan(failure), []),
+  plan: withIgnoredChecks(failure.plan, []),
 })
 
 const isLateMessage = (fault: Fault): boolean =>

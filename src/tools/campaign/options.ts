@@ -101,7 +101,8 @@ function resolveCodeUnderTest(scenario: Scenario, { mutant, ...options }: JudgeO
   return {
     scenario,
     parameters: configure(scenario, options.parameters ?? {}),
-    strategy: strategies.includes(strategy) ? strategy.name : strategy,
+    strategy:
+      typeof options.strategy === 'string' || strategies.includes(strategy) ? strategy.name : strategy,
     ...(mutant && { mutant }),
   }
 }

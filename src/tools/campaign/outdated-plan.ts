@@ -121,7 +121,7 @@ export async function detectOutdatedRegression(
 ): Promise<OutdatedFailure | undefined> {
   if (uses !== undefined || findValidationError(failure, scenario) !== undefined)
     return detectOutdatedPlan(failure, uses ?? [], scenario)
-  // Failures stored by 1.1.0 or earlier do not list what their plan uses. Treat one as outdated only if the scenario's requests have
+  // A line without `uses` does not say which traits were common. Treat it as outdated only if the scenario's requests have
   // changed and its replay now fails in a different way.
   const outdated = detectOutdatedPlan(
     failure,

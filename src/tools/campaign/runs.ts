@@ -12,6 +12,7 @@ import {
 import { tracingRunner } from '../../runs/search/internal.js'
 import { waitForMacrotask } from '../../engine/kernel/macrotask.js'
 import { exemptRun, type RecordedRun, RunRecord, withRecord } from '../../runs/run/run-record.js'
+import { preventsCampaignPass } from '../../runs/run/run-result.js'
 import { cannotRun } from '../files/bad-input.js'
 import type { FileState } from '../load/file-states.js'
 import type { FailureRecord } from './failure-record.js'
@@ -28,11 +29,14 @@ export interface SeedsTask {
   readonly notesCostly?: true
   /** Requests a failure record for each run that does not pass and has a complete trace. `width` is the terminal width. */
   readonly records?: { readonly width: number }
+  /** Requests the plan of each run that prevents a pass. */
+  readonly notesPlans?: boolean
 }
 
 export interface AnnotatedRunSummary extends RunSummary {
   readonly files?: readonly FileState[]
   readonly recorded?: FailureRecord
+  readonly plan?: Plan
   readonly costly?: CostlyPackage
   readonly causes?: readonly RunCause[]
   /** The other runs that this seed has needed, if they failed or were undecided. */
@@ -42,7 +46,7 @@ export interface AnnotatedRunSummary extends RunSummary {
 /** Runs seeds one after the other. Reports each result immediately. */
 export async function runSeeds(
   { scenario, ...options }: CodeUnderTest,
-  { seeds, notesCauses, notesCostly, records }: SeedsTask,
+  { seeds, notesCauses, notesCostly, notesPlans, records }: SeedsTask,
   onRun: (summary: AnnotatedRunSummary) => void,
   signal: Signal,
 ): Promise<void> {
@@ -67,6 +71,7 @@ export async function runSeeds(
       ...(extraRuns.length > 0 && { extraRuns }),
       ...(causes && { causes }),
       ...(recorded && { recorded }),
+      ...(notesPlans && preventsCampaignPass(result) && { plan: result.plan }),
       ...(costly && { costly }),
     })
   }

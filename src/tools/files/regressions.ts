@@ -109,7 +109,7 @@ export const idOf = (failure: Failure): string => hashInput(getConcealedInput(fa
 
 /** Returns the id that a failure has in a file that contains the values of its secrets. */
 export function hashInput({ seed, parameters, mutant, violation, plan }: Failure): string {
-  const { software: _, nodeDefaults: __, ...planned } = plan
+  const { software: _, nodeDefaults: __, legacy: ___, ...planned } = plan
   const sorted = (_key: string, value: unknown): unknown =>
     isObject(value) ? Object.fromEntries(Object.entries(value).sort(byKey)) : value
   const text = JSON.stringify([seed, parameters, mutant, violation.check, planned], sorted)

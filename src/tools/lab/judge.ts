@@ -106,7 +106,7 @@ async function judgeRuns(
   checkScenario(scenario, `${property.name}.test`)
   // Conversations happen without delays, which would change the meaning of their messages. Public seeds must keep their plans.
   // A grade must not change with the default strategy.
-  const strategy = { strategy: isConversation(scenario) || publicSeeds ? 'random' : 'portfolio-4' }
+  const strategy = { strategy: isConversation(scenario) || publicSeeds ? 'random' : 'grading' }
   const runOf = (index: number): RunOptions => ({ ...strategy, seed: seedOf(index), quiet: true })
   const reached = new Set<string>()
   const doubts = new Set<string>()

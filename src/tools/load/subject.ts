@@ -1,5 +1,6 @@
 import { pathToFileURL } from 'node:url'
-import type { Mutant, Parameters, Scenario } from 'seedbed'
+import type { Mutant, Parameters, Plan, Scenario } from 'seedbed'
+import { type Strategy, strategyNamed } from 'seedbed/search'
 import type { Reference } from '../files/reference.js'
 import { inlineScenario } from './inline-scenario.js'
 import { loadMutant } from './mutant.js'
@@ -13,6 +14,8 @@ export interface Subject {
   readonly mutant?: string
   /** The name of a strategy. */
   readonly strategy: string
+  /** The plans that a journal of another version has stored, by seed. They replace those of the strategy. */
+  readonly plans?: Readonly<Record<number, Plan>>
   /** Whether Node alone loads the module, so that its code stays as it is. */
   readonly byNode?: boolean
 }
@@ -28,11 +31,17 @@ const cache = new Map<string, Promise<Code>>()
 /** Loads the code of a subject. */
 export async function loaded(
   subject: Subject,
-): Promise<Code & { readonly parameters: Parameters; readonly strategy: string }> {
+): Promise<Code & { readonly parameters: Parameters; readonly strategy: Strategy | string }> {
   const key = JSON.stringify([subject.reference, subject.mutant])
   let found = cache.get(key)
   if (found === undefined) cache.set(key, (found = load(subject)))
-  return { ...(await found), parameters: subject.parameters, strategy: subject.strategy }
+  return { ...(await found), parameters: subject.parameters, strategy: getStrategy(subject) }
+}
+
+export function getStrategy({ strategy: name, plans }: Subject): Strategy | string {
+  if (plans === undefined) return name
+  const strategy = strategyNamed(name)
+  return { ...strategy, resumes: { plans, strategy } }
 }
 
 /** Returns the exports of a module as Node loads it. */

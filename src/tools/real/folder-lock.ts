@@ -117,7 +117,7 @@ export class FolderLock {
     const [, pid, start, host, space] = LOCK.exec(name) ?? []
     if (pid === undefined || path === this.own) return
     const user = `the process ${pid} on ${host}`
-    // A lock of version 1.0 has no space, and is not renewed.
+    // A lock without a space is never renewed.
     if (space !== undefined && (space !== ownSpace || host !== machine)) this.doubtful.set(path, user)
     else if (host !== machine || isRunning(Number(pid), start))
       throw this.refusal(`${user}. If that has ended, delete ${name}`)

@@ -1,12 +1,10 @@
 /** A frame has a version of one byte, the length and the CRC-32 of its content in four bytes each, and the content. */
 import { crc32 } from 'node:zlib'
 import { LARGEST_MESSAGE } from '../../engine/kernel/encoding.js'
+import { INCOMPATIBLE_RELEASE } from '../../stored/real-nodes.js'
 
 const VERSION = 2
 const HEADER = 9
-
-export const UPGRADE =
-  'Stop all servers and clients of 1.0, and upgrade them together. Their folders are converted'
 
 /** The most bytes in the content of a frame: a message, and the line before it. */
 export const LARGEST_FRAME = LARGEST_MESSAGE + 80
@@ -46,7 +44,7 @@ export class FrameReader {
 
   private lengthIn(bytes: Buffer): number {
     if (bytes.length < HEADER) return 0
-    if (bytes[0] === 1) throw new Error(`it runs seedbed 1.0. ${UPGRADE}`)
+    if (bytes[0] === 1) throw new Error(`it runs ${INCOMPATIBLE_RELEASE}`)
     if (bytes[0] !== VERSION) throw new Error(`a frame has the version ${bytes[0]}; expected ${VERSION}`)
     const length = bytes.readUInt32BE(1)
     if (length > this.largest)

@@ -1,4 +1,4 @@
-/** The content of a greeting. Version 1.1 neither sends nor reads the optional fields. */
+/** The content of a greeting. An older peer neither sends nor reads the optional fields. */
 import type { Seen, Starts } from './progress.js'
 
 export type Disks = Readonly<Record<string, string | undefined>>

@@ -197,7 +197,7 @@ export class Greetings {
   private accept(arrival: Greeted, isForThis: boolean): void {
     const { identity, node } = this
     const { from, content } = arrival
-    // Version 1.1 does not say which start it refuses.
+    // A peer without `starts` does not say which start it refuses.
     if (content.objection !== undefined && (isForThis || (!content.starts && !identity.isAdmitted)))
       node.warn(`is refused by ${from}: ${String(content.objection)}`)
     this.heard(content, arrival)

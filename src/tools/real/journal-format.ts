@@ -6,20 +6,20 @@
  *     … ["log",0,{…},{…}]      the records that a compaction has written
  *     … 7                      the end of these records, with the number of their flush
  *     … 8,["log",2,{…}]        one line for each later flush
- *
- * Version 1 has no mark and no numbers.
  */
 import { crc32 } from 'node:zlib'
 import { InputError, formatValue } from '../../engine/input/input-error.js'
 import { CorruptRecordError } from '../../engine/kernel/disk.js'
+import { UNMARKED_JOURNAL_VERSION, upgradeJournalLine } from '../../stored/real-nodes.js'
 
+const VERSION = 2
 const PREFIX = 18
 const NEWLINE = 10
 
 /** Keep so many records of a file, and add these. */
 export type Change = readonly [file: string, kept: number, ...records: unknown[]]
 
-export const headingOf = (id: string, version = 2): string => `seedbed journal ${version} of ${id}\n`
+export const headingOf = (id: string, version = VERSION): string => `seedbed journal ${version} of ${id}\n`
 
 const hex = (n: number): string => n.toString(16).padStart(8, '0')
 
@@ -100,13 +100,13 @@ export function readJournal(
       if (isTorn(line) && lines.next().done) break
       throw new CorruptRecordError(path, index, false)
     }
-    const changes = JSON.parse(`[${text}]`) as [number?, ...Change[]]
-    const number = typeof changes[0] === 'number' ? (changes.shift() as number) : undefined
-    if (number! > flushes! + 1) throw new CorruptRecordError(path, index, false)
-    // A process that had lost its lock has written a number again. It has acknowledged nothing of this line.
-    if (!(number! <= flushes!)) {
-      for (const change of changes) apply(change as Change)
-      flushes = number ?? (text === '' ? 0 : flushes)
+    const { flush, changes } = parseLine(version === VERSION ? text : upgradeJournalLine(text))
+    const step = flush === undefined || flushes === undefined ? 1 : flush - flushes
+    if (step > 1) throw new CorruptRecordError(path, index, false)
+    // A process that had lost its lock may have written a number again. It has acknowledged nothing of that line.
+    if (step === 1) {
+      for (const change of changes) apply(change)
+      flushes = flush ?? flushes
     }
     ;[size, lastLine] = [size + line.length, line]
     index++
@@ -116,8 +116,16 @@ export function readJournal(
   return { version, flushes, size, lastLine }
 }
 
+/** Returns the changes of a line, and the number of its flush. The records of a compaction have none. */
+function parseLine(text: string): { readonly flush?: number; readonly changes: readonly Change[] } {
+  const items = JSON.parse(`[${text}]`) as unknown[]
+  return typeof items[0] === 'number'
+    ? { flush: items[0], changes: items.slice(1) as Change[] }
+    : { changes: items as Change[] }
+}
+
 function markIn(lines: ReturnType<typeof linesIn>, version: number, path: string): Buffer {
-  if (version === 1) return Buffer.alloc(0)
+  if (version === UNMARKED_JOURNAL_VERSION) return Buffer.alloc(0)
   const mark = lines.next().value
   if (mark?.length !== markOf(0).length) throw new CorruptRecordError(path, 0, false)
   return mark
@@ -125,7 +133,7 @@ function markIn(lines: ReturnType<typeof linesIn>, version: number, path: string
 
 function versionIn(heading: Buffer, path: string, id: string): number {
   const found = heading.toString('latin1', 0, 130)
-  const version = [1, 2].find((one) => found === headingOf(id, one))
+  const version = [UNMARKED_JOURNAL_VERSION, VERSION].find((one) => found === headingOf(id, one))
   if (version !== undefined) return version
   throw new InputError(
     'startNode.folder',

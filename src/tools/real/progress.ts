@@ -10,7 +10,7 @@ const STARTS = 'seedbed/starts'
 /** The number of starts that a folder lists. */
 const MAX_STARTS = 32
 
-/** The latest news of a disk. Version 1.1 does not list its starts. */
+/** The latest news of a disk. An older peer does not list its starts. */
 export type Seen = readonly [start: string, flushes: number, isListed?: boolean]
 
 /** The latest starts with a folder, oldest first, and the flushes that it had at each. */

@@ -43,7 +43,7 @@ export class RealDisk implements Disk {
     return this.unflushed === ''
   }
 
-  /** Whether version 1.0 was the last to write this disk before this start. Replicated logs read it. */
+  /** Whether the journal had its first format before this start. Replicated logs read it. */
   get isOfVersion1(): boolean {
     return this.journal?.wasOfVersion1 ?? false
   }

@@ -12,7 +12,7 @@ import { copyIfHasBytes, seal } from '../../engine/kernel/seal.js'
 import { LOSS } from './disk-id.js'
 import { Events } from './events.js'
 import { FolderLock } from './folder-lock.js'
-import { UPGRADE } from './frames.js'
+import { INCOMPATIBLE_RELEASE } from '../../stored/real-nodes.js'
 import { type Arrival, arrivalOf, Greetings, withoutStart } from './greetings.js'
 import { Identity } from './identity.js'
 import { createFolder } from './journal.js'
@@ -268,7 +268,7 @@ class RunningNode implements RealNode {
     } catch {
       // A transport of the user has no frames that tell the version.
       if (this.options.transport)
-        this.warn(`cannot read a message of ${from}, which may run seedbed 1.0. ${UPGRADE}`)
+        this.warn(`cannot read a message of ${from}, which may run ${INCOMPATIBLE_RELEASE}`)
       return false
     }
   }

@@ -20,7 +20,7 @@ export function version(): string {
 
 let build: string | undefined
 
-/** Returns the version with a hash of the built code, such as `1.2.0+3f9a1c2e`. Builds of different commits may share a version. */
+/** Returns the version with a hash of the built code, as `VERSION+HASH`. Builds of different commits may share a version. */
 export function buildName(): string {
   if (build !== undefined) return build
   const hashOf = (data: string | Uint8Array): string => createHash('sha256').update(data).digest('hex')

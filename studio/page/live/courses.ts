@@ -1,6 +1,6 @@
 /**
  * Decides which stored work belongs to the page's course. Each key names an owner: `[id ID]` for a course with an id, and `[at PATH]` for
- * one without. Version 1.1.0 used the title as the owner. Its keys are read, and never changed.
+ * one without. Older keys have the title as their owner. They are read, and never changed.
  */
 import { given, itemAddress, items } from '../address.js'
 import { fingerprint, keysFrom, store, storedJson } from './storage.js'
@@ -20,7 +20,7 @@ interface Identity {
   readonly owner: string
   /** The owners with one of its titles or paths. The course begins with their work, and never changes it. */
   readonly relatives: readonly string[]
-  /** The titles of 1.1.0 that no known course has had. One may be this course's title before the upgrade. */
+  /** The titles in older keys that no known course has had. One may be this course's title before the upgrade. */
   readonly unclaimed: readonly string[]
 }
 

@@ -167,7 +167,7 @@ function otherWork(item: LabItem): OtherWork[] {
 function savedWork(item: LabItem): string | undefined {
   const { relatives } = thisCourse
   const related = otherWork(item).filter(({ owner }) => relatives.includes(owner))
-  // Work of 1.1.0 has no time. That under the present title comes first.
+  // Work under a title has no time. That under the present title comes first.
   related.sort((a, b) => b.at - a.at || relatives.indexOf(a.owner) - relatives.indexOf(b.owner))
   return stored(keyOf('solution', item)) ?? related.at(0)?.text
 }

@@ -8,7 +8,7 @@ import { failurePath } from '../../../src/tools/files/failure-files.js'
 
 const failure: Failure = {
   seedbed: 'failure',
-  version: 1,
+  version: 2,
   scenario: 'orders',
   parameters: { servers: 3, fast: true },
   seed: 3,

@@ -22,7 +22,7 @@ import { lacksLinks } from '../../host.js'
 
 const failure = (seed: number, check: string): Failure => ({
   seedbed: 'failure',
-  version: 1,
+  version: 2,
   scenario: 'ring',
   parameters: {},
   seed,

@@ -1,7 +1,7 @@
 /** The state of one call of a persisted store's method. */
 import { types } from 'node:util'
 import { formatCall, type StorageTiming } from '../../machine/storage-timing.js'
-import type { MemberBehaviour } from '../../node/behaviour.js'
+import type { Legacy } from '../../../engine/kernel/legacy.js'
 import type { MemberContext } from '../member-context.js'
 import type { CallContext, StoreCall } from './call-context.js'
 import type { Handle } from './handles.js'
@@ -17,7 +17,7 @@ export interface StoreDependencies {
   readonly context: CallContext
   readonly log: WriteLog
   readonly timing: StorageTiming
-  readonly behaviour: MemberBehaviour
+  readonly legacy: Legacy
 }
 
 export interface StoreInvocation extends StoreCall {
@@ -40,12 +40,13 @@ export interface StoreInvocation extends StoreCall {
 }
 
 export function createInvocation(
-  { site, store, file, context, behaviour: { followsInnerCalls } }: StoreDependencies,
+  { site, store, file, context, legacy }: StoreDependencies,
   handle: Handle,
   method: PropertyKey,
   original: StoreMethod,
   given: readonly unknown[],
 ): StoreInvocation {
+  const followsInnerCalls = !legacy.has('shallow-persist')
   const name = (followsInnerCalls ? (handle.route?.prefix ?? '<handle>.') : '') + String(method)
   // Unlisted handles of different classes share their names, so one's style says nothing about another.
   const isKnownAsync =

@@ -1,7 +1,4 @@
-/**
- * The implementation of `persist` from seedbed 1.2.0. Failure files saved by that version replay only with its exact timing and disk
- * records.
- */
+/** `persist` under the switch `instant-storage`. Such plans replay only with this exact timing and these disk records. */
 import { unpackValue } from '../packed-values.js'
 import type { MemberContext } from '../member-context.js'
 import { isThenable, type StoreMethods, recordCall, type RecordedStoreCall } from './values.js'

@@ -3,7 +3,7 @@ import { unpackValue } from '../packed-values.js'
 import type { ClusterMember } from '../cluster-member.js'
 import type { MemberContext } from '../member-context.js'
 import { current } from '../../node/incarnation.js'
-import { getBehaviour, type MemberBehaviour } from '../../node/behaviour.js'
+import type { Legacy } from '../../../engine/kernel/legacy.js'
 import { registerMember } from './async-store.js'
 import { excludeFromHandles } from './handles.js'
 import { hashFields } from './replay-check.js'
@@ -38,10 +38,10 @@ export class MemberStorage {
   /** The adapter whose `store.set` is not durable yet. */
   private unflushedBy: object | undefined
   private flushCount = 0
-  private readonly behaviour: MemberBehaviour
+  private readonly legacy: Legacy
 
   constructor(private readonly site: MemberContext) {
-    this.behaviour = getBehaviour(site.effects.env)
+    this.legacy = site.effects.env.legacy
   }
 
   /** Returns the storage functions of `ClusterMember`. */
@@ -114,11 +114,11 @@ export class MemberStorage {
     options: PersistOptions,
     position: string,
   ): Promise<StoreMethods> {
-    const { site, openFiles, behaviour } = this
+    const { site, openFiles, legacy } = this
     site.attempt('persist', () => checkPersistArguments(store, writes, options))
     if (site.effects.over) return store
     const listed = [...new Set(options.flushedBy === undefined ? writes : [...writes, options.flushedBy])]
-    if (!behaviour.timesStorageCalls) {
+    if (legacy.has('instant-storage')) {
       const name = openFiles.length === 0 ? 'persisted' : `persisted-${openFiles.length + 1}`
       openFiles.push(name)
       for (const call of this.recover<RecordedStoreCall>(name)) await replayLegacyCall(store, call)
@@ -131,7 +131,7 @@ export class MemberStorage {
       name: options.name,
       position,
       writes,
-      fingerprint: behaviour.followsInnerCalls ? String([...hashFields(store)]) : '',
+      fingerprint: !legacy.has('shallow-persist') ? String([...hashFields(store)]) : '',
     }
     const file = previous?.[1].file ?? StoreFiles.of(site.effects.env).open(identity, openFiles)
     openFiles.push(file.name)
@@ -141,7 +141,7 @@ export class MemberStorage {
     const log = new WriteLog(site, store, file, context)
     await log.restore(this.recover(file.name))
     const persisted = new PersistedStore(
-      { site, store, file, context, log, timing: site.threads.storage!, behaviour },
+      { site, store, file, context, log, timing: site.threads.storage!, legacy },
       listed,
       options,
     )
@@ -155,10 +155,10 @@ export class MemberStorage {
     name: string | undefined,
     position: string,
   ): [object, OpenedStore] | undefined {
-    const { behaviour, site } = this
-    if (name === undefined || !behaviour.reopensNamedStores) return undefined
+    const { legacy, site } = this
+    if (name === undefined || legacy.has('named-stores-start-empty')) return undefined
     const namesakes = [...this.opened].filter(([, { file }]) => file.identity.name === name)
-    if (!behaviour.separatesStoresByLine) return namesakes.at(-1)
+    if (legacy.has('namesakes-share-store')) return namesakes.at(-1)
     const ofLine = namesakes.findLast(([other, opened]) => other === store || opened.position === position)
     if (ofLine !== undefined || !site.isStarting) return ofLine ?? namesakes.at(-1)
     for (const [, { persisted }] of namesakes) persisted.noteNamesake()
@@ -180,7 +180,7 @@ export class MemberStorage {
     const call = this.context?.current
     if (
       call?.deferFlush === undefined ||
-      (this.behaviour.flushesVisibleWrites && !hasOnlyAsyncMethods(call.store))
+      (!this.legacy.has('visible-writes-unflushed') && !hasOnlyAsyncMethods(call.store))
     )
       return this.flushNow(call?.isAsync !== true)
     const { flushCount } = this

@@ -176,7 +176,7 @@ export class FileSystem {
 
   /** Removes the target of a copy that has failed, as libuv does. */
   removeFailedCopy(file: string): void {
-    if (!this.volume.hasOldModel) this.unlink(file)
+    if (!this.volume.isSimple) this.unlink(file)
   }
 
   rename(file: string, to: string): void {

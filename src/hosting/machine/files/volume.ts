@@ -85,9 +85,9 @@ export class Volume {
     for (const [log, inode] of this.logged) if (inode instanceof File) this.recover(inode, log)
   }
 
-  /** Whether a stored plan needs version 1 of the model of files. */
-  get hasOldModel(): boolean {
-    return this.disk.model === 1
+  /** Whether the run has the switch `simple-files`. */
+  get isSimple(): boolean {
+    return this.disk.isSimple
   }
 
   /** Frees the records of a deleted file. */
@@ -112,7 +112,7 @@ export class Volume {
   /** Sets the length of a file. */
   resize(inode: File, file: string, size: number): void {
     const log = this.logOf(inode, file)
-    const needsSpace = this.hasOldModel || size > inode.size
+    const needsSpace = this.isSimple || size > inode.size
     this.disk.beginWrite(log, inode.size)
     // An emptied file needs no earlier records: free their space.
     if (size === 0) this.onDisk((disk) => disk.replace(log, [{ size, ms: this.now() }], needsSpace))
@@ -218,7 +218,7 @@ export class Volume {
     const name = this.onEveryMachine(file)
     let log = name
     // A crash may have lost the name of a file, and kept its content.
-    const isUsed = (): boolean => this.logged.has(log) || (!this.hasOldModel && this.disk.hasRecords(log))
+    const isUsed = (): boolean => this.logged.has(log) || (!this.isSimple && this.disk.hasRecords(log))
     for (let n = 2; isUsed(); n++) log = `${name} (${n})`
     return log
   }

@@ -40,6 +40,7 @@ async function observe(subject: ScenarioInstance, plan: Plan): Promise<Survey> {
 /** Adds what only load shows: the limits of pools, and the timers of programs that wait or have met errors. */
 async function underLoad(subject: ScenarioInstance, survey: Survey): Promise<Survey> {
   const { parts, scenario } = subject
+  const renew = (): ScenarioInstance => ({ ...subject, ...instantiateScenario(scenario, subject) })
   const { dependencies: links } = survey
   const at = Math.round(Math.max(usualStart(parts, survey), survey.readyAt))
   const scene = { parts, seed: 0, at, operations: drawPlan(parts, 0).operations.filter((one) => one.at < at) }
@@ -50,7 +51,7 @@ async function underLoad(subject: ScenarioInstance, survey: Survey): Promise<Sur
   const exits = servers
     .filter((node) => !links.some(({ client }) => client === node))
     .map((node): Fault => ({ at: at + FILLING, until: at + IDLE, fault: 'exit', node }))
-  const few = await observe(instantiateScenario(scenario, subject), {
+  const few = await observe(renew(), {
     ...interlude(scene, 0, [...burst(size, at), ...burst(size, at + FILLING, Math.ceil(36 / size))]),
     faults: [slow, ...exits],
     duration: at + IDLE,
@@ -60,7 +61,7 @@ async function underLoad(subject: ScenarioInstance, survey: Survey): Promise<Sur
     faults: [slow],
     duration: at + FILLING,
   })
-  const many = hasCrowds ? await observe(instantiateScenario(scenario, subject), crowd()) : undefined
+  const many = hasCrowds ? await observe(renew(), crowd()) : undefined
   return {
     ...survey,
     dependencies: many ? links.map((link) => withPool(link, few, many)) : links,

@@ -8,12 +8,9 @@ export interface ExtraFaultCounts {
   /** The number of reruns with exactly one additional fault. */
   readonly singles: number
   readonly pairs: number
-  /**
-   * The number of injection points that were skipped, because they repeat others or exceed a limit. Absent in journal files written by
-   * 1.1.0.
-   */
+  /** The number of injection points that were skipped, because they repeat others or exceed a limit. A journal may lack it. */
   readonly skippedSteps?: number
-  /** The number of reruns in which an assertion of the scripted test failed. Absent in journal files written by 1.1.0. */
+  /** The number of reruns in which an assertion of the scripted test failed. A journal may lack it. */
   readonly failedAssertions?: number
 }
 

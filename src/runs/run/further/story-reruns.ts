@@ -2,7 +2,7 @@
 import type { ScenarioOptions } from '../../scenario/index.js'
 import { getHosting } from '../hosting.js'
 import { PROBE_INTERVAL_IN_TIMEOUTS } from '../live-clients.js'
-import type { Plan } from '../plan.js'
+import { pickInstalledVersions, type Plan } from '../plan.js'
 import { type RunResult, preventsCampaignPass } from '../run-result.js'
 import { simulate, type SimulateOptions } from '../simulate.js'
 import type { ScenarioInstance } from '../scenario-instance.js'
@@ -68,11 +68,10 @@ async function createFaultSearchBase(
   { seed, plan }: RunResult,
 ): Promise<FaultSearchBase> {
   const { allowed, requests, parts } = await getExtraFaultContext(subject())
-  const { software, nodeDefaults, startDate, ignoredChecks } = plan
+  const { startDate, ignoredChecks } = plan
   const same: Partial<Plan> = {
     ...(ignoredChecks && { ignoredChecks }),
-    ...(software && { software }),
-    ...(nodeDefaults && { nodeDefaults }),
+    ...pickInstalledVersions(plan),
     ...(startDate !== undefined && { startDate }),
   }
   return {

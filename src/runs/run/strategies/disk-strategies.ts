@@ -29,15 +29,6 @@ export const stuckDisksStrategy: Strategy = {
   },
 }
 
-/** The values of `seed % 20` that `stuck-disks` takes if storage is asynchronous. Other storage gets the first in every second block. */
-const STUCK_DISK_POSITIONS = [8, 19]
-
-/** The values of `seed % 20` that `blackouts` may take. In each block, one of them keeps its strategy, so that none disappears. */
-const BLACKOUT_POSITIONS = [3, 4, 5, 6]
-
-/** The values of `seed % 20` that `file-crashes` takes, unless a rotation names others. Their strategies have further seeds. */
-export const FILE_CRASH_POSITIONS = [7, 13, 15, 17]
-
 const allows = (parts: ScenarioOptions, kind: FaultKind): boolean =>
   (parts.faultModel ?? defaultFaultModel).survives.includes(kind) &&
   getDeferrableNemeses(parts).some(({ options }) => getAllowedKinds(options)?.has(kind) !== false)
@@ -46,7 +37,7 @@ const canFailWrites = (parts: ScenarioOptions): boolean =>
   allows(parts, 'disk-full') || allows(parts, 'io-error')
 
 /** Returns whether blackouts can lose a write in a way that other strategies rarely do. They already crash a single server. */
-async function canLoseWrites(subject: ScenarioInstance): Promise<boolean> {
+export async function canLoseWrites(subject: ScenarioInstance): Promise<boolean> {
   const { parts } = subject
   const failsWrites = canFailWrites(parts)
   if (!allows(parts, 'crash') && !failsWrites) return false
@@ -54,7 +45,7 @@ async function canLoseWrites(subject: ScenarioInstance): Promise<boolean> {
   return writers.some((role) => role.length > 1 || failsWrites || allows(parts, 'disk-slow'))
 }
 
-async function canDamageFiles(subject: ScenarioInstance): Promise<boolean> {
+export async function canDamageFiles(subject: ScenarioInstance): Promise<boolean> {
   const { parts } = subject
   const hasFileSystem =
     getHosting(parts).isIsolated || getClusterMetadata(parts.servers.process) !== undefined
@@ -62,57 +53,11 @@ async function canDamageFiles(subject: ScenarioInstance): Promise<boolean> {
   return (await getTrialProfile(subject)).fileWriters !== undefined
 }
 
-async function hasStallableStorage(subject: ScenarioInstance, mayBeSynchronous: boolean): Promise<boolean> {
-  if (!allows(subject.parts, 'disk-slow')) return false
-  const { asyncWriters, writers } = await getTrialProfile(subject)
-  return (
-    asyncWriters !== undefined ||
-    (mayBeSynchronous && writers !== undefined && allows(subject.parts, 'pause'))
-  )
-}
+export const canStallAsyncStorage = async (subject: ScenarioInstance): Promise<boolean> =>
+  allows(subject.parts, 'disk-slow') && (await getTrialProfile(subject)).asyncWriters !== undefined
 
-/** Returns a portfolio that gives some seeds from 20 on to a strategy, if that applies. Lower seeds need no profiling run. */
-function shareSeeds(
-  base: Strategy,
-  strategy: Strategy,
-  applies: (subject: ScenarioInstance) => Promise<boolean>,
-  takes: (position: number, block: number) => boolean,
-): Strategy {
-  const ifItApplies: Strategy = {
-    ...strategy,
-    prepare: async (subject) => ((await applies(subject)) ? {} : { instead: base }),
-  }
-  const member = (seed: number): Strategy =>
-    seed >= 20 && takes(seed % 20, Math.floor(seed / 20)) ? ifItApplies : base.member!(seed)
-  return { ...base, member, plan: (seed, site) => member(seed).plan(seed, site) }
-}
-
-export const withBlackouts = (base: Strategy): Strategy =>
-  shareSeeds(
-    base,
-    blackoutsStrategy,
-    canLoseWrites,
-    (position, block) =>
-      BLACKOUT_POSITIONS.includes(position) &&
-      position !== BLACKOUT_POSITIONS[block % BLACKOUT_POSITIONS.length],
-  )
-
-export const withFileCrashes = (base: Strategy, positions: readonly number[]): Strategy =>
-  shareSeeds(base, fileCrashesStrategy, canDamageFiles, (position) => positions.includes(position))
-
-/** @param includesSynchronous - whether servers that wait for their writes get seeds too. A stuck disk differs little from a pause there */
-export function withStuckDisks(base: Strategy, includesSynchronous: boolean): Strategy {
-  const ofAsync = shareSeeds(
-    base,
-    stuckDisksStrategy,
-    (subject) => hasStallableStorage(subject, false),
-    (position) => STUCK_DISK_POSITIONS.includes(position),
-  )
-  if (!includesSynchronous) return ofAsync
-  return shareSeeds(
-    ofAsync,
-    stuckDisksStrategy,
-    (subject) => hasStallableStorage(subject, true),
-    (position, block) => position === STUCK_DISK_POSITIONS[0] && block % 2 === 1,
-  )
-}
+/** Returns whether a disk can stall for a server that waits for its writes, and so stops with it. */
+export const canStallStorage = async (subject: ScenarioInstance): Promise<boolean> =>
+  allows(subject.parts, 'disk-slow') &&
+  allows(subject.parts, 'pause') &&
+  (await getTrialProfile(subject)).writers !== undefined

@@ -201,3 +201,9 @@ function pickRunToMutate(random: RandomStream, lessons: readonly Lesson[]): Less
   let left = weights.reduce((sum, weight) => sum + weight, 0) * random.next()
   return lessons.find((_, i) => (left -= weights[i]) < 0) ?? lessons[lessons.length - 1]
 }
+
+/**
+ * The coverage-guided part of the default strategy. It mutates the plans of the first three of every ten seeds. Recording coverage slows a
+ * run, and three runs give about as much information as nine.
+ */
+export const guidedSwarm = createGuidedStrategy(swarm, 10, 3)

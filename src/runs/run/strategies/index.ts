@@ -1,4 +1,5 @@
 export { memberOf, type Lesson, type Strategy, type StrategySite } from './strategy.js'
 export { pct, pos, random, scheduled, swarm } from './scheduled.js'
 export { guided } from './guided.js'
-export { chosen, portfolio, strategies, strategyNamed } from './portfolio.js'
+export { portfolio } from './portfolio.js'
+export { chosen, strategies, strategyNamed } from './named.js'

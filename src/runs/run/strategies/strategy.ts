@@ -55,6 +55,10 @@ export interface Strategy {
   prepare?(subject: ScenarioInstance): Promise<{ readonly observed?: unknown; readonly instead?: Strategy }>
   /** Whether the strategy needs a profiling run first, to aim its faults at the network links that are actually used. @internal */
   readonly needsUsage?: boolean
+  /** The former behaviour that all runs of a stored strategy have. @internal */
+  readonly legacy?: Plan['legacy']
+  /** For a journal of another version: the plans of its failures by seed, and the strategy for all other seeds. @internal */
+  readonly resumes?: { readonly plans: Readonly<Record<number, Plan>>; readonly strategy: Strategy }
   plan(seed: number, site: StrategySite): Plan
 }
 
@@ -64,13 +68,19 @@ export function memberOf(strategy: Strategy, seed: number): Strategy {
   return member === undefined ? strategy : memberOf(member, seed)
 }
 
-/** The strategies among which a portfolio rotates, and the seeds that the strategies for disks may take from them. */
-export interface Rotation {
-  readonly rotation: Strategy
-  /** Default: true. */
-  readonly allowsBlackouts?: boolean
-  /** Default: true. */
-  readonly allowsStuckDisks?: boolean
-  /** The values of `seed % 20` for `file-crashes`. */
-  readonly fileCrashPositions?: readonly number[]
-}
+/**
+ * The kinds of scenarios that a portfolio distinguishes. A `story` has no `handOver`, and the faults of a `planned` scenario cannot be
+ * generated during the run. `processes` include members that are functions of the test. The other kinds have programs in files.
+ */
+export type ScenarioKind =
+  | 'story'
+  | 'planned'
+  | 'processes'
+  | 'programs'
+  | 'cluster'
+  | 'cluster-with-view'
+  | 'incidents'
+  | 'named-incidents'
+
+/** The incidents of every production model, or those that a fault model must name. */
+export type IncidentKinds = 'usual' | 'named'

@@ -14,7 +14,7 @@ export interface Session {
   readonly time?: number
   /**
    * The serial numbers that `once` has executed, as triples of first, last and step: [2, 8, 3] means 2, 5 and 8. If absent, all numbers up to
-   * `serial` count as executed, as in the tables of version 1.1.
+   * `serial` count as executed.
    */
   readonly executed?: number[]
 }

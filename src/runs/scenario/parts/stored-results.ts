@@ -17,7 +17,7 @@ const MAX_RECENT_SESSIONS = 64
 /** Deduplication entries also move to the archive file once their lists of executed serial numbers have this total length. */
 const MAX_RECENT_RANGE_LENGTH = 768
 /**
- * The key under which a stored session table keeps its metadata. No client has the empty name, so seedbed 1.1, which knows no metadata, can
+ * The key under which a stored session table keeps its metadata. No client has the empty name, so a server that knows no metadata can
  * still read the table.
  */
 const METADATA_KEY = ''
@@ -66,7 +66,7 @@ interface TableMetadata {
   readonly hasOlder: boolean
 }
 
-/** Returns the record that stores the recent sessions (`whole`), and the same record in the format of version 1.1 (`plain`). */
+/** Returns the record that stores the recent sessions (`whole`), and the same record without metadata (`plain`). */
 export function serializeRecentSessions({ recent, written }: StoredResults): {
   readonly whole: object
   readonly plain: SessionTable

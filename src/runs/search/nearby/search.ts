@@ -13,7 +13,7 @@ import { simulate } from '../../run/simulate.js'
 import { chosen, strategies, type Strategy } from '../../run/strategies/index.js'
 import { hasNodeRuntime, withCurrentModels } from './current-models.js'
 import type { Mutant, Parameters, Scenario, ScenarioOptions } from '../../scenario/index.js'
-import { type Failure, storedPlan } from '../failure.js'
+import type { Failure } from '../failure.js'
 import { excuseIdleChecks, findIdleReason, hasCheck } from '../idle-checks.js'
 import { createViolationMatcher } from '../shrink/same-violation.js'
 import { digestOf } from '../../../engine/trace/index.js'
@@ -183,7 +183,7 @@ class RegressionSearch {
 
   async run(): Promise<Nearby> {
     const { fix } = this
-    const first = [await this.attempt(withCurrentModels(storedPlan(this.failure), this.parts))]
+    const first = [await this.attempt(withCurrentModels(this.failure.plan))]
     // The known failures may have changed since the fix was recorded.
     const { ignoredChecks = [] } = this.failure.plan
     if (fix?.plan !== undefined)
@@ -349,8 +349,7 @@ class RegressionSearch {
    * only under another kind of fault.
    */
   private async *fresh(): SearchStage {
-    // In files without `plannedBy`, `strategy` has that meaning.
-    const { strategy, plannedBy = strategy } = this.failure
+    const { plannedBy } = this.failure
     const known = strategies.find((one) => one.name === plannedBy && one.member === undefined)
     const usual = chosen(this.options.strategy)
     const runners = [known ? { ...known, needsUsage: !this.isCostly } : usual, usual].map(

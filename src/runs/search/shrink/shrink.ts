@@ -5,7 +5,9 @@ import { runWithGlobalsPatched } from '../../../engine/kernel/guard/guard.js'
 import { realClock } from '../../../engine/kernel/guard/fake-timers.js'
 import type { Plan, RunResult } from '../../run/index.js'
 import type { Mutant, Parameters, Scenario } from '../../scenario/index.js'
-import { failureOf, type Failure, storedPlan } from '../failure.js'
+import { upgradeFailure } from '../../../stored/failure.js'
+import { readBarePlan } from '../../../stored/plan.js'
+import { failureOf, type Failure } from '../failure.js'
 import { MAX_WORK } from '../../run/work.js'
 import { hasDefaultMessage } from '../../../checks/check/default-message.js'
 import { ShrinkAttempts } from './attempts.js'
@@ -130,7 +132,7 @@ export async function shrinkTraced(
   options: TracedShrinkOptions,
 ): Promise<TracedShrunk | null> {
   const { seed, parameters, violation } = failing
-  const plan = 'seedbed' in failing ? storedPlan(failing) : failing.plan
+  const plan = 'seedbed' in failing ? upgradeFailure(failing).plan : readBarePlan(failing.plan)
   const { mutant, onRun, runs, shrinkFor, share = shrinkFor === undefined ? 1 : Infinity } = options
   const signal = createDeadlineSignal(options)
   const first = { seed, parameters, plan }

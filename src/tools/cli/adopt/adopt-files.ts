@@ -90,7 +90,7 @@ async function prepareAdoption(
       )),
     }
   } catch (error) {
-    // Failure files of 1.1.0 and earlier lack the test metadata, and their runner may not start on this machine.
+    // A failure file may lack the test metadata, and its runner may not start on this machine.
     if (isOwn && into === undefined) return { testFile, ...lineOf(failure, test) }
     throw error
   }

@@ -1,5 +1,6 @@
 import type { Signal } from 'seedbed/search'
 import type { Sharing } from '../../../runs/search/verify/sharing.js'
+import { getStrategy } from '../../load/subject.js'
 import { LocalExecutor } from '../../campaign/executor.js'
 import type { CampaignContext, CampaignListener } from '../../campaign/job.js'
 import { ModuleSource } from '../../campaign/source.js'
@@ -28,7 +29,7 @@ export function createCampaignContext(
   const code = {
     scenario,
     parameters: subject.parameters,
-    strategy: subject.strategy,
+    strategy: getStrategy(subject),
     ...(mutant && { mutant }),
   }
   const source = new CommandSource(subject)

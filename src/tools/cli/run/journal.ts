@@ -1,34 +1,44 @@
 import { closeSync, readFileSync, writeFileSync } from 'node:fs'
 import { join, sep } from 'node:path'
-import { portfolio as defaultStrategy, type RunSummary } from 'seedbed/search'
+import type { Plan } from 'seedbed'
+import type { RunSummary } from 'seedbed/search'
 import { InputError, formatValue, unknownWord } from '../../../engine/input/index.js'
 import { assertWritableFile, openToAppend, statOf } from '../../files/write-whole.js'
 import { tryWrite } from '../files/unwritten.js'
 import { codeOf } from '../../load/module.js'
 import { version } from '../../system/own-package.js'
 import type { RunJob } from './prepare.js'
-import type { VersionedPlanner } from '../../../runs/run/strategies/portfolio.js'
+import { upgradeJournal } from '../../../stored/journal.js'
+import { getCurrentName } from '../../../stored/strategy-names.js'
 import { concealRecord, revealRecord } from '../../../engine/input/secrets/references.js'
 import { refused } from '../../files/bad-input.js'
 
-const VERSION = 1
+const VERSION = 2
 const VERDICTS = ['pass', 'fail', 'undecided']
 
-const PORTFOLIO_VERSION = (defaultStrategy.plan as VersionedPlanner).$portfolioVersion!
+/** The size from which a journal stores no further plans, bytes. It must fit into one string when it is read. */
+const MAX_SIZE_FOR_PLANS = 100 * 2 ** 20
+
+type Line = Readonly<Record<string, unknown>>
+/** A run that did not pass has its plan, because its seed means another run in another version. */
+type StoredRun = RunSummary & { readonly plan?: Plan }
 
 /** The journal of a campaign. It has one line for each run, so that an interrupted campaign can continue. */
 export class Journal {
   private whole = true
+  /** The plans of the runs that are about to be added, by seed. */
+  private readonly plans = new Map<number, Plan>()
 
   private constructor(
     readonly path: string,
-    /** The campaign to continue. It keeps the portfolio with which it began. */
+    /** The campaign to continue. It keeps the stored strategy or the stored plans of its journal. */
     readonly job: RunJob,
     /** The runs that the journal already had, each seed once. */
     readonly known: readonly RunSummary[],
     /** Whether the journal was created by this version of seedbed. */
     readonly isCurrent: boolean,
     private readonly file: number,
+    private size: number,
   ) {}
 
   /**
@@ -40,30 +50,50 @@ export class Journal {
   static open(path: string, given: RunJob): Journal {
     const file = resolveJournalPath(path, given)
     assertWritableFile(file, '--resume')
-    const { lines, length } = statOf(file) === undefined ? { lines: [], length: 0 } : readJournal(file)
-    const found = lines.length === 0 ? undefined : upgradeHeader(lines[0])
-    const strategy = String(found?.strategy)
-    const keepsPortfolio = /^portfolio-\d+$/.test(strategy) && given.subject.strategy === 'portfolio'
-    const job = keepsPortfolio ? { ...given, subject: { ...given.subject, strategy } } : given
-    const header = createHeader(job)
-    if (found !== undefined) assertSameCampaign(found, header, file)
-    // Earlier releases stored failures of programs without their causes. These seeds run again.
-    const known = parseRuns(lines, file)
-      .map((run) => upgradeRun(run, job.subject.strategy))
-      .filter((run) => !job.accepted || run.verdict !== 'fail' || 'causes' in run)
+    const { lines: stored, length } =
+      statOf(file) === undefined ? { lines: [], length: 0 } : readJournal(file)
+    const header = createHeader(given)
+    const lines = upgradeJournal(stored, header)
+    const found = lines.at(0) ?? header
+    const strategy = String(found.strategy)
+    assertSameCampaign(
+      found,
+      getCurrentName(strategy) === header.strategy ? { ...header, strategy } : header,
+      file,
+    )
+    const isCurrent = found.release === header.release
+    const runs = parseRuns(lines, file)
+    const plans = isCurrent ? [] : runs.flatMap(({ seed, plan }) => (plan ? [[seed, plan] as const] : []))
+    const subject = {
+      ...given.subject,
+      strategy,
+      ...(plans.length > 0 && { plans: Object.fromEntries(plans) }),
+    }
+    // A failure of programs runs again if its line lacks its causes.
+    const known = runs
+      .filter((run) => !given.accepted || run.verdict !== 'fail' || 'causes' in run)
+      .map(({ plan: _, ...summary }) => summary)
     try {
       // Remove an incomplete last line, which was left when its process ended. Its seed runs again.
       const opened = openToAppend(file, length)
       if (length === 0) writeFileSync(opened, `${JSON.stringify(concealRecord(header))}\n`)
-      return new Journal(file, job, known, found?.release === version() && 'export' in found, opened)
+      return new Journal(file, { ...given, subject }, known, isCurrent, opened, length)
     } catch (error) {
       throw createWriteError(file, error)
     }
   }
 
+  /** Keeps a plan for the line of its seed. */
+  readonly addPlan = (seed: number, plan: Plan): void => {
+    if (this.size < MAX_SIZE_FOR_PLANS) this.plans.set(seed, plan)
+  }
+
   /** Writes a run to the journal immediately. */
   add(summary: RunSummary): void {
-    const line = `${JSON.stringify(concealRecord(toStorableSummary(summary)))}\n`
+    const plan = this.plans.get(summary.seed)
+    this.plans.delete(summary.seed)
+    const line = `${JSON.stringify(concealRecord({ ...toStorableSummary(summary), ...(plan && { plan }) }))}\n`
+    this.size += line.length
     // A journal must not have gaps, so it ends at the first run that cannot be written.
     this.whole &&= tryWrite('--resume', this.path, () => writeFileSync(this.file, line))
   }
@@ -94,7 +124,7 @@ export function toStorableSummary(summary: RunSummary): RunSummary {
 }
 
 /** Returns the first line: everything that determines the results of the runs. */
-function createHeader({ scenario, subject }: RunJob): object {
+function createHeader({ scenario, subject }: RunJob): Line {
   const { parameters, mutant, strategy, reference } = subject
   return {
     seedbed: 'journal',
@@ -104,7 +134,6 @@ function createHeader({ scenario, subject }: RunJob): object {
     parameters,
     mutant: mutant ?? null,
     strategy,
-    ...(strategy === 'portfolio' && { portfolio: PORTFOLIO_VERSION }),
     // Variants share their scenario's name, so the code hash and the export name must distinguish them.
     code: reference.file === undefined ? undefined : codeOf(reference.file),
     export: reference.member ?? null,
@@ -112,7 +141,7 @@ function createHeader({ scenario, subject }: RunJob): object {
 }
 
 /** Returns the complete lines of a journal, and their length in bytes. */
-function readJournal(file: string): { lines: object[]; length: number } {
+function readJournal(file: string): { lines: Line[]; length: number } {
   if (!statOf(file)!.isFile()) throw new InputError('--resume', `${file} is not a file`)
   const bytes = readFileSync(file)
   const length = bytes.lastIndexOf(10) + 1
@@ -126,21 +155,8 @@ function readJournal(file: string): { lines: object[]; length: number } {
   }
 }
 
-/** Renames the strategy in an older header from `portfolio` to its versioned name, such as `portfolio-3`. A header without a version has version 1. */
-function upgradeHeader(header: object): Readonly<Record<string, unknown>> {
-  const fields = header as Readonly<Record<string, unknown>>
-  const { strategy, portfolio = 1 } = fields
-  return strategy === 'portfolio' && Number(portfolio) < PORTFOLIO_VERSION
-    ? { ...fields, strategy: `portfolio-${Number(portfolio)}` }
-    : fields
-}
-
-/** Adds `plannedBy` to a run of a release that stored its value in `strategy`. */
-const upgradeRun = (run: RunSummary, strategy: string): RunSummary =>
-  run.strategy === undefined ? run : { ...run, strategy, plannedBy: run.plannedBy ?? run.strategy }
-
-function parseRuns(lines: readonly object[], file: string): RunSummary[] {
-  const bySeed = new Map<number, RunSummary>()
+function parseRuns(lines: readonly object[], file: string): StoredRun[] {
+  const bySeed = new Map<number, StoredRun>()
   lines.slice(1).forEach((run, index) => {
     const { seed, verdict, digest } = run as Partial<RunSummary>
     if (!Number.isSafeInteger(seed) || typeof verdict !== 'string' || typeof digest !== 'string')
@@ -152,10 +168,10 @@ function parseRuns(lines: readonly object[], file: string): RunSummary[] {
   return [...bySeed.values()]
 }
 
-function parseLine(line: string, file: string, number: number): object {
+function parseLine(line: string, file: string, number: number): Line {
   try {
     const value: unknown = JSON.parse(line)
-    if (typeof value === 'object' && value !== null) return value
+    if (typeof value === 'object' && value !== null) return value as Line
   } catch {
     // The error is thrown below, with the line number.
   }
@@ -163,11 +179,11 @@ function parseLine(line: string, file: string, number: number): object {
   throw new InputError('--resume', `${file}:${number}: ${formatValue(line)} is not valid JSON`)
 }
 
-function assertSameCampaign(has: Readonly<Record<string, unknown>>, wanted: object, file: string): void {
+function assertSameCampaign(has: Line, wanted: Line, file: string): void {
   if (has.seedbed !== 'journal') throw createNotAJournalError(file)
   for (const [key, value] of Object.entries(wanted)) {
     if (JSON.stringify(has[key]) === JSON.stringify(value)) continue
-    if (key === 'release' || predatesField(has, key)) continue
+    if (key === 'release') continue
     if (key === 'code')
       throw new InputError(
         '--resume',
@@ -179,10 +195,6 @@ function assertSameCampaign(has: Readonly<Record<string, unknown>>, wanted: obje
     )
   }
 }
-
-/** Returns whether a journal predates a header field. For example, the first release wrote no code hash. */
-const predatesField = (has: Readonly<Record<string, unknown>>, key: string): boolean =>
-  has[key] === undefined && (key === 'export' || (key === 'code' && has.release === '0.0.0'))
 
 function createNotAJournalError(file: string): InputError {
   return new InputError('--resume', `${file} is not the journal of a campaign`)

@@ -27,6 +27,7 @@ import {
   formatCampaignProgress,
 } from './campaign-output.js'
 import { createCampaignContext } from './examination.js'
+import { getStrategy } from '../../load/subject.js'
 import { Journal } from './journal.js'
 import type { RunJob } from './prepare.js'
 import { writeJunit } from './write-junit.js'
@@ -90,6 +91,7 @@ export async function runManySeeds(given: RunJob, asked: SeedOptions): Promise<E
       if (!asked.executor?.remote)
         progress.show(() => formatCampaignProgress(all, campaign.requested, campaign.elapsed))
     },
+    ...(journal && { onPlan: journal.addPlan }),
     onKept: saveProgress,
     onShrinking(partial) {
       // A terminal has one progress line. It shows the campaign until all runs have ended.
@@ -247,7 +249,8 @@ function rerunRepresentativeSeed(
   trace: boolean,
 ): Promise<RunResult> {
   const { seed } = failures.find(({ verdict }) => verdict === 'fail') ?? failures[0] ?? { seed: from }
-  const { parameters, strategy } = job.subject
+  const { parameters } = job.subject
+  const strategy = getStrategy(job.subject)
   const mutant = job.mutant && { mutant: job.mutant }
   return run(job.scenario, { seed, parameters, strategy, quiet: true, trace, ...mutant })
 }

@@ -1,5 +1,6 @@
 import type { Parameters } from '../../../runs/scenario/index.js'
 import type { Plan } from '../../../runs/run/index.js'
+import { upgradeLinkSubject } from '../../../stored/link.js'
 
 /** A module with the files that it imports, each with the positions of its own imports. */
 export interface ScenarioOrigin {
@@ -17,7 +18,7 @@ export interface RunSpec {
   readonly scenario: string
   readonly mutant?: string
   readonly seed: number
-  /** The plan of a failure file, or of a shrunk failure. Default: the one that the seed decides. */
+  /** The plan. Default: the one that the seed decides in this version. */
   readonly plan?: Plan
   /** The name of the strategy that makes the plan of the seed. Default: the portfolio. */
   readonly strategy?: string
@@ -32,8 +33,7 @@ const LINK_FORMAT_VERSION = 8
 
 /** What a link to the studio contains: everything that decides the run, and the selected time. */
 export interface SharedRun<Change = unknown> {
-  /** In format 1, a seed without a plan means the run of `portfolio-1`. In formats 2 to 5, the default is `portfolio-2` to `portfolio-5`, and in formats 6 and 7 `portfolio-7` and `portfolio-8`. */
-  readonly format: 1 | 2 | 3 | 4 | 5 | 6 | 7 | typeof LINK_FORMAT_VERSION
+  readonly format: number
   /** The version of seedbed that made the link. In another version, a seed may mean another run. */
   readonly version?: string
   /** The digest of the run without changes. */
@@ -43,9 +43,18 @@ export interface SharedRun<Change = unknown> {
   readonly at?: number
 }
 
-/** Encodes a run as a URL fragment. */
-export function toHash(shared: Omit<SharedRun, 'format'>): Promise<string> {
-  return encodeForUrl({ format: LINK_FORMAT_VERSION, ...shared })
+/** The length up to which a link stores the plan of its seed. Chat programs and issue trackers cut much longer addresses. */
+const MAX_LENGTH_WITH_PLAN = 8_000
+
+/**
+ * Encodes a run as a URL fragment.
+ *
+ * @param plan - the plan that the seed has given. With it, the link shows the same run in later versions
+ */
+export async function toHash(shared: Omit<SharedRun, 'format'>, plan?: Plan): Promise<string> {
+  const link = { format: LINK_FORMAT_VERSION, ...shared }
+  const withPlan = plan && (await encodeForUrl({ ...link, subject: { plan, ...shared.subject } }))
+  return withPlan !== undefined && withPlan.length <= MAX_LENGTH_WITH_PLAN ? withPlan : encodeForUrl(link)
 }
 
 /** Encodes JSON data as a compressed base64url string. */
@@ -64,22 +73,13 @@ export async function encodeForUrl(data: object): Promise<string> {
 export async function fromHash<Change>(hash: string): Promise<SharedRun<Change>> {
   const shared = await decodeFromUrl<SharedRun<Change>>(hash.replace(/^#/, ''))
   const { format, subject, changes } = shared
-  if (![1, 2, 3, 4, 5, 6, 7, LINK_FORMAT_VERSION].includes(format))
+  if (!Number.isInteger(format) || format < 1 || format > LINK_FORMAT_VERSION)
     throw new Error(
       `This link has format ${String(format)}; this version of the studio reads formats 1 to ${String(LINK_FORMAT_VERSION)}.`,
     )
   if (typeof subject?.scenario !== 'string' || !Number.isSafeInteger(subject.seed) || !Array.isArray(changes))
     throw new Error('This link names no scenario and seed.')
-  if (format === LINK_FORMAT_VERSION) return shared
-  const { plan, strategy = 'portfolio' } = subject
-  const former = {
-    ...((format === 1 || strategy === 'portfolio') && {
-      strategy: `portfolio-${format >= 6 ? format + 1 : format}`,
-    }),
-    // Without `nodeDefaults`, the plan would get the current model of clocks.
-    ...(plan && { plan: { nodeDefaults: {}, ...plan } }),
-  }
-  return { ...shared, subject: { ...subject, ...former } }
+  return { ...shared, subject: upgradeLinkSubject(subject, format) }
 }
 
 /** @throws (rejects) Error if the text is not from `encodeForUrl` */

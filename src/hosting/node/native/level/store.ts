@@ -106,8 +106,7 @@ export class Store {
       if (sync) files.fsyncSync(this.fd!)
     } catch (error) {
       // The log may now have a gap, which would hide later records.
-      if (this.main.effects.env.machineModel.has('stopsLevelAfterFailedFlush'))
-        this.flushError = error as Error
+      if (!this.main.effects.env.legacy.has('level-ignores-failed-flush')) this.flushError = error as Error
       throw error
     }
   }

@@ -1,5 +1,4 @@
 /** Decides when the calls of the package sqlite3 run in the thread pool. */
-import { getBehaviour } from '../../behaviour.js'
 import type { Incarnation } from '../../incarnation.js'
 
 type Act = () => void
@@ -23,7 +22,7 @@ export function createScheduler({ threads, effects, main }: Incarnation): Schedu
   // SQLite keeps its locks during a flush, so no other connection may see the data yet.
   const inThread = (task: Task): void =>
     threads.run(() => threads.complete(CALL, () => threads.perform(CALL, task, main)))
-  return new (getBehaviour(effects.env).runsSqliteInParallel ? ParallelScheduler : OrderedScheduler)(inThread)
+  return new (effects.env.legacy.has('ordered-sqlite') ? OrderedScheduler : ParallelScheduler)(inThread)
 }
 
 /** Runs different statements at the same time, so that the seed decides their order, unless `serialize` is in effect. */

@@ -1,0 +1,52 @@
+/**
+ * The switches that restore a former behaviour of the simulator, so that a stored plan replays as it was recorded. New plans have none.
+ * The readers in `src/stored/` decide which of them a stored plan needs.
+ */
+export const LEGACY_SWITCHES = [
+  // A running timer ignores a change of its clock's rate.
+  'timers-keep-rate',
+  // Asynchronous work occupies no thread while it waits for the disk, and its flush stops the node.
+  'flushes-stop-node',
+  // A write to a file can survive a crash that comes during an earlier flush of its thread.
+  'writes-overtake-flushes',
+  // A file loses its new length if the flush of an append fails.
+  'appends-leave-no-zeros',
+  // LevelDB accepts writes after a failed flush.
+  'level-ignores-failed-flush',
+  // Stalls of asynchronous storage outlast the faults, and time limits include the grace period of `stop`.
+  'effects-outlast-faults',
+  // `kvWorkload` tests recovery with `put`, whatever its mix.
+  'probes-always-put',
+  // A rename can survive without its file's content, even if the scenario excludes `partial-write`.
+  'unprotected-renames',
+  // All files share one order of writes, a torn write keeps its first half, and a full disk also rejects truncation.
+  'simple-files',
+  // The steps of an asynchronous storage call are no events, and reads take no time.
+  'instant-storage',
+  // `memberClient` ignores the roles of members.
+  'clients-ignore-roles',
+  // `persist` does not delay handles, nested reads or the flushes of adapters, and does not look for unlisted writes.
+  'shallow-persist',
+  // `persist` does not hand the data of a named store to the next store with that name.
+  'named-stores-start-empty',
+  // Two lines of a member's start open one store if they use one name.
+  'namesakes-share-store',
+  // `store.set` is not durable at once in an adapter that could show the write.
+  'visible-writes-unflushed',
+  // The methods of a persisted store pass copies to each other.
+  'inner-results-copied',
+  // The statements of sqlite3 run in order, even without `serialize`.
+  'ordered-sqlite',
+  // Streams have buffers of 64 KiB, and of 16 KiB for HTTP/2, unless the plan records other sizes.
+  'fixed-stream-buffers',
+  // A node whose software the plan does not record gets the last available program, instead of the first.
+  'last-software',
+  // All Maelstrom nodes start at the same time, and do not wait for each other.
+  'equal-starts',
+] as const
+
+/** The name of a former behaviour that a stored plan needs. @internal */
+export type LegacySwitch = (typeof LEGACY_SWITCHES)[number]
+
+/** The switches of a run. @internal */
+export type Legacy = ReadonlySet<LegacySwitch>

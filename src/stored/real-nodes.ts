@@ -1,0 +1,10 @@
+/** What the real nodes of release 1.0 wrote and sent. Their journals have version 1: no mark, and no numbers of flushes. */
+
+export const UNMARKED_JOURNAL_VERSION = 1
+
+/** Returns the text of a line of such a journal in the current format. An empty line ended the records of a compaction. */
+export const upgradeJournalLine = (text: string): string => (text === '' ? '0' : text)
+
+/** The release whose messages no later release reads, with the remedy. */
+export const INCOMPATIBLE_RELEASE =
+  'seedbed 1.0. Stop all servers and clients of 1.0, and upgrade them together. Their folders are converted'

@@ -1,0 +1,104 @@
+/** The strategies with which releases up to 1.6.0 turned seeds into runs. Their journals and links store only seeds, so never change a row. */
+import {
+  blackoutsStrategy as blackouts,
+  canDamageFiles,
+  canLoseWrites,
+  canStallAsyncStorage,
+  canStallStorage,
+  fileCrashesStrategy as fileCrashes,
+  stuckDisksStrategy as stuckDisks,
+} from '../runs/run/strategies/disk-strategies.js'
+import { guidedSwarm } from '../runs/run/strategies/guided.js'
+import {
+  linksStrategy as links,
+  outagesStrategy as outages,
+  reactiveStrategy as reactive,
+  stormStrategy as storm,
+  withStragglers,
+} from '../runs/run/strategies/live.js'
+import { probingStrategy as probing } from '../runs/run/strategies/probing.js'
+import { roundsStrategy as rounds } from '../runs/run/strategies/rounds.js'
+import { pct, pos, random, swarm } from '../runs/run/strategies/scheduled.js'
+import {
+  classifyNodes,
+  createPortfolio,
+  hasLeader,
+  type Share,
+  shareWithIncidents,
+} from '../runs/run/strategies/shares.js'
+import type { ScenarioKind, Strategy } from '../runs/run/strategies/strategy.js'
+import { listSwitches, SWITCHES_OF_1_X } from './plan.js'
+import { SUFFIX } from './strategy-names.js'
+
+const PROCESSES: ScenarioKind[] = ['processes']
+const MEMBERS: ScenarioKind[] = ['processes', 'cluster', 'cluster-with-view']
+const OTHERS: ScenarioKind[] = [...MEMBERS, 'programs']
+const INCIDENTS: ScenarioKind[] = ['incidents', 'named-incidents']
+const VIEW: ScenarioKind[] = ['cluster-with-view']
+
+const later = (block: number): boolean => block > 0
+const odd = (block: number): boolean => block % 2 === 1
+const inTurn = (block: number, index: number): boolean => block > 0 && index !== block % 4
+
+/** Each row begins with the first of the eight portfolios that has it. An earlier row hides a later one. */
+const listShares = (): [since: number, Share][] => [
+  [8, { at: [8], of: MEMBERS, blocks: odd, if: canStallStorage, strategy: stuckDisks }],
+  [8, { at: [8, 19], of: OTHERS, blocks: later, if: canStallAsyncStorage, strategy: stuckDisks }],
+  [7, { at: [7, 13, 15, 17], of: OTHERS, blocks: later, if: canDamageFiles, strategy: fileCrashes }],
+  [7, { at: [4, 6, 14], of: INCIDENTS, blocks: later, if: canDamageFiles, strategy: fileCrashes }],
+  [6, { at: [3, 4, 5, 6], of: MEMBERS, blocks: inTurn, if: canLoseWrites, strategy: blackouts }],
+  [3, shareWithIncidents([3, 5, 7, 11, 13, 15, 17, 18], INCIDENTS, 'usual')],
+  [3, shareWithIncidents([8, 16, 19], ['named-incidents'], 'named')],
+  [8, { at: [1, 2, 9, 16, 18, 19], of: PROCESSES, blocks: later, strategy: withStragglers(probing) }],
+  [8, { at: [14], of: PROCESSES, blocks: later, strategy: withStragglers(outages) }],
+  [4, { at: [1, 2, 9, 16, 18, 19], of: PROCESSES, blocks: later, strategy: probing }],
+  [3, { at: [11, 13, 15, 17, 19], of: PROCESSES, blocks: later, if: hasLeader, strategy: reactive }],
+  [3, { at: [16], of: PROCESSES, blocks: later, if: hasLeader, strategy: storm }],
+  [3, { at: [3, 7, 8, 11, 13, 15, 16, 17, 19], of: PROCESSES, blocks: later, strategy: rounds }],
+  [3, { at: [3, 4, 6, 8], of: VIEW, strategy: reactive }],
+  [3, { at: [5], of: VIEW, strategy: storm }],
+  [3, { at: [7], of: VIEW, strategy: pos }],
+  [8, { at: [9, 19], of: ['story'], strategy: swarm }],
+  [2, { at: [10, 16], of: [...OTHERS, ...INCIDENTS], strategy: storm }],
+  [2, { at: [12], of: [...OTHERS, ...INCIDENTS], strategy: links }],
+  [2, { at: [14], of: [...OTHERS, ...INCIDENTS], strategy: outages }],
+  [2, { at: [11, 13, 15, 17, 18, 19], of: [...OTHERS, ...INCIDENTS], strategy: reactive }],
+  [1, { at: [0, 1, 2, 3, 7, 10, 11, 12, 13, 17], strategy: swarm }],
+  [1, { at: [4, 14], strategy: pct }],
+  [1, { at: [5, 8, 15, 18], strategy: pos }],
+  [1, { at: [6, 16], strategy: random }],
+  [1, { at: [9, 19], strategy: guidedSwarm }],
+]
+
+function createStoredPortfolio(name: string, version: number): Strategy {
+  const portfolio = createPortfolio(name, {
+    shares: listShares().flatMap(([since, share]) => (since <= version ? [share] : [])),
+    ...(version < 8 && { classify: classifyNodes }),
+    aims: version >= 3,
+    hasLoad: version >= 5,
+    variesStartOrder: version >= 6,
+  })
+  const legacy = [
+    ...SWITCHES_OF_1_X,
+    ...listSwitches('storageModel', version < 7 ? 3 : 4),
+    ...listSwitches('fileModel', Math.max(1, version - 5)),
+  ]
+  return { ...portfolio, legacy }
+}
+
+function createStrategy(name: string, current: readonly Strategy[]): Strategy | undefined {
+  // Grades must not change between releases, so labs keep the search with which their courses were tested.
+  if (name === 'grading') return createStoredPortfolio(name, 4)
+  if (/^portfolio-[1-8]$/.test(name)) return createStoredPortfolio(name, Number(name.at(-1)))
+  const base = current.find((one) => one.member === undefined && one.name + SUFFIX === name)
+  return base && { ...base, name, member: () => base, legacy: SWITCHES_OF_1_X }
+}
+
+const created = new Map<string, Strategy>()
+
+/** Returns the stored strategy of that name, always as the same object. */
+export function findStoredStrategy(name: string, current: readonly Strategy[]): Strategy | undefined {
+  const strategy = created.get(name) ?? createStrategy(name, current)
+  if (strategy !== undefined) created.set(name, strategy)
+  return strategy
+}
