@@ -1,5 +1,5 @@
 import { execFileSync, spawnSync } from 'node:child_process'
-import { copyFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { root } from '../scripts/entries.mjs'
@@ -147,6 +147,49 @@ describe('the dependency rules', () => {
 
   it.each(planted)('for %s containing `%s` report the violations %j', (file, _source, rules) => {
     expect(spoke.get(file)!.sort()).toEqual(rules)
+  })
+})
+
+/** A version of seedbed, or the name of a former portfolio. Versions of other software follow its name, as in `Redis 1.2.0`. */
+const RELEASE =
+  /\b(?:(?:seedbed|[Rr]eleases?) \d\.\d|[Vv]ersions? 1\.\d|(?:[Vv]ersions?|of|by|in|since|before|until|to) [12]\.(?:\d\.\d|x)\b|portfolio-\d)/
+
+describe('the names of releases', () => {
+  it.each([
+    'Version 1.1 did not log it',
+    'Files of 1.1.0 lack it',
+    'as in 1.x',
+    'seedbed 1.0',
+    "'portfolio-4'",
+  ])('include "%s"', (text) => expect(text).toMatch(RELEASE))
+
+  it.each(['a factor of 1.2', 'Redis 1.2.0', 'HTTP/1.1', '250 2.0.0 Ok', 'a collection of version 2.1'])(
+    'exclude "%s"',
+    (text) => expect(text).not.toMatch(RELEASE),
+  )
+
+  it('occur only in src/stored/', () => {
+    const sources = [
+      'src/*.ts',
+      'protocols/*.ts',
+      'scenarios/*.ts',
+      'servers/*.ts',
+      'studio/*.ts',
+      'studio/*.tsx',
+    ]
+    const files = execFileSync('git', ['ls-files', ...sources, ':!src/stored', ':!*/test/*'], {
+      cwd: root,
+      encoding: 'utf8',
+    })
+    const found = files
+      .trim()
+      .split('\n')
+      .flatMap((file) =>
+        readFileSync(join(root, file), 'utf8')
+          .split('\n')
+          .flatMap((line, i) => (RELEASE.test(line) ? [`${file}:${i + 1}: ${line.trim()}`] : [])),
+      )
+    expect(found).toEqual([])
   })
 })
 

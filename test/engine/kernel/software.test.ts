@@ -31,10 +31,10 @@ it('a failure records the version of an installed program, and its replay requir
   )
 })
 
-it('a failure without a recorded program version replays with the last available one', async () => {
+it('a failure of format 1 without a recorded program version replays with the last available one', async () => {
   const { plan, ...recorded } = await recordFailure(using('server', 'library'), { seed: 1 })
   const { software: _, ...old } = plan
-  const failure = parseFailure(JSON.stringify({ ...recorded, plan: old }))
+  const failure = parseFailure(JSON.stringify({ ...recorded, version: 1, plan: old }))
   const { result } = await replay(failure, using('server', 'library'))
   expect(result.plan.software).toEqual({ db: 'library' })
   expect((await run(using('server', 'library'), { seed: 1 })).plan.software).toEqual({ db: 'server' })

@@ -123,12 +123,12 @@ it.each([
 
 it.each([
   ['a new plan', undefined, 650],
-  ['a plan of an earlier release', {}, 500],
-])('a timer of 500 ms under a slow clock in %s', async (_, nodeDefaults, expected) => {
+  ['a plan of an earlier release', ['timers-keep-rate'], 500],
+])('a timer of 500 ms under a slow clock in %s', async (_, legacy, expected) => {
   const process = (env) => ({ start: () => env.setTimer('a', 500), timeout() {} })
   const subject = scenario({ name: 'drift', servers: { count: 1, process }, duration: 1000, checks: [] })
   const faults = [at(100).fault('clock-drift', { node: 'n1', rate: 0.5 }).until(400)]
-  const first = await run(subject, { seed: 1, trace: true, plan: { faults, operations: [], nodeDefaults } })
+  const first = await run(subject, { seed: 1, trace: true, plan: { faults, operations: [], legacy } })
   expect([...first.trace].find(({ kind }) => kind === 'timeout').at).toBe(expected)
   expect((await run(subject, { seed: 1, plan: first.plan })).digest).toBe(first.digest)
 })

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { at, onlyFaults, run, type RunResult, scenario, type ScenarioOptions, seconds } from 'seedbed'
 import { maelstrom, type MaelstromOptions } from 'seedbed/node'
-import { storedPlan } from '../../../src/runs/search/failure.js'
+import { upgradePlan } from '../../../src/stored/plan.js'
 
 const starting = (
   way: string,
@@ -54,9 +54,11 @@ describe('the nodes of Maelstrom', () => {
 
   it('keep their starts in a stored plan, and start together in one of an earlier release', async () => {
     const { plan, digest } = await run(starting('date'), { seed: 1 })
-    expect((await run(starting('date'), { seed: 1, plan: storedPlan({ plan }) })).digest).toBe(digest)
-    const { software: _, ...released } = plan
-    const old = await run(starting('date'), { seed: 1, plan: storedPlan({ plan: released }), trace: true })
+    const staggered = upgradePlan({ ...plan, software: { c1: 'Maelstrom with staggered starts' } })
+    for (const stored of [plan, staggered])
+      expect((await run(starting('date'), { seed: 1, plan: stored })).digest).toBe(digest)
+    const equal = upgradePlan({ ...plan, software: {} })
+    const old = await run(starting('date'), { seed: 1, plan: equal, trace: true })
     expect(timesOf(old, 'init')).toEqual([0, 0, 0])
     expect(checksOf(old)).toEqual(['unique-ids'])
   })

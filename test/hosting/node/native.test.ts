@@ -116,10 +116,10 @@ it.each([
   ['serialize', undefined, false],
   ['sticky', undefined, false],
   ['one statement', undefined, false],
-  ['default', { storageModel: 3 }, false],
+  ['default', ['ordered-sqlite' as const], false],
 ])(
-  'sqlite3 in the mode "%s" with the defaults %j reorders statements: %s',
-  async (mode, nodeDefaults, reorders) => {
+  'sqlite3 in the mode "%s" with the switches %j reorders statements: %s',
+  async (mode, legacy, reorders) => {
     const app = writeProject({
       'node_modules/sqlite3/index.js': `module.exports = require('bindings')('node_sqlite3.node')`,
       'app.cjs': readFileSync(new URL('programs/sqlite3-order.cjs', import.meta.url), 'utf8'),
@@ -128,7 +128,7 @@ it.each([
     const subject = scenario({ name: 'order', servers, duration: 100, checks: [] })
     const orders = new Set<string>()
     for (let seed = 0; seed < 6; seed++) {
-      const plan = nodeDefaults && { faults: [], operations: [], nodeDefaults }
+      const plan = legacy && { faults: [], operations: [], legacy }
       const { trace } = await run(subject, { seed, trace: true, ...(plan && { plan }) })
       orders.add(String([...trace!].find(({ kind }) => kind === 'log')!.payload))
     }

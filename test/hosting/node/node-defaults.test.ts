@@ -43,14 +43,15 @@ describe('the defaults of Node', () => {
     expect(await replay(failure, filling)).toMatchObject({ reproduced: true, sameDigest: true })
     const small = (await shrink(failure, filling, { runs: 3 }))!.failure
     expect(small.violation.message).toContain('4 4 2 77 512')
-    expect(small.plan.nodeDefaults).toEqual({ ...unusual, storageModel: 1 })
+    expect(small.plan.nodeDefaults).toEqual(unusual)
     expect(getDefaultHighWaterMark(false)).toBe(own)
   })
 
   it('are those of earlier releases for a failure that has recorded none', async () => {
     const { plan, ...rest } = await failureWith()
     const { nodeDefaults: _, ...older } = plan
-    const failure = { ...rest, plan: older }
+    // `replay` and `shrink` also accept the data of a file that `parseFailure` has not read.
+    const failure = JSON.parse(JSON.stringify({ ...rest, version: 1, plan: older })) as Failure
     const { result } = await replay(failure, filling)
     expect(result.violations[0].message).toContain(`64 64 16 ${others}`)
     const small = (await shrink(failure, filling, { runs: 3 }))!.failure

@@ -9,7 +9,8 @@ import { standardOutages } from '../../../src/hosting/runs/incidents/standard.js
 import { fullSurveyOf } from '../../../src/hosting/runs/incidents/survey-run.js'
 import type { Survey } from '../../../src/hosting/runs/incidents/survey.js'
 import { drawPlan } from '../../../src/runs/run/plan.js'
-import { adaptStrategy, strategyNamed } from '../../../src/runs/run/strategies/portfolio.js'
+import { strategyNamed } from '../../../src/runs/run/strategies/named.js'
+import { getPortfolio } from '../../../src/runs/run/strategies/shares.js'
 import { memberOf } from '../../../src/runs/run/strategies/strategy.js'
 import { scenarioText } from '../../../src/services/init/scenario-text.js'
 import { instantiateScenario } from '../../../src/runs/run/scenario-instance.js'
@@ -64,7 +65,7 @@ function seedsOf(of: Scenario, name = 'portfolio'): (Plan | string)[] {
   const parts = of.options({})
   const site = { parts, observed: SURVEY, lessons: [], draw: (seed: number) => drawPlan(parts, seed) }
   return Array.from({ length: 100 }, (_, seed) => {
-    const member = memberOf(adaptStrategy(strategyNamed(name), parts), seed)
+    const member = memberOf(getPortfolio(strategyNamed(name))!.adapt(parts), seed)
     return member.name === 'incidents' ? member.plan(seed, site) : member.name
   })
 }

@@ -42,11 +42,11 @@ describe('operations and faults that the user has excluded', { tags: 'long' }, (
 
   it('are still sent for a plan that was stored with them', async () => {
     const failing = createFailing(kvWorkload({ mix: { put: 0 } }))
-    const { history, plan } = await run(failing, {
+    const { history } = await run(failing, {
       seed: 1,
-      plan: { faults: [], operations: [], nodeDefaults: {} },
+      plan: { faults: [], operations: [], legacy: ['probes-always-put'] },
     })
-    expect([history.at(-1)!.input, plan.nodeDefaults]).toEqual([expect.objectContaining({ f: 'put' }), {}])
+    expect(history.at(-1)!.input).toMatchObject({ f: 'put' })
   })
 
   it('cannot be all operations', () => {

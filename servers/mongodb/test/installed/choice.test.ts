@@ -5,14 +5,18 @@ import { programs } from 'seedbed/node'
 import { installation } from './installation.js'
 
 /** Returns the server that a run has recorded. */
-async function chosen(options: MongodbOptions, software?: Plan['software']): Promise<string | undefined> {
+async function chosen(
+  options: MongodbOptions,
+  software?: Plan['software'],
+  legacy: Plan['legacy'] = [],
+): Promise<string | undefined> {
   const of = scenario({
     name: 'choice',
     servers: programs({ db: mongodb(options) }),
     duration: 10,
     checks: [],
   })
-  const plan = software && { faults: [], operations: [], software }
+  const plan = software && { faults: [], operations: [], software, legacy }
   return (await run(of, { seed: 1, ...(plan && { plan }) })).plan.software?.db
 }
 
@@ -24,7 +28,7 @@ it.each<MongodbOptions>([
 ])('takes the built-in server for %o', async (options) => expect(await chosen(options)).toBeUndefined())
 
 it('keeps the server of a stored plan', async () => {
-  expect(await chosen({}, {})).toBe('built-in MongoDB')
+  expect(await chosen({}, {}, ['last-software'])).toBe('built-in MongoDB')
   expect(await chosen({}, { db: 'built-in MongoDB' })).toBe('built-in MongoDB')
   await expect(chosen({}, { db: 'MongoDB 99.0.1' })).rejects.toThrow('this run needs MongoDB 99.0.1 for db')
 })

@@ -105,8 +105,7 @@ describe('faults generated during a run', () => {
       scenario({ ...smallOptions, name: 'small' }),
     ])
       for (const { seed, plan, digest, events, faults } of await runs(of, 10)) {
-        const { nodeDefaults: _, ...fields } = plan
-        expect(Object.keys(fields).sort()).toEqual(['faults', 'operations'])
+        expect(Object.keys(plan).sort()).toEqual(['faults', 'operations'])
         const again = await run(of, { seed, plan: JSON.parse(JSON.stringify(plan)) as typeof plan })
         expect(again).toMatchObject({ digest, events, faults })
       }

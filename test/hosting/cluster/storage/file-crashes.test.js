@@ -120,16 +120,16 @@ describe('a crash', () => {
   })
 
   it.each([
-    [{ faults: nemesis() }, 2],
-    [{ faults: nemesis({ only: ['crash'] }) }, 2],
-    [{ faults: nemesis({ except: ['partial-write'] }) }, 3],
-    [{ faults: nemesis({ except: ['disks'] }) }, 3],
-    [{ faults: nemesis(), faultModel: everyFaultBut('byzantine', 'partial-write') }, 3],
-  ])('protects renames only if the scenario excludes `partial-write` (case %#)', async (parts, fileModel) => {
+    [{ faults: nemesis() }, false],
+    [{ faults: nemesis({ only: ['crash'] }) }, false],
+    [{ faults: nemesis({ except: ['partial-write'] }) }, true],
+    [{ faults: nemesis({ except: ['disks'] }) }, true],
+    [{ faults: nemesis(), faultModel: everyFaultBut('byzantine', 'partial-write') }, true],
+  ])('protects renames only if the scenario excludes `partial-write` (case %#)', async (parts, protects) => {
     const servers = alone(() => save('/data/a', 'x'))
     const whole = scenario({ name: 'renames', servers, duration: 100, checks: [], ...parts })
     for (const subject of [whole, story(whole, (sim) => sim.advance(10))])
-      expect((await run(subject, { seed: 1 })).plan.nodeDefaults.fileModel).toBe(fileModel)
+      expect((await run(subject, { seed: 1 })).plan.nodeDefaults.protectsRenames).toBe(protects)
   })
 
   it('undoes a deletion together with the loss of its content', async () => {
@@ -311,7 +311,7 @@ describe('the default strategy', () => {
     expect(copied).toEqual(now)
     expect(before.map(({ plannedBy }) => plannedBy)).not.toContain('file-crashes')
     const { plan } = await run(subject, { seed: 27, strategy: 'portfolio-6' })
-    expect(plan.nodeDefaults.fileModel).toBe(1)
+    expect(plan.legacy).toContain('simple-files')
   })
 
   it('has no seeds for file crashes if no server writes to a file', async () => {

@@ -56,9 +56,9 @@ describe('a plan of 1.4.0 still shows a bug that new plans miss', () => {
 })
 
 it('the portfolio of 1.4.0 keeps its storage model, so that its journals resume', async () => {
-  const modelOf = async (strategy) =>
-    (await run(of(alone(() => {})), { seed: 0, strategy })).plan.nodeDefaults.storageModel
-  expect([await modelOf('portfolio-6'), await modelOf(undefined)]).toEqual([3, 4])
+  const switchesOf = async (strategy) => (await run(of(alone(() => {})), { seed: 0, strategy })).plan.legacy
+  expect(await switchesOf('portfolio-6')).toContain('visible-writes-unflushed')
+  expect(await switchesOf(undefined)).toBeUndefined()
 })
 
 describe('two lines of a start that persist stores with one name', () => {

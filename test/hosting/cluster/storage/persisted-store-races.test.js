@@ -150,7 +150,7 @@ it('persist() records the completion of calls in the trace, except when replayin
   const textOf = async (plan) =>
     [...(await run(tested, { seed: 0, plan, trace: true })).trace].map(({ payload }) => payload).join()
   expect(await textOf()).toContain('get("term") completes')
-  expect(await textOf({ faults: [], operations: [], nodeDefaults: {} })).not.toContain('completes')
+  expect(await textOf({ faults: [], operations: [], legacy: ['instant-storage'] })).not.toContain('completes')
 })
 
 it('persist() restores the right data to stores that are opened in a different order after a restart', async () => {
