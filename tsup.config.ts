@@ -4,9 +4,11 @@ import { bundledLibraries, optionalPeers } from './scripts/bundled.mjs'
 import { commonJs } from './scripts/commonjs.js'
 import { entries, internalEntries } from './scripts/entries.mjs'
 import { linkInternalImports, markInternalImports } from './scripts/internal-imports.js'
+import { jsoncParserPlugin } from './scripts/jsonc-parser.mjs'
 import { mnemonistPlugin } from './scripts/mnemonist.mjs'
 import { pictureScript } from './scripts/picture-script.js'
 import { raceProgram } from './scripts/race-program.js'
+import { wholeRoot } from './scripts/whole-root.js'
 
 const all = [...entries(), ...internalEntries()]
 const inSrc = all.filter(({ source }) => source.startsWith('src/'))
@@ -60,11 +62,13 @@ const shared: Options = {
   // resolved at run time to the very modules a user gets.
   external: ['seedbed', ...optionalPeers].map((name) => new RegExp(`^${name}($|/)`)),
   noExternal: bundledLibraries.map((name) => new RegExp(`^${name}($|/)`)),
-  esbuildPlugins: [mnemonistPlugin, markInternalImports],
+  esbuildPlugins: [mnemonistPlugin, jsoncParserPlugin, markInternalImports],
   define: { ...pictureScript, ...raceProgram },
   // The configurations below run side by side into one folder, which scripts/build-if-stale.mjs empties.
   clean: false,
 }
+
+const libraryPlugins = [...shared.esbuildPlugins!, wholeRoot]
 
 const esm: Options = { format: 'esm' }
 /** `--causes` names lines of protocols and scenarios by their source maps. Nothing reads maps of other code, or embedded sources. */
@@ -81,7 +85,7 @@ const files = (list: { name: string; source: string }[]) =>
 
 export default defineConfig(
   [
-    { entry: files(inSrc), ...esm },
+    { entry: files(inSrc), ...esm, esbuildPlugins: libraryPlugins },
     { entry: files(servers.length === 0 ? [] : [...servers, createDatabase]), ...esm },
     // Apart, so that its chunks, which use Node's built-ins, stay in its folder. It imports the library by its public names.
     {
@@ -93,6 +97,7 @@ export default defineConfig(
     {
       entry: files(inSrc.filter(({ needsNode }) => !needsNode)),
       ...cjs,
+      esbuildPlugins: libraryPlugins,
     },
     { entry: files([...atRoot, byName]), ...mapped },
     { entry: files(atRoot), ...cjs },

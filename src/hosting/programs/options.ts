@@ -2,6 +2,7 @@ import { readFileSync, realpathSync, statSync } from 'node:fs'
 import path from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { parse as parseEnv } from 'dotenv'
+import { decodeConfiguration } from '../../engine/input/decode-text.js'
 import { parseComposeEnv, invalidValue } from '../../engine/input/index.js'
 import { located } from '../../tools/system/callers-folder.js'
 import { isGo } from '../go/load.js'
@@ -53,7 +54,7 @@ function readVariables(
 ): Map<string, string> {
   const values = new Map<string, string>()
   for (const file of [files].flat().map((one) => located(field, one, folder))) {
-    const own = [...parse(readFileSync(file, 'utf8').replace(/^\uFEFF/, ''), values)]
+    const own = [...parse(decodeConfiguration(readFileSync(file), file), values)]
     declareVariables(own, path.relative(folder, file).replaceAll(path.sep, '/'))
     for (const [name, value] of own) values.set(name, value)
   }

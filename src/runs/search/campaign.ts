@@ -1,3 +1,4 @@
+import type { OptionRule } from '../../engine/input/parse-options.js'
 import { runWithGlobalsPatched } from '../../engine/kernel/guard/guard.js'
 import { invalidValue } from '../../engine/input/index.js'
 import {
@@ -8,7 +9,6 @@ import {
   booleanRule,
   hasMethod,
   optionalRule,
-  type OptionValidator,
   runCountRule,
   signalRule,
   integerRule,
@@ -18,14 +18,19 @@ import { listUnusedClusterOptions } from './cluster-warnings.js'
 import { listOptionWarnings } from '../scenario/ignored-options.js'
 import { checkScenario } from '../scenario/scenario.js'
 import type { Mutant, Parameters, Scenario, ScenarioOptions } from '../scenario/index.js'
-import { addRun, addSmokeTest, createEmptyResult, type CampaignResult } from './campaign-result.js'
+import {
+  addRun,
+  addSmokeTest,
+  createEmptyResult,
+  type CampaignResult,
+  withFailure,
+} from './campaign-result.js'
 import { OrderedRuns } from './ordered-runs.js'
 import { type RunSummary, type SmokeResult, preventsCampaignPass } from '../run/run-result.js'
 import { run, seedRunner } from '../run/run.js'
 import type { Strategy } from '../run/strategies/index.js'
-import { confirmFailures, runFromSnapshot } from './verify/confirm.js'
-import { OuterStateSnapshot } from './verify/outer-state.js'
-import { Repetition, withFailure } from './verify/repeat.js'
+import { confirmFailures, Repetition, runFromSnapshot } from './probes/index.js'
+import { OuterStateSnapshot } from './reflection/outer-state.js'
 import { instantiateScenario } from '../run/scenario-instance.js'
 import { RunRecord, withRecord } from '../run/run-record.js'
 import {
@@ -92,7 +97,7 @@ export interface CampaignOptions {
   readonly more?: ((result: CampaignResult) => number) | undefined
 }
 
-const CAMPAIGN_OPTION_RULES: Record<keyof CampaignOptions, OptionValidator> = {
+const CAMPAIGN_OPTION_RULES: Record<keyof CampaignOptions, OptionRule> = {
   seeds: runCountRule(0),
   from: integerRule(0),
   ...VARIANT_OPTION_RULES,

@@ -1,7 +1,7 @@
 import { basename } from 'node:path'
 import type { Violation } from 'seedbed'
 import type { CampaignResult, RunSummary } from 'seedbed/search'
-import { SHARED_STATE_CHECK, type Sharing } from '../../runs/search/verify/sharing.js'
+import { SHARED_STATE_CHECK, type Sharing } from '../../runs/search/probes/index.js'
 import { countKeptRuns } from '../../runs/search/campaign-result.js'
 import type { CampaignSeeds } from './campaign-seeds.js'
 import type { SavedOutage } from './findings.js'
@@ -19,7 +19,7 @@ export async function testSharedState(
   const failed = whole.failures.find(({ verdict }) => verdict === 'fail')
   const kept =
     failed && failed.violations[0]?.check !== 'determinism' ? found.kept.get(failed.seed) : undefined
-  const ofMembers = await repetition.$sharing(kept?.failure)
+  const ofMembers = await repetition.sharing(kept?.failure)
   if (
     ofMembers === undefined &&
     (programs ? whole : removeAccepted({ whole, outages }, seeds).result).failed > 0

@@ -1,11 +1,12 @@
+import { parseOption } from '../../engine/input/parse-options.js'
 import { formatValue } from '../../engine/input/index.js'
 import type { Parameters, Scenario } from '../../runs/scenario/index.js'
 import { afresh, describePlan, runAlone, type RunSummary, summarize } from '../../runs/search/index.js'
-import { Repetition } from '../../runs/search/verify/repeat.js'
+import { Repetition } from '../../runs/search/probes/index.js'
 import { pre, toStringMethod } from 'fast-check'
 import type { Plan, RunResult } from '../../runs/run/index.js'
 import { hasMethod, requiredRule } from '../../runs/run/option-rules.js'
-import { type CheckedTrace, run, type RunOptions, type TraceArgument } from '../../runs/run/run.js'
+import { run, type RunOptions } from '../../runs/run/run.js'
 import { ReviewedRuns, runReviewed } from './reviewed-runs.js'
 import { reviewTrial } from './warnings.js'
 import { getDisplayedMessage } from '../../runs/run/displayed-message.js'
@@ -78,7 +79,7 @@ async function checkDeterminism(
   return failure ?? passed
 }
 
-const requireTrial = requiredRule('a trial from planFor, workloadFor or runOf', (found) =>
+const trialRule = requiredRule('a trial from planFor, workloadFor or runOf', (found) =>
   hasMethod(found, 'run'),
 )
 
@@ -99,7 +100,7 @@ function withOrigin(run: RunResult): RunResult {
 async function evaluateTrial(
   trial: Trial,
 ): Promise<Pick<RunSummary, 'verdict' | 'violations' | 'undecided'>> {
-  requireTrial(trial, 'trial')
+  parseOption(trialRule, trial, 'trial')
   const found = await trial.run()
   pre(found.discarded === undefined)
   const extra = await reviewTrial(trial.scenario, found, trialsOfWholeScenario.has(trial))
@@ -128,9 +129,7 @@ export class Trial {
    *
    * @throws InputError when the seed or a parameter is invalid
    */
-  run<T = 'events'>(
-    options: Pick<RunOptions<unknown, TraceArgument<T>>, 'trace' | 'guard'> & CheckedTrace<T> = {},
-  ): Promise<RunResult> {
+  run(options: Pick<RunOptions, 'trace' | 'guard'> = {}): Promise<RunResult> {
     const { scenario, seed, parameters, plan } = this
     return runReviewed(scenario, (recorded) => run(recorded, { ...options, seed, parameters, plan }))
   }

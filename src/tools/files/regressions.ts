@@ -5,7 +5,8 @@ import { relative } from 'node:path'
 import type { Failure } from 'seedbed/search'
 import { failureIn, parseFix } from '../../runs/search/internal.js'
 import * as v from 'valibot'
-import { InputError, isObject, parseJson, toSchemaError, addLineNumber } from '../../engine/input/index.js'
+import { addLineNumber, parseJson } from '../../engine/input/json-text.js'
+import { InputError, isObject, toSchemaError } from '../../engine/input/index.js'
 import {
   type FailingTestInfo,
   TEST_METADATA_SCHEMAS,

@@ -1,0 +1,283 @@
+import { formatCount } from '../../../../engine/input/format-count.js'
+import { NO_ALTERATION_HINTS } from '../../../../checks/check/altered/alterations.js'
+import { ReadInterceptor, type ReadObserver } from '../../../../checks/check/altered/read-interceptor.js'
+import type { PropertyPath } from '../../../../checks/check/altered/property-path.js'
+import type { Check, Monitor, NodeView, RunView, Violation } from '../../../../checks/check/index.js'
+import { appendWarningCode } from '../../../../engine/input/index.js'
+import { RandomStreams } from '../../../../engine/kernel/index.js'
+import type { OuterStateSnapshot } from '../../reflection/outer-state.js'
+import { type AlterationAttempt, AlterationPlanner } from './alteration-planner.js'
+import { StateChangeDetector, describeReads } from './state-changes.js'
+import {
+  collectAlterationHints,
+  canHaveSideEffects,
+  hasUnboundedLoop,
+  type SystemCode,
+} from './source-hints.js'
+import { CheckCopy, DirectReader, type EventHookName, FieldPathRoots } from './check-copy.js'
+import { DataMisuseDetector } from './misuses.js'
+
+/**
+ * Work limits for testing whether a check can fail: with real data, with falsified data, and per copy of the check. One step is one call
+ * of the check, or one value that it reads.
+ */
+const MAX_STEPS = { unaltered: 400_000, altered: 250_000, ofCopy: 30_000 }
+
+/** The estimated work (calls plus field reads) of one more copy of the check. It is reserved from the budget until that copy ends. */
+const RESERVED_STEPS_PER_COPY = 200
+const MAX_CHECK_COPIES = 48
+
+/** Gives an event to a copy of the check. `isNew` tells whether this is the copy's first event. */
+type Delivery = (copy: CheckCopy, isNew: boolean) => void
+
+interface AlteredCheckCopy {
+  readonly copy: CheckCopy
+  readonly attempt: AlterationAttempt
+}
+
+/** Tests whether a user-defined check can fail, by giving it real and altered data over several runs. */
+export class CheckExamination {
+  readonly misuses: DataMisuseDetector
+  private readonly roots = new FieldPathRoots()
+  private readonly changes = new StateChangeDetector()
+  private readonly attempts = new AlterationPlanner(
+    new RandomStreams(0).get('altered data'),
+    NO_ALTERATION_HINTS,
+  )
+  /** The field paths that the check has read with real data. */
+  private readonly read = new Set<PropertyPath>()
+  private hasFailed = false
+  /** The copies that have seen the real data of the last plan, with and without proxies. A plan may have several simulations. */
+  private readonly unaltered: [proxied: CheckCopy[], direct: CheckCopy[]] = [[], []]
+  /** Whether setting a single flag makes the check fail, as in `!node.corrupted`. It is then normal that the check's data never changes. */
+  private guardsFlag = false
+  /** Whether to skip altered data for this check, because that would prove nothing or could do harm. */
+  private isExempt: boolean
+  /** The check's event hooks that have never been called. While one remains, it is too early to warn that the check cannot fail. */
+  private unheard = new Set<EventHookName>()
+  /** Whether the user has written an `end` hook, which is called in every run even if it reads nothing. */
+  private judgesEnd = false
+  /** Whether the check already gets a more specific warning about its use of data. */
+  private hasMisuse = false
+  private wrongAnswer: string | undefined
+  private steps = { unaltered: 0, altered: 0 }
+  private runs = 0
+  /** The number of events of the last run, or an estimate. */
+  private events = 300
+
+  private watching: AlteredCheckCopy[] = []
+  /** The check copies that receive no more events, and wait for the end of the run. */
+  private resting: AlteredCheckCopy[] = []
+  /** The work (calls plus field reads) that may still be spent on running the check with falsified data. Each event adds to it. */
+  private credit = 0
+
+  /** @param code - the variables and functions that the check can reach; undefined if the runtime has no inspector */
+  constructor(
+    private readonly check: Check,
+    private readonly code: OuterStateSnapshot | undefined,
+    private readonly system: SystemCode,
+    private readonly mostRuns: number,
+  ) {
+    this.misuses = new DataMisuseDetector(check.name, system)
+    this.isExempt =
+      check.alteredData === false || code === undefined || canHaveSideEffects(code) || hasUnboundedLoop(code)
+  }
+
+  /** Whether additional attempts could change the warnings about this check. */
+  get isOpen(): boolean {
+    const { steps } = this
+    if (this.isExempt || this.hasMisuse) return false
+    if (steps.altered >= MAX_STEPS.altered || steps.unaltered >= MAX_STEPS.unaltered) return false
+    return !this.hasFailed || this.seemsConstant
+  }
+
+  /** Returns the first failure on real data since the last call, and then the first one without proxies. */
+  takeViolations(): Violation[] {
+    const failed = this.unaltered.map((copies) => copies.splice(0).find((one) => one.failure !== undefined))
+    return failed.flatMap((copy) => (copy ? [{ check: this.check.name, message: copy.failure! }] : []))
+  }
+
+  private get seemsConstant(): boolean {
+    const { hasReadState, hasChanged } = this.changes
+    return hasReadState && !hasChanged && !(this.guardsFlag && this.system.hasActed)
+  }
+
+  /** Returns a monitor that forwards a run's events to copies of the check, most of which see falsified data. It never reports a violation. */
+  monitor(check: Check, run: RunView): Monitor {
+    const viewer: ReadObserver = {
+      read: (read) => {
+        this.read.add(read.path)
+        this.attempts.read(read)
+        this.misuses.members.read(read)
+        this.changes.read(read, this.system.isUnderWay)
+        return read.value
+      },
+      used: (...use) => this.misuses.used(...use),
+    }
+    const { roots } = this
+    const lens = new ReadInterceptor(viewer, roots.node, MAX_STEPS.unaltered - this.steps.unaltered)
+    const plain = new CheckCopy(check, run, roots, lens)
+    this.unaltered[0].push(plain)
+    // The proxies themselves can make a check fail. So after a failure, a copy without them judges that event and the rest of the run.
+    let direct: CheckCopy | undefined
+    const getJudge = (): CheckCopy => {
+      if (plain.failure === undefined) return plain
+      if (direct) return direct
+      const reader = new DirectReader({ read: ({ value }) => value }, roots.node, Infinity)
+      this.unaltered[1].push((direct = new CheckCopy(check, run, roots, reader)))
+      return direct
+    }
+    const deliver = (give: Delivery): void => {
+      const isNew = direct === undefined
+      this.dispatchEvent(check, run, plain, give)
+      if (getJudge() !== plain) give(getJudge(), isNew)
+    }
+    const share = MAX_STEPS.altered / this.mostRuns
+    let last: NodeView | undefined
+    let events = 0
+    this.watching = []
+    this.resting = []
+    this.credit = 10 * RESERVED_STEPS_PER_COPY
+    const tell = (hook: EventHookName, given: unknown): undefined => {
+      this.unheard.delete(hook)
+      if (events++ < this.events) this.credit += share / this.events
+      deliver((copy) => copy.tell(hook, given))
+      this.attempts.nextEvent()
+    }
+    const has = (hook: keyof Monitor): boolean => getJudge().monitor[hook] !== undefined
+    this.judgesEnd = check.origin === undefined && has('end')
+    if (this.runs === 0 && check.origin === undefined)
+      this.unheard = new Set((['noted', 'sent', 'received'] as const).filter(has))
+    return {
+      changed: (node) => {
+        last = node
+        if (has('changed')) tell('changed', node)
+      },
+      wrote: (node) => {
+        this.misuses.lookAtDisks([node])
+        if (has('wrote')) tell('wrote', node)
+      },
+      ...(has('noted') && { noted: (node, kind, data: unknown) => tell('noted', { node, kind, data }) }),
+      ...(has('sent') && { sent: (message) => tell('sent', message) }),
+      ...(has('received') && { received: (message) => tell('received', message) }),
+      ...(has('operates') && { operates: (isBegun, step) => tell('operates', { isBegun, step }) }),
+      ...(has('waits') && { waits: () => (this.changes.nextEvent(), getJudge().waits()) }),
+      end: (end) => {
+        this.credit += share * Math.max(0, 1 - events / this.events)
+        this.events = Math.max(1, events)
+        this.watching.push(...this.resting)
+        deliver((copy, isNew) => {
+          // Give a new copy of the check one event first. Without any, `eventually` would fail even if its predicate were always true.
+          if (isNew) copy.tell('changed', last)
+          copy.end(end)
+          if (copy !== plain && copy.state === 'watching') copy.state = 'over'
+        })
+        return { verdict: 'pass' }
+      },
+    }
+  }
+
+  /** Called after each run, while module and closure variables still have their final values. */
+  afterRun(): void {
+    this.hasMisuse = this.misuses.warnings().length + this.misuses.listMisplacedFields().length > 0
+    if (this.runs++ > 0 || this.isExempt || (this.hasFailed && !this.seemsConstant)) return
+    // If the run changed a module or closure variable that the check uses, the check gets data that no proxy can falsify. Stop testing it.
+    this.isExempt = this.code!.changed().length > 0
+    this.attempts.restart(collectAlterationHints(this.code!, this.system))
+  }
+
+  /** Returns a warning if the check has never failed, or if nothing that it reads has changed. */
+  warnings(): string[] {
+    const { check, attempts } = this
+    const place = check.origin?.place ? `. See ${check.origin.place}` : ''
+    if (this.hasMisuse) return []
+    if (
+      check.alteredData !== false &&
+      check.origin?.functions.some((one) => /\basync\b/.test(Function.prototype.toString.call(one)))
+    )
+      return [
+        appendWarningCode(
+          'async-in-check',
+          `the check ${check.name} contains an async function. Its promise counts as true, and checks must be synchronous${place}`,
+        ),
+      ]
+    if (this.isExempt || this.misuses.isOpaque) return []
+    const reads = describeReads([...this.read])
+    const hasRead = `It has read ${reads || 'no number or string from a process, a message or a client'}`
+    if (
+      !this.hasFailed &&
+      (attempts.count > 0 || this.judgesEnd) &&
+      attempts.isThorough &&
+      this.runs > 1 &&
+      this.unheard.size === 0
+    ) {
+      const tried =
+        attempts.count === 0
+          ? ''
+          : `: it has passed with ${formatCount(attempts.count, 'alteration')} of its data`
+      const answer = this.wrongAnswer === undefined ? '' : `. With altered data, it ${this.wrongAnswer}`
+      return [
+        appendWarningCode(
+          'check-cannot-fail',
+          `the check ${check.name} may be unable to fail${tried}. ${hasRead}${answer}${place}`,
+        ),
+      ]
+    }
+    if (!this.seemsConstant || this.runs < this.mostRuns || (this.mostRuns < 5 && this.system.hasActed))
+      return []
+    return [
+      appendWarningCode(
+        'check-sees-no-change',
+        `the check ${check.name} has seen no change in ${this.runs} runs, so they may test nothing. ${hasRead}${place}`,
+      ),
+    ]
+  }
+
+  /** Delivers an event to all copies of the check, and starts additional copies at this event. */
+  private dispatchEvent(check: Check, run: RunView, plain: CheckCopy, give: Delivery): void {
+    const { attempts } = this
+    this.changes.nextEvent()
+    const before = plain.lens.steps
+    give(plain, false)
+    this.steps.unaltered += plain.lens.steps - before
+    // Stop testing the check if it fails or crashes even on real data, or if it uses data that the proxies cannot falsify.
+    this.isExempt ||= plain.state !== 'watching' || plain.shares || this.misuses.isOpaque
+    if (!this.isOpen) return
+    this.watching = this.watching.filter((one) => this.goesOn(one, give, false))
+    while (this.isOpen && this.watching.length < MAX_CHECK_COPIES) {
+      // The check is known to be able to fail. More attempts matter only if its data never changes, which is known after the first run.
+      if (this.hasFailed && this.runs === 0) return
+      attempts.onlyFlags = this.hasFailed
+      const attempt = attempts.next(this.credit > 0)
+      if (attempt === undefined) return
+      const lens = new ReadInterceptor(attempt, this.roots.node, MAX_STEPS.ofCopy, true)
+      const one = { attempt, copy: new CheckCopy(check, run, this.roots, lens) }
+      this.credit -= RESERVED_STEPS_PER_COPY
+      this.steps.altered += 10
+      if (this.goesOn(one, give, true)) this.watching.push(one)
+    }
+  }
+
+  /** Delivers an event to a check copy with altered data. Returns whether that copy also gets the next event. */
+  private goesOn(one: AlteredCheckCopy, give: Delivery, isNew: boolean): boolean {
+    const { copy, attempt } = one
+    if (!this.isOpen) return false
+    const before = copy.lens.steps
+    attempt.nextEvent()
+    give(copy, isNew)
+    this.steps.altered += copy.lens.steps - before
+    this.credit -= copy.lens.steps - before
+    this.wrongAnswer ??= copy.wrongAnswer
+    this.hasFailed ||= copy.state === 'objected'
+    this.guardsFlag ||= copy.state === 'objected' && attempt.isFlag
+    if (copy.state === 'watching' && !attempt.isOver) return true
+    this.credit += RESERVED_STEPS_PER_COPY - 10
+    if (
+      copy.state === 'watching' &&
+      copy.monitor.end !== undefined &&
+      this.resting.length < 10 * MAX_CHECK_COPIES
+    )
+      this.resting.push(one)
+    return false
+  }
+}
