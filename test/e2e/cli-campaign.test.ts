@@ -149,6 +149,25 @@ describe('seedbed run --resume', () => {
     expect([more.known, more.runs]).toEqual([6, 9])
   })
 
+  it.concurrent('takes the plan of a failure from a journal of another version', async () => {
+    const asked = ['--seeds', '1', '--no-shrink', '--resume', 'other.journal']
+    const [{ seed }] = whole.failures
+    const failed = whole.failures.map((one: any) => one.seed)
+    const passing = Array.from({ length: 120 }, (_, i) => i).find((one) => !failed.includes(one))!
+    await json(...asked, '--from', String(seed), '--out', 'before')
+    const [header, line] = text(cwd, 'other.journal')
+      .trim()
+      .split('\n')
+      .map((one) => JSON.parse(one))
+    // In that version, another seed had this run.
+    const moved = { ...line, seed: passing, plan: { ...line.plan, chanceOf: seed } }
+    const other = [{ ...header, release: '0.1.0' }, moved].map((one) => `${JSON.stringify(one)}\n`)
+    writeFileSync(join(cwd, 'other.journal'), other.join(''))
+    const { known, failures } = await json(...asked, '--from', String(passing), '--out', 'after')
+    expect([known, failures.length]).toEqual([1, 1])
+    expect(JSON.parse(text(cwd, failures[0].file))).toMatchObject({ digest: line.digest, plan: moved.plan })
+  })
+
   it.concurrent('rejects the journal of another campaign, a corrupt journal and an unrelated file', async () => {
     await run('--seeds', '2', '--resume', 'mine.journal', '--out', 'mine')
     const refused = async (sentence: RegExp, ...args: string[]) => {

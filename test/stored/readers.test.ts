@@ -56,7 +56,7 @@ it('a studio link stores the plan of its seed, unless it would become too long',
   const linked = (await fromHash(await toHash({ subject, changes: [] }, plan))).subject
   expect((await run(raftKv, { seed: linked.seed, plan: linked.plan! })).digest).toBe(digest)
 
-  const operations = Array.from({ length: 5_000 }, (_, id) => ({ id, client: 'c1', at: id * id }))
+  const operations = Array.from({ length: 5_000 }, (_, id) => ({ id, client: 'c1', at: id * id, input: id }))
   expect((await fromHash(await toHash({ subject, changes: [] }, { ...plan, operations }))).subject).toEqual(
     subject,
   )

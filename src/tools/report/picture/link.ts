@@ -44,7 +44,7 @@ export interface SharedRun<Change = unknown> {
 }
 
 /** The length up to which a link stores the plan of its seed. Chat programs and issue trackers cut much longer addresses. */
-const MAX_LENGTH_WITH_PLAN = 8_000
+const MAX_LENGTH_WITH_PLAN = 16_000
 
 /**
  * Encodes a run as a URL fragment.
