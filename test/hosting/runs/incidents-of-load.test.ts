@@ -63,9 +63,10 @@ const planOf = (of: Scenario, name: string, survey = SURVEY): Plan =>
 /** Returns the incident of each seed, or else the name of its strategy. */
 function seedsOf(of: Scenario, name = 'portfolio'): (Plan | string)[] {
   const parts = of.options({})
+  const strategy = strategyNamed(name)
   const site = { parts, observed: SURVEY, lessons: [], draw: (seed: number) => drawPlan(parts, seed) }
   return Array.from({ length: 100 }, (_, seed) => {
-    const member = memberOf(getPortfolio(strategyNamed(name))!.adapt(parts), seed)
+    const member = memberOf(getPortfolio(strategy)?.adapt(parts) ?? strategy, seed)
     return member.name === 'incidents' ? member.plan(seed, site) : member.name
   })
 }

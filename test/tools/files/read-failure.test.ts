@@ -12,7 +12,7 @@ afterAll(() => rmSync(folder, { recursive: true }))
 
 const text = `{
   "seedbed": "failure",
-  "version": 1,
+  "version": 2,
   "scenario": "idle",
   "parameters": {},
   "seed": 0,

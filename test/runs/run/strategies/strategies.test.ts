@@ -26,7 +26,8 @@ import { small, smallOptions } from '../../run/small.js'
 import { adding, forgetful } from '../../search/broken.js'
 
 const of = (strategy: string, seed: number, of: Scenario = small) => run(of, { seed, strategy })
-const essence = ({ digest, plan, verdict }: RunResult) => JSON.stringify({ digest, plan, verdict })
+const essence = ({ digest, plan, verdict }: RunResult) =>
+  JSON.stringify({ digest, plan: { ...plan, legacy: undefined }, verdict })
 
 describe.each(strategies)('the strategy $name', ({ name }) => {
   it('gives a seed the same run, regardless of which seeds ran before', async () => {
