@@ -338,8 +338,8 @@ const cases: [what: string, args: string[], sentence: RegExp][] = [
   ['JSON that is not a failure file', ['replay', 'other.json'], /other\.json: this is not a failure file/],
   [
     'an unsupported failure file version',
-    ['replay', failure('v2.json', { version: 2 })],
-    /version must be 1, but got 2/,
+    ['replay', failure('v2.json', { version: 3 })],
+    /version must be an integer from 1 to 2, but got 3/,
   ],
   [
     'an unknown field in a failure file',

@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import { mutants, scenarios } from 'seedbed/scenarios'
+import { upgradePlan } from '../../src/stored/plan.js'
 import { type KeptFailure, keptFailures, replayed } from '../families/kept-failures.js'
 
 const LEFT_ITS_PATH = {
@@ -60,7 +61,10 @@ describe('released: the stored plans of mutants', () => {
       ).toBeDefined()
       const subject = scenarios.find(({ name }) => name === scenario)
       expect(mutant && subject, `the mutant or its scenario ${scenario} is missing`).toBeDefined()
-      const { violated, correct } = await replayed(mutant!, subject!, failure!)
+      const { violated, correct } = await replayed(mutant!, subject!, {
+        ...failure!,
+        plan: upgradePlan(failure!.plan),
+      })
       expect(correct).toEqual([])
       const exception = EXCEPTIONS[id]
       if (exception === undefined) expect(violated).toContain(check)
