@@ -1,6 +1,6 @@
 import { deflateRawSync } from 'node:zlib'
 import { expect, it } from 'vitest'
-import { at, kvWorkload, type Plan, run, scenario } from 'seedbed'
+import { at, kvWorkload, run, scenario } from 'seedbed'
 import { failureOf, parseFailure, replay, shrink } from 'seedbed/search'
 import { raftKv } from 'seedbed/scenarios'
 import { fromHash, toHash } from '../../src/tools/report/picture/link.js'
@@ -108,7 +108,7 @@ it('a new failure that has not met a clock fault gets the current clocks when on
 
 it('a plan that was stored without its file is old only if it names a model', async () => {
   const runWith = (nodeDefaults: object) =>
-    run(drifting, { seed: 1, plan: { faults: [], operations: [], nodeDefaults } as Plan })
+    run(drifting, { seed: 1, plan: { faults: [], operations: [], nodeDefaults } })
   expect((await runWith({ highWaterMark: 16 })).plan.legacy).toBeUndefined()
   const { legacy } = (await runWith({ storageModel: 3, fileModel: 2 })).plan
   expect(legacy).toEqual(expect.arrayContaining(['ordered-sqlite', 'unprotected-renames']))

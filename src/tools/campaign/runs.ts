@@ -43,6 +43,9 @@ export interface AnnotatedRunSummary extends RunSummary {
   readonly extraRuns?: readonly RecordedRun[]
 }
 
+const pickPlan = (result: RunResult, isWanted = false): Pick<AnnotatedRunSummary, 'plan'> =>
+  isWanted && preventsCampaignPass(result) ? { plan: result.plan } : {}
+
 /** Runs seeds one after the other. Reports each result immediately. */
 export async function runSeeds(
   { scenario, ...options }: CodeUnderTest,
@@ -71,7 +74,7 @@ export async function runSeeds(
       ...(extraRuns.length > 0 && { extraRuns }),
       ...(causes && { causes }),
       ...(recorded && { recorded }),
-      ...(notesPlans && preventsCampaignPass(result) && { plan: result.plan }),
+      ...pickPlan(result, notesPlans),
       ...(costly && { costly }),
     })
   }
