@@ -99,7 +99,7 @@ describe('the programs in examples/', () => {
     const { failures } = await campaign(shop, { seeds: 20, bail: true })
     expect(failures[0].violations[0]).toMatchObject({
       check: 'charged-once',
-      message: 'it is false after an event of payments',
+      message: 'the condition is false after an event of payments',
     })
   })
 

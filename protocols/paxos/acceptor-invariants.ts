@@ -4,6 +4,7 @@ import type { AcceptorState } from './acceptor.js'
 import { compareBy } from '../common/compare-by.js'
 import { type Acceptance, type Ballot, LOWEST, showBallot } from './messages.js'
 import {
+  formatRegister,
   ballotKey,
   registersOn,
   isSameProposal,
@@ -44,7 +45,7 @@ export const promisesKept = guarantee(
         const least = restarted ? seen?.written : seen.latest
         if (least && chosen === null && compareBallots(promised, least) < 0)
           return (
-            `in register ${register}, ${node.id} had promised ${showBallot(least)}, but${restarted ? ' after a restart' : ''} its promised ballot fell to ` +
+            `in ${formatRegister(register)}, ${node.id} had promised ${showBallot(least)}, but${restarted ? ' after a restart' : ''} its promised ballot fell to ` +
             showBallot(promised)
           )
         const written = restarted ? promised : seen.latest
@@ -107,7 +108,7 @@ export const votesKept: Check = guarantee(
             const { accepted, chosen } = state
             if (chosen !== null || (accepted !== null && compareBallots(accepted.ballot, ballot) >= 0))
               continue
-            return `in register ${register}, ${node.id} had reported a vote under ballot ${showBallot(ballot)}, but lost that vote when it restarted`
+            return `in ${formatRegister(register)}, ${node.id} had reported a vote under ballot ${showBallot(ballot)}, but lost that vote when it restarted`
           }
           return undefined
         },

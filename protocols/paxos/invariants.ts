@@ -10,6 +10,7 @@ import {
 } from './messages.js'
 import { ChosenValueTracker } from './choices.js'
 import {
+  formatRegister,
   ballotKey,
   DEFAULT_REGISTER_NAME,
   registersOn,
@@ -231,7 +232,7 @@ export const validity = guarantee<Check>({
           clientCrashes--
           proposed.add(toProposalKey(client, id, value)).add(toProposalKey('', 0, value))
         } else
-          return `in register ${register}, ${node.id} has learned ${formatProposal(chosen)}, which no client has proposed`
+          return `in ${formatRegister(register)}, ${node.id} has learned ${formatProposal(chosen)}, which no client has proposed`
       }
     }
     function sent({ from, to, body }: MessageView<RegisterRequest | undefined>): void {

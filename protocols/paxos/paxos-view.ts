@@ -15,6 +15,9 @@ export type RegistersView = ReadonlyMap<string, AcceptorState>
 /** The name of the register of a server that has only one. */
 export const DEFAULT_REGISTER_NAME = 'the register'
 
+export const formatRegister = (name: string): string =>
+  name === DEFAULT_REGISTER_NAME ? name : `register ${name}`
+
 const NO_REGISTERS: RegistersView = new Map()
 
 /**

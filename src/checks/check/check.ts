@@ -192,7 +192,13 @@ export interface ServerState {
  */
 export type CheckResult =
   | { readonly verdict: 'pass' }
-  | { readonly verdict: 'fail'; readonly message: string; readonly details?: unknown }
+  | {
+      readonly verdict: 'fail'
+      readonly message: string
+      readonly details?: unknown
+      /** The kind of finding, such as `lost`. @internal */
+      readonly finding?: string
+    }
   | {
       readonly verdict: 'undecided'
       readonly reason: string
@@ -377,6 +383,8 @@ export interface Violation {
   readonly openCalls?: readonly PendingProgramCall[]
   /** Structured details of the uncaught error that `message` and `stack` describe. @internal */
   readonly origin?: ErrorOrigin
+  /** The kind of finding, or who threw which error. Ids and comparisons use it in place of `message`, so its spelling is fixed. @internal */
+  readonly finding?: string
 }
 
 /** @public */

@@ -3,7 +3,7 @@ import { formatValue, unknownWord } from '../../engine/input/index.js'
 import { assertOptions, FUNCTION_OPTION } from './assert-options.js'
 import { type Check, type NodeView, PASS } from './check.js'
 import { interpretCondition, requireDataReturnValue, UnusableCheck } from './return-values.js'
-import { DEFAULT_MESSAGES } from './default-message.js'
+import { DEFAULT_MESSAGES, DETAILS } from './default-message.js'
 import { DefinitionSite } from './definition-site.js'
 import { isHosted } from '../../engine/kernel/member-state.js'
 
@@ -60,7 +60,9 @@ export function ensure<S extends object = Readonly<Record<string, any>>, M = any
           const found = asked.ask()
           hasJudged ||= found !== undefined
           if (found === undefined || found === true) return undefined
-          return found || `${DEFAULT_MESSAGES.isFalse} ${up ? `an event of ${id}` : `${id} went down`}`
+          return (
+            found || `${DEFAULT_MESSAGES.isFalse} ${up ? `an event of ${id}` : `${id} ${DETAILS.wentDown}`}`
+          )
         },
         end: () =>
           hasJudged

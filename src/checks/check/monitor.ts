@@ -3,6 +3,7 @@ import { InvalidReturnValue } from './return-values.js'
 import type { Check, RunView } from './check.js'
 import { type Moment, PredicateInputBuilder, type Note } from './moment.js'
 import { type LivenessOptions, parseLivenessLimit, LivenessObligation } from './obligation.js'
+import { DEFAULT_MESSAGES } from './default-message.js'
 import { DefinitionSite } from './definition-site.js'
 
 /**
@@ -33,7 +34,7 @@ import { DefinitionSite } from './definition-site.js'
  * const two = await run(holding(2), { seed: 1 })
  * two.violations[0].message // => 'a held lock was locked'
  * const one = await run(holding(1), { seed: 1 })
- * one.violations[0].message // => 'it had been hot since 0 ms, and still was in the state "held" by 600 ms, though faults had ended at 100 ms and n1 was up'
+ * one.violations[0].message // => 'the monitor had been hot since 0 ms, and still was in the state "held" by 600 ms, though faults had ended at 100 ms and n1 was up'
  * ```
  * @public
  */
@@ -53,7 +54,7 @@ export function monitor<S extends string>(
       const running = new RunningStateMachine(given)
       const moments = new PredicateInputBuilder(run, running.canBeHot)
       const obligation = new LivenessObligation(name, run, options, (since) => {
-        return `it had been hot since ${since} ms, and still was in the state "${running.state}"`
+        return `${DEFAULT_MESSAGES.isHot} ${since} ms, and still was in the state "${running.state}"`
       })
       const heat = (): void => (running.hot ? obligation.arise() : obligation.discharge())
       heat()

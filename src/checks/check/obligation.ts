@@ -40,7 +40,7 @@ export class LivenessObligation {
   /** The number of waits that have ended in the recovery phase. */
   private completedWaits = 0
 
-  /** @param describeMissing - the missing event, as a clause: `it had not come true` */
+  /** @param describeMissing - the missing event, as a clause: `the condition had not come true` */
   constructor(
     private readonly name: string,
     private readonly run: RunView,

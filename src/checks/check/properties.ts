@@ -6,7 +6,7 @@ import { type LivenessOptions, parseLivenessLimit, LivenessObligation } from './
 import { tryOrFalse } from './check-coverage.js'
 import { PredicateEvaluator } from './predicate.js'
 import { formatHistoryValue } from './values.js'
-import { DEFAULT_MESSAGES } from './default-message.js'
+import { DEFAULT_MESSAGES, DETAILS } from './default-message.js'
 import { DefinitionSite } from './definition-site.js'
 
 /**
@@ -28,7 +28,7 @@ import { DefinitionSite } from './definition-site.js'
  * const low = always('low', ({ nodes }) => nodes.every(({ process }) => process.count < 3))
  * const counting = scenario({ name: 'counting', servers: { count: 1, process: counter }, duration: 100, checks: [low] })
  * const { violations } = await run(counting, { seed: 1 })
- * violations // => [{ check: 'low', message: 'it is no longer true after an event of n1', at: 30, node: 'n1' }]
+ * violations // => [{ check: 'low', message: 'the condition is no longer true after an event of n1', at: 30, node: 'n1' }]
  * ```
  * @public
  */
@@ -67,12 +67,12 @@ function createSafetyCheck<P>(
 }
 
 function describeEvent({ id, up }: NodeView, { notes }: Moment): string {
-  const event = up ? `an event of ${id}` : `${id} went down`
+  const event = up ? `an event of ${id}` : `${id} ${DETAILS.wentDown}`
   if (notes.length === 0) return event
   const noteTexts = notes.map(({ kind, data }) =>
     data === undefined ? kind : `${kind} ${formatHistoryValue(data)}`,
   )
-  return `${event} that noted ${noteTexts.join(', ')}`
+  return `${event} ${DETAILS.noted} ${noteTexts.join(', ')}`
 }
 
 /**
@@ -88,7 +88,7 @@ function describeEvent({ id, up }: NodeView, { notes }: Moment): string {
  * const quiet = never('no-election', ({ notes }) => notes.some(({ kind }) => kind === 'elected'))
  * const boasting = scenario({ name: 'boasting', servers: { count: 1, process: boasts }, duration: 100, checks: [quiet] })
  * const { violations } = await run(boasting, { seed: 1 })
- * violations[0].message // => 'it is true after an event of n1 that noted elected {"term":1}'
+ * violations[0].message // => 'the condition is true after an event of n1 that noted elected {"term":1}'
  * ```
  * @public
  */

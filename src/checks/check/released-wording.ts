@@ -1,8 +1,7 @@
 /**
- * The ids of accepted failures contain the messages of history checkers, in which values were JSON. No rule can turn `NaN` back into
- * `null` without also changing the messages of users. So a checker runs once more, with the released wording, if that would differ.
+ * Accepted lines may contain the message of a history checker, with its values as JSON. No rule can turn `NaN` back into `null` without
+ * also changing the messages of users. So a checker runs once more, and formats values in that way, if they would differ.
  */
-import type { Operation } from '../history/operation.js'
 
 let scope: { readonly isReleased: boolean; differs: boolean } | undefined
 
@@ -29,14 +28,15 @@ export const inReleasedWording = <R>(describe: () => R): R =>
 
 /** A violation that a history checker has found. */
 export interface Finding {
+  readonly kind: string
   readonly description: string
-  /** The description from which the id derives, if it differs. */
+  /** The description with values as JSON, if it differs. */
   readonly releasedDescription?: string | undefined
 }
 
 /**
  * Calls a history checker in a run. Returns its result, and its findings with the released description of the first. An error keeps its
- * released wording, because that is its id.
+ * values as JSON, because its text is its id.
  */
 export function checkKeepingId<R>(
   check: () => R,
@@ -54,10 +54,4 @@ export function checkKeepingId<R>(
   if (!own.differs || findings.length === 0) return [result, findings]
   const releasedDescription = listFindings(inReleasedWording(check)).at(0)?.description
   return [result, [{ ...findings[0], releasedDescription }, ...findings.slice(1)]]
-}
-
-/** Returns the sentence that follows the claim that nothing has written a value, if a failed operation had that value. */
-export function mentionFailedWrite(failed: Operation | undefined): string {
-  if (failed === undefined) return ''
-  return pickWording(`. Operation ${failed.id} had this value, but was reported as failed`, () => '')
 }

@@ -2,7 +2,7 @@ import { invalidValue } from '../../engine/input/index.js'
 import { type Check, PASS, type RunView, sometimes } from './check.js'
 import { ServerCondition } from './ensure.js'
 import { tryOrFalse } from './check-coverage.js'
-import { DEFAULT_MESSAGES } from './default-message.js'
+import { DEFAULT_MESSAGES, DETAILS } from './default-message.js'
 import { type LivenessOptions, parseLivenessLimit } from './obligation.js'
 import { DefinitionSite } from './definition-site.js'
 
@@ -131,6 +131,6 @@ class SettlesMonitor {
     const what = answer || (this.wasTrue ? DEFAULT_MESSAGES.isFalseAgain : DEFAULT_MESSAGES.neverTrue)
     // Without events, the missed deadline is noticed only when the run ends, which a longer check postpones.
     const missed = Math.max(start + within, this.answeredAt)
-    return `${what}, ${Math.round(missed - faultsEnded)} ms after the faults had ended at ${faultsEnded} ms`
+    return `${what}, ${Math.round(missed - faultsEnded)} ${DETAILS.late} ${faultsEnded} ms`
   }
 }

@@ -32,6 +32,10 @@ export function formatKey(key: unknown): string {
   return pickWording(showValue(key), () => String(key))
 }
 
+/** Returns the sentence that follows the claim that nothing has written a value, if a failed operation had that value. */
+export const mentionFailedWrite = (failed: { readonly id: number } | undefined): string =>
+  failed === undefined ? '' : `. Operation ${failed.id} had this value, but was reported as failed`
+
 /** Formats a value as the ids of accepted failures contain it. JSON shows NaN as `null`, and a Map as `{}`. */
 export function formatAsJson(value: unknown): string {
   if (isSet(value)) return `{${[...value].map(formatAsJson).join(', ')}}`

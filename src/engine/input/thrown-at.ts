@@ -74,8 +74,6 @@ export function attachTruncatedFrames(error: object, frames: () => readonly stri
 
 /** The details that distinguish uncaught errors with the same message. */
 export interface ErrorOrigin {
-  /** The error's class name, if a check threw it rather than the code under test. */
-  readonly thrownByCheck?: string | undefined
   /** The value that a failed assertion has expected, if it is a primitive. */
   readonly expected?: string
   /** The class of the EventEmitter that emitted the error without a listener. */

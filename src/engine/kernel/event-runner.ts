@@ -208,7 +208,7 @@ export class EventRunner {
   /**
    * Handles an error of a handler. Errors thrown after a crash are ignored, because the crash may have interrupted any code.
    *
-   * @param who - the code that threw the error, if it was not a handler
+   * @param who - the code that threw the error, if it was not a handler. It is a field of the error's id
    */
   caught(node: SimNode, error: unknown, who?: string): void {
     const { turn, lifecycle, listener } = this.parts

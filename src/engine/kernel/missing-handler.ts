@@ -47,6 +47,8 @@ export function describeMissingTimeout(id: string, name: string): string {
 export class MissingHandlerError extends Error {
   private constructor(
     message: string,
+    /** The missing method, with the sender of a message. */
+    readonly method: string,
     /** The text to print before the location of the causing call, such as `The timer was set`. */
     readonly origin: string,
     caller: Error | undefined,
@@ -57,12 +59,18 @@ export class MissingHandlerError extends Error {
 
   static ofMessage(node: SimNode, from: string): MissingHandlerError {
     const message = describeMissingReceive(node.id, from, node.process!)
-    return new MissingHandlerError(message, 'The message was sent', node.callers.receive)
+    return new MissingHandlerError(
+      message,
+      `receive (from ${from})`,
+      'The message was sent',
+      node.callers.receive,
+    )
   }
 
   static ofTimer(node: SimNode, name: string): MissingHandlerError {
     return new MissingHandlerError(
       describeMissingTimeout(node.id, name),
+      `timeout ("${name}")`,
       'The timer was set',
       node.callers.timeout,
     )
@@ -70,7 +78,7 @@ export class MissingHandlerError extends Error {
 
   static ofOperation(node: SimNode): MissingHandlerError {
     const message = `${node.id} got an operation, but its process has no method invoke(input, id)`
-    return new MissingHandlerError(message, '', undefined)
+    return new MissingHandlerError(message, 'invoke', '', undefined)
   }
 }
 shareClassIdentity('MissingHandlerError', MissingHandlerError)

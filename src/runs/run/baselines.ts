@@ -5,7 +5,7 @@ import { getPlanFields, type Plan, createPlan } from './plan.js'
 import type { ScenarioInstance } from './scenario-instance.js'
 import { type Exemption, getOriginalScenario } from './run-record.js'
 import type { RunResult } from './run-result.js'
-import { quoteViolation } from './violation-identity.js'
+import { quoteViolation } from '../../stored/accepted/former-ids.js'
 
 /** Transforms the scenario options for one run. */
 export type OptionsTransform = (parts: ScenarioOptions) => ScenarioOptions

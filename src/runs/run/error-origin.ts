@@ -1,22 +1,8 @@
 import type { Violation } from '../../checks/check/index.js'
-import type { ErrorOrigin } from '../../engine/input/index.js'
-import { getIdentityText, quoteViolation } from './violation-identity.js'
 
-/**
- * Returns the origin of the error behind a violation. Failure files and errors without a stack have no `origin` field.
- * For those, the origin is parsed from the message and the stack, whose wording is part of file format 1.
- */
-export function getErrorOrigin(violation: Violation): ErrorOrigin {
-  const { check, origin, stack = '' } = violation
-  if (origin !== undefined) return origin
-  const message = getEagerMessage(violation)
-  const threw = `the check ${check} threw: `
-  const peer = /^on a connection to ([^\s,]+)/m.exec(stack)?.[1]
-  return {
-    thrownByCheck: message.startsWith(threw) ? /^\w+/.exec(message.slice(threw.length))?.[0] : undefined,
-    ...(peer !== undefined && { peer }),
-  }
-}
+/** Returns the remote end of a failed connection. Failure files have it only in `stack`. */
+export const getPeer = ({ origin, stack = '' }: Violation): string | undefined =>
+  origin?.peer ?? /^on a connection to ([^\s,]+)/m.exec(stack)?.[1]
 
 /** Returns the message, or an empty string if the check computes it lazily, which can take minutes. */
 export function getEagerMessage(violation: Violation): string {
@@ -24,18 +10,16 @@ export function getEagerMessage(violation: Violation): string {
   return isLazy ? '' : violation.message
 }
 
-/** Returns the text that identifies a violation, or an empty string if its message is lazy. */
-export const getEagerIdentityText = (violation: Violation): string =>
-  getEagerMessage(violation) && getIdentityText(violation)
-
 /** Returns the fields by which violations are compared, as plain data. */
 export function pickComparedFields(violation: Violation): Violation {
-  const { check, place } = violation
+  const { check, finding, place } = violation
+  const peer = getPeer(violation)
   return {
     check,
-    ...(getEagerMessage(violation) === '' ? { message: '' } : quoteViolation('', violation)),
-    origin: getErrorOrigin(violation),
+    message: getEagerMessage(violation),
+    ...(finding !== undefined && { finding }),
     ...(place !== undefined && { place }),
+    ...(peer !== undefined && { origin: { peer } }),
   }
 }
 
@@ -44,5 +28,14 @@ export function isThrownError(violation: Violation): boolean {
 }
 
 /** Returns the class of the error that the check itself threw, if it did. */
-export const getCheckErrorClass = (violation: Violation): string | undefined =>
-  getErrorOrigin(violation).thrownByCheck
+export function getCheckErrorClass(violation: Violation): string | undefined {
+  const { check, finding = getEagerMessage(violation) } = violation
+  const prefix = formatErrorFinding(check, undefined, '')
+  return finding.startsWith(prefix) ? /^\w+/.exec(finding.slice(prefix.length))?.[0] : undefined
+}
+
+/** Returns the `finding` of an error that `who` threw, or else the check. Stored failures without a finding have this text as their message. */
+export function formatErrorFinding(check: string, who: string | undefined, error: string): string {
+  const [line] = error.split('\n', 1)
+  return who === undefined ? `the check ${check} threw: ${line}` : `${who} threw ${line}`
+}

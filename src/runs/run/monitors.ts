@@ -33,7 +33,7 @@ import {
   type RefusedConnection,
   createEndOfRunViolation,
 } from './violations.js'
-import { getFailureId } from './failure-id.js'
+import { findAcceptedId } from '../../stored/accepted/former-ids.js'
 import type { RunOutcome } from './run-outcome.js'
 import type { RunResult } from './run-result.js'
 import { createWaitPredicate } from './wait-predicate.js'
@@ -294,9 +294,9 @@ export class Monitors {
     if ('isUnusable' in Object(error)) this.unusable ??= error as InputError
     // The first read of `error.stack` may run source map code, which must not count as the activity of a simulated node.
     const violation = outsideHandlers(() => createErrorViolation('no-uncaught-errors', who, error, node))
-    const id = getFailureId(violation)
+    const id = findAcceptedId(violation, ignored)
     this.hasRequestThrown ||= wasThrownByRequest(error)
-    if (ignored.includes(id)) this.ignoredErrors.set(`${id} ${violation.place}`, violation)
+    if (id !== undefined) this.ignoredErrors.set(`${id} ${violation.place}`, violation)
     else if (!ignored.includes(violation.check)) this.add(violation, node, error)
   }
 
@@ -312,7 +312,10 @@ export class Monitors {
   missingHandler(error: MissingHandlerError, node: SimNode): void {
     const at = outsideHandlers(() => findThrowLocation(error))
     const message = error.message + (at === undefined ? '' : `. ${error.origin} at ${at.place}`)
-    this.add({ check: 'no-uncaught-errors', message, ...at }, node)
+    this.add(
+      { check: 'no-uncaught-errors', message, finding: `${node.id} lacks ${error.method}`, ...at },
+      node,
+    )
   }
 
   add(violation: Violation, node?: SimNode, error?: unknown): void {

@@ -33,10 +33,11 @@ export async function retryIfOverdue(
   if (load === undefined || loaded === undefined)
     return appendToViolation(
       quiet,
-      '. Clients stop after their first response, so it got no further requests',
+      '. Clients stop after their first response, so the system got no further requests',
     )
   if (loaded.verdict === 'undecided') runs.exempt(loaded, 'added-load')
-  if (loaded.verdict !== 'pass') return appendToViolation(quiet, '. It also fails if the clients go on')
+  if (loaded.verdict !== 'pass')
+    return appendToViolation(quiet, '. The check also fails if the clients go on')
   if (overdue.load !== true) {
     // Test whether the check still holds once the traffic stops. A circuit breaker that has closed stays closed, which is fine. A batch
     // without a flush timer is stuck again after the next single request, which is a bug.

@@ -91,6 +91,6 @@ export function inspectResources(
   }
 }
 
-/** Returns who threw an error, for its message: `a handler of n1`, or just `n1` if the node runs a real program, which has no handlers. */
+/** Returns who threw an error, for its message and its id: `a handler of n1`, or just `n1` if the node runs a real program, which has no handlers. */
 export const describeThrower = ({ id, lastEnv }: SimNode): string =>
   lastEnv?.host ? id : `a handler of ${id}`

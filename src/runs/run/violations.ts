@@ -14,7 +14,7 @@ import type { SimNode } from '../../engine/kernel/sim-node.js'
 import type { World } from '../../engine/kernel/world.js'
 import type { Check } from '../../checks/check/check.js'
 import { removeLivenessHints } from './liveness-hints.js'
-import { getEagerMessage } from './error-origin.js'
+import { formatErrorFinding, getEagerMessage } from './error-origin.js'
 
 /** Formats a thrown value for a message. */
 export function formatThrown(error: unknown): string {
@@ -31,12 +31,21 @@ export function getExpectedValue(error: unknown): Violation['origin'] {
     : undefined
 }
 
-/** Returns the violation for an error of the user's code. The message names the line that threw. */
-export function createErrorViolation(check: string, who: string, error: unknown, node?: SimNode): Violation {
+/** Returns the violation for an error that `who` threw, or else the check. The message names the line that threw. */
+export function createErrorViolation(
+  check: string,
+  who: string | undefined,
+  error: unknown,
+  node?: SimNode,
+): Violation {
+  const text = formatThrown(error)
+  const finding = formatErrorFinding(check, who, text)
   const at = findThrowLocation(error)
-  const plain = appendLocation(`${who} ${formatThrown(error)}`, at)
+  const plain = appendLocation(
+    who === undefined ? `the check ${check} threw: ${text}` : `${who} threw ${text}`,
+    at,
+  )
   const message = node === undefined ? plain : appendErrorHint(plain, error, Boolean(node.lastEnv?.host))
-  // The name of the npm package that threw goes into `stack`. The message must stay stable, because saved failures are matched by it.
   const inside = findThrowingPackage(error)
   const below = at ? { lines: [at.stack] } : getErrorDetails(error)
   const stack = [...(inside ? [`in ${inside.text}`] : []), ...below.lines].join('\n')
@@ -47,7 +56,14 @@ export function createErrorViolation(check: string, who: string, error: unknown,
     ...(inside && { package: inside.name }),
     ...(emitter && { emitter }),
   }
-  return { check, message, ...at, ...(stack && { stack }), ...(Object.keys(origin).length > 0 && { origin }) }
+  return {
+    check,
+    message,
+    finding,
+    ...at,
+    ...(stack && { stack }),
+    ...(Object.keys(origin).length > 0 && { origin }),
+  }
 }
 
 /** Returns the violation for an error that a check threw. Adds a hint if a check that was written for servers seems to have failed on a client. */
@@ -56,10 +72,7 @@ export function createCheckErrorViolation(
   error: unknown,
   node: SimNode | undefined,
 ): Violation {
-  const plain = createErrorViolation(check, `the check ${check} threw:`, error, node)
-  const origin = { ...plain.origin, thrownByCheck: /^\w+/.exec(formatThrown(error))?.[0] }
-  // Add `origin` only if the violation has a stack. Users' tests compare the others with deep equality, which a new field would break.
-  const violation = plain.stack === undefined ? plain : { ...plain, origin }
+  const violation = createErrorViolation(check, undefined, error, node)
   if (node?.role !== 'client' || !(error instanceof TypeError)) return violation
   const hint = `${node.id} is a client, and this check sees clients too. Test the node's role, or use a check of typed(), which sees only servers`
   return { ...violation, message: `${violation.message}\n${hint}` }
@@ -74,6 +87,7 @@ type FailedCheckResult = Extract<CheckResult, { verdict: 'fail' }>
 export function createEndOfRunViolation(check: string, result: FailedCheckResult): Violation {
   const violation = {
     check,
+    ...(result.finding !== undefined && { finding: result.finding }),
     get message() {
       try {
         const { message } = result as { readonly message: unknown }

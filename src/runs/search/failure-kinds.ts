@@ -1,7 +1,6 @@
 import type { Violation } from '../../checks/check/index.js'
 import type { RunSummary } from '../run/run-result.js'
 import { createViolationMatcher } from './shrink/same-violation.js'
-import { getIdentityText } from '../run/violation-identity.js'
 
 /** Failed runs that show the same bug, as far as their violations tell. @public */
 export interface FailureKind {
@@ -27,10 +26,14 @@ export class FailureKinds {
 
   /** Adds a failed run. Returns whether it is the first of its kind. */
   add({ seed, violations: [violation] }: Pick<RunSummary, 'seed' | 'violations'>): boolean {
-    const { check, place } = violation
+    const { check, finding, place } = violation
     const source = JSON.stringify([check, place])
     const kinds = this.bySource.get(source) ?? []
-    const short = { check, message: getFirstStatement(getIdentityText(violation)) }
+    const short = {
+      check,
+      message: getFirstStatement(finding ?? violation.message),
+      ...(finding && { finding }),
+    }
     const known = kinds.find((kind) => kind.includes(short)) ?? kinds[MAX_KINDS_PER_CHECK - 1]
     if (known !== undefined) {
       known.seeds.push(seed)

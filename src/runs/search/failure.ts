@@ -84,6 +84,7 @@ const failureSchema = v.strictObject({
     check: v.string('the name of a check'),
     kind: v.optional(v.literal('conformance', '"conformance", or no kind at all')),
     message: v.string('a string'),
+    finding: v.optional(v.string('a string')),
     at: v.optional(v.number('a number of milliseconds')),
     node: v.optional(v.string('the name of a node')),
     detectedLater: v.optional(
@@ -118,7 +119,7 @@ export function failureOf(result: RunResult, scenario: string): Failure {
   if (violation === undefined || trace === null)
     throw new RangeError(`the run of seed ${seed} was not traced, or passed`)
   const { software = {}, nodeDefaults = {}, ...others } = plan
-  const { check, kind, message, at, node, detectedLater, place, stack, waiting } = violation
+  const { check, kind, message, finding, at, node, detectedLater, place, stack, waiting } = violation
   // Similar plans must follow the steps up to the detection.
   const situation =
     result.verdict === 'fail' &&
@@ -137,6 +138,7 @@ export function failureOf(result: RunResult, scenario: string): Failure {
       check,
       ...(kind !== undefined && { kind }),
       message,
+      ...(finding !== undefined && { finding }),
       ...(at !== undefined && { at }),
       ...(node !== undefined && { node }),
       ...(detectedLater !== undefined && { detectedLater }),

@@ -8,7 +8,6 @@ import { withFallbackLoad } from '../run/under-load.js'
 import type { Mutant, Scenario } from '../scenario/index.js'
 import type { CampaignResult } from './campaign-result.js'
 import { withFailure } from './verify/repeat.js'
-import { getDisplayedMessage } from '../run/displayed-message.js'
 
 export type RunInput = Pick<RunResult, 'seed' | 'parameters' | 'plan'>
 
@@ -114,7 +113,5 @@ export const addExtraRefusals = (result: CampaignResult, { refusals }: RunRecord
 
 export function describeResult({ violations: [violation], undecided }: RunIdentity): string {
   if (violation === undefined) return `was undecided: ${undecided[0]}`
-  return [`violated ${violation.check}`, getDisplayedMessage(violation).split('\n', 1)[0]]
-    .filter(Boolean)
-    .join(': ')
+  return [`violated ${violation.check}`, violation.message.split('\n', 1)[0]].filter(Boolean).join(': ')
 }

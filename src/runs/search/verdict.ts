@@ -7,7 +7,6 @@ import {
   unreached,
   findUnreachedDatabases,
 } from './campaign-result.js'
-import { getDisplayedMessage } from '../run/displayed-message.js'
 
 /** A reason why a campaign has not passed. @public */
 export interface Reason {
@@ -81,10 +80,7 @@ export function getRunReasons(
       violation?.check,
       violation === undefined
         ? createUndecidedReason('undecided-run', `seed ${seed}: ${why}`)
-        : createFailReason(
-            'violation',
-            `seed ${seed} violates ${violation.check}: ${getDisplayedMessage(violation)}`,
-          ),
+        : createFailReason('violation', `seed ${seed} violates ${violation.check}: ${violation.message}`),
     )
   }
   return [...byCheck.values()]

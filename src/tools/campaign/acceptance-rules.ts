@@ -1,7 +1,8 @@
 import type { RunResult, Violation } from 'seedbed'
-import { getFailureId, listFailureIds } from '../../runs/run/failure-id.js'
+import { getFailureId } from '../../runs/run/failure-id.js'
+import { findAcceptedId, listCauseIds } from '../../stored/accepted/former-ids.js'
 import { hashInput, idOf, type Regression } from '../files/regressions.js'
-import type { AcceptedFailures } from './findings.js'
+import type { AcceptedFailures, RunCause } from './findings.js'
 import type { CampaignHooks } from './hooks.js'
 import type { AnnotatedRunSummary } from './runs.js'
 
@@ -10,9 +11,6 @@ const NEVER_ACCEPTED_CHECKS = ['determinism', 'shared-state']
 const UNCAUGHT = 'no-uncaught-errors'
 
 export type Violations = Pick<RunResult, 'violations'>
-
-export const findAcceptedId = (violation: Violation, ids: readonly string[]): string | undefined =>
-  listFailureIds(violation).find((id) => ids.includes(id))
 
 /** Returns whether a run has violations, and all of them are accepted. For scenarios without hosted programs. */
 export const hasOnlyAccepted = ({ violations }: Violations, ids: readonly string[]): boolean =>
@@ -39,7 +37,7 @@ export class AcceptanceRules {
 
   /**
    * Whether a run that hits an accepted bug is continued, to look for new bugs behind it. For real programs this is off unless failures
-   * are being accepted, or the accepted-causes file has frequencies, which old files lack.
+   * are being accepted, or the accepted-causes file has frequencies.
    */
   get isActive(): boolean {
     return this.programs === undefined || this.isAccepting || Boolean(this.accepted.frequencies?.size)
@@ -63,11 +61,18 @@ export class AcceptanceRules {
       return this.tolerates(summary) ? violations.map((one) => this.idOf(one)) : undefined
     const isKnown =
       this.programs.isAccepted(summary, this.accepted.ids) || (this.isAccepting && causes.length > 0)
-    return isKnown ? causes.map(({ id }) => id) : undefined
+    return isKnown ? causes.map((one) => this.idOfCause(one)) : undefined
   }
 
   idOf(violation: Violation): string {
     return findAcceptedId(violation, this.isAccepting ? [] : this.accepted.ids) ?? getFailureId(violation)
+  }
+
+  /** Returns the id under which the file counts a cause. */
+  idOfCause(cause: RunCause): string {
+    return (
+      listCauseIds(cause).find((id) => !this.isAccepting && this.accepted.frequencies?.has(id)) ?? cause.id
+    )
   }
 
   /** Returns false for causes of programs whose lines have no counts. Such lines end the run. */
@@ -76,7 +81,7 @@ export class AcceptanceRules {
     return !this.programs?.isAccepted(summary, ids) || own.some((id) => frequencies?.has(id))
   }
 
-  /** Returns the entry for `plan.ignoredChecks`. A line of version 1.3.0 also covers all later errors of its run. */
+  /** Returns the entry for `plan.ignoredChecks`. A line without an owner also covers all later errors of its run. */
   getIgnoredName(violation: Violation, own: readonly string[]): string {
     const hasOwner = this.isAccepting || own.some((id) => this.accepted.frequencies?.get(id)?.owner)
     return violation.check === UNCAUGHT && hasOwner ? getFailureId(violation) : violation.check

@@ -7,8 +7,8 @@ import type { AcceptedOwner, Frequency } from '../files/accepted.js'
 /** A cause of a failed run. It is plain data, which threads send and journals store. */
 export interface RunCause {
   readonly id: string
-  /** A variant of `id` that includes the client's name. An accepted-causes file may contain either form. */
-  readonly idWithClient?: string
+  /** The other ids that accept it: those of earlier versions, and those with the name of the client. */
+  readonly formerIds?: readonly string[]
   /** Causes with the same group probably need the same repair. */
   readonly group: string
   /** The server whose faults trigger this cause. A group is split by server. */
@@ -63,7 +63,7 @@ export interface CauseFindings {
 export interface AcceptedFailures {
   readonly file: string
   readonly ids: readonly string[]
-  /** How often each known failure occurred when the user accepted it, by id. Entries written by 1.2.0 or earlier have none. */
+  /** How often each known failure occurred when the user accepted it, by id. A line may lack it. */
   readonly frequencies?: ReadonlyMap<string, Frequency>
   /** The test or command whose lines these are. */
   readonly owner?: AcceptedOwner | undefined

@@ -1,5 +1,5 @@
 /** Prevents accepted bugs from hiding new bugs: runs continue past an accepted violation, and it is compared with what was recorded. */
-import { type Fault, run, type RunResult, type Scenario, type Violation } from 'seedbed'
+import { run, type RunResult, type Scenario, type Violation } from 'seedbed'
 import { type CampaignResult, type Failure, summarize } from 'seedbed/search'
 import { storedPlan, tracingRunner } from '../../runs/search/internal.js'
 import { getFailureId } from '../../runs/run/failure-id.js'
@@ -12,19 +12,14 @@ import {
 } from '../../runs/run/run-record.js'
 import { preventsCampaignPass } from '../../runs/run/run-result.js'
 import { instantiateScenario } from '../../runs/run/scenario-instance.js'
-import { isStartOrder } from '../../runs/run/start-order.js'
 import { withFallbackLoad } from '../../runs/run/under-load.js'
 import { type RunInput, toRerunOptions } from '../../runs/search/review-record.js'
 import type { Reason } from '../../runs/search/verdict.js'
+import { listNeededFields } from '../../stored/accepted/counted-runs.js'
+import { findAcceptedId } from '../../stored/accepted/former-ids.js'
 import type { Frequency } from '../files/accepted.js'
 import type { Regression } from '../files/regressions.js'
-import {
-  AcceptanceRules,
-  findAcceptedId,
-  getStoredName,
-  hasOnlyAccepted,
-  type Violations,
-} from './acceptance-rules.js'
+import { AcceptanceRules, getStoredName, hasOnlyAccepted, type Violations } from './acceptance-rules.js'
 import { ExceptionPlaces } from './exception-places.js'
 import { getTraceWidth } from './explanation-layout.js'
 import { isMoreFrequent } from './failure-rate.js'
@@ -44,11 +39,6 @@ export const getStoredInput = (failure: Failure): RunInput => ({
   ...failure,
   plan: withIgnoredChecks(storedPlan(failure), []),
 })
-
-const isLateMessage = (fault: Fault): boolean =>
-  fault.fault === 'clog'
-    ? fault.newest !== undefined
-    : fault.fault === 'duplicate' && fault.type !== undefined
 
 /** The occurrences of one known failure. */
 interface Occurrences {
@@ -80,12 +70,8 @@ export class KnownFailures {
   private readonly runSeed: ReturnType<typeof tracingRunner>
   /** Describes each known failure whose rate has grown, by id. */
   private readonly grown = new Map<string, string>()
-  /** The seeds with a known failure whose plans `portfolio-5` cannot draw. */
-  private readonly newerSeeds = new Set<number>()
-  /** The seeds with a known failure that `file-crashes` has planned. */
-  private readonly fileCrashSeeds = new Set<number>()
-  /** The seeds with a known failure that had a stuck disk or a very late message. */
-  private readonly stallSeeds = new Set<number>()
+  /** By seed with a known failure: the fields that a line needs to have counted its run. */
+  private readonly neededFields = new Map<number, ReturnType<typeof listNeededFields>>()
 
   constructor(
     private readonly job: Pick<CampaignJob, 'code' | 'accept' | 'signal'>,
@@ -118,9 +104,7 @@ export class KnownFailures {
     )
     for (const { seeds } of ids.values()) seeds.add(seed)
     if (last === undefined) return first
-    if (last.plannedBy === 'blackouts' || last.plan.faults.some(isStartOrder)) this.newerSeeds.add(seed)
-    if (last.plannedBy === 'file-crashes') this.fileCrashSeeds.add(seed)
-    if (last.plannedBy === 'stuck-disks' || last.plan.faults.some(isLateMessage)) this.stallSeeds.add(seed)
+    this.neededFields.set(seed, listNeededFields(last))
     if (!isNew)
       return {
         ...first,
@@ -147,7 +131,7 @@ export class KnownFailures {
     let isExcused = false
     const own = getFailureId(line.failure.violation)
     const { last = first, isNew } = await this.continuePlan(first, scenario, ({ violations }, ids) => {
-      if (!violations.map(getFailureId).includes(own)) return true
+      if (!violations.some((one) => findAcceptedId(one, [own]))) return true
       if (this.job.accept === undefined)
         return (isExcused = mayBeForeign || ids.some((id) => this.rules.excuses(id, line)))
       for (const id of ids) this.occurrencesOf(id).stored.add(getStoredName(line))
@@ -185,12 +169,8 @@ export class KnownFailures {
       const count = this.listSeeds(id, result).length
       const isFaultFree =
         !before.occursWithoutFaults && 2 * this.occurrencesOf(id).faultFree > FAULT_FREE_RUNS.later
-      // Failures that only a later search finds are no regression. A line without an owner was counted with `portfolio-5`.
-      const newer = this.listSeeds(id, result).filter(
-        (seed) =>
-          (!before.owner && this.newerSeeds.has(seed)) ||
-          (!before.fileCrashes && this.fileCrashSeeds.has(seed)) ||
-          (!before.stalls && this.stallSeeds.has(seed)),
+      const newer = this.listSeeds(id, result).filter((seed) =>
+        this.neededFields.get(seed)?.some((field) => !before[field]),
       ).length
       if (isFaultFree || isMoreFrequent({ count: count - newer, runs: runs - newer }, before))
         this.grown.set(
@@ -223,7 +203,7 @@ export class KnownFailures {
           places: places.summarize(),
           stored: [...stored].sort(),
           ...('file-crashes' in result.strategies && { fileCrashes: true as const }),
-          ...(this.listSeeds(id, result).some((seed) => this.stallSeeds.has(seed)) && {
+          ...(this.listSeeds(id, result).some((seed) => this.neededFields.get(seed)?.includes('stalls')) && {
             stalls: true as const,
           }),
         },
@@ -330,7 +310,9 @@ export class KnownFailures {
       const scenario = withExemption(code.scenario, getFaultFreeExemption(parts))
       const plan = withFallbackLoad({ faults: [], operations: drawPlan(parts, seed).operations }, parts)
       const summary = await this.summaryOf(await this.runPlan({ seed, parameters, plan }, scenario))
-      const ids = summary.causes?.map(({ id }) => id) ?? summary.violations.map((one) => this.rules.idOf(one))
+      const ids =
+        summary.causes?.map((one) => this.rules.idOfCause(one)) ??
+        summary.violations.map((one) => this.rules.idOf(one))
       for (const [id, occurrences] of this.occurrences) if (ids.includes(id)) occurrences.faultFree++
     }
   }

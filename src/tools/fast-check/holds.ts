@@ -8,7 +8,6 @@ import { hasMethod, requiredRule } from '../../runs/run/option-rules.js'
 import { type CheckedTrace, run, type RunOptions, type TraceArgument } from '../../runs/run/run.js'
 import { ReviewedRuns, runReviewed } from './reviewed-runs.js'
 import { reviewTrial } from './warnings.js'
-import { getDisplayedMessage } from '../../runs/run/displayed-message.js'
 import { sanitizeText } from '../report/text/safe-text.js'
 
 /**
@@ -32,9 +31,7 @@ export async function holds(trial: Trial): Promise<void> {
   const [violation] = violations
   throw new Error(
     sanitizeText(
-      violation === undefined
-        ? `undecided: ${undecided[0]}`
-        : `${violation.check}: ${getDisplayedMessage(violation)}`,
+      violation === undefined ? `undecided: ${undecided[0]}` : `${violation.check}: ${violation.message}`,
     ),
   )
 }

@@ -1,6 +1,7 @@
 /** The lines of a file of accepted findings. */
 import * as v from 'valibot'
 import { InputError } from '../../engine/input/index.js'
+import type { CountedRuns } from '../../stored/accepted/counted-runs.js'
 import { escapeUnprintable } from '../report/text/safe-text.js'
 
 /** The names of a test that accepts failures. */
@@ -10,7 +11,7 @@ export interface AcceptingTest {
   /** The name that distinguishes the campaigns of one test. Present if `test` is a title. */
   readonly scenario?: string | undefined
   /**
-   * Its name in a heading without a title, which is all that version 1.4.0 wrote. Such names are numbered in the order in which tests start,
+   * Its name in a heading without a title. Such names are numbered in the order in which tests start,
    * so a filter or concurrency makes them uncertain.
    */
   readonly untitled?: { readonly name: string; readonly isCertain: boolean }
@@ -25,7 +26,7 @@ export interface AcceptedOwner extends Omit<AcceptingTest, 'test'> {
 }
 
 /** The observations of the campaign that accepted a failure. */
-export interface Frequency {
+export interface Frequency extends CountedRuns {
   readonly count: number
   readonly runs: number
   readonly occursWithoutFaults: boolean
@@ -33,11 +34,7 @@ export interface Frequency {
   readonly places?: Readonly<Record<string, string | null>> | undefined
   /** The stored failures that failed in this way. */
   readonly stored?: readonly string[] | undefined
-  /** Whether the counts include seeds of the strategy `file-crashes`, which version 1.4.0 lacks. */
-  readonly fileCrashes?: true | undefined
-  /** Whether the count includes runs with a stuck disk or a very late message, which version 1.5.0 lacks. */
-  readonly stalls?: true | undefined
-  /** Undefined for a line of version 1.3.0, which has no heading. */
+  /** Undefined for a line without a heading. */
   readonly owner?: AcceptedOwner | undefined
 }
 

@@ -16,7 +16,6 @@ import { describePlace } from '../report/text/violation-place.js'
 import { isZeroDelayTimer } from '../report/timer-names.js'
 import { abbreviate } from '../report/values.js'
 import { getStorageLabel } from '../../engine/kernel/storage-event.js'
-import { getDisplayedMessage } from '../../runs/run/displayed-message.js'
 import { describeFailingPlan } from '../campaign/plan-lines.js'
 import { advise } from '../files/advise.js'
 
@@ -59,7 +58,7 @@ export function formatFailureMessage(details: FailureDetails): string {
   const lines = describeFailingPlan(plan, violation, story)
   return [
     `${result?.scenario ?? scenario}${mutant === undefined ? '' : ` with the mutant ${mutant}`} ${what}`,
-    `  ${getDisplayedMessage(violation).replaceAll('\n', '\n  ')}`,
+    `  ${violation.message.replaceAll('\n', '\n  ')}`,
     ...(violation.stack === undefined ? [] : [`    ${violation.stack.replaceAll('\n', '\n    ')}`]),
     '',
     ...formatSections({

@@ -3,7 +3,6 @@ import { checkLinearizability, drawHistory, type Model } from 'seedbed/check'
 import { describePlan, type CampaignResult } from 'seedbed/search'
 import { isObject, unknownWord } from '../../engine/input/index.js'
 import { getField, requiredRule } from '../../runs/run/option-rules.js'
-import { getDisplayedMessage } from '../../runs/run/displayed-message.js'
 import { escapeForRunner } from '../test/safe-error.js'
 import { findSendTimes } from '../campaign/plan-lines.js'
 
@@ -73,7 +72,7 @@ export const matchers = {
   toPass(found: RunResult): MatcherResult {
     requireRunResult(found, 'toPass')
     const { scenario, seed, verdict, violations, undecided, plan } = found
-    const reasons = [...violations.map((one) => `${one.check}: ${getDisplayedMessage(one)}`), ...undecided]
+    const reasons = [...violations.map((one) => `${one.check}: ${one.message}`), ...undecided]
     const planLines = (): string[] => describePlan(plan, { byTime: true, sendTimes: findSendTimes(found) })
     return createResult(verdict === 'pass', () =>
       verdict === 'pass'

@@ -43,7 +43,7 @@ import type { Operation } from '../../../src/checks/history/index.js'
 import { formatValue } from '../../../src/engine/input/index.js'
 import { isSameData } from '../../../src/engine/input/same-data.js'
 import { showValue } from '../../../src/engine/input/show-value.js'
-import { getIdentityText, quoteViolation } from '../../../src/runs/run/violation-identity.js'
+import { listFormerMessages, quoteViolation } from '../../../src/stored/accepted/former-ids.js'
 import { diffStates, prettyPrint } from '../../../src/tools/report/html/whole-values.js'
 import { ValueShortener } from '../../../src/tools/report/text/shorten.js'
 import { abbreviate, formatPlain } from '../../../src/tools/report/values.js'
@@ -472,8 +472,8 @@ describe('a violation shows an awkward value, and keeps its id', () => {
   ])('%s', (shown, check, history, released) => {
     const violation = judge(check, history)
     expect(violation.message).toContain(shown)
-    expect(getIdentityText(violation)).toBe(released)
-    expect(getIdentityText(quoteViolation('earlier, ', violation))).toBe(`earlier, ${released}`)
+    expect(listFormerMessages(violation)[0]).toBe(released)
+    expect(listFormerMessages(quoteViolation('earlier, ', violation))[0]).toBe(`earlier, ${released}`)
   })
 
   it('an error of a check keeps its text, which is its id', () => {

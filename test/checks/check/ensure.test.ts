@@ -50,7 +50,7 @@ describe('the ensure() check', () => {
   })
 
   it.each<[(shops: Shops) => boolean | string, RegExp]>([
-    [({ west }) => west.stock >= 0, /^it is false after an event of west$/],
+    [({ west }) => west.stock >= 0, /^the condition is false after an event of west$/],
     [({ west }) => west.stock >= 0 || `the stock is ${west.stock}`, /^the stock is -1$/],
     [
       ({ west }) => (assert(west.stock >= 0, 'oversold'), true),

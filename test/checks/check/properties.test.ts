@@ -77,7 +77,7 @@ describe('the always() check', () => {
     const { verdict, violations, virtualMs } = await judge(polite, { n2: [[30, 'yes'], [40, 'no']] }) // prettier-ignore
     expect([verdict, virtualMs]).toEqual(['fail', 40])
     expect(violations).toEqual([
-      { check: 'polite', message: 'it is no longer true after an event of n2 that noted no', at: 40, node: 'n2' },
+      { check: 'polite', message: 'the condition is no longer true after an event of n2 that noted no', at: 40, node: 'n2' },
     ]) // prettier-ignore
   })
 
@@ -113,7 +113,7 @@ describe('the always() check', () => {
     expect(seen).toEqual(['0 n1', '0 n1 n2', '0 n1 n2 n3', '20 n1 n3', '60 n1 n2 n3'])
     const two = always('two', ({ nodes, now }) => now === 0 || nodes.length > 2)
     expect((await judge(two, {}, [at(20).crash('n2')])).violations).toEqual([
-      { check: 'two', message: 'it is no longer true after n2 went down', at: 20, node: 'n2' },
+      { check: 'two', message: 'the condition is no longer true after n2 went down', at: 20, node: 'n2' },
     ])
   })
 })
@@ -123,7 +123,12 @@ describe('the never() check', () => {
     for (const predicate of [says('no'), noted('no')]) {
       const { violations } = await judge(never('no-no', predicate), { n3: [[30, 'no'], [31, 'yes']] }) // prettier-ignore
       expect(violations).toEqual([
-        { check: 'no-no', message: 'it is true after an event of n3 that noted no', at: 30, node: 'n3' },
+        {
+          check: 'no-no',
+          message: 'the condition is true after an event of n3 that noted no',
+          at: 30,
+          node: 'n3',
+        },
       ])
     }
   })
@@ -147,7 +152,9 @@ describe('the eventually() check', () => {
     const { verdict, undecided } = await judge(done(), { n1: [[101, 'done']] })
     expect([verdict, undecided]).toEqual([
       'undecided',
-      ['done: it had not come true, and the run had no recovery phase. The option within adds one'],
+      [
+        'done: the condition had not come true, and the run had no recovery phase. The option within adds one',
+      ],
     ])
   })
 
@@ -156,7 +163,7 @@ describe('the eventually() check', () => {
     expect(verdict).toBe('fail')
     expect(violations).toMatchObject([{ check: 'done', details: { since: 0, due: 600 } }])
     expect(violations[0].message).toMatch(
-      /^it had not come true by 600 ms, though faults had ended at 100 ms and n\d, n\d(, n\d)? could talk to each other$/,
+      /^the condition had not come true by 600 ms, though faults had ended at 100 ms and n\d, n\d(, n\d)? could talk to each other$/,
     )
   })
 
@@ -177,7 +184,7 @@ describe('the eventually() check', () => {
     const { verdict, undecided } = await judge(done(500), {}, [at(10).kill('n1'), at(10).kill('n2')])
     expect([verdict, undecided]).toEqual([
       'undecided',
-      ['done: it had not come true, and no quorum of servers was left to bring it about'],
+      ['done: the condition had not come true, and no quorum of servers was left to bring it about'],
     ])
   })
 
@@ -320,10 +327,10 @@ describe('the state machine check monitor()', () => {
     const { violations } = await judge(lock(500), script)
     expect(violations).toMatchObject([{ check: 'lock', details: { since: 30, due: 600 } }])
     expect(violations[0].message).toContain(
-      'it had been hot since 30 ms, and still was in the state "held" by 600 ms, though faults had ended at 100 ms',
+      'the monitor had been hot since 30 ms, and still was in the state "held" by 600 ms, though faults had ended at 100 ms',
     )
     expect((await judge(lock(), script)).undecided).toEqual([
-      'lock: it had been hot since 30 ms, and still was in the state "held", and the run had no recovery phase. The option within adds one',
+      'lock: the monitor had been hot since 30 ms, and still was in the state "held", and the run had no recovery phase. The option within adds one',
     ])
   })
 

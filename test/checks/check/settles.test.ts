@@ -34,13 +34,17 @@ describe('the settles() check', () => {
     [
       'only before the faults end',
       (now) => now < 900,
-      'it had not come true, 500 ms after the faults had ended at 1000 ms',
+      'the condition had not come true, 500 ms after the faults had ended at 1000 ms',
     ],
-    ['too late', (now) => now >= 1600, 'it had not come true, 500 ms after the faults had ended at 1000 ms'],
+    [
+      'too late',
+      (now) => now >= 1600,
+      'the condition had not come true, 500 ms after the faults had ended at 1000 ms',
+    ],
     [
       'for a while',
       (now) => now > 1200 && now < 1600,
-      'it had not stayed true, 600 ms after the faults had ended at 1000 ms',
+      'the condition had not stayed true, 600 ms after the faults had ended at 1000 ms',
     ],
   ])(
     'requires its condition to hold from the deadline on (the condition is true %s)',

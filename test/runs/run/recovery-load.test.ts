@@ -179,7 +179,9 @@ describe('a liveness check that needs client traffic', () => {
       })
       expect(await resultOf(5, { load: true })).not.toHaveProperty('doubts')
       expect((await resultOf(5, { load: false })).verdict).toBe('fail')
-      expect((await resultOf(Infinity)).violations[0].message).toContain('It also fails if the clients go on')
+      expect((await resultOf(Infinity)).violations[0].message).toContain(
+        'The check also fails if the clients go on',
+      )
     },
   )
 

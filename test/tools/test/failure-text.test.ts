@@ -20,7 +20,6 @@ import { failureOf, parseFailure, type Failure } from 'seedbed/search'
 import { assertPasses } from 'seedbed/test'
 import 'seedbed/vitest'
 import { afterEach, describe, expect, it, vi } from 'vitest'
-import { getDisplayedMessage } from '../../../src/runs/run/displayed-message.js'
 import { ADDED_REQUESTS_HINT } from '../../../src/runs/run/recovery-load.js'
 import { formatHeadline } from '../../../src/tools/campaign/headline.js'
 import { idOf } from '../../../src/tools/files/regressions.js'
@@ -140,35 +139,20 @@ describe('the sentences of a failure', () => {
     [eventually('ready', () => false, { within: 50 }), 'had not come true by'],
     [ensure('ready', () => false), 'is false after'],
     [never('ready', () => true), 'is true after'],
-  ])('have a subject where they are printed: %#', async (check, words) => {
+  ])('have a subject: %#', async (check, words) => {
     const result = await run(ticking(check), { seed: 1, trace: true })
-    expect(result.violations[0].message).toMatch(new RegExp(`^it ${words}`))
+    expect(result.violations[0].message).toMatch(new RegExp(`^the condition ${words}`))
     expect(format(result)).toContain(`\n  the condition ${words}`)
     expect(formatHeadline(result.violations[0])).toContain(`the condition ${words}`)
   })
 
-  it('keep the id and the message of a stored failure', () => {
+  it('keep the id of a stored failure', () => {
     const file = new URL('../../released/fixtures/election/check.mjs.seedbed.json', import.meta.url)
     const { regressions } = JSON.parse(readFileSync(file, 'utf8')) as {
       regressions: { id: string; failure: Failure }[]
     }
     const [{ id, failure }] = regressions
     expect(idOf(failure)).toBe(id)
-    expect(getDisplayedMessage(failure.violation)).toMatch(/^the condition /)
-  })
-
-  it.each([
-    ['in register the register, n1 has learned 1', 5, 'in the register, n1 has learned 1'],
-    [
-      'n1 does not start, even without faults: n1 threw Error: x',
-      375,
-      'even without faults, n1 threw Error: x',
-    ],
-    ['n1 does not start, even without faults: n1 threw Error: x', 0, undefined],
-    ['n1 does not start, even without faults: it ended 10 times', 375, undefined],
-    ['n1 has a flag, and it is false after a restart', 5, undefined],
-  ])('correct %j at %i ms to %j', (message, at, displayed = message) => {
-    expect(getDisplayedMessage({ message, at })).toBe(displayed)
   })
 
   it('do not claim before shrinking that a failure needs added requests', () => {

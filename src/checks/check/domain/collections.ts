@@ -2,8 +2,13 @@ import { selectDataOperations } from '../operator-commands.js'
 import { assertOptions, BOOLEAN_OPTION } from '../assert-options.js'
 import type { Operation } from '../../history/operation.js'
 import type { Check } from '../check.js'
-import { mentionFailedWrite } from '../released-wording.js'
-import { checkWithHiddenValues, isCollection, formatHistoryValue, valueKey } from '../values.js'
+import {
+  checkWithHiddenValues,
+  isCollection,
+  formatHistoryValue,
+  valueKey,
+  mentionFailedWrite,
+} from '../values.js'
 import {
   assertOperationNames,
   createCheckerResult,

@@ -145,7 +145,8 @@ export function createHistoryCheck(
         if (undecided !== undefined) return { verdict: 'undecided', reason: `${name}: ${undecided}` }
         if (verdict !== 'violation') return PASS
         const more = problems.length === 1 ? '' : ` (and ${problems.length - 1} more)`
-        return { verdict: 'fail', message: `${problems[0].description}${more}`, details: problems }
+        const [{ kind, description }] = problems
+        return { verdict: 'fail', message: description + more, details: problems, finding: kind }
       },
     }),
   }

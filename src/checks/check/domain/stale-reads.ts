@@ -2,7 +2,6 @@ import { selectDataOperations } from '../operator-commands.js'
 import { bisectFirst } from '../../history/bisect.js'
 import type { Operation } from '../../history/operation.js'
 import type { Check } from '../check.js'
-import { pickWording } from '../released-wording.js'
 import { checkWithHiddenValues, formatHistoryValue, valueKey } from '../values.js'
 import {
   assertOperationNames,
@@ -149,7 +148,7 @@ function findStaleReads(
     ages?.set(operation.id, operation.invoked - inOrder.find(({ invoked }) => invoked > since)!.completed!)
     const remark =
       own === undefined && hasOutput(operation)
-        ? ` if it was the initial value${pickWording(isAttempted(operation.output) ? '' : UNWRITTEN, () => UNWRITTEN)}`
+        ? ` if it was the initial value${isAttempted(operation.output) ? '' : UNWRITTEN}`
         : ''
     const { f, value, to } = latest.input as RegisterRequest
     const by = f === 'delete' ? f : `${f} ${formatHistoryValue(f === 'cas' ? to : value)}`

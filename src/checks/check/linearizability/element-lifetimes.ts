@@ -1,7 +1,6 @@
 import type { Operation } from '../../history/operation.js'
 import type { CollectionView } from '../model.js'
-import { mentionFailedWrite } from '../released-wording.js'
-import { formatHistoryValue, sameValue } from '../values.js'
+import { formatHistoryValue, sameValue, mentionFailedWrite } from '../values.js'
 import type { Decision } from './result.js'
 
 /**

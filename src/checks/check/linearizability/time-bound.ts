@@ -1,7 +1,6 @@
 import type { Operation } from '../../history/operation.js'
 import type { GrowthView } from '../model.js'
-import { mentionFailedWrite } from '../released-wording.js'
-import { sameValue } from '../values.js'
+import { sameValue, mentionFailedWrite } from '../values.js'
 import type { Decision } from './result.js'
 
 /** A bound on the time at which an operation takes effect, and the operation that imposes the bound. */

@@ -97,5 +97,5 @@ function toCheckResult(
   if (verdict === 'ok') return PASS
   if (verdict === 'unknown') return { verdict: 'undecided', reason: `whether ${level} holds: ${missing}` }
   const [{ kind, description }] = anomalies
-  return { verdict: 'fail', message: `${meaningOf(kind)}: ${description}`, details }
+  return { verdict: 'fail', message: `${meaningOf(kind)}: ${description}`, details, finding: kind }
 }

@@ -11,8 +11,14 @@ import {
   buildSessionOrder,
   type SessionOrder,
 } from './causal-order.js'
-import { mentionFailedWrite } from '../released-wording.js'
-import { checkWithHiddenValues, formatHistoryValue, valueKey, toMapKey, formatKey } from '../values.js'
+import {
+  checkWithHiddenValues,
+  formatHistoryValue,
+  valueKey,
+  toMapKey,
+  formatKey,
+  mentionFailedWrite,
+} from '../values.js'
 import { dropUnknownCommands } from '../operator-commands.js'
 
 /** A violation of a weak consistency model, such as causal consistency. @public */

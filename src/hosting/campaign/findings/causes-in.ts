@@ -3,6 +3,7 @@ import { clientIds, type Failure, serverIds } from 'seedbed/search'
 import { getClusterMetadata } from '../../../engine/kernel/member-state.js'
 import { DISABLE_SPLITS_HINT } from '../../../engine/kernel/splits.js'
 import { withExemption } from '../../../runs/run/run-record.js'
+import { listCauseIds } from '../../../stored/accepted/former-ids.js'
 import { Wire } from '../../report/wire/wire.js'
 import { causesOfRun, groupOf } from './causes-of-run.js'
 import type { RunCause } from '../../../tools/campaign/findings.js'
@@ -64,19 +65,21 @@ const renamed = (text: string, groups: readonly (readonly string[])[] = []): str
 
 /** Gives a cause the same id and group at all clients, such as devices. They run the same code. */
 function ofAnyClient(cause: RunCause, clients: readonly string[]): RunCause {
-  const [id, group] = [cause.id, cause.group].map((text) => renamed(text, [clients]))
-  return { ...cause, id, group, ...(id !== cause.id && { idWithClient: cause.id }) }
+  const ids = listCauseIds(cause)
+  const [id, ...formerIds] = new Set([...ids.map((text) => renamed(text, [clients])), ...ids])
+  return { ...cause, id, group: renamed(cause.group, [clients]), ...(formerIds.length > 0 && { formerIds }) }
 }
 
 /** Gives a cause the same group at all nodes that run one file. Only with `cluster` the id is the same too, because accepted ids of `programs` name the node. */
 function ofAnyMember(cause: RunCause, { servers }: ScenarioOptions): RunCause {
-  const { id, group, server } = cause
+  const { id, formerIds, group, server } = cause
   const members = getClusterMetadata(servers.process)?.members ?? []
   // An id begins with its check and the failing program. The peers of another program stay apart, because it may use each in its own way.
   const own = servers.sameFile?.filter((ids) => ids.includes(id.split(' ')[1]) || ids.includes(members[0]))
   return {
     ...cause,
     id: renamed(id, [members]),
+    ...(formerIds && { formerIds: formerIds.map((one) => renamed(one, [members])) }),
     group: renamed(group, own),
     ...(server !== undefined && { server: renamed(server, own) }),
   }

@@ -12,7 +12,8 @@ import { stuckCalls } from './waits.js'
 import { answerText, fileOf, firstPlace, routeIn, serviceOf, type Symptom, withoutValues } from './wording.js'
 import type { RunCause } from '../../../tools/campaign/findings.js'
 import { removeLivenessHints } from '../../../runs/run/liveness-hints.js'
-import { getIdentityText } from '../../../runs/run/violation-identity.js'
+import { listCauseIds, listFormerMessages } from '../../../stored/accepted/former-ids.js'
+import { formatFields } from './fields.js'
 
 export const RECOVERS = 'recovers'
 export const ANSWERS = 'answers-every-request'
@@ -114,17 +115,20 @@ const BY_CHECK: Readonly<Record<string, (violation: Violation, run: Observed) =>
   [ANSWERS]: ofUnanswered,
   [RECOVERS]: ofNoRecovery,
   'stays-up': ofRestarts,
-  'no-uncaught-errors': ofError,
 }
 
-/** Returns the symptoms of a violation; none if it is the consequence of another one. Other checks are identified by their first sentence. */
-function symptomsOf(violation: Violation, run: Observed): Symptom[] {
+/**
+ * Returns the symptoms of a violation; none if it is the consequence of another one. A check without fields is identified by its first sentence.
+ *
+ * @param former - an earlier wording of the message, for the id that it had
+ */
+function symptomsOf(violation: Violation, run: Observed, former?: string): Symptom[] {
   const { check, place } = violation
   const own = Object.hasOwn(BY_CHECK, check) ? BY_CHECK[check](violation, run) : undefined
   if (own !== undefined) return own
-  if (place !== undefined) return ofError(violation, run)
-  const message = getIdentityText(violation)
-  const group = withoutValues(getFirstStatement(message).replace(/"[^"]*"/g, '*'))
+  if (place !== undefined || check === 'no-uncaught-errors') return ofError(violation, run, former)
+  const message = former ?? formatFields(violation) ?? violation.message
+  const group = withoutValues(getFirstStatement(violation.finding ?? message).replace(/"[^"]*"/g, '*'))
   return [{ text: withoutValues(message.split(/\n|\. /, 1)[0]), group }]
 }
 
@@ -193,20 +197,34 @@ export async function causesOfRun(run: Observed, experiments: Experiments): Prom
 }
 
 function candidatesOf(run: Observed): (RunCause & { readonly symptom: Symptom })[] {
-  const all = run.violations.flatMap((one, violation) =>
-    symptomsOf(one, run).map((symptom) => {
+  const all = run.violations.flatMap((one, violation) => {
+    const former = listFormerMessages(one).map((message) => symptomsOf(one, run, message))
+    return symptomsOf(one, run).map((symptom, i) => {
       const { text, detail, logger } = symptom
       const logged = logger && loggedError(run, logger)
       const id = `${one.check}: ${text}${logged ? ` and logs "${logged}"` : ''}`
       const group = symptom.group === undefined ? id : `${one.check}: ${symptom.group}`
-      return { id, group, violation, symptom, ...(detail !== undefined && { detail }) }
-    }),
-  )
+      const formerIds = former.flatMap((others) =>
+        others[i].text === text ? [] : `${one.check}: ${others[i].text}`,
+      )
+      return {
+        id,
+        group,
+        violation,
+        symptom,
+        ...(formerIds.length > 0 && { formerIds }),
+        ...(detail !== undefined && { detail }),
+      }
+    })
+  })
   // Each failed run needs an id, or it would be missing from the list.
   if (all.length === 0 && run.violations.length > 0) {
-    const symptom = { text: withoutValues(removeLivenessHints(getIdentityText(run.violations[0]))) }
-    const id = `${run.violations[0].check}: ${symptom.text}`
-    return [{ id, group: id, violation: 0, symptom }]
+    const [first] = run.violations
+    const [id, ...formerIds] = [first.message, ...listFormerMessages(first)].map(
+      (message) => `${first.check}: ${withoutValues(removeLivenessHints(message))}`,
+    )
+    return [{ id, formerIds, group: id, violation: 0, symptom: { text: id } }]
   }
-  return all.filter(({ id }, i) => all.findIndex((other) => other.id === id) === i)
+  const keys = all.map((cause) => listCauseIds(cause).join('\n'))
+  return all.filter((_, i) => keys.indexOf(keys[i]) === i)
 }

@@ -1,5 +1,6 @@
 /** Groups the failed seeds and standard outages of a campaign of programs by their causes. */
 import { type CampaignResult, type RunSummary, summarize } from 'seedbed/search'
+import { listCauseIds } from '../../../stored/accepted/former-ids.js'
 import { NO_LEAKS } from '../../runs/leaks.js'
 import { ANSWERS, groupOf, observedCauses, RECOVERS } from './causes-of-run.js'
 import {
@@ -23,8 +24,8 @@ const causesOf = (run: ViolationsWithCauses): readonly RunCause[] =>
   run.violations.length === 0 ? [] : (run.causes ?? observedCauses(run))
 
 /** Returns the lines of a file of accepted causes that match a cause. */
-const acceptedIdsOf = ({ id, idWithClient }: RunCause, accepted: readonly string[]): string[] =>
-  accepted.filter((one) => one === id || one === idWithClient)
+const acceptedIdsOf = (cause: RunCause, accepted: readonly string[]): string[] =>
+  listCauseIds(cause).filter((id) => accepted.includes(id))
 
 /** Returns whether a run has failed, and all its causes are accepted. */
 export function isAccepted(run: ViolationsWithCauses, accepted: readonly string[]): boolean {

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs'
 import type { RunResult, Violation } from 'seedbed'
 import { fileOf, firstPlace, serviceOf, shortened, type Symptom, withoutValues } from './wording.js'
-import { getIdentityText } from '../../../runs/run/violation-identity.js'
+import { getErrorText, getFirstLine } from '../../../runs/run/failure-id.js'
 
 /** Returns the file and the code of a line, which stays the same when lines move. If the file cannot be read, it returns the place. */
 function codeAt(place: string): string {
@@ -32,9 +32,13 @@ function withFolders(place: string, node: string | undefined, trace: RunResult['
 export function ofError(
   violation: Violation,
   { trace = null }: Partial<Pick<RunResult, 'trace'>>,
+  message?: string,
 ): Symptom[] {
   const { node, place, origin: { emitter, peer, ...found } = {} } = violation
-  const { program, error, call } = wordsOf(violation)
+  const { program, error, call } = wordsOf(
+    violation,
+    message === undefined ? getErrorText(violation) : getFirstLine(violation, message),
+  )
   const inPackage = found.package && `the package ${found.package}`
   const own = place ?? firstPlace(found.line)
   const path = place === undefined ? own : withFolders(place, node, trace)
@@ -46,13 +50,15 @@ export function ofError(
   return [{ text: text.trim(), ...(source !== undefined && { group: `${program} ${source} ${server}` }) }]
 }
 
-/** Returns the first line of an error without its node and place, and the innermost function of its stack. */
-function wordsOf({ message, node, place, stack = '' }: Violation): {
+/** Returns the first line of an error without its node, and the innermost function of its stack. */
+function wordsOf(
+  { node, stack = '' }: Violation,
+  line: string,
+): {
   program: string
   error: string
   call: string | undefined
 } {
-  const [line] = getIdentityText({ message }).replace(` at ${place}`, '').split('\n', 1)
   const error = node !== undefined && line.startsWith(`${node} `) ? line.slice(node.length) : line
   const call = /^at (?:async )?([^<]+) \(/.exec(/^at .*/m.exec(stack)?.[0] ?? '')?.[1]
   return { program: error === line ? '' : serviceOf(node!), error, call }

@@ -316,9 +316,11 @@ export class SmokeTest {
   /** Adds the circumstances to a violation that every run reports, such as an uncaught error. */
   private explained(violation: Violation, failsAtStart: boolean): Violation {
     const node = this.programs.find(({ id }) => id === violation.node)
-    const lead = failsAtStart
-      ? `${violation.node} does not start, even without faults: `
-      : 'even without faults, '
+    // A program that throws later may have started well.
+    const lead =
+      failsAtStart && !violation.at
+        ? `${violation.node} does not start, even without faults: `
+        : 'even without faults, '
     const facts = node === undefined ? [] : [...this.obstacles.of(node), ...outputOf([node])]
     return { ...violation, message: [lead + violation.message, ...facts].join('\n') }
   }

@@ -1,11 +1,6 @@
 import type { Violation } from '../../../checks/check/index.js'
 import type { Plan } from '../../run/index.js'
-import {
-  getCheckErrorClass,
-  getEagerIdentityText,
-  getErrorOrigin,
-  isThrownError,
-} from '../../run/error-origin.js'
+import { getCheckErrorClass, getEagerMessage, getPeer, isThrownError } from '../../run/error-origin.js'
 import { removeAddedRequestsHint } from '../../run/recovery-load.js'
 import { removeLivenessHints } from '../../run/liveness-hints.js'
 
@@ -13,7 +8,7 @@ import { removeLivenessHints } from '../../run/liveness-hints.js'
 const STOP_WORDS = ['and', 'are', 'been', 'had', 'has', 'have', 'the', 'was', 'were']
 
 /**
- * Returns whether a violation shows the same bug as the given one: the same check reports it in the same words, and an error has the same class
+ * Returns whether a violation shows the same bug as the given one: the same check reports the same kind of finding, or else the same words, and an error has the same class
  * and comes from the same line. Numbers, ids, quoted text and the values of client operations may differ, and one message may be longer than the
  * other. Except for errors, fewer than one word in five may be different, such as the state of a node.
  *
@@ -27,12 +22,13 @@ export function createViolationMatcher(
   const wordsFor = (violation: Violation): readonly string[] =>
     extractWords(getComparableMessage(violation)).filter((word) => !values.has(word))
   const words = wordsFor(known)
-  const { peer } = getErrorOrigin(known)
+  const peer = getPeer(known)
   return (other) => {
     if (other.check !== known.check || getCheckErrorClass(other) !== getCheckErrorClass(known)) return false
-    // Failure files of earlier versions do not contain the place.
     if (known.place !== undefined && other.place !== undefined && known.place !== other.place) return false
-    if (peer !== undefined && peer !== getErrorOrigin(other).peer) return false
+    if (peer !== undefined && peer !== getPeer(other)) return false
+    if (known.finding !== undefined && other.finding !== undefined && !isThrownError(known))
+      return known.finding === other.finding
     const others = wordsFor(other)
     const [fewer, more] = others.length < words.length ? [others, words] : [words, others]
     const missing = fewer.filter((word) => !more.includes(word)).length
@@ -42,15 +38,15 @@ export function createViolationMatcher(
 
 /** Returns a predicate for whether a violation matches a stored one. Check messages may differ, because another version may have changed them; errors must be the same. */
 export function createStoredViolationMatcher(known: Violation): (other: Violation) => boolean {
-  const { check, message } = known
-  const origin = { thrownByCheck: getCheckErrorClass(known) }
-  return createViolationMatcher({ check, message: isThrownError(known) ? message : '', origin })
+  const { check, finding, message } = known
+  const isSame = createViolationMatcher({ check, message: isThrownError(known) ? (finding ?? message) : '' })
+  return (other) => isSame(finding && other.finding ? { check: other.check, message: other.finding } : other)
 }
 
 function getComparableMessage(violation: Violation): string {
   if (getCheckErrorClass(violation) !== undefined) return ''
   const { place } = violation
-  const message = removeAddedRequestsHint(removeLivenessHints(getEagerIdentityText(violation)))
+  const message = removeAddedRequestsHint(removeLivenessHints(getEagerMessage(violation)))
   return place === undefined ? message : message.replace(` at ${place}`, '')
 }
 

@@ -17,7 +17,6 @@ import { formatLabel, formatLabelledExplanation } from './layout.js'
 import { colour } from './print.js'
 import { formatThousands, formatTable } from './table.js'
 import { withRelativePaths } from '../../files/relative-paths.js'
-import { getDisplayedMessage } from '../../../runs/run/displayed-message.js'
 import { describeFailingPlan } from '../../campaign/plan-lines.js'
 
 /** Returns a table of faults: how often each was injected, and how often it had an effect. */
@@ -160,7 +159,7 @@ export function formatViolation(
     at === undefined ? 'found at the end of the run' : `at ${formatTime(at)}${describePlace(node, isOverdue)}`
   return [
     `${formatLabel('violated')}${colour.bold(check.replaceAll('\n', '\\n'))}${kind === 'conformance' ? ' (a conformance rule, not a guarantee)' : ''}`,
-    ...formatMessage(getDisplayedMessage({ message, at })),
+    ...formatMessage(message),
     ...(stack === undefined
       ? []
       : stack.split('\n').map((line) => `${formatLabel('')}  ${colour.dim(line)}`)),

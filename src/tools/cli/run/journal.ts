@@ -81,15 +81,18 @@ function resolveJournalPath(path: string, { scenario, mutant }: RunJob): string 
 
 /** Returns a run without the details of its violations, which may be large and need not be JSON. */
 export function toStorableSummary(summary: RunSummary): RunSummary {
-  const violations = summary.violations.map(({ check, message, at, node, place, stack, waiting }) => ({
-    check,
-    message,
-    at,
-    node,
-    place,
-    stack,
-    waiting,
-  }))
+  const violations = summary.violations.map(
+    ({ check, message, finding, at, node, place, stack, waiting }) => ({
+      check,
+      message,
+      finding,
+      at,
+      node,
+      place,
+      stack,
+      waiting,
+    }),
+  )
   return { ...summary, violations }
 }
 

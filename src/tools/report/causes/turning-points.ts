@@ -1,7 +1,6 @@
 import { describeEffect } from '../../../engine/faults/index.js'
 import { toOrdinal } from '../../../engine/faults/kinds/links.js'
 import type { Plan, run as runOnce, RunResult } from '../../../runs/run/index.js'
-import { getDisplayedMessage } from '../../../runs/run/displayed-message.js'
 import type { Mutant, Scenario } from '../../../runs/scenario/index.js'
 import { excuseIdleChecks, findIdleReason } from '../../../runs/search/idle-checks.js'
 import { createViolationMatcher } from '../../../runs/search/shrink/same-violation.js'
@@ -96,7 +95,7 @@ function describeNonPassingRun(other: RunResult, { violations: [own], plan }: Ru
     return `the run is undecided: ${(findIdleReason(other, own.check) ?? undecided[0]).split('\n')[0]}`
   if (violations.some(createViolationMatcher(own, plan.operations))) return 'the run still fails'
   const [{ check }] = violations
-  return `the run violates ${check}${check === own.check ? ` in another way: ${abbreviate(getDisplayedMessage(violations[0]), MAX_EFFECTS_LENGTH)}` : ''}`
+  return `the run violates ${check}${check === own.check ? ` in another way: ${abbreviate(violations[0].message, MAX_EFFECTS_LENGTH)}` : ''}`
 }
 
 /**

@@ -1,6 +1,5 @@
 /** Turns the chosen steps of a run into the rows, arrows and lanes of a figure. */
 import type { RunResult } from '../../../runs/run/index.js'
-import { getDisplayedMessage } from '../../../runs/run/displayed-message.js'
 import { describeCycle } from '../causes/cycle.js'
 import type { Message, TraceStep } from '../causes/steps.js'
 import { toOneLine } from '../text/safe-text.js'
@@ -50,7 +49,7 @@ export function buildFigure(result: RunResult, options: FigureOptions): Figure {
     rows,
     arrows,
     walls: findWalls(scene, ids),
-    violation: violation && `${violation.check}: ${toOneLine(getDisplayedMessage(violation))}`,
+    violation: violation && `${violation.check}: ${toOneLine(violation.message)}`,
     caption: writeCaption(result, scene, { rows, arrows }, choice.cut),
   }
 }

@@ -1,5 +1,4 @@
 import type { RunResult, RunVerdict } from '../../../runs/run/index.js'
-import { getDisplayedMessage } from '../../../runs/run/displayed-message.js'
 import type { Parameters } from '../../../runs/scenario/index.js'
 import type { CampaignResult, RunSummary } from '../../../runs/search/index.js'
 import { type Reason, getVerdictReasons, deriveVerdict } from '../../../runs/search/verdict.js'
@@ -181,9 +180,7 @@ function renderFailuresTable({ failures }: CampaignResult): string {
     .slice(0, MAX_FAILURES)
     .map(({ seed, violations: [violation], undecided: [reason] }) => {
       const what =
-        violation === undefined
-          ? ['undecided', reason ?? '']
-          : [violation.check, getDisplayedMessage(violation)]
+        violation === undefined ? ['undecided', reason ?? ''] : [violation.check, violation.message]
       return `<tr><td class="number">${seed}</td><td>${escapeHtml(what[0])}</td><td>${escapeHtml(abbreviate(what[1], MAX_MESSAGE_LENGTH))}</td></tr>`
     })
   const more =

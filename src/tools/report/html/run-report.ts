@@ -1,5 +1,4 @@
 import type { RunResult } from '../../../runs/run/index.js'
-import { getDisplayedMessage } from '../../../runs/run/displayed-message.js'
 import { describePlan } from '../../../runs/search/shrink/describe-plan.js'
 import { explainRun, type Explanation, splitIntoSteps } from '../causes/explanation.js'
 import { screenStyle } from '../picture/screen-style.js'
@@ -158,7 +157,7 @@ function renderViolationCard({ violations, undecided, trace }: RunResult): strin
     const calls = [stack, waiting?.join('\n')]
       .map((text) => (text === undefined ? '' : `<pre class="sub">${escapeHtml(text)}</pre>`))
       .join('')
-    return `<div><b>${escapeHtml(check)}</b> <p>${escapeHtml(getDisplayedMessage(violation))}</p> <span class="sub">${escapeHtml(when)}</span>${calls}</div>`
+    return `<div><b>${escapeHtml(check)}</b> <p>${escapeHtml(violation.message)}</p> <span class="sub">${escapeHtml(when)}</span>${calls}</div>`
   })
   const all = [
     ...broken,

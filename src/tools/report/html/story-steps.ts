@@ -1,6 +1,5 @@
 import type { TraceEvent } from '../../../engine/trace/index.js'
 import type { RunResult } from '../../../runs/run/index.js'
-import { getDisplayedMessage } from '../../../runs/run/displayed-message.js'
 import { countShownSteps, explainRun, type Explanation } from '../causes/explanation.js'
 import { type Row, buildRows } from '../causes/rows.js'
 import { findLastChanges } from '../causes/select-steps.js'
@@ -178,7 +177,7 @@ function placeViolation(
   { history, virtualMs: end }: RunResult,
 ): Required<Pick<DiagramData, 'violation' | 'moment'>> {
   const { violation, trace, past, isStuck } = explanation
-  const [{ check }, message] = [violation, getDisplayedMessage(violation)]
+  const { check, message } = violation
   const graded = trace.processes.grader.length > 0 && past.ends.at(0)?.event
   if (graded) return { violation: { check, message, at: graded.at, node: graded.node }, moment: graded.at }
   if ((isStuck || violation.at === undefined) && findCitedOperations(history, violation).length === 0) {

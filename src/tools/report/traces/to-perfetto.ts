@@ -1,5 +1,4 @@
 import type { RunResult } from '../../../runs/run/index.js'
-import { getDisplayedMessage } from '../../../runs/run/displayed-message.js'
 import type { Trace, TraceEvent } from '../../../engine/trace/index.js'
 import { buildFaultBars, buildNodeSpans } from '../html/story-events.js'
 import { getMessageName } from '../messages.js'
@@ -82,7 +81,7 @@ export function toPerfetto(result: RunResult): PerfettoTrace {
     tracks.add(undefined, 'notes', {
       ph: 'i',
       s: 'g',
-      name: `VIOLATION ${check}: ${getDisplayedMessage({ message, at })}`,
+      name: `VIOLATION ${check}: ${message}`,
       at,
     })
   return {

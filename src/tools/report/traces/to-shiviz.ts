@@ -1,5 +1,4 @@
 import type { RunResult } from '../../../runs/run/index.js'
-import { getDisplayedMessage } from '../../../runs/run/displayed-message.js'
 import type { TraceEvent } from '../../../engine/trace/index.js'
 import { describeEvent, describeMessageEvent } from '../text/trace-lines.js'
 import { abbreviate, toWellFormed } from '../values.js'
@@ -79,8 +78,7 @@ function collectLogLines(result: RunResult): Line[] {
   }
   // Violations come last, because they end the run.
   for (const { check, node = lines.at(-1)?.node, ...violation } of result.violations)
-    if (node !== undefined)
-      lines.push({ node, text: `VIOLATION ${check}: ${getDisplayedMessage(violation)}` })
+    if (node !== undefined) lines.push({ node, text: `VIOLATION ${check}: ${violation.message}` })
   return lines
 }
 

@@ -422,7 +422,7 @@ describe('a failure of a scripted test', () => {
   })
 
   it.each<[string, Script]>([
-    ['it is false after an event of n1', (sim) => sim.ask('c1', 1000).catch(() => undefined)],
+    ['the condition is false after an event of n1', (sim) => sim.ask('c1', 1000).catch(() => undefined)],
     ['the request -1 of c1 ended with an unknown outcome: only upwards', (sim) => sim.ask('c1', -1)],
     ['no timer "alarm" of n1 (set: tick) expired', (sim) => sim.nextTimer('n1', { name: 'alarm' })],
     ['sim.crash got undefined instead of a node', (sim) => sim.crash(sim.servers[7])],

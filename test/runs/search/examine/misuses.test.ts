@@ -80,7 +80,7 @@ it('typed() checks see only servers, and an untyped check that throws on a clien
       typed(servers).never('c', ({ nodes }) => nodes.length === 2),
       own,
     ),
-  ).toBe('it is true after an event of n2')
+  ).toBe('the condition is true after an event of n2')
 })
 
 class Shop {

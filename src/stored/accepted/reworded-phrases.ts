@@ -1,9 +1,16 @@
 /**
- * The phrases of violations that have changed since their release: the current text, and the released one. `{0}` stands for a value.
- *
- * The table is frozen, because the ids in users' files contain these texts, and each row also changes a user's message that contains it.
- * Do not reword the first line of a released violation. Rows apply in order.
+ * The messages that have changed since 1.6.0: a pattern of the current text, and the text that accepted lines contain. Add a row at the top
+ * when you reword the first sentence of a violation.
  */
+export const CORRECTIONS: readonly (readonly [current: RegExp, released: string])[] = [
+  [/the condition (?=is (?:false|true|no longer true) after |had not (?:come|stayed) true\b)/, 'it '],
+  [/the monitor (?=had been hot since )/, 'it '],
+  [/in the register,/, 'in register the register,'],
+  [/\. Operation \d+ had this value, but was reported as failed/, ''],
+  [/ if it was the initial value(?!; no operation)/, '$&; no operation had written it'],
+]
+
+/** The phrases that had changed up to 1.6.0, which undid them in ids, also in the messages of users. `{0}` stands for a value. Frozen. */
 export const REWORDED_PHRASES: readonly (readonly [current: string, released: string])[] = [
   [' (first difference: `{0}` versus `{1}`)', ''],
   // src/checks
