@@ -197,6 +197,8 @@ const modules = Object.entries(modulesOf).flatMap(([layer, own]) =>
   })),
 )
 const plugIn = '^src/hosting/plug-in\\.ts$'
+/** The matcher of the accepted lines that earlier versions wrote. */
+const accepted = '^src/stored/accepted/'
 /** Code that runs in a browser and gives the same result on every machine. */
 const pure = '^(src/(engine|checks|runs|hosting/runs|tools/(lab|fast-check))|protocols|scenarios)/'
 
@@ -224,14 +226,17 @@ const alsoImported = {
   init: [...publicSources, '^servers/by-word\\.ts$'],
   load: [...publicSources, '^scenarios/by-name\\.ts$'],
   check: ['^src/engine/kernel/(error-message|hash|member-state)\\.ts$'],
-  campaign: publicSources,
+  campaign: [...publicSources, accepted],
   cluster: [plugIn, '^src/index\\.ts$'],
   // Code that a member loads may import seedbed, and gets the test's copy.
   node: ['^src/index\\.ts$'],
   'hosting/campaign': [
     ...publicSources,
-    '^src/runs/run/(run-record|liveness-hints|violation-identity|late-findings)\\.ts$',
+    '^src/runs/run/(run-record|liveness-hints|failure-id|late-findings)\\.ts$',
+    accepted,
   ],
+  run: [accepted],
+  files: [accepted],
   'fast-check': ['^src/tools/report/text/safe-text\\.ts$'],
   machine: ['^src/runs/run/error-exits\\.ts$'],
   ...Object.fromEntries(['programs', 'maelstrom', 'sync', 'server', 'races'].map((name) => [name, [plugIn]])),
@@ -247,7 +252,7 @@ const forbidden = [
     comment: `${layer} imports ${layersBelow[layer].join(', ') || 'no other layer'}`,
     severity: /** @type {const} */ ('error'),
     from: { path: `^src/${layer}/` },
-    to: { path: '^src/[^/]+/', pathNot: `^src/(${[layer, ...layersBelow[layer]].join('|')})/` },
+    to: { path: '^src/[^/]+/', pathNot: `^src/(${[layer, ...layersBelow[layer], 'stored'].join('|')})/` },
   })),
   ...modules.flatMap(({ name, folder, mayImport }) =>
     mayImport === null
@@ -302,7 +307,12 @@ const forbidden = [
     severity: 'error',
     from: {
       path: '^src/[^/]+/',
-      pathNot: ['^src/hosting/node-(entry|internal)\\.ts$', plugIn, ...modules.map(({ folder }) => folder)],
+      pathNot: [
+        '^src/hosting/node-(entry|internal)\\.ts$',
+        plugIn,
+        accepted,
+        ...modules.map(({ folder }) => folder),
+      ],
     },
     to: {},
   },

@@ -1,6 +1,6 @@
 import type { Violation } from './check.js'
 
-/** The prefixes of the default violation messages, which are used when a check returns only true or false. */
+/** The prefixes of the default violation messages, which are used when a check returns only true or false. The keys are part of ids. */
 export const DEFAULT_MESSAGES = {
   isFalse: 'the condition is false after',
   isNoLongerTrue: 'the condition is no longer true after',
@@ -26,11 +26,11 @@ export const hasDefaultMessage = ({ message }: Violation): boolean =>
 /** Returns the fields of the message of a property: the key of its default text, and what the user's code has contributed. */
 export function listPropertyFields({ message, node }: Violation): (string | undefined)[] | undefined {
   const [line] = message.split('\n', 1)
-  const [kind] = Object.entries(DEFAULT_MESSAGES).find(([, words]) => line.startsWith(words)) ?? []
+  const [key] = Object.entries(DEFAULT_MESSAGES).find(([, words]) => line.startsWith(words)) ?? []
+  const kind = key?.replace(/[A-Z]/g, '-$&').toLowerCase()
   const [own, late] = line.split(new RegExp(`, \\d+ ${DETAILS.late}`))
   if (kind === undefined) return late === undefined ? undefined : ['unsettled', own.split('. ', 1)[0]]
-  if (late !== undefined) return [kind]
-  if (!['isFalse', 'isNoLongerTrue', 'isTrue'].includes(kind)) return [kind, /".*?"/.exec(line)?.[0]]
+  if (!['is-false', 'is-no-longer-true', 'is-true'].includes(kind)) return [kind, /".*?"/.exec(line)?.[0]]
   const [event, notes] = line.split(` ${DETAILS.noted} `)
   return [kind, node, event.includes(DETAILS.wentDown) ? 'down' : undefined, notes]
 }

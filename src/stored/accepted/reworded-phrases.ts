@@ -5,6 +5,8 @@
 export const CORRECTIONS: readonly (readonly [current: RegExp, released: string])[] = [
   [/the condition (?=is (?:false|true|no longer true) after |had not (?:come|stayed) true\b)/, 'it '],
   [/the monitor (?=had been hot since )/, 'it '],
+  [/(?<=first response, so )the system(?= got no further requests)/, 'it'],
+  [/The check(?= also fails if the clients go on)/, 'It'],
   [/in the register,/, 'in register the register,'],
   [/\. Operation \d+ had this value, but was reported as failed/, ''],
   [/ if it was the initial value(?!; no operation)/, '$&; no operation had written it'],

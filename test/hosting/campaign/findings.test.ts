@@ -1,9 +1,16 @@
-import { expect, it } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import type { Fault } from '../../../src/engine/faults/index.js'
 import { observedCauses } from '../../../src/hosting/campaign/findings/causes-of-run.js'
 import { findingsOf, isAccepted } from '../../../src/hosting/campaign/findings/findings.js'
 import { neededFaults } from '../../../src/hosting/campaign/findings/needed-faults.js'
-import { type Check, kv, linearizable, queue, uniqueIds } from '../../../src/checks/check/index.js'
+import {
+  type Check,
+  kv,
+  linearizable,
+  queue,
+  uniqueIds,
+  type Violation,
+} from '../../../src/checks/check/index.js'
 
 const hang = (place: string, request = 'SELECT 1', since = 7) => ({
   check: 'answers-every-request',
@@ -83,23 +90,85 @@ it.each([
   expect(runs).toBe(experiments)
 })
 
-it('keeps the ids that 1.3.0 wrote for checks whose messages have changed', () => {
-  const findId = (name: string, check: Check, output: unknown, ...inputs: object[]): string => {
-    const history = inputs.map((input, id) => ({
+describe('the id of a built-in check', () => {
+  type Call = readonly [input: object, output: unknown]
+  const judge = (check: Check, ...calls: Call[]): Violation => {
+    const history = calls.map(([input, output], id) => ({
       ...{ id, process: `c${id}`, input, output },
       ...{ invoked: 2 * id, completed: 2 * id + 1, outcome: 'ok' as const },
     }))
     const result = check.monitor({ nodes: [], now: () => 0 }).end!({ history, faults: {} })
-    return observedCauses({ violations: [{ check: name, message: '', ...result }] })[0].id
+    return { check: 'c', message: '', ...result }
   }
-  const generate = { f: 'generate' }
-  expect([
-    findId('kv', linearizable(kv()), null, { f: 'put', key: 'k0', value: 'a' }, { f: 'get', key: 'k0' }),
-    findId('queue', linearizable(queue()), null, { f: 'enqueue', value: 1 }, { f: 'dequeue' }),
-    findId('ids', uniqueIds(), 1, generate, generate, generate),
-  ]).toEqual([
-    'kv: the history of key "*" is not linearizable: no valid order exists for these * operations: af… 085441',
-    'queue: the history is not linearizable: nothing was found, though * was there',
-    'ids: duplicate: operations * and * were both answered * (and * more)',
-  ])
+  const idOf = (violation: Violation): string => observedCauses({ violations: [violation] })[0].id
+  const put = (value: unknown, key = 'k0'): Call => [{ f: 'put', key, value }, null]
+  const get = (value: unknown, key = 'k0'): Call => [{ f: 'get', key }, value]
+  const ofKv = (...calls: Call[]): Violation => judge(linearizable(kv()), ...calls)
+  const ofProperty = (message: string, node = 'shop'): Violation => ({ check: 'c', message, node })
+  const generate: Call = [{ f: 'generate' }, 1]
+
+  it.each([
+    [
+      () => ofKv(put('a'), get(null)),
+      'no-order (put * a → null; get * → null)',
+      'the history of key "*" is not linearizable: no valid order exists for these * operations: af… 085441',
+    ],
+    [
+      () => judge(linearizable(queue()), [{ f: 'enqueue', value: 1 }, null], [{ f: 'dequeue' }, null]),
+      'no-order (enqueue * → null; dequeue → null)',
+      'the history is not linearizable: nothing was found, though * was there',
+    ],
+    [
+      () => judge(uniqueIds(), generate, generate, generate),
+      'duplicate (generate → *; generate → *)',
+      'duplicate: operations * and * were both answered * (and * more)',
+    ],
+    [
+      () => ofProperty('the condition is true after an event of shop that noted sold'),
+      'is-true shop sold',
+      'it is true after an event of shop that noted sold',
+    ],
+    [
+      () => ofProperty('no leader, 500 ms after the faults had ended at 1000 ms'),
+      'unsettled no leader',
+      'no leader, * ms after the faults had ended at * ms',
+    ],
+  ])('consists of fields, and the line of 1.x still accepts it: %#', (create, id, former) => {
+    const run = { violations: [create()] }
+    expect(idOf(run.violations[0])).toBe(`c: ${id}`)
+    expect(isAccepted(run, [`c: ${former}`])).toBe(true)
+    expect(isAccepted({ violations: [ofKv(get(7))] }, [`c: ${former}`, `c: ${id}`])).toBe(false)
+  })
+
+  it('does not change with the message', () => {
+    const error = { check: 'no-uncaught-errors', message: 'x', node: 'app', finding: 'app threw Error: full' }
+    for (const violation of [ofKv(put(1), get(null)), judge(uniqueIds(), generate, generate), error])
+      expect(idOf({ ...violation, message: 'reworded' })).toBe(idOf(violation))
+  })
+
+  it('differs for each bug', () => {
+    const bugs = [
+      ofKv(put(1), get(null)),
+      ofKv(put(1), put(2), get(1)),
+      ofKv(get(1), put(1)),
+      ofKv(get(1)),
+      ofKv(put(1, 'stock'), get(null, 'stock')),
+      ofKv(get({ error: 'busy' })),
+      ofKv(get({ error: 'gone' })),
+      ofKv(get([])),
+      ofKv(get(['gone'])),
+      ofProperty('the condition is false after an event of shop'),
+      ofProperty('the condition is false after an event of bank', 'bank'),
+      ofProperty('the condition is false after shop went down'),
+      ofProperty('the condition is true after an event of shop that noted sold'),
+      ofProperty('the condition is true after an event of shop that noted paid'),
+      ofProperty('the condition had not come true, 5 ms after the faults had ended at 9 ms'),
+      ofProperty('the condition had not stayed true, 5 ms after the faults had ended at 9 ms'),
+      ofProperty('no leader, 5 ms after the faults had ended at 9 ms'),
+      ofProperty('two leaders, 5 ms after the faults had ended at 9 ms'),
+      ofProperty('the monitor had been hot since 0 ms, and still was in the state "held"'),
+      ofProperty('the monitor had been hot since 0 ms, and still was in the state "asked"'),
+    ]
+    expect(new Set(bugs.map(idOf)).size).toBe(bugs.length)
+  })
 })

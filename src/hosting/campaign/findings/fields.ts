@@ -9,12 +9,15 @@ import { withoutValues } from './wording.js'
 /** The evidence of a counterexample, a problem or an anomaly. */
 type Evidence = Partial<Pick<Anomaly, 'key' | 'cycle'> & { operations: readonly Operation[] }>
 
-/** Returns an operation as in `get * → null`. An output that is a list or an object differs in each run, and is omitted. */
+const formatData = (value: unknown): string => withoutValues(formatAsJson(value))
+
+/** Returns an operation as in `get * → null`. The length and the order of a returned list differ in each run, and are omitted. */
 function formatOperation({ input, output, outcome }: Operation): string {
   const values = Object(input) === input ? Object.values(input as object) : [input]
-  const call = values.map((value) => (typeof value === 'string' ? value : formatAsJson(value))).join(' ')
-  const isShown = outcome === 'ok' && output !== undefined && Object(output) !== output
-  return withoutValues(isShown ? `${call} → ${formatAsJson(output)}` : call)
+  const call = values.map((value) => (typeof value === 'string' ? value : formatData(value))).join(' ')
+  if (outcome !== 'ok') return outcome === 'fail' ? `${call} failed` : call
+  const items = Array.isArray(output) && [...new Set(output.map(formatData))].sort()
+  return `${call} → ${items ? `[${items.join()}]` : formatData(output)}`
 }
 
 /** Returns undefined for a violation that has only a message. */
@@ -23,7 +26,7 @@ export function formatFields(violation: Violation): string | undefined {
   if (finding === undefined) return listPropertyFields(violation)?.filter(Boolean).join(' ')
   const { operations = [], key, cycle = [] } = Object([details].flat()[0]) as Evidence
   const keys = [key, ...cycle.map(({ evidence }) => evidence?.key)].filter((one) => one !== undefined)
-  const calls = [...operations.map(formatOperation), ...keys.map(formatAsJson).map(withoutValues).sort()]
-  const parts = calls.filter((call, i) => call !== calls[i - 1])
+  const all = [...operations.map(formatOperation).map(withoutValues), ...keys.map(formatData).sort()]
+  const parts = all.filter((part, i) => part !== all[i - 1] || part !== all[i - 2])
   return parts.length === 0 ? finding : `${finding} (${parts.join('; ')})`
 }
