@@ -2,7 +2,6 @@ import type { NodeId } from 'seedbed'
 import { remainingPeers } from '../../replicated-log/commands.js'
 import type { RaftMessage, Recovery, RecoveryReply, TimeoutNow } from '../messages.js'
 import { RaftSessionExpiry } from './session-expiry.js'
-import { aliasFields, unhidden } from '../../common/added-members.js'
 
 /**
  * The file that marks a recovery from a lost disk. It holds null until the peers have responded, and then the end of
@@ -29,33 +28,18 @@ const isAtLeastAsUpToDate = (log: LogEnd, other: LogEnd): boolean =>
  * are upper bounds for what it has lost. It then behaves as if it had voted in that term and acknowledged that log.
  */
 export abstract class RaftRecovery extends RaftSessionExpiry {
-  /**
-   * Aliases for the field names of version 1.1; see `aliasFields`. An index signature lets subclasses declare these
-   * names with any type or visibility.
-   */
-  [alias: `${'recovering' | 'lostLog' | 'replacedEntries' | 'largeSent'}${string}`]: any
-
-  static {
-    aliasFields(this.prototype, {
-      recovering: 'isLast',
-      lostLog: 'lastLogTerm',
-      replacedEntries: 'prevLogTerm',
-      largeSent: 'place',
-    })
-  }
-
   /** Volatile: the current round of recovery requests; undefined unless the server is recovering. */
-  declare private $recovering: RecoveryRound | undefined
+  declare protected recovering: RecoveryRound | undefined
   /** Persistent: the end of the most up-to-date log that this server may have had. */
-  declare private $lostLog: LogEnd | undefined
+  declare protected lostLog: LogEnd | undefined
 
   /** Tells this server, after its start, that its disk replaces a lost one. `seedbed/real` calls it for the option `admit`. */
   admitted(): void {
-    this.$writeRecovery(null)
-    this.$beginRecovery()
+    this.writeRecovery(null)
+    this.beginDiskRecovery()
   }
 
-  private $writeRecovery(lostLog: LogEnd | null): void {
+  private writeRecovery(lostLog: LogEnd | null): void {
     this.env.disk.replace(RECOVERY_FILE, [lostLog])
     this.env.disk.flush()
   }
@@ -63,18 +47,18 @@ export abstract class RaftRecovery extends RaftSessionExpiry {
   protected override restore(): void {
     super.restore()
     const [lostLog] = this.env.disk.read<LogEnd | null>(RECOVERY_FILE)
-    if (lostLog === null) this.$beginRecovery()
-    else if (lostLog?.lastLogTerm !== undefined) this.$lostLog = lostLog
+    if (lostLog === null) this.beginDiskRecovery()
+    else if (lostLog?.lastLogTerm !== undefined) this.lostLog = lostLog
   }
 
-  private $beginRecovery(): void {
+  private beginDiskRecovery(): void {
     this.env.log('takes no part until all other voters have answered, because it has lost its disk')
-    this.$beginQuestion(false)
+    this.beginRecoveryRound(false)
   }
 
-  private $beginQuestion(isLast: boolean): void {
-    this.$recovering = { nonce: this.env.random('recovery').int(0, 2 ** 30), isLast, replies: new Map() }
-    unhidden(this, 'askForRecovery').askForRecovery()
+  private beginRecoveryRound(isLast: boolean): void {
+    this.recovering = { nonce: this.env.random('recovery').int(0, 2 ** 30), isLast, replies: new Map() }
+    this.askForRecovery()
   }
 
   /**
@@ -82,13 +66,12 @@ export abstract class RaftRecovery extends RaftSessionExpiry {
    * knows the voters.
    */
   protected askForRecovery(): void {
-    // A subclass may have a timer, a message or a file with the name `recovery`.
-    if (this.$recovering === undefined) return
-    const { nonce } = this.$recovering
+    if (this.recovering === undefined) return
+    const { nonce } = this.recovering
     for (const peer of this.env.peers)
       this.env.send(peer, { type: 'recovery', term: this.currentTerm, nonce })
     this.env.setTimer('recovery', this.settings.heartbeat)
-    this.$continueRecovery()
+    this.continueDiskRecovery()
   }
 
   /**
@@ -96,7 +79,6 @@ export abstract class RaftRecovery extends RaftSessionExpiry {
    * wait until it has these entries.
    */
   protected handleRecovery({ nonce }: Recovery, from: NodeId): void {
-    if (nonce === undefined) return
     const leads = this.role === 'leader'
     if (leads && this.peers.includes(from)) this.expectNothingOf(from)
     if (this.durableIndex < this.log.lastIndex) this.diskWritten()
@@ -104,17 +86,17 @@ export abstract class RaftRecovery extends RaftSessionExpiry {
       type: 'recoveryReply',
       term: this.currentTerm,
       nonce,
-      ...this.$reportedEnd,
-      voters: this.$knownVoters,
+      ...this.reportedEnd,
+      voters: this.knownVoters,
       isSettled:
         leads && this.isVoter() && this.knowsCommitIndex() && this.configurationIndex <= this.commitIndex,
     })
   }
 
   protected handleRecoveryReply(reply: RecoveryReply, from: NodeId): void {
-    if (this.$recovering === undefined || reply.nonce !== this.$recovering.nonce) return
-    this.$recovering.replies.set(from, reply)
-    this.$continueRecovery()
+    if (this.recovering === undefined || reply.nonce !== this.recovering.nonce) return
+    this.recovering.replies.set(from, reply)
+    this.continueDiskRecovery()
   }
 
   /**
@@ -122,26 +104,26 @@ export abstract class RaftRecovery extends RaftSessionExpiry {
    * commit an entry with acknowledgements from the lost disk and from a follower that has already responded. A leader
    * that writes in parallel may then lose that entry itself.
    */
-  private $continueRecovery(): void {
-    const { replies, isLast } = this.$recovering!
+  private continueDiskRecovery(): void {
+    const { replies, isLast } = this.recovering!
     const answers = [...replies.values()]
-    const own = { ...this.$logEnd, voters: this.$knownVoters }
+    const own = { ...this.ownLogEnd, voters: this.knownVoters }
     const best = answers.reduce((best, reply) => (isAtLeastAsUpToDate(reply, best) ? reply : best), own)
     // Only a leader knows the latest voters. In any other log, even the best one so far, they may be outdated.
     const leader = answers.find(({ isSettled, term }) => isSettled && term === this.currentTerm)
     const needed = leader?.voters ?? [...remainingPeers(this.env), ...best.voters]
     if (!needed.every((id) => id === this.env.id || replies.has(id))) return
-    if (isLast) this.$endRecovery(best)
-    else this.$beginQuestion(true)
+    if (isLast) this.endDiskRecovery(best)
+    else this.beginRecoveryRound(true)
   }
 
   /** Rejoins the cluster. The server gives up its vote in `currentTerm`, because the lost disk may have voted in it. */
-  private $endRecovery({ lastLogIndex, lastLogTerm }: LogEnd): void {
+  private endDiskRecovery({ lastLogIndex, lastLogTerm }: LogEnd): void {
     this.votedFor ??= this.env.id
     this.persistState()
-    this.$lostLog = { lastLogIndex, lastLogTerm }
-    this.$writeRecovery(this.$lostLog)
-    this.$recovering = undefined
+    this.lostLog = { lastLogIndex, lastLogTerm }
+    this.writeRecovery(this.lostLog)
+    this.recovering = undefined
     this.env.cancelTimer('recovery')
     this.env.log('takes part again')
   }
@@ -150,16 +132,16 @@ export abstract class RaftRecovery extends RaftSessionExpiry {
    * The log position to report. A server that cannot become a candidate reports only committed entries: if no candidate
    * had its other entries, the recovering server could never vote.
    */
-  private get $reportedEnd(): LogEnd {
-    if (this.isVoter() || this.mayBeNeeded()) return this.$logEnd
+  private get reportedEnd(): LogEnd {
+    if (this.isVoter() || this.mayBeNeeded()) return this.ownLogEnd
     return { lastLogIndex: this.commitIndex, lastLogTerm: this.log.termAt(this.commitIndex) }
   }
 
-  private get $knownVoters(): readonly NodeId[] {
+  private get knownVoters(): readonly NodeId[] {
     return (this.members ?? this.env.nodes('server')).filter((id) => this.isVoter(id))
   }
 
-  private get $logEnd(): LogEnd {
+  private get ownLogEnd(): LogEnd {
     return { lastLogIndex: this.log.lastIndex, lastLogTerm: this.log.lastTerm }
   }
 
@@ -168,32 +150,32 @@ export abstract class RaftRecovery extends RaftSessionExpiry {
    * a majority.
    */
   protected override ignores(message: RaftMessage): boolean {
-    if (this.$recovering === undefined) return super.ignores(message)
+    if (this.recovering === undefined) return super.ignores(message)
     return 'term' in message && message.type !== 'recovery' && message.type !== 'recoveryReply'
   }
 
   /** Votes only for a candidate that has everything that the lost disk may have had. */
   protected override upToDate(lastLogIndex: number, lastLogTerm: number): boolean {
-    const lostLog = this.$lostLog
+    const lostLog = this.lostLog
     if (lostLog !== undefined && !isAtLeastAsUpToDate({ lastLogIndex, lastLogTerm }, lostLog)) return false
     return super.upToDate(lastLogIndex, lastLogTerm)
   }
 
   /** Whether this server may become a candidate. Its own log must have everything that the lost disk may have had. */
-  private get $mayStand(): boolean {
+  private get mayStandAfterRecovery(): boolean {
     return (
-      this.$recovering === undefined &&
-      (this.$lostLog === undefined || isAtLeastAsUpToDate(this.$logEnd, this.$lostLog))
+      this.recovering === undefined &&
+      (this.lostLog === undefined || isAtLeastAsUpToDate(this.ownLogEnd, this.lostLog))
     )
   }
 
   protected override startElection(): void {
-    if (this.$mayStand) super.startElection()
+    if (this.mayStandAfterRecovery) super.startElection()
     else this.forgetLeader()
   }
 
   /** A late TimeoutNow may be meant for the lost disk, whose log was complete. */
   protected override handleTimeoutNow(message: TimeoutNow): void {
-    if (this.$mayStand) super.handleTimeoutNow(message)
+    if (this.mayStandAfterRecovery) super.handleTimeoutNow(message)
   }
 }

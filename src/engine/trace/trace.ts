@@ -171,14 +171,6 @@ export interface Wait {
 
 /** The events of one run. Iterate over it to read them. `JSON.stringify` writes them as an array. @public */
 export class Trace {
-  // The method is not in the type, so that a subclass with its own `toJSON` still compiles.
-  static {
-    function toJSON(this: Trace): TraceEvent[] {
-      return [...this]
-    }
-    Object.defineProperty(this.prototype, 'toJSON', { value: toJSON, writable: true, configurable: true })
-  }
-
   /** One byte of the run's rolling hash after each event, for locating where two runs diverge. */
   readonly trail = new DigestTrail()
   /** The requests that were queued at a `Service`, keyed by the id of their delivery event. Empty in a partial trace. */
@@ -192,10 +184,15 @@ export class Trace {
   private readonly columns = new TraceColumns()
 
   /** @param ids - returns the names of the nodes, by their index */
-  constructor(private readonly $ids: () => readonly string[]) {}
+  constructor(private readonly nodeNames: () => readonly string[]) {}
 
   /** Returns the names of the nodes, by their index. */
-  readonly nodeIds = (): readonly string[] => [...this.$ids()]
+  readonly nodeIds = (): readonly string[] => [...this.nodeNames()]
+
+  /** Returns the events as an array. */
+  toJSON(): TraceEvent[] {
+    return [...this]
+  }
 
   get length(): number {
     return this.columns.length
@@ -259,8 +256,8 @@ export class Trace {
   equals(id: number, other: Trace, otherId: number): boolean {
     const a = this.columns
     const b = other.columns
-    const ids = this.$ids()
-    const otherIds = other.$ids()
+    const ids = this.nodeNames()
+    const otherIds = other.nodeNames()
     return (
       a.time(id) === b.time(otherId) &&
       a.kind(id) === b.kind(otherId) &&
@@ -305,7 +302,7 @@ export class Trace {
     payload: unknown,
     ordinal = NONE,
   ): TraceEvent {
-    const ids = this.$ids()
+    const ids = this.nodeNames()
     return {
       id,
       kind: eventKindNames[kind],

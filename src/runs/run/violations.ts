@@ -38,13 +38,9 @@ export function createErrorViolation(
   error: unknown,
   node?: SimNode,
 ): Violation {
-  const text = formatThrown(error)
-  const finding = formatErrorFinding(check, who, text)
   const at = findThrowLocation(error)
-  const plain = appendLocation(
-    who === undefined ? `the check ${check} threw: ${text}` : `${who} threw ${text}`,
-    at,
-  )
+  const lead = who === undefined ? `the check ${check} threw:` : `${who} threw`
+  const plain = appendLocation(`${lead} ${formatThrown(error)}`, at)
   const message = node === undefined ? plain : appendErrorHint(plain, error, Boolean(node.lastEnv?.host))
   const inside = findThrowingPackage(error)
   const below = at ? { lines: [at.stack] } : getErrorDetails(error)
@@ -56,14 +52,8 @@ export function createErrorViolation(
     ...(inside && { package: inside.name }),
     ...(emitter && { emitter }),
   }
-  return {
-    check,
-    message,
-    finding,
-    ...at,
-    ...(stack && { stack }),
-    ...(Object.keys(origin).length > 0 && { origin }),
-  }
+  const fields = { check, message, finding: formatErrorFinding(check, who, formatThrown(error)) }
+  return { ...fields, ...at, ...(stack && { stack }), ...(Object.keys(origin).length > 0 && { origin }) }
 }
 
 /** Returns the violation for an error that a check threw. Adds a hint if a check that was written for servers seems to have failed on a client. */
@@ -87,7 +77,7 @@ type FailedCheckResult = Extract<CheckResult, { verdict: 'fail' }>
 export function createEndOfRunViolation(check: string, result: FailedCheckResult): Violation {
   const violation = {
     check,
-    ...(result.finding !== undefined && { finding: result.finding }),
+    ...(typeof result.finding === 'string' && { finding: result.finding }),
     get message() {
       try {
         const { message } = result as { readonly message: unknown }

@@ -1,16 +1,11 @@
+import { addLineNumber, parseJson } from '../../engine/input/json-text.js'
 import { extractFailurePattern, failurePatternSchema } from './nearby/failure-pattern.js'
 import * as v from 'valibot'
 import type { Violation } from '../../checks/check/index.js'
 import { validateFaults } from '../../engine/faults/index.js'
 import { assertPlanSize } from '../../engine/faults/plan-limits.js'
 import { parseFault } from '../../engine/faults/validate.js'
-import {
-  InputError,
-  invalidValue,
-  parseJson,
-  toSchemaError,
-  addLineNumber,
-} from '../../engine/input/index.js'
+import { InputError, invalidValue, toSchemaError } from '../../engine/input/index.js'
 import { validateOperations, type Plan, type RunResult } from '../run/index.js'
 import { clientIds, configure, type Mutant, type Scenario, serverIds } from '../scenario/index.js'
 import { getPlanBounds, addExtraClients } from '../scenario/node-ids.js'
@@ -179,11 +174,13 @@ function getMainViolation({ verdict, violations, undecided }: RunResult): Violat
  * @throws InputError naming the line, the field, what was found, and what is allowed, or a variable that is not set
  * @public
  */
-export const parseFailure = (text: string): Failure => revealFailure(parseStoredFailure(text))
+export const parseFailure = (text: string): Failure =>
+  // The caller has decoded the file, and `readFileSync` keeps a byte order mark.
+  revealFailure(parseStoredFailure(text.replace(/^\uFEFF/, '')))
 
-/** Reads a failure, and leaves its references to variables. @throws InputError @internal */
+/** Reads a failure, and leaves its references to variables. @throws InputError */
 export function parseStoredFailure(text: string): Failure {
-  if (!/^\uFEFF?\s*[{[/#]/.test(text.slice(0, 1_000)))
+  if (!/^\s*[{[/#]/.test(text.slice(0, 1_000)))
     throw new InputError('', 'this is not a failure file: it is not valid JSON that begins with {')
   const data = parseJson(text)
   const failure = withLineNumbers(text, () => failureIn(data))

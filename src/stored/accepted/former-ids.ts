@@ -1,4 +1,5 @@
 /** Matches the accepted lines of 1.x, whose ids contain the message of a violation in its first released wording. */
+import escapeStringRegexp from 'escape-string-regexp'
 import type { Counterexample, Violation } from '../../checks/check/index.js'
 import type { Finding } from '../../checks/check/released-wording.js'
 import { getEagerMessage, isThrownError } from '../../runs/run/error-origin.js'
@@ -21,7 +22,7 @@ const PHRASES = REWORDED_PHRASES.map(([current, released]) => {
   const names: readonly string[] = current.match(PLACEHOLDER) ?? []
   return {
     literals,
-    pattern: new RegExp(literals.map((text) => text.replace(/[^\w ]/g, '\\$&')).join('(.*?)'), 'g'),
+    pattern: new RegExp(literals.map(escapeStringRegexp).join('(.*?)'), 'g'),
     replacement: released.replace(PLACEHOLDER, (name) => `$${names.indexOf(name) + 1}`),
   }
 })

@@ -1,4 +1,5 @@
 import { integer, noShrink } from 'fast-check'
+import { parseOption } from '../../engine/input/parse-options.js'
 import { InputError } from '../../engine/input/index.js'
 import {
   applyOptionRules,
@@ -10,7 +11,7 @@ import { checkScenario } from '../../runs/scenario/scenario.js'
 import { drawPlan } from '../../runs/run/index.js'
 import { clientIds, configure, type Parameters, type Scenario } from '../../runs/scenario/index.js'
 import { pct, pos, swarm } from '../../runs/search/index.js'
-import { OuterStateSnapshot } from '../../runs/search/verify/outer-state.js'
+import { OuterStateSnapshot } from '../../runs/search/reflection/outer-state.js'
 import type { AnyVersionArbitrary, SharedArbitrary } from './either-version.js'
 import type { Trial } from './holds.js'
 import { MAX_SEED, type TrialPlanSource, TrialArbitrary } from './trial-arbitrary.js'
@@ -126,7 +127,7 @@ function createTrialArbitrary(
   source: TrialPlanSource,
 ): SharedArbitrary<Trial> {
   checkScenario(scenario)
-  VARIANT_OPTION_RULES.parameters(given, 'parameters')
+  parseOption(VARIANT_OPTION_RULES.parameters, given, 'parameters')
   const parameters = configure(scenario, given)
   const parts = scenario.options(parameters)
   const { workload } = applyOptionRules('options', options, OPTION_RULES)

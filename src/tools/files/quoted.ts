@@ -19,6 +19,7 @@ export function quotedPattern(
   texts: readonly string[],
   platform: NodeJS.Platform = process.platform,
 ): string {
+  // escape-string-regexp writes each dash as `\x2d`, which makes a printed title hard to read.
   const escaped = texts.map((text) => text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&').replace(/[\r\n]/g, '\\s'))
   // A dash at the beginning would make it an option.
   const pattern = escaped.join('.*').replace(/^-/, '\\-')

@@ -143,7 +143,7 @@ export class HistoryReader {
     this.cutter?.assertWhole()
     const history = this.$sequence.operations()
     const { times } = this.pairs
-    if (order !== 'lines') this.$assertTimes()
+    if (order !== 'lines') this.assertTimes()
     if (order === 'lines' || (order === undefined && !times.decreases)) return history
     if (times.unusable === undefined) return times.ordered(history, order)
     throw new HistoryFormatError(
@@ -154,7 +154,7 @@ export class HistoryReader {
   }
 
   /** @throws HistoryFormatError if a time cannot be read, or cannot be compared with the others @internal */
-  $assertTimes(): void {
+  assertTimes(): void {
     const { invalid } = this.pairs.times
     if (invalid === undefined) return
     const remedy = 'If the lines are in the true order, set order to "lines" (--order lines)'
@@ -162,7 +162,7 @@ export class HistoryReader {
   }
 
   /** The line number of the first timestamp that is neither a number nor a date. @internal */
-  get $ignoredTime(): number | undefined {
+  get ignoredTime(): number | undefined {
     return this.pairs.times.ignored
   }
 

@@ -1,7 +1,7 @@
 import { classifyName, classifyPassword, listSecretParts, type Secrecy } from './classify.js'
 import { getPassword, parseBasicCredentials, RECODINGS } from './encodings.js'
 import { PrivateText, type PrivateValue } from './private-text.js'
-import { escapeRegExp } from './spellings.js'
+import escapeStringRegexp from 'escape-string-regexp'
 import { getSecrecy, type Variable, workingFolder } from './variables.js'
 
 /** A variable with a secret. */
@@ -62,7 +62,7 @@ export class SecretFilter {
         else this.secrets.set({ name: `\${${name}}`, value, forms: listForms(value) }, secret)
       }
     }
-    const words = [...this.labelled.keys()].map(escapeRegExp).join('|')
+    const words = [...this.labelled.keys()].map(escapeStringRegexp).join('|')
     this.labelledPattern = words === '' ? undefined : new RegExp(`(?<![\\w-])(?:${words})(?![\\w-])`, 'g')
     this.exact = new PrivateText([...this.secrets.keys()], true)
     this.withPieces = new PrivateText([...this.secrets.keys()])
