@@ -185,7 +185,11 @@ async function rerun(
 
 /** Redacts the parts of a replay that may contain secrets from a recording. */
 function redactReplay({ divergence, result, ...rest }: Replay): Replay {
-  const violations = result.violations.map((one) => ({ ...one, message: concealMessage(one.message) }))
+  const violations = result.violations.map(({ finding, ...one }) => ({
+    ...one,
+    message: concealMessage(one.message),
+    ...(finding && { finding: concealMessage(finding) }),
+  }))
   const event = divergence?.event && { ...divergence.event, payload: 'not shown' }
   return {
     ...rest,
