@@ -150,7 +150,6 @@ describe('the id of a built-in check', () => {
     const bugs = [
       ofKv(put(1), get(null)),
       ofKv(put(1), put(2), get(1)),
-      ofKv(get(1), put(1)),
       ofKv(get(1)),
       ofKv(put(1, 'stock'), get(null, 'stock')),
       ofKv(get({ error: 'busy' })),

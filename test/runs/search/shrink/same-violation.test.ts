@@ -125,3 +125,12 @@ it('connection errors match only if they have the same peer, also in a failure f
   for (const known of [to('db'), { ...error, stack: 'on a connection to db, opened by pg' }])
     expect([to('db'), to('cache')].map(createViolationMatcher(known))).toEqual([true, false])
 })
+
+it('compares the findings of violations, whatever their messages say', () => {
+  const lost = { check: 'set', message: 'an element is missing', finding: 'lost' }
+  expect(createViolationMatcher(lost)({ ...lost, message: 'reworded entirely' })).toBe(true)
+  expect(createViolationMatcher(lost)({ ...lost, finding: 'stale' })).toBe(false)
+  const error = { check: 'no-uncaught-errors', message: 'old wording', finding: 'n1 threw Error: full' }
+  expect(createStoredViolationMatcher(error)({ ...error, message: 'reworded entirely' })).toBe(true)
+  expect(createStoredViolationMatcher(error)({ ...error, finding: 'n1 threw Error: empty' })).toBe(false)
+})
