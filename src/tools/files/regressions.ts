@@ -13,6 +13,7 @@ import {
   type StoredTestMetadata,
 } from '../../runs/search/failing-test.js'
 import type { TestedFix } from '../../runs/search/nearby/search.js'
+import { createStoredViolationMatcher } from '../../runs/search/shrink/same-violation.js'
 import { withLock } from './lock.js'
 import { readWith } from './read-failure.js'
 import { followLinks } from '../system/follow-links.js'
@@ -138,6 +139,12 @@ export function lineOf(
   return { test: name, owner, shared, uses, runner, failure: { ...failure, scenario } }
 }
 
+/** Returns the stored violation if another version reports it again, perhaps in other words. */
+function pickViolation({ violation: stored, writtenBy }: Failure, now: Failure): Failure['violation'] {
+  const isSame = stored.place === now.violation.place && createStoredViolationMatcher(stored)(now.violation)
+  return isSame && writtenBy !== now.writtenBy ? stored : now.violation
+}
+
 /** Adds a failure, or replaces its line. While its run stays the same, a line keeps its version and what it says about its scenario. */
 export function keepRegression(testFile: string, line: Regression): void {
   change(testFile, (lines) => {
@@ -149,7 +156,11 @@ export function keepRegression(testFile: string, line: Regression): void {
       uses: before.uses,
       // An upgrade alone changes no file.
       runner: before.failure.writtenBy === undefined ? before.runner : runner,
-      failure: { ...line.failure, writtenBy: before.failure.writtenBy },
+      failure: {
+        ...line.failure,
+        writtenBy: before.failure.writtenBy,
+        violation: pickViolation(before.failure, line.failure),
+      },
     }
     return [...lines, { ...line, owner, uses, shared, runner, ...same }]
   })
