@@ -246,7 +246,7 @@ const alsoImported = {
   node: ['^src/index\\.ts$'],
   'hosting/campaign': [
     ...publicSources,
-    '^src/runs/run/(run-record|liveness-hints|violation-identity|late-findings)\\.ts$',
+    '^src/runs/run/(run-record|liveness-hints|failure-id|late-findings)\\.ts$',
   ],
   'fast-check': ['^src/tools/report/text/safe-text\\.ts$'],
   machine: ['^src/runs/run/error-exits\\.ts$'],

@@ -4,7 +4,6 @@ import { describePlan, type CampaignResult } from 'seedbed/search'
 import { parseOption } from '../../engine/input/parse-options.js'
 import { isObject, unknownWord } from '../../engine/input/index.js'
 import { getField, requiredRule } from '../../runs/run/option-rules.js'
-import { getDisplayedMessage } from '../../runs/run/displayed-message.js'
 import { escapeForRunner } from '../test/safe-error.js'
 import { findSendTimes } from '../campaign/plan-lines.js'
 
@@ -74,7 +73,7 @@ export const matchers = {
   toPass(found: RunResult): MatcherResult {
     parseOption(runResultRule, found, 'toPass')
     const { scenario, seed, verdict, violations, undecided, plan } = found
-    const reasons = [...violations.map((one) => `${one.check}: ${getDisplayedMessage(one)}`), ...undecided]
+    const reasons = [...violations.map((one) => `${one.check}: ${one.message}`), ...undecided]
     const planLines = (): string[] => describePlan(plan, { byTime: true, sendTimes: findSendTimes(found) })
     return createResult(verdict === 'pass', () =>
       verdict === 'pass'
