@@ -64,7 +64,7 @@ export class TransactionClient implements ClientProcess<WorkMessage, readonly Br
   }
 
   /** The kind of the note that records a commit or an abort. The recovery phase reads it. @internal */
-  get $decisionNote(): string {
+  get decisionNote(): string {
     return 'answered'
   }
 

@@ -62,7 +62,7 @@ export class RegisterClient<M = RegisterMessage> implements ClientProcess<M> {
   }
 
   /** Returns the register of an operation that failed because another value was chosen. The recovery phase calls it. @internal */
-  $findLostRegister({ key = '' }: { readonly key?: string }, reason: unknown): string | undefined {
+  findLostRegister({ key = '' }: { readonly key?: string }, reason: unknown): string | undefined {
     return reason === LOST ? key : undefined
   }
 

@@ -30,7 +30,7 @@ export class HistoryRecorder {
   /** The timestamp to record for the current time, including the nanoseconds added to break ties. */
   private moment = NaN
   /** Recognizes the inputs that are commands of an operator. @internal */
-  $isOperatorCommand: ((input: unknown) => boolean) | undefined
+  isOperatorCommand: ((input: unknown) => boolean) | undefined
 
   /**
    * Records that `process` invoked `input` at time `at`.
@@ -49,7 +49,7 @@ export class HistoryRecorder {
     if (this.returned.get(process) === this.momentOf(at)) this.moment += getTimeEpsilon(at)
     const operation = { id, process, input, invoked: this.moment }
     this.recorded.push(
-      this.$isOperatorCommand?.(input) ? { ...operation, ...markAsCommand(input) } : operation,
+      this.isOperatorCommand?.(input) ? { ...operation, ...markAsCommand(input) } : operation,
     )
     this.open.set(process, id)
     return id

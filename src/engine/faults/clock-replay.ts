@@ -24,7 +24,7 @@ interface FaultyClock {
 export class ClockReplay {
   private readonly nodes = new Map<string, FaultyClock>()
 
-  constructor(private readonly $limits: Pick<FaultModel, 'mostDrift' | 'mostOffset'> = {}) {}
+  constructor(private readonly limits: Pick<FaultModel, 'mostDrift' | 'mostOffset'> = {}) {}
 
   /** Starts a clock fault at a time, ms. Ignores all other faults. */
   begin(fault: Fault, at: number): void {
@@ -33,8 +33,8 @@ export class ClockReplay {
     let node = this.nodes.get(fault.node)
     if (node === undefined) {
       this.nodes.set(fault.node, (node = { clock: new NodeClock(), strobes: new Set(), ends: new Map() }))
-      node.clock.mostDrift = this.$limits.mostDrift ?? Infinity
-      node.clock.$mostOffset = this.$limits.mostOffset ?? Infinity
+      node.clock.mostDrift = this.limits.mostDrift ?? Infinity
+      node.clock.mostOffset = this.limits.mostOffset ?? Infinity
     }
     applyStrobeJumps(node, now)
     const end =

@@ -127,7 +127,7 @@ export interface HostDisk extends Disk {
   /** @param needsSpace - as in `append` */
   replace(file: string, records: readonly unknown[], needsSpace?: boolean): void
   /** @internal */
-  readonly $files?: FileSystemDisk | undefined
+  readonly fileSystem?: FileSystemDisk | undefined
   /** Like `flush`, but only for these files. */
   flushOnly(files: readonly string[]): void
   /** Flushes a file in zero virtual time. It is for asynchronous writes, whose delay has already been simulated. @internal */
@@ -137,7 +137,7 @@ export interface HostDisk extends Disk {
   /** @throws DiskFullError if a write would fail now @internal */
   assertSpace(file: string): void
   /** Whether an `io-error` has failed a flush or a read of this process. @internal */
-  readonly $hasIoError?: boolean
+  readonly hasIoError?: boolean
   /**
    * Applies the fault `io-error`; undefined unless the disk has had one. The other methods never fail with it for a host, which knows best
    * which calls of its program can fail.
@@ -146,7 +146,7 @@ export interface HostDisk extends Disk {
    * @throws DiskIoError
    * @internal
    */
-  readonly $assertIo?: ((operation: IoOperation, file?: string, addsData?: boolean) => void) | undefined
+  readonly assertIo?: ((operation: IoOperation, file?: string, addsData?: boolean) => void) | undefined
   /** Makes this process's later writes durable after `after` ms, even without a flush. */
   writesBack(after: number): void
 }
@@ -221,8 +221,8 @@ export interface DiskDevice extends Omit<Disk, 'flush' | 'append' | 'truncate' |
   append(file: string, record: unknown, safeFrom?: number, needsSpace?: boolean): void
   truncate(file: string, length: number, safeFrom?: number): void
   replace(file: string, records: readonly unknown[], safeFrom?: number, needsSpace?: boolean): void
-  readonly $files?: FileSystemDisk
-  readonly $ioErrors?: FailingDisk | undefined
+  readonly fileSystem?: FileSystemDisk
+  readonly ioErrors?: FailingDisk | undefined
   /**
    * Starts a flush of everything written so far at `now`, and returns the time at which it ends (both microseconds). Writes are still
    * unflushed if the node crashes before that time.

@@ -87,7 +87,7 @@ export class EventRunner {
       NONE,
       timer.cause,
       timer.hash,
-      node.env?.host?.$labelOfTimer?.(timer.name) ?? timer.name,
+      node.env?.host?.labelOfTimer?.(timer.name) ?? timer.name,
     )
     this.onTimer?.(node, timer.name)
     const process = this.begin(node)

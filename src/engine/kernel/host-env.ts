@@ -35,15 +35,15 @@ export interface MachineResource {
   /** Called at the end of the run. If the resource behaved nondeterministically, it returns why, and the verdict becomes `undecided`. @internal */
   doubt?(): string | undefined
   /** Describes how the simulation may have differed from reality. A passing run gets a warning; a failing run becomes `undecided`. @internal */
-  readonly $inaccuracy?: string | undefined
+  readonly inaccuracy?: string | undefined
   /** A warning about a possible mistake in the test. @internal */
-  readonly $warning?: string | readonly string[] | undefined
+  readonly setupWarning?: string | readonly string[] | undefined
   /** A mistake in the test. The run throws this error even after a violation. @internal */
-  readonly $unusable?: Error | undefined
+  readonly setupError?: Error | undefined
   /** The reason why the `view` of a cluster gave no state. @internal */
-  readonly $viewProblem?: string | undefined
+  readonly viewProblem?: string | undefined
   /** Returns warnings about settings that had no effect in this run. A campaign prints those that all its runs have. @internal */
-  $listUnused?(): readonly string[]
+  listUnused?(): readonly string[]
 }
 
 /** The defaults that differ between versions of Node, and that programs can notice. @internal */
@@ -94,17 +94,17 @@ export interface HostHooks {
   /** Whether the program's messages are structured JavaScript values, rather than only raw bytes on sockets. @internal */
   readonly sendsValues?: boolean
   /** Explains why a cluster member has not started far enough to expose its state. @internal */
-  readonly $startProblem?: string | undefined
+  readonly startProblem?: string | undefined
   /** The program's date at `env.now()` 0, and the `env.uptime()` at which its own uptime began, ms. @internal */
-  readonly $clockOrigins?: { readonly date: number; readonly uptime: number }
+  readonly clockOrigins?: { readonly date: number; readonly uptime: number }
   /** Decodes a cluster member's message or `note` data for checks, restoring its Maps, Sets and class instances. @internal */
-  $unpack?(data: unknown): unknown
+  unpackForChecks?(data: unknown): unknown
   /** Whether the user's `view` function, which takes a read-only snapshot of the program's state, is running now. @internal */
   readonly isViewed?: boolean
   /** Returns whether a message that this node sends to itself should get normal network latency. @internal */
   isLateToItself?(message: unknown): boolean
   /** Returns the label that traces show for a timer, if the timer simulates the latency of a storage call. @internal */
-  $labelOfTimer?(name: string): string | undefined
+  labelOfTimer?(name: string): string | undefined
   /** The version-dependent Node.js defaults, such as stream buffer sizes, that the program was started with. @internal */
   readonly nodeDefaults?: NodeDefaults | undefined
   /** The time zone of the program, such as `Europe/Berlin`. Default: UTC. */
@@ -140,7 +140,7 @@ export interface HostHooks {
   /** Called when a fault resets all connections. Returns their number. */
   resetConnections?(): number
   /** Returns the retransmissions that can still succeed. @internal */
-  $listRetransmissions?(): PendingRetransmission[]
+  listRetransmissions?(): PendingRetransmission[]
   /** The hooks through which faults close, silence or fail over the program's connections. @internal */
   readonly connectionFaults?: ConnectionFaults | undefined
   /** Called when the program has an uncaught error or an unhandled rejection. Without this hook, that violates `no-uncaught-errors`. */
@@ -209,13 +209,13 @@ export interface HostEnv<M = any> extends Env<M> {
   /** Declares that the program has seen the current time, so that its clock must never show an earlier one. @internal */
   commitClock(): void
   /** Annotates the trace, if one is recorded, with a read or write of persistent storage. This adds no event to the run. @internal */
-  $traceStorageCall?(describe: () => string, isWrite: boolean, openedAt?: Error): void
+  traceStorageCall?(describe: () => string, isWrite: boolean, openedAt?: Error): void
   /** Annotates the trace with a write that reaches the disk later. Returns the function to call then. @internal */
-  $traceWrite?(call: unknown): (() => void) | undefined
+  traceWrite?(call: unknown): (() => void) | undefined
   /** Annotates the trace with work that this event postpones. Returns the function to call when it runs. @internal */
-  $traceQueued?(): (() => void) | undefined
+  traceQueued?(): (() => void) | undefined
   /** Returns the tracer of a new TCP connection, if a trace is recorded. @internal */
-  $traceSocket?(stream: string): SocketTracer | undefined
+  traceSocket?(stream: string): SocketTracer | undefined
   /** Returns how often a node has moved to another address. */
   movesOf(node: NodeId): number
   /** Gives this node another address, without a restart. @internal */

@@ -50,7 +50,7 @@ export class NodeClock {
   /** The maximum deviation of the clock rate from 1 when several drifts overlap. */
   mostDrift = Infinity
   /** The maximum difference between the wall clock and the true time, ms. */
-  $mostOffset = Infinity
+  mostOffset = Infinity
   /** Whether durations are rounded up, so that no timer is a microsecond early. */
   roundsUp = false
   private anchor: Micros = 0
@@ -64,8 +64,8 @@ export class NodeClock {
   /** Returns what this node's wall clock shows at the global virtual time `now`, ms. */
   read(now: Micros): number {
     const time = this.freezes > 0 ? this.frozenAt : toMillis(this.local(now) + this.offset)
-    if (this.$mostOffset === Infinity) return time
-    const most = toMicros(this.$mostOffset)
+    if (this.mostOffset === Infinity) return time
+    const most = toMicros(this.mostOffset)
     return Math.min(Math.max(time, toMillis(now - most)), toMillis(now + most))
   }
 
@@ -94,7 +94,7 @@ export class NodeClock {
   shift(ms: number): void {
     this.offset += toMicros(ms)
     // A single shift beyond the limit comes from a plan that was allowed to leave the fault model.
-    this.$mostOffset = Math.max(this.$mostOffset, Math.abs(ms))
+    this.mostOffset = Math.max(this.mostOffset, Math.abs(ms))
   }
 
   /** Multiplies the rate of the clock by `rate`, until `undrift`. */

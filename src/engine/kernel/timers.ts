@@ -23,7 +23,7 @@ export class TimerScheduler {
 
   set(node: SimNode, name: string, delay: Micros): void {
     const { scheduler } = this
-    if (node.env?.host?.$labelOfTimer?.(name) === undefined) {
+    if (node.env?.host?.labelOfTimer?.(name) === undefined) {
       this.onSet?.(node, delay)
       this.turn.onTimer?.(name, delay)
     }

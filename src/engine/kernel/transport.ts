@@ -12,7 +12,7 @@ export interface Transport {
   /** Returns a message's arrival time (microseconds), or DROPPED or KEPT. `sent` is the id of its send event. */
   route(from: number, to: number, message: unknown, now: Micros, sent: number): Micros
   /** Returns the arrival time of a message that a node sends to itself with network latency. Such a message is never lost. */
-  $routeToItself?(node: number, now: Micros): Micros
+  routeToItself?(node: number, now: Micros): Micros
   /** Consumes a link's next message number and latency without sending. Used when the `twins` fault diverts a message from this link. */
   skip?(from: number, to: number): void
   /** Returns whether a message that has now reached the end of its link may be delivered. */

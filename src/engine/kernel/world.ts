@@ -102,12 +102,12 @@ export class World implements WorldServices, BatchHooks {
   /** An optional hook that the event loop calls between events, while no handler is running. */
   onRest: (() => void) | undefined
   /** Called after each batch of events, before other code runs. @internal */
-  $afterBatch: (() => void) | undefined
+  afterBatch: (() => void) | undefined
   private readonly budget: RunBudget
   private readonly dispatcher: Dispatcher
-  private readonly $stacks: boolean
+  private readonly keepsStacks: boolean
   /** The original `Error.stackTraceLimit`, saved while this world runs without stack traces. */
-  private $hostFrames: number | undefined
+  private hostFrames: number | undefined
   private stopped = false
   private stray: { readonly error: unknown } | undefined
 
@@ -126,7 +126,7 @@ export class World implements WorldServices, BatchHooks {
     this.streams = streams
     this.listener = listener
     this.placesOfCalls = placesOfCalls ?? false
-    this.$stacks = options.stacks ?? true
+    this.keepsStacks = options.stacks ?? true
     this.legacy = new Set(options.legacy)
     this.software = new SoftwareVersions(options.software, this.legacy)
     this.startDate = options.startDate ?? DEFAULT_START_DATE
@@ -255,15 +255,15 @@ export class World implements WorldServices, BatchHooks {
     this.turn.steps.occupy(this.streams.seed)
     this.guard.begins()
     this.silence?.begins()
-    if (!this.$stacks) this.$hostFrames = setStackTraceLimit(0)
+    if (!this.keepsStacks) this.hostFrames = setStackTraceLimit(0)
   }
 
   ends(): void {
     drainInterruptedTicks()
     // All promises have settled: reset the state of this event before other code runs.
     this.handling.settle()
-    this.$afterBatch?.()
-    if (!this.$stacks) setStackTraceLimit(this.$hostFrames)
+    this.afterBatch?.()
+    if (!this.keepsStacks) setStackTraceLimit(this.hostFrames)
     this.silence?.ends()
     this.guard.ends()
     this.turn.steps.occupy(undefined)

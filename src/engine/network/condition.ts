@@ -37,7 +37,7 @@ export interface Condition {
   /** If the impairment is a `PacketRule`: the number of messages that have matched it so far. */
   matched?: number
   /** If the impairment selects a type: true once a message has had it, and until then the other types on its links. @internal */
-  $typeMatch?: true | Set<string>
+  typeMatch?: true | Set<string>
 }
 
 /** A rule for single messages, for tests that need exact control. A message must match all given fields. @public */
@@ -58,8 +58,8 @@ const MAX_RECORDED_TYPES = 100
 
 /** Returns whether a message has the type that an impairment selects, and records the result. */
 export function matchType(condition: Condition, selected: string, type: unknown): boolean {
-  if (type === selected) return (condition.$typeMatch = true)
-  const others = (condition.$typeMatch ??= new Set())
+  if (type === selected) return (condition.typeMatch = true)
+  const others = (condition.typeMatch ??= new Set())
   if (others !== true && typeof type === 'string' && others.size < MAX_RECORDED_TYPES) others.add(type)
   return false
 }

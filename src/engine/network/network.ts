@@ -111,12 +111,12 @@ export class Network implements Transport {
   }
 
   /** Returns whether a message is small enough for this network. @internal */
-  $carries(message: unknown): boolean {
+  canCarry(message: unknown): boolean {
     return this.maxBytes === undefined || fitsIn(message, this.maxBytes)
   }
 
   /** @internal */
-  $routeToItself(node: number, now: Micros): Micros {
+  routeToItself(node: number, now: Micros): Micros {
     const link = this.link(node, node)
     return this.arrival(link, now + link.nextLatency())
   }
@@ -148,7 +148,7 @@ export class Network implements Transport {
   }
 
   /** Returns the longest usual latency of a link without faults. @internal */
-  $getMaxLatency(from: number, to: number): Micros {
+  getMaxLatency(from: number, to: number): Micros {
     return estimateMaxLatency(this.links[from * this.size + to]?.sampler ?? this.sampler)
   }
 

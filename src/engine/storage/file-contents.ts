@@ -82,9 +82,9 @@ export type DiskTrouble =
   | {
       readonly kind: 'full'
       /** Counts down with each write. If it is set, only the write that takes it to 0 fails. @internal */
-      $writesLeft?: number | undefined
+      writesLeft?: number | undefined
       /** While it is set, the disk is not yet full: this fraction of the next write that extends a file fits. @internal */
-      $fits?: number | undefined
+      fits?: number | undefined
     }
   /** A flush returns immediately and makes no write durable. */
   | { readonly kind: 'lying-flush' }

@@ -66,12 +66,12 @@ export class FileWrites implements FileSystemDisk {
 
   countFitting(at: number, length: number, size: number): number {
     const filling = this.conditions.find(
-      ({ trouble }) => trouble.kind === 'full' && trouble.$fits !== undefined,
+      ({ trouble }) => trouble.kind === 'full' && trouble.fits !== undefined,
     )
     if (filling?.trouble.kind !== 'full' || at + length <= size) return length
     const overwritten = Math.max(0, size - at)
-    const added = Math.floor((length - overwritten) * filling.trouble.$fits!)
-    filling.trouble.$fits = undefined
+    const added = Math.floor((length - overwritten) * filling.trouble.fits!)
+    filling.trouble.fits = undefined
     filling.touched++
     return Math.min(length - 1, overwritten + added)
   }

@@ -37,9 +37,9 @@ export class SimulatedDisk implements DiskDevice {
   onPeek: ((file: string) => void) | undefined
   private readonly files = new Map<string, FileContents>()
   /** @internal */
-  readonly $files = new FileWrites(this.conditions, this.files)
+  readonly fileSystem = new FileWrites(this.conditions, this.files)
   /** Undefined before the first `io-error`, so that other runs do not pay for that fault. @internal */
-  $ioErrors: IoErrors | undefined
+  ioErrors: IoErrors | undefined
   private pending: PendingWrite[] = []
   private unflushedLost = 0
 
@@ -161,15 +161,15 @@ export class SimulatedDisk implements DiskDevice {
     let unsafe = this.pending.filter((write) => isVolatile(write, now))
     this.pending = []
     this.version++
-    if (unsafe.length === 0) return this.$ioErrors?.dropCache() ?? unsafe
+    if (unsafe.length === 0) return this.ioErrors?.dropCache() ?? unsafe
     const partial = this.condition('partial-write')
-    if (partial === undefined && this.$files.protectsRenames) {
+    if (partial === undefined && this.fileSystem.protectsRenames) {
       const volatile = new Set(unsafe)
       unsafe = unsafe.filter(({ precedes }) => precedes === undefined || volatile.has(precedes))
     }
     const firstLost: PendingWrite[] = []
     const survivors = new Set<PendingWrite>()
-    for (const writes of this.$files.groupByOrder(unsafe)) {
+    for (const writes of this.fileSystem.groupByOrder(unsafe)) {
       const kept = this.decisions.int(0, writes.length)
       const issued = countIssued(writes, now)
       const survive = partial === undefined ? 0 : Math.min(kept, issued)
@@ -181,7 +181,7 @@ export class SimulatedDisk implements DiskDevice {
     for (const { claimedUnder } of lost) if (claimedUnder !== null) claimedUnder.touched++
     this.unflushedLost += lost.length
     for (const write of lost.toReversed()) undoWrite(this.files, write)
-    const failed = this.$ioErrors?.dropCache(lost) ?? []
+    const failed = this.ioErrors?.dropCache(lost) ?? []
     const torn = this.condition('torn-write')
     const unflushed = unsafe.flatMap((write): LostWrite | [] => {
       const { file, kind, record } = write
@@ -197,8 +197,8 @@ export class SimulatedDisk implements DiskDevice {
   }
 
   /** Returns the disk's `io-error` faults and the writes that they have failed. @internal */
-  $enableIoErrors(legacy: Legacy): IoErrors {
-    return (this.$ioErrors ??= new IoErrors(this.files, {
+  enableIoErrors(legacy: Legacy): IoErrors {
+    return (this.ioErrors ??= new IoErrors(this.files, {
       listUnflushed: (now) =>
         this.pending.filter((write) => isVolatile(write, now) && write.safeFrom === Infinity),
       keepsLength: () => !legacy.has('appends-leave-no-zeros') && this.decisions.chance(0.5),
@@ -244,7 +244,7 @@ export class SimulatedDisk implements DiskDevice {
   /** Removes all files. Returns whether there were records. */
   erase(): boolean {
     const had = [...this.files.values()].some(({ records }) => records.length > 0)
-    this.$ioErrors?.dropCache()
+    this.ioErrors?.dropCache()
     this.files.clear()
     this.pending = []
     this.version++
@@ -297,23 +297,23 @@ export class SimulatedDisk implements DiskDevice {
     removed: FileContents | null,
     writtenBack: Micros = Infinity,
   ): void {
-    const fileSize = this.$files.journal !== undefined ? this.$files.sizeOf(file) : undefined
+    const fileSize = this.fileSystem.journal !== undefined ? this.fileSystem.sizeOf(file) : undefined
     const write: PendingWrite = {
       file,
       kind,
       at,
       record,
       removed,
-      issuedAt: fileSize === undefined ? 0 : this.$files.issuedAt,
+      issuedAt: fileSize === undefined ? 0 : this.fileSystem.issuedAt,
       safeFrom: Infinity,
       writtenBack,
       fileSize,
       claimedUnder: null,
       precedes: undefined,
     }
-    if (this.$files.replacement !== undefined) this.$files.orderBefore(write, this.pending)
+    if (this.fileSystem.replacement !== undefined) this.fileSystem.orderBefore(write, this.pending)
     this.pending.push(write)
-    this.$ioErrors?.histories.get(file)?.push(write)
+    this.ioErrors?.histories.get(file)?.push(write)
   }
 
   /** @internal */
@@ -321,8 +321,8 @@ export class SimulatedDisk implements DiskDevice {
     let full: DiskCondition | undefined
     for (const condition of this.conditions) {
       const { trouble } = condition
-      if (trouble.kind !== 'full' || trouble.$fits !== undefined) continue
-      if (trouble.$writesLeft === undefined || --trouble.$writesLeft === 0) full ??= condition
+      if (trouble.kind !== 'full' || trouble.fits !== undefined) continue
+      if (trouble.writesLeft === undefined || --trouble.writesLeft === 0) full ??= condition
     }
     if (full === undefined) return
     full.touched++

@@ -18,7 +18,7 @@ export class ClusterRun {
   choosesByRole = true
   /** The clients whose `memberClient` lacks the option `at`. */
   readonly defaultClients = new Set<NodeId>()
-  $unusable: InputError | undefined
+  setupError: InputError | undefined
   private readonly warnings: { roles?: string; followers?: string } = {}
   /** The last problem of each role's `view` callback, by the role's first member. Null once the callback has returned a state. */
   private readonly viewProblems = new Map<NodeId, string | null>()
@@ -65,14 +65,14 @@ export class ClusterRun {
 
   rejectAsyncView(node: NodeId): void {
     const message = `the view of ${node} returned a promise, but must return an object such as { role, term }. Read the fields of the instance synchronously`
-    this.$unusable ??= Object.assign(new InputError('cluster.view', message), { isUnusable: true })
+    this.setupError ??= Object.assign(new InputError('cluster.view', message), { isUnusable: true })
   }
 
-  get $viewProblem(): string | undefined {
+  get viewProblem(): string | undefined {
     return this.brokenView ?? [...this.viewProblems.values()].find((sentence) => sentence !== null)
   }
 
-  get $warning(): readonly string[] {
+  get setupWarning(): readonly string[] {
     return Object.values(this.warnings)
   }
 

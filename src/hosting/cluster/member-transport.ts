@@ -40,12 +40,12 @@ export class MemberTransport {
     return {
       send: (to, message) => {
         this.isUsed = true
-        site.effects.$recorder?.flushEarly()
+        site.effects.recorder?.flushEarly()
         site.attempt('send', () => env.send(to, site.packed(message)))
       },
       call: (to, request, options) => {
         if (options) site.attempt('call', () => rejectUnknownFields('options', options, { timeout: true }))
-        site.effects.$recorder?.flushEarly()
+        site.effects.recorder?.flushEarly()
         return this.call(to, request, options?.timeout ?? DEFAULT_CALL_TIMEOUT)
       },
       onMessage: (listener) => {
@@ -91,7 +91,7 @@ export class MemberTransport {
 
   private deliver(name: keyof typeof this.waiting, isReady: boolean, from: NodeId, act: () => void): void {
     if (isReady) return void this.site.act(() => this.site.loop.input(act))
-    this.site.loop.$traceOrigin(act)
+    this.site.loop.traceOrigin(act)
     this.waiting[name].push(act)
     this.needs(name, from)
   }

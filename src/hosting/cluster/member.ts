@@ -75,13 +75,13 @@ export class Member extends Program implements MemberContext {
     return this.language === 'Node' && this.view === undefined
   }
 
-  get $startProblem(): string | undefined {
+  get startProblem(): string | undefined {
     if (this.#hasStarted || this.#run.doubt() !== undefined) return undefined
     if (this.effects.over) return `${this.node} still exits during each start`
     return this.exports === undefined ? `the start of ${this.node} had not completed` : this.#viewProblem
   }
 
-  $unpack(data: unknown): unknown {
+  unpackForChecks(data: unknown): unknown {
     return this.#transport !== undefined && hasPackedInstances(data) ? unpackValue(data) : data
   }
 
@@ -105,7 +105,7 @@ export class Member extends Program implements MemberContext {
     return this.#isViewed
   }
 
-  $labelOfTimer(name: string): string | undefined {
+  labelOfTimer(name: string): string | undefined {
     return this.threads.storage?.labelOf(name)
   }
 
@@ -128,7 +128,7 @@ export class Member extends Program implements MemberContext {
   }
 
   override timeout(name: string): Promise<void> {
-    if (this.$labelOfTimer(name) !== undefined)
+    if (this.labelOfTimer(name) !== undefined)
       return this.act(() => this.loop.input(this.threads.storage!.take(name)))
     if (name !== this.#launch) return super.timeout(name)
     const next = this.#isLaunched ? this.#early.shift() : undefined
@@ -152,7 +152,7 @@ export class Member extends Program implements MemberContext {
     if (this.#transport !== undefined && !isCall && !isSocketMessage(message))
       return Promise.resolve(this.#transport.receive(message, from))
     if (!this.#isLaunched)
-      return Promise.resolve(void this.#early.push([message, from, this.effects.env.$traceQueued?.()]))
+      return Promise.resolve(void this.#early.push([message, from, this.effects.env.traceQueued?.()]))
     if (!isCall) return super.receive(message, from)
     return this.act(() => {
       const { calls } = this.#run
@@ -294,7 +294,7 @@ export class Member extends Program implements MemberContext {
       ...this.#transport!.functions(),
       ...new MemberStorage(this).functions(),
       note: (kind, data) => {
-        this.effects.$recorder?.flushEarly()
+        this.effects.recorder?.flushEarly()
         this.attempt('note', () => env.note(kind, this.packed(data)))
       },
     }

@@ -15,7 +15,7 @@ export class Effects {
   /** The date at which the run began, ms since 1970. @internal */
   readonly startDate: number
   /** Present while a write to a persisted store is recorded or replayed. @internal */
-  $recorder:
+  recorder:
     | {
         read(source: 'now' | 'random', value: number): number
         bind(act: () => void): () => void
@@ -52,7 +52,7 @@ export class Effects {
   /** Returns the wall clock for a time stamp that the program does not receive now. @internal */
   peekNow(): number {
     this.lastTime = this.attempt(() => this.startDate + this.env.now(), this.lastTime)
-    return this.$recorder?.read('now', this.lastTime) ?? this.lastTime
+    return this.recorder?.read('now', this.lastTime) ?? this.lastTime
   }
 
   /** Returns the monotonic clock, ms since this incarnation began. */
@@ -74,7 +74,7 @@ export class Effects {
   random(): number {
     // The stream also works after a crash. With a constant, a loop that draws until it gets a new value would not end.
     const value = this.entropy.next()
-    return this.$recorder?.read('random', value) ?? value
+    return this.recorder?.read('random', value) ?? value
   }
 
   /** Calls `act` after `ms` without an event of the program. @internal */
@@ -95,7 +95,7 @@ export class Effects {
 
   /** Sends a message to another node, without TCP. It may be lost. */
   send(to: string, message: unknown): void {
-    this.$recorder?.flushEarly()
+    this.recorder?.flushEarly()
     this.attempt(() => this.env.send(to, message), undefined)
   }
 }

@@ -93,13 +93,13 @@ export class Loop {
   }
 
   /** Records the current event as the origin of a callback, unless it has one. @internal */
-  $traceOrigin(act: Callback): void {
-    const record = this.timers.$traceQueued()
+  traceOrigin(act: Callback): void {
+    const record = this.timers.traceQueued()
     if (record && !this.#origins?.has(act)) (this.#origins ??= new Map()).set(act, record)
   }
 
   private push(queue: Callback[], act: Callback): Timeout {
-    this.$traceOrigin(act)
+    this.traceOrigin(act)
     queue.push(act)
     this.size++
     return this.timers.after(0, this.runNext)

@@ -264,8 +264,8 @@ export class Program implements ProgramMachine, HostHooks, ClientProcess, Hosted
   }
 
   /** @internal */
-  $listRetransmissions(): ReturnType<Tcp['$listRetransmissions']> {
-    return this.#tcp.$listRetransmissions()
+  listRetransmissions(): ReturnType<Tcp['listRetransmissions']> {
+    return this.#tcp.listRetransmissions()
   }
 
   resetConnections(): number {
@@ -347,7 +347,7 @@ export class Program implements ProgramMachine, HostHooks, ClientProcess, Hosted
     env.note('seedbed/ended', { reason, ...(this.#runtime.hasFinished === true && { finished: true }) })
     this.#effects.over = true
     const isReported = this.#failure !== undefined || this.#mayStop()
-    if (env.disk.$hasIoError && env.faultsLeft() === 0)
+    if (env.disk.hasIoError && env.faultsLeft() === 0)
       restartAfter = Math.min(restartAfter, LATE_DISK_ERROR_RESTART_MS)
     return env.exit(reason, {
       error: isReported ? undefined : this.#record.exitWatch?.report(reason),
@@ -358,7 +358,7 @@ export class Program implements ProgramMachine, HostHooks, ClientProcess, Hosted
   }
 
   /** @internal */
-  get $clockOrigins(): { readonly date: number; readonly uptime: number } {
+  get clockOrigins(): { readonly date: number; readonly uptime: number } {
     return { date: this.#effects.startDate, uptime: this.#launchedAt }
   }
 
@@ -402,9 +402,7 @@ export class Program implements ProgramMachine, HostHooks, ClientProcess, Hosted
 
   /** Returns whether the program may end with an error: a tap reports that itself, or it is the correct response to EIO. */
   #mayStop(error?: unknown): boolean {
-    return (
-      this.#tcp.tap?.ended !== undefined || (this.#effects.env.disk.$hasIoError === true && !isBug(error))
-    )
+    return this.#tcp.tap?.ended !== undefined || (this.#effects.env.disk.hasIoError === true && !isBug(error))
   }
 
   /** Runs the last code of the program once. Returns the exit code, which the program may have changed. */

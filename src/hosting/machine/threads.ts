@@ -114,8 +114,8 @@ export class Threads {
   }
 
   /** Annotates the trace with a write that has begun. Returns the function to call when it ends. */
-  $traceWrite(call: string): (() => void) | undefined {
-    return this.effects.env.$traceWrite?.(call)
+  traceWrite(call: string): (() => void) | undefined {
+    return this.effects.env.traceWrite?.(call)
   }
 
   /** Ends the threads with the program. Some of the work in progress still takes effect. */

@@ -150,13 +150,13 @@ export class Timers {
   }
 
   /** Returns the name of a running timer. @internal */
-  $nameOf(timer: Timeout): string | undefined {
+  nameOf(timer: Timeout): string | undefined {
     return this.names.get(timer)
   }
 
-  /** See `HostEnv.$traceQueued`. @internal */
-  $traceQueued(): (() => void) | undefined {
-    return this.effects.env.$traceQueued?.()
+  /** See `HostEnv.traceQueued`. @internal */
+  traceQueued(): (() => void) | undefined {
+    return this.effects.env.traceQueued?.()
   }
 
   /** Returns the running timer with this name. */

@@ -188,8 +188,8 @@ export abstract class ServerProcess implements Process, HostHooks {
   }
 
   /** @internal */
-  $listRetransmissions(): ReturnType<Tcp['$listRetransmissions']> {
-    return this.#tcp.$listRetransmissions()
+  listRetransmissions(): ReturnType<Tcp['listRetransmissions']> {
+    return this.#tcp.listRetransmissions()
   }
 
   /** @internal */

@@ -69,7 +69,7 @@ export function applyFileModel(
 ): void {
   const protectsRenames =
     !legacy.has('unprotected-renames') && (nodeDefaults?.protectsRenames ?? excludesPartialWrites(parts))
-  for (const { $files: files } of disks) {
+  for (const { fileSystem: files } of disks) {
     files.protectsRenames = protectsRenames
     files.isSimple = legacy.has('simple-files')
   }
@@ -78,7 +78,7 @@ export function applyFileModel(
 export function attachGlobalsTracking(world: World, { globalsUse }: SimulationOptions): void {
   if (globalsUse === undefined) return
   const afterBatch = (): void => globalsUse.afterBatch?.()
-  world.$afterBatch = afterBatch
+  world.afterBatch = afterBatch
   for (const node of world.nodes)
     node.belongings.set(GLOBALS_ISOLATION_KEY, Object.assign(globalsUse, { release() {} }))
 }

@@ -195,7 +195,7 @@ export class Monitors {
     const message = toMessageView(
       nodes[from].name,
       nodes[to].name,
-      nodes[from].lastEnv?.host?.$unpack?.(payload) ?? payload,
+      nodes[from].lastEnv?.host?.unpackForChecks?.(payload) ?? payload,
     )
     this.callHooks(isSent ? this.hooks.sent : this.hooks.received, nodes[isSent ? from : to], message)
   }

@@ -39,14 +39,14 @@ export class CurrentNodeView implements NodeView {
   }
 
   wallClock(): number {
-    const origins = this.#node.lastEnv?.host?.$clockOrigins
+    const origins = this.#node.lastEnv?.host?.clockOrigins
     return origins === undefined ? this.now() : Math.floor(origins.date + this.now())
   }
 
   uptime(): number {
     const { up, lastEnv } = this.#node
     if (!up || !lastEnv) return 0
-    return Math.round(1000 * (lastEnv.uptime() - (lastEnv.host?.$clockOrigins?.uptime ?? 0))) / 1000
+    return Math.round(1000 * (lastEnv.uptime() - (lastEnv.host?.clockOrigins?.uptime ?? 0))) / 1000
   }
 
   monotonic(): number {
@@ -87,7 +87,7 @@ export class CurrentNodeView implements NodeView {
   }
 
   get sentMessages(): number {
-    return this.#node.$sentMessages
+    return this.#node.sentMessages
   }
 
   get version(): number {

@@ -37,7 +37,7 @@ export function collectProgramInfo(
     if (timeZone !== undefined) timeZones[id] = timeZone
     for (const [timer, fired] of own) longTimers[`${timer} of ${id}`] = fired
   }
-  const files = nodes.find(({ disk }) => disk.$files?.journal !== undefined)?.disk.$files
+  const files = nodes.find(({ disk }) => disk.fileSystem?.journal !== undefined)?.disk.fileSystem
   if (files !== undefined) nodeDefaults = { ...nodeDefaults, protectsRenames: files.protectsRenames }
   const exits = collectExits(nodes)
   return {
@@ -64,12 +64,12 @@ export function inspectResources(
   readonly doubted?: Pick<RunResult, 'violations' | 'undecided'>
 } {
   const all = nodes.flatMap(({ belongings }) => [...belongings.values()])
-  const inaccuracies = all.flatMap((one) => one.$inaccuracy ?? [])
+  const inaccuracies = all.flatMap((one) => one.inaccuracy ?? [])
   const replayWarnings = inaccuracies.map((text) => appendWarningCode('persist-cannot-replay', text))
   for (const warning of replayWarnings) ofStory.doubts.add(warning)
-  for (const warning of all.flatMap((one) => one.$warning ?? [])) setupWarnings.add(warning)
-  for (const warning of all.flatMap((one) => one.$listUnused?.() ?? [])) ofStory.idle.add(warning)
-  const viewProblems = all.flatMap((one) => one.$viewProblem ?? [])
+  for (const warning of all.flatMap((one) => one.setupWarning ?? [])) setupWarnings.add(warning)
+  for (const warning of all.flatMap((one) => one.listUnused?.() ?? [])) ofStory.idle.add(warning)
+  const viewProblems = all.flatMap((one) => one.viewProblem ?? [])
   const [reason] = [
     ...all.flatMap((one) => one.doubt?.() ?? []),
     // An error that `mayFail` or a known failure allows does not excuse an unusable view.
@@ -79,7 +79,7 @@ export function inspectResources(
     ),
   ]
   const hasRealServers = all.some(({ hasRealFiles }) => hasRealFiles)
-  const mistake = all.find((one) => one.$unusable)?.$unusable
+  const mistake = all.find((one) => one.setupError)?.setupError
   return {
     hasRealServers,
     mistake,

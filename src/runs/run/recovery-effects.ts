@@ -28,7 +28,7 @@ export function findEndOfEffects(
   for (const node of nodes)
     if (node.up)
       ends.push(
-        Math.min(node.$slowUntil, node.busyUntil),
+        Math.min(node.slowUntil, node.busyUntil),
         node.graceEnd > world.now && !world.legacy.has('effects-outlast-faults') ? node.graceEnd : 0,
         ...listRetransmissionEnds(world, network, node, nodes),
       )
@@ -57,7 +57,7 @@ function listLateArrivals(world: World, network: Network, connected: ReadonlySet
         nodes[node].up &&
         connected.has(nodes[node]) &&
         connected.has(nodes[peer]) &&
-        time > now + network.$getMaxLatency(peer, node),
+        time > now + network.getMaxLatency(peer, node),
     )
     .map(({ time }) => time)
 }
@@ -69,17 +69,15 @@ function listRetransmissionEnds(
   node: SimNode,
   connected: ReadonlySet<SimNode>,
 ): Micros[] {
-  return (node.env?.host?.$listRetransmissions?.() ?? []).flatMap(
-    ({ peer: id, timer, timeout, segments }) => {
-      const peer = world.nodes.find((one) => one.id === id)
-      const due = node.timers.get(timer)?.deadline
-      if (due === undefined || !peer?.up || !connected.has(peer)) return []
-      // Every segment in flight has a timer. It matters only after a loss during this timeout or the one before.
-      if (Math.min(node.$lastDrop, peer.$lastDrop) < due - toMicros(2 * timeout)) return []
-      // Each acknowledgement triggers the retransmission of the next lost segment.
-      const roundTrip =
-        network.$getMaxLatency(node.index, peer.index) + network.$getMaxLatency(peer.index, node.index)
-      return due + segments * roundTrip
-    },
-  )
+  return (node.env?.host?.listRetransmissions?.() ?? []).flatMap(({ peer: id, timer, timeout, segments }) => {
+    const peer = world.nodes.find((one) => one.id === id)
+    const due = node.timers.get(timer)?.deadline
+    if (due === undefined || !peer?.up || !connected.has(peer)) return []
+    // Every segment in flight has a timer. It matters only after a loss during this timeout or the one before.
+    if (Math.min(node.lastDrop, peer.lastDrop) < due - toMicros(2 * timeout)) return []
+    // Each acknowledgement triggers the retransmission of the next lost segment.
+    const roundTrip =
+      network.getMaxLatency(node.index, peer.index) + network.getMaxLatency(peer.index, node.index)
+    return due + segments * roundTrip
+  })
 }

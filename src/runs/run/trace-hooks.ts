@@ -62,7 +62,7 @@ export function installTraceHooks(
   const { turn, silence } = world
   getHosting(parts).inspect?.(trace, parts)
   processes.decode = parts.network?.decode
-  processes.$clockLimits = parts.faultModel
+  processes.clockLimits = parts.faultModel
   processes.grader = parts.grader ?? []
   processes.privateFieldsOf = createPrivateFieldReader()
   const limits = new Map(parts.checks.map(({ name, fairPhase }) => [name, fairPhase]))
@@ -127,29 +127,29 @@ export function installTraceHooks(
     if (stack)
       keep('other', stack, `sets ${isHosted ? 'a timer' : `the timer ${name}`} to ${toMillis(micros)} ms`)
   }
-  const { $interruptions: interruptions } = processes
+  const { interruptions } = processes
   const onWriteBegun = (call: unknown): (() => void) =>
     interruptions.begin({ node: turn.node!.id, at: toMillis(world.now), call }, () => recorder.events)
   const onDown: typeof turn.onDown = (kind, { id, busyWith, busyUntil }, until, lost) => {
     if (busyUntil > until) interruptions.unfinished.add(busyWith)
     interruptions.interrupt(`${kind} ${id} ${toMillis(world.now)}`, id, until, lost ?? [])
   }
-  const onStaleWake = (): void => void processes.$staleWakes.add(turn.cause)
+  const onStaleWake = (): void => void processes.staleWakes.add(turn.cause)
   const onQueued = (): (() => void) => {
     const { cause } = turn
-    return () => void (cause >= 0 && cause < turn.cause && processes.$queuedIn.set(turn.cause, cause))
+    return () => void (cause >= 0 && cause < turn.cause && processes.queuedIn.set(turn.cause, cause))
   }
   const onSocket = (stream: string): SocketTracer => {
     const arrivals = new Map<string, () => void>()
     return {
-      wrote: (length) => processes.$socketWrites.add(stream, length, turn.cause),
+      wrote: (length) => processes.socketWrites.add(stream, length, turn.cause),
       arrived: (part) => void arrivals.set(part, onQueued()),
       reads: (part) => arrivals.get(part)?.(),
     }
   }
   Object.assign(turn, { onOutput, onRefusal, onStorageCall, onTimer, onWriteBegun, onDown, onStaleWake })
   if (traceAround === undefined) Object.assign(turn, { onQueued, onSocket })
-  const statuses = new StatusRecorder(processes.$statuses)
+  const statuses = new StatusRecorder(processes.statuses)
   /** Calls a display method of a process, which cannot affect the run. */
   const observe = (read: () => void): void => {
     const acting = turn.beginLooking()
@@ -164,10 +164,10 @@ export function installTraceHooks(
   }
   const recordLabel = ({ node, peer, payload }: TraceEvent): void => {
     const ends = [node!, peer!].flatMap((id) => world.nodes[world.nodeIds.indexOf(id)]?.process ?? [])
-    if (processes.$labels.has(payload) || !ends.some((process) => 'toLabel' in process)) return
+    if (processes.labels.has(payload) || !ends.some((process) => 'toLabel' in process)) return
     observe(() => {
       const label = readLabel(toMessageView(node!, peer!, payload).body, ends)
-      if (label !== undefined) processes.$labels.set(payload, label)
+      if (label !== undefined) processes.labels.set(payload, label)
     })
   }
   const mayBeBusy = new Set<SimNode>()
@@ -181,7 +181,7 @@ export function installTraceHooks(
     if (event.kind === 'send' && snapshots) recordLabel(event)
     if (!HANDLER_EVENT_KINDS.has(event.kind)) return
     const operation = event.kind === 'invoke' ? drivers.get(event.node!)?.open : undefined
-    if (typeof operation === 'number') processes.$invocations.set(operation, event.id)
+    if (typeof operation === 'number') processes.invocations.set(operation, event.id)
     // If an event is due just when a slow event ends, it precedes the slow event's snapshot.
     for (const node of mayBeBusy) {
       if (node.busyUntil === world.now && world.now > 0) outsideHandlers(() => takeSnapshot(node, event.id))

@@ -64,7 +64,7 @@ export interface CampaignRecords {
   readonly accepted: AcceptedFailures | undefined
   readonly programs: CampaignHooks | undefined
   readonly reviewer: Pick<RunReviewer, 'record' | 'known'>
-  readonly repetition: Pick<Repetition, '$warning'>
+  readonly repetition: Pick<Repetition, 'findWarning'>
   readonly found: Pick<FoundFailures, 'kept' | 'exampleOf' | 'areDependent'>
   readonly resumed: readonly RunSummary[]
   readonly requested: number | undefined
@@ -155,6 +155,6 @@ function addSharingWarning(
   const { failures, unknownFields = [] } = result
   const checks = failures.map(({ violations }) => violations[0]?.check)
   if (checks.includes(SHARED_STATE_CHECK)) return result
-  const message = repetition.$warning(repeats && !checks.includes('determinism') && !found.areDependent)
+  const message = repetition.findWarning(repeats && !checks.includes('determinism') && !found.areDependent)
   return message === undefined ? result : { ...result, unknownFields: [...unknownFields, message] }
 }

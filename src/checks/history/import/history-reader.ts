@@ -68,7 +68,7 @@ function assertOptions(options: HistoryReaderOptions): void {
 export class HistoryReader {
   private readonly source: string
   private format: HistoryFormat | undefined
-  private readonly $sequence: EventSequence
+  private readonly sequence: EventSequence
   private readonly log = new JepsenLog()
   private cutter: ElementSplitter | undefined
   /** Buffered input: everything until the format is detected, and after that a log's incomplete last line. */
@@ -81,7 +81,7 @@ export class HistoryReader {
     assertOptions(options)
     this.source = options.source ?? 'history'
     this.format = options.format
-    this.$sequence = new EventSequence(this.source, options.independent ?? false, options.model)
+    this.sequence = new EventSequence(this.source, options.independent ?? false, options.model)
   }
 
   /**
@@ -121,7 +121,7 @@ export class HistoryReader {
   end(): void {
     if (this.cutter === undefined && this.pending !== '') this.read('\n')
     this.cutter?.end()
-    this.$sequence.end()
+    this.sequence.end()
     if (this.events > 0) return
     throw new HistoryFormatError(
       this.source,
@@ -141,7 +141,7 @@ export class HistoryReader {
    */
   operations(order = this.options.order): readonly Operation[] {
     this.cutter?.assertWhole()
-    const history = this.$sequence.operations()
+    const history = this.sequence.operations()
     const { times } = this.pairs
     if (order !== 'lines') this.assertTimes()
     if (order === 'lines' || (order === undefined && !times.decreases)) return history
@@ -177,12 +177,12 @@ export class HistoryReader {
   }
 
   /** Whether the values were read as pairs `[key value]`. @internal */
-  get $hasIndependentKeys(): boolean {
-    return this.$sequence.hasIndependentKeys
+  get hasIndependentKeys(): boolean {
+    return this.sequence.hasIndependentKeys
   }
 
   private get pairs(): OperationPairs {
-    return this.$sequence.pairs
+    return this.sequence.pairs
   }
 
   /** Whether operation times are event numbers, because a line has several events. Otherwise they are line numbers. */
@@ -223,11 +223,11 @@ export class HistoryReader {
     try {
       event = parse()
     } catch (error) {
-      throw this.$sequence.locateError(error, { line, number })
+      throw this.sequence.locateError(error, { line, number })
     }
     if (event === undefined) return
     this.events++
-    this.$sequence.add(event, { line, number })
+    this.sequence.add(event, { line, number })
   }
 }
 

@@ -55,11 +55,11 @@ export function repeatOldMessage(site: Site, selection: Selection, age: number, 
   const { traffic, now } = site.world
   const isSelected = createFilter(site, selection, touch)
   const latest = now - toMicros(age)
-  const old = traffic.$history?.findLast(
+  const old = traffic.sentHistory?.findLast(
     ({ time, from, to, message }) =>
       time <= latest && isSelected(from, to, message) && mayBeRepeated(message),
   )
-  if (old === undefined || !site.network.$carries(old.message)) return
+  if (old === undefined || !site.network.canCarry(old.message)) return
   touch.touched++
   traffic.deliver(old.from, old.to, old.message, now, old.event)
 }

@@ -89,7 +89,7 @@ export function beginNodeSlowdown({ world, disks }: Site, node: SimNode, until =
     const disk = disks.get(node.id)!
     if (node.slowness > 0 || disk.condition('slow') !== undefined) return
     if (shortenEvent(world, node)) disk.hasten(node.busyUntil)
-    node.$slowUntil = node.busyUntil
+    node.slowUntil = node.busyUntil
   }
 }
 

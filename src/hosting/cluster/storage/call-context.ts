@@ -43,7 +43,7 @@ export class CallContext {
     const belongings = effects.env.belongingsOf(effects.env.id)
     belongings.get('storage-calls')?.release()
     belongings.set('storage-calls', this)
-    effects.$recorder = this
+    effects.recorder = this
   }
 
   get current(): StoreCall | undefined {

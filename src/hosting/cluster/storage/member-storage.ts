@@ -173,10 +173,10 @@ export class MemberStorage {
   /** A flush normally blocks the whole member. Inside an asynchronous method of a persisted store, it delays only that method. */
   private flush(): void {
     const { effects } = this.site
-    const { $assertIo } = effects.env.disk
+    const { assertIo } = effects.env.disk
     // A deferred flush cannot report an error, so its writes must not be lost.
-    if ($assertIo && this.unflushedBy === undefined)
-      effects.attempt(() => $assertIo('flush', STORE_FILE), undefined)
+    if (assertIo && this.unflushedBy === undefined)
+      effects.attempt(() => assertIo('flush', STORE_FILE), undefined)
     const call = this.context?.current
     if (
       call?.deferFlush === undefined ||

@@ -43,7 +43,7 @@ export class StoreFiles implements MachineResource {
     return belongings.get(STORE_FILES_KEY) as StoreFiles
   }
 
-  get $inaccuracy(): string | undefined {
+  get inaccuracy(): string | undefined {
     return this.mismatch ?? this.findAmbiguousName() ?? this.findUnlistedWrite(true)
   }
 
@@ -54,7 +54,7 @@ export class StoreFiles implements MachineResource {
       : `two lines of a member's start persist a store with the name "${name}", so they got separate data. Give each its own name, or reopen the store from the same line`
   }
 
-  get $warning(): string | undefined {
+  get setupWarning(): string | undefined {
     const text = this.findUnlistedWrite(false)
     return text === undefined ? this.warning : appendWarningCode('persist-unlisted-write', text)
   }

@@ -55,7 +55,7 @@ export class WriteLog {
       inputs: {},
       callbackResults: [],
       evidence: this.check.begin(call),
-      onAppend: site.effects.env.$traceWrite?.(call),
+      onAppend: site.effects.env.traceWrite?.(call),
     }
   }
 

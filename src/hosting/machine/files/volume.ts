@@ -68,7 +68,7 @@ export class Volume {
     const nothing = (): void => {}
     this.tree = new Tree(seen, given, { stdin: nothing, ...out, null: nothing })
     const { disk } = effects.env
-    this.disk = disk.$files!
+    this.disk = disk.fileSystem!
     this.disk.journal = JOURNAL
     effects.attempt(() => disk.writesBack(WRITE_BACK), undefined)
     for (const change of effects.attempt(() => disk.recover<Change & { ms: number }>(JOURNAL), [])) {
@@ -105,8 +105,8 @@ export class Volume {
 
   /** Applies the fault `io-error` to a file. Files that the program has never changed are not on the simulated disk. @throws Failure EIO */
   assertIo(operation: IoOperation, { log }: Inode): void {
-    const { $assertIo } = this.effects.env.disk
-    if ($assertIo !== undefined && log !== undefined) this.onDisk(() => $assertIo(operation, log))
+    const { assertIo } = this.effects.env.disk
+    if (assertIo !== undefined && log !== undefined) this.onDisk(() => assertIo(operation, log))
   }
 
   /** Sets the length of a file. */

@@ -156,7 +156,7 @@ export class Connection {
   }
 
   /** The retransmission timer of the handshake or the data, and the number of segments that depend on it. */
-  get $unacknowledged(): Outgoing['unacknowledged'] {
+  get unacknowledged(): Outgoing['unacknowledged'] {
     return this.opening.runs ? { timer: this.opening.timer, segments: 1 } : this.outgoing.unacknowledged
   }
 

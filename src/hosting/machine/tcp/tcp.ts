@@ -141,13 +141,13 @@ export class Tcp {
   }
 
   /** Returns the pending retransmissions, except on connections that have gone silent for good. @internal */
-  $listRetransmissions(): PendingRetransmission[] {
+  listRetransmissions(): PendingRetransmission[] {
     return [...this.connections.values()].flatMap((connection) => {
-      const { timer, segments } = connection.$unacknowledged
+      const { timer, segments } = connection.unacknowledged
       if (!(timer instanceof Timeout)) return []
       // This runs outside the program's events, where only a client's end can read the state of its peer.
       if (connection.up ? this.mishaps.isDead(connection) : this.mishaps.isSilent(connection.id)) return []
-      const name = this.timers.$nameOf(timer)
+      const name = this.timers.nameOf(timer)
       return name === undefined
         ? []
         : { peer: connection.peer, timer: name, timeout: timer._idleTimeout, segments }
@@ -271,7 +271,7 @@ export class Tcp {
     const host: ConnectionHost = {
       clock,
       number: this.nextNumber++,
-      tracer: effects.env.$traceSocket?.(`${id} ${up}`),
+      tracer: effects.env.traceSocket?.(`${id} ${up}`),
       mishaps,
       send: (segment) => {
         if (up) this.onSegment?.(segment, peer)

@@ -46,7 +46,7 @@ export function filesApi(files: FileSystem, host: Host): FilesApi {
     }
     // Errors about invalid arguments are thrown by this call, not passed to the callback.
     inThreads(host, operations[name](...all), { call, file, signal, done: complete })
-    if (WRITING_CALL.test(name) && !signal?.aborted) onEnd = host.threads.$traceWrite(call)
+    if (WRITING_CALL.test(name) && !signal?.aborted) onEnd = host.threads.traceWrite(call)
   }
   const promised = (name: string, given: readonly unknown[]): Promise<unknown> =>
     new Promise((resolve, reject) =>

@@ -74,7 +74,7 @@ class ReplacementUsage {
   readonly matchedByFile = new Set<string>()
   /** For each key that names a file, another file that was imported with the same text. */
   readonly namesakes = new Map<string, string>()
-  $unusable: InputError | undefined
+  setupError: InputError | undefined
 
   static of(env: HostEnv): ReplacementUsage {
     const belongings = env.belongingsOf(env.nodes('server')[0] ?? env.id)
@@ -85,14 +85,14 @@ class ReplacementUsage {
   /** Records an import of the file that a key names. It is too late if another file has been replaced in its place. */
   addFileMatch(key: string): void {
     if (this.namesakes.has(key) && !this.matchedByFile.has(key))
-      this.$unusable ??= new InputError(
+      this.setupError ??= new InputError(
         'replace',
         `the key "${key}" is ambiguous: it names an imported file, and is also the text of an import of ${this.namesakes.get(key)}. Use the absolute path of the intended file`,
       )
     this.matchedByFile.add(key)
   }
 
-  get $warning(): string | undefined {
+  get setupWarning(): string | undefined {
     for (const [key, name] of this.namesakes)
       return appendWarningCode(
         'replacement-ambiguous',
@@ -114,7 +114,7 @@ class ReplacementUsage {
     return undefined
   }
 
-  $listUnused(): string[] {
+  listUnused(): string[] {
     return [...this.keys]
       .filter((key) => !this.usedKeys.has(key))
       .map((key) =>

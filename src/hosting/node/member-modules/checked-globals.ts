@@ -41,7 +41,7 @@ function isEqual(one: unknown, other: unknown): boolean {
 }
 
 export class CheckedGlobals {
-  $unusable: InputError | undefined
+  setupError: InputError | undefined
   private readonly realm = getTestRealm()
   private readonly copies = new Map<PropertyKey, Map<Slot, Copy>>()
   /** The functions that undo `show`, with one array per nested inspection. */
@@ -59,7 +59,7 @@ export class CheckedGlobals {
       if (slot.holder !== this.realm) continue
       const copies = this.copies.get(slot.key) ?? new Map<Slot, Copy>()
       this.copies.set(slot.key, copies.set(slot, { owner, initial: describe(slot.descriptor?.value) }))
-      actingTurn()!.$onLooking ??= this.onLooking.bind(this)
+      actingTurn()!.onLooking ??= this.onLooking.bind(this)
     }
   }
 
@@ -96,7 +96,7 @@ export class CheckedGlobals {
     // Packages test for globals such as `window`.
     if (findCallingPackage() !== undefined) return ofTest
     const message = `a check reads the global ${String(key)}, but each member has its own value of it. Return it from the view, or collect the values in a variable of the test`
-    throw (this.$unusable ??= new InputError('cluster', message))
+    throw (this.setupError ??= new InputError('cluster', message))
   }
 
   release(): void {}

@@ -8,7 +8,7 @@ import { OwnSettings, SETTINGS_OF_TEST } from '../own-settings.js'
 
 /** Warns at the end of a run about a change that came too late to be isolated. */
 const SHARED_BUILT_INS = {
-  get $warning(): string | undefined {
+  get setupWarning(): string | undefined {
     const key = findSharedChange()
     const text = `a member has changed the property "${key}" of a built-in object after its modules had loaded, so all members share it. Change it while a module loads`
     return key && appendWarningCode('shared-built-in', text)

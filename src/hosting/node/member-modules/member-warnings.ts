@@ -6,11 +6,11 @@ import { current } from '../incarnation.js'
 const MEMBER_EVENTS = new Set<unknown>(['SIGTERM', 'exit', 'uncaughtException', 'unhandledRejection'])
 
 /** Adds a warning to the run, if the function of a member is running. */
-export function addMemberWarning($warning: string): void {
+export function addMemberWarning(setupWarning: string): void {
   const incarnation = current()
   if (!incarnation?.sharesModules) return
   const { env } = incarnation.effects
-  env.belongingsOf(env.id).set($warning, { $warning, release() {} })
+  env.belongingsOf(env.id).set(setupWarning, { setupWarning, release() {} })
 }
 
 /** Handles the `newListener` event of the test's `process`. */

@@ -72,6 +72,6 @@ export function routeContexts(): void {
 
 /** Does the same as `inContext`, but saves its cost in a cluster member until it uses a storage. */
 export function inContextOf(incarnation: Incarnation, act: () => void): () => void {
-  const bound = incarnation.effects.$recorder?.bind(act) ?? act
+  const bound = incarnation.effects.recorder?.bind(act) ?? act
   return incarnation.sharesModules && !storageUsers.has(incarnation) ? bound : inContext(bound)
 }

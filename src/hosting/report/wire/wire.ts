@@ -279,7 +279,7 @@ export class Wire {
 
   /** Returns the write with the byte at an offset. In a trace with gaps, offsets and event ids are invalid. */
   private findWrite({ key }: Stream, offset: number): ReturnType<SocketWrites['find']> {
-    return this.trace.gaps.length === 0 ? this.trace.processes.$socketWrites.find(key, offset) : undefined
+    return this.trace.gaps.length === 0 ? this.trace.processes.socketWrites.find(key, offset) : undefined
   }
 
   private follow(event: number, { id, up, type }: Segment, sending: number | undefined): void {

@@ -125,7 +125,7 @@ export class InnerRun {
     private readonly instance: Instance,
   ) {
     const { name, members } = instance
-    this.history.$isOperatorCommand = findOperatorCommandTest(instance.client, instance.server)
+    this.history.isOperatorCommand = findOperatorCommandTest(instance.client, instance.server)
     const all = outer.nodes.filter(({ role }) => role === 'server')
     const listed = members?.flatMap((member) => all.filter(({ id, twinOf = id }) => twinOf === member))
     for (const node of listed ?? all) this.servers.set(node.id, new MemberView(node, name))

@@ -113,7 +113,7 @@ export class Repetition {
   }
 
   /** Returns the warning about module state that nodes share, if any. @param repeats - whether the campaign's runs were reproducible */
-  $warning(repeats: boolean): string | undefined {
+  findWarning(repeats: boolean): string | undefined {
     return repeats ? this.memberSharing?.warning : this.memberSharing?.advice
   }
 

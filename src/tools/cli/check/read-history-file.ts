@@ -75,7 +75,7 @@ export async function readHistoryFile(
       countsEvents,
       completionsOnly,
       lacksAnswers,
-      isIndependent: reader.$hasIndependentKeys,
+      isIndependent: reader.hasIndependentKeys,
       timeConflict,
       ignoredTime: options.order === 'lines' ? undefined : reader.ignoredTime,
       ordered: (order) => reader.operations(order).filter(isDataOperation),

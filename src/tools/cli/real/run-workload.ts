@@ -76,7 +76,7 @@ class RealProcessRun {
     private readonly parts: ScenarioOptions,
     private readonly options: RealCommandArguments,
   ) {
-    this.history.$isOperatorCommand = findOperatorCommandTest(parts.clients?.process, parts.servers.process)
+    this.history.isOperatorCommand = findOperatorCommandTest(parts.clients?.process, parts.servers.process)
   }
 
   get kills(): number {

@@ -62,7 +62,7 @@ function createInvocationFinder(
   const find = ({ id, process, invoked }: Operation): TraceStep | undefined =>
     run.isExcerpt
       ? byTime.get(`${getClientNode(process)} ${roundMs(invoked)}`)
-      : run.stepOf(processes.$invocations.get(id) ?? -1)
+      : run.stepOf(processes.invocations.get(id) ?? -1)
   return (operations) => new Set([...operations].flatMap((operation) => find(operation) ?? []))
 }
 

@@ -52,7 +52,7 @@ function describeKeptBytes(writes: readonly LostWrite[]): string[] {
 export function findLostWrites({ kind, at, node, payload }: TraceEvent, trace: Trace): Loss | undefined {
   const fault = Object(payload) as { readonly fault?: string; readonly node?: string }
   const isPowerCut = kind === 'fault' && getShownEvent(fault.fault) === 'crash'
-  return trace.processes.$interruptions.losses.get(`${kind} ${isPowerCut ? fault.node : node} ${at}`)
+  return trace.processes.interruptions.losses.get(`${kind} ${isPowerCut ? fault.node : node} ${at}`)
 }
 
 /**

@@ -106,12 +106,12 @@ function addNotableSteps(scene: Scene, selection: Selection, most: number): Trac
 
 /** Returns the steps whose messages or timers the calls of a story have delivered, lost or ended. Each is the last one before the next call. */
 function findSteeredSteps({ trace, run }: Scene): Set<TraceStep | undefined> {
-  const { story, $storyEnd = trace.length } = trace.processes
+  const { story, storyEnd = trace.length } = trace.processes
   const steered = new Set<TraceStep | undefined>()
   for (const [i, { method, position }] of run.isExcerpt ? [] : story.entries()) {
     const kind = STEERED_EVENTS.get(method)
     if (kind === undefined) continue
-    let id = (story[i + 1]?.position ?? $storyEnd) - 1
+    let id = (story[i + 1]?.position ?? storyEnd) - 1
     while (id >= position && trace.get(id).kind !== kind) id--
     if (id >= position) steered.add(run.stepOf(kind === 'drop' ? trace.get(id).cause! : id))
   }

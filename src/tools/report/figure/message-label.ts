@@ -107,6 +107,6 @@ export function createInstanceMarker(
 /** Returns the name of a message with what `toLabel` has said about it, or else with its fields. */
 export function labelMessage({ name, content, isOfProgram, sending }: Message, trace: Trace): string {
   if (isOfProgram) return labelProgramMessage(name)
-  const label = sending && trace.processes.$labels.get(sending.payload)
+  const label = sending && trace.processes.labels.get(sending.payload)
   return label === undefined ? formatLabel(name, content, trace.nodeIds()) : withDetails(name, label)
 }

@@ -99,7 +99,7 @@ export function createScene(result: RunResult, options: FigureOptions): Scene {
 }
 
 function findPeriod(
-  { processes: { $storyEnd, fairPhase }, gaps }: Trace,
+  { processes: { storyEnd, fairPhase }, gaps }: Trace,
   { from = 0, to }: FigureOptions,
   explanation: Explanation | undefined,
   hasFailed: boolean,
@@ -114,8 +114,8 @@ function findPeriod(
     return { end: 'violation', includes: ({ event }) => event.id <= last }
   }
   if (hasFailed || from > 0) return { end: 'run', includes: () => true }
-  if ($storyEnd !== undefined && gaps.length === 0)
-    return { end: 'script', includes: ({ event }) => event.id < $storyEnd }
+  if (storyEnd !== undefined && gaps.length === 0)
+    return { end: 'script', includes: ({ event }) => event.id < storyEnd }
   if (fairPhase === undefined || fairPhase.from === 0) return { end: 'run', includes: () => true }
   return { end: 'recovery', includes: ({ event }) => event.at < fairPhase.from }
 }

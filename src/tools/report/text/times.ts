@@ -74,7 +74,7 @@ export function formatLocalTimes(
     kind === 'fault' && (payload as Fault).fault?.startsWith('clock-')
   // Without a start date, show local times only if the listed events include a clock fault.
   if (startDate === undefined && !events.some(isOfClock)) return events.map(() => '')
-  const clocks = new ClockReplay(trace.processes.$clockLimits)
+  const clocks = new ClockReplay(trace.processes.clockLimits)
   let next = 0
   const passTo = (id: number): void => {
     for (; next <= id; next++) {
