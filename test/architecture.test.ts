@@ -100,7 +100,7 @@ const planted: [file: string, source: string, rules: string[]][] = [
   ['src/services/cli/codec.ts', "import '../../../servers/redis/codec.js'", ['tools-load-by-name']],
   ['src/tools/report/server.ts', "import 'seedbed/redis'", ['core-knows-no-services', 'report-arrows']],
   ['src/tools/cli/up.ts', "import '../../services/cli/with.js'", ['core-knows-no-services', 'tools-layer']],
-  ['src/deprecated.ts', "import './services/cli/with.js'", ['core-knows-no-services']],
+  ['src/added.ts', "import './services/cli/with.js'", ['core-knows-no-services']],
   ['protocols/raft/server.ts', "import 'seedbed/redis'", ['core-knows-no-services']],
   ['test/runs/server.ts', "import 'seedbed/redis'", ['core-knows-no-services']],
   ['servers/redis/inside.ts', "import '../../src/engine/kernel/world.js'", ['public-entries-only']],

@@ -33,13 +33,6 @@ it('the API reference of the root entry point lists the most important names fir
   expect(reference).not.toMatch(/captureStackTrace|Inherited from/)
 })
 
-it('the API reference lists each deprecated name once, in a collapsed section, with its new entry point', () => {
-  const [open, folded] = reference.split('<details>')
-  const names = Array.from(folded.matchAll(/`(\w+)`.* \| `seedbed\/\w+` \|$/gm), ([, name]) => name)
-  expect(names).toHaveLength(read('src/deprecated.ts').match(/@deprecated/g)!.length)
-  expect(names.filter((name) => new RegExp(`^### ${name}\\b`, 'm').test(open))).toEqual([])
-})
-
 it('each link to a name in the API reference points to the heading of that name', () => {
   const headings = new Map(readdirSync(`${root}docs/api`).map((page) => [page, headingsOf(page)]))
   const links = [...headings.keys()].flatMap((page) =>

@@ -100,28 +100,23 @@ export function readJournal(
       if (isTorn(line) && lines.next().done) break
       throw new CorruptRecordError(path, index, false)
     }
-    const { flush, changes } = parseLine(version === VERSION ? text : upgradeJournalLine(text))
+    const changes = JSON.parse(`[${upgradeJournalLine(text)}]`) as unknown[]
+    // The records of a compaction have no number.
+    const flush = typeof changes[0] === 'number' ? (changes.shift() as number) : undefined
     const step = flush === undefined || flushes === undefined ? 1 : flush - flushes
     if (step > 1) throw new CorruptRecordError(path, index, false)
     // A process that had lost its lock may have written a number again. It has acknowledged nothing of that line.
     if (step === 1) {
-      for (const change of changes) apply(change)
+      for (const change of changes) apply(change as Change)
       flushes = flush ?? flushes
     }
-    ;[size, lastLine] = [size + line.length, line]
+    size += line.length
+    lastLine = line
     index++
   }
   // A crash may have mixed the old mark with the new one, which then counts for nothing.
   if (flushes === undefined || flushes < Number(textIn(mark))) throw new IncompleteJournalError(path, index)
   return { version, flushes, size, lastLine }
-}
-
-/** Returns the changes of a line, and the number of its flush. The records of a compaction have none. */
-function parseLine(text: string): { readonly flush?: number; readonly changes: readonly Change[] } {
-  const items = JSON.parse(`[${text}]`) as unknown[]
-  return typeof items[0] === 'number'
-    ? { flush: items[0], changes: items.slice(1) as Change[] }
-    : { changes: items as Change[] }
 }
 
 function markIn(lines: ReturnType<typeof linesIn>, version: number, path: string): Buffer {

@@ -46,6 +46,7 @@ it('the seedbed/real bundle contains no simulator code and is smaller than 57 kB
     'input-error',
     'process',
     'random',
+    'real-nodes',
     'refusal',
     'request-id',
     'seal',
