@@ -152,15 +152,17 @@ function applyOverrides(source: () => number, overrides: Map<number, number>): (
 }
 
 /** Caches the initial generator states of the latest seed. Shrinking runs one seed thousands of times, and hashing stream names takes 4 % of that. */
-let generatorCache = { seed: -1, states: new Map<string, State>() }
+const cachedStates = new Map<string, State>()
+let cachedSeed = -1
 /** The maximum number of cached PRNG states. Without a limit, a large cluster would add one for nearly every message. */
 const MAX_CACHED_STATES = 1_000
 
 function createGenerator(seed: number, name: string): () => number {
-  if (generatorCache.seed !== seed) generatorCache = { seed, states: new Map() }
-  const state = generatorCache.states.get(name)
+  if (cachedSeed !== seed) cachedStates.clear()
+  cachedSeed = seed
+  const state = cachedStates.get(name)
   if (state !== undefined) return alea('', { state })
   const generator = alea(`${seed}/${name}`, { state: true })
-  if (generatorCache.states.size < MAX_CACHED_STATES) generatorCache.states.set(name, generator.state())
+  if (cachedStates.size < MAX_CACHED_STATES) cachedStates.set(name, generator.state())
   return generator
 }

@@ -14,7 +14,7 @@ import {
   type ScopeVariables,
 } from '../../runs/search/reflection/scopes.js'
 import type { CodeUnderTest } from './code-under-test.js'
-import { type FreeVariablePath, serializeFunction } from './function-shape.js'
+import { type FreeVariablePath, listFreeVariables, serializeFunction } from './function-shape.js'
 import { toFilePath } from './scenario-module.js'
 import { getCampaignHooks } from './hooks.js'
 import { readTestPatches } from './test-patches.js'
@@ -239,7 +239,10 @@ class FingerprintWalker {
 
   /** Describes the closure variables of a library's function. The module-level variables of seedbed and Node hold per-thread state, and are omitted. */
   private ofLibrary(code: object, scopes: readonly ScopeVariables[], by: CodeAuthor): unknown {
-    return [...new Set(getSource(code).match(/(?<![\w$]|[^.]\.)[\w$]+/g))].flatMap((word) => {
+    const source = getSource(code)
+    // Words in strings and keys would match most variables of seedbed's large modules.
+    const variables = by === 'seedbed' ? listFreeVariables(source) : undefined
+    return [...new Set(variables ?? source.match(/(?<![\w$]|[^.]\.)[\w$]+/g))].flatMap((word) => {
       const scope = findScope(scopes, word)
       if (scope === undefined) return []
       const value = scope[word]

@@ -39,6 +39,12 @@ export function serializeFunction(
   return tree && JSON.stringify(shape(tree, new Set()))
 }
 
+/** Returns the variables that a function does not declare, or undefined if its source cannot be parsed. */
+export function listFreeVariables(source: string): string[] | undefined {
+  const names: string[] = []
+  return serializeFunction(source, (path) => (names.push(path[0]), path)) === undefined ? undefined : names
+}
+
 /**
  * Recognises `loadModule(() => import(…))`. Its arrow function needs no comparison, because it is never called: each thread loads the
  * file from disk.

@@ -6,24 +6,28 @@ import { getVariablesVersion, listVariables, readEnvironment, type Variable } fr
 
 /** Returns a function that gives the filter for some of the current variables. */
 export function cacheFilter(isWanted: (variable: Variable) => boolean): () => SecretFilter {
-  let cached: { readonly version: number; readonly filter: SecretFilter } | undefined
+  let filter: SecretFilter | undefined
+  let version = 0
   return () => {
     readEnvironment()
-    const version = getVariablesVersion()
-    if (cached?.version !== version)
-      cached = { version, filter: new SecretFilter(listVariables().filter(isWanted)) }
-    return cached.filter
+    if (filter === undefined || version !== getVariablesVersion()) {
+      version = getVariablesVersion()
+      filter = new SecretFilter(listVariables().filter(isWanted))
+    }
+    return filter
   }
 }
 
 export const getFilter = /* @__PURE__ */ cacheFilter(() => true)
 export const toName: SecretReplacer = ({ id }) => `\${${id.replace(/#\d+$/, '')}}`
 
-const recorded = shareAcrossCopies('recorded-values', {
-  values: new Map<string, PrivateValue>(),
-  all: undefined as PrivateText | undefined,
-  distinctive: undefined as PrivateText | undefined,
-})
+/** The private values of this thread. It is a class for the same reason as `KnownVariables`. */
+class RecordedValues {
+  readonly values = new Map<string, PrivateValue>()
+  all: PrivateText | undefined
+  distinctive: PrivateText | undefined
+}
+const recorded = shareAcrossCopies('recorded-values', new RecordedValues())
 
 /** Removes these values of a recording from all later output of this thread. */
 export function keepPrivate(added: readonly PrivateValue[]): void {

@@ -29,15 +29,17 @@ export const workingFolder = host?.cwd?.() ?? ''
 /** A program may set a new secret in each run. */
 const MAX_VARIABLES_WITHOUT_SOURCE = 100
 
-const state = shareAcrossCopies('secret-variables', {
+/** The variables of this thread. It is a class, because the fingerprint of a thread covers plain objects, and threads may differ here. */
+class KnownVariables {
   /** The environment, as it was last read. */
-  environment: new Map<string, Variable>(),
+  readonly environment = new Map<string, Variable>()
   /** The variables of the scenarios, including those that are no secrets here: they may have been when a failure was stored. */
-  declared: new Map<string, Variable>(),
-  withoutSource: new Map<string, Variable>(),
+  readonly declared = new Map<string, Variable>()
+  readonly withoutSource = new Map<string, Variable>()
   /** It grows with each change of these. */
-  version: 0,
-})
+  version = 0
+}
+const state = shareAcrossCopies('secret-variables', new KnownVariables())
 
 export const getSecrecy = ({ name, value, source }: Variable): ReturnType<typeof classifyVariable> =>
   classifyVariable(name, value, ![ENVIRONMENT, SCENARIO, undefined].includes(source), workingFolder)

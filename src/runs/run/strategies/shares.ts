@@ -63,16 +63,24 @@ export function shareWithIncidents(at: number[], of: readonly ScenarioKind[], ki
   }
 }
 
+/** This cache is no variable of a closure, because the fingerprint of a thread covers those, and threads fill it differently. */
+const rotations = new WeakMap<readonly Share[], Strategy>()
+
+function getRotation(shares: readonly Share[], aims: boolean): Strategy {
+  if (!rotations.has(shares)) rotations.set(shares, createRotation(shares, aims))
+  return rotations.get(shares)!
+}
+
 function createRotation(shares: readonly Share[], aims: boolean): Strategy {
   const members = shares.map(({ if: applies, strategy }, row): Strategy => {
     if (applies === undefined) return strategy
-    let instead: Strategy | undefined
+    const rest = shares.slice(row + 1)
     return {
       ...strategy,
       prepare: async (subject) =>
         (await applies(subject))
           ? ((await strategy.prepare?.(subject)) ?? {})
-          : { instead: (instead ??= createRotation(shares.slice(row + 1), aims)) },
+          : { instead: getRotation(rest, aims) },
     }
   })
   const laterMembers = aims ? members.map((one) => ({ ...one, needsUsage: true })) : members
@@ -105,14 +113,15 @@ export const getPortfolio = (strategy: Strategy): AdaptablePortfolio | undefined
 /** Creates the strategy of a portfolio. Until it is adapted to a scenario, it has the rows for processes. */
 export function createPortfolio(name: string, table: Portfolio): Strategy {
   const { shares, classify = classifyScenario, aims = true, hasLoad = true, variesStartOrder = true } = table
-  const rotations: Partial<Record<ScenarioKind, Strategy>> = {}
-  const getRotation = (kind: ScenarioKind): Strategy =>
-    (rotations[kind] ??= createRotation(
-      shares.filter(({ of }) => of?.includes(kind) ?? true),
-      aims && kind === 'processes',
-    ))
-  const adapt = (parts: ScenarioOptions): Strategy => getRotation(classify(parts))
-  const rotation = getRotation('processes')
+  const kinds = new Set(shares.flatMap(({ of = [] }) => of)).add('processes')
+  const sharesOf = new Map(
+    [...kinds].map((kind) => [kind, shares.filter(({ of }) => of?.includes(kind) ?? true)]),
+  )
+  const ofOthers = shares.filter(({ of }) => of === undefined)
+  const rotationOf = (kind: ScenarioKind): Strategy =>
+    getRotation(sharesOf.get(kind) ?? ofOthers, aims && kind === 'processes')
+  const adapt = (parts: ScenarioOptions): Strategy => rotationOf(classify(parts))
+  const rotation = rotationOf('processes')
   const plan: Strategy['plan'] = (seed, site) => rotation.plan(seed, site)
   const portfolio: AdaptablePortfolio = { hasLoad, variesStartOrder, adapt }
   return { ...rotation, name, plan: Object.assign(plan, { portfolio }) }
