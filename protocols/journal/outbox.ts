@@ -11,7 +11,7 @@ import type { Env } from 'seedbed'
  * ```ts
  * import type { Env } from 'seedbed'
  * import { Outbox } from 'seedbed/protocols/journal'
- * import { ask } from '../service/remote.js'
+ * import { ask } from 'seedbed/protocols/service'
  * class Shop {
  *   private readonly mails = new Outbox<string>(this.env, 'mails', async (mail) =>
  *     (await ask(this.env, 'mailer', mail, 100)) === 'taken')

@@ -69,10 +69,10 @@ export class DatabaseOperator extends Follower {
  *
  * @example
  * ```ts
- * import { databaseOperator } from './database-operator.js'
+ * import { databaseOperator } from 'seedbed/protocols/orchestrator'
  * const operator = databaseOperator({ firstRead: 'any' })
  * ```
- * @internal
+ * @public
  */
 export const databaseOperator = readyFactory(
   'databaseOperator',

@@ -25,3 +25,4 @@ export { kubelet, Kubelet, type KubeletOptions, type PodAnswer, type PodRequest 
 export { apiInvariants } from './invariants.js'
 export { controllerTrial, type ControllerTrialOptions } from './trial/controller-trial.js'
 export type { Drainer } from './maintenance/drainer.js'
+export { databaseOperator } from './database-operator.js'

@@ -28,7 +28,7 @@ export function logOn<P extends ReplicatedLog>(node: NodeView<P>): P | null {
  * Checks agreement, total order and durability: a value that any server has known to be chosen at an index is the same
  * on all servers, also after restarts. Each server knows a prefix of the log, which never becomes shorter while it
  * runs.
- * @internal
+ * @public
  */
 export const agreement = guarantee(
   readingInvariant<ReplicatedLog>('log-agreement', () => {

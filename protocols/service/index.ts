@@ -1,5 +1,6 @@
 export { closedLoop, openLoop, poisson, type Arrivals } from './arrivals.js'
 export {
+  ask,
   ServiceClient,
   compose,
   type Operation,

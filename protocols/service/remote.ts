@@ -206,7 +206,7 @@ export abstract class ServiceClient<I = any> implements ClientProcess<ServiceMes
   }
 }
 
-/** Calls another node. Returns undefined if no answer arrives in time; the request may still have been carried out. @internal */
+/** Calls another node. Returns undefined if no answer arrives in time; the request may still have been carried out. @public */
 export async function ask<R>(
   env: Env,
   to: NodeId,

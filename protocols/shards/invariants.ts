@@ -79,7 +79,7 @@ function difference(before: ShardConfiguration, after: ShardConfiguration): stri
  *
  * @example
  * ```ts
- * import { agreement } from '../paxos/invariants.js'
+ * import { agreement } from 'seedbed/protocols/replicated-log'
  * import { ofEachGroup } from 'seedbed/protocols/shards'
  * ofEachGroup(agreement).name // => 'log-agreement'
  * ```

@@ -43,8 +43,7 @@ const cluster: TrialCluster<KubeObject> = {
  * @example
  * ```ts
  * import { run, scenario } from 'seedbed'
- * import { controllerTrial } from 'seedbed/protocols/orchestrator'
- * import { databaseOperator } from '../database-operator.js'
+ * import { controllerTrial, databaseOperator } from 'seedbed/protocols/orchestrator'
  * const trial = controllerTrial({
  *   servers: { operator: databaseOperator() },
  *   controller: 'operator',
