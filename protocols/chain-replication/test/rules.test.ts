@@ -132,7 +132,7 @@ describe('with reads anywhere', () => {
     const writing = { client: 'c2', at: 310, input: { ...put, value: 2 } }
     const reading = gets.slice(2, 6)
     const { history, trace } = await ask([first, writing, ...reading], { reads, faults })
-    const shown = history.filter(({ input }) => input === get)
+    const shown = history.filter(({ input }) => input.f === get.f)
     expect(shown.map(({ output }) => output)).toEqual([1, 1, 1, 1])
     const delays = shown.map(({ invoked, completed }) => (completed! - invoked) / DELAY)
     expect(new Set(delays)).toEqual(new Set([2, 4]))
