@@ -421,7 +421,8 @@ async function findAndFix(row: Row): Promise<void> {
     project.write({ 'esm/package.json': { type: 'module' }, 'esm/members.test.js': code })
     command = `NODE_OPTIONS='--experimental-vm-modules --disable-warning=ExperimentalWarning' ${test} -- --runInBand`
   }
-  expect(await project.run(0, command)).not.toMatch(/warning/i)
+  // jest names the function that has written to the console.
+  expect(await project.run(0, command)).not.toMatch(/(?<!at print)warning/i)
 }
 
 function findRow(name: string): Row {
