@@ -17,7 +17,7 @@ export function upgradeJournal(lines: readonly Line[], wanted: Line): readonly L
     ...(header.release === '0.0.0' && { code: wanted.code }),
     ...header,
     version: 2,
-    // No release of this format is the current one, whatever number a build has.
+    // A journal of format 1 never comes from the current release, even if the version numbers are equal.
     release: undefined,
     strategy,
   }

@@ -1,4 +1,4 @@
-/** What the real nodes of release 1.0 wrote and sent. Their journals have version 1: no mark, and no numbers of flushes. */
+/** Describes the journals and messages of the real nodes of release 1.0. Their journals have version 1: no mark, and no numbers of flushes. */
 
 export const UNMARKED_JOURNAL_VERSION = 1
 

@@ -7,7 +7,7 @@ const MAX_JSON_DEPTH = 200
 
 type ErrorCode = ReturnType<typeof printParseErrorCode>
 
-/** What the parser expected, by its error code. */
+/** The expected token for each error code of the parser. */
 const EXPECTED: Partial<Record<ErrorCode, string>> = {
   ValueExpected: 'a value',
   PropertyNameExpected: 'the name of a field in double quotes',

@@ -15,7 +15,7 @@ export const LEGACY_SWITCHES = [
   'level-ignores-failed-flush',
   // Stalls of asynchronous storage outlast the faults, and time limits include the grace period of `stop`.
   'effects-outlast-faults',
-  // `kvWorkload` tests recovery with `put`, whatever its mix.
+  // `kvWorkload` tests recovery with `put`, even if the mix excludes `put`.
   'probes-always-put',
   // A rename can survive without its file's content, even if the scenario excludes `partial-write`.
   'unprotected-renames',

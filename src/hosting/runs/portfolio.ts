@@ -1,4 +1,4 @@
-/** What the default strategy needs to know about programs. */
+/** Classifies scenarios of programs for the default strategy. */
 import { getClusterMetadata } from '../../engine/kernel/member-state.js'
 import type { HostingPlugIn } from '../../runs/run/hosting.js'
 import { getDeferrableNemeses } from '../../runs/run/live-faults.js'

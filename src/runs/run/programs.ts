@@ -88,6 +88,6 @@ export function inspectResources(
   }
 }
 
-/** Returns who threw an error, for its message and its id: `a handler of n1`, or just `n1` if the node runs a real program, which has no handlers. */
+/** Returns the source of an error, as its message and its id name it: `a handler of n1`, or just `n1` if the node runs a real program, which has no handlers. */
 export const describeThrower = ({ id, lastEnv }: SimNode): string =>
   lastEnv?.host ? id : `a handler of ${id}`

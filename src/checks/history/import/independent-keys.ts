@@ -7,7 +7,7 @@ import { hasResponseValue } from './operation-names.js'
 
 type Pair = readonly [key: unknown, value: unknown]
 
-/** The models and checks whose operations may consist of steps, whatever their `f`. */
+/** The models and checks in which an operation with any `f` may consist of steps. */
 const MODELS_WITH_STEPS: readonly unknown[] = ['list-append', 'rw-register', 'long-fork', 'log-offsets']
 
 const hasSteps = (f: string, model: string | undefined): boolean =>
@@ -35,7 +35,7 @@ export class IndependentKeyDetector {
 
   constructor(private readonly model: string | undefined) {}
 
-  /** Whether the result is `no`, whatever follows. */
+  /** Whether the result is `no`, and no later event can change it. */
   get isRuledOut(): boolean {
     return this.hasPlainValue
   }

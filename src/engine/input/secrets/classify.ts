@@ -1,4 +1,4 @@
-/** Decides which values of variables are secrets. A value that output has anyway, such as `3000` or `test`, is none. */
+/** Decides which values of variables are secrets. A value that is common in output, such as `3000` or `test`, is not a secret. */
 import { getPassword } from './encodings.js'
 
 /** The last words of the names of secrets. */
@@ -59,7 +59,7 @@ export function classifyName(name: string): 'secret' | 'private' | undefined {
   return SECRET_ENDING.test(words) ? 'secret' : SECRET_WORD.test(words) ? 'private' : undefined
 }
 
-/** @param isPrivate - whether the variable comes from a place for private values, whatever its name */
+/** @param isPrivate - whether the variable comes from a source of private values, such as `envFile` */
 export function classifyVariable(
   name: string,
   value: string,

@@ -111,7 +111,7 @@ function findValue(id: string, source: string | undefined): string | undefined {
 }
 
 /**
- * Returns the value of a variable, which then counts as private, whatever its name.
+ * Returns the value of a variable, and marks that value as private.
  *
  * @throws InputError if the variable is not set
  */

@@ -1,4 +1,4 @@
-/** Identifies the violations of history checks and properties by their kind and the user's data, whatever their message says. */
+/** Identifies the violations of history checks and properties by their kind and the user's data, and not by their message. */
 import type { Violation } from 'seedbed'
 import { listPropertyFields } from '../../../checks/check/default-message.js'
 import type { Anomaly } from '../../../checks/check/transactions/anomaly.js'

@@ -10,7 +10,7 @@ import type { IncidentKinds, ScenarioKind, Strategy } from './strategy.js'
 
 const BLOCK = 20
 
-/** A row of a portfolio: the seeds that one strategy plans. */
+/** A row of a portfolio. It assigns seeds to a strategy. */
 export interface Share {
   /** The positions within a block. */
   readonly at: readonly number[]

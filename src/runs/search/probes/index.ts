@@ -1,5 +1,5 @@
 /**
- * The probes: extra runs that test a test. Each takes a scenario, and returns what it has found. Other folders import only this file.
+ * Probes are extra runs that find mistakes in a scenario or its checks. Each probe returns its findings. Other folders import only this file.
  */
 
 // Does a run depend on more than its seed?
