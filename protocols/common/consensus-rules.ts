@@ -11,17 +11,17 @@ export const MODEL_HINT =
 const MODELS: readonly unknown[] = [kv, counter, register, casRegister, multiRegister]
 const machineCreator = rule.creatorOf('state machine')
 
-const stateMachine: OptionRule = rule.required({
+export const STATE_MACHINE_RULE: OptionRule = {
   ...machineCreator,
   accepts: (value) => machineCreator.accepts(value) && !MODELS.includes(value),
   suggest: (value) =>
     MODELS.includes(value)
       ? MODEL_HINT
       : (machineCreator.suggest!(value) ?? 'For example: { stateMachine: kv }.'),
-})
+}
 
 export const LOG_SERVER_RULES = {
-  stateMachine,
+  stateMachine: rule.required(STATE_MACHINE_RULE),
   electionTimeout: intervalRange,
   heartbeat: positiveTime,
   snapshotThreshold: finiteInteger(0),

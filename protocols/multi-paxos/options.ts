@@ -1,8 +1,8 @@
 import { LARGEST_MESSAGE } from '../../src/engine/kernel/internal.js'
 import { checkLeaderTimes } from '../replicated-log/replicated-log.js'
-import type { StateMachine } from 'seedbed/protocols/state-machines'
+import { kv, type StateMachine } from 'seedbed/protocols/state-machines'
 import { finiteInteger } from '../common/number-limits.js'
-import { LOG_SERVER_RULES } from '../common/consensus-rules.js'
+import { LOG_SERVER_RULES, STATE_MACHINE_RULE } from '../common/consensus-rules.js'
 import * as rule from '../common/option-rules.js'
 
 /** The sizes of the quorums in both phases (H. Howard, D. Malkhi, A. Spiegelman, "Flexible Paxos", 2016). @internal */
@@ -13,8 +13,8 @@ export interface Quorums {
 
 /** Options of `multiPaxos`. Times in ms. @public */
 export interface MultiPaxosOptions {
-  /** Creates the state machine that applies the chosen values. */
-  readonly stateMachine: () => StateMachine
+  /** Creates the state machine that applies the chosen values. Default: `kv`, a key-value store. */
+  readonly stateMachine?: () => StateMachine
   /**
    * The range from which a server draws the time that it waits for a leader before it becomes a proposer. Default: 150
    * to 300.
@@ -48,6 +48,7 @@ const quorumSize = rule.required(finiteInteger(1))
 
 export const MULTI_PAXOS_OPTION_RULES: rule.OptionRules<MultiPaxosOptions> = {
   ...LOG_SERVER_RULES,
+  stateMachine: STATE_MACHINE_RULE,
   window: finiteInteger(1),
   catchUpLimit: finiteInteger(1),
   quorums: rule.objectOf<Quorums>({ phase1: quorumSize, phase2: quorumSize }),
@@ -66,6 +67,7 @@ export type MultiPaxosSettings = Required<Omit<MultiPaxosOptions, 'quorums'>> &
 /** Fills in the defaults. @throws RangeError if the timeouts are incompatible */
 export function resolveMultiPaxosSettings(options: MultiPaxosOptions): MultiPaxosSettings {
   const filled: MultiPaxosSettings = {
+    stateMachine: kv,
     electionTimeout: [150, 300],
     heartbeat: 50,
     window: 8,

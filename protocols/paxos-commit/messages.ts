@@ -84,10 +84,10 @@ export type ConsensusMessage = Phase1a | Phase1b | Phase2a | Phase2b | Refused |
 export type PaxosCommitMessage = ConsensusMessage | WorkMessage
 
 /** Options of `paxosCommit`. Times in ms. @public */
-export interface PaxosCommitOptions
+export interface PaxosCommitOptions<R extends Resource = Resource>
   extends Partial<ResourceManagerSettings>, Partial<TransactionManagerSettings> {
   /** Creates the resource of a participant, at each start. */
-  readonly resource: (node: NodeId) => Resource
+  readonly resource: (node: NodeId) => R
   /** The number of acceptors that may fail. The first 2F+1 nodes are acceptors, and the first one leads. Default: 1. */
   readonly f?: number
   /**

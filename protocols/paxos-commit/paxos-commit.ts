@@ -1,5 +1,5 @@
-import type { Env, Process, ProcessFactory } from 'seedbed'
-import { Records } from 'seedbed/protocols/atomic-commit'
+import type { Env, Process } from 'seedbed'
+import { Records, type Resource } from 'seedbed/protocols/atomic-commit'
 import { allServers, readyFactory } from '../common/ready-factory.js'
 import { CommitLeader, PaxosCommitCoordinator } from './coordinator.js'
 import {
@@ -10,6 +10,7 @@ import {
   PAXOS_COMMIT_RULES,
 } from './messages.js'
 import { PaxosCommitParticipant } from './participant.js'
+import type { CommitServers } from '../atomic-commit/commit-servers.js'
 
 /** The classes of Paxos Commit. Subclasses can change a rule. @internal */
 export interface PaxosCommitClasses {
@@ -34,13 +35,16 @@ export interface PaxosCommitClasses {
  */
 export const paxosCommit = readyFactory(
   'paxosCommit',
-  (options: PaxosCommitOptions, classes: PaxosCommitClasses = {}): ProcessFactory => {
+  <R extends Resource = Resource, Classes = unknown>(
+    options: PaxosCommitOptions<R>,
+    classes?: Classes & PaxosCommitClasses,
+  ): CommitServers<CommitLeader | PaxosCommitCoordinator | PaxosCommitParticipant, Classes, R> => {
     const settings = paxosCommitSettings(options)
     const {
       leader = CommitLeader,
       coordinator = PaxosCommitCoordinator,
       participant = PaxosCommitParticipant,
-    } = classes
+    }: PaxosCommitClasses = classes ?? {}
     return (env: Env<PaxosCommitMessage>): Process => {
       const acceptors = acceptorsOf(env.nodes('server'), settings)
       if (!acceptors.includes(env.id)) return new participant(env, settings)

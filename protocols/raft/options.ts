@@ -1,8 +1,8 @@
 import { LARGEST_MESSAGE } from '../../src/engine/kernel/internal.js'
 import { checkLeaderTimes } from '../replicated-log/replicated-log.js'
-import type { StateMachine } from 'seedbed/protocols/state-machines'
+import { kv, type StateMachine } from 'seedbed/protocols/state-machines'
 import { asTestMistake, InputError } from '../../src/engine/input/input-error.js'
-import { LOG_SERVER_RULES } from '../common/consensus-rules.js'
+import { LOG_SERVER_RULES, STATE_MACHINE_RULE } from '../common/consensus-rules.js'
 import { finiteInteger, timeOrInfinity } from '../common/number-limits.js'
 import * as rule from '../common/option-rules.js'
 import { readOptions } from '../common/read-options.js'
@@ -10,8 +10,8 @@ import { withInputErrors } from '../common/ready-factory.js'
 
 /** Options of `raft`. Times in ms. @public */
 export interface RaftOptions {
-  /** Creates the state machine that applies the log. */
-  readonly stateMachine: () => StateMachine
+  /** Creates the state machine that applies the log. Default: `kv`, a key-value store. */
+  readonly stateMachine?: () => StateMachine
   /** The range from which each election timeout is drawn (§5.2). Default: 150 to 300. */
   readonly electionTimeout?: readonly [min: number, max: number]
   /** How often a leader sends heartbeats, and how often a candidate repeats an unanswered request. Default: 50. */
@@ -88,6 +88,7 @@ export interface RaftOptions {
 
 export const RAFT_OPTION_RULES: rule.OptionRules<RaftOptions> = {
   ...LOG_SERVER_RULES,
+  stateMachine: STATE_MACHINE_RULE,
   maxEntriesPerMessage: finiteInteger(1),
   preVote: rule.boolean,
   checkQuorum: rule.boolean,
@@ -112,6 +113,7 @@ export type RaftSettings = Required<RaftOptions>
 export function resolveRaftSettings(options: RaftOptions): RaftSettings {
   const { reads = 'log', membership = 'fixed' } = options
   const filled: RaftSettings = {
+    stateMachine: kv,
     electionTimeout: [150, 300],
     heartbeat: 50,
     maxEntriesPerMessage: 64,

@@ -1,6 +1,5 @@
 import type { Env, NodeId, Process, View } from 'seedbed'
 import { rejectionOf } from '../../src/engine/kernel/internal.js'
-import { kv } from 'seedbed/protocols/state-machines'
 import { hasTerm, RaftClients } from './core/clients.js'
 import { type Log, WholeLog } from './core/log.js'
 import type { RaftMessage } from './messages.js'
@@ -30,7 +29,7 @@ export class PlainRaft extends RaftClients implements Process<RaftMessage> {
    * @throws InputError for any other option, and when the times cannot work together
    */
   constructor(env: Env<RaftMessage>, options: Partial<PlainOptions> = {}) {
-    super(env, resolvePlainSettings({ ...options, stateMachine: options?.stateMachine ?? kv }))
+    super(env, resolvePlainSettings({ ...options }))
   }
 
   start(): void {

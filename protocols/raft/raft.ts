@@ -1,5 +1,4 @@
 import { type Env, type Process, type Makes, type ProcessFactory, type View } from 'seedbed'
-import { kv } from 'seedbed/protocols/state-machines'
 import { hasTerm } from './core/clients.js'
 import type { RaftMessage } from './messages.js'
 import {
@@ -156,19 +155,19 @@ export type RaftClass = new (env: Env<RaftMessage>, settings: RaftSettings) => R
  *
  * @example
  * ```ts
- * import { kv, raft } from 'seedbed/protocols/raft'
- * const server = raft({ stateMachine: kv, electionTimeout: [150, 300] })
+ * import { raft } from 'seedbed/protocols/raft'
+ * const server = raft({ electionTimeout: [150, 300] })
  * ```
  * @public
  */
 export const raft = readyFactory(
   'raft',
-  (options: RaftOptions, server: RaftClass = Raft): ProcessFactory<RaftMessage> & Makes<Raft> => {
+  (options: RaftOptions = {}, server: RaftClass = Raft): ProcessFactory<RaftMessage> & Makes<Raft> => {
     const filled = resolveRaftSettings(options)
     return (env: Env<RaftMessage>) => new server(env, filled)
   },
   {
-    usual: { stateMachine: kv, ...hasty },
+    usual: hasty,
     options: RAFT_OPTION_RULES,
     // After membership changes, any one server may be the only voter.
     quorum: (count, { membership = 'fixed' }) => (membership === 'fixed' ? Math.floor(count / 2) + 1 : count),

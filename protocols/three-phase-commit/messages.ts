@@ -48,10 +48,10 @@ export type ThirdPhaseMessage = Precommit | Precommitted | StateRequest | StateR
 export type ThreePhaseMessage = ThirdPhaseMessage | CommitMessage | TwoPhaseMessage
 
 /** Options of `threePhaseCommit`. Times in ms. All timeouts depend on the assumed bound for messages. @public */
-export interface ThreePhaseOptions
+export interface ThreePhaseOptions<R extends Resource = Resource>
   extends Partial<ResourceManagerSettings>, Partial<TransactionManagerSettings> {
   /** Creates the resource of a participant, at each start. */
-  readonly resource: (node: NodeId) => Resource
+  readonly resource: (node: NodeId) => R
   /**
    * The longest time that a message may take. A server that has not answered after two of them, and a little more,
    * counts as down. Default: 10.

@@ -1,10 +1,11 @@
-import type { Env, NodeId, Process, ProcessFactory } from 'seedbed'
+import type { Env, NodeId, Process } from 'seedbed'
 import {
   type Branch,
   type BranchWork,
   type Outcome,
   type Prepare,
   Records,
+  type Resource,
   type Transaction,
 } from 'seedbed/protocols/atomic-commit'
 import { isInDoubt } from '../atomic-commit/resource-manager.js'
@@ -28,6 +29,7 @@ import {
   threePhaseSettings,
   THREE_PHASE_RULES,
 } from './messages.js'
+import type { CommitServers } from '../atomic-commit/commit-servers.js'
 
 /**
  * The coordinator of three-phase commit (D. Skeen, "Nonblocking Commit Protocols", 1981). Before any participant
@@ -308,9 +310,13 @@ export interface ThreePhaseClasses {
  */
 export const threePhaseCommit = readyFactory(
   'threePhaseCommit',
-  (options: ThreePhaseOptions, classes: ThreePhaseClasses = {}): ProcessFactory => {
+  <R extends Resource = Resource, Classes = unknown>(
+    options: ThreePhaseOptions<R>,
+    classes?: Classes & ThreePhaseClasses,
+  ): CommitServers<ThreePhaseCoordinator | ThreePhaseParticipant, Classes, R> => {
     const settings = threePhaseSettings(options)
-    const { coordinator = ThreePhaseCoordinator, participant = ThreePhaseParticipant } = classes
+    const { coordinator = ThreePhaseCoordinator, participant = ThreePhaseParticipant }: ThreePhaseClasses =
+      classes ?? {}
     return (env: Env<ThreePhaseMessage>): Process =>
       env.id === env.nodes('server')[0] ? new coordinator(env, settings) : new participant(env, settings)
   },

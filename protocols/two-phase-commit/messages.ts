@@ -90,9 +90,9 @@ export interface HeuristicReport {
 }
 
 /** Options of `twoPhaseCommit`. Times in ms. @public */
-export interface TwoPhaseOptions {
+export interface TwoPhaseOptions<R extends Resource = Resource> {
   /** Creates the resource of a participant, at each start. */
-  readonly resource: (node: NodeId) => Resource
+  readonly resource: (node: NodeId) => R
   /** How long the coordinator waits for the work, and then for the votes, before it aborts. Default: 120, or 240 with `initiator: 'participant'`. */
   readonly patience?: number
   /** How long finished work waits for a prepare message before it is rolled back. Default: 100. */

@@ -1,5 +1,5 @@
-import { type Env, type Process, type ProcessFactory } from 'seedbed'
-import { Records } from 'seedbed/protocols/atomic-commit'
+import { type Env, type Process } from 'seedbed'
+import { Records, type Resource } from 'seedbed/protocols/atomic-commit'
 import { Colocated } from '../atomic-commit/colocated.js'
 import {
   TWO_PHASE_OPTION_RULES,
@@ -14,6 +14,7 @@ import { HeuristicCoordinator } from './xa/heuristic-coordinator.js'
 import { XaParticipant } from './xa/xa-participant.js'
 import { TwoPhaseParticipant } from './participant.js'
 import { allServers, readyFactory } from '../common/ready-factory.js'
+import type { CommitServers } from '../atomic-commit/commit-servers.js'
 
 /** The classes of two-phase commit. Subclasses can change a rule. @internal */
 export interface TwoPhaseClasses {
@@ -37,10 +38,19 @@ export interface TwoPhaseClasses {
  */
 export const twoPhaseCommit = readyFactory(
   'twoPhaseCommit',
-  (options: TwoPhaseOptions, classes: TwoPhaseClasses = {}): ProcessFactory => {
+  <R extends Resource = Resource, Classes = unknown>(
+    options: TwoPhaseOptions<R>,
+    classes?: Classes & TwoPhaseClasses,
+  ): CommitServers<
+    TwoPhaseCoordinator | TwoPhaseParticipant | HeuristicCoordinator | XaParticipant | Colocated,
+    Classes,
+    R
+  > => {
     const settings = resolveTwoPhaseSettings(options)
-    const { coordinator = selectCoordinatorClass(settings), participant = selectParticipantClass(settings) } =
-      classes
+    const {
+      coordinator = selectCoordinatorClass(settings),
+      participant = selectParticipantClass(settings),
+    }: TwoPhaseClasses = classes ?? {}
     return (env: Env<TwoPhaseMessage>): Process => {
       const createParticipant = (): TwoPhaseParticipant =>
         new participant(env, settings.resource(env.id), settings)

@@ -3,6 +3,7 @@ import type { Operation } from '../history/index.js'
 import { DefinitionSite } from './definition-site.js'
 import type { PendingProgramCall } from './open-call.js'
 import type { LinearizabilityResult } from './linearizability/result.js'
+import type { DeferredCall, FromScenario, NoCall } from './inference.js'
 
 /** A node, as checks see it. Checks may read its process, but must not change it. @public */
 export interface NodeView<P = any> {
@@ -264,7 +265,7 @@ export interface Monitor {
  * Otherwise the campaign has not tested what it claims to test.
  * @public
  */
-export interface Sometimes {
+export interface Sometimes<_Nodes = unknown> {
   readonly name: string
   /** A `conformance` goal is not required when the scenario's processes are replaced by another implementation. Default: `guarantee`. */
   readonly kind?: Check['kind']
@@ -287,10 +288,10 @@ export interface Sometimes {
 }
 
 /** Observes one run for a coverage goal. The hooks are those of `Monitor`, and return true when the goal is reached. @public */
-export interface SometimesMonitor {
-  changed?(node: NodeView): boolean
-  wrote?(node: NodeView): boolean
-  noted?(node: NodeView, kind: string, data: any): boolean
+export interface SometimesMonitor<P = any> {
+  changed?(node: NodeView<P>): boolean
+  wrote?(node: NodeView<P>): boolean
+  noted?(node: NodeView<P>, kind: string, data: any): boolean
   /** Restricts the `noted` hook to calls of `env.note(kind, data)` with one of these kinds. Default: all kinds. */
   readonly kinds?: readonly string[]
   sent?(message: MessageView): boolean
@@ -298,8 +299,13 @@ export interface SometimesMonitor {
   end?(run: RunEnd): boolean
 }
 
-/** A property that every simulation run must satisfy. `monitor` creates a fresh observer for each run. @public */
-export interface Check {
+/**
+ * A property that every simulation run must satisfy. `monitor` creates a fresh observer for each run.
+ *
+ * @typeParam _Nodes - the types of the nodes, which `scenario` passes to the checks that are written inside it
+ * @public
+ */
+export interface Check<_Nodes = unknown> {
   /** The line that defines the check. @internal */
   readonly origin?: DefinitionSite
   /** For a linearizability check: the name of its sequential model, such as `kv`. @internal */
@@ -390,6 +396,17 @@ export interface Violation {
 /** @public */
 export const PASS: CheckResult = { verdict: 'pass' }
 
+/** The hooks of `SometimesMonitor`, which may also return nothing. */
+type GoalHooks<P> = {
+  readonly [K in keyof SometimesMonitor]: SometimesMonitor<P>[K] extends
+    | ((...given: infer A) => boolean)
+    | undefined
+    ? (...given: A) => boolean | void
+    : SometimesMonitor[K]
+}
+
+/** @hidden See `DeferredCall`. */
+export function sometimes<_>(...none: NoCall): DeferredCall
 /**
  * Defines a coverage goal: a state that at least one run of a large campaign must reach.
  *
@@ -404,16 +421,11 @@ export const PASS: CheckResult = { verdict: 'pass' }
  * ```
  * @public
  */
-export function sometimes(
+export function sometimes<P = any>(
   name: string,
-  monitor: (run: RunView) => {
-    readonly [K in keyof SometimesMonitor]: SometimesMonitor[K] extends
-      | ((...given: infer A) => boolean)
-      | undefined
-      ? (...given: A) => boolean | void
-      : SometimesMonitor[K]
-  },
-): Sometimes {
+  monitor: (run: RunView) => GoalHooks<P>,
+): Sometimes<FromScenario<'process', P>>
+export function sometimes(name: string, monitor: (run: RunView) => GoalHooks<unknown>): Sometimes {
   return { name, origin: new DefinitionSite(), isState: true, monitor: monitor as Sometimes['monitor'] }
 }
 

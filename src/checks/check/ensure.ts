@@ -6,12 +6,15 @@ import { interpretCondition, requireDataReturnValue, UnusableCheck } from './ret
 import { DEFAULT_MESSAGES, DETAILS } from './default-message.js'
 import { DefinitionSite } from './definition-site.js'
 import { isHosted } from '../../engine/kernel/member-state.js'
+import type { DeferredCall, FromScenario, NoCall, UntypedServers } from './inference.js'
 
 /** Thrown to abort a condition when it reads a server that is not running. */
 const NOT_RUNNING_ERROR = new Error(
   'this server is not running; the check is called again after the next event',
 )
 
+/** @hidden See `DeferredCall`. */
+export function ensure<_>(...none: NoCall): DeferredCall
 /**
  * Checks a safety invariant on the servers after every event. The condition gets their processes by name, and returns true if it holds.
  * Otherwise it returns false or an error message. Any other return value is an error, so a mistake in the condition cannot pass.
@@ -42,7 +45,12 @@ const NOT_RUNNING_ERROR = new Error(
  * ```
  * @public
  */
-export function ensure<S extends object = Readonly<Record<string, any>>, M = any>(
+export function ensure<S extends object = UntypedServers, M = any>(
+  name: string,
+  condition: (servers: S, memory: M) => boolean | string,
+  options?: { readonly memory?: () => M },
+): Check<FromScenario<'servers', S>>
+export function ensure<S extends object, M>(
   name: string,
   condition: (servers: S, memory: M) => boolean | string,
   options: { readonly memory?: () => M } = {},

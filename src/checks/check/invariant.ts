@@ -1,10 +1,13 @@
 import { toViolationMessage } from './return-values.js'
 import type { Check, Finding, NodeView, RunView } from './check.js'
 import { DefinitionSite } from './definition-site.js'
+import type { DeferredCall, FromScenario, NoCall } from './inference.js'
 
 /** Called once for each run. Returns a function that checks a node and returns a violation message, if any. */
 type NodeCheckFactory<P> = (run: RunView) => (node: NodeView<P>) => Finding
 
+/** @hidden See `DeferredCall`. */
+export function invariant<_>(...none: NoCall): DeferredCall
 /**
  * Defines a property that must hold after every event. `watch` is called once for each run, and returns a function that is called after
  * each event with the node that has just acted. Data about the past (history variables) belongs in its closure. The function returns a
@@ -29,10 +32,13 @@ type NodeCheckFactory<P> = (run: RunView) => (node: NodeView<P>) => Finding
  * ```
  * @public
  */
+export function invariant<P>(name: string, watch: NodeCheckFactory<P>): Check<FromScenario<'process', P>>
 export function invariant<P>(name: string, watch: NodeCheckFactory<P>): Check {
   return createInvariant(name, 'changed', watch)
 }
 
+/** @hidden See `DeferredCall`. */
+export function recordInvariant<_>(...none: NoCall): DeferredCall
 /**
  * Defines a property of records on disks. It is like `invariant`, but is checked only after events with a write, and when a node has come
  * up or gone down. This is faster, because most events write nothing.
@@ -51,6 +57,10 @@ export function invariant<P>(name: string, watch: NodeCheckFactory<P>): Check {
  * ```
  * @public
  */
+export function recordInvariant<P>(
+  name: string,
+  watch: NodeCheckFactory<P>,
+): Check<FromScenario<'process', P>>
 export function recordInvariant<P>(name: string, watch: NodeCheckFactory<P>): Check {
   return createInvariant(name, 'wrote', watch)
 }

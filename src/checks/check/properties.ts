@@ -8,7 +8,10 @@ import { PredicateEvaluator } from './predicate.js'
 import { formatHistoryValue } from './values.js'
 import { DEFAULT_MESSAGES, DETAILS } from './default-message.js'
 import { DefinitionSite } from './definition-site.js'
+import type { DeferredCall, FromScenario, NoCall } from './inference.js'
 
+/** @hidden See `DeferredCall`. */
+export function always<_>(...none: NoCall): DeferredCall
 /**
  * Checks a safety property: a predicate is true after every event, □p (Pnueli, “The Temporal Logic of Programs”, 1977). The predicate gets all
  * running nodes. It may return an error message in place of false, as in `stock >= 0 || 'oversold'`. A string that it merely read from a
@@ -32,7 +35,8 @@ import { DefinitionSite } from './definition-site.js'
  * ```
  * @public
  */
-export function always<P = any>(name: string, predicate: Predicate<P>): Check {
+export function always<P = any>(name: string, predicate: Predicate<P>): Check<FromScenario<'process', P>>
+export function always<P>(name: string, predicate: Predicate<P>): Check {
   return createSafetyCheck<P>(name, predicate, (asked, moment, node) => {
     const found = asked.requires(moment)
     return found === true
@@ -75,6 +79,8 @@ function describeEvent({ id, up }: NodeView, { notes }: Moment): string {
   return `${event} ${DETAILS.noted} ${noteTexts.join(', ')}`
 }
 
+/** @hidden See `DeferredCall`. */
+export function never<_>(...none: NoCall): DeferredCall
 /**
  * Checks that a predicate is never true after an event of a run: □¬p. Use it to forbid a state or an `env.note` call; see `always`.
  *
@@ -92,12 +98,15 @@ function describeEvent({ id, up }: NodeView, { notes }: Moment): string {
  * ```
  * @public
  */
-export function never<P = any>(name: string, predicate: Predicate<P>): Check {
+export function never<P = any>(name: string, predicate: Predicate<P>): Check<FromScenario<'process', P>>
+export function never<P>(name: string, predicate: Predicate<P>): Check {
   return createSafetyCheck<P>(name, predicate, (asked, moment, node) =>
     asked.holds(moment) ? `${DEFAULT_MESSAGES.isTrue} ${describeEvent(node, moment)}` : undefined,
   )
 }
 
+/** @hidden See `DeferredCall`. */
+export function eventually<_>(...none: NoCall): DeferredCall
 /**
  * Checks a liveness property: a predicate is true after at least one event, ◇p. Otherwise the run fails when the time limit in the recovery phase has
  * passed. Without a recovery phase, it is undecided; see `leadsTo`. A moment before the faults counts too, so use `settles` to test recovery.
@@ -120,8 +129,9 @@ export function never<P = any>(name: string, predicate: Predicate<P>): Check {
 export function eventually<P = any>(
   name: string,
   predicate: Predicate<P>,
-  options: LivenessOptions = {},
-): Check {
+  options?: LivenessOptions,
+): Check<FromScenario<'process', P>>
+export function eventually<P>(name: string, predicate: Predicate<P>, options: LivenessOptions = {}): Check {
   return createLivenessCheck<P>(
     name,
     [predicate],
@@ -160,6 +170,8 @@ const NOT_TRUE_AFTER_FAULTS_WARNING = appendWarningCode(
   'was true only before the faults had ended, which is enough for eventually. To require it after the faults, use settles',
 )
 
+/** @hidden See `DeferredCall`. */
+export function leadsTo<_>(...none: NoCall): DeferredCall
 /**
  * Checks that whenever `when` is true, `then` is true at the same time or later: □(when → ◇then), the “leads to” of Owicki & Lamport
  * (“Proving Liveness Properties of Concurrent Programs”, 1982).
@@ -185,6 +197,12 @@ const NOT_TRUE_AFTER_FAULTS_WARNING = appendWarningCode(
  * @public
  */
 export function leadsTo<P = any>(
+  name: string,
+  when: Predicate<P>,
+  then: Predicate<P>,
+  options?: LivenessOptions,
+): Check<FromScenario<'process', P>>
+export function leadsTo<P>(
   name: string,
   when: Predicate<P>,
   then: Predicate<P>,

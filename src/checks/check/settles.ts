@@ -5,7 +5,10 @@ import { tryOrFalse } from './check-coverage.js'
 import { DEFAULT_MESSAGES, DETAILS } from './default-message.js'
 import { type LivenessOptions, parseLivenessLimit } from './obligation.js'
 import { DefinitionSite } from './definition-site.js'
+import type { DeferredCall, FromScenario, NoCall, UntypedServers } from './inference.js'
 
+/** @hidden See `DeferredCall`. */
+export function settles<_>(...none: NoCall): DeferredCall
 /**
  * Checks a liveness property: after the faults, a condition becomes true and stays true, ◇□p. It takes the same function as `ensure`. In the
  * recovery phase, the function gets the running servers that can reach each other. Its return values before that phase are ignored.
@@ -28,7 +31,12 @@ import { DefinitionSite } from './definition-site.js'
  * ```
  * @public
  */
-export function settles<S extends object = Readonly<Record<string, any>>, M = any>(
+export function settles<S extends object = UntypedServers, M = any>(
+  name: string,
+  condition: (servers: S, memory: M) => boolean | string,
+  options: LivenessOptions & { readonly within: number; readonly memory?: () => M },
+): Check<FromScenario<'servers', S>>
+export function settles<S extends object, M>(
   name: string,
   condition: (servers: S, memory: M) => boolean | string,
   options: LivenessOptions & { readonly within: number; readonly memory?: () => M },

@@ -95,8 +95,11 @@ export interface ClientProcess<M = any, I = any> extends Process<M> {
   invoke(input: I, id: number): void | Promise<void>
 }
 
+/** A process, which may have fields and no handler. `Process` alone would reject such an object, because all of its members are optional. */
+type AnyProcess<M> = Process<M> & object & { readonly then?: never }
+
 /** Creates the process of a node: a class whose constructor takes the environment, or a function. @public */
-export type ProcessFactory<M = any> = (new (env: any) => Process<M>) | ((env: any) => Process<M>)
+export type ProcessFactory<M = any> = (new (env: any) => AnyProcess<M>) | ((env: any) => AnyProcess<M>)
 
 /** Creates the process of a client. @public */
 export type ClientFactory<M = any> = (new (env: any) => ClientProcess<M>) | ((env: any) => ClientProcess<M>)

@@ -1,24 +1,47 @@
 import { InputError, invalidArgument, invalidValue, unknownWord } from '../../engine/input/index.js'
 import { createProcess, type Env, type ProcessFactory } from '../../engine/kernel/index.js'
 import { type FactoryModifier, getTraits } from './factory-traits.js'
+import type { Makes, ProcessOf } from './types.js'
 
 type FactoryBuilder = (options?: any, classes?: any) => ProcessFactory
+
+type ClassesOf<F extends FactoryBuilder> = NonNullable<Parameters<F>[1]>
+
+/** Whether `F` takes a class, and says that its processes are instances of it. */
+type MakesItsClass<F extends FactoryBuilder> = '~makes' extends keyof ReturnType<F>
+  ? ClassesOf<F> extends new (...given: never) => ProcessOf<ReturnType<F>>
+    ? true
+    : false
+  : false
+
+type SubclassFactory<F extends FactoryBuilder, C> = C extends new (...given: never) => infer P
+  ? ProcessFactory & Makes<P>
+  : ReturnType<F>
+
+/** `F` with the type of the given subclass in its result. `C` has no constraint, so that a union of such functions can be called. */
+type WithSubclass<F extends FactoryBuilder> = undefined extends Parameters<F>[0]
+  ? <C>(options?: Parameters<F>[0], subclass?: C & ClassesOf<F>) => SubclassFactory<F, C>
+  : <C>(options: Parameters<F>[0], subclass?: C & ClassesOf<F>) => SubclassFactory<F, C>
 
 /**
  * A function that creates process factories, such as `raft(options, Class)`. Its method `with` modifies a scenario's processes:
  * `raft.with(Class)`. @public
  */
-export type Adaptable<F extends FactoryBuilder> = F & {
+export type Adaptable<F extends FactoryBuilder> = (MakesItsClass<F> extends true ? WithSubclass<F> : F) & {
   /**
    * Replaces classes of a scenario's own processes. The processes keep the options of the scenario, including its parameters, except those
    * given here. Pass the result to `variant` or to a mutant.
    *
    * Without such a scenario, the processes have the protocol's usual options.
    */
-  with(
-    classes: NonNullable<Parameters<F>[1]>,
+  with<C>(
+    classes: MakesItsClass<F> extends true ? C & ClassesOf<F> : ClassesOf<F>,
     options?: Partial<NonNullable<Parameters<F>[0]>>,
-  ): ReturnType<F>
+  ): MakesItsClass<F> extends true
+    ? SubclassFactory<F, C>
+    : '~makes' extends keyof ReturnType<F>
+      ? ProcessFactory
+      : ReturnType<F>
 }
 
 /**

@@ -13,8 +13,10 @@ import { PREPARE_INPUT } from '../../engine/kernel/process.js'
 import { formatOperationId } from '../../engine/kernel/request-id.js'
 import type { Clients } from './options.js'
 import { createRequestWorkload, type Load, type RequestSite } from './requests.js'
-import type { Makes, ProcessOf } from './types.js'
+import type { CheckedRequest, ExpectedRequest, InferResult, KeepKind, OfAnyKind } from './request-types.js'
+import type { IsUntyped, Makes, NameOf, ProcessOf } from './types.js'
 import type { Workload } from './workload.js'
+import type { FromScenario, NoCall } from '../../checks/check/inference.js'
 
 /** Options of `callers`. @public */
 export interface CallersOptions<I = any> {
@@ -55,6 +57,35 @@ const MAX_EARLIER_OPERATIONS = 100
 
 type CallTarget = NodeId | readonly NodeId[] | ProcessFactory
 
+type NamesIn<To> = To extends readonly (infer One)[] ? One : To
+
+type ClientOf<To> = To extends ProcessFactory ? ProcessOf<To> : { '~calls': NamesIn<To> }
+
+/** Rejects a literal name that none of the servers `N` has. */
+type KnownTarget<To, N> =
+  IsUntyped<N> extends true
+    ? To
+    : string extends NamesIn<To>
+      ? To
+      : [NamesIn<To>] extends [NameOf<N> | ProcessFactory]
+        ? To
+        : NameOf<N> | readonly NameOf<N>[]
+
+/** `CallersOptions` whose requests of type `I` must fit the type `Expected`, unless a function `Prepare` changes them. */
+interface CheckedCallersOptions<I, Expected, Prepare> extends Omit<CallersOptions<I>, 'request' | 'prepare'> {
+  /** Returns the request of a client, as plain data. */
+  readonly request: ((
+    site: RequestSite,
+  ) => CheckedRequest<I, unknown extends Prepare ? Expected : unknown> | KeepKind<I>) &
+    InferResult<I>
+  /** Changes a request just before it is sent; see `CallersOptions`. */
+  readonly prepare?: ((
+    request: I,
+    earlier: readonly CompletedOperation<I>[],
+  ) => I | NoInfer<OfAnyKind<I>> | (unknown extends Expected ? never : Expected)) &
+    Prepare
+}
+
 /** The options of `callers` with a workload, such as `kvWorkload()`, instead of the options that generate requests. */
 export type CallersWorkloadOptions = Omit<CallersOptions, 'request' | 'requests' | 'load' | 'keepsTimes'> & {
   readonly workload: Workload
@@ -73,6 +104,12 @@ const CALLERS_OPTION_KEYS: Record<keyof CallersOptions | 'workload', true> = {
   workload: true,
 }
 
+interface DeferredClients extends Clients {
+  (): never
+}
+
+/** @hidden See `DeferredCall`. */
+export function callers<_>(...none: NoCall): DeferredClients
 /**
  * Creates clients that call a server with `env.call`, one request at a time. An operation with a response ends as `ok`. After an error or a
  * timeout its outcome is unknown (`info`), because the server may have executed the request. After a `Refusal`, the client tries the leader
@@ -102,15 +139,10 @@ const CALLERS_OPTION_KEYS: Record<keyof CallersOptions | 'workload', true> = {
  * ```
  * @public
  */
-export function callers<I = any, const To extends CallTarget = CallTarget>(
-  server: To,
-  options: CallersOptions<I> | CallersWorkloadOptions,
-): Clients<
-  ProcessFactory &
-    Makes<
-      To extends ProcessFactory ? ProcessOf<To> : { '~calls': To extends readonly (infer One)[] ? One : To }
-    >
->
+export function callers<I = any, const To extends CallTarget = CallTarget, N = unknown, Prepare = unknown>(
+  server: KnownTarget<To, N>,
+  options: CheckedCallersOptions<I, ExpectedRequest<ClientOf<To>, N>, Prepare> | CallersWorkloadOptions,
+): Clients<ProcessFactory & Makes<ClientOf<To>>, FromScenario<'servers', N>>
 export function callers(server: CallTarget, options: CallersOptions | CallersWorkloadOptions): Clients {
   const servers = typeof server === 'function' ? [] : [server].flat()
   if (

@@ -3,6 +3,8 @@ import type { FaultDefinition, FaultModel, FaultSource } from '../../engine/faul
 import type { ClientFactory, Limits, NodeId, ProcessFactory } from '../../engine/kernel/index.js'
 import type { Latency, NetworkOptions } from '../../engine/network/index.js'
 import type { Workload } from './workload.js'
+import type { CheckedNodes } from './check-types.js'
+import type { ClientState, NodesOf } from './types.js'
 import type { SetUp } from './set-up.js'
 import type { DefinitionSite } from '../../checks/check/definition-site.js'
 
@@ -10,11 +12,11 @@ import type { DefinitionSite } from '../../checks/check/definition-site.js'
 export type Parameters = Readonly<Record<string, number | string | boolean>>
 
 /** The servers of a scenario: nodes of the role `server`. Use `services` for servers of several kinds. @public */
-export interface Servers<F = ProcessFactory, Name extends string = string> {
+export interface Servers<F = ProcessFactory, Name = string> {
   readonly count: number
   readonly process: F | ProcessFactory
   /** The names of the nodes. Default: n1, n2, … */
-  readonly names?: readonly Name[] | readonly string[]
+  readonly names?: readonly (Name & string)[] | readonly string[]
   /**
    * The number of healthy servers that the system needs to make progress. Default: what a ready protocol requires, or a majority. If
    * cluster membership changes during a run, set it to `count`, because the current quorum may need any of the servers.
@@ -31,7 +33,7 @@ export interface Servers<F = ProcessFactory, Name extends string = string> {
 }
 
 /** The clients of a scenario: nodes c1, c2, … of the role `client`. Node faults affect clients only if they name them explicitly. @public */
-export interface Clients<F = ProcessFactory> {
+export interface Clients<F = ProcessFactory, _Nodes = unknown> {
   readonly count: number
   /** Creates processes that implement `ClientProcess`. */
   readonly process: F | ProcessFactory | ClientFactory
@@ -63,10 +65,12 @@ interface RequestChanges {
   readonly body?: string
 }
 
+type NodesOfChecks<F, G, Name extends string> = CheckedNodes<NodesOf<F, Name>, ClientState<G>>
+
 /** The options of a scenario. Times are in ms. @public */
 export interface ScenarioOptions<F = ProcessFactory, G = ProcessFactory, Name extends string = string> {
   readonly servers: Servers<F, Name>
-  readonly clients?: Clients<G>
+  readonly clients?: Clients<G, { servers: NodesOf<F, Name> }>
   readonly network?: NetworkOptions
   /** The duration of a flush without faults. Default: no time. */
   readonly disk?: { readonly flush?: Latency }
@@ -92,7 +96,7 @@ export interface ScenarioOptions<F = ProcessFactory, G = ProcessFactory, Name ex
    * minutes(180))`. Default: `2030-01-01`.
    */
   readonly startDate?: string | readonly string[]
-  readonly checks: readonly Check[]
+  readonly checks: readonly Check<NodesOfChecks<F, G, Name>>[]
   /**
    * The conformance rules (implementation-specific checks) to apply: all, none, or those with these names. Default: the rules that `checks`
    * lists individually, but not those from a protocol's array, such as `raftInvariants`.
@@ -121,7 +125,7 @@ export interface ScenarioOptions<F = ProcessFactory, G = ProcessFactory, Name ex
   /** The script and options of a scripted test. Set by `story`. @internal */
   readonly story?: StoryParts | undefined
   /** Coverage goals: states that at least one run of a campaign must reach. */
-  readonly sometimes?: readonly Sometimes[]
+  readonly sometimes?: readonly Sometimes<NodesOfChecks<F, G, Name>>[]
   /**
    * Whether to add the default checks. If the scenario has clients and no check of its own that waits for recovery, it must recover within
    * 30 s (`recovers`). In a campaign, some fault must take effect, as must each kind in `customFaults`, and some client must get a response. Default: true.

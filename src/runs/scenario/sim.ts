@@ -53,6 +53,17 @@ type WithNodeRefs<F, N> = {
             : F[K]
 }
 
+/** Marks a process that stories may read as `sim.node(name).process.field`, without a test for null. */
+export interface NamedWithoutNull {
+  readonly '~withoutNull'?: true
+}
+
+type Running<P> = 0 extends 1 & P
+  ? unknown
+  : '~withoutNull' extends keyof P
+    ? { readonly process: object }
+    : unknown
+
 export type Truthy<T> = Exclude<T, false | 0 | '' | null | undefined>
 
 /** A message that is in flight. @public */
@@ -128,7 +139,8 @@ export interface Sim<S = Scenario> {
   readonly random: RandomStream
   node<T extends string>(
     name: KnownName<T, NameOf<ScenarioNodes<S>> | ClientName>,
-  ): NodeView<T extends ClientName ? any : ProcessAt<ScenarioNodes<S>, T>>
+  ): NodeView<T extends ClientName ? any : ProcessAt<ScenarioNodes<S>, T>> &
+    Running<ScenarioNodes<S>[keyof ScenarioNodes<S>]>
 
   /**
    * Returns a precondition if it is truthy, and otherwise discards this seed. A campaign continues with the next seed. The campaign is
@@ -201,7 +213,7 @@ export interface Sim<S = Scenario> {
     ...groups: AreKnownNodeNames<S, T> extends true ? T : readonly (readonly AnyNode<S>[])[]
   ): FaultHandle
   /** Begins a fault of any kind, or one from `defineFault`, with the fields that it has in a plan. Nodes may be names or objects. */
-  inject<K extends FaultKind | FaultDefinition<any>, T extends string>(
+  inject<K extends FaultKind | FaultDefinition, T extends string>(
     kind: K,
     fields: K extends FaultKind
       ? WithNodeRefs<FaultParameters<K>, SimNodeRef<S, T>>

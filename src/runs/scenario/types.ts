@@ -37,11 +37,24 @@ export type ProcessOf<F> = 0 extends 1 & F
     : never
 
 /** Maps each server's name to the type of its process. */
-export type NodesOf<F, Name extends string> = 0 extends 1 & ProcessOf<F>
+export type NodesOf<F, Name extends string> = [F] extends [never]
   ? Record<string, any>
-  : [ProcessOf<F>] extends [{ '~nodes': infer N }]
-    ? N
-    : Record<Name, ProcessOf<F>>
+  : 0 extends 1 & ProcessOf<F>
+    ? Record<string, any>
+    : [ProcessOf<F>] extends [{ '~nodes': infer N }]
+      ? N
+      : Record<[Name] extends [never] ? `n${number}` : Name, ProcessOf<F>>
+
+/** Whether nothing is known about the nodes `N`, also because the compiler has not inferred them yet. */
+export type IsUntyped<N> = [N] extends [never]
+  ? true
+  : unknown extends N
+    ? true
+    : string extends keyof N
+      ? 0 extends 1 & N[keyof N]
+        ? true
+        : false
+      : false
 
 export type NameOf<N> = keyof N & string
 
@@ -161,6 +174,13 @@ export type ClientProtocol<C, N> = 0 extends 1 & C
     : C extends { '~members': true }
       ? MemberProtocol<Extract<N[keyof N], { exports: unknown }>['exports']>
       : { request: HandlerInput<C, 'invoke'>; reply: C extends { '~reply': infer R } ? R : any }
+
+/** The process that checks see on a client with the factory `G`; `never` for the clients of `callers`, which have no state. */
+export type ClientState<G> = [G] extends [never]
+  ? never
+  : 0 extends 1 & ProcessOf<G>
+    ? ProcessOf<G>
+    : Exclude<ProcessOf<G>, { '~calls': unknown } | { '~members': true }>
 
 type PrimitiveOf<T> = T extends string ? string : T extends number ? number : boolean
 

@@ -1,5 +1,5 @@
 import { recordCreationStack } from './origin.js'
-import type { Sometimes } from '../../checks/check/index.js'
+import type { Check, Sometimes } from '../../checks/check/index.js'
 import { InputError, rejectUnknownFields } from '../../engine/input/index.js'
 import type { ClientFactory, ProcessFactory } from '../../engine/kernel/index.js'
 import { adapted } from './adaptable.js'
@@ -9,6 +9,7 @@ import type { Parameters, ScenarioOptions } from './options.js'
 import { checkScenario, checkScenarioName, configure, type Scenario } from './scenario.js'
 import { type FactoryModifier, getTraits, replaceServerFactory } from './factory-traits.js'
 import { replaceFaults, normalizeFaultOptions } from './fault-options.js'
+import type { CheckedNodes } from './check-types.js'
 import type { ClientProtocol, ParameterOverrides, NameOf, NodesOf, ProcessOf } from './types.js'
 import { validateScenarioOptions } from './validate-parts.js'
 import type { Workload } from './workload.js'
@@ -41,6 +42,12 @@ export interface Replacement {
   /** New defaults for some parameters. */
   readonly parameters?: Parameters
 }
+
+type VariantNodes<N, F> = [F] extends [never] ? N : NodesOf<F, NameOf<N>>
+type VariantClients<N, C, H> = [H] extends [never] ? C : ClientProtocol<ProcessOf<H>, N>
+
+/** A `Scenario` does not keep the process of its clients, so only the checks that get the servers by name are typed. */
+type NodesOfChecks<N, F> = Omit<CheckedNodes<VariantNodes<N, F>, never>, 'process' | 'state'>
 
 const VARIANT_KEYS: Record<keyof Replacement, true> = {
   name: true,
@@ -76,23 +83,22 @@ const VARIANT_KEYS: Record<keyof Replacement, true> = {
  */
 export function variant<
   P = Parameters,
-  N = Record<string, any>,
+  N = unknown,
   C = unknown,
   const G extends Parameters = Parameters,
   F extends ProcessFactory = never,
   H extends ProcessFactory = never,
+  R = unknown,
 >(
-  scenario: Scenario<P, N, C>,
-  replacement: Omit<Replacement, 'parameters' | 'server' | 'client'> & {
+  scenario: Scenario<P, N, C, R>,
+  replacement: Omit<Replacement, 'parameters' | 'server' | 'client' | 'checks' | 'sometimes'> & {
+    readonly checks?: readonly Check<NodesOfChecks<N, F>>[]
+    readonly sometimes?: readonly Sometimes<NodesOfChecks<N, F>>[] | undefined
     readonly parameters?: ParameterOverrides<P, G>
     readonly server?: F | ProcessFactory | undefined
     readonly client?: H | ProcessFactory | ClientFactory | undefined
   },
-): Scenario<
-  P,
-  [F] extends [never] ? N : NodesOf<F, NameOf<N>>,
-  [H] extends [never] ? C : ClientProtocol<ProcessOf<H>, N>
->
+): Scenario<P, VariantNodes<N, F>, VariantClients<N, C, H>, R>
 export function variant(scenario: Scenario, replacement: Replacement): Scenario {
   checkScenario(scenario, 'variant')
   rejectUnknownFields('variant', replacement, VARIANT_KEYS)

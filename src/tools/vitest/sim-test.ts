@@ -51,16 +51,17 @@ export function simTest<P = Parameters, const G extends Parameters = Parameters>
   scenario: Scenario<P>,
   options?: SimTestOptions<ParameterOverrides<P, G>>,
 ): void
-export function simTest<
-  P = Parameters,
-  N = Record<string, any>,
-  C = unknown,
-  const G extends Parameters = Parameters,
->(
+export function simTest<P = Parameters, N = unknown, C = unknown, const G extends Parameters = Parameters>(
   name: string,
   scenario: Scenario<P, N, C>,
-  options?: SimTestOptions<ParameterOverrides<P, G>> | ((sim: Sim<Scenario<P, N, C>>) => unknown),
+  options: SimTestOptions<ParameterOverrides<P, G>> | undefined | ((sim: Sim<Scenario<P, N, C>>) => unknown),
   script?: (sim: Sim<Scenario<P, N, C>>) => unknown,
+): void
+/** Defines a test with a name, and with the default options. @public */
+export function simTest<P = never>(
+  name: string | Scenario<P>,
+  scenario: Scenario,
+  ...none: UnlessScenario<P>
 ): void
 export function simTest(...given: unknown[]): void {
   defineTest(test, given, new Error())
@@ -78,7 +79,7 @@ simTest.only = ((...given: unknown[]) => defineTest(test.only, given, new Error(
  */
 simTest.each =
   <Row>(rows: readonly Row[]) =>
-  <P = Parameters, N = Record<string, any>, C = unknown>(
+  <P = Parameters, N = unknown, C = unknown>(
     name: string,
     scenario: Scenario<P, N, C> | ((row: Row) => Scenario<P, N, C>),
     options?: SimTestOptions | ((sim: Sim<Scenario<P, N, C>>, row: Row) => unknown),
@@ -110,13 +111,23 @@ interface DefineSimTest {
     scenario: Scenario<P>,
     options?: SimTestOptions<ParameterOverrides<P, G>>,
   ): void
-  <P = Parameters, N = Record<string, any>, C = unknown, const G extends Parameters = Parameters>(
+  <P = Parameters, N = unknown, C = unknown, const G extends Parameters = Parameters>(
     name: string,
     scenario: Scenario<P, N, C>,
-    options?: SimTestOptions<ParameterOverrides<P, G>> | ((sim: Sim<Scenario<P, N, C>>) => unknown),
+    options:
+      | SimTestOptions<ParameterOverrides<P, G>>
+      | undefined
+      | ((sim: Sim<Scenario<P, N, C>>) => unknown),
     script?: (sim: Sim<Scenario<P, N, C>>) => unknown,
   ): void
+  <P = never>(name: string | Scenario<P>, scenario: Scenario, ...none: UnlessScenario<P>): void
 }
+
+/**
+ * Demands a further argument if the first one is a scenario. The compiler then skips the signature with a name, and reports a wrong option of
+ * `simTest(scenario, options)` at its place, without a list of all signatures.
+ */
+type UnlessScenario<P> = [P] extends [never] ? [] : [never]
 
 const getTestTimeout = ({ timeout, budget }: SimTestOptions): number =>
   timeout ?? 600_000 + (Number(budget) || 0)

@@ -13,10 +13,13 @@ import {
   getMemberState,
   parseMemberTimeLimit,
 } from './members.js'
+import type { DeferredCall, FromScenario, NoCall } from '../inference.js'
 
 const CHECK_NAME = 'agree-on-members'
 const EXPECTED_RETURN_VALUE = 'an array or a Set of member names, such as ["n1", "n3"]'
 
+/** @hidden See `DeferredCall`. */
+export function agreeOnMembers<_>(...none: NoCall): DeferredCall
 /**
  * Checks that membership lists converge `within` ms after the last effect of a fault. Each member must name all members that it can reach, and no member
  * that is down. It may name itself, and members that are still cut off.
@@ -37,8 +40,9 @@ const EXPECTED_RETURN_VALUE = 'an array or a Set of member names, such as ["n1",
  */
 export function agreeOnMembers<S = any>(
   alive: (state: S) => Iterable<string>,
-  options: MemberOptions = {},
-): Check {
+  options?: MemberOptions,
+): Check<FromScenario<'state', S>>
+export function agreeOnMembers<S>(alive: (state: S) => Iterable<string>, options: MemberOptions = {}): Check {
   const within = parseMemberTimeLimit('agreeOnMembers', alive, '({ peers }) => peers', options)
   const ask = wrapDataCallback(alive, EXPECTED_RETURN_VALUE)
 

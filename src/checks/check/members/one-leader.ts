@@ -12,6 +12,7 @@ import {
   createUndecidedResult,
   createVacuousResult,
 } from './members.js'
+import type { DeferredCall, FromScenario, NoCall } from '../inference.js'
 
 const CHECK_NAME = 'one-leader'
 const EXPECTED_RETURN_VALUE = 'true or false, or the name of what the member holds, or an array of such names'
@@ -67,6 +68,8 @@ class LeadershipReader<S> {
   }
 }
 
+/** @hidden See `DeferredCall`. */
+export function oneLeader<_>(...none: NoCall): DeferredCall
 /**
  * Checks that no two members lead, or hold the same lock, at the same time.
  *
@@ -87,7 +90,11 @@ class LeadershipReader<S> {
  * ```
  * @public
  */
-export function oneLeader<S = any>(holds: LeadershipCallback<S>, options: MemberOptions = {}): Check {
+export function oneLeader<S = any>(
+  holds: LeadershipCallback<S>,
+  options?: MemberOptions,
+): Check<FromScenario<'state', S>>
+export function oneLeader<S>(holds: LeadershipCallback<S>, options: MemberOptions = {}): Check {
   const within = parseMemberTimeLimit('oneLeader', holds, '({ isLeader }) => isLeader', options)
   const ask = wrapDataCallback(holds, EXPECTED_RETURN_VALUE)
   const secondLeader = canJudge(CHECK_NAME, 'a second leader', (run) => {

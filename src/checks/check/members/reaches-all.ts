@@ -23,6 +23,7 @@ import {
   parseMemberTimeLimit,
   createVacuousResult,
 } from './members.js'
+import type { DeferredCall, FromScenario, NoCall } from '../inference.js'
 
 const CHECK_NAME = 'reaches-all'
 
@@ -36,6 +37,8 @@ interface ReachesAllOptions<R> extends MemberOptions {
   readonly isDurable?: boolean
 }
 
+/** @hidden See `DeferredCall`. */
+export function reachesAll<_>(...none: NoCall): DeferredCall
 /**
  * Checks that each write or message that a client saw acknowledged is on every member, `within` ms after the last effect of a fault. Each write needs an
  * id of its own, and no later request may overwrite it. A write with unknown outcome may be on any members. A write is not required if
@@ -53,6 +56,10 @@ interface ReachesAllOptions<R> extends MemberOptions {
  * @public
  */
 export function reachesAll<S = any, R = any>(
+  has: (state: S, request: R) => unknown,
+  options?: ReachesAllOptions<R>,
+): Check<FromScenario<'state', S>>
+export function reachesAll<S, R>(
   has: (state: S, request: R) => unknown,
   options: ReachesAllOptions<R> = {},
 ): Check {

@@ -12,6 +12,7 @@ import {
   selectMembers,
 } from './members.js'
 import { copyData, findDifference, serializeData } from './replica-data.js'
+import type { DeferredCall, FromScenario, NoCall } from '../inference.js'
 
 const CHECK_NAME = 'same-state'
 const EXAMPLE = '({ lastApplied, store }) => ({ index: lastApplied, data: store })'
@@ -24,6 +25,8 @@ const MAX_INDEXES = 100_000
 /** The total serialized length of the copies, which only improve the message. The latest copy is always kept. */
 const MAX_COPIED_CHARACTERS = 2_000_000
 
+/** @hidden See `DeferredCall`. */
+export function sameState<_>(...none: NoCall): DeferredCall
 /**
  * Checks that replicas with the same applied index have the same data, even at different times or after a restart.
  *
@@ -43,6 +46,13 @@ const MAX_COPIED_CHARACTERS = 2_000_000
  * @public
  */
 export function sameState<S = any>(
+  applied: (
+    state: S,
+    member: NodeView,
+  ) => { readonly index: number | bigint; readonly data: unknown } | false | null | undefined,
+  options?: Pick<MemberOptions, 'among'>,
+): Check<FromScenario<'state', S>>
+export function sameState<S>(
   applied: (
     state: S,
     member: NodeView,

@@ -98,12 +98,13 @@ describe('the return value of a story', () => {
     expect(JSON.stringify([summarize(result), failureOf(result, 'raft-kv')])).not.toContain('"returned"')
   })
 
-  it('is kept by a variant, and does not give the results of two stories different types', async () => {
+  it('is kept by a variant, and has the type of the story's result', async () => {
     const timed = story(small, async (sim) => ({ ms: sim.now }))
     const counted = story(small, () => 1)
-    const results = [await run(variant(timed, { parameters: { servers: 5 } }), { seed: 1 })]
-    results.push(await run(counted, { seed: 1 }))
-    expect(results.map(({ returned }) => returned)).toEqual([{ ms: 0 }, 1])
+    const { returned } = await run(variant(timed, { parameters: { servers: 5 } }), { seed: 1 })
+    // @ts-expect-error the story returns no such field
+    expect([returned?.ms, returned?.seconds]).toEqual([0, undefined])
+    expect((await run(counted, { seed: 1 })).returned?.toFixed()).toBe('1')
   })
 })
 

@@ -1,0 +1,55 @@
+/** Derives the arguments of a scenario's checks from the types of its nodes. */
+import type { IsUntyped } from './types.js'
+
+type FieldName<P> = P extends unknown ? keyof P : never
+type FieldType<P, K> = P extends unknown ? (K extends keyof P ? P[K] : never) : never
+
+/**
+ * One of several kinds of processes, with the fields of the others. A check usually selects nodes by their name or role, which the compiler
+ * cannot follow, so it rejects only a field that no process has.
+ */
+export type AnyOf<P, All = P> = 0 extends 1 & P
+  ? P
+  : P extends unknown
+    ? [Exclude<FieldName<All>, keyof P>] extends [never]
+      ? P
+      : P & { readonly [K in Exclude<FieldName<All>, keyof P>]: FieldType<All, K> }
+    : never
+
+/** The type of a name such as `node2` among numbered servers. It has no fields, so errors show its name. */
+interface NoServerHasThisName {}
+
+/** Accepts a computed name, as in `servers[n1.leader]`. */
+interface ComputedNames<P> {
+  readonly [name: string]: P
+}
+
+/** Matches each literal name, but not `string`, and takes precedence over `ComputedNames`. */
+interface LiteralNames {
+  readonly [name: Capitalize<string> | Uncapitalize<string>]: NoServerHasThisName
+}
+
+/** With `noUncheckedIndexedAccess`, only a literal key is never undefined. */
+type FirstServer = `n${1 | 2 | 3 | 4 | 5 | 6 | 7 | 8 | 9}`
+
+type ServersByName<N> = `n${number}` extends keyof N
+  ? N & Record<FirstServer, N[`n${number}` & keyof N]> & ComputedNames<AnyOf<N[keyof N]>> & LiteralNames
+  : N
+
+/** Mirrors `getMemberState`. */
+type MemberState<P> = P extends { readonly view: infer V; readonly exports: unknown } ? V : P
+
+/**
+ * The type argument of the `Check` that a scenario expects. Each check function reads one field, and uses its default if the type is `unknown`.
+ *
+ * @typeParam N - the processes of the servers, by name
+ * @typeParam C - the process of the clients; `never` if they have no state
+ */
+export type CheckedNodes<N, C> =
+  IsUntyped<N> extends true
+    ? unknown
+    : {
+        servers: ServersByName<N>
+        process: AnyOf<N[keyof N] | C>
+        state: AnyOf<MemberState<N[keyof N] | C>>
+      }
