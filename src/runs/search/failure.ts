@@ -18,6 +18,7 @@ import { run, type RunOptions } from '../run/run.js'
 import { getDetection } from '../run/late-findings.js'
 import { upgradeFailure } from '../../stored/failure.js'
 import { concealFailure, revealFailure } from './failure-secrets.js'
+import { checkScenario } from '../scenario/scenario.js'
 
 /** The version of the failure file. Older files are converted when they are read. @public */
 export const FAILURE_VERSION = 2
@@ -243,7 +244,13 @@ function validateAgainstScenario(failure: Failure, scenario: Scenario): void {
   validatePlanOverrides(plan, bounds.nodes, 'plan')
 }
 
-/** Runs a seed again with a trace, and creates its failure file. @public */
+/**
+ * Runs a seed again with a trace, and creates its failure file.
+ *
+ * @param options - the seed, or one of the `failures` of `campaign`. Add the campaign's `parameters` and `mutant`, if it has them
+ * @throws InputError if the run differs from that of the campaign
+ * @public
+ */
 export async function recordFailure(
   scenario: Scenario,
   options: {
@@ -254,6 +261,16 @@ export async function recordFailure(
     readonly name?: string
   },
 ): Promise<Failure> {
+  checkScenario(scenario)
   const { name = scenario.name, ...rest } = options
-  return failureOf(await run(scenario, { ...rest, trace: true, quiet: true }), name)
+  const { seed, parameters, mutant, strategy } = rest
+  const isSummary = 'digest' in rest
+  const given = isSummary ? { seed, parameters, mutant, strategy } : rest
+  const result = await run(scenario, { ...given, trace: true, quiet: true })
+  if (isSummary && result.digest !== rest.digest)
+    throw new InputError(
+      'recordFailure',
+      `seed ${seed} gave another run than in the campaign. Pass its options too: { ...failure, parameters, mutant }.`,
+    )
+  return failureOf(result, name)
 }

@@ -10,6 +10,8 @@ import { validateFailure, type Failure } from './failure.js'
 import { excuseIdleChecks, hasCheck } from './idle-checks.js'
 import { instantiateScenario } from '../run/scenario-instance.js'
 import type { OnStep } from '../run/simulation-options.js'
+import { assertFailure } from './result-arguments.js'
+import { checkScenario } from '../scenario/scenario.js'
 
 /** The result of running a failure again. @public */
 export interface Replay {
@@ -33,6 +35,8 @@ export interface Replay {
  * @public
  */
 export async function replay(failure: Failure, scenario: Scenario, mutant?: Mutant): Promise<Replay> {
+  assertFailure('replay', failure)
+  checkScenario(scenario)
   const first = await replayOnce(failure, scenario, mutant)
   const plan = first.sameDigest
     ? undefined

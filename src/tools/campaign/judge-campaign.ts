@@ -17,6 +17,7 @@ import { type JudgeOptions, SHARED_OPTION_RULES } from './declared-options.js'
 
 /** A group of similar failures: one failure kind of a protocol, or one failure cause in hosted programs. @public */
 export interface CampaignFinding {
+  /** The violation of `failure`. Without that field, the violation of the first seed or outage. */
   readonly violation: Violation
   readonly seeds: readonly number[]
   /** The standard outages in which the failure occurred, as descriptions such as `db is cut off`. */
@@ -122,7 +123,11 @@ function listFindings({ findings, result, found, smoke }: CampaignOutcome): Camp
   ]
 }
 
-function getExampleFields(kept: SavedFailure | undefined): Pick<CampaignFinding, 'failure' | 'happened'> {
+/** Returns the fields that describe the example's run. Shrinking changes its violation, so that replaces the one of the seed. */
+function getExampleFields(
+  kept: SavedFailure | undefined,
+): Partial<Pick<CampaignFinding, 'violation' | 'failure' | 'happened'>> {
   const example = kept?.shrunk ?? kept
-  return example === undefined ? {} : { failure: example.failure, happened: example.story?.happened }
+  if (example === undefined) return {}
+  return { violation: example.failure.violation, failure: example.failure, happened: example.story?.happened }
 }

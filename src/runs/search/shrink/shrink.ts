@@ -16,6 +16,8 @@ import type { ShrinkWorkers } from './shrink-workers.js'
 import { planSize, type PlanSize } from './plan-size.js'
 import { ShrinkState } from './shrink-state.js'
 import { type ShrinkStatus, shrinkAndVerify, STOPPED_STATUS } from './rounds.js'
+import { assertFailure } from '../result-arguments.js'
+import { checkScenario } from '../../scenario/scenario.js'
 
 /** The failure to shrink: a failure from a file, or the fields that determine the run. @public */
 export interface Failing {
@@ -103,6 +105,8 @@ export async function shrink(
   scenario: Scenario,
   options: ShrinkOptions = {},
 ): Promise<Shrunk | null> {
+  assertFailure('shrink', failing)
+  checkScenario(scenario)
   return (await shrinkTraced(failing, scenario, { ...options, detail: 'events' }))?.shrunk ?? null
 }
 

@@ -3,6 +3,7 @@ import { abbreviate, groupBy, toWellFormed } from '../values.js'
 import { buildFigure } from './build-figure.js'
 import type { Arrow, Row } from './figure.js'
 import { concealSecrets } from '../../../engine/input/secrets/conceal.js'
+import { assertRunResult } from '../../../runs/search/result-arguments.js'
 
 const MAX_VIOLATION_LENGTH = 200
 
@@ -23,6 +24,7 @@ const MAX_VIOLATION_LENGTH = 200
  * @public
  */
 export function toMermaid(result: RunResult): string {
+  assertRunResult('toMermaid', result)
   const { title, lanes, rows, arrows, violation, caption } = buildFigure(result, {})
   const names = lanes.length === 0 ? ['run'] : lanes.map(({ id }) => id)
   const ids = new Map(names.map((name, i) => [name, `p${i + 1}`]))

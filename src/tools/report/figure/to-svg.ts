@@ -30,6 +30,7 @@ import {
   writeCentred,
 } from './svg-elements.js'
 import { concealSecrets } from '../../../engine/input/secrets/conceal.js'
+import { assertRunResult } from '../../../runs/search/result-arguments.js'
 
 const { paper, ink, soft, tint, bad } = COLOUR
 const MAX_VIOLATION_LENGTH = 400
@@ -54,6 +55,7 @@ const ZIGZAG = 12
  * @public
  */
 export function toSvg(result: RunResult, options: FigureOptions = {}): string {
+  assertRunResult('toSvg', result)
   const figure = buildFigure(result, options)
   const layout = layOut(figure)
   const { width, labels } = layout

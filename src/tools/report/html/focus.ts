@@ -3,6 +3,7 @@ import type { RunResult } from '../../../runs/run/index.js'
 import type { StateWindow } from '../../../engine/trace/index.js'
 import { parseStall } from './stall.js'
 import { findCitedOperations, getClientNode } from '../operations.js'
+import { assertRunResult } from '../../../runs/search/result-arguments.js'
 
 /**
  * Returns the part of a run that its report shows first, in ms: the time before the violation. Pass it as `states` to `run` to record the
@@ -18,6 +19,7 @@ import { findCitedOperations, getClientNode } from '../operations.js'
  * @public
  */
 export function focusOf(result: RunResult, around?: number): StateWindow {
+  assertRunResult('focusOf', result)
   if (around !== undefined) return getFocusWindow(result, around, true)
   const { violations, history, virtualMs: end, plan } = result
   const [violation] = violations
@@ -44,6 +46,7 @@ const MAX_MOMENTS = 4
  * @public
  */
 export function momentsOf(result: RunResult, around?: number): number[] {
+  assertRunResult('momentsOf', result)
   if (around !== undefined) return [around]
   const { violations, history, virtualMs: end } = result
   const [violation] = violations

@@ -27,6 +27,7 @@ import { explainForDiagram, findOpeningStep, listAllSteps, listUncutRows } from 
 import { renderSuccessesCard } from './successes-card.js'
 import { renderViewsCard } from './views-card.js'
 import { concealData } from '../../../engine/input/secrets/conceal.js'
+import { assertRunResult } from '../../../runs/search/result-arguments.js'
 
 /**
  * Returns one screen with the violation, the figure, the steps, the timeline and the inspector of a run. The script of the page fills the
@@ -200,6 +201,7 @@ export interface RunReportOptions {
  * @public
  */
 export function runReport(result: RunResult, options: RunReportOptions = {}): string {
+  assertRunResult('runReport', result)
   const { scenario, seed, mutant, verdict } = result
   const title = `${scenario}, seed ${seed}`
   const heading = `<h1>${escapeHtml(title)}${renderVerdictBadge(verdict)}</h1>${mutant === undefined ? '' : `<p class="sub">with the mutant <b>${escapeHtml(mutant)}</b></p>`}`

@@ -2,6 +2,7 @@ import type { RunResult } from '../../../runs/run/index.js'
 import { measureRun, chooseSampleInterval } from './measure-run.js'
 import { getRunLabels, type OpenMetricsOptions } from './open-metrics.js'
 import { toIsoDate } from './metric-family.js'
+import { assertRunResult } from '../../../runs/search/result-arguments.js'
 
 /** An alert rule. */
 interface Alert {
@@ -200,6 +201,7 @@ const datasource = { type: 'prometheus', uid: '${datasource}' }
  * @public
  */
 export function toDashboard(result: RunResult, options: OpenMetricsOptions = {}): object {
+  assertRunResult('toDashboard', result)
   const families = measureRun(result)
   const { step = chooseSampleInterval(result.virtualMs, families) } = options
   const names = new Set(families.map(({ name }) => name))

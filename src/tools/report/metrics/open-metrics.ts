@@ -8,6 +8,7 @@ import {
   toMicros,
 } from './metric-family.js'
 import { concealSecrets } from '../../../engine/input/secrets/conceal.js'
+import { assertRunResult } from '../../../runs/search/result-arguments.js'
 
 const suffixes = { counter: '_total', gauge: '', info: '_info' } as const
 
@@ -87,6 +88,7 @@ export interface OpenMetricsOptions {
  * @public
  */
 export function toOpenMetrics(result: RunResult, options: OpenMetricsOptions = {}): string {
+  assertRunResult('toOpenMetrics', result)
   const families = measureRun(result)
   const { step = chooseSampleInterval(result.virtualMs, families) } = options
   if (!(step > 0 && step < Infinity)) throw new RangeError(`step: ${step} is not a number of ms above 0`)

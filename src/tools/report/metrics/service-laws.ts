@@ -1,6 +1,7 @@
 import type { RunResult } from '../../../runs/run/index.js'
 import { extractCalls, NODE_DOWN, type ServedRequest } from '../calls.js'
 import { requireFullTrace } from '../../../engine/trace/whole-trace.js'
+import { assertRunResult } from '../../../runs/search/result-arguments.js'
 
 /** A mean number of requests: as predicted by a law of queues, and as measured. @public */
 export interface LawAndMeasure {
@@ -48,6 +49,7 @@ export interface ServiceLaws {
  * @public
  */
 export function serviceLaws(result: RunResult): ServiceLaws[] {
+  assertRunResult('serviceLaws', result)
   const byNode = new Map<string, ServedRequest[]>()
   for (const { requests } of extractCalls(requireFullTrace(result))) {
     for (const request of requests) {

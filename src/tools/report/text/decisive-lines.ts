@@ -2,6 +2,7 @@ import type { RunResult } from '../../../runs/run/index.js'
 import { countShownSteps, explainRun, type Explanation } from '../causes/explanation.js'
 import { formatStepTable } from './step-table.js'
 import { concealData } from '../../../engine/input/secrets/conceal.js'
+import { assertRunResult } from '../../../runs/search/result-arguments.js'
 
 /** Options of `decisiveLines`. @public */
 export interface DecisiveLinesOptions {
@@ -31,6 +32,7 @@ export interface DecisiveLinesOptions {
  * @public
  */
 export function decisiveLines(result: RunResult, options: DecisiveLinesOptions = {}): string[] {
+  assertRunResult('decisiveLines', result)
   const { most, width = 160, places = false } = options
   const explanation = explainRun(result, { most })
   if (explanation === undefined) return []

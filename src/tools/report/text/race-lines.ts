@@ -2,6 +2,7 @@ import type { RunResult } from '../../../runs/run/index.js'
 import { abbreviate } from '../values.js'
 import { findDatabaseRace, type DatabaseRace } from '../trace-reader.js'
 import { concealData } from '../../../engine/input/secrets/conceal.js'
+import { assertRunResult } from '../../../runs/search/result-arguments.js'
 
 /** The width of the column with the time. */
 const TIME_COLUMN_WIDTH = 12
@@ -15,6 +16,7 @@ const COLUMN_GAP = 2
  * @public
  */
 export function raceLines(result: RunResult, { width = 160 }: { readonly width?: number } = {}): string[] {
+  assertRunResult('raceLines', result)
   const race = findDatabaseRace(result)
   return race === undefined ? [] : concealData([race.text, ...formatSideBySide(race, width)])
 }

@@ -9,6 +9,7 @@ import { buildOperationSpans } from './operation-spans.js'
 import { decodeTraffic } from '../trace-reader.js'
 import { toMicros } from '../metrics/metric-family.js'
 import { concealData } from '../../../engine/input/secrets/conceal.js'
+import { assertRunResult } from '../../../runs/search/result-arguments.js'
 
 /** An event in Chrome's trace format. @public */
 export interface PerfettoEvent {
@@ -72,6 +73,7 @@ const MAX_NAME_LENGTH = 120
  * @public
  */
 export function toPerfetto(result: RunResult): PerfettoTrace {
+  assertRunResult('toPerfetto', result)
   const trace = requireFullTrace(result)
   const { scenario, seed, digest, violations, virtualMs: end } = result
   const tracks = new Tracks(trace.nodeIds())

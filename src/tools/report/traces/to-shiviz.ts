@@ -5,6 +5,7 @@ import { abbreviate, toWellFormed } from '../values.js'
 import { requireFullTrace } from '../../../engine/trace/whole-trace.js'
 import { decodeTraffic } from '../trace-reader.js'
 import { concealSecrets } from '../../../engine/input/secrets/conceal.js'
+import { assertRunResult } from '../../../runs/search/result-arguments.js'
 
 /** Matches a line of the log. ShiViz requires the groups `host`, `clock` and `event`. */
 const LOG_LINE_PATTERN = String.raw`(?<host>\S+) (?<clock>\{\S*\}) (?<event>.*)`
@@ -47,6 +48,7 @@ interface Line {
  * @public
  */
 export function toShiViz(result: RunResult, { last = 2_000 }: ShiVizOptions = {}): string {
+  assertRunResult('toShiViz', result)
   const clocks = new VectorClocks()
   const lines = collectLogLines(result).slice(-last)
   const log = lines.map((line) => `${toHostName(line.node)} ${clocks.next(line)} ${toSingleLine(line.text)}`)

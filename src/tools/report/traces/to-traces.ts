@@ -8,6 +8,7 @@ import { toUnixNanos } from '../metrics/metric-family.js'
 import { buildOperationSpans, type Span } from './operation-spans.js'
 import { getStorageLabel } from '../../../engine/kernel/storage-event.js'
 import { concealData } from '../../../engine/input/secrets/conceal.js'
+import { assertRunResult } from '../../../runs/search/result-arguments.js'
 
 /**
  * Returns spans for the messages that were sent for an operation before it ended, from their sending to their arrival. They show how a
@@ -177,6 +178,7 @@ const OTLP_SPAN_KINDS = { operation: 1, request: 2, call: 3, message: 4 } as con
  * @public
  */
 export function toTraces(result: RunResult): OtlpTraces {
+  assertRunResult('toTraces', result)
   const spans = buildSpans(result)
   const roots = new Map<number, number>()
   for (const { id, parent } of spans) roots.set(id, parent === undefined ? id : (roots.get(parent) ?? parent))

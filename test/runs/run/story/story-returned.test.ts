@@ -98,7 +98,7 @@ describe('the return value of a story', () => {
     expect(JSON.stringify([summarize(result), failureOf(result, 'raft-kv')])).not.toContain('"returned"')
   })
 
-  it('is kept by a variant, and has the type of the story's result', async () => {
+  it('is kept by a variant, and has the type that the story returns', async () => {
     const timed = story(small, async (sim) => ({ ms: sim.now }))
     const counted = story(small, () => 1)
     const { returned } = await run(variant(timed, { parameters: { servers: 5 } }), { seed: 1 })
