@@ -109,7 +109,6 @@ export {
   onlyTransientRetried,
   timesOutWhenDue,
 } from './notes.js'
-import { appendWarningCode } from '../../../src/engine/input/warn.js'
 import { isRequestToGateway } from './call-log.js'
 
 /** The limits of the policies of `Gateway`. */
@@ -157,7 +156,7 @@ const restrictToGateway = (check: Check): Check => ({
   monitor(run) {
     const monitor = check.monitor(run)
     let hasGateway = false
-    const warning =
+    const message =
       'had nothing to check: no request reached a Gateway. For a breaker in your own service, use breakerInvariants'
     return {
       ...monitor,
@@ -168,7 +167,8 @@ const restrictToGateway = (check: Check): Check => ({
         hasGateway ||= 'ownPolicies' in Object(node.process)
         return hasGateway ? monitor.noted?.(node, kind, data) : undefined
       },
-      idle: () => (hasGateway ? [] : [appendWarningCode('check-state-unreached', warning)]),
+      idle: () =>
+        hasGateway ? [] : [{ code: 'unreached-state', subject: 'a request to a Gateway', message }],
     }
   },
 })

@@ -3,6 +3,7 @@ import type { Operation } from '../history/index.js'
 import { DefinitionSite } from './definition-site.js'
 import type { PendingProgramCall } from './open-call.js'
 import type { LinearizabilityResult } from './linearizability/result.js'
+import { type Gap } from '../../engine/input/gap.js'
 
 /** A node, as checks see it. Checks may read its process, but must not change it. @public */
 export interface NodeView<P = any> {
@@ -245,11 +246,10 @@ export interface Monitor {
   detailsOfFinding?(): unknown
   /** Returns warnings about likely mistakes in the check, after a passing run. Each is printed after the check's name. @internal */
   doubts?(): readonly string[]
-  /**
-   * Returns warnings that say why the check had nothing to evaluate in this run. One is printed only if the runs of all seeds report it.
-   * @internal
-   */
-  idle?(): readonly string[]
+  /** Returns what the check could not test in this run. @internal */
+  gaps?(): readonly CheckGap[]
+  /** Returns why the check had nothing to evaluate in this run. That is a gap if the runs of all seeds report it. @internal */
+  idle?(): readonly CheckGap[]
   /**
    * Returns whether this liveness check is still waiting for its condition, so that the fault-free recovery phase must go on. Without this
    * hook, the phase lasts for the whole of `Check.fairPhase`.
@@ -449,3 +449,6 @@ export function ofRun<T>(make: (run: RunView) => T): (run: RunView) => T {
     return known
   }
 }
+
+/** A gap of a check. Its message continues "the check NAME", and its default subject is that name. @internal */
+export type CheckGap = Omit<Gap, 'subject'> & Partial<Gap>

@@ -19,6 +19,7 @@ const KNOWN_MONITOR_FIELDS = new Set([
   'operates',
   'detailsOfFinding',
   'doubts',
+  'gaps',
   'idle',
   'constructor',
 ])

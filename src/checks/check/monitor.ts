@@ -1,6 +1,6 @@
-import { invalidValue, isObject, rejectUnknownFields, appendWarningCode } from '../../engine/input/index.js'
+import { invalidValue, isObject, rejectUnknownFields } from '../../engine/input/index.js'
 import { InvalidReturnValue } from './return-values.js'
-import type { Check, RunView } from './check.js'
+import type { Check, CheckGap, RunView } from './check.js'
 import { type Moment, PredicateInputBuilder, type Note } from './moment.js'
 import { type LivenessOptions, parseLivenessLimit, LivenessObligation } from './obligation.js'
 import { DEFAULT_MESSAGES } from './default-message.js'
@@ -145,13 +145,18 @@ class RunningStateMachine<S extends string> {
     this.name = this.known(machine.start)
   }
 
-  /** Returns a warning if no `env.note(kind)` call has triggered a transition of the state machine, which suggests a misspelt kind. */
-  idle(): string[] {
+  /** Returns a gap if no `env.note(kind)` call has triggered a transition of the state machine, which suggests a misspelt kind. */
+  idle(): CheckGap[] {
     const { on = {}, after } = this.current
     if (this.hasLooked || after !== undefined) return []
     const kinds = Object.keys(on).join(' or ')
     const why = kinds === '' ? 'it has no transition' : `no process has noted ${kinds}`
-    return [appendWarningCode('idle-state-machine', `has never left its state "${this.name}": ${why}`)]
+    return [
+      {
+        code: 'idle-state-machine',
+        message: `has never left its state "${this.name}": ${why}. Compare the keys of \`on\` with the kinds of env.note`,
+      },
+    ]
   }
 
   get state(): S {

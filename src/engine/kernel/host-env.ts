@@ -4,6 +4,7 @@ import type { Env, NodeId } from './env.js'
 import type { Legacy } from './legacy.js'
 import type { SocketTracer } from './socket-tracer.js'
 import { shareAcrossCopies } from '../input/index.js'
+import { type Gap } from '../input/gap.js'
 
 /** Options of `env.exit`: how a process ends, and what its machine does afterwards. @public */
 export interface ExitOptions<M = any> {
@@ -42,8 +43,10 @@ export interface MachineResource {
   readonly setupError?: Error | undefined
   /** The reason why the `view` of a cluster gave no state. @internal */
   readonly viewProblem?: string | undefined
-  /** Returns warnings about settings that had no effect in this run. A campaign prints those that all its runs have. @internal */
-  listUnused?(): readonly string[]
+  /** What the run could not test because of this resource. @internal */
+  readonly gaps?: readonly Gap[] | undefined
+  /** Returns the settings that had no effect in this run. They are gaps of a campaign if all its runs have them. @internal */
+  listUnused?(): readonly Gap[]
 }
 
 /** The defaults that differ between versions of Node, and that programs can notice. @internal */

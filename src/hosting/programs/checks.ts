@@ -36,6 +36,8 @@ export function staysUp(): Check {
       return {
         detailsOfFinding: () => ({ lastEnd }),
         kinds: ['seedbed/ended'],
+        // A run in which no program ends has no such notes, and is the best result.
+        idle: () => [],
         noted({ id, process }: NodeView<Partial<Program>>, _kind: string, { reason, finished }: Ended) {
           if (finished === true || (reason === 'exit with code 0' && process?.record?.ports.size === 0))
             return undefined

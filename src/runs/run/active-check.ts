@@ -2,9 +2,11 @@ import { isUnusableCheck, asInputError, UnusableCheck } from '../../checks/check
 import { validateMonitor, REPORTING_HOOKS, describeUncalledMethods } from '../../checks/check/hooks.js'
 import type { Check, Monitor, RunView, Sometimes, SometimesMonitor } from '../../checks/check/index.js'
 import { isAmbiguousString, TRUTHY_STRING_WARNING } from '../../checks/check/predicate.js'
-import { InputError, findThrowLocation, appendWarningCode, appendLocation } from '../../engine/input/index.js'
+import { InputError, findThrowLocation, appendLocation } from '../../engine/input/index.js'
 import { formatThrown } from './violations.js'
 import type { DefinitionSite } from '../../checks/check/definition-site.js'
+import { type Gap } from '../../engine/input/gap.js'
+import { type CheckGap } from '../../checks/check/check.js'
 
 /** A check or a `sometimes` state (a coverage goal), together with the monitor object that evaluates it during one run. */
 export class ActiveCheck<M extends Monitor | SometimesMonitor> {
@@ -31,6 +33,7 @@ export class ActiveCheck<M extends Monitor | SometimesMonitor> {
     this.origin = given.origin ?? listedAt
     try {
       this.monitor = validateMonitor(given.monitor(run) as M)
+      if (field === 'checks') this.requireHook()
     } catch (cause) {
       if (isUnusableCheck(cause)) throw this.toInputError(cause)
       const problem = appendLocation(
@@ -39,6 +42,16 @@ export class ActiveCheck<M extends Monitor | SometimesMonitor> {
       )
       throw Object.assign(new InputError(field, problem), { cause })
     }
+  }
+
+  /** A check without hooks is valid only if it keeps the run going for longer after the faults have ended. */
+  private requireHook(): void {
+    const monitor = this.monitor as Monitor
+    if ((this.given as Check).fairPhase || 'waits' in monitor) return
+    if (!REPORTING_HOOKS.some((hook) => monitor[hook]))
+      throw new UnusableCheck(
+        'has no hook in its monitor, so it cannot report a violation. Return a hook such as `changed` or `end`',
+      )
   }
 
   /** Whether this is the check `recovers`. */
@@ -61,49 +74,31 @@ export class ActiveCheck<M extends Monitor | SometimesMonitor> {
     ])
   }
 
+  /** Returns what the check could not test in this run. */
+  listGaps(): Gap[] {
+    return this.toGaps((this.monitor as Monitor).gaps?.() ?? [])
+  }
+
   /**
-   * Returns warnings that explain why the check had nothing to evaluate.
+   * Returns why the check had nothing to evaluate.
    *
    * @param noted - the note kinds that processes emitted in the run
-   * @param isMissing - returns whether a monitored `sometimes` state was never reached
    */
-  idle(noted: ReadonlySet<string>, isMissing: (state: string) => boolean): string[] {
+  idle(noted: ReadonlySet<string>): Gap[] {
     const monitor = this.monitor as Monitor
     const kinds = [monitor.kinds ?? []].flat()
     const own = monitor.idle?.()
-    const { kind, reaches, fairPhase } = this.given as Check
-    // Warn only about user-defined checks: built-in checks have `reaches`, and protocol checks have a `kind`.
+    const { kind, reaches } = this.given as Check
+    // Only a user's checks are meant: built-in checks have `reaches`, and protocol checks have a `kind`.
     const isUnheard =
       (kind ?? reaches ?? own) === undefined && kinds.length > 0 && !kinds.some((one) => noted.has(one))
-    // A check without hooks is valid if it only keeps the run going for longer after the faults have ended.
-    const isEmpty = !fairPhase && !('waits' in monitor) && !REPORTING_HOOKS.some((hook) => monitor[hook])
-    return this.placed([
-      ...(isEmpty
-        ? [
-            appendWarningCode(
-              'monitor-without-hooks',
-              'has no function in its monitor, so it cannot report a violation',
-            ),
-          ]
-        : []),
-      ...(own ?? []),
-      ...(isUnheard
-        ? [
-            appendWarningCode(
-              'check-without-notes',
-              `received no notes: no process has noted ${kinds.join(' or ')}`,
-            ),
-          ]
-        : []),
-      ...(kind === undefined ? (reaches ?? []) : []).flatMap(({ name }) =>
-        isMissing(name)
-          ? appendWarningCode(
-              'check-state-unreached',
-              `had nothing to check: no run has reached the state "${name}"`,
-            )
-          : [],
-      ),
-    ])
+    if (!isUnheard) return this.toGaps(own ?? [])
+    const message = `received no notes: no process has noted ${kinds.join(' or ')}. Use the same kind in the check and in env.note`
+    return this.toGaps([{ code: 'check-without-notes', message }])
+  }
+
+  private toGaps(found: readonly CheckGap[]): Gap[] {
+    return found.map((gap) => ({ subject: this.name, ...gap, message: this.placed([gap.message])[0] }))
   }
 
   private placed(found: string[]): string[] {

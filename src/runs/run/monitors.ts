@@ -43,6 +43,7 @@ import { formatLivenessHints } from './liveness-hints.js'
 import { LateFindings } from './late-findings.js'
 import { VacuousChecks } from './vacuous-checks.js'
 import type { RunStep } from '../../checks/check/check.js'
+import { type Gap, mergeGaps } from '../../engine/input/gap.js'
 
 /** Whether a check's callback is running. The test runner adapters read it to tell whether an assertion was made inside a check. */
 export const currentCheck = { isRunning: false }
@@ -71,8 +72,10 @@ export class Monitors {
   readonly reached = new Set<string>()
   /** The coverage goals (`sometimes` states) that need not be reached, for example because they rely on optional `env.note` calls. */
   readonly optionalStates: string[] = []
-  /** Warnings for a scripted test. `doubts` are likely mistakes; `idle` are timer names, message types and filters that matched nothing. */
-  readonly storyWarnings = { doubts: new Set<string>(), idle: new Set<string>() }
+  /** What this run could not test. */
+  readonly gaps: Gap[] = []
+  /** What this run has not exercised. It is a gap of the campaign if no other run exercises it. */
+  readonly idle: Gap[] = []
   /** Warnings about a run without a violation. */
   readonly runWarnings = new Set<string>()
   /** Warnings about the setup of hosted code. They may explain a violation. */
@@ -377,23 +380,22 @@ export class Monitors {
     return this.violations.length === 0 ? this.vacuousChecks.toFields(this.undecided) : {}
   }
 
-  /** Returns warnings about possible mistakes in the test. A violation removes those about checks, because it shows that they can fail. */
-  collectWarnings(): Pick<RunResult, 'doubts' | 'idleChecks'> {
+  /** Returns the gaps and warnings of the run. After a violation, only the warnings that may explain it remain. */
+  collectGaps(): Pick<RunResult, 'doubts' | 'gaps' | 'idle'> {
     const ofSetup = [...this.setupWarnings]
     if (this.violations.length > 0) return ofSetup.length > 0 ? { doubts: ofSetup } : {}
-    const { checks, states, storyWarnings: ofStory } = this
-    const isMissing = (state: string): boolean =>
-      !this.reached.has(state) && states.some(({ name }) => name === state)
+    const { checks, states } = this
     const doubts = [
       ...[...checks, ...states].flatMap((one) => one.warnings()),
-      ...ofStory.doubts,
       ...this.runWarnings,
       ...ofSetup,
     ]
-    const idle = [...checks.flatMap((check) => check.idle(this.notedKinds, isMissing)), ...ofStory.idle]
+    const gaps = mergeGaps([...checks.map((check) => check.listGaps()), this.gaps])
+    const idle = mergeGaps([...checks.map((check) => check.idle(this.notedKinds)), this.idle])
     return {
       ...(doubts.length > 0 && { doubts: [...new Set(doubts)] }),
-      ...(idle.length > 0 && { idleChecks: [...new Set(idle)] }),
+      ...(gaps.length > 0 && { gaps }),
+      ...(idle.length > 0 && { idle }),
     }
   }
 

@@ -56,7 +56,7 @@ export function collectProgramInfo(
  */
 export function inspectResources(
   nodes: readonly SimNode[],
-  { violations, storyWarnings: ofStory, setupWarnings }: Monitors,
+  { violations, runWarnings, setupWarnings, gaps, idle }: Monitors,
 ): {
   readonly hasRealServers: boolean
   readonly mistake: Error | undefined
@@ -66,9 +66,10 @@ export function inspectResources(
   const all = nodes.flatMap(({ belongings }) => [...belongings.values()])
   const inaccuracies = all.flatMap((one) => one.inaccuracy ?? [])
   const replayWarnings = inaccuracies.map((text) => appendWarningCode('persist-cannot-replay', text))
-  for (const warning of replayWarnings) ofStory.doubts.add(warning)
+  for (const warning of replayWarnings) runWarnings.add(warning)
   for (const warning of all.flatMap((one) => one.setupWarning ?? [])) setupWarnings.add(warning)
-  for (const warning of all.flatMap((one) => one.listUnused?.() ?? [])) ofStory.idle.add(warning)
+  gaps.push(...all.flatMap((one) => one.gaps ?? []))
+  idle.push(...all.flatMap((one) => one.listUnused?.() ?? []))
   const viewProblems = all.flatMap((one) => one.viewProblem ?? [])
   const [reason] = [
     ...all.flatMap((one) => one.doubt?.() ?? []),

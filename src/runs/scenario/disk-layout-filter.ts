@@ -94,6 +94,7 @@ export class DiskLayoutFilter {
       ...(inner.operates && { operates: inner.operates.bind(inner) }),
       detailsOfFinding: () => inner.detailsOfFinding?.(),
       doubts: () => (this.excuses(name) ? [] : (inner.doubts?.() ?? [])),
+      gaps: () => (this.excuses(name) ? [] : (inner.gaps?.() ?? [])),
       idle: () => (this.excuses(name) ? [] : (inner.idle?.() ?? [])),
       end: (end) => {
         const result = ask(() => inner.end?.(end))

@@ -127,6 +127,11 @@ export interface ScenarioOptions<F = ProcessFactory, G = ProcessFactory, Name ex
    * 30 s (`recovers`). In a campaign, some fault must take effect, as must each kind in `customFaults`, and some client must get a response. Default: true.
    */
   readonly defaultChecks?: boolean
+  /**
+   * The gaps that are intended, each as `'code:subject'`, such as `'operation-never-succeeds:cas'`. The message of a gap prints its entry.
+   * Default: none.
+   */
+  readonly untested?: readonly string[]
   readonly limits?: Partial<Limits>
   /**
    * Functions that change each HTTP request that the command `seedbed races` sends, in this order, such as a login or `signedWebhook`.

@@ -38,6 +38,8 @@ export interface Replacement {
    * goals that depend on `env.note` calls or have the kind `conformance` become optional.
    */
   readonly sometimes?: ScenarioOptions['sometimes']
+  /** The intended gaps, in addition to those of the scenario. */
+  readonly untested?: ScenarioOptions['untested']
   /** New defaults for some parameters. */
   readonly parameters?: Parameters
 }
@@ -52,6 +54,7 @@ const VARIANT_KEYS: Record<keyof Replacement, true> = {
   checks: true,
   conformance: true,
   sometimes: true,
+  untested: true,
   parameters: true,
 }
 
@@ -103,7 +106,7 @@ export function variant(scenario: Scenario, replacement: Replacement): Scenario 
   const origin = new DefinitionSite()
   const options: Scenario['options'] = (given) => {
     const own = scenario.options({ ...parameters, ...given })
-    const { server, checks, customFaults, sometimes } = replacement
+    const { server, checks, customFaults, sometimes, untested } = replacement
     const conformance = replacement.conformance ?? inheritConformance(own, replacement)
     const parts = {
       ...applyReplacement(own, replacement),
@@ -111,13 +114,18 @@ export function variant(scenario: Scenario, replacement: Replacement): Scenario 
       ...(customFaults !== undefined && { customFaults }),
       ...(server && own.ownFiles && { hasOtherServers: true as const }),
       ...(conformance !== undefined && { conformance }),
+      ...(untested !== undefined && { untested }),
     }
     validateScenarioOptions(parts, 'variant', { name: true, summary: true })
     const listed = sometimes && { sometimes: sometimes.map(makeGoalRequired) }
     const whole = addDefaultChecks(
       selectConformanceRules(normalizeFaultOptions({ ...parts, ...listed }), 'variant.conformance'),
     )
-    return { ...whole, sometimes: resolveCoverageGoals(own, whole, replacement) }
+    return {
+      ...whole,
+      sometimes: resolveCoverageGoals(own, whole, replacement),
+      ...(untested && { untested: [...(own.untested ?? []), ...untested] }),
+    }
   }
   return recordCreationStack<Scenario>({ ...scenario, name, parameters, options })
 }

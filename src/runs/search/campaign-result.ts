@@ -15,6 +15,7 @@ import { mergeRefusals } from '../run/refusals.js'
 import { addRequestKinds, type RequestKindCounts } from '../run/request-kinds.js'
 import { addTypeFilters } from '../run/type-filters.js'
 import { type Traffic, addTraffic } from '../run/traffic.js'
+import { type Gap, mergeGaps, toUntestedEntry } from '../../engine/input/gap.js'
 
 /** The result of many runs. @public */
 export interface CampaignResult {
@@ -68,12 +69,14 @@ export interface CampaignResult {
   unknownFields?: readonly string[]
   /** Messages about checks that read a member's field only in the wrong place. They make the campaign undecided. @internal */
   misplacedFields?: readonly string[]
-  /** Warnings about calls in a scripted test (`story`) that matched nothing in any run, and so had no effect. @internal */
-  idleRules?: readonly string[]
+  /** The gaps that a single run or a probe has shown. @internal */
+  gaps?: readonly Gap[]
+  /** The entries of the scenario option `untested`. @internal */
+  untested?: readonly string[]
   /** Warnings about checks, from any run and from testing the checks with altered data. @internal */
   doubts?: readonly string[]
-  /** Warnings about checks that had nothing to evaluate in any run. @internal */
-  idleChecks?: readonly string[]
+  /** What no run has exercised. @internal */
+  idle?: readonly Gap[]
   /** @internal */
   requestKinds?: RequestKindCounts
   /** The non-zero exits of programs, by source line. @internal */
@@ -197,8 +200,8 @@ export function addRun(result: CampaignResult, summary: RunSummary): void {
   result.thrown = addThrownErrors(result.thrown, summary.thrown ?? [])
   for (const list of ['optionalStates', 'skippedRules'] as const)
     if (summary[list]) result[list] = [...new Set([...(result[list] ?? []), ...summary[list]])]
-  keepCommonMessages(result, 'idleRules', summary)
-  keepCommonMessages(result, 'idleChecks', summary)
+  keepCommonGaps(result, summary)
+  if (summary.gaps) result.gaps = mergeGaps([result.gaps, summary.gaps])
   if (summary.doubts) result.doubts = [...new Set([...(result.doubts ?? []), ...summary.doubts])]
   if (summary.exits) result.exits = mergeExits([...(result.exits ?? []), ...listExits(summary)])
   if (summary.typeFilters) result.typeFilters = addTypeFilters(result.typeFilters, summary.typeFilters)
@@ -218,16 +221,18 @@ export function addRun(result: CampaignResult, summary: RunSummary): void {
   if (verdict === 'fail') planned.failures++
 }
 
-/** Keeps only those messages in `result[list]` that all runs so far have reported. */
-export function keepCommonMessages(
-  result: CampaignResult,
-  list: 'idleRules' | 'idleChecks',
-  run: RunSummary,
-): void {
-  if (run.discarded) return
-  const before = countKeptRuns(result) === 1 ? run[list] : result[list]
-  if (before !== undefined) result[list] = before.filter((line) => run[list]?.includes(line))
+/** Keeps in `result.idle` only what all runs so far have left idle. */
+export function keepCommonGaps(result: CampaignResult, { discarded, idle = [] }: RunSummary): void {
+  if (discarded) return
+  const before = countKeptRuns(result) === 1 ? idle : (result.idle ?? [])
+  if (before.length === 0) return
+  const entries = new Set(idle.map(toUntestedEntry))
+  result.idle = before.filter((gap) => entries.has(toUntestedEntry(gap)))
 }
+
+/** Returns a result with further gaps. */
+export const addGaps = (result: CampaignResult, gaps: readonly Gap[]): CampaignResult =>
+  gaps.length === 0 ? result : { ...result, gaps: mergeGaps([result.gaps, gaps]) }
 
 /** Adds the smoke test to the result of all seeds. */
 export function addSmokeTest(result: CampaignResult, smokeTest: SmokeResult): void {

@@ -64,7 +64,6 @@ export const collectRunWarnings = (run: RunResult): string[] => [
   ...listExits(run).map(formatExitWarning),
   ...formatRefusalWarnings(run.refusals),
   ...(run.doubts ?? []),
-  ...(run.idleChecks ?? []),
 ]
 
 /**

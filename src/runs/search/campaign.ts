@@ -238,6 +238,7 @@ export async function campaignRuns(scenario: Scenario, options: CampaignOptions)
 function addScenarioInfo(result: CampaignResult, parts: ScenarioOptions): void {
   const ignored = [...listOptionWarnings(parts), ...listUnusedClusterOptions(parts, result)]
   if (ignored.length > 0) result.doubts = [...ignored, ...(result.doubts ?? [])]
+  if (parts.untested?.length) result.untested = parts.untested
   const replacing = findCustomLivenessCheck(parts)
   if (replacing !== undefined) result.replacesRecovers = replacing.name
   const ofFaults = createCustomFaultGoals(parts).map(({ name }) => name)

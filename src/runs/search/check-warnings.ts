@@ -11,9 +11,9 @@ export const PORTFOLIO_CYCLE_SEEDS = 20
 const MIN_SUCCESS_RATIO = 0.25
 
 export function collectCheckWarnings(result: CampaignResult): string[] {
-  const { unknownFields = [], doubts = [], idleChecks = [] } = result
+  const { unknownFields = [], doubts = [] } = result
   const ofFaults = result.failures.length > 0 ? [] : listUnmatchedTypeWarnings(result.typeFilters)
-  return [...unknownFields, ...doubts, ...idleChecks, ...ofFaults, ...getSuccessWarnings(result)]
+  return [...unknownFields, ...doubts, ...ofFaults, ...getSuccessWarnings(result)]
 }
 
 const countOperations = ({ operations: { ok, fail, info, open } }: CampaignResult): number =>

@@ -7,6 +7,7 @@ import {
   unreached,
   findUnreachedDatabases,
 } from './campaign-result.js'
+import { formatGap, type Gap, mergeGaps } from '../../engine/input/gap.js'
 
 /** A reason why a campaign has not passed. @public */
 export interface Reason {
@@ -18,11 +19,14 @@ export interface Reason {
     | 'undecided-run'
     | 'idle-check'
     | 'idle-story'
+    | 'gap'
     | 'unknown-field'
     | 'unreached-database'
     | 'cut-short'
   readonly verdict: 'fail' | 'undecided'
   readonly message: string
+  /** The gap, if `kind` is `gap`. */
+  readonly gap?: Gap
 }
 
 /** The facts about a campaign that its runs do not show. */
@@ -51,6 +55,10 @@ export function getVerdictReasons(
     // Report unreached `sometimes` states only if nothing failed. A failing run ends early, which alone may explain a missing state.
     ...(coverage === undefined || deriveVerdict(failures) === 'fail' ? [] : findCoverageGaps(coverage)),
     ...(result.misplacedFields ?? []).map((text) => createUndecidedReason('unknown-field', text)),
+    ...mergeGaps(
+      [result.gaps, deriveVerdict(failures) === 'fail' ? [] : coverage?.idle],
+      result.untested,
+    ).map((gap) => ({ ...createUndecidedReason('gap', formatGap(gap)), gap })),
     ...(cutShort === undefined ? [] : [createUndecidedReason('cut-short', cutShort)]),
   ]
   if (all.length === 0 && result.runs === 0)
@@ -98,9 +106,7 @@ export function findCoverageGaps(result: CampaignResult): Reason[] {
     ...idle.map((state) =>
       createUndecidedReason('idle-check', `${never(state)}: a check had nothing to judge`),
     ),
-    ...[...(result.idleRules ?? []), ...describeExcessDiscards(result)].map((text) =>
-      createUndecidedReason('idle-story', text),
-    ),
+    ...describeExcessDiscards(result).map((text) => createUndecidedReason('idle-story', text)),
     ...describeUnknownWorkload(result).map((text) => createUndecidedReason('idle-check', text)),
     ...findUnreachedDatabases(result).map((node) =>
       createUndecidedReason(

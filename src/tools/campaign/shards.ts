@@ -1,7 +1,7 @@
 /** Lets shards agree on a campaign's verdict without communicating. A shard reruns other shards' seeds when it needs their results. */
 import type { CampaignOptions, CampaignResult, RunSummary } from 'seedbed/search'
 import { campaignRuns } from '../../runs/search/internal.js'
-import { keepCommonMessages } from '../../runs/search/campaign-result.js'
+import { keepCommonGaps } from '../../runs/search/campaign-result.js'
 import { findCoverageGaps } from '../../runs/search/verdict.js'
 import { estimateDefaultSeeds } from '../../runs/search/work.js'
 import type { CampaignJob } from './job.js'
@@ -33,7 +33,7 @@ export async function measureTotalCoverage(
   const all = { ...own, runs: Math.min(seeds, own.runs + MAX_OTHER_SHARD_SEEDS), reached: { ...own.reached } }
   const onRun = (run: RunSummary): void => {
     const { reached, traffic, optionalStates } = run
-    keepCommonMessages(all, 'idleRules', run)
+    keepCommonGaps(all, run)
     if (run.discarded) all.discarded = (all.discarded ?? 0) + 1
     for (const state of reached) all.reached[state]++
     if (traffic) all.traffic = addTraffic(all.traffic, traffic)

@@ -17,8 +17,8 @@ const loading = (files: string[], replace?: Record<string, string | object>) =>
     { count: 1, replace },
   )
 async function warningsOf(servers: Parameters<typeof ran>[0]) {
-  const { doubts = [], idleChecks = [] } = await ran(servers)
-  return [...doubts, ...idleChecks].map((text) => /\[(.*)\]$/.exec(text)![1])
+  const { doubts = [], idle = [] } = await ran(servers)
+  return [...doubts.map((text) => /\[(.*)\]$/.exec(text)![1]), ...idle.map(({ code }) => code)]
 }
 
 describe('the cluster option "replace"', () => {

@@ -7,6 +7,7 @@ import { isOfPackage } from '../../../tools/system/loops.js'
 import { onHost, onMachine } from '../../../tools/system/paths.js'
 import { resolve } from './resolve.js'
 import { type By, isPath } from './search.js'
+import { type Gap } from '../../../engine/input/gap.js'
 
 /** The specifier of each replacement, or the exports that all members share. */
 export type ReplaceOption = Readonly<Record<string, string | object>>
@@ -114,15 +115,14 @@ class ReplacementUsage {
     return undefined
   }
 
-  listUnused(): string[] {
+  listUnused(): Gap[] {
     return [...this.keys]
       .filter((key) => !this.usedKeys.has(key))
-      .map((key) =>
-        appendWarningCode(
-          'replacement-unused',
-          `the key "${key}" of replace has matched no import. It applies only to the files of programs, and to modules from loadModule`,
-        ),
-      )
+      .map((key) => ({
+        code: 'replacement-unused',
+        subject: key,
+        message: `the key "${key}" of replace has matched no import. It applies only to the files of programs, and to modules from loadModule. Correct the key, or remove it`,
+      }))
   }
 
   release(): void {}

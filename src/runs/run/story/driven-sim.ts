@@ -153,7 +153,7 @@ export class DrivenSim implements Sim {
       // An empty array is ambiguous. If the condition returns the same array twice, as `() => state?.items` does, it probably waits for the
       // array to exist: accept it with a warning. A new array each time, as from `filter`, gets no such exception.
       if (!Array.isArray(value) || value.length > 0 || condition() !== value) return value
-      this.#controls.site.monitors.storyWarnings.doubts.add(
+      this.#controls.site.monitors.runWarnings.add(
         appendWarningCode('until-empty-array', call.withLocation(EMPTY_ARRAY_WARNING)),
       )
       return true

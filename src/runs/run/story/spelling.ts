@@ -7,6 +7,7 @@ import type { World } from '../../../engine/kernel/world.js'
 import { getMessageLabel } from '../../../engine/kernel/label.js'
 import { toMessageView } from '../node-view.js'
 import type { SimCall } from './sim-call.js'
+import { type Gap } from '../../../engine/input/gap.js'
 
 export type NameCategory = 'timer' | 'type'
 
@@ -34,15 +35,17 @@ export class NameSpellChecker {
   }
 
   /**
-   * Returns a warning for each timer name or message type that the test mentions but that never occurred in this run. A warning is shown
-   * only if every seed produces it.
+   * Returns a gap for each timer name or message type that the test mentions but that never occurred in this run.
    */
-  describeUnmatched(isMeant: (method: string) => boolean): string[] {
-    return this.unseen().flatMap(([what, name, call]) =>
-      isMeant(call.method)
-        ? `${call.withLocation()}: ${UNMATCHED_NAME_MESSAGES[what]} "${name}" in any run`
-        : [],
-    )
+  listUnmatched(): Gap[] {
+    return this.unseen().map(([what, name, call]) => {
+      const near = findSimilarName(name, [...this.seen[what]])
+      return {
+        code: 'story-unmatched-name',
+        subject: name,
+        message: `${call.withLocation()}: ${UNMATCHED_NAME_MESSAGES[what]} "${name}" in any run. ${near === undefined ? 'Correct the name' : `Did you mean "${near}"?`}`,
+      }
+    })
   }
 
   /**

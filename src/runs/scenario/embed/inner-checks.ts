@@ -76,6 +76,7 @@ function createMonitor(check: Check, outer: RunView, instance: Instance): Monito
     ...(inner.waits && { waits: () => inner.waits!() }),
     ...createNoteHooks(inner, run, instance.name),
     doubts: () => [...(inner.doubts?.() ?? []), ...describeUncalledMethods(inner)],
+    gaps: () => inner.gaps?.() ?? [],
     ...((inner.idle ?? inner.kinds === undefined) && { idle: () => inner.idle?.() ?? [] }),
     end(end) {
       requireServers()

@@ -250,6 +250,7 @@ function formatNotices(job: RunJob, shown: CampaignOutput): string[] {
       ...filterReasons(shown, 'unreached-database'),
       ...filterReasons(shown, 'unknown-field'),
       ...filterReasons(shown, 'idle-story'),
+      ...filterReasons(shown, 'gap'),
     ].flatMap(({ message }) => formatUndecidedReason(wrapWords(message.split(' '), 88).join('\n'))),
     ...formatUnreachedStates(shown),
     ...formatKnownFailures(job, shown),

@@ -81,7 +81,7 @@ describe('sim.assume', () => {
     })
     expect([halted.verdict, halted.discarded]).toEqual(['fail', undefined])
     const idle = await judged((sim) => void (oneIn(3)(sim), sim.hold({ from: 'n3' })))
-    expect(idle.reasons.map(({ kind }) => kind)).toEqual(['idle-story'])
+    expect(idle.reasons.map(({ gap }) => gap?.code)).toEqual(['ineffective-script'])
   })
 
   it.each([[() => false], [Promise.resolve(false)], [[]]])(
@@ -126,8 +126,8 @@ describe('an unknown timer name or message type in a scripted test', () => {
     [(sim) => sim.lose({ type: 'acks' }, { within: 5 }), 'Did you mean "ack"?'],
   ])('gets a "did you mean" hint in %s', async (use, text) => {
     const script: Script = async (sim) => void (await sim.ask('c1', 1), await use(sim))
-    const { violations, idleChecks = [] } = await played(script)
-    expect([violations[0]?.message, ...idleChecks].join()).toContain(text)
+    const { violations, idle = [] } = await played(script)
+    expect([violations[0]?.message, ...idle.map(({ message }) => message)].join()).toContain(text)
   })
 
   it('does not change the verdict of a single run', async () => {

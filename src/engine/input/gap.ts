@@ -1,0 +1,56 @@
+/** Gaps, and the rule that gives every verdict. docs/reference/verdicts.md explains each code. */
+
+/** The codes of gaps, in alphabetical order. */
+export const GAP_CODES = [
+  'check-cannot-fail',
+  'check-unknown-field',
+  'check-unknown-file',
+  'check-without-notes',
+  'fault-matches-nothing',
+  'few-successes',
+  'idle-state-machine',
+  'ineffective-script',
+  'model-accepts-everything',
+  'operation-never-succeeds',
+  'replacement-unused',
+  'story-unmatched-name',
+  'unknown-command',
+  'unreached-server',
+  'unreached-state',
+] as const
+
+/** Something that a scenario names, but that was not tested. It makes the verdict undecided. @public */
+export interface Gap {
+  readonly code: (typeof GAP_CODES)[number]
+  /** The name of what was not tested, such as a field or an operation. It is the same in every run. */
+  readonly subject: string
+  /** The cause, and what to change. */
+  readonly message: string
+}
+
+/** Returns the verdict: `fail` with a violation, else `undecided` with a gap, else `pass`. */
+export const decideVerdict = (hasViolation: boolean, hasGap: boolean): 'pass' | 'fail' | 'undecided' =>
+  hasViolation ? 'fail' : hasGap ? 'undecided' : 'pass'
+
+/** Returns the entry of the scenario option `untested` that allows a gap. */
+export const toUntestedEntry = ({ code, subject }: Gap): string => `${code}:${subject}`
+
+/** Returns the gaps of all lists, each once, without those that `untested` allows. */
+export function mergeGaps(
+  lists: readonly (readonly Gap[] | undefined)[],
+  untested: readonly string[] = [],
+): Gap[] {
+  const gaps = new Map<string, Gap>()
+  for (const gap of lists.flatMap((list) => list ?? [])) {
+    const entry = toUntestedEntry(gap)
+    if (!gaps.has(entry) && !untested.includes(entry)) gaps.set(entry, gap)
+  }
+  return [...gaps.values()]
+}
+
+/** Returns the message of a gap, with the line that allows it. */
+export function formatGap(gap: Gap): string {
+  const entry = toUntestedEntry(gap)
+  const literal = /^[^'\\\n\r]*$/.test(entry) ? `'${entry}'` : JSON.stringify(entry)
+  return `${gap.message}\nIf this is intended, add to the scenario: untested: [${literal}]`
+}
