@@ -21,8 +21,8 @@ export function upgradeJournal(lines: readonly Line[], wanted: Line): readonly L
     release: undefined,
     strategy,
   }
-  // `strategy` named the member of the portfolio.
-  const upgradeRun = (run: Line): Line =>
+  // `strategy` named the member of the portfolio. The counts of requests served only for warnings, and had another form.
+  const upgradeRun = ({ requestKinds: _, ...run }: Line): Line =>
     run.strategy === undefined ? run : { ...run, strategy, plannedBy: run.plannedBy ?? run.strategy }
   return [upgraded, ...runs.map(upgradeRun)]
 }

@@ -10,7 +10,7 @@ import {
 } from 'seedbed/mail'
 import { client, programs, stub, visitors } from 'seedbed/node'
 import { campaign } from 'seedbed/search'
-import { unjudged } from '../../../src/runs/search/campaign-result.js'
+import { neverReached } from '../../../src/runs/search/campaign-result.js'
 import receipts from '../../../examples/receipts/receipts.scenario.js'
 
 /** The options of a connection, and a mail. */
@@ -169,7 +169,7 @@ describe('checks of mails', () => {
 
   it('leave a campaign without mails undecided, however small it is', async () => {
     const result = await campaign(silentShop(200, deliversNoMailTwice()), { seeds: 1 })
-    expect(unjudged(result)).toEqual(['a mail that delivers-no-mail-twice can judge'])
+    expect(neverReached(result)).toEqual(['a mail that delivers-no-mail-twice can judge'])
   })
 })
 

@@ -14,6 +14,8 @@ export const GAP_CODES = [
   'operation-never-succeeds',
   'replacement-unused',
   'story-unmatched-name',
+  'success-only-after-faults',
+  'timer-never-fires',
   'unknown-command',
   'unreached-server',
   'unreached-state',

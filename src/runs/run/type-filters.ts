@@ -1,6 +1,6 @@
 /** Finds faults whose `type` has matched no message in a whole campaign. Such a fault has tested nothing. */
 import type { TypeFilters } from '../../engine/faults/injector.js'
-import { appendWarningCode } from '../../engine/input/index.js'
+import type { Gap } from '../../engine/input/gap.js'
 import { MESSAGE_TYPE_FIELDS } from '../../engine/kernel/label.js'
 
 const MAX_LISTED_TYPES = 8
@@ -17,7 +17,7 @@ export function addTypeFilters(sum: TypeFilters | undefined, more: TypeFilters):
   return merged
 }
 
-export const listUnmatchedTypeWarnings = (filters: TypeFilters = {}): string[] =>
+export const findUnmatchedTypes = (filters: TypeFilters = {}): Gap[] =>
   Object.entries(filters).flatMap(([filter, others]) => {
     if (others === true) return []
     const fields = filter.startsWith('rule ') ? 'type' : MESSAGE_TYPE_FIELDS.join(', ')
@@ -25,6 +25,10 @@ export const listUnmatchedTypeWarnings = (filters: TypeFilters = {}): string[] =
       others.length === 0
         ? 'No message with a type was sent on its links while it lasted'
         : `The messages on its links had types such as ${others.map((type) => JSON.stringify(type)).join(', ')}`
-    const text = `the fault ${filter} matched no message in any run. ${cause}. It reads only these top-level fields: ${fields}`
-    return appendWarningCode('fault-matches-nothing', text)
+    const message = `the fault ${filter} matched no message in any run. ${cause}. Correct its type, which it reads from these top-level fields: ${fields}`
+    return {
+      code: 'fault-matches-nothing',
+      subject: JSON.parse(filter.slice(filter.indexOf('"'))) as string,
+      message,
+    }
   })

@@ -49,6 +49,14 @@ export const DEFAULT_COVERAGE_GOALS: readonly string[] = [
   clientGotResponseGoal.name,
 ]
 
+/** Returns what to change if no run reaches a default coverage goal. */
+export function adviseOnDefaultGoal(state: string): string | undefined {
+  if (state === faultTookEffectGoal.name)
+    return 'Choose faults that affect these nodes and their messages, or remove the faults'
+  if (state !== clientGotResponseGoal.name) return undefined
+  return 'No operation succeeded. The errors are in the `history` of each run, and `seedbed run --stats` counts them'
+}
+
 /**
  * Adds the default checks to a scenario: the system must recover when the faults end, and, over all seeds, some fault must take effect,
  * some client must get a response, and no check may pass vacuously. With `defaultChecks: false`, only the response is still required, and

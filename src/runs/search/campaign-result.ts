@@ -59,12 +59,8 @@ export interface CampaignResult {
   smokeTest?: SmokeResult
   /** A hint for the user: which incidents (predefined fault patterns) the scenario could also test, and the line that enables them. */
   offer?: string
-  /** The names of the `sometimes` conditions that a run of real programs must reach, or a check has nothing to evaluate. @internal */
-  statesOfChecks?: readonly string[]
   /** The check whose recovery phase replaced the default `recovers` check. @internal */
   replacesRecovers?: string
-  /** The `sometimes` states that are reached when a custom fault has an effect. @internal */
-  statesOfFaults?: readonly string[]
   /** Warnings about checks that read nonexistent fields, or misuse their data in other ways. @internal */
   unknownFields?: readonly string[]
   /** Messages about checks that read a member's field only in the wrong place. They make the campaign undecided. @internal */
@@ -87,8 +83,6 @@ export interface CampaignResult {
   loadedModules?: number
   /** The first `unknownCommand` of a run. @internal */
   unknownCommand?: string
-  /** @internal */
-  scriptedFailures?: number
   /** How many extra faults were injected into a scripted test (`story`) without making it fail, summed over its seeds. @internal */
   tried?: ExtraFaultCounts
   /** Groups of database servers. Requests must reach at least one server in each group. @internal */
@@ -109,6 +103,9 @@ export interface CampaignResult {
 /** The minimum number of runs at which an unreached `sometimes` state shows that the campaign did not test what it claims to test. @public */
 export const ENOUGH_RUNS = 100
 
+/** The number of consecutive seeds after which the default strategy, `portfolio`, has used each fault strategy that it combines. */
+export const PORTFOLIO_CYCLE_SEEDS = 20
+
 /** Returns the number of runs that were not discarded. */
 export const countKeptRuns = ({ runs, discarded = 0 }: CampaignResult): number => runs - discarded
 
@@ -118,16 +115,6 @@ export function unreached(result: CampaignResult): string[] {
   return countKeptRuns(result) < ENOUGH_RUNS
     ? []
     : neverReached(result).filter((name) => !optionalStates.includes(name))
-}
-
-/**
- * Returns the `sometimes` states that no run reached, although a check has nothing to evaluate without them. This applies to tests of
- * real programs. Their campaigns are often small, so a missing state makes the verdict undecided after any number of runs. @internal
- */
-export function unjudged(result: CampaignResult): string[] {
-  const { runs, statesOfChecks = [], optionalStates = [] } = result
-  const isNeeded = (name: string): boolean => statesOfChecks.includes(name) && !optionalStates.includes(name)
-  return runs === 0 ? [] : neverReached(result).filter(isNeeded)
 }
 
 /** Returns the databases that no request has reached. */
@@ -208,8 +195,6 @@ export function addRun(result: CampaignResult, summary: RunSummary): void {
   if (summary.tried) result.tried = addExtraFaultCounts(result.tried, summary.tried)
   if (summary.requestKinds) result.requestKinds = addRequestKinds(result.requestKinds, summary.requestKinds)
   if (summary.unknownCommand) result.unknownCommand ??= summary.unknownCommand
-  if (summary.scriptedFailures)
-    result.scriptedFailures = (result.scriptedFailures ?? 0) + summary.scriptedFailures
   if (summary.silenced) result.silenced++
   if (summary.software) result.software = { ...result.software, ...summary.software }
   for (const [timer, fired] of Object.entries(summary.longTimers ?? {}))
@@ -222,7 +207,7 @@ export function addRun(result: CampaignResult, summary: RunSummary): void {
 }
 
 /** Keeps in `result.idle` only what all runs so far have left idle. */
-export function keepCommonGaps(result: CampaignResult, { discarded, idle = [] }: RunSummary): void {
+function keepCommonGaps(result: CampaignResult, { discarded, idle = [] }: RunSummary): void {
   if (discarded) return
   const before = countKeptRuns(result) === 1 ? idle : (result.idle ?? [])
   if (before.length === 0) return

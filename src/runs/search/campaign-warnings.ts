@@ -4,12 +4,9 @@ import type { RunResult, SmokeResult } from '../run/run-result.js'
 import { type ErrorExit, formatExitWarning, listExits } from '../run/error-exits.js'
 import { formatRefusalWarnings } from '../run/refusals.js'
 import type { Traffic } from '../run/traffic.js'
-import { DEFAULT_COVERAGE_GOALS } from '../scenario/default-checks.js'
 import { describeSkipped, listSkippedGuarantees } from '../scenario/index.js'
-import { type CampaignResult, ENOUGH_RUNS, neverReached } from './campaign-result.js'
-import { collectCheckWarnings, PORTFOLIO_CYCLE_SEEDS } from './check-warnings.js'
+import { type CampaignResult } from './campaign-result.js'
 import { listViewWarnings } from './cluster-warnings.js'
-import { findCoverageGaps, type Reason } from './verdict.js'
 
 /**
  * Returns the warnings that both `seedbed run` and tests print for a campaign.
@@ -25,12 +22,13 @@ export function collectCampaignWarnings(result: CampaignResult, isMaelstrom = fa
     ...exits.map(formatExitWarning),
     ...formatRefusalWarnings(result.refusals),
     ...listViewWarnings(result),
-    ...collectCheckWarnings(result),
+    ...(result.unknownFields ?? []),
+    ...(result.doubts ?? []),
   ]
 }
 
 /**
- * Returns the warnings of a test or of `judgeCampaign`. They include skipped guarantees and unreached states, which the CLI lists separately.
+ * Returns the warnings of a test or of `judgeCampaign`. They include skipped guarantees, which the CLI lists separately.
  *
  * @param name - the name of the test or scenario, with which each warning begins
  * @param ofSource - warnings from loading the scenario. Each continues the sentence that begins with `name`
@@ -53,9 +51,7 @@ export function collectTestWarnings(
       : []
   return [
     ...[...skipped, ...ofSource].map((text) => `"${name}" ${text}`),
-    ...[...collectCampaignWarnings(result), ...collectStateWarnings(result)].map(
-      (text) => `"${name}": ${text}`,
-    ),
+    ...collectCampaignWarnings(result).map((text) => `"${name}": ${text}`),
   ]
 }
 
@@ -83,20 +79,7 @@ export function collectTrialWarnings(
     ...formatRefusalWarnings(result.refusals),
     ...(examined?.misplacedFields ?? []).map((text) => appendWarningCode('check-unknown-field', text)),
     ...(examined ? [...examined.unknownFields, ...examined.doubts] : []),
-    ...(result.runs === PORTFOLIO_CYCLE_SEEDS ? collectCheckWarnings(result) : []),
-    ...(result.runs === ENOUGH_RUNS ? findCoverageGaps(result).map(formatGapWarning) : []),
   ]
-}
-
-/**
- * Converts a coverage gap, such as a state that no run reached, into a warning. It keeps a campaign from passing, but a fast-check
- * property only warns.
- */
-function formatGapWarning({ kind, message }: Reason): string {
-  if (kind === 'unreached-database') return appendWarningCode('unreached-server', message)
-  return kind === 'idle-story'
-    ? appendWarningCode('ineffective-script', message)
-    : appendWarningCode('unreached-state', message)
 }
 
 /** Returns warnings about servers that received no request, and about runs that ended with server errors. */
@@ -132,11 +115,3 @@ export function collectSmokeWarnings(
     ...exits.filter(({ where }) => !reported.some((one) => one.where === where)).map(formatExitWarning),
   ]
 }
-
-/** Returns warnings about the built-in `sometimes` states that a short campaign did not reach. A campaign of 100 runs would fail instead. */
-const collectStateWarnings = (result: CampaignResult): string[] =>
-  result.failures.length > 0 || result.runs >= ENOUGH_RUNS
-    ? []
-    : neverReached(result)
-        .filter((state) => [...DEFAULT_COVERAGE_GOALS, ...(result.statesOfFaults ?? [])].includes(state))
-        .map((state) => appendWarningCode('unreached-state', `no run has reached the state "${state}"`))

@@ -13,7 +13,7 @@ import {
   signalRule,
   integerRule,
 } from '../run/option-rules.js'
-import { createCustomFaultGoals, findCustomLivenessCheck } from '../scenario/default-checks.js'
+import { findCustomLivenessCheck } from '../scenario/default-checks.js'
 import { listUnusedClusterOptions } from './cluster-warnings.js'
 import { listOptionWarnings } from '../scenario/ignored-options.js'
 import { checkScenario } from '../scenario/scenario.js'
@@ -230,7 +230,6 @@ export async function campaignRuns(scenario: Scenario, options: CampaignOptions)
   addScenarioInfo(final, parts)
   const hosting = getHosting(parts)
   if (hosting.conclude === undefined || (smokeTest === undefined && !parts.story?.handsOver)) return final
-  final.statesOfChecks = parts.checks.flatMap(({ reaches = [] }) => reaches.map(({ name }) => name))
   return Object.assign(final, hosting.conclude(parts, Object.keys(final.strategies)))
 }
 
@@ -241,8 +240,6 @@ function addScenarioInfo(result: CampaignResult, parts: ScenarioOptions): void {
   if (parts.untested?.length) result.untested = parts.untested
   const replacing = findCustomLivenessCheck(parts)
   if (replacing !== undefined) result.replacesRecovers = replacing.name
-  const ofFaults = createCustomFaultGoals(parts).map(({ name }) => name)
-  if (ofFaults.length > 0) result.statesOfFaults = ofFaults
 }
 
 /** Returns the default of `confirm`, which runs failures again in this thread. If a runner is given, the runner is responsible for this. */

@@ -1,6 +1,5 @@
 /** The parts of this module that other bundles of the package use. Users cannot import them. */
 export { seedPlanner, tracingRunner } from '../run/run.js'
-export { unjudged } from './campaign-result.js'
 export { campaignRuns } from './campaign.js'
 export { FailureKinds } from './failure-kinds.js'
 export { failureIn, parseStoredFailure } from './failure.js'

@@ -1,31 +1,15 @@
-/** The rules for the verdict of a campaign. Exit codes, tests and reports only display their result. */
+/** The reasons for the verdict of a campaign. Exit codes, tests and reports only display them. */
+import { decideVerdict, formatGap, type Gap, mergeGaps } from '../../engine/input/gap.js'
 import type { RunSummary, RunVerdict } from '../run/run-result.js'
-import {
-  type CampaignResult,
-  countKeptRuns,
-  unjudged,
-  unreached,
-  findUnreachedDatabases,
-} from './campaign-result.js'
-import { formatGap, type Gap, mergeGaps } from '../../engine/input/gap.js'
+import { type CampaignResult, countKeptRuns, ENOUGH_RUNS } from './campaign-result.js'
+import { findCoverageGaps } from './coverage-gaps.js'
 
 /** A reason why a campaign has not passed. @public */
 export interface Reason {
-  /** `unknown-field`: a check reads a member's field only in the wrong place, such as `n1.leads` for `n1.view.leads`. */
-  readonly kind:
-    | 'violation'
-    | 'outage'
-    | 'unreached-state'
-    | 'undecided-run'
-    | 'idle-check'
-    | 'idle-story'
-    | 'gap'
-    | 'unknown-field'
-    | 'unreached-database'
-    | 'cut-short'
+  readonly kind: 'violation' | 'outage' | 'undecided-run' | 'gap' | 'cut-short'
   readonly verdict: 'fail' | 'undecided'
   readonly message: string
-  /** The gap, if `kind` is `gap`. */
+  /** What was not tested, if `kind` is `gap`. */
   readonly gap?: Gap
 }
 
@@ -35,16 +19,14 @@ export interface VerdictContext {
   readonly outages?: readonly string[]
   /** The reason why requested seeds have not run. */
   readonly cutShort?: string | undefined
-  /** The result in which all `sometimes` states and databases must have been reached. Absent if the campaign ended too early to tell. */
-  readonly coverage?: CampaignResult | undefined
+  /** The gaps besides `result.gaps`, such as those that more seeds have not closed. */
+  readonly gaps?: readonly Gap[] | undefined
 }
 
 /** Returns the reasons why a campaign has not passed. Reasons with the verdict `fail` come before those with `undecided`. */
 export function getVerdictReasons(
   result: CampaignResult,
-  { outages = [], cutShort, coverage }: VerdictContext = result.interrupted
-    ? { cutShort: 'the campaign ended before all its seeds had run' }
-    : { coverage: result },
+  { outages = [], cutShort, gaps }: VerdictContext = getDefaultContext(result),
 ): Reason[] {
   const failures = [
     ...getRunReasons(result.failures),
@@ -52,13 +34,8 @@ export function getVerdictReasons(
   ]
   const all = [
     ...failures,
-    // Report unreached `sometimes` states only if nothing failed. A failing run ends early, which alone may explain a missing state.
-    ...(coverage === undefined || deriveVerdict(failures) === 'fail' ? [] : findCoverageGaps(coverage)),
-    ...(result.misplacedFields ?? []).map((text) => createUndecidedReason('unknown-field', text)),
-    ...mergeGaps(
-      [result.gaps, deriveVerdict(failures) === 'fail' ? [] : coverage?.idle],
-      result.untested,
-    ).map((gap) => ({ ...createUndecidedReason('gap', formatGap(gap)), gap })),
+    // A failing run ends early, which alone may explain a gap.
+    ...(deriveVerdict(failures) === 'fail' ? [] : getGapReasons([result.gaps, gaps], result.untested)),
     ...(cutShort === undefined ? [] : [createUndecidedReason('cut-short', cutShort)]),
   ]
   if (all.length === 0 && result.runs === 0)
@@ -66,10 +43,21 @@ export function getVerdictReasons(
   return all.sort((a, b) => Number(b.verdict === 'fail') - Number(a.verdict === 'fail'))
 }
 
-export function deriveVerdict(reasons: readonly Reason[]): RunVerdict {
-  if (reasons.length === 0) return 'pass'
-  return reasons.some(({ verdict }) => verdict === 'fail') ? 'fail' : 'undecided'
+/** Returns the context for a result of `campaign`, which adds no seeds. Few seeds may miss a state by chance. */
+function getDefaultContext(result: CampaignResult): VerdictContext {
+  if (result.interrupted) return { cutShort: 'the campaign ended before all its seeds had run' }
+  return { gaps: countKeptRuns(result) < ENOUGH_RUNS ? [] : findCoverageGaps(result) }
 }
+
+export const deriveVerdict = (reasons: readonly Reason[]): RunVerdict =>
+  decideVerdict(
+    reasons.some(({ verdict }) => verdict === 'fail'),
+    reasons.length > 0,
+  )
+
+/** Returns a reason for each gap that `untested` does not allow. */
+export const getGapReasons = (...[lists, untested]: Parameters<typeof mergeGaps>): Reason[] =>
+  mergeGaps(lists, untested).map((gap) => ({ ...createUndecidedReason('gap', formatGap(gap)), gap }))
 
 /** Returns a reason for the first run that violates each check, and for the first undecided run. */
 export function getRunReasons(
@@ -93,45 +81,6 @@ export function getRunReasons(
   }
   return [...byCheck.values()]
 }
-
-/** Returns what the runs have left untested. */
-export function findCoverageGaps(result: CampaignResult): Reason[] {
-  const states = unreached(result)
-  const never = (state: string): string => `none of ${result.runs} runs reached ${state}`
-  const idle = unjudged(result).filter((state) => !states.includes(state))
-  return [
-    ...states.map((state) =>
-      createFailReason('unreached-state', `${never(state)}: the campaign does not test what it claims to`),
-    ),
-    ...idle.map((state) =>
-      createUndecidedReason('idle-check', `${never(state)}: a check had nothing to judge`),
-    ),
-    ...describeExcessDiscards(result).map((text) => createUndecidedReason('idle-story', text)),
-    ...describeUnknownWorkload(result).map((text) => createUndecidedReason('idle-check', text)),
-    ...findUnreachedDatabases(result).map((node) =>
-      createUndecidedReason(
-        'unreached-database',
-        `no request reached ${node}, so its faults tested nothing. Send requests that use it, with a login if they need one. ` +
-          `If this is expected, add smokeTest({ optional: ['${node}'] }) to the checks, or use seedbed node --optional ${node}`,
-      ),
-    ),
-  ]
-}
-
-const describeUnknownWorkload = ({ operations, unknownCommand }: CampaignResult): string[] =>
-  operations.ok === 0 && unknownCommand !== undefined
-    ? [`no operation succeeded, and the state machine ${unknownCommand}. Change the workload`]
-    : []
-
-/** At least one in this many seeds must not be discarded by `sim.assume`. */
-const MAX_SEEDS_PER_KEPT_RUN = 10
-
-const describeExcessDiscards = (result: CampaignResult): string[] =>
-  countKeptRuns(result) * MAX_SEEDS_PER_KEPT_RUN < result.runs
-    ? [
-        `sim.assume has discarded ${result.discarded} of ${result.runs} seeds, and at least one in ${MAX_SEEDS_PER_KEPT_RUN} must be left. Let the story bring about its premise, for example with sim.until`,
-      ]
-    : []
 
 const createFailReason = (kind: Reason['kind'], message: string): Reason => ({
   kind,

@@ -4,6 +4,7 @@ import type { CampaignResult, RunSummary } from 'seedbed/search'
 import { addReview, type Review } from '../../runs/search/review-record.js'
 import { deriveVerdict, getVerdictReasons, type Reason } from '../../runs/search/verdict.js'
 import { withFailure } from '../../runs/search/campaign-result.js'
+import { type Gap } from '../../engine/input/gap.js'
 
 /** Everything on which the verdict depends. */
 export interface OutcomeData {
@@ -20,8 +21,8 @@ export interface OutcomeData {
   readonly unrepeated?: RunSummary | undefined
   /** The verdict on the extra runs. */
   readonly review?: Review | undefined
-  /** The runs of all shards, in which the `sometimes` states must have been reached. */
-  readonly coverage?: CampaignResult | undefined
+  /** The gaps besides those of single runs. */
+  readonly gaps?: readonly Gap[] | undefined
 }
 
 export function deriveOutcome(data: OutcomeData): {
@@ -29,13 +30,13 @@ export function deriveOutcome(data: OutcomeData): {
   reasons: Reason[]
   result: CampaignResult
 } {
-  const { unaccepted, ended, requested, unrepeated, review = { warnings: [] }, coverage } = data
+  const { unaccepted, ended, requested, unrepeated, review = { warnings: [] }, gaps } = data
   const result =
     unrepeated === undefined ? addReview(unaccepted, review) : withFailure(unaccepted, unrepeated)
   const cutShort = describeEarlyEnd(result, ended, requested)
   const reasons = [
     ...data.regressions,
-    ...getVerdictReasons(result, { outages: data.failedOutages, cutShort, coverage }),
+    ...getVerdictReasons(result, { outages: data.failedOutages, cutShort, gaps }),
   ]
   return { verdict: deriveVerdict(reasons), reasons, result }
 }

@@ -52,6 +52,8 @@ export interface CampaignJob extends CampaignContext {
   readonly seeds?: number | 'auto' | undefined
   readonly from: number
   readonly shard?: Shard | undefined
+  /** Whether the user has selected one seed of a test. That seed need not exercise everything. */
+  readonly isSingleSeed?: boolean | undefined
   /** The time limit for runs, ms of real time. */
   readonly budget?: number | undefined
   /** Whether to run the predefined outage tests, such as killing each server in turn, before the seeds. */

@@ -18,6 +18,7 @@ import type { CampaignHooks } from './hooks.js'
 import type { RunReviewer } from './run-reviewer.js'
 import type { SavedFailure } from './saved-failure.js'
 import type { SavedSmokeTest } from './smoke-test.js'
+import { type Gap } from '../../engine/input/gap.js'
 
 /** The complete outcome of a campaign, which the CLI, the test adapters and reports display. */
 export interface CampaignOutcome {
@@ -28,6 +29,8 @@ export interface CampaignOutcome {
   readonly ended: OutcomeData['ended']
   /** The requested number of seeds. Absent if only the budget limits it. */
   readonly seeds: number | undefined
+  /** The number of further seeds that have run, because the requested ones had left a gap. They are not in `result`. */
+  readonly addedSeeds: number
   /** The runs that were taken from a resumed journal. */
   readonly resumed: readonly RunSummary[]
   readonly outages: readonly SavedOutage[]
@@ -55,8 +58,9 @@ export interface CampaignFacts extends Pick<CampaignOutcome, 'ended' | 'outages'
   readonly unrepeated?: RunSummary | undefined
   /** The verdict on the extra runs. */
   readonly review?: Review
-  /** The runs of all shards, in which the `sometimes` states must have been reached. */
-  readonly coverage?: CampaignResult | undefined
+  /** The gaps besides those of single runs. */
+  readonly gaps?: readonly Gap[]
+  readonly addedSeeds?: number
 }
 
 /** The settings of a campaign, and the records of its runs. */
@@ -72,7 +76,7 @@ export interface CampaignRecords {
 }
 
 export function collectOutcome(facts: CampaignFacts, records: CampaignRecords): CampaignOutcome {
-  const { whole, ended, outages, addedIds = [], unrepeated, review, coverage } = facts
+  const { whole, ended, outages, addedIds = [], unrepeated, review, gaps, addedSeeds = 0 } = facts
   const { found, reviewer, requested: seeds } = records
   const { result: unaccepted, findings } = removeAccepted(
     { ...facts, whole: addExtraRefusals(whole, reviewer.record) },
@@ -93,7 +97,7 @@ export function collectOutcome(facts: CampaignFacts, records: CampaignRecords): 
     regressions,
     unrepeated,
     review,
-    coverage,
+    gaps,
   })
   const result = addSharingWarning(judged, unrepeated === undefined, records)
   const acceptedCounts = findings ? undefined : reviewer.known?.countsIn(whole, addedIds, result.failed > 0)
@@ -111,6 +115,7 @@ export function collectOutcome(facts: CampaignFacts, records: CampaignRecords): 
     result,
     ended,
     seeds,
+    addedSeeds,
     outages,
     findings,
     worst,

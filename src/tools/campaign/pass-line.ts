@@ -4,8 +4,8 @@ import { formatDuration, formatRemainingTime } from '../../engine/input/short-te
 import { formatCount, formatThousands } from '../../engine/input/format-count.js'
 import { type ExtraFaultCounts } from '../../runs/run/further/extra-fault-counts.js'
 import { countEffectiveFaults } from '../../runs/scenario/default-checks.js'
-import { countKeptRuns } from '../../runs/search/campaign-result.js'
-import { PORTFOLIO_CYCLE_SEEDS, getSuccessPercent } from '../../runs/search/check-warnings.js'
+import { countKeptRuns, PORTFOLIO_CYCLE_SEEDS } from '../../runs/search/campaign-result.js'
+import { getSuccessPercent } from '../../runs/search/operation-gaps.js'
 import type { CampaignOutcome } from './outcome.js'
 
 /** A deeper search has this many times the seeds, and at least `MIN_DEEPER_SEEDS`. */
@@ -31,9 +31,14 @@ export function formatPassSummary({ result, wallMs }: Pick<CampaignOutcome, 'res
     `${formatDuration(virtualMs)} simulated`,
     tried ? formatAdditionalFaults(tried) : formatFaultCount(result),
     ...(successes === undefined ? [] : [`${successes} % ops ok`]),
+    ...describeUntested(result),
     ...(goesDeeper ? [`deeper: SEEDBED_SEEDS=${seeds}, ${time}`] : []),
   ].join(' · ')
 }
+
+/** Returns the count of the scenario's `untested` entries, if it has any. */
+export const describeUntested = ({ untested = [] }: CampaignResult): string[] =>
+  untested.length === 0 ? [] : [`${untested.length} untested`]
 
 function formatFaultCount({ faults }: CampaignResult): string {
   const effective = countEffectiveFaults(faults)

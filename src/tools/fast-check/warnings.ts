@@ -3,9 +3,13 @@ import { appendWarningCode } from '../../engine/input/index.js'
 import { warnOnce } from '../../engine/input/warn-once.js'
 import type { RunResult } from '../../runs/run/index.js'
 import type { Scenario } from '../../runs/scenario/index.js'
-import { addRun, type CampaignResult, createEmptyResult } from '../../runs/search/campaign-result.js'
+import {
+  addRun,
+  type CampaignResult,
+  createEmptyResult,
+  PORTFOLIO_CYCLE_SEEDS,
+} from '../../runs/search/campaign-result.js'
 import { collectTrialWarnings } from '../../runs/search/campaign-warnings.js'
-import { PORTFOLIO_CYCLE_SEEDS } from '../../runs/search/check-warnings.js'
 import { listUnusedClusterOptions } from '../../runs/search/cluster-warnings.js'
 import { summarize } from '../../runs/search/index.js'
 import { examineChecks } from '../../runs/search/probes/index.js'

@@ -10,7 +10,7 @@ const never = sometimes('a rare state', () => ({ changed: () => false }))
 
 const passed = await campaign(idle({}), { seeds: 2 })
 const failed = await campaign(wrong, { seeds: 2 })
-const unreached = await campaign(idle({ sometimes: [never] }), { seeds: 100 })
+const gap = { code: 'unreached-state', subject: 'rare', message: '' } as const
 const failure = await run(wrong, { seed: 7 })
 const regression = { kind: 'violation', verdict: 'fail', message: 'more frequent' } as const
 
@@ -30,8 +30,20 @@ it.each<[string, Partial<OutcomeData>, string, string[]]>([
   ['a pass does not repeat', { unrepeated: summarize(failure) }, 'fail', ['violation']],
   ['an extra run fails', { review: { failed: failure, warnings: [] } }, 'fail', ['violation']],
   ['an extra run only warns', { review: { warnings: ['it may be unreachable'] } }, 'pass', []],
-  ['a state is never reached', { coverage: unreached }, 'fail', ['unreached-state']],
-  ['a failure explains a missing state', { unaccepted: failed, coverage: unreached }, 'fail', ['violation']],
+  ['a state is never reached', { gaps: [gap] }, 'undecided', ['gap']],
+  [
+    'the scenario allows that',
+    { gaps: [gap], unaccepted: { ...passed, untested: ['unreached-state:rare'] } },
+    'pass',
+    [],
+  ],
+  [
+    'it allows another subject',
+    { gaps: [gap], unaccepted: { ...passed, untested: ['unreached-state:rar'] } },
+    'undecided',
+    ['gap'],
+  ],
+  ['a failure explains a missing state', { unaccepted: failed, gaps: [gap] }, 'fail', ['violation']],
   ['it is interrupted', { ended: 'interrupt' }, 'undecided', ['cut-short']],
   [
     'it is interrupted after a failure',

@@ -79,8 +79,8 @@ const RULES: Record<string, readonly Rule[]> = {
   // Hosted programs are too slow for this table, so these rows state the facts that their campaigns collect.
   'a campaign of hosted programs': [
     ['a standard outage test fails',                     'fail: outage',                   () => withFacts({}, ['db is cut off'])],
-    ['a required check had nothing to evaluate',         'undecided: idle-check',          () => withFacts({ reached: { mail: 0 }, statesOfChecks: ['mail'] })],
-    ['an optional check had nothing to evaluate',        'pass',                           () => withFacts({ reached: { mail: 0 }, statesOfChecks: ['mail'], optionalStates: ['mail'] })],
+    ['a required check had nothing to evaluate',         'undecided: idle-check',          () => withFacts({ reached: { mail: 0 } })],
+    ['an optional check had nothing to evaluate',        'pass',                           () => withFacts({ reached: { mail: 0 }, optionalStates: ['mail'] })],
     ['no request has reached a database',                'undecided: unreached-database',  () => withFacts({ databases: [['db']], traffic: { unreached: ['db'] } as never })],
     ['it is interrupted',                                'undecided: cut-short',           () => withFacts({ interrupted: true })],
     ['it has no run',                                    'undecided: cut-short',           () => withFacts({ runs: 0, passed: 0 })],

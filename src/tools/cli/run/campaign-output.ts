@@ -1,6 +1,4 @@
-import { type CampaignResult, ENOUGH_RUNS, neverReached, unreached } from 'seedbed/search'
-import { unjudged } from '../../../runs/search/internal.js'
-import { DEFAULT_COVERAGE_GOALS } from '../../../runs/scenario/default-checks.js'
+import { type CampaignResult, neverReached } from 'seedbed/search'
 import { describeSkipped } from '../../../runs/scenario/index.js'
 import type { Reason } from '../../../runs/search/verdict.js'
 import type { CampaignOutcome } from '../../campaign/outcome.js'
@@ -26,14 +24,15 @@ import { formatSearchDepth } from './depth-output.js'
 import { formatCauses, causesToJson, formatFailureKinds, failureKindsToJson } from './kinds-output.js'
 import { formatRerunInCi, formatSeedCommand } from './seed-command.js'
 import type { RunJob } from './prepare.js'
-import { formatUndecidedReason, formatSmokeFailure, smokeTestToJson } from './smoke-test.js'
+import { formatSmokeFailure, smokeTestToJson } from './smoke-test.js'
 import { collectCampaignWarnings } from '../../../runs/search/campaign-warnings.js'
 import { withRelativePaths } from '../../files/relative-paths.js'
-import { formatTraffic, formatWarnings } from './warning-lines.js'
+import { formatGapReasons, formatTraffic, formatWarnings } from './warning-lines.js'
 import { getExtension } from '../extension.js'
 import type { SavedOutage } from '../../campaign/findings.js'
 import { describeKnownFailures } from '../../campaign/known-failures.js'
 import { countKeptRuns } from '../../../runs/search/campaign-result.js'
+import { describeUntested } from '../../campaign/pass-line.js'
 
 /** The outcome of a campaign, with the results of extra analyses such as `--causes`. */
 export interface CampaignOutput extends CampaignOutcome {
@@ -107,9 +106,9 @@ export function formatCampaignJson(job: RunJob, shown: CampaignOutput): string {
     faults,
     operations,
     reached,
-    unreached: unreached(result),
-    ...(unjudged(result).length > 0 && { unjudged: unjudged(result) }),
-    ...(result.unknownFields && { unknownFields: result.unknownFields }),
+    unreached: shown.reasons.flatMap(({ gap }) => (gap?.code === 'unreached-state' ? gap.subject : [])),
+    untested: result.untested,
+    ...(shown.addedSeeds > 0 && { addedSeeds: shown.addedSeeds }),
     ...(result.skippedRules && { skippedRules: result.skippedRules }),
     offer: result.offer,
     strategies,
@@ -246,13 +245,8 @@ function formatNotices(job: RunJob, shown: CampaignOutput): string[] {
         ]
       : []),
     ...(result.skippedRules ? [`${formatLabel('skipped')}${describeSkipped(result.skippedRules)}`] : []),
-    ...[
-      ...filterReasons(shown, 'unreached-database'),
-      ...filterReasons(shown, 'unknown-field'),
-      ...filterReasons(shown, 'idle-story'),
-      ...filterReasons(shown, 'gap'),
-    ].flatMap(({ message }) => formatUndecidedReason(wrapWords(message.split(' '), 88).join('\n'))),
-    ...formatUnreachedStates(shown),
+    ...formatGapReasons(shown.reasons),
+    ...formatOptionalStates(result),
     ...formatKnownFailures(job, shown),
   ]
 }
@@ -299,7 +293,7 @@ function formatUndecidedSeeds({ failures }: CampaignResult, { kept }: CampaignOu
 
 function formatClosingNotes(
   { bail, subject, scenario }: RunJob,
-  { result, resumed, ended, seeds }: CampaignOutput,
+  { result, resumed, ended, seeds, addedSeeds }: CampaignOutput,
 ): string[] {
   const { runs, from, failed, silenced } = result
   const after = `after ${formatThousands(runs)}${seeds === undefined ? '' : ` of ${formatThousands(seeds)}`} runs`
@@ -307,6 +301,8 @@ function formatClosingNotes(
     silenced > 0 &&
       failed === 0 &&
       `to see the console output of handlers: ${formatSeedCommand(subject, from, scenario.parameters)}`,
+    addedSeeds > 0 &&
+      `${formatCount(addedSeeds, 'further seed')} ran, because the first ${formatThousands(runs)} had left a gap`,
     resumed.length > 0 && `${formatThousands(resumed.length)} of these runs were already in the journal`,
     ended === 'interrupt' && `interrupted ${after}; these are the results so far`,
     ended === 'bail' && bail && `ended by --bail ${after}`,
@@ -321,43 +317,20 @@ function formatStrategyTable({ strategies }: CampaignResult): string[] {
   return rows.length < 2 ? [] : ['', formatTable(['strategy', 'runs', 'failures'], rows)]
 }
 
-function formatUnreachedStates(shown: CampaignOutput): string[] {
-  const { result } = shown
-  const lines: string[] = []
-  const { optionalStates = [] } = result
-  const unseen = neverReached(result).filter((name) => optionalStates.includes(name))
-  if (unseen.length > 0)
-    lines.push(
-      '',
-      `  ${colour.yellow(`not observed: ${unseen.join('; ')}`)}`,
-      '  these states were written for the replaced processes, so yours need not reach them',
-    )
-  const missing = neverReached(result).filter((name) => !unseen.includes(name))
-  // A short campaign need not reach every state, so this advice would only distract from its failure.
-  if (missing.length === 0 || (result.failed > 0 && result.runs < ENOUGH_RUNS)) return lines
-  const verdict =
-    filterReasons(shown, 'unreached-state').length > 0
-      ? `the campaign did not test what it claims to. If your own servers cannot reach a state, list the others: variant(scenario, { sometimes })`
-      : filterReasons(shown, 'idle-check').length > 0
-        ? 'a check had nothing to judge: compare its options with what the programs do, or run more seeds'
-        : `a whole campaign of ${ENOUGH_RUNS} runs or more must reach every state`
-  const defaults = missing.filter((name) => DEFAULT_COVERAGE_GOALS.includes(name))
-  const byDefault = `  ${defaults.map((name) => `"${name}"`).join(' and ')}: required by default; \`defaultChecks: false\` turns this off`
+function formatOptionalStates(result: CampaignResult): string[] {
+  const unseen = neverReached(result).filter((name) => result.optionalStates?.includes(name))
+  if (unseen.length === 0) return []
   return [
-    ...lines,
     '',
-    `  ${colour.yellow(`never reached: ${missing.join('; ')}`)}`,
-    `  ${verdict}`,
-    ...(defaults.length > 0 ? [byDefault] : []),
+    `  ${colour.yellow(`not observed: ${unseen.join('; ')}`)}`,
+    '  these states were written for the replaced processes, so yours need not reach them',
   ]
 }
 
 function formatVerdictLine(job: RunJob, shown: CampaignOutput): string {
   const { result } = shown
   const { runs, failed, undecided, events, virtualMs, passed } = result
-  const missing = filterReasons(shown, 'unreached-state').length
-  const idle = filterReasons(shown, 'idle-check').length + filterReasons(shown, 'unknown-field').length
-  const databases = filterReasons(shown, 'unreached-database').length
+  const gaps = filterReasons(shown, 'gap').length
   const word =
     getCampaignExitCode(shown) === Exit.interrupted
       ? colour.yellow('interrupted')
@@ -371,9 +344,8 @@ function formatVerdictLine(job: RunJob, shown: CampaignOutput): string {
     ...(getExtension()?.findingsVerdict(shown.findings) ?? []),
     ...(undecided > 0 ? [`${formatThousands(undecided)} undecided`] : []),
     ...(result.discarded ? [`${formatThousands(result.discarded)} discarded`] : []),
-    ...(missing > 0 ? [`${missing} ${missing === 1 ? 'state' : 'states'} never reached`] : []),
-    ...(idle > 0 ? [`${idle} ${idle === 1 ? 'check' : 'checks'} had nothing to judge`] : []),
-    ...(databases > 0 ? [`${formatCount(databases, 'database')} never reached`] : []),
+    ...(gaps > 0 ? [formatCount(gaps, 'gap')] : []),
+    ...describeUntested(result),
   ]
   const seconds = Math.round(virtualMs / 1000)
   return (

@@ -1,7 +1,7 @@
 import type { CampaignResult } from 'seedbed/search'
 import { describeTriedFaults } from '../../../runs/run/further/extra-fault-counts.js'
 import { getDeferrableNemeses } from '../../../runs/run/live-faults.js'
-import { PORTFOLIO_CYCLE_SEEDS } from '../../../runs/search/check-warnings.js'
+import { PORTFOLIO_CYCLE_SEEDS } from '../../../runs/search/campaign-result.js'
 import { describeSearchDepth, planDeeperSearch } from '../../campaign/pass-line.js'
 import { formatUnreachedLines } from '../../campaign/plant/lines-text.js'
 import { formatLabel } from '../output/layout.js'

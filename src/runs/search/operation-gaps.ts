@@ -1,0 +1,56 @@
+/** Finds the operations that a campaign has not tested, because they failed. Checks of the history learn little from a failed operation. */
+import { formatCount } from '../../engine/input/format-count.js'
+import type { Gap } from '../../engine/input/gap.js'
+import { ALL_KINDS, type RequestCounts, UNNAMED_KIND } from '../run/request-kinds.js'
+import type { CampaignResult } from './campaign-result.js'
+
+/** The share of operations that must succeed, either in all or before the first fault. */
+const MIN_SUCCESS_RATIO = 0.25
+
+const FIND_ERRORS = 'The errors are in the `history` of each run, and `seedbed run --stats` counts them'
+
+/** Returns the percentage of operations that have succeeded, if there were any. It is rounded down, so that 100 means all. */
+export function getSuccessPercent({
+  operations: { ok, fail, info, open },
+}: CampaignResult): number | undefined {
+  const all = ok + fail + info + open
+  return all === 0 ? undefined : Math.floor((100 * ok) / all)
+}
+
+/** Returns the gaps of operations. If none has succeeded, a default `sometimes` state reports that instead. */
+export function findOperationGaps({ operations, requestKinds = {}, unknownCommand }: CampaignResult): Gap[] {
+  if (operations.ok > 0) {
+    const ofKinds = Object.entries(requestKinds).flatMap(
+      ([kind, counts]) => findGapOfKind(kind, counts) ?? [],
+    )
+    return ofKinds.length > 0 ? ofKinds : findFewSuccesses(Object.values(requestKinds))
+  }
+  if (unknownCommand === undefined) return []
+  const message = `no operation succeeded, and the state machine ${unknownCommand}. Change the workload`
+  return [{ code: 'unknown-command', subject: 'workload', message }]
+}
+
+function findGapOfKind(kind: string, counts: RequestCounts): Gap | undefined {
+  const describe = (count: number): string =>
+    formatCount(count, 'operation') + ([UNNAMED_KIND, ALL_KINDS].includes(kind) ? '' : ` "${kind}"`)
+  if (counts.ok === 0)
+    return {
+      code: 'operation-never-succeeds',
+      subject: kind,
+      message: `none of ${describe(counts.all)} succeeded, so no check has seen a response to one. Correct the request or its handler. ${FIND_ERRORS}`,
+    }
+  if (counts.duringFaults === 0 || counts.okDuringFaults > 0) return undefined
+  return {
+    code: 'success-only-after-faults',
+    subject: kind,
+    message: `none of ${describe(counts.duringFaults)} succeeded before the faults ended, so no fault has followed a success. Raise \`duration\`, or let the system start sooner`,
+  }
+}
+
+function findFewSuccesses(kinds: readonly RequestCounts[]): Gap[] {
+  const sum = (field: keyof RequestCounts): number => kinds.reduce((total, one) => total + one[field], 0)
+  const [ok, all, okCalm, calm] = [sum('ok'), sum('all'), sum('okBeforeFaults'), sum('beforeFaults')]
+  if (ok >= MIN_SUCCESS_RATIO * all || okCalm >= MIN_SUCCESS_RATIO * calm) return []
+  const message = `only ${Math.floor((100 * ok) / all)} % of ${formatCount(all, 'operation')} succeeded, and ${Math.floor((100 * okCalm) / calm)} % before the first fault, so the checks had little to evaluate. Give the clients retries or a longer timeout. ${FIND_ERRORS}`
+  return [{ code: 'few-successes', subject: 'operations', message }]
+}
