@@ -1,4 +1,4 @@
-import type { Env, NodeId, Process, ProcessFactory } from 'seedbed'
+import type { Env, NodeId, Process } from 'seedbed'
 import { ConfigurationService } from '../primary-backup/view-service.js'
 import {
   type Chain,
@@ -13,6 +13,7 @@ import { kv } from 'seedbed/protocols/state-machines'
 import { allServers, readyFactory } from '../common/ready-factory.js'
 import { ChainServer } from './chain-server.js'
 import { CraqServer } from './craq-server.js'
+import type { RoleServers } from '../common/role-servers.js'
 
 /**
  * The master (§3.1, Coping with Server Failures). It tells each server its neighbours, removes silent servers, and adds
@@ -110,10 +111,11 @@ export interface ChainReplicationClasses {
  */
 export const chainReplication = readyFactory(
   'chainReplication',
-  (
+  <Classes>(
     options: ChainReplicationOptions,
-    { master = ChainMaster, server }: ChainReplicationClasses = {},
-  ): ProcessFactory<ChainMessage> => {
+    classes?: Classes & ChainReplicationClasses,
+  ): RoleServers<ChainMaster | ChainServer | CraqServer, Classes> => {
+    const { master = ChainMaster, server }: ChainReplicationClasses = classes ?? {}
     const settings = chainReplicationSettings(options)
     const link = server ?? (settings.reads === 'anywhere' ? CraqServer : ChainServer)
     return (env: Env<ChainMessage>): Process<ChainMessage> =>

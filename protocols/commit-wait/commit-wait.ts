@@ -1,4 +1,4 @@
-import type { Env, ProcessFactory } from 'seedbed'
+import type { Env, Makes, ProcessFactory } from 'seedbed'
 import { allServers, readyFactory } from '../common/ready-factory.js'
 import type { CommitRequest, Committed, CommitWaitRequest } from './messages.js'
 import {
@@ -77,7 +77,7 @@ export const commitWait = readyFactory(
   (
     options: CommitWaitOptions = {},
     server: typeof CommitWaitServer = CommitWaitServer,
-  ): ProcessFactory<CommitWaitRequest> => {
+  ): ProcessFactory<CommitWaitRequest> & Makes<CommitWaitServer> => {
     const settings = commitWaitSettings(options)
     return (env: Env) => new server(env, settings)
   },

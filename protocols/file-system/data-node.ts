@@ -1,4 +1,4 @@
-import type { Env, NodeId, Process, ProcessFactory } from 'seedbed'
+import type { Env, NodeId, Process, Makes, ProcessFactory } from 'seedbed'
 import { Journal } from 'seedbed/protocols/journal'
 import { ask } from '../service/remote.js'
 import { readyFactory } from '../common/ready-factory.js'
@@ -219,7 +219,7 @@ export class DataNode implements Process<DataRequest> {
 /** Creates a data node. @public */
 export const dataNode = readyFactory(
   'dataNode',
-  (_options: object = {}, node: typeof DataNode = DataNode): ProcessFactory =>
+  (_options: object = {}, node: typeof DataNode = DataNode): ProcessFactory & Makes<DataNode> =>
     (env: Env) =>
       new node(env),
   { options: {} },

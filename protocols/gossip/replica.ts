@@ -1,4 +1,4 @@
-import { type Env, type ProcessFactory, Refusal } from 'seedbed'
+import { type Env, type Makes, type ProcessFactory, Refusal } from 'seedbed'
 import * as rule from '../common/option-rules.js'
 import { readyFactory } from '../common/ready-factory.js'
 import { UNKNOWN_COMMAND } from '../common/unknown-command.js'
@@ -164,7 +164,10 @@ const RULES: rule.OptionRules<ReplicaOptions> = {
  */
 export const replicas = readyFactory(
   'replicas',
-  ({ type, ...options }: ReplicaOptions, server: ReplicaClass = CrdtReplica): ProcessFactory => {
+  (
+    { type, ...options }: ReplicaOptions,
+    server: ReplicaClass = CrdtReplica,
+  ): ProcessFactory & Makes<CrdtReplica> => {
     const settings = gossipSettings(options)
     return (env: Env) => new server(env, settings, type)
   },

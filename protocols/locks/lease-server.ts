@@ -1,4 +1,4 @@
-import type { Env, Process, ProcessFactory } from 'seedbed'
+import type { Env, Process, Makes, ProcessFactory } from 'seedbed'
 import { finiteTime } from '../common/number-limits.js'
 import { readyFactory } from '../common/ready-factory.js'
 import type { LeaseAnswer, LeaseRequest } from './messages.js'
@@ -110,7 +110,10 @@ export class LeaseServer implements Process<LeaseRequest> {
  */
 export const leaseServer = readyFactory(
   'leaseServer',
-  (options: LeaseServerOptions = {}, server: typeof LeaseServer = LeaseServer): ProcessFactory =>
+  (
+    options: LeaseServerOptions = {},
+    server: typeof LeaseServer = LeaseServer,
+  ): ProcessFactory & Makes<LeaseServer> =>
     (env: Env) =>
       new server(env, { longestTtl: 300, ...options }),
   { options: { longestTtl: finiteTime } },

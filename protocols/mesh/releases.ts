@@ -4,6 +4,7 @@ import {
   type Env,
   type NodeId,
   type Process,
+  type Makes,
   type ProcessFactory,
 } from 'seedbed'
 import { Journal } from 'seedbed/protocols/journal'
@@ -95,7 +96,10 @@ export class CustomerProgram implements Process<ProgramRequest> {
 /** Makes a program that uses the node `database`. @internal */
 export const customerProgram = readyFactory(
   'customerProgram',
-  (_options: object = {}, program: typeof CustomerProgram = CustomerProgram): ProcessFactory =>
+  (
+    _options: object = {},
+    program: typeof CustomerProgram = CustomerProgram,
+  ): ProcessFactory & Makes<CustomerProgram> =>
     (env: Env) =>
       new program(env),
   { options: {} },
@@ -187,7 +191,10 @@ export class ReleasePipeline implements Process<PipelineCommand> {
  */
 export const releasePipeline = readyFactory(
   'releasePipeline',
-  (options: ReleasePipelineOptions, pipeline: typeof ReleasePipeline = ReleasePipeline): ProcessFactory =>
+  (
+    options: ReleasePipelineOptions,
+    pipeline: typeof ReleasePipeline = ReleasePipeline,
+  ): ProcessFactory & Makes<ReleasePipeline> =>
     (env: Env) =>
       new pipeline(env, options),
   { options: { programs: rule.required(rule.array) }, usual: { programs: ['web-1', 'web-2', 'web-3'] } },

@@ -10,7 +10,7 @@ import {
   PAXOS_COMMIT_RULES,
 } from './messages.js'
 import { PaxosCommitParticipant } from './participant.js'
-import type { CommitServers } from '../atomic-commit/commit-servers.js'
+import type { CommitServers } from '../common/role-servers.js'
 
 /** The classes of Paxos Commit. Subclasses can change a rule. @internal */
 export interface PaxosCommitClasses {

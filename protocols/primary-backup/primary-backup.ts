@@ -1,4 +1,4 @@
-import type { Env, NodeId, Process, ProcessFactory } from 'seedbed'
+import type { Env, NodeId, Process } from 'seedbed'
 import type { ClientRequest } from 'seedbed/protocols/replicated-log'
 import { Copy } from './copy.js'
 import {
@@ -20,6 +20,7 @@ import { ViewMember } from './view-member.js'
 import { kv } from 'seedbed/protocols/state-machines'
 import { allServers, readyFactory } from '../common/ready-factory.js'
 import { ViewService } from './view-service.js'
+import type { RoleServers } from '../common/role-servers.js'
 
 const NO_VIEW: View = { number: 0, primary: '', backups: [] }
 
@@ -185,10 +186,11 @@ export interface PrimaryBackupClasses {
  */
 export const primaryBackup = readyFactory(
   'primaryBackup',
-  (
+  <Classes>(
     options: PrimaryBackupOptions,
-    { viewService = ViewService, replica = Replica }: PrimaryBackupClasses = {},
-  ): ProcessFactory<PrimaryBackupMessage> => {
+    classes?: Classes & PrimaryBackupClasses,
+  ): RoleServers<ViewService | Replica, Classes> => {
+    const { viewService = ViewService, replica = Replica }: PrimaryBackupClasses = classes ?? {}
     const settings = primaryBackupSettings(options)
     return (env: Env<PrimaryBackupMessage>): Process<PrimaryBackupMessage> =>
       env.id === env.nodes('server')[0] ? new viewService(env, settings) : new replica(env, settings)

@@ -1,4 +1,4 @@
-import type { Env, ProcessFactory } from 'seedbed'
+import type { Env, Makes, ProcessFactory } from 'seedbed'
 import { lwwRegister, type LwwRegister } from 'seedbed/protocols/gossip'
 import type { Json, KvCommand } from 'seedbed/protocols/state-machines'
 import { readyFactory } from '../common/ready-factory.js'
@@ -74,7 +74,7 @@ export const quorumStore = readyFactory(
   (
     options: QuorumStoreOptions = {},
     server: typeof LastWriteWinsStore = LastWriteWinsStore,
-  ): ProcessFactory => {
+  ): ProcessFactory & Makes<LastWriteWinsStore> => {
     const settings = quorumStoreSettings(options)
     const rings = ringsOf(settings.virtualNodes)
     return (env: Env) => new server(env, settings, rings)

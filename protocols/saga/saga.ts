@@ -1,4 +1,4 @@
-import type { Env, Process, ProcessFactory } from 'seedbed'
+import type { Env, Process, Makes, ProcessFactory } from 'seedbed'
 import { allServers, readyFactory } from '../common/ready-factory.js'
 import { ChoreographedParticipant } from './choreography.js'
 import { SagaOrchestrator } from './orchestrator.js'
@@ -59,7 +59,7 @@ export const choreographedSaga = readyFactory(
   (
     options: SagaOptions,
     participant: typeof ChoreographedParticipant = ChoreographedParticipant,
-  ): ProcessFactory => {
+  ): ProcessFactory & Makes<ChoreographedParticipant> => {
     const settings = sagaSettings(options)
     return (env: Env): Process => new participant(env, options.resource(env.id), settings)
   },

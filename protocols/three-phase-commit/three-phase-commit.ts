@@ -29,7 +29,7 @@ import {
   threePhaseSettings,
   THREE_PHASE_RULES,
 } from './messages.js'
-import type { CommitServers } from '../atomic-commit/commit-servers.js'
+import type { CommitServers } from '../common/role-servers.js'
 
 /**
  * The coordinator of three-phase commit (D. Skeen, "Nonblocking Commit Protocols", 1981). Before any participant

@@ -14,7 +14,7 @@ import { HeuristicCoordinator } from './xa/heuristic-coordinator.js'
 import { XaParticipant } from './xa/xa-participant.js'
 import { TwoPhaseParticipant } from './participant.js'
 import { allServers, readyFactory } from '../common/ready-factory.js'
-import type { CommitServers } from '../atomic-commit/commit-servers.js'
+import type { CommitServers } from '../common/role-servers.js'
 
 /** The classes of two-phase commit. Subclasses can change a rule. @internal */
 export interface TwoPhaseClasses {

@@ -1,4 +1,4 @@
-import type { Env, NodeId, Process, ProcessFactory } from 'seedbed'
+import type { Env, NodeId, Process, Makes, ProcessFactory } from 'seedbed'
 import { kv, type Json } from 'seedbed/protocols/state-machines'
 import * as rule from '../common/option-rules.js'
 import { readyFactory } from '../common/ready-factory.js'
@@ -62,7 +62,10 @@ export class ResultStore implements Process<QueuedJob | ResultQuery> {
  */
 export const resultStore = readyFactory(
   'resultStore',
-  (options: ResultStoreOptions = {}, store: typeof ResultStore = ResultStore): ProcessFactory =>
+  (
+    options: ResultStoreOptions = {},
+    store: typeof ResultStore = ResultStore,
+  ): ProcessFactory & Makes<ResultStore> =>
     (env: Env) =>
       new store(env, { idempotent: true, ...options }),
   { options: { idempotent: rule.boolean } },

@@ -1,6 +1,6 @@
 import { zab } from 'seedbed/protocols/zab'
 import type { ZabClass } from '../zab/zab.js'
-import type { ProcessFactory } from 'seedbed'
+import type { Makes, ProcessFactory } from 'seedbed'
 import { readyFactory } from '../common/ready-factory.js'
 import type { ZooKeeperMessage } from './messages.js'
 import { ZooKeeperServer } from './zookeeper-server.js'
@@ -25,6 +25,7 @@ export const zookeeper = readyFactory(
   (
     options: ZooKeeperOptions = {},
     server: typeof ZooKeeperServer = ZooKeeperServer,
-  ): ProcessFactory<ZooKeeperMessage> => zab(sessionSettings(options), server as unknown as ZabClass),
+  ): ProcessFactory<ZooKeeperMessage> & Makes<ZooKeeperServer> =>
+    zab(sessionSettings(options), server as unknown as ZabClass),
   { options: ZOOKEEPER_RULES },
 )

@@ -1,4 +1,4 @@
-import type { Env, NodeId, ProcessFactory } from 'seedbed'
+import type { Env, NodeId, Makes, ProcessFactory } from 'seedbed'
 import { ask } from '../../service/remote.js'
 import { allServers, readyFactory } from '../../common/ready-factory.js'
 import {
@@ -132,7 +132,7 @@ export const commitWaitTransactions = readyFactory(
   (
     options: CommitWaitTransactionsOptions = {},
     server: typeof TimestampCoordinator = TimestampCoordinator,
-  ): ProcessFactory => {
+  ): ProcessFactory & Makes<TimestampCoordinator> => {
     const settings = transactionsSettings(options)
     return (env: Env) => new server(env, settings)
   },
