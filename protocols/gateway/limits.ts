@@ -1,4 +1,4 @@
-import { type Env, type Makes, type ProcessFactory } from 'seedbed'
+import { type Env, type ProcessFactory } from 'seedbed'
 import { RateLimiter } from 'seedbed/protocols/rate-limiter'
 import { Service } from 'seedbed/protocols/service'
 import { positive, positiveTime } from '../common/number-limits.js'
@@ -187,10 +187,7 @@ export class RateCounters extends Service {
  */
 export const rateCounters = readyFactory(
   'rateCounters',
-  (
-    limit: CallLimitOptions,
-    counters: typeof RateCounters = RateCounters,
-  ): ProcessFactory & Makes<RateCounters> => {
+  (limit: CallLimitOptions, counters: typeof RateCounters = RateCounters): ProcessFactory => {
     checkLimit(limit)
     return (env: Env) => new counters(env, limit)
   },

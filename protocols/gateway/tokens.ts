@@ -2,7 +2,7 @@ import { hashes, sign, verify } from '@noble/ed25519'
 import { hmac } from '@noble/hashes/hmac.js'
 import { sha256, sha512 } from '@noble/hashes/sha2.js'
 import { base64urlnopad, utf8 } from '@scure/base'
-import { type Env, type Makes, type ProcessFactory } from 'seedbed'
+import { type Env, type ProcessFactory } from 'seedbed'
 import { failure, type Result, Service, success } from 'seedbed/protocols/service'
 import { positiveTime } from '../common/number-limits.js'
 import * as rule from '../common/option-rules.js'
@@ -91,10 +91,7 @@ export class TokenIssuer extends Service {
  */
 export const tokenIssuer = readyFactory(
   'tokenIssuer',
-  (
-    options: TokenIssuerOptions,
-    issuer: typeof TokenIssuer = TokenIssuer,
-  ): ProcessFactory & Makes<TokenIssuer> => {
+  (options: TokenIssuerOptions, issuer: typeof TokenIssuer = TokenIssuer): ProcessFactory => {
     const settings = { issuer: 'issuer', lifetime: 1_000, ...options }
     return (env: Env) => new issuer(env, settings)
   },

@@ -1,4 +1,14 @@
-import { at, nemesis, type Nemesis, onlyFaults, recovers, seconds, services, uniform } from 'seedbed'
+import {
+  at,
+  nemesis,
+  type Nemesis,
+  onlyFaults,
+  recovers,
+  seconds,
+  services,
+  uniform,
+  type ClientFactory,
+} from 'seedbed'
 import { balancerInvariants, frontEnd, outlierInvariants, type OutlierOptions } from './index.js'
 import { balancerSometimes, mostAreAnswered, panicMode } from './invariants.js'
 import { idleHostsGetRequests, retriesReachOtherHosts } from './host-invariants.js'
@@ -46,7 +56,7 @@ export const balancedCalls = ownScenario({
         usual: upstreamServer({}),
         late: upstreamServer({ joinsAfter: 1_500 }),
       }),
-      clients: { count: clients, process: BrowsingClient, workload: looks(operations) },
+      clients: { count: clients, process: BrowsingClient as ClientFactory, workload: looks(operations) },
       network: { latency: uniform(0.5, 2) },
       faults: nemesis({ most: 10 }),
       faultModel: onlyFaults(

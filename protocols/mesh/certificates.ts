@@ -1,4 +1,4 @@
-import { type Env, type NodeId, type Process, type Makes, type ProcessFactory } from 'seedbed'
+import { type Env, type NodeId, type Process, type ProcessFactory } from 'seedbed'
 import { ask } from '../service/remote.js'
 import * as rule from '../common/option-rules.js'
 import { readyFactory } from '../common/ready-factory.js'
@@ -79,10 +79,7 @@ export class CertificateAuthority implements Process<SigningRequest> {
 /** Makes a certificate authority. @public */
 export const certificateAuthority = readyFactory(
   'certificateAuthority',
-  (
-    _options: object = {},
-    authority: typeof CertificateAuthority = CertificateAuthority,
-  ): ProcessFactory & Makes<CertificateAuthority> =>
+  (_options: object = {}, authority: typeof CertificateAuthority = CertificateAuthority): ProcessFactory =>
     (env: Env) =>
       new authority(env),
   { options: {} },
@@ -153,10 +150,7 @@ export class SecuredService implements Process<SecuredRequest> {
  */
 export const securedService = readyFactory(
   'securedService',
-  (
-    options: SecuredServiceOptions = {},
-    service: typeof SecuredService = SecuredService,
-  ): ProcessFactory & Makes<SecuredService> =>
+  (options: SecuredServiceOptions = {}, service: typeof SecuredService = SecuredService): ProcessFactory =>
     (env: Env) =>
       new service(env, options),
   { options: { calls: rule.string } },

@@ -1,4 +1,4 @@
-import { type Env, type NodeId, type Process, type Makes, type ProcessFactory } from 'seedbed'
+import { type Env, type NodeId, type Process, type ProcessFactory } from 'seedbed'
 import { countStart, Journal } from 'seedbed/protocols/journal'
 import { ask } from '../service/remote.js'
 import type { ConfigPart, ConfigUpdate, MeshConfig, Subscribe, Weight } from './config.js'
@@ -243,10 +243,7 @@ export const differs = (part: ConfigPart, before: Partial<MeshConfig>, config: M
  */
 export const controlPlane = readyFactory(
   'controlPlane',
-  (
-    options: ControlPlaneOptions,
-    plane: typeof ControlPlane = ControlPlane,
-  ): ProcessFactory & Makes<ControlPlane> =>
+  (options: ControlPlaneOptions, plane: typeof ControlPlane = ControlPlane): ProcessFactory =>
     (env: Env) =>
       new plane(env, options),
   {

@@ -1,4 +1,4 @@
-import { type Env, type NodeId, type Process, type Makes, type ProcessFactory } from 'seedbed'
+import { type Env, type NodeId, type Process, type ProcessFactory } from 'seedbed'
 import { ask } from '../service/remote.js'
 import type { Cluster, ConfigUpdate, MeshConfig, Subscribe, WebAnswer, WebRequest } from './config.js'
 import type { HostRequest } from './host.js'
@@ -115,7 +115,7 @@ export class MeshProxy implements Process<WebRequest | ConfigUpdate> {
 /** Makes a proxy that gets its configuration from the node `control`. @public */
 export const meshProxy = readyFactory(
   'meshProxy',
-  (_options: object = {}, proxy: typeof MeshProxy = MeshProxy): ProcessFactory & Makes<MeshProxy> =>
+  (_options: object = {}, proxy: typeof MeshProxy = MeshProxy): ProcessFactory =>
     (env: Env) =>
       new proxy(env),
   { options: {} },

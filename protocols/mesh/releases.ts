@@ -4,7 +4,6 @@ import {
   type Env,
   type NodeId,
   type Process,
-  type Makes,
   type ProcessFactory,
 } from 'seedbed'
 import { Journal } from 'seedbed/protocols/journal'
@@ -96,10 +95,7 @@ export class CustomerProgram implements Process<ProgramRequest> {
 /** Makes a program that uses the node `database`. @internal */
 export const customerProgram = readyFactory(
   'customerProgram',
-  (
-    _options: object = {},
-    program: typeof CustomerProgram = CustomerProgram,
-  ): ProcessFactory & Makes<CustomerProgram> =>
+  (_options: object = {}, program: typeof CustomerProgram = CustomerProgram): ProcessFactory =>
     (env: Env) =>
       new program(env),
   { options: {} },
@@ -191,10 +187,7 @@ export class ReleasePipeline implements Process<PipelineCommand> {
  */
 export const releasePipeline = readyFactory(
   'releasePipeline',
-  (
-    options: ReleasePipelineOptions,
-    pipeline: typeof ReleasePipeline = ReleasePipeline,
-  ): ProcessFactory & Makes<ReleasePipeline> =>
+  (options: ReleasePipelineOptions, pipeline: typeof ReleasePipeline = ReleasePipeline): ProcessFactory =>
     (env: Env) =>
       new pipeline(env, options),
   { options: { programs: rule.required(rule.array) }, usual: { programs: ['web-1', 'web-2', 'web-3'] } },

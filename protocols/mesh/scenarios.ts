@@ -12,6 +12,7 @@ import {
   services,
   uniform,
   type Workload,
+  type ClientFactory,
 } from 'seedbed'
 import { kv } from 'seedbed/check'
 import {
@@ -271,7 +272,7 @@ export const deploySchemaChange = ownScenario({
     }),
     clients: {
       count: clients,
-      process: CustomerClient,
+      process: CustomerClient as ClientFactory,
       workload: kvWorkload({ keys, operations, mix: { get: 1, put: 1, cas: 0, delete: 0 } }),
     },
     network: { latency: uniform(1, 10) },

@@ -1,4 +1,4 @@
-import type { Env, NodeId, Makes, ProcessFactory } from 'seedbed'
+import type { Env, NodeId, ProcessFactory } from 'seedbed'
 import {
   Context,
   failure,
@@ -242,10 +242,7 @@ export class ApiServer extends Service {
  */
 export const orchestratorApi = readyFactory(
   'orchestratorApi',
-  (
-    { store = 'store', webhook }: ApiServerOptions = {},
-    api: typeof ApiServer = ApiServer,
-  ): ProcessFactory & Makes<ApiServer> =>
+  ({ store = 'store', webhook }: ApiServerOptions = {}, api: typeof ApiServer = ApiServer): ProcessFactory =>
     (env: Env) =>
       new api(env, store, webhook),
   { options: { store: rule.string, webhook: rule.string } },

@@ -1,4 +1,4 @@
-import type { Env, NodeId, Makes, ProcessFactory } from 'seedbed'
+import type { Env, NodeId, ProcessFactory } from 'seedbed'
 import { ask } from '../service/remote.js'
 import { timeOrInfinity } from '../common/number-limits.js'
 import * as rule from '../common/option-rules.js'
@@ -205,7 +205,7 @@ export class Kubelet extends Follower {
  */
 export const kubelet = readyFactory(
   'kubelet',
-  (options: KubeletOptions = {}, machine: typeof Kubelet = Kubelet): ProcessFactory & Makes<Kubelet> =>
+  (options: KubeletOptions = {}, machine: typeof Kubelet = Kubelet): ProcessFactory =>
     (env: Env) =>
       new machine(env, options),
   {

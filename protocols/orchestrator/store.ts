@@ -1,4 +1,4 @@
-import type { Env, Makes, ProcessFactory } from 'seedbed'
+import type { Env, ProcessFactory } from 'seedbed'
 import { type Context, failure, type Failure, Service } from 'seedbed/protocols/service'
 import * as rule from '../common/option-rules.js'
 import { readyFactory } from '../common/ready-factory.js'
@@ -117,7 +117,7 @@ export const orchestratorStore = readyFactory(
   (
     { manifests = [] }: { readonly manifests?: readonly Manifest[] } = {},
     store: typeof Store = Store,
-  ): ProcessFactory & Makes<Store> =>
+  ): ProcessFactory =>
     (env: Env) =>
       new store(env, manifests),
   { options: { manifests: rule.array } },

@@ -1,4 +1,4 @@
-import type { Env, Process, Makes, ProcessFactory } from 'seedbed'
+import type { Env, Process, ProcessFactory } from 'seedbed'
 import { Journal } from 'seedbed/protocols/journal'
 import { ask } from '../service/remote.js'
 import { readyFactory } from '../common/ready-factory.js'
@@ -110,7 +110,7 @@ export class Bookie implements Process<BookieRequest> {
 /** Creates a bookie. @public */
 export const bookie = readyFactory(
   'bookie',
-  (_options: object = {}, server: typeof Bookie = Bookie): ProcessFactory & Makes<Bookie> =>
+  (_options: object = {}, server: typeof Bookie = Bookie): ProcessFactory =>
     (env: Env) =>
       new server(env),
   { options: {} },

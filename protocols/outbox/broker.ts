@@ -1,4 +1,4 @@
-import type { Env, Process, Makes, ProcessFactory } from 'seedbed'
+import type { Env, Process, ProcessFactory } from 'seedbed'
 import { Journal, Outbox } from 'seedbed/protocols/journal'
 import { ask } from '../service/remote.js'
 import { positiveTime, timeOrInfinity } from '../common/number-limits.js'
@@ -155,7 +155,7 @@ export const transactionBroker = readyFactory(
   (
     options: TransactionBrokerOptions = {},
     broker: typeof TransactionBroker = TransactionBroker,
-  ): ProcessFactory & Makes<TransactionBroker> => {
+  ): ProcessFactory => {
     const filled = { transactionTimeout: 6_000, checkInterval: 30_000, checkMax: 15, ...options }
     return (env: Env) => new broker(env, filled)
   },

@@ -1,4 +1,4 @@
-import { type Env, exponential, type Process, type Makes, type ProcessFactory } from 'seedbed'
+import { type Env, exponential, type Process, type ProcessFactory } from 'seedbed'
 import { toMillis } from '../../src/engine/kernel/internal.js'
 import { samplerOf } from 'seedbed/network'
 import { Journal } from 'seedbed/protocols/journal'
@@ -160,10 +160,7 @@ export class OutboxDatabase implements Process<PlaceOrder | RelayRequest> {
  */
 export const outboxDatabase = readyFactory(
   'outboxDatabase',
-  (
-    options: OutboxDatabaseOptions = {},
-    database: typeof OutboxDatabase = OutboxDatabase,
-  ): ProcessFactory & Makes<OutboxDatabase> => {
+  (options: OutboxDatabaseOptions = {}, database: typeof OutboxDatabase = OutboxDatabase): ProcessFactory => {
     const filled = { transaction: 20, ...options }
     return (env: Env) => new database(env, filled)
   },

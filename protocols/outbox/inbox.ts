@@ -1,4 +1,4 @@
-import type { Env, Process, Makes, ProcessFactory } from 'seedbed'
+import type { Env, Process, ProcessFactory } from 'seedbed'
 import { Journal } from 'seedbed/protocols/journal'
 import { readyFactory } from '../common/ready-factory.js'
 
@@ -45,7 +45,7 @@ export class Inbox implements Process<OrderPlaced> {
 /** Creates a consumer with an inbox. @public */
 export const inbox = readyFactory(
   'inbox',
-  (_options: object = {}, consumer: typeof Inbox = Inbox): ProcessFactory & Makes<Inbox> =>
+  (_options: object = {}, consumer: typeof Inbox = Inbox): ProcessFactory =>
     (env: Env) =>
       new consumer(env),
   { options: {} },

@@ -1,4 +1,14 @@
-import { at, type Nemesis, callers, nemesis, recovers, seconds, services, lognormal } from 'seedbed'
+import {
+  at,
+  type Nemesis,
+  callers,
+  nemesis,
+  recovers,
+  seconds,
+  services,
+  lognormal,
+  type ClientFactory,
+} from 'seedbed'
 import { bookie } from './bookie.js'
 import { bookiesRemember, fencesHold } from './bookie-invariants.js'
 import { LedgerClient, type LogValue } from './ledger-client.js'
@@ -77,7 +87,7 @@ export const ledgerFencing = ownScenario({
             moves: random.chance(0.1),
           }),
         }),
-        process: LedgerClient,
+        process: LedgerClient as ClientFactory,
       },
       network: { latency: lognormal(4, 1) },
       faults: [nemesis({ only: survives, most: 10 }), replacedDisk, lostRequests],

@@ -1,4 +1,4 @@
-import type { Env, NodeId, Process, Makes, ProcessFactory } from 'seedbed'
+import type { Env, NodeId, Process, ProcessFactory } from 'seedbed'
 import { ask } from '../service/remote.js'
 import { positiveTime } from '../common/number-limits.js'
 import * as rule from '../common/option-rules.js'
@@ -170,10 +170,7 @@ export class LedgerWriter implements Process<Append> {
  */
 export const ledgerWriter = readyFactory(
   'ledgerWriter',
-  (
-    options: LedgerWriterOptions,
-    writer: typeof LedgerWriter = LedgerWriter,
-  ): ProcessFactory & Makes<LedgerWriter> => {
+  (options: LedgerWriterOptions, writer: typeof LedgerWriter = LedgerWriter): ProcessFactory => {
     const filled = { timeout: 100, ...options }
     return (env: Env) => new writer(env, filled)
   },

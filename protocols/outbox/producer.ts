@@ -1,4 +1,4 @@
-import { type Env, exponential, type Process, type Makes, type ProcessFactory } from 'seedbed'
+import { type Env, exponential, type Process, type ProcessFactory } from 'seedbed'
 import { toMillis } from '../../src/engine/kernel/internal.js'
 import { samplerOf } from 'seedbed/network'
 import { countStart, Journal } from 'seedbed/protocols/journal'
@@ -111,7 +111,7 @@ export const transactionProducer = readyFactory(
   (
     options: TransactionProducerOptions = {},
     producer: typeof TransactionProducer = TransactionProducer,
-  ): ProcessFactory & Makes<TransactionProducer> => {
+  ): ProcessFactory => {
     const filled = { transaction: 20, timeout: 100, ...options }
     return (env: Env) => new producer(env, filled)
   },

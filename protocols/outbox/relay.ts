@@ -1,4 +1,4 @@
-import type { Env, Process, Makes, ProcessFactory } from 'seedbed'
+import type { Env, Process, ProcessFactory } from 'seedbed'
 import { ask } from '../service/remote.js'
 import { positiveTime } from '../common/number-limits.js'
 import { readyFactory } from '../common/ready-factory.js'
@@ -97,10 +97,7 @@ export class ChangeCapture extends OutboxRelay {
  */
 export const outboxRelay = readyFactory(
   'outboxRelay',
-  (
-    options: OutboxRelayOptions = {},
-    relay: typeof OutboxRelay = OutboxRelay,
-  ): ProcessFactory & Makes<OutboxRelay> => {
+  (options: OutboxRelayOptions = {}, relay: typeof OutboxRelay = OutboxRelay): ProcessFactory => {
     const filled = { interval: 50, timeout: 100, ...options }
     return (env: Env) => new relay(env, filled)
   },

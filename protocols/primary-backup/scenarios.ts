@@ -161,7 +161,7 @@ export const primaryBackupEmptyRestart = ownScenario({
       count: 4,
       process: servers(
         { stateMachine: kv, replication: 'asynchronous' },
-        { replica: persistence ? ExactCopy : InMemory },
+        { replica: (persistence ? ExactCopy : InMemory) as typeof Replica },
       ),
     },
     clients: {

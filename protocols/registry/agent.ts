@@ -13,7 +13,7 @@ import {
   registryAgentSettings,
   type RegistryAgentSettings,
 } from './options.js'
-import { type Env, type Makes, type ProcessFactory } from 'seedbed'
+import { type Env, type ProcessFactory } from 'seedbed'
 import { countStart } from 'seedbed/protocols/journal'
 import { Context, failure, type Failure, remote, type Remote, Service } from 'seedbed/protocols/service'
 import { request } from '../service/remote.js'
@@ -249,10 +249,7 @@ export class RegistryAgent extends Service {
  */
 export const registryAgent = readyFactory(
   'registryAgent',
-  (
-    options: RegistryAgentOptions = {},
-    agent: typeof RegistryAgent = RegistryAgent,
-  ): ProcessFactory & Makes<RegistryAgent> => {
+  (options: RegistryAgentOptions = {}, agent: typeof RegistryAgent = RegistryAgent): ProcessFactory => {
     const settings = registryAgentSettings(options)
     return (env: Env) => new agent(env, settings)
   },

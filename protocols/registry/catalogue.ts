@@ -1,4 +1,4 @@
-import { type Env, type NodeId, type Makes, type ProcessFactory } from 'seedbed'
+import { type Env, type NodeId, type ProcessFactory } from 'seedbed'
 import { countStart } from 'seedbed/protocols/journal'
 import { failure, Service, type Context, type Failure } from 'seedbed/protocols/service'
 import type {
@@ -223,7 +223,7 @@ export const registryCatalogue = readyFactory(
   (
     options: RegistryCatalogueOptions = {},
     catalogue: typeof RegistryCatalogue = RegistryCatalogue,
-  ): ProcessFactory & Makes<RegistryCatalogue> => {
+  ): ProcessFactory => {
     const settings = registryCatalogueSettings(options)
     return (env: Env) => new catalogue(env, settings)
   },

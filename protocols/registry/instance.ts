@@ -1,4 +1,4 @@
-import { type Env, type NodeId, type Makes, type ProcessFactory } from 'seedbed'
+import { type Env, type NodeId, type ProcessFactory } from 'seedbed'
 import { Context, type Remote, remote, Service } from 'seedbed/protocols/service'
 import type { RegistryAgent } from './agent.js'
 import type { CheckStatus, HealthCheck, ServiceDefinition } from './messages.js'
@@ -167,7 +167,7 @@ export const registeredInstance = readyFactory(
   (
     options: RegisteredInstanceOptions,
     instance: typeof RegisteredInstance = RegisteredInstance,
-  ): ProcessFactory & Makes<RegisteredInstance> => {
+  ): ProcessFactory => {
     const { service, check } = options
     healthCheckSettings({ id: service, service, address: service, check })
     return (env: Env) => new instance(env, options)

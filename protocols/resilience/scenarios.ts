@@ -1,4 +1,14 @@
-import { at, onlyFaults, recovers, seconds, sometimes, uniform, nemesis, type Nemesis } from 'seedbed'
+import {
+  at,
+  onlyFaults,
+  recovers,
+  seconds,
+  sometimes,
+  uniform,
+  nemesis,
+  type Nemesis,
+  type ClientFactory,
+} from 'seedbed'
 import type { HedgingNote } from '../hedging/hedging.js'
 import { behindGateway, Backend, Gateway, resilienceInvariants } from './index.js'
 import { Visitor, visits } from './gateway.js'
@@ -31,7 +41,7 @@ export const resilientCalls = ownScenario({
   shrinks: { clients: 1 },
   build: ({ clients, operations, seconds: length }) => ({
     servers: behindGateway(),
-    clients: { count: clients, process: Visitor, workload: visits(operations) },
+    clients: { count: clients, process: Visitor as ClientFactory, workload: visits(operations) },
     network: { latency: uniform(0.5, 2) },
     faults: nemesis(),
     faultModel: faultsOfCalls,
@@ -49,7 +59,7 @@ export const breakerPlain = ownScenario({
   shrinks: { clients: 1 },
   build: ({ clients, operations, seconds: length }) => ({
     servers: behindGateway(Gateway, Backend, { breakerOnly: true }),
-    clients: { count: clients, process: Visitor, workload: visits(operations) },
+    clients: { count: clients, process: Visitor as ClientFactory, workload: visits(operations) },
     network: { latency: uniform(0.5, 2) },
     faults: nemesis(),
     faultModel: faultsOfCalls,
@@ -76,7 +86,7 @@ export const lateCancels = ownScenario({
   shrinks: { clients: 1 },
   build: ({ clients, operations, seconds: length }) => ({
     servers: behindGateway(),
-    clients: { count: clients, process: Visitor, workload: visits(operations) },
+    clients: { count: clients, process: Visitor as ClientFactory, workload: visits(operations) },
     network: { latency: uniform(0.5, 2) },
     faults: ({ random, duration }) =>
       Array.from({ length: Math.floor(duration / EPISODE) - 1 }, (_, n) => {

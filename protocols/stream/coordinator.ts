@@ -1,4 +1,4 @@
-import type { Env, NodeId, Process, Makes, ProcessFactory } from 'seedbed'
+import type { Env, NodeId, Process, ProcessFactory } from 'seedbed'
 import { Journal } from 'seedbed/protocols/journal'
 import { ask } from '../service/remote.js'
 import { positiveTime } from '../common/number-limits.js'
@@ -109,7 +109,7 @@ export const checkpointCoordinator = readyFactory(
   (
     options: CoordinatorOptions,
     coordinator: typeof CheckpointCoordinator = CheckpointCoordinator,
-  ): ProcessFactory & Makes<CheckpointCoordinator> => {
+  ): ProcessFactory => {
     const filled = { interval: 200, ...options }
     return (env: Env) => new coordinator(env, filled)
   },

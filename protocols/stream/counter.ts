@@ -1,4 +1,4 @@
-import type { Env, Makes, ProcessFactory } from 'seedbed'
+import type { Env, ProcessFactory } from 'seedbed'
 import { readyFactory } from '../common/ready-factory.js'
 import { NEIGHBOUR_RULES, AlignedTask, type Neighbours } from './aligned-task.js'
 import type { StreamElement } from './task.js'
@@ -30,10 +30,7 @@ export class StreamCounter extends AlignedTask<Counts> {
 /** Creates a task that counts records. @public */
 export const streamCounter = readyFactory(
   'streamCounter',
-  (
-    neighbours: Neighbours,
-    counter: typeof StreamCounter = StreamCounter,
-  ): ProcessFactory & Makes<StreamCounter> =>
+  (neighbours: Neighbours, counter: typeof StreamCounter = StreamCounter): ProcessFactory =>
     (env: Env) =>
       new counter(env, neighbours),
   { options: NEIGHBOUR_RULES },

@@ -1,4 +1,4 @@
-import type { Env, Process, Makes, ProcessFactory } from 'seedbed'
+import type { Env, Process, ProcessFactory } from 'seedbed'
 import { Journal } from 'seedbed/protocols/journal'
 import { positiveTime } from '../common/number-limits.js'
 import { readyFactory } from '../common/ready-factory.js'
@@ -71,7 +71,7 @@ export const streamResults = readyFactory(
   (
     { transactionTimeout = 900_000 }: { readonly transactionTimeout?: number } = {},
     results: typeof StreamResults = StreamResults,
-  ): ProcessFactory & Makes<StreamResults> =>
+  ): ProcessFactory =>
     (env: Env) =>
       new results(env, transactionTimeout),
   { options: { transactionTimeout: positiveTime } },

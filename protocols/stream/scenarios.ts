@@ -11,6 +11,7 @@ import {
   services,
   uniform,
   type Workload,
+  type ClientFactory,
 } from 'seedbed'
 import { toMillis } from '../../src/engine/kernel/internal.js'
 import { samplerOf } from 'seedbed/network'
@@ -134,7 +135,7 @@ export const streamExactlyOnce = ownScenario({
           key: random.pick(['a', 'b']),
         }),
       }),
-      process: Producer,
+      process: Producer as ClientFactory,
     },
     network: { latency: uniform(1, 10), fifo: true },
     faults: [nemesis({ most: 10 }), lateSnapshots, troubledCommits],
@@ -208,7 +209,7 @@ export const streamLateData = ownScenario({
         sink: streamSink(),
         results: streamResults(),
       }),
-      clients: { ...devices, workload: withPauses(devices.workload), process: Device },
+      clients: { ...devices, workload: withPauses(devices.workload), process: Device as ClientFactory },
       network: { latency: uniform(1, 10), fifo: true },
       faults: [nemesis({ most: 5 }), nemesis({ only: ['crash'], most: 3, restartAfter: 0 })],
       faultModel: serversReturn,

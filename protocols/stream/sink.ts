@@ -1,4 +1,4 @@
-import type { Env, Makes, ProcessFactory } from 'seedbed'
+import type { Env, ProcessFactory } from 'seedbed'
 import { ask } from '../service/remote.js'
 import { readyFactory } from '../common/ready-factory.js'
 import type { Result, ResultsRequest } from './results.js'
@@ -75,7 +75,7 @@ export class StreamSink extends Task<readonly PendingCommit[]> {
 /** Creates a task that writes to `results`. @public */
 export const streamSink = readyFactory(
   'streamSink',
-  (_options: object = {}, sink: typeof StreamSink = StreamSink): ProcessFactory & Makes<StreamSink> =>
+  (_options: object = {}, sink: typeof StreamSink = StreamSink): ProcessFactory =>
     (env: Env) =>
       new sink(env),
   { options: {} },

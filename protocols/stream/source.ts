@@ -1,4 +1,4 @@
-import type { Env, NodeId, Makes, ProcessFactory } from 'seedbed'
+import type { Env, NodeId, ProcessFactory } from 'seedbed'
 import { Journal } from 'seedbed/protocols/journal'
 import * as rule from '../common/option-rules.js'
 import { readyFactory } from '../common/ready-factory.js'
@@ -64,10 +64,7 @@ export class StreamSource extends Task<number> {
 /** Creates a source whose records go to `output`. @public */
 export const streamSource = readyFactory(
   'streamSource',
-  (
-    { output }: { readonly output: NodeId },
-    source: typeof StreamSource = StreamSource,
-  ): ProcessFactory & Makes<StreamSource> =>
+  ({ output }: { readonly output: NodeId }, source: typeof StreamSource = StreamSource): ProcessFactory =>
     (env: Env) =>
       new source(env, output),
   { options: { output: rule.required(rule.string) } },

@@ -1,4 +1,4 @@
-import type { Env, NodeId, Makes, ProcessFactory } from 'seedbed'
+import type { Env, NodeId, ProcessFactory } from 'seedbed'
 import { finiteTime, positiveTime } from '../common/number-limits.js'
 import * as rule from '../common/option-rules.js'
 import { readyFactory } from '../common/ready-factory.js'
@@ -62,10 +62,7 @@ export class TimedSource extends StreamSource {
 /** Creates a source with watermarks. @public */
 export const timedSource = readyFactory(
   'timedSource',
-  (
-    options: TimedSourceOptions,
-    source: typeof TimedSource = TimedSource,
-  ): ProcessFactory & Makes<TimedSource> => {
+  (options: TimedSourceOptions, source: typeof TimedSource = TimedSource): ProcessFactory => {
     const filled = { outOfOrderness: 100, idleTimeout: 1_000, ...options }
     return (env: Env) => new source(env, filled)
   },
@@ -148,10 +145,7 @@ export interface WindowsOptions extends Neighbours {
 /** Creates a task that counts the records of each window. @public */
 export const streamWindows = readyFactory(
   'streamWindows',
-  (
-    options: WindowsOptions,
-    windows: typeof StreamWindows = StreamWindows,
-  ): ProcessFactory & Makes<StreamWindows> =>
+  (options: WindowsOptions, windows: typeof StreamWindows = StreamWindows): ProcessFactory =>
     (env: Env) =>
       new windows(env, options),
   { options: { ...NEIGHBOUR_RULES, size: rule.required(positiveTime) } },

@@ -42,7 +42,9 @@ export const twoPhaseCommit = readyFactory(
     options: TwoPhaseOptions<R>,
     classes?: Classes & TwoPhaseClasses,
   ): CommitServers<
-    TwoPhaseCoordinator | TwoPhaseParticipant | HeuristicCoordinator | XaParticipant | Colocated,
+    | TwoPhaseCoordinator
+    | TwoPhaseParticipant
+    | { readonly coordinator: TwoPhaseCoordinator; readonly participant: TwoPhaseParticipant },
     Classes,
     R
   > => {

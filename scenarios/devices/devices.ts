@@ -1,4 +1,4 @@
-import { everyFaultBut, nemesis, recovers, seconds, services, uniform } from 'seedbed'
+import { everyFaultBut, nemesis, recovers, seconds, services, uniform, type ClientFactory } from 'seedbed'
 import {
   devicesSometimes,
   latestIsNewest,
@@ -25,7 +25,7 @@ export const devices = ownScenario({
       ingest: ingestServer(),
       ...Object.fromEntries(meters.map((meter) => [meter, meterDevice()])),
     }),
-    clients: { count: clients, process: Dashboard, workload: looks(times) },
+    clients: { count: clients, process: Dashboard as ClientFactory, workload: looks(times) },
     network: { latency: uniform(1, 10) },
     faults: nemesis(),
     // Readings are ordered by the clocks of the devices, so clock faults are left out.

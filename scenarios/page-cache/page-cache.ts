@@ -1,4 +1,4 @@
-import { everyFaultBut, nemesis, recovers, seconds, services, uniform } from 'seedbed'
+import { everyFaultBut, nemesis, recovers, seconds, services, uniform, type ClientFactory } from 'seedbed'
 import { cacheSometimes, lateFill, staleAnswer } from '../../protocols/cache/invariants.js'
 import {
   ageWithinLifetime,
@@ -35,7 +35,7 @@ export const pageCache = ownScenario({
         [shield]: edgeServer({ ...times, from: 'site' }),
         ...Object.fromEntries(edges.map((node) => [node, edge])),
       }),
-      clients: { count: clients, process: Visitor, workload: visits({ views }) },
+      clients: { count: clients, process: Visitor as ClientFactory, workload: visits({ views }) },
       network: { latency: uniform(1, 5) },
       faults: nemesis(),
       // The age of a page depends on clocks, so clock faults are left out.
@@ -96,7 +96,11 @@ export const pageCacheNewRule = ownScenario({
         [shield]: edgeServer({ ttl: LIFETIME, timeout: FILL, from: 'site' }, store),
         ...Object.fromEntries(edges.map((node) => [node, edge])),
       }),
-      clients: { count: clients, process: Visitor, workload: visits({ views, published: 0 }) },
+      clients: {
+        count: clients,
+        process: Visitor as ClientFactory,
+        workload: visits({ views, published: 0 }),
+      },
       network: { latency: uniform(1, 5) },
       duration: seconds(length),
       checks: [noPageOfAnother, varyHonoured, loginsHonoured],

@@ -1,4 +1,4 @@
-import { everyFaultBut, nemesis, recovers, seconds, services, uniform } from 'seedbed'
+import { everyFaultBut, nemesis, recovers, seconds, services, uniform, type ClientFactory } from 'seedbed'
 import {
   lastChangeIsTold,
   noticesAreSent,
@@ -28,7 +28,7 @@ export const parcels = ownScenario({
       mailer: mailServer(),
       ...Object.fromEntries(terminals.map((terminal) => [terminal, terminalServer()])),
     }),
-    clients: { count: clients, process: Courier, workload: rounds({ parcels: count }) },
+    clients: { count: clients, process: Courier as ClientFactory, workload: rounds({ parcels: count }) },
     network: { latency: uniform(1, 10) },
     faults: nemesis(),
     // Scans are ordered by the clocks of terminals, so clock faults are left out.

@@ -1,4 +1,13 @@
-import { InputError, nemesis, recovers, seconds, uniform, type Check, type ProcessFactory } from 'seedbed'
+import {
+  InputError,
+  nemesis,
+  recovers,
+  seconds,
+  uniform,
+  type Check,
+  type ProcessFactory,
+  type ClientFactory,
+} from 'seedbed'
 import { allForwardOrCompensated, everySagaEnds } from '../../protocols/saga/invariants/outcomes.js'
 import { noOrphanStep, sagaConservation, stepsAtMostOnce } from '../../protocols/saga/invariants/steps.js'
 import {
@@ -53,7 +62,7 @@ export const shop = ownScenario({
       protocols[protocol]
     return {
       servers: { count: 4, process: process(), groups: at },
-      clients: { count: clients, process: Customer, workload: shopping({ rate }) },
+      clients: { count: clients, process: Customer as ClientFactory, workload: shopping({ rate }) },
       network: { latency: uniform(1, 8) },
       faults: nemesis(),
       faultModel: serversReturn,

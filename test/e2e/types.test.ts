@@ -1,7 +1,9 @@
 import { cpSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, expect, it } from 'vitest'
+import * as ready from 'seedbed/scenarios'
 import { entries, root } from '../../scripts/entries.mjs'
+import { isScenario } from '../../src/runs/scenario/scenario.js'
 import { UserProject } from './user-project.js'
 
 const project = new UserProject()
@@ -134,6 +136,25 @@ it('TypeScript rejects typical API mistakes with short errors, and accepts corre
   const found = mistakes.map((mistake, i) => ({ ...mistake, errors: errorsIn(`mistake-${i}.`) }))
   expect(found.filter(({ errors, missed }) => (errors === '') !== Boolean(missed))).toEqual([])
   expect(found.filter(({ errors }) => errors.length > 700)).toEqual([])
+})
+
+it('a library can export a variant of each ready scenario, and the servers of each protocol', async () => {
+  // Such declarations may use only the types that an entry exports. If a ready scenario's client has others, cast it to `ClientFactory`.
+  const variants = Object.entries(ready)
+    .filter(([, value]) => isScenario(value))
+    .map(([name]) => `export const ${name} = variant(ready.${name}, {})\n`)
+  const files: Record<string, string> = {
+    'variants.mts': `import { variant } from 'seedbed'\nimport * as ready from 'seedbed/scenarios'\n${variants.join('')}`,
+  }
+  for (const [i, specifier] of specifiers.filter((name) => name.includes('/protocols/')).entries()) {
+    const servers = Object.entries((await import(/* @vite-ignore */ specifier)) as object)
+      .filter(([, value]) => typeof value === 'function' && 'with' in value)
+      .map(([name]) => `export const ${name} = protocol.${name}(null!)\n`)
+    files[`servers-${i}.mts`] = `import * as protocol from '${specifier}'\n${servers.join('')}`
+  }
+  expect(variants.length).toBeGreaterThan(100)
+  const options = { module: 'node16', skipLibCheck: true, declaration: true }
+  expect(await complaints(files, options)).toEqual({ code: 0, text: '' })
 })
 
 it('a library that exports scenarios compiles with declaration: true', async () => {

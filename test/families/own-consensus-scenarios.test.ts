@@ -25,6 +25,7 @@ import { kv, raft, raftClient, raftInvariants } from 'seedbed/protocols/raft'
 import { registerClient, type RegisterRequest } from 'seedbed/protocols/register'
 import { twoPhaseCommit, TwoPhaseParticipant } from 'seedbed/protocols/two-phase-commit'
 import { XaParticipant } from '../../protocols/two-phase-commit/xa/xa-participant.js'
+import { raftKv } from 'seedbed/scenarios'
 import { verifyRun } from 'seedbed/search'
 import { describe, expect, it, vi } from 'vitest'
 
@@ -56,7 +57,7 @@ const transfer = (from = 'n2') => [
 ]
 
 it.each([
-  ['stateMachine is required', () => raft(undefined as never)],
+  ['stateMachine must be a function', () => raft({ stateMachine: null as never })],
   ['[150, 300]', () => raft({ stateMachine: kv, electionTimeout: 150 as never })],
   ['seedbed/protocols/state-machines', () => raft({ stateMachine: kvModel as never })],
   ['got a state machine', () => linearizable(kv() as never)],
@@ -300,4 +301,11 @@ describe("a user's scenario of two-phase commit", () => {
       )
     },
   )
+})
+
+it.each([raft, multiPaxos])('the default state machine is kv (%#)', { tags: 'long' }, async (protocol) => {
+  const runWith = (process: ProcessFactory) =>
+    run(variant(raftKv, { server: process, checks: [linearizable(kvModel())] }), { seed: 1 })
+  const { verdict, digest } = await runWith(protocol())
+  expect([verdict, digest]).toEqual(['pass', (await runWith(protocol({ stateMachine: kv }))).digest])
 })

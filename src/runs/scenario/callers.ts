@@ -13,7 +13,7 @@ import { PREPARE_INPUT } from '../../engine/kernel/process.js'
 import { formatOperationId } from '../../engine/kernel/request-id.js'
 import type { Clients } from './options.js'
 import { createRequestWorkload, type Load, type RequestSite } from './requests.js'
-import type { CheckedRequest, ExpectedRequest, InferResult, KeepKind, OfAnyKind } from './request-types.js'
+import type { CheckedRequest, ExpectedRequest, InferResult, KeepKind } from './request-types.js'
 import type { IsUntyped, Makes, NameOf, ProcessOf } from './types.js'
 import type { Workload } from './workload.js'
 import type { FromScenario, NoCall } from '../../checks/check/inference.js'
@@ -57,6 +57,11 @@ const MAX_EARLIER_OPERATIONS = 100
 
 type CallTarget = NodeId | readonly NodeId[] | ProcessFactory
 
+/** The counterpart of `DeferredCall` for clients. */
+interface DeferredClients extends Clients {
+  (): never
+}
+
 type NamesIn<To> = To extends readonly (infer One)[] ? One : To
 
 type ClientOf<To> = To extends ProcessFactory ? ProcessOf<To> : { '~calls': NamesIn<To> }
@@ -71,27 +76,31 @@ type KnownTarget<To, N> =
         ? To
         : NameOf<N> | readonly NameOf<N>[]
 
-/** `CallersOptions` whose requests of type `I` must fit the type `Expected`, unless a function `Prepare` changes them. */
-interface CheckedCallersOptions<I, Expected, Prepare> extends Omit<CallersOptions<I>, 'request' | 'prepare'> {
+/** The options of `callers`, whose requests of type `I` must fit the type `Expected`. */
+interface CheckedCallersOptions<I, Expected> extends Omit<CallersOptions<I>, 'request' | 'prepare'> {
   /** Returns the request of a client, as plain data. */
-  readonly request: ((
-    site: RequestSite,
-  ) => CheckedRequest<I, unknown extends Prepare ? Expected : unknown> | KeepKind<I>) &
-    InferResult<I>
-  /** Changes a request just before it is sent; see `CallersOptions`. */
-  readonly prepare?: ((
-    request: I,
-    earlier: readonly CompletedOperation<I>[],
-  ) => I | NoInfer<OfAnyKind<I>> | (unknown extends Expected ? never : Expected)) &
-    Prepare
+  readonly request?: ((site: RequestSite) => CheckedRequest<I, Expected> | KeepKind<I>) & InferResult<I>
+  /** Ready-made requests, such as `kvWorkload()`, in place of `request`. */
+  readonly workload?: Workload
+  /** Returns the request that a client really sends; see `CallersOptions`. */
+  readonly prepare?: (request: I, earlier: readonly CompletedOperation<I>[]) => unknown
 }
+
+type CallersKey = keyof CallersOptions | 'workload'
+
+/** Infers the keys `Given` of the options. `request` is required without a workload. */
+type WithKeys<Given extends CallersKey> = { readonly [K in Given]?: unknown } & ([
+  Given & ('workload' | 'prepare'),
+] extends [never]
+  ? { readonly request: unknown }
+  : unknown)
 
 /** The options of `callers` with a workload, such as `kvWorkload()`, instead of the options that generate requests. */
 export type CallersWorkloadOptions = Omit<CallersOptions, 'request' | 'requests' | 'load' | 'keepsTimes'> & {
   readonly workload: Workload
 }
 
-const CALLERS_OPTION_KEYS: Record<keyof CallersOptions | 'workload', true> = {
+const CALLERS_OPTION_KEYS: Record<CallersKey, true> = {
   request: true,
   count: true,
   requests: true,
@@ -102,10 +111,6 @@ const CALLERS_OPTION_KEYS: Record<keyof CallersOptions | 'workload', true> = {
   retries: true,
   prepare: true,
   workload: true,
-}
-
-interface DeferredClients extends Clients {
-  (): never
 }
 
 /** @hidden See `DeferredCall`. */
@@ -139,11 +144,20 @@ export function callers<_>(...none: NoCall): DeferredClients
  * ```
  * @public
  */
-export function callers<I = any, const To extends CallTarget = CallTarget, N = unknown, Prepare = unknown>(
+export function callers<
+  I = any,
+  const To extends CallTarget = CallTarget,
+  N = unknown,
+  Given extends CallersKey = CallersKey,
+>(
   server: KnownTarget<To, N>,
-  options: CheckedCallersOptions<I, ExpectedRequest<ClientOf<To>, N>, Prepare> | CallersWorkloadOptions,
+  options: CheckedCallersOptions<I, 'prepare' extends Given ? unknown : ExpectedRequest<ClientOf<To>, N>> &
+    WithKeys<Given>,
 ): Clients<ProcessFactory & Makes<ClientOf<To>>, FromScenario<'servers', N>>
-export function callers(server: CallTarget, options: CallersOptions | CallersWorkloadOptions): Clients {
+export function callers(
+  server: CallTarget,
+  options: Partial<CallersOptions & CallersWorkloadOptions>,
+): Clients {
   const servers = typeof server === 'function' ? [] : [server].flat()
   if (
     typeof server !== 'function' &&

@@ -1,4 +1,5 @@
 /** Derives the arguments of a scenario's checks from the types of its nodes. */
+import type { UntypedServers } from '../../checks/check/inference.js'
 import type { IsUntyped } from './types.js'
 
 type FieldName<P> = P extends unknown ? keyof P : never
@@ -30,11 +31,22 @@ interface LiteralNames {
 }
 
 /** With `noUncheckedIndexedAccess`, only a literal key is never undefined. */
-type FirstServer = `n${1 | 2 | 3 | 4 | 5 | 6 | 7 | 8 | 9}`
+type FirstServer = `n${'' | 1}${1 | 2 | 3 | 4 | 5 | 6 | 7 | 8 | 9}` | 'n10'
 
-type ServersByName<N> = `n${number}` extends keyof N
-  ? N & Record<FirstServer, N[`n${number}` & keyof N]> & ComputedNames<AnyOf<N[keyof N]>> & LiteralNames
-  : N
+/** Servers whose names the compiler does not know are untyped, because `noUncheckedIndexedAccess` would reject each name. */
+type ServersByName<N> = string extends keyof N
+  ? UntypedServers
+  : `n${number}` extends keyof N
+    ? N & Record<FirstServer, N[`n${number}` & keyof N]> & ComputedNames<AnyOf<N[keyof N]>> & LiteralNames
+    : N
+
+type Known<P> = 0 extends 1 & P ? never : P
+type KnownProcesses<N> = { [K in keyof N]: Known<N[K]> }[keyof N]
+
+/** The processes that may be members. Programs beside a cluster are untyped, and do not count. */
+type Members<N> = [Extract<KnownProcesses<N>, { readonly view: unknown }>] extends [never]
+  ? N[keyof N]
+  : KnownProcesses<N>
 
 /** Mirrors `getMemberState`. */
 type MemberState<P> = P extends { readonly view: infer V; readonly exports: unknown } ? V : P
@@ -51,5 +63,5 @@ export type CheckedNodes<N, C> =
     : {
         servers: ServersByName<N>
         process: AnyOf<N[keyof N] | C>
-        state: AnyOf<MemberState<N[keyof N] | C>>
+        state: AnyOf<MemberState<Members<N> | Known<C>>>
       }

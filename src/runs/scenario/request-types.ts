@@ -59,10 +59,5 @@ type KindField = 'f' | 'type' | 'kind' | 'method' | 'op' | 'tag' | 't'
  */
 export type KeepKind<Q> = [Q] extends [never] ? 'literal' | Record<KindField, 'literal'> : never
 
-/** The request `Q` without the literals that `KeepKind` has kept. */
-export type OfAnyKind<Q> = Q extends string
-  ? string
-  : { [K in keyof Q]: K extends KindField ? unknown : Q[K] }
-
 /** Resolves to `unknown`. It infers `Q` from a function's result as a whole, whereas a union infers it from one member of that result. */
 export type InferResult<Q> = [Q] extends [never] ? (...given: never) => Q : unknown

@@ -53,11 +53,7 @@ type WithNodeRefs<F, N> = {
             : F[K]
 }
 
-/** Marks a process that stories may read as `sim.node(name).process.field`, without a test for null. */
-export interface NamedWithoutNull {
-  readonly '~withoutNull'?: true
-}
-
+/** A process with the phantom field `~withoutNull` may be read as `sim.node(name).process.field`, without a test for null. */
 type Running<P> = 0 extends 1 & P
   ? unknown
   : '~withoutNull' extends keyof P

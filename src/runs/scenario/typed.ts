@@ -52,18 +52,18 @@ export interface EnvOf<N> extends Omit<Env, 'send' | 'call'> {
 /** `services`, `callers` and the check builders, typed for servers with the processes `N`. These checks see only servers. @public */
 export interface Typed<N> {
   readonly services: (processes: {
-    readonly [K in keyof N]: (new (env: any) => N[K]) | ((env: any) => N[K])
+    readonly [K in keyof N]: (new (env: never) => N[K]) | ((env: any) => N[K])
   }) => Servers<ProcessFactory & Makes<{ '~nodes': N }>>
   readonly callers: <To extends NameOf<N>>(
     server: To | readonly To[],
     options: CallersOptions<HandlerInput<N[To], 'serve'>> | CallersWorkloadOptions,
   ) => Clients<ProcessFactory & Makes<{ '~calls': To }>>
-  readonly ensure: <M = any>(
+  readonly ensure: <M>(
     name: string,
     condition: (servers: { readonly [K in keyof N]: N[K] }, memory: M) => boolean | string,
     options?: { readonly memory?: () => M },
   ) => Check
-  readonly settles: <M = any>(
+  readonly settles: <M>(
     name: string,
     condition: (servers: { readonly [K in keyof N]: N[K] }, memory: M) => boolean | string,
     options: LivenessOptions & { readonly within: number; readonly memory?: () => M },

@@ -45,7 +45,7 @@ export interface Replacement {
   readonly parameters?: Parameters
 }
 
-type VariantNodes<N, F> = [F] extends [never] ? N : NodesOf<F, NameOf<N>>
+type VariantNodes<N, F> = [F] extends [never] ? N : NodesOf<F, unknown extends N ? string : NameOf<N>>
 type VariantClients<N, C, H> = [H] extends [never] ? C : ClientProtocol<ProcessOf<H>, N>
 
 /** A `Scenario` does not keep the process of its clients, so only the checks that get the servers by name are typed. */

@@ -13,8 +13,8 @@ import { twoPhaseCommit } from 'seedbed/protocols/two-phase-commit'
 import * as scenarios from 'seedbed/scenarios'
 
 export const factories = {
-  raft: { make: raft, required: { stateMachine: kv }, optional: 'heartbeat' },
-  multiPaxos: { make: multiPaxos, required: { stateMachine: kv }, optional: 'window' },
+  raft: { make: raft, required: {}, optional: 'heartbeat' },
+  multiPaxos: { make: multiPaxos, required: {}, optional: 'window' },
   twoPhaseCommit: { make: twoPhaseCommit, required: { resource: () => new Records() }, optional: 'patience' },
   paxos: { make: paxos, required: {}, optional: 'retry' },
   paxosRegisters: { make: paxosRegisters, required: {}, optional: 'retry' },

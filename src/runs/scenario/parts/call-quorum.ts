@@ -37,7 +37,7 @@ type RejectedResponse<R> = { readonly from: NodeId } & ({ readonly answer: R } |
  * ```
  * @public
  */
-export function callQuorum<R = any, M = any>(
+export function callQuorum<R = any, M = unknown>(
   env: Pick<Env<M>, 'call'>,
   nodes: readonly NodeId[],
   request: M,
