@@ -161,7 +161,7 @@ export const oneStore = (...more: readonly Part[]): Property => ({
     ...raftStorms(`${LINEARIZABLE} Each message keeps the rules of Figure 2.`, [linearizable(kv())]),
     {
       seeds: 25,
-      reaches: 'a client that was answered',
+      requires: 'a client that was answered',
       test: (server) =>
         scenario({
           name: 'store',

@@ -546,7 +546,7 @@ const together: Property = {
     },
     {
       seeds: 15,
-      reaches: 'a client that was answered',
+      requires: 'a client that was answered',
       test: (server) =>
         scenario({
           name: 'takeover',

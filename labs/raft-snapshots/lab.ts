@@ -522,7 +522,7 @@ const snapshotArrives: Sometimes = {
 const catchesUp: Part = {
   seeds: 3,
   publicSeeds: true,
-  reaches: snapshotArrives.name,
+  requires: snapshotArrives.name,
   test: (process) =>
     scenario({
       name: 'catching-up',

@@ -520,7 +520,7 @@ const together: Property = {
     },
     {
       seeds: 20,
-      reaches: returns.name,
+      requires: returns.name,
       test: (server) =>
         scenario({
           name: 'moves',

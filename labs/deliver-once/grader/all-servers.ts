@@ -245,7 +245,7 @@ export const together: Property[] = [
       neverGivesUp,
       {
         seeds: 20,
-        reaches: 'a client that was answered',
+        requires: 'a client that was answered',
         test: (server) =>
           scenario({ name: 'texts', ...both(server), faults: randomFaults, faultModel: allComeBack }),
       },

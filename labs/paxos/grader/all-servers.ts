@@ -283,7 +283,7 @@ export const together: Property[] = [
       })),
       {
         seeds: 25,
-        reaches: 'a client that was answered',
+        requires: 'a client that was answered',
         test: (server) =>
           scenario({
             name: 'one-value',

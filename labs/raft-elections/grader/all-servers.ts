@@ -117,7 +117,7 @@ export const together: Property[] = [
       })),
       {
         seeds: 20,
-        reaches: laterLeader.name,
+        requires: laterLeader.name,
         test: (server) =>
           scenario({
             name: 'elections',

@@ -142,7 +142,7 @@ export const together: Property[] = [
       })),
       {
         seeds: 25,
-        reaches: committedEverywhere.name,
+        requires: committedEverywhere.name,
         test: (server) =>
           scenario({
             name: 'logs',

@@ -388,7 +388,7 @@ export const together: Property[] = [
       })),
       {
         seeds: 25,
-        reaches: committed.name,
+        requires: committed.name,
         test: (server) =>
           scenario({
             name: 'transactions',

@@ -7,7 +7,7 @@ import type {
 } from '../messages.js'
 import { RaftLargeState } from './large-state.js'
 import type { Snapshot } from './snapshots.js'
-import type { NodeId } from 'seedbed'
+import { InputError, type NodeId } from 'seedbed'
 import type { ClientRequest } from 'seedbed/protocols/replicated-log'
 import { outcomeOf } from '../../replicated-log/commands.js'
 
@@ -69,7 +69,12 @@ abstract class RaftReads extends RaftStickiness {
 
   protected goesPastLog({ command }: ClientRequest): boolean {
     if (this.settings.reads === 'log') return false
-    return Boolean(outcomeOf(this.env, () => this.stateMachine.isRead?.(command) ?? false).result)
+    if (this.stateMachine.isRead === undefined)
+      throw new InputError(
+        'raft.reads',
+        `'${this.settings.reads}' needs a state machine with the method isRead(command). Without it, all reads would go through the log`,
+      )
+    return Boolean(outcomeOf(this.env, () => this.stateMachine.isRead!(command)).result)
   }
 
   protected read(asker: NodeId, request: ClientRequest | ReadIndex): void {

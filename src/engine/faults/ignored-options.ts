@@ -1,8 +1,5 @@
-/**
- * Finds `nemesis()` options that have no effect in a scenario. These are warnings rather than errors, because scenario variants with
- * different fault models or node counts may share one nemesis.
- */
-import { formatValue, appendWarningCode } from '../input/index.js'
+/** Finds `nemesis()` options that have no effect in a scenario. */
+import { formatValue, InputError } from '../input/index.js'
 import { RandomStreams } from '../kernel/index.js'
 import { isFaultDefinition } from './custom/definition.js'
 import { type FaultKind, hasField, getFaultSpec } from './fault.js'
@@ -19,25 +16,21 @@ import {
 type NemesisSetup = Omit<NemesisSite, 'random' | 'duration'>
 type FaultSelector = NonNullable<NemesisOptions['only']>[number]
 
-/** How many random fault plans to sample before warning that a fault kind never occurs. A possible kind is in at least half of all plans. */
+/** How many random fault plans to sample before deciding that a fault kind never occurs. A possible kind is in at least half of all plans. */
 const SAMPLED_PLAN_COUNT = 40
 
-/** Returns a warning for each nemesis option, or array entry, that has no effect. */
-export function listNemesisWarnings(options: NemesisOptions, site: NemesisSetup): string[] {
+/** @throws InputError for a nemesis option, or an entry of one, that has no effect */
+export function rejectIneffectiveNemesis(options: NemesisOptions, site: NemesisSetup): void {
   const { only = [], most } = options
-  if (most === 0) return []
-  return [
-    ...only
-      .filter((entry) => !isFaultEverGenerated(entry, options, site))
-      .map((entry) =>
-        appendWarningCode(
-          'fault-never-drawn',
-          `nemesis.only: ${formatEntry(entry)} is never drawn, ${explainNeverGenerated(entry, options, site)}`,
-        ),
-      ),
-    ...listSparedTargetWarnings(options, site),
-    ...listRestartWarnings(options, site),
-  ]
+  if (most === 0) return
+  const entry = only.find((one) => !isFaultEverGenerated(one, options, site))
+  if (entry !== undefined)
+    throw new InputError(
+      'nemesis.only',
+      `${formatEntry(entry)} is never drawn, ${explainNeverGenerated(entry, options, site)}`,
+    )
+  rejectSparedTargets(options, site)
+  rejectUnusedRestart(options, site)
 }
 
 const formatEntry = (entry: FaultSelector): string =>
@@ -71,33 +64,28 @@ function explainNeverGenerated(entry: FaultSelector, options: NemesisOptions, si
     : noNodes
 }
 
-function listSparedTargetWarnings({ nodes = [], spare = [] }: NemesisOptions, site: NemesisSetup): string[] {
+function rejectSparedTargets({ nodes = [], spare = [] }: NemesisOptions, site: NemesisSetup): void {
   const spared = spare.flatMap((name) => resolveNodeName(name, site) ?? [])
   const isSpared = (ids: readonly string[] = []): boolean =>
     ids.length > 0 && ids.every((id) => spared.includes(id))
-  return nodes
-    .filter((name) => isSpared(resolveNodeName(name, site)))
-    .map((name) =>
-      appendWarningCode(
-        'target-spared',
-        `nemesis.nodes: no fault targets ${formatValue(name)}, because nemesis.spare includes it`,
-      ),
+  const name = nodes.find((one) => isSpared(resolveNodeName(one, site)))
+  if (name !== undefined)
+    throw new InputError(
+      'nemesis.nodes',
+      `no fault targets ${formatValue(name)}, because nemesis.spare includes it. Remove the name, or narrow spare`,
     )
 }
 
-function listRestartWarnings(options: NemesisOptions, { model }: NemesisSetup): string[] {
-  if (options.restartAfter === undefined) return []
+function rejectUnusedRestart(options: NemesisOptions, { model }: NemesisSetup): void {
+  if (options.restartAfter === undefined) return
   const only = getAllowedKinds(options)
   const kinds = model.survives.filter((kind) => only?.has(kind) ?? true)
   const restarts = (kind: FaultKind): boolean =>
     hasField(kind, 'restartAfter') ||
     (KINDS_DRAWN_WITH_CRASH.includes(kind) && model.survives.includes('crash'))
-  return kinds.some(restarts)
-    ? []
-    : [
-        appendWarningCode(
-          'restart-after-unused',
-          'nemesis.restartAfter has no effect, because this nemesis draws no fault that takes it, such as "crash"',
-        ),
-      ]
+  if (!kinds.some(restarts))
+    throw new InputError(
+      'nemesis.restartAfter',
+      'it has no effect, because this nemesis draws no fault that takes it. Allow a fault such as "crash", or remove the option',
+    )
 }

@@ -12,7 +12,7 @@ export interface CallSite {
 const errorConstructor = Error as unknown as {
   stackTraceLimit?: number
   prepareStackTrace?: unknown
-  captureStackTrace(holder: object, below: object): void
+  captureStackTrace?(holder: object, below: object): void
 }
 
 /**
@@ -63,10 +63,19 @@ export function captureCallSites<Site = CallSite>(frames: number, below: object 
   const before = setStackTraceLimit(frames)
   const sites = withStackFormat(
     (_, all) => all,
-    () => (errorConstructor.captureStackTrace(holder, below), holder.stack),
+    () => (errorConstructor.captureStackTrace?.(holder, below), holder.stack),
   )
   setStackTraceLimit(before)
   return Array.isArray(sites) ? (sites as Site[]) : []
+}
+
+/** Returns an object whose `stack` has the innermost frames that have led to the function `below`. */
+export function captureStackBelow(frames: number, below: object): { readonly stack?: string } {
+  const holder = {}
+  const before = setStackTraceLimit(frames)
+  errorConstructor.captureStackTrace?.(holder, below)
+  setStackTraceLimit(before)
+  return holder
 }
 
 /** Returns the frame that has called a running function. */

@@ -1,8 +1,11 @@
 /** Gaps, and the rule that gives every verdict. docs/reference/verdicts.md explains each code. */
+import { invalidValue, unknownWord } from './input-error.js'
 
 /** The codes of gaps, in alphabetical order. */
-export const GAP_CODES = [
+const GAP_CODES = [
   'check-cannot-fail',
+  'check-collection-fields',
+  'check-method-not-called',
   'check-unknown-field',
   'check-unknown-file',
   'check-without-notes',
@@ -13,6 +16,7 @@ export const GAP_CODES = [
   'model-accepts-everything',
   'operation-never-succeeds',
   'replacement-unused',
+  'skipped-rules',
   'story-unmatched-name',
   'success-only-after-faults',
   'timer-never-fires',
@@ -51,8 +55,20 @@ export function mergeGaps(
 }
 
 /** Returns the message of a gap, with the line that allows it. */
-export function formatGap(gap: Gap): string {
+export function formatGap(gap: Gap, owner = 'scenario'): string {
   const entry = toUntestedEntry(gap)
   const literal = /^[^'\\\n\r]*$/.test(entry) ? `'${entry}'` : JSON.stringify(entry)
-  return `${gap.message}\nIf this is intended, add to the scenario: untested: [${literal}]`
+  return `${gap.message}\nIf this is intended, add to the ${owner}: untested: [${literal}]`
+}
+
+/** @throws InputError unless the option `untested` is valid */
+export function validateUntested(field: string, untested: unknown = []): void {
+  const form = "'code:subject', as the message of a gap prints it"
+  if (!Array.isArray(untested)) throw invalidValue(field, `an array of strings of the form ${form}`, untested)
+  for (const [i, entry] of untested.entries()) {
+    const code = typeof entry === 'string' ? /^([^:]+):./s.exec(entry)?.[1] : undefined
+    if (code === undefined) throw invalidValue(`${field}[${i}]`, `a string of the form ${form}`, entry)
+    if (!(GAP_CODES as readonly string[]).includes(code))
+      throw unknownWord(`${field}[${i}]`, code, GAP_CODES, 'the code of a gap')
+  }
 }

@@ -63,6 +63,16 @@ export function findRunningPackage(error: unknown): string | undefined {
   return found ? `the package ${found[1]} (${found[2]}:${frame.line})` : undefined
 }
 
+/** Returns `file:line` of the innermost frame outside Node and seedbed; undefined if that frame is in a package, or there is none. */
+export function findCallingPlace(error: unknown): string | undefined {
+  const frame = parseFrames(error).find(
+    ({ path }) =>
+      !path.startsWith('node:') &&
+      !isInSeedbedFolder(path, ['src', 'dist', 'servers', 'protocols', 'scenarios']),
+  )
+  return frame === undefined || PACKAGE_PATH_PATTERN.test(frame.path) ? undefined : formatFrameLocation(frame)
+}
+
 const PACKAGE_PATH_PATTERN = /^(?:.*\/)?node_modules\/((?:@[^/]+\/)?[^/.][^/]*)\/(.+)$/
 
 const truncatedFrames = shareAcrossCopies('later-frames', new WeakMap<object, () => readonly string[]>())

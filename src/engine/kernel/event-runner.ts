@@ -21,6 +21,7 @@ import type {
   WorldListener,
 } from './sim-node.js'
 import type { Turn } from './turn.js'
+import { endGroup } from './long-timers.js'
 
 /** The components of the simulation that `EventRunner` uses. */
 export interface EventRunnerParts {
@@ -81,6 +82,7 @@ export class EventRunner {
   fire(node: SimNode, timer: NodeTimer): void {
     const { turn } = this.parts
     timer.armed = false
+    endGroup(timer.group)
     turn.begin(
       EventKind.timeout,
       node.index,

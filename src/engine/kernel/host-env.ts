@@ -5,6 +5,7 @@ import type { Legacy } from './legacy.js'
 import type { SocketTracer } from './socket-tracer.js'
 import { shareAcrossCopies } from '../input/index.js'
 import { type Gap } from '../input/gap.js'
+import { type TimerCall, type TimerGroup } from './long-timers.js'
 
 /** Options of `env.exit`: how a process ends, and what its machine does afterwards. @public */
 export interface ExitOptions<M = any> {
@@ -112,8 +113,6 @@ export interface HostHooks {
   readonly nodeDefaults?: NodeDefaults | undefined
   /** The time zone of the program, such as `Europe/Berlin`. Default: UTC. */
   readonly timeZone?: string | undefined
-  /** Long timers of the program, such as `a timer of 1440 min at report.js:8`, and whether they have fired. */
-  readonly longTimers?: ReadonlyMap<string, boolean>
   /** Returns a suggested replacement if a call such as `setTimeout()` is not simulated for the program, and so breaks determinism. @internal */
   insteadOf?(call: string): string | undefined
   /** The number of modules that the program has loaded. @internal */
@@ -217,6 +216,8 @@ export interface HostEnv<M = any> extends Env<M> {
   traceWrite?(call: unknown): (() => void) | undefined
   /** Annotates the trace with work that this event postpones. Returns the function to call when it runs. @internal */
   traceQueued?(): (() => void) | undefined
+  /** Returns the group of a timer that the program is setting, if the run observes it. @internal */
+  observeTimer?(ms: number, call: TimerCall): TimerGroup | undefined
   /** Returns the tracer of a new TCP connection, if a trace is recorded. @internal */
   traceSocket?(stream: string): SocketTracer | undefined
   /** Returns how often a node has moved to another address. */

@@ -2,8 +2,9 @@ import { hashString } from './hash.js'
 import { NONE } from './observer.js'
 import { QueuedKind, type Scheduler } from './scheduler.js'
 import type { SimNode, NodeTimer, WakeCallback } from './sim-node.js'
-import type { Micros } from './time.js'
+import { type Micros, toMillis } from './time.js'
 import type { Turn } from './turn.js'
+import { endGroup, LongTimers, type TimerCall } from './long-timers.js'
 
 /** Schedules the events that depend on a node's clock: named timers, sleeps and RPC timeouts. */
 export class TimerScheduler {
@@ -16,12 +17,15 @@ export class TimerScheduler {
   /** The time at which all faults end; Infinity while a story (scripted test) is running. */
   faultsEnd: Micros = Infinity
 
+  readonly long = new LongTimers()
+
   constructor(
     private readonly turn: Turn,
     private readonly scheduler: Scheduler,
   ) {}
 
-  set(node: SimNode, name: string, delay: Micros): void {
+  /** @param call - identifies the user's code that sets the timer */
+  set(node: SimNode, name: string, delay: Micros, call?: TimerCall): void {
     const { scheduler } = this
     if (node.env?.host?.labelOfTimer?.(name) === undefined) {
       this.onSet?.(node, delay)
@@ -34,10 +38,11 @@ export class TimerScheduler {
     if (timer === undefined) {
       const { incarnation } = node
       const hash = hashString(name)
-      timer = { name, hash, incarnation, cause, armed: true, deadline, sequence, queued: Infinity }
+      const group = call && this.long.observe(toMillis(delay), call, name)
+      timer = { name, hash, incarnation, cause, armed: true, deadline, sequence, queued: Infinity, group }
       node.timers.set(name, timer)
       this.names?.add(name)
-    }
+    } else endGroup(timer.group)
     if (node.elapsed > 0) this.recordLateStart(node, timer)
     timer.cause = cause
     timer.armed = true

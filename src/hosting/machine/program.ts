@@ -126,10 +126,6 @@ export class Program implements ProgramMachine, HostHooks, ClientProcess, Hosted
     return this.options.sharesModules === true
   }
 
-  get longTimers(): ReadonlyMap<string, boolean> {
-    return this.#timers.long
-  }
-
   get language(): Runtime['language'] {
     return this.#runtime.language
   }

@@ -1,4 +1,5 @@
 import type { Effects } from './effects.js'
+import { endGroup, type TimerCall, type TimerGroup } from '../../engine/kernel/long-timers.js'
 
 /** `Symbol.dispose`, or the symbol that Node 20 uses instead. */
 export const dispose: typeof Symbol.dispose = Symbol.dispose ?? Symbol.for('nodejs.dispose')
@@ -71,21 +72,17 @@ export class Timers {
   private readonly setAt = new Map<string, number>()
   /** Running timers by numeric ID, if the program has read it. */
   private readonly numbered = new Map<number, Timeout>()
-  /** Long timers by the place in the program that set them, and whether one of them has fired. */
-  readonly long = new Map<string, boolean>()
-  private readonly places = new WeakMap<Timeout, string>()
+  private readonly groups = new WeakMap<Timeout, TimerGroup>()
   private made = 0
   /** Whether intervals skip their turns, so that none overtakes work that a tool holds. @internal */
   skipsIntervals = false
 
   constructor(private readonly effects: Effects) {}
 
-  /** Records whether a timer from this place fires. If the program clears it, it need not fire. */
-  observe(timer: Timeout, place: string | undefined): void {
-    if (place === undefined) return
-    const what = `a timer of ${+(timer._idleTimeout / 60_000).toFixed(1)} min at ${place}`
-    this.places.set(timer, what)
-    if (!this.long.has(what)) this.long.set(what, false)
+  /** Lets the run record whether a long timer of the user's code ends. */
+  observe(timer: Timeout, call: TimerCall): void {
+    const group = this.effects.env.observeTimer?.(timer._idleTimeout, call)
+    if (group !== undefined) this.groups.set(timer, group)
   }
 
   /** Calls `act` after `ms` of virtual time. With 0, it runs after all events that are due now. */
@@ -100,6 +97,7 @@ export class Timers {
     const ms = timer._idleTimeout
     const now = this.effects.uptime()
     let name = this.names.get(timer)
+    if (name !== undefined) endGroup(this.groups.get(timer))
     if (name !== undefined && this.setAt.get(name) === now) {
       this.stop(timer, name)
       name = undefined
@@ -128,8 +126,7 @@ export class Timers {
   }
 
   clear(timer: Timeout): void {
-    const long = this.places.get(timer)
-    if (long !== undefined && this.long.get(long) === false) this.long.delete(long)
+    endGroup(this.groups.get(timer))
     const name = this.names.get(timer)
     if (name !== undefined) this.stop(timer, name)
     timer._idleTimeout = -1
@@ -178,8 +175,7 @@ export class Timers {
     if (this.skipsIntervals && timer._repeat !== null) return this.begin(timer)
     this.forget(timer, name)
     this.setAt.delete(name)
-    const long = this.places.get(timer)
-    if (long !== undefined) this.long.set(long, true)
+    endGroup(this.groups.get(timer))
     if (timer._repeat === null) this.end(timer)
     try {
       timer._onTimeout!()

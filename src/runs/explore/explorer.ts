@@ -20,6 +20,8 @@ import {
 import { reconstructPath } from './model-paths.js'
 import { ModelMistakeDetector } from './state-sample.js'
 import { type ActionIndexes, EMPTY_SLEEP_SET, SleepSets } from './sleep-sets.js'
+import { decideVerdict, type Gap, mergeGaps, validateUntested } from '../../engine/input/gap.js'
+import { UnknownFields } from './unknown-fields.js'
 
 /** A state whose successors have not been explored yet. */
 interface FrontierEntry<State> {
@@ -83,6 +85,7 @@ export class Explorer<State, Action> {
   private readonly sleep: SleepSets<State, Action> | undefined
   private readonly canonical: ((state: State) => State) | undefined
   private readonly sample: ModelMistakeDetector<State> | undefined
+  private readonly fields: UnknownFields | undefined
   private readonly mostDepth: number
   private readonly mostStates: number
   private readonly always: Property<State>[]
@@ -108,6 +111,7 @@ export class Explorer<State, Action> {
     const properties = validateProperties(model.properties)
     validateOptions(model, options)
     this.sample = model.refine === undefined ? new ModelMistakeDetector(model) : undefined
+    this.fields = model.listGaps === undefined ? new UnknownFields('state') : undefined
     this.frontier = order === 'breadth' ? new BreadthFirstFrontier() : new DepthFirstFrontier()
     this.mostDepth = depth
     this.mostStates = states
@@ -160,13 +164,14 @@ export class Explorer<State, Action> {
     const named = (held: boolean): string[] =>
       this.sometimes.map(({ name }) => name).filter((name) => this.reached.has(name) === held)
     const unreached = named(false)
-    const failed = this.violations.length > 0 || (complete && unreached.length > 0)
+    const failed = this.violations.length > 0
+    const gaps = complete && !failed ? this.listGaps(unreached) : []
     const states = this.keys?.size ?? 0
     const bytes =
       (this.keys?.bytes ?? 0) + this.parents.bytes + (this.depths?.bytes ?? 0) + (this.sleep?.bytes ?? 0)
     return {
       model: this.model.name,
-      verdict: failed ? 'fail' : complete ? 'pass' : 'undecided',
+      verdict: decideVerdict(failed, !complete || gaps.length > 0),
       states,
       generated: this.generated,
       depth: this.deepest,
@@ -175,8 +180,18 @@ export class Explorer<State, Action> {
       violations: this.violations,
       reached: named(true),
       unreached,
+      gaps,
       bytesPerState: states === 0 ? 0 : Math.round(bytes / states),
     }
+  }
+
+  private listGaps(unreached: readonly string[]): Gap[] {
+    const ofStates = unreached.map((name): Gap => ({
+      code: 'unreached-state',
+      subject: name,
+      message: `no state satisfies the property "${name}". Raise the budgets of the model, or correct the property`,
+    }))
+    return mergeGaps([this.model.listGaps?.(), this.fields?.listGaps(), ofStates], this.model.untested)
   }
 
   private readonly visit = (action: Action, next: State): void => {
@@ -248,7 +263,14 @@ export class Explorer<State, Action> {
   private properties(state: State, index: number): boolean {
     if (this.sometimes.length > this.reached.size)
       for (const property of this.sometimes) if (property.holds(state)) this.reached.add(property.name)
-    for (const property of this.always) if (!property.holds(state)) this.violated(property, index)
+    for (const property of this.always) {
+      if (!property.holds(state)) this.violated(property, index)
+      this.fields?.observe(
+        property.name,
+        () => [state],
+        (watch) => property.holds(watch(state)),
+      )
+    }
     return this.ended === undefined
   }
 
@@ -287,6 +309,7 @@ const STOP_MODES = ['first', 'never']
 
 function validateOptions<State, Action>(model: Model<State, Action>, options: ExploreOptions): void {
   rejectUnknownFields('explore', options, EXPLORE_OPTION_KEYS)
+  validateUntested('model.untested', model.untested)
   const { order = 'breadth', depth, states, symmetry, reduction, stopAt = 'first' } = options
   if (!SEARCH_ORDERS.includes(order)) throw unknownWord('order', order, SEARCH_ORDERS, 'an order')
   if (typeof stopAt !== 'object' && !STOP_MODES.includes(stopAt))

@@ -1,3 +1,5 @@
+import type { Gap } from '../../engine/input/gap.js'
+
 /** The key of a state. Two states are the same if their keys are equal. Numbers must be integers of at most 2^53 − 1. @public */
 export type StateKey = string | number
 
@@ -46,6 +48,10 @@ export interface Model<State, Action = unknown> {
    * @internal
    */
   refine?(): boolean
+  /** The gaps that are intended, each as `'code:subject'`. The message of a gap prints its entry. Default: none. */
+  readonly untested?: readonly string[]
+  /** Returns what the exploration so far has not tested. Default: the fields that the properties read, but no state has. @internal */
+  listGaps?(): readonly Gap[]
   /** Describes an action on one line. */
   describeAction(action: Action): string
   /** Describes a state on a few short lines. */
@@ -116,8 +122,7 @@ export interface ExplorationProgress {
 export interface Exploration<State = unknown, Action = unknown> {
   readonly model: string
   /**
-   * `fail`: a property was violated, or a complete exploration never reached a `sometimes` state. `undecided`: the exploration ended before
-   * it was complete.
+   * `fail`: a property was violated. `undecided`: the exploration ended before it was complete, or has a gap.
    */
   readonly verdict: 'pass' | 'fail' | 'undecided'
   /** The number of distinct states. */
@@ -136,6 +141,8 @@ export interface Exploration<State = unknown, Action = unknown> {
   /** The properties of kind `sometimes` that some state satisfies. `unreached` contains those that no explored state satisfies. */
   readonly reached: readonly string[]
   readonly unreached: readonly string[]
+  /** What a complete exploration without a violation has not tested, such as a timer without a budget or an unreached state. */
+  readonly gaps: readonly Gap[]
   /** The memory for each state, in bytes: its key, its parent, and reserved space. The size of strings is estimated. */
   readonly bytesPerState: number
 }

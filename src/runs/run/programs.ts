@@ -16,26 +16,24 @@ export function getStartDate(parts: ScenarioOptions, plan: Plan): string | undef
 }
 
 /**
- * Collects the `RunResult` fields that describe real programs: long timers, modules, exits, refusals and Node defaults. Time zones are
+ * Collects the `RunResult` fields that describe real programs: modules, exits, refusals and Node defaults. Time zones are
  * included only if the run has a start date.
  */
 export function collectProgramInfo(
   { nodes }: World,
   startDate: string | undefined,
-): Pick<RunResult, 'startDate' | 'timeZones' | 'longTimers' | 'loadedModules' | 'exits' | 'refusals'> &
+): Pick<RunResult, 'startDate' | 'timeZones' | 'loadedModules' | 'exits' | 'refusals'> &
   Pick<Plan, 'nodeDefaults'> {
   const timeZones: Record<string, string> = {}
-  const longTimers: Record<string, boolean> = {}
   let loadedModules = 0
   let nodeDefaults: Plan['nodeDefaults']
   const refusals: string[] = []
   for (const { id, lastEnv, incarnation, belongings } of nodes) {
     if (belongings.size > 0) refusals.push(...getRefusals(belongings))
-    const { timeZone, longTimers: own = [], loadedModules: ofStart = 0 } = lastEnv?.host ?? {}
+    const { timeZone, loadedModules: ofStart = 0 } = lastEnv?.host ?? {}
     nodeDefaults ??= lastEnv?.host?.nodeDefaults
     loadedModules += incarnation * ofStart
     if (timeZone !== undefined) timeZones[id] = timeZone
-    for (const [timer, fired] of own) longTimers[`${timer} of ${id}`] = fired
   }
   const files = nodes.find(({ disk }) => disk.fileSystem?.journal !== undefined)?.disk.fileSystem
   if (files !== undefined) nodeDefaults = { ...nodeDefaults, protectsRenames: files.protectsRenames }
@@ -44,7 +42,6 @@ export function collectProgramInfo(
     ...(exits.length > 0 && { exits }),
     ...(refusals.length > 0 && { refusals: mergeRefusals(refusals) }),
     ...(startDate !== undefined && { startDate, timeZones }),
-    ...(Object.keys(longTimers).length > 0 && { longTimers }),
     ...(loadedModules > 0 && { loadedModules }),
     ...(nodeDefaults && { nodeDefaults }),
   }

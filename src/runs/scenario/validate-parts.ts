@@ -17,7 +17,7 @@ import { validateGroups } from './groups.js'
 import { getNamesForFaults } from './node-ids.js'
 import type { Clients, ScenarioOptions, Servers } from './options.js'
 import type { Workload } from './workload.js'
-import { GAP_CODES } from '../../engine/input/gap.js'
+import { validateUntested } from '../../engine/input/gap.js'
 
 const SCENARIO_KEYS: Record<keyof ScenarioOptions, true> = {
   servers: true,
@@ -159,17 +159,6 @@ function validateOptionalFields(name: string, parts: ScenarioOptions): void {
     throw invalidValue(`${name}.faults`, 'nemesis(…), a fault, or an array of them', faults)
   if ([faults as unknown].flat().includes(nemesis))
     throw invalidValue(`${name}.faults`, 'the return value of nemesis', nemesis, 'Call it: nemesis().')
-}
-
-function validateUntested(field: string, untested: unknown = []): void {
-  const form = "'code:subject', as the message of a gap prints it"
-  if (!Array.isArray(untested)) throw invalidValue(field, `an array of strings of the form ${form}`, untested)
-  for (const [i, entry] of untested.entries()) {
-    const code = typeof entry === 'string' ? /^([^:]+):./s.exec(entry)?.[1] : undefined
-    if (code === undefined) throw invalidValue(`${field}[${i}]`, `a string of the form ${form}`, entry)
-    if (!(GAP_CODES as readonly string[]).includes(code))
-      throw unknownWord(`${field}[${i}]`, code, GAP_CODES, 'the code of a gap')
-  }
 }
 
 function validateNetwork(field: string, network: NonNullable<ScenarioOptions['network']>): void {

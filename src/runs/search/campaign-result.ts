@@ -48,8 +48,10 @@ export interface CampaignResult {
   silenced: number
   /** The installed programs that nodes used, such as `{ db: 'PostgreSQL 15.18' }`. */
   software: Readonly<Record<string, string>>
-  /** The timers with a long delay that the programs under test have set, and whether each has fired in any run. */
+  /** The long timers of the user's code, and whether each has fired or was cancelled in any run. */
   longTimers: Readonly<Record<string, boolean>>
+  /** The gaps of the long timers that some run has left waiting. @internal */
+  unfiredTimers?: readonly Gap[]
   /** The HTTP responses by route and status, and the servers that no request reached in any run; absent if no server is a program. */
   traffic?: Traffic
   /**
@@ -63,8 +65,6 @@ export interface CampaignResult {
   replacesRecovers?: string
   /** Warnings about checks that read nonexistent fields, or misuse their data in other ways. @internal */
   unknownFields?: readonly string[]
-  /** Messages about checks that read a member's field only in the wrong place. They make the campaign undecided. @internal */
-  misplacedFields?: readonly string[]
   /** The gaps that a single run or a probe has shown. @internal */
   gaps?: readonly Gap[]
   /** The entries of the scenario option `untested`. @internal */
@@ -198,7 +198,8 @@ export function addRun(result: CampaignResult, summary: RunSummary): void {
   if (summary.silenced) result.silenced++
   if (summary.software) result.software = { ...result.software, ...summary.software }
   for (const [timer, fired] of Object.entries(summary.longTimers ?? {}))
-    result.longTimers = { ...result.longTimers, [timer]: fired || result.longTimers[timer] === true }
+    if (result.longTimers[timer] !== true) result.longTimers = { ...result.longTimers, [timer]: fired }
+  if (summary.unfiredTimers) result.unfiredTimers = mergeGaps([result.unfiredTimers, summary.unfiredTimers])
   if (summary.traffic) result.traffic = addTraffic(result.traffic, summary.traffic)
   if (plannedBy === undefined) return
   const planned = (result.strategies[plannedBy] ??= { runs: 0, failures: 0 })

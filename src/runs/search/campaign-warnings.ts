@@ -4,7 +4,6 @@ import type { RunResult, SmokeResult } from '../run/run-result.js'
 import { type ErrorExit, formatExitWarning, listExits } from '../run/error-exits.js'
 import { formatRefusalWarnings } from '../run/refusals.js'
 import type { Traffic } from '../run/traffic.js'
-import { describeSkipped, listSkippedGuarantees } from '../scenario/index.js'
 import { type CampaignResult } from './campaign-result.js'
 import { listViewWarnings } from './cluster-warnings.js'
 
@@ -28,7 +27,7 @@ export function collectCampaignWarnings(result: CampaignResult, isMaelstrom = fa
 }
 
 /**
- * Returns the warnings of a test or of `judgeCampaign`. They include skipped guarantees, which the CLI lists separately.
+ * Returns the warnings of a test or of `judgeCampaign`.
  *
  * @param name - the name of the test or scenario, with which each warning begins
  * @param ofSource - warnings from loading the scenario. Each continues the sentence that begins with `name`
@@ -38,19 +37,8 @@ export function collectTestWarnings(
   result: CampaignResult,
   ofSource: Iterable<string>,
 ): string[] {
-  // Skipped conformance rules need no action: they describe our implementation, and the guarantees still apply.
-  const guarantees = listSkippedGuarantees(result.skippedRules ?? [])
-  const skipped =
-    guarantees.length > 0
-      ? [
-          appendWarningCode(
-            'skipped-rules',
-            `skips ${describeSkipped(guarantees)}. Add checks of your own for these properties`,
-          ),
-        ]
-      : []
   return [
-    ...[...skipped, ...ofSource].map((text) => `"${name}" ${text}`),
+    ...[...ofSource].map((text) => `"${name}" ${text}`),
     ...collectCampaignWarnings(result).map((text) => `"${name}": ${text}`),
   ]
 }
@@ -61,26 +49,6 @@ export const collectRunWarnings = (run: RunResult): string[] => [
   ...formatRefusalWarnings(run.refusals),
   ...(run.doubts ?? []),
 ]
-
-/**
- * Returns the warnings that are due after a fast-check trial. They may repeat those of earlier trials.
- *
- * @param result - the statistics of all trials so far, including `run`
- * @param examined - the result of `examineChecks`, for the first trial
- */
-export function collectTrialWarnings(
-  result: CampaignResult,
-  run: RunResult,
-  examined?: Readonly<Record<'unknownFields' | 'misplacedFields' | 'doubts', readonly string[]>>,
-): string[] {
-  return [
-    ...(run.doubts ?? []),
-    ...listExits(run).map(formatExitWarning),
-    ...formatRefusalWarnings(result.refusals),
-    ...(examined?.misplacedFields ?? []).map((text) => appendWarningCode('check-unknown-field', text)),
-    ...(examined ? [...examined.unknownFields, ...examined.doubts] : []),
-  ]
-}
 
 /** Returns warnings about servers that received no request, and about runs that ended with server errors. */
 export function collectTrafficWarnings(traffic: Traffic | undefined): string[] {

@@ -6,20 +6,32 @@ import { adviseOnDefaultGoal } from '../scenario/default-checks.js'
 import { type CampaignResult, countKeptRuns, neverReached } from './campaign-result.js'
 import { findOperationGaps } from './operation-gaps.js'
 import { findProgramGaps } from './program-gaps.js'
+import { describeSkipped, listSkippedGuarantees } from '../scenario/index.js'
+import { SKIPPED_FILE_SEPARATOR } from '../scenario/disk-layout-filter.js'
 
 /** Returns the gaps that depend on the seeds, without those that the scenario allows. */
 export const findCoverageGaps = (result: CampaignResult): Gap[] =>
   mergeGaps(
     [
       findExcessDiscards(result),
+      findSkippedGuarantees(result),
       findProgramGaps(result),
       findOperationGaps(result),
       result.idle,
+      result.unfiredTimers?.filter(({ subject }) => result.longTimers[subject] !== true),
       findUnreachedStates(result),
       findUnmatchedTypes(result.typeFilters),
     ],
     result.untested,
   )
+
+/** Skipped conformance rules are no gap: they describe our implementation, and the guarantees still apply. */
+const findSkippedGuarantees = ({ skippedRules = [] }: CampaignResult): Gap[] =>
+  listSkippedGuarantees(skippedRules).map((name) => ({
+    code: 'skipped-rules',
+    subject: name.split(SKIPPED_FILE_SEPARATOR, 1)[0],
+    message: `the scenario skips ${describeSkipped([name])}. Add a check of your own for this property`,
+  }))
 
 const STATE_ADVICE = 'Add the faults, requests or time that lead to it, or correct its condition'
 

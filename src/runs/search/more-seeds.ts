@@ -1,14 +1,15 @@
 /** Runs further seeds before a gap is reported, so that a gap that depends on luck does not make a correct test flaky. */
-import { type Gap, toUntestedEntry } from '../../engine/input/gap.js'
+import { type Gap, mergeGaps, toUntestedEntry } from '../../engine/input/gap.js'
 import { getHosting } from '../run/hosting.js'
 import type { RunSummary } from '../run/run-result.js'
 import { estimateCampaignWork } from '../run/work.js'
 import type { ScenarioOptions } from '../scenario/index.js'
 import { addRun, type CampaignResult } from './campaign-result.js'
 import { findCoverageGaps } from './coverage-gaps.js'
+import { findSettledGaps } from './operation-gaps.js'
 
 /** The limits for further seeds: their work, and their smallest and largest number. */
-const MORE_SEEDS = { work: 2_000_000, least: 100, most: 1000 }
+const MORE_SEEDS = { work: 1_000_000, least: 100, most: 1000 }
 
 /** The number for a story with `furtherFaults`, each of whose seeds makes many runs. */
 const MORE_STORY_SEEDS = 20
@@ -43,7 +44,7 @@ export async function findLastingGaps(
   if (gaps.length === 0) return { gaps, addedSeeds: 0 }
   const limit = extra + countMoreSeeds(result, parts)
   const all = copyCounts(result)
-  while (gaps.length > 0 && added < limit) {
+  while (added < limit && mergeGaps([gaps], findSettledGaps(all).map(toUntestedEntry)).length > 0) {
     const count = Math.min(Math.max(FIRST_BATCH, added), limit - added)
     const runs = await runBatch(added, count)
     if (runs === undefined) break

@@ -2,10 +2,12 @@
 import { formatCount } from '../../engine/input/format-count.js'
 import type { Gap } from '../../engine/input/gap.js'
 import { ALL_KINDS, type RequestCounts, UNNAMED_KIND } from '../run/request-kinds.js'
-import type { CampaignResult } from './campaign-result.js'
+import { type CampaignResult, ENOUGH_RUNS } from './campaign-result.js'
 
 /** The share of operations that must succeed, either in all or before the first fault. */
 const MIN_SUCCESS_RATIO = 0.25
+
+const ENOUGH_ATTEMPTS = 500
 
 const FIND_ERRORS = 'The errors are in the `history` of each run, and `seedbed run --stats` counts them'
 
@@ -17,13 +19,23 @@ export function getSuccessPercent({
   return all === 0 ? undefined : Math.floor((100 * ok) / all)
 }
 
-/** Returns the gaps of operations. If none has succeeded, a default `sometimes` state reports that instead. */
-export function findOperationGaps({ operations, requestKinds = {}, unknownCommand }: CampaignResult): Gap[] {
+/** Returns the gaps of operations that so many attempts have shown that further seeds would not close them. */
+export const findSettledGaps = (result: CampaignResult): Gap[] =>
+  result.runs < ENOUGH_RUNS ? [] : findOperationGaps(result, ENOUGH_ATTEMPTS)
+
+/**
+ * Returns the gaps of operations. If none has succeeded, a default `sometimes` state reports that instead.
+ *
+ * @param least - the number of attempts below which a kind is ignored
+ */
+export function findOperationGaps(
+  { operations, requestKinds = {}, unknownCommand }: CampaignResult,
+  least = 0,
+): Gap[] {
   if (operations.ok > 0) {
-    const ofKinds = Object.entries(requestKinds).flatMap(
-      ([kind, counts]) => findGapOfKind(kind, counts) ?? [],
-    )
-    return ofKinds.length > 0 ? ofKinds : findFewSuccesses(Object.values(requestKinds))
+    const kinds = Object.entries(requestKinds).filter(([, { all }]) => all >= least)
+    const ofKinds = kinds.flatMap(([kind, counts]) => findGapOfKind(kind, counts) ?? [])
+    return ofKinds.length > 0 ? ofKinds : findFewSuccesses(kinds.map(([, counts]) => counts))
   }
   if (unknownCommand === undefined) return []
   const message = `no operation succeeded, and the state machine ${unknownCommand}. Change the workload`

@@ -1,6 +1,6 @@
 /** The reasons for the verdict of a campaign. Exit codes, tests and reports only display them. */
 import { decideVerdict, formatGap, type Gap, mergeGaps } from '../../engine/input/gap.js'
-import type { RunSummary, RunVerdict } from '../run/run-result.js'
+import type { RunResult, RunSummary, RunVerdict } from '../run/run-result.js'
 import { type CampaignResult, countKeptRuns, ENOUGH_RUNS } from './campaign-result.js'
 import { findCoverageGaps } from './coverage-gaps.js'
 
@@ -56,8 +56,16 @@ export const deriveVerdict = (reasons: readonly Reason[]): RunVerdict =>
   )
 
 /** Returns a reason for each gap that `untested` does not allow. */
-export const getGapReasons = (...[lists, untested]: Parameters<typeof mergeGaps>): Reason[] =>
+const getGapReasons = (...[lists, untested]: Parameters<typeof mergeGaps>): Reason[] =>
   mergeGaps(lists, untested).map((gap) => ({ ...createUndecidedReason('gap', formatGap(gap)), gap }))
+
+/** Returns a single run as undecided if it has passed with a gap that `untested` does not allow. */
+export function applyGaps(run: RunResult, untested: readonly string[] | undefined): RunResult {
+  const gaps = run.verdict === 'pass' ? mergeGaps([run.gaps], untested) : []
+  return gaps.length === 0
+    ? run
+    : { ...run, verdict: decideVerdict(false, true), undecided: gaps.map((gap) => formatGap(gap)) }
+}
 
 /** Returns a reason for the first run that violates each check, and for the first undecided run. */
 export function getRunReasons(

@@ -8,12 +8,12 @@ import type { Plan, RunResult } from '../../runs/run/index.js'
 import { hasMethod, requiredRule } from '../../runs/run/option-rules.js'
 import { run, type RunOptions } from '../../runs/run/run.js'
 import { ReviewedRuns, runReviewed } from './reviewed-runs.js'
-import { reviewTrial } from './warnings.js'
+import { reviewTrial } from './review-trial.js'
 import { sanitizeText } from '../report/text/safe-text.js'
 
 /**
- * Checks that all checks of a scenario pass. Use it as the property of `fc.asyncProperty`. Like a test, it warns of checks that cannot fail,
- * and of `sometimes` states that the first 100 trials do not reach.
+ * Checks that all checks of a scenario pass. Use it as the property of `fc.asyncProperty`. Like a test, it is undecided if
+ * the scenario has a gap, such as a check that cannot fail or a `sometimes` state that no run reaches.
  *
  * @throws (rejects) Error with the violated check and its message, also when the run is undecided
  *
@@ -32,7 +32,9 @@ export async function holds(trial: Trial): Promise<void> {
   const [violation] = violations
   throw new Error(
     sanitizeText(
-      violation === undefined ? `undecided: ${undecided[0]}` : `${violation.check}: ${violation.message}`,
+      violation === undefined
+        ? `undecided: ${undecided.join('\n')}`
+        : `${violation.check}: ${violation.message}`,
     ),
   )
 }

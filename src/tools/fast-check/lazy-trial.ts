@@ -4,7 +4,7 @@ import { applyOptionRules } from '../../runs/run/option-rules.js'
 import { RUN_OPTION_RULES } from '../../runs/run/run.js'
 import { formatTrialHeading, Trial } from './holds.js'
 import type { PlanShrinkStage } from './shrink-steps.js'
-import { warnOfEarlyRead } from './warnings.js'
+import { warnOfEarlyRead } from './review-trial.js'
 
 /**
  * A plan that is computed on demand. Generating or shrinking a plan may need asynchronous runs, but fast-check does both synchronously.

@@ -5,12 +5,21 @@ import type { Scenario } from '../../runs/scenario/index.js'
 import { checkScenario } from '../../runs/scenario/scenario.js'
 import { shrink, type ShrinkOptions } from '../../runs/search/index.js'
 import { causeOf, endsWithError, findTestError } from './blame.js'
-import { crashingAfter, heard, type Heard, isConversation, renamed, wasInterrupted } from './conversation.js'
+import {
+  crashingAfter,
+  heard,
+  type Heard,
+  isConversation,
+  OVERTIME,
+  renamed,
+  wasInterrupted,
+} from './conversation.js'
 import { FieldWatch } from './fields.js'
 import { checkProperty, getStaffOf, type Lab, type Property } from './lab.js'
 import { nameOtherStep, nameStep } from './named-step.js'
 import type { Test } from './observed-run.js'
 import { Witness } from './witness.js'
+import { decideVerdict } from '../../engine/input/gap.js'
 
 /** The result of one property. @public */
 export interface Judgement {
@@ -44,6 +53,9 @@ export interface Judgement {
 export type SeedOf = (property: Property, index: number) => number
 
 const DEFAULT_SEEDS = 3
+
+/** The number of further seeds that run while the state of `reaches` is missing. */
+const MORE_SEEDS = 30
 
 /** The largest number of effects after which a conversation crashes its server. */
 const CRASH_POINTS = 100
@@ -99,7 +111,7 @@ async function judgeRuns(
   server: ProcessFactory,
   options: JudgeOptions,
 ): Promise<Judgement> {
-  const { seeds = DEFAULT_SEEDS, publicSeeds = false, seeks, reaches = seeks } = property
+  const { seeds = DEFAULT_SEEDS, publicSeeds = false, seeks, requires = seeks, reaches } = property
   const seedOf = (index: number): number =>
     publicSeeds ? index : (options.seedOf?.(property, index) ?? index)
   const scenario = test(server)
@@ -131,7 +143,8 @@ async function judgeRuns(
   }
 
   const plain = { test, scenario }
-  for (let index = 0; index < seeds; index++) {
+  const isMissing = (state: string | undefined): state is string => state !== undefined && !reached.has(state)
+  for (let index = 0; index < seeds + (isMissing(reaches) ? MORE_SEEDS : 0); index++) {
     const other = renamed(scenario, index, seedOf(index))
     const lost = await lostRun(other ? { test: other, scenario: other(server) } : plain, index)
     if (seeks !== undefined && reached.has(seeks)) return { property, verdict: 'pass' }
@@ -141,13 +154,15 @@ async function judgeRuns(
   }
   await assertUsesSolution(property, test, runOf(0))
   if (options.output === true) await run(scenario, { ...strategy, seed: seedOf(0) })
-  if (reaches === undefined || reached.has(reaches)) return { property, verdict: 'pass' }
+  const missing = [requires, reaches].find(isMissing)
+  if (missing === undefined) return { property, verdict: 'pass' }
   const blame = ignored && (await blameSolution(property, ignored, server, options))
   const states = (scenario.options(scenario.parameters).sometimes ?? []).map(({ name }) => name)
-  if (!states.includes(reaches)) throw unknownWord(property.name, reaches, states, 'a state of its scenario')
-  const message = `no run reached this state: ${reaches}`
-  const field = options.explain !== false && (await missingField(property, test, server, runOf(0)))
-  return { property, verdict: 'undecided', message, ...blame, ...(field && field.facts) }
+  if (!states.includes(missing)) throw unknownWord(property.name, missing, states, 'a state of its scenario')
+  const message = `no run reached this state: ${missing}`
+  const field = await missingField(property, test, server, runOf(0))
+  const verdict = decideVerdict(isMissing(requires) || Boolean(field), true)
+  return { property, verdict, message, ...blame, ...(field && field.facts) }
 }
 
 /** Runs a test with a solution that throws at its first use. @throws InputError if the test never uses it, so that every solution would pass */
@@ -204,6 +219,10 @@ async function blameSolution(
   return testError === undefined ? {} : { testError }
 }
 
+/** Returns whether a run has exceeded a limit of the lab, which breaks a rule. `blameSolution` rejects a limit that is too low. */
+const exceedsLimit = ({ hasReachedLimit = false, undecided }: RunResult): boolean =>
+  hasReachedLimit || undecided.some((reason) => reason.startsWith(OVERTIME))
+
 /** Explains a run that has failed or is undecided. */
 async function loss(
   property: Property,
@@ -216,13 +235,19 @@ async function loss(
   let judgement: Judgement =
     result.verdict === 'fail'
       ? { ...(await failure(property, trial, server, result, options)), ...blame }
-      : { property, verdict: 'undecided', seed, message: result.undecided.join('; '), ...blame }
+      : {
+          property,
+          verdict: decideVerdict(exceedsLimit(result), true),
+          seed,
+          message: result.undecided.join('; '),
+          ...blame,
+        }
   const field =
-    options.explain !== false &&
+    (options.explain !== false || judgement.verdict === 'undecided') &&
     (await missingField(property, trial.test, server, { seed, plan, quiet: true }))
   if (field) {
     const { method: _method, helpers: _helpers, thrown: _thrown, change: _change, ...facts } = judgement
-    judgement = { ...facts, ...field.facts }
+    judgement = { ...facts, ...field.facts, verdict: 'fail' }
     // Only a conversation is never shrunk, so that both runs have the same calls.
     if (facts.scenario) nameOtherStep(facts.scenario, isConversation(facts.scenario) ? field.call : undefined)
   }

@@ -19,8 +19,10 @@ export interface Property {
   readonly seeds?: number
   /** Whether the seeds are 0, 1, 2, … with every secret, so that the result does not depend on luck. Default: false. */
   readonly publicSeeds?: boolean
-  /** The name of a `sometimes` state. If no seed reaches it, the property is undecided. Default: nothing has to be reached. */
+  /** The name of a `sometimes` state. If no seed reaches it, the property is undecided, and the solution gets no grade. Default: none. */
   readonly reaches?: string
+  /** The name of a `sometimes` state that every correct solution reaches. If no seed does, the property is lost. Default: none. */
+  readonly requires?: string
   /** The name of a `sometimes` state that is the only aim. The first seed that reaches it passes, and violations do not count. Default: none. */
   readonly seeks?: string
   /** Returns the part of a server that a violation concerns, as text. The result then names the method that changed it last. */
@@ -30,7 +32,10 @@ export interface Property {
 }
 
 /** One of several tests of a property. Missing fields are those of the property. @public */
-export type Part = Pick<Property, 'test' | 'seeds' | 'publicSeeds' | 'reaches' | 'seeks' | 'shows'> & {
+export type Part = Pick<
+  Property,
+  'test' | 'seeds' | 'publicSeeds' | 'reaches' | 'requires' | 'seeks' | 'shows'
+> & {
   readonly rule?: string
 }
 
@@ -149,6 +154,7 @@ const fieldsOfProperty: Record<keyof Property, true> = {
   seeds: true,
   publicSeeds: true,
   reaches: true,
+  requires: true,
   seeks: true,
   shows: true,
   fields: true,

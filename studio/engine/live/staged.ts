@@ -74,7 +74,7 @@ async function ofSolution(
   const lost = names.find((one) => (results.get(one)?.verdict ?? 'pass') !== 'pass')
   const chosen = wanted ?? lost ?? names.find((one) => !results.has(one)) ?? names[0]
   const { verdict, property, message, method, scenario: failed, result } = await judged(graded, chosen, true)
-  const text = verdict === 'undecided' ? message! : property.rule
+  const text = verdict !== 'pass' && result === undefined ? message! : property.rule
   const properties = names.map((one) => ({ name: one, verdict: results.get(one)?.verdict }))
   const facts = { title: lab.name, lab: { properties, property: chosen, verdict, text } }
   postMessage({ progress: 'recording the run' })

@@ -61,7 +61,7 @@ export class Grader {
         (total, { name, points }) => total + (counts(this.verdictOf(name)) ? points : 0),
         0,
       )
-    const open = sum((verdict) => verdict === undefined)
+    const open = sum((verdict) => verdict === undefined || verdict === 'undecided')
     return `${sum((verdict) => verdict === 'pass')} of ${sum(() => true)} points${open > 0 ? `, ${open} not judged` : ''}`
   }
 

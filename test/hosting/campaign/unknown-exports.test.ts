@@ -27,8 +27,10 @@ it.each<[(process: any) => unknown, string[]]>([
     duration: 100,
     checks: [check],
   })
-  const { unknownFields, misplacedFields } = await examineChecks(of, {})
-  expect([...unknownFields, ...misplacedFields].map((message) => /reads "(.*?)"/.exec(message)?.[1])).toEqual(
-    unknown,
-  )
+  const { gaps } = await examineChecks(of, {})
+  expect(
+    gaps
+      .filter(({ code }) => code === 'check-unknown-field')
+      .map(({ message }) => /reads "(.*?)"/.exec(message)?.[1]),
+  ).toEqual(unknown)
 })

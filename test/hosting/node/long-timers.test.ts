@@ -6,7 +6,5 @@ it('lists long timers that never fired, except those that only keep the program 
   const servers = programs({ app: './programs/long-timers.cjs' })
   const waiting = scenario({ name: 'waiting', servers, duration: 1000, checks: [] })
   const { longTimers = {} } = await run(waiting, { seed: 0 })
-  expect(Object.entries(longTimers)).toEqual([
-    [expect.stringMatching(/^a timer of 60 min at \S*long-timers.cjs:1 of app$/), false],
-  ])
+  expect(Object.entries(longTimers)).toEqual([[expect.stringMatching(/long-timers.cjs:1$/), false]])
 })

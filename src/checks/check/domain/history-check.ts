@@ -9,6 +9,7 @@ import { createUnknownOperationError } from '../model.js'
 import { checkKeepingId } from '../released-wording.js'
 import { DefinitionSite } from '../definition-site.js'
 import { isDataOperation } from '../../history/command-marks.js'
+import { decideHistoryVerdict } from '../history-verdict.js'
 
 /** Options of checks on the history of client operations. @public */
 export interface HistoryCheckOptions {
@@ -181,7 +182,7 @@ export function createCheckerResult<K extends string>(
   undecided?: string,
 ): DomainResult<K> {
   if (problems.length === 0 && undecided !== undefined) return { verdict: 'unknown', problems, undecided }
-  return { verdict: problems.length > 0 ? 'violation' : observed ? 'ok' : 'unknown', problems }
+  return { verdict: decideHistoryVerdict(problems.length > 0, !observed), problems }
 }
 
 /** Finds transactions whose response does not repeat the requested steps, such as a read of `x` answered with a read of `y`. */

@@ -1,6 +1,6 @@
 import type { Operation } from '../../history/operation.js'
 
-/** The verdict of a history check. `unknown` means that the search reached its step limit, and never counts as `ok`. @public */
+/** The verdict of a history check. `unknown` means that the search reached its step limit, or had nothing to check. It never counts as `ok`. @public */
 export type Verdict = 'ok' | 'violation' | 'unknown'
 
 /**
@@ -46,6 +46,8 @@ export interface LinearizabilityResult {
   readonly operations: number
   /** The first part of the state, such as a key, whose operations are not linearizable; or else the first undecided one. */
   readonly partition?: string | number
+  /** The reason for the verdict `unknown`, unless it is the step limit. */
+  readonly undecided?: string
   /** For the verdict `violation`: a minimal sub-history, with an explanation. */
   readonly counterexample: Counterexample | undefined
   /** The results for each checked part of the history, such as each key, in order of first appearance. */

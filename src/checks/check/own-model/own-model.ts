@@ -6,8 +6,6 @@ import {
   invalidValue,
   isObject,
   formatValue,
-  warn,
-  appendWarningCode,
 } from '../../../engine/input/index.js'
 import type { Operation } from '../../history/operation.js'
 import {
@@ -33,8 +31,6 @@ const MIN_STEPS_CHECKED_FOR_MUTATION = 10_000
 /** The base step budget for confirming a violation with exact state comparison. Ten times the steps of the original search are added. */
 const EXACT_SEARCH_BUDGET = 100_000
 
-const warnedModels = new WeakSet<Model>()
-
 /** @throws InputError unless `model` has `init`, and `step` or `steps` */
 export function assertModel(field: string, model: unknown): void {
   if (typeof model === 'function')
@@ -57,7 +53,7 @@ export function assertModel(field: string, model: unknown): void {
  * The search skips a state that looks equal to a visited one. If the two really differ, as Maps with different insertion orders do, it
  * may report a false violation. In that case the search is repeated with exact state comparison.
  *
- * @param warns - whether to print a warning, once for each model, if the model seems to ignore outputs
+ * @param reportsGap - whether the verdict is `unknown` if the model ignores outputs
  * @throws InputError if the model returns an invalid value, or mutates a state
  */
 export function searchWithModel<R extends { readonly verdict: string; readonly steps: number }>(
@@ -65,14 +61,14 @@ export function searchWithModel<R extends { readonly verdict: string; readonly s
   operations: readonly Operation[],
   budget: number,
   search: (model: Model, budget: number) => R,
-  warns = true,
+  reportsGap = true,
 ): R {
   assertModel('model', model)
   if (isBuiltInModel(model)) {
     const attempt = (): R => search(toDeterministic(model), budget)
     return searchWithHiddenValues(attempt, () => dependsOnInequality(model, operations))
   }
-  return checkWithHiddenValues(() => searchWithUserModel(model, operations, budget, search, warns))
+  return checkWithHiddenValues(() => searchWithUserModel(model, operations, budget, search, reportsGap))
 }
 
 function searchWithUserModel<R extends { readonly verdict: string; readonly steps: number }>(
@@ -80,15 +76,13 @@ function searchWithUserModel<R extends { readonly verdict: string; readonly step
   operations: readonly Operation[],
   budget: number,
   search: (model: Model, budget: number) => R,
-  warns: boolean,
+  reportsGap: boolean,
 ): R {
   const own = new UserModelValidator(getOriginalModel(model))
   const { doubt } = own.test(operations)
-  if (warns && doubt !== undefined && !warnedModels.has(model)) {
-    warnedModels.add(model)
-    warn(appendWarningCode('model-ignores-output', `the model ${model.name} ${doubt}`))
-  }
   const first = search(toDeterministic(own.read(false)), budget)
+  if (first.verdict === 'ok' && reportsGap && doubt !== undefined)
+    return { ...first, verdict: 'unknown', undecided: `the model ${model.name} ${doubt}` }
   if (first.verdict !== 'violation' || !own.hasMerged) return first
   // The exact search gets a limited budget. It blows up when the differences between merged states, such as Map order, are irrelevant, and
   // then the first verdict is correct anyway.

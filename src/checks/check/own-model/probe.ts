@@ -31,7 +31,7 @@ interface ModelTestCase {
 
 /**
  * Tests a user-defined model with real and made-up outputs for these operations. `rejects` is true if it rejected any. A model that
- * rejects none may still be correct, for example if all operations are writes. `doubt` is a warning that it ignores an output that
+ * rejects none may still be correct, for example if all operations are writes. `doubt` says that it ignores an output that
  * varies.
  *
  * @throws UnusableCheck if `step` returns `false` or an error message for an impossible output, or is not deterministic

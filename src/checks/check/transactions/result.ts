@@ -16,6 +16,7 @@ import { classifyCycles } from './classify-cycles.js'
 import type { IsolationLevelChecker, ObservedTransactions } from './level-decisions.js'
 import { addTimeOrder } from './time-order.js'
 import { isEmptyTransaction, type Transaction } from './transaction.js'
+import { decideHistoryVerdict } from '../history-verdict.js'
 
 /** Options of the transaction checkers. @public */
 export interface TransactionOptions {
@@ -118,7 +119,7 @@ export function checkIsolation(
   const atWorst = classifyLevels(new Set([...kinds, ...undecided])).strongest
   const holds = (levels: readonly ConsistencyLevel[]) =>
     levels.some((strong) => isAtLeastLevel(strong, level))
-  const verdict = !holds(strongest) ? 'violation' : holds(atWorst) ? 'ok' : 'unknown'
+  const verdict = decideHistoryVerdict(!holds(strongest), !holds(atWorst))
   let certificate: { readonly found: SerialCertificate | undefined } | undefined
   return {
     verdict,

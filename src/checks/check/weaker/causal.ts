@@ -20,6 +20,7 @@ import {
   mentionFailedWrite,
 } from '../values.js'
 import { dropUnknownCommands } from '../operator-commands.js'
+import { decideHistoryVerdict } from '../history-verdict.js'
 
 /** A violation of a weak consistency model, such as causal consistency. @public */
 export interface Contradiction {
@@ -34,7 +35,8 @@ export interface Contradiction {
 
 /** The result of the checkers for weak consistency models. @public */
 export interface WeakerResult {
-  readonly verdict: 'ok' | 'violation'
+  /** `unknown` if the history has no reads that could contradict the guarantee. */
+  readonly verdict: 'ok' | 'violation' | 'unknown'
   readonly contradictions: readonly Contradiction[]
 }
 
@@ -79,11 +81,18 @@ function judgeCausalOrder(
   }
   if (options.convergent && contradictions.length === 0)
     contradictions.push(...findCyclicConflicts(sessions, causal, last))
-  return toConsistencyResult(contradictions)
+  return toConsistencyResult(contradictions, hasRead(sessions))
 }
 
-export function toConsistencyResult(contradictions: readonly Contradiction[]): WeakerResult {
-  return { verdict: contradictions.length > 0 ? 'violation' : 'ok', contradictions }
+export const hasRead = ({ processes }: SessionOrder): boolean =>
+  processes.some((own) => own.some(({ kind }) => kind !== 'write'))
+
+/** @param isObserved - whether the history has reads that could contradict the guarantee */
+export function toConsistencyResult(
+  contradictions: readonly Contradiction[],
+  isObserved: boolean,
+): WeakerResult {
+  return { verdict: decideHistoryVerdict(contradictions.length > 0, !isObserved), contradictions }
 }
 
 /** Returns the reads that no consistency model allows: of a value that was never written, or that was written as a consequence of the read. */
@@ -168,8 +177,8 @@ export function describeAccess({ operation: { process, input, output } }: KeyAcc
 }
 
 /**
- * Checks whether replicas converged: all reads of a key that were invoked after the time `after` must return the same value. A history
- * without such reads passes, so let the clients read each key at the end.
+ * Checks whether replicas converged: all reads of a key that were invoked after the time `after` must return the same value. Without two
+ * such reads of one key, the verdict is `unknown`. So let the clients read each key at the end.
  *
  * @param options.after the time from which on replicas must agree, on the scale of the history (default: the completion of the last write with a known outcome)
  * @throws Error if the model does not describe registers
@@ -210,11 +219,13 @@ function judgeConvergence(
       -Infinity,
     )
   const first = new Map<unknown, Operation>()
+  let isCompared = false
   const contradictions: Contradiction[] = []
   for (const read of completed) {
     if (view.kind(read.input) !== 'read' || read.output === undefined || read.invoked <= from) continue
     const key = model.partition?.(read.input)
     const other = first.get(toMapKey(key))
+    isCompared ||= other !== undefined
     if (!other) first.set(toMapKey(key), read)
     else if (valueKey(other.output) !== valueKey(read.output)) {
       contradictions.push({
@@ -224,5 +235,5 @@ function judgeConvergence(
       })
     }
   }
-  return toConsistencyResult(contradictions)
+  return toConsistencyResult(contradictions, isCompared)
 }

@@ -16,6 +16,8 @@ export interface SequentialResult {
   readonly steps: number
   /** For the verdict `ok`: a legal order of the operations that keeps each process's own order. Otherwise the longest legal prefix found. */
   readonly order: readonly Operation[]
+  /** The reason for the verdict `unknown`, unless it is the step limit. */
+  readonly undecided?: string
 }
 
 /**

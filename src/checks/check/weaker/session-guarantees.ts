@@ -3,7 +3,13 @@ import { bisectFirst } from '../../history/bisect.js'
 import type { Operation } from '../../history/operation.js'
 import type { Model } from '../model.js'
 import { checkWithHiddenValues } from '../values.js'
-import { describeAccess, findImpossibleReads, toConsistencyResult, type WeakerResult } from './causal.js'
+import {
+  describeAccess,
+  findImpossibleReads,
+  hasRead,
+  toConsistencyResult,
+  type WeakerResult,
+} from './causal.js'
 import {
   type KeyAccess,
   CausalOrder,
@@ -85,7 +91,7 @@ function judgeSessions(
       view.passed(read)
     }
   }
-  return toConsistencyResult(contradictions)
+  return toConsistencyResult(contradictions, hasRead(sessions))
 }
 
 /** Returns the writes that a session guarantee, such as read-your-writes, requires `read` to reflect. */

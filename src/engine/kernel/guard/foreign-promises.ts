@@ -63,6 +63,10 @@ interface NodeUtil {
 const v8 = loadBuiltinModule<PromiseHooks>('node:v8')
 const util = loadBuiltinModule<NodeUtil>('node:util')
 
+/** Calls a listener for each new promise, in Node. Returns a function that stops the watch. */
+export const watchNewPromises = (listener: () => void): (() => void) =>
+  v8?.promiseHooks.onInit(listener) ?? (() => {})
+
 /**
  * Reports a handler that awaits a pending promise from outside its run, because the time at which it resumes is nondeterministic. Awaiting a
  * settled promise, such as a module-level constant, is harmless.

@@ -1,7 +1,6 @@
 import timers from 'node:timers'
 import timersPromises from 'node:timers/promises'
 import util from 'node:util'
-import { findThrowLocation } from '../../../engine/input/index.js'
 import { current, type Incarnation } from '../incarnation.js'
 import { dispose, Timeout } from '../../machine/timers.js'
 import { AbortError } from '../../machine/errors.js'
@@ -70,8 +69,8 @@ const OVERDUE = 10
 const NEVER_DUE = 1000
 const YEAR = 365 * 24 * 60 * 60 * 1000
 
-/** The delay from which on a timer may be too long for a run, ms. */
-const LONG = 60_000
+/** The frames between the user's call and the function that starts its timer, at most. */
+const OWN_FRAMES = 6
 
 /** Programs that are running the callback of a timer with a negative delay. */
 const overdue = new WeakSet<Incarnation>()
@@ -98,8 +97,8 @@ function start(
   )
   incarnation.census.sets(timer)
   incarnation.record.waits(Number(ms))
-  if (Number(ms) >= LONG && !onlyKeepsRunning(act, Number(ms)))
-    incarnation.timers.observe(timer, findThrowLocation(new Error())?.place)
+  if (!onlyKeepsRunning(act, Number(ms)))
+    incarnation.timers.observe(timer, { callee: start, frames: OWN_FRAMES })
   return timer
 }
 
@@ -107,7 +106,7 @@ function start(
 function onlyKeepsRunning(act: AnyFunction, ms: number): boolean {
   return (
     ms >= 2 ** 31 - 1 ||
-    /^(\(\)\s*=>|function\s*\w*\(\))\s*\{\s*\}$/.test(Function.prototype.toString.call(act))
+    (ms >= 1000 && /^(\(\)\s*=>|function\s*\w*\(\))\s*\{\s*\}$/.test(Function.prototype.toString.call(act)))
   )
 }
 
@@ -183,6 +182,7 @@ function timed(
   const done = new Promise((resolve, reject) => {
     const act = (): void => resolve(value)
     const timer = ms === 0 ? addImmediate(incarnation, act) : incarnation.timers.after(ms, act)
+    if (timer instanceof Timeout) incarnation.timers.observe(timer, { callee: timed, frames: OWN_FRAMES })
     if (!ref) timer.unref()
     if (signal === undefined) return
     abort = () => {
@@ -219,6 +219,7 @@ async function* ticks(
     resume = undefined
   }
   const timer = incarnation.timers.after(delay(incarnation, ms), turn, true)
+  incarnation.timers.observe(timer, { callee: ticks, frames: OWN_FRAMES })
   if (!ref) timer.unref()
   const abort = (): void => {
     timer.close()

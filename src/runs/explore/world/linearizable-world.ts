@@ -24,9 +24,11 @@ export function linearizableWorld<S, I, O>(model: Model<S, I, O>): WorldProperty
     holds({ history }) {
       let holds = judged.get(history)
       if (holds === undefined) {
-        const { verdict } = checkLinearizability(fillEmptyOutputs(history, model) as never, model)
+        const { verdict, undecided } = checkLinearizability(fillEmptyOutputs(history, model) as never, model)
         if (verdict === 'unknown')
-          throw new Error('linearizability: the search reached its step limit. Explore fewer operations.')
+          throw new Error(
+            `linearizability: ${undecided ?? 'the search reached its step limit. Explore fewer operations.'}`,
+          )
         judged.set(history, (holds = verdict === 'ok'))
       }
       return holds

@@ -1,13 +1,21 @@
 import { seal } from '../../../engine/kernel/seal.js'
 import { validateProperties } from '../model-validation.js'
 import type { Model } from '../model.js'
-import { encodeActionKey, encodeStateKey, type WorldAction, type WorldState } from './world-state.js'
+import {
+  encodeActionKey,
+  encodeStateKey,
+  type WorldAction,
+  type WorldNode,
+  type WorldState,
+  type WorldView,
+} from './world-state.js'
 import { Budgets, checkWorldOptions, type WorldModelOptions } from './world-options.js'
 import { WorldFormatter } from './describe.js'
 import { IndependenceRelation, Successors } from './successors.js'
 import { SymmetryReducer } from './symmetry.js'
 import { WorldStateTables } from './world-space.js'
 import { DefinitionSite } from '../../../checks/check/definition-site.js'
+import { UnknownFields } from '../unknown-fields.js'
 
 /** A model whose transitions are computed by running real process code. Pass it to `explore`. @public */
 export interface WorldModel extends Model<WorldState, WorldAction> {
@@ -50,7 +58,8 @@ export function worldModel(options: WorldModelOptions): WorldModel {
     }
   }
   let parts = partsOf(false)
-  const { within } = options
+  const { within, untested } = options
+  const fields = new UnknownFields('process')
   return {
     name: options.name,
     properties: [
@@ -61,7 +70,14 @@ export function worldModel(options: WorldModelOptions): WorldModel {
       },
       ...properties.map((property) => {
         const holds = property.holds.bind(property)
-        return { ...property, holds: (state: WorldState) => parts.space.ask(state, holds) }
+        const holdsIn = (state: WorldState): boolean => {
+          const { space } = parts
+          const answer = space.ask(state, holds)
+          const list = (): unknown[] => state.nodes.map(({ process }) => process)
+          fields.observe(property.name, list, (watch) => holds(withProcesses(space.view(state), watch)))
+          return answer
+        }
+        return { ...property, holds: holdsIn }
       }),
     ],
     initial: () => parts.successors.initial(),
@@ -77,12 +93,22 @@ export function worldModel(options: WorldModelOptions): WorldModel {
       if (isTooCoarse) parts = partsOf(true)
       return isTooCoarse
     },
+    ...(untested && { untested }),
+    listGaps: () => [...budgets.listGaps(), ...fields.listGaps()],
     describeAction: (action) => parts.describer.action(action),
     describeState: (state) => parts.describer.state(state),
     get size() {
       return { local: parts.space.steps.count, messages: parts.space.messages.all.length }
     },
   }
+}
+
+/** Returns a view of a state in which each process is replaced. */
+function withProcesses(view: WorldView, replace: (process: unknown) => unknown): WorldView {
+  const nodes = view.nodes.map(
+    (node) => Object.create(node, { process: { value: replace(node.process) } }) as WorldNode,
+  )
+  return Object.create(view, { nodes: { value: nodes } }) as WorldView
 }
 
 /** The components of a world model. They share state and message indexes, so they must be replaced together. */

@@ -8,6 +8,7 @@ import {
 import type { ClientFactory, NodeId, ProcessFactory } from '../../../engine/kernel/index.js'
 import type { Ghosts, WorldProperty, WorldView } from './world-state.js'
 import type { TimerLimits } from './local-steps.js'
+import { type Gap } from '../../../engine/input/gap.js'
 
 /** The number of times that a timer may expire: a number for each node, a number for the whole world, or both. @public */
 export type TimerBudget = number | { readonly each?: number; readonly total?: number }
@@ -27,7 +28,7 @@ export interface WorldBudgets {
   readonly betweenEffects?: boolean
   /**
    * The number of times that each named timer may expire. A name such as `branch/*` limits all timers with that prefix together. An active
-   * timer may expire at any time; a timer that is not listed never expires.
+   * timer may expire at any time; each timer that is set needs a budget, which may be 0.
    */
   readonly timers?: Readonly<Record<string, TimerBudget>>
 }
@@ -74,6 +75,8 @@ export interface WorldModelOptions<G = any> {
   readonly interchangeable?: readonly (readonly NodeId[])[]
   /** Bounds the search: if it returns false, the state is counted, but its successors are not explored. Default: true for all states. */
   readonly within?: (world: WorldView<G>) => boolean
+  /** The gaps that are intended, each as `'code:subject'`. Default: none. */
+  readonly untested?: readonly string[]
 }
 
 /** Validates the options of `worldModel`. @throws InputError naming the field, the value found and the allowed values */
@@ -115,6 +118,7 @@ const WORLD_OPTION_KEYS: Record<keyof WorldModelOptions, true> = {
   properties: true,
   interchangeable: true,
   within: true,
+  untested: true,
 }
 
 const BUDGET_KEYS: Record<keyof WorldBudgets, true> = {
@@ -205,6 +209,17 @@ export class Budgets {
     const name = this.names.find((one, i) => !used.has(i) && findSimilarWord(one, without) !== undefined)
     if (name !== undefined)
       throw unknownWord('budgets.timers', name, without, 'a timer that a process has set')
+  }
+
+  /** Returns a gap for each timer that was active, and has no budget. */
+  listGaps(): Gap[] {
+    return [...this.known]
+      .filter(([, budget]) => budget === -1)
+      .map(([name]) => ({
+        code: 'timer-never-fires',
+        subject: name,
+        message: `the timer "${name}" has no budget, so it never fires. Give it a number in budgets.timers, or 0 to leave it out`,
+      }))
   }
 
   left(spent: readonly number[], budget: number): boolean {

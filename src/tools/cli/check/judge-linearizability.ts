@@ -91,7 +91,7 @@ function partitionsToJson({ partitions }: LinearizabilityResult): object[] {
 
 function describeResult(
   source: string,
-  { verdict, partition, steps, partitions }: LinearizabilityResult,
+  { verdict, partition, steps, partitions, undecided }: LinearizabilityResult,
   counterexample: Counterexample | undefined,
   model: Model,
 ): HistoryResult['story'] {
@@ -100,7 +100,7 @@ function describeResult(
     partition === undefined ? '' : ` · ${model.name === 'kv' ? 'key' : 'partition'} ${formatValue(partition)}`
   const others = listPartitionsByVerdict(partitions)
   if (verdict === 'unknown') {
-    const spent = `undecided after ${formatThousands(steps)} steps; --steps allows more`
+    const spent = undecided ?? `undecided after ${formatThousands(steps)} steps; --steps allows more`
     return { heading: `${source} · unknown${of}`, lines: [spent, ...others] }
   }
   if (counterexample === undefined) {

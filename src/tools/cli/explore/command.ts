@@ -15,7 +15,7 @@ Exit codes:
   0  every reachable state was explored and satisfies the properties
   1  a property is violated
   2  wrong usage or input
-  3  undecided: a limit was reached before all states were explored
+  3  undecided: a limit was reached before all states were explored, or the model has a gap
 
 \`seedbed list\` names the models and their variants.`
 

@@ -20,6 +20,7 @@ import { builtModel, loadExplorable } from '../../load/explorable.js'
 import { parseReference } from '../../files/reference.js'
 import { Progress } from '../output/progress.js'
 import { toOneLine } from '../../report/text/safe-text.js'
+import { formatGaps } from '../output/gaps.js'
 
 /** An exploration with everything that is printed about it. */
 export interface ExplorationReport {
@@ -78,6 +79,7 @@ export function explorationToJson(explored: ExplorationReport): object {
     })),
     reached,
     unreached,
+    gaps: exploration.gaps,
   }
 }
 
@@ -123,6 +125,7 @@ export function printExploration(explored: ExplorationReport): void {
     const never = exploration.complete ? colour.red('✗ never reached') : colour.dim('· not reached')
     print(`  ${never} ${property}`)
   }
+  for (const line of formatGaps(exploration.gaps, 'model')) print(line)
   const [first, ...others] = sortViolations(explored)
   if (first === undefined) return
   printCounterexample(built.model, first)

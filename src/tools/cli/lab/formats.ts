@@ -10,8 +10,6 @@ export interface Grade {
   /** The maximum score. */
   readonly of: number
   readonly results: readonly PropertyResult[]
-  /** The reason why the submission could not be loaded. */
-  readonly problem?: string
   /** The graded file, and the other files that could be the solution. */
   readonly file?: string
   readonly passedOver?: readonly string[]
@@ -27,10 +25,10 @@ function formatTestOutput(result: PropertyResult): string {
 }
 
 /** Returns the content of Gradescope's `results.json`. */
-export function toGradescopeResults({ points, of, results, problem }: Grade): object {
+export function toGradescopeResults({ points, of, results }: Grade): object {
   return {
     score: points,
-    output: problem ?? `${points} of ${of} points`,
+    output: `${points} of ${of} points`,
     tests: results.map((result) => ({
       name: result.name,
       score: result.points,

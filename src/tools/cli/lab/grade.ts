@@ -12,13 +12,7 @@ import { readOverdueMs } from '../threads/watch.js'
 import { formatCliError } from '../sentence.js'
 import { readSourceText } from './compile.js'
 import { toCanvasCsv, toClassroomResult, toGradescopeResults, type Grade, isFullyGraded } from './formats.js'
-import {
-  gradeProperties,
-  createFailedResult,
-  createUngradedResult,
-  SolutionLoadError,
-  type PropertyResult,
-} from './judging.js'
+import { gradeProperties, createUngradedResult, SolutionLoadError, type PropertyResult } from './judging.js'
 import type { LabArguments } from './arguments.js'
 import { loadLab } from './labs.js'
 import { sumScore, formatScore } from './show.js'
@@ -107,7 +101,7 @@ async function gradeSubmission(job: GradingJob, submission: Submission): Promise
 async function evaluateSubmission(
   { file: labFile, lab, secret, folder }: GradingJob,
   { student, file, archive, classFolder, siblings }: Submission,
-): Promise<Pick<Grade, 'results' | 'problem' | 'inBrowser'>> {
+): Promise<Pick<Grade, 'results' | 'inBrowser'>> {
   const properties = propertiesOf(lab)
   const allUnjudged = (reason: string): PropertyResult[] =>
     properties.map((property) => createUngradedResult(property, reason))
@@ -124,10 +118,9 @@ async function evaluateSubmission(
     const task = { lab: labFile, file, siblings, secret, report: join(folder, 'report.html') }
     return { results: await gradeProperties(task, properties), ...seen }
   } catch (error) {
-    if (!(error instanceof SolutionLoadError)) return { results: allUnjudged(formatCliError(error)), ...seen }
+    // A file that cannot be loaded may be correct, and only use an import or a syntax that the grader lacks.
     return {
-      results: properties.map((property) => createFailedResult(property, error.message)),
-      problem: error.message,
+      results: allUnjudged(error instanceof SolutionLoadError ? error.message : formatCliError(error)),
       ...seen,
     }
   }
@@ -138,12 +131,12 @@ const writeJson = (path: string, value: object): void =>
 
 function printGrades(grades: readonly Grade[]): void {
   const rows = grades.map((one) => {
-    const { student, points, results, problem } = one
+    const { student, points, results } = one
     if (!isFullyGraded(one)) return [student, '?', 'not judged']
     const names = results.filter(({ verdict }) => verdict !== 'pass').map(({ name }) => name)
     const more = names.length > 2 ? `, and ${names.length - 2} more` : ''
     const flag = results.some(({ testError }) => testError !== undefined) ? ' (a test has an error)' : ''
-    return [student, points, problem ?? names.slice(0, 2).join(', ') + more + flag]
+    return [student, points, names.slice(0, 2).join(', ') + more + flag]
   })
   print(formatTable(['submission', 'points', 'lost'], rows))
 }

@@ -29,8 +29,9 @@ export interface PropertyResult {
   readonly points: number
   readonly of: number
   readonly rule: string
+  /** With `undecided`, the points are unknown. */
   readonly verdict: 'pass' | 'fail' | 'undecided'
-  /** Whether the machine or an error of the grader has prevented a verdict. The points are then unknown. */
+  /** Set if the verdict is `undecided`. */
   readonly isUnjudged?: true
   readonly message?: string
   readonly seed?: number
@@ -66,7 +67,7 @@ export class SolutionLoadError extends InputError {
 }
 
 /** Returns a zero-point result for a property that failed through the solution's fault. */
-export const createFailedResult = ({ name, points, rule }: Property, message: string): PropertyResult => ({
+const createFailedResult = ({ name, points, rule }: Property, message: string): PropertyResult => ({
   name,
   points: 0,
   of: points,

@@ -71,9 +71,10 @@ async function findUnexpectedVerdicts(
       if (isInputError(error)) throw error
       return { verdict: undefined, message: formatCliError(error) }
     })
-    if (verdict === undefined) differences.push(`${secret}: "${name}" is not judged: ${message}`)
+    if (verdict === undefined || verdict === 'undecided')
+      differences.push(`${secret}: "${name}" is not judged: ${message}`)
     if (verdict === 'pass' && loses.includes(name)) differences.push(`${secret}: it keeps "${name}"`)
-    if (verdict !== undefined && verdict !== 'pass' && !loses.includes(name))
+    if (verdict === 'fail' && !loses.includes(name))
       differences.push(`${secret}: it loses "${name}": ${message}`)
   }
   return differences

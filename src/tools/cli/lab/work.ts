@@ -84,6 +84,7 @@ function toPropertyResult(judgement: Judgement, solution: Solution): PropertyRes
     of: points,
     rule,
     verdict,
+    ...(verdict === 'undecided' && { isUnjudged: true }),
     ...(message !== undefined && { message }),
     ...(seed !== undefined && { seed }),
     ...(method !== undefined && { method: placed(method) }),

@@ -69,14 +69,6 @@ export function formatSoftware(software: Readonly<Record<string, string>> = {}):
   return all.length === 0 ? [] : [`${formatLabel('programs')}${all.join(', ')}`]
 }
 
-/** Returns a hint for each long timer that never fired, because a campaign without it may not test what it should. */
-export function formatUnfiredTimers(longTimers: Readonly<Record<string, boolean>> = {}): string[] {
-  const missing = Object.keys(longTimers).filter((timer) => !longTimers[timer])
-  return missing.map(
-    (timer) => `${formatLabel('hint')}${timer} never fired: a longer \`duration\` would test it`,
-  )
-}
-
 /** Returns a hint that names the parts of a plan that had no effect, if there are any. */
 export function formatUnusedPlanEntries(unused: RunResult['unused']): string[] {
   if (unused === undefined) return []

@@ -14,7 +14,6 @@ import {
   formatOperationCounts,
   formatSoftware,
   formatThrownErrors,
-  formatUnfiredTimers,
   formatViolation,
 } from '../output/describe.js'
 import { formatLabel } from '../output/layout.js'
@@ -27,12 +26,13 @@ import type { RunJob } from './prepare.js'
 import { formatSmokeFailure, smokeTestToJson } from './smoke-test.js'
 import { collectCampaignWarnings } from '../../../runs/search/campaign-warnings.js'
 import { withRelativePaths } from '../../files/relative-paths.js'
-import { formatGapReasons, formatTraffic, formatWarnings } from './warning-lines.js'
+import { formatTraffic, formatWarnings } from './warning-lines.js'
 import { getExtension } from '../extension.js'
 import type { SavedOutage } from '../../campaign/findings.js'
 import { describeKnownFailures } from '../../campaign/known-failures.js'
 import { countKeptRuns } from '../../../runs/search/campaign-result.js'
 import { describeUntested } from '../../campaign/pass-line.js'
+import { formatGaps } from '../output/gaps.js'
 
 /** The outcome of a campaign, with the results of extra analyses such as `--causes`. */
 export interface CampaignOutput extends CampaignOutcome {
@@ -237,7 +237,6 @@ function formatNotices(job: RunJob, shown: CampaignOutput): string[] {
   const isMaelstrom = job.subject.reference.program !== undefined
   return [
     ...formatWarnings(collectCampaignWarnings(result, isMaelstrom)),
-    ...(result.failed > 0 ? [] : formatUnfiredTimers(result.longTimers)),
     ...(result.offer === undefined ? [] : [`${formatLabel('new')}${result.offer}`]),
     ...(result.replacesRecovers
       ? [
@@ -245,7 +244,7 @@ function formatNotices(job: RunJob, shown: CampaignOutput): string[] {
         ]
       : []),
     ...(result.skippedRules ? [`${formatLabel('skipped')}${describeSkipped(result.skippedRules)}`] : []),
-    ...formatGapReasons(shown.reasons),
+    ...formatGaps(shown.reasons.flatMap(({ gap }) => gap ?? [])),
     ...formatOptionalStates(result),
     ...formatKnownFailures(job, shown),
   ]

@@ -2,7 +2,7 @@ import { run, type RunResult } from 'seedbed'
 import { summarize } from 'seedbed/search'
 import { describeSkipped } from '../../../runs/scenario/index.js'
 import { collectRunWarnings, collectTrafficWarnings } from '../../../runs/search/campaign-warnings.js'
-import { getRunReasons } from '../../../runs/search/verdict.js'
+import { applyGaps, getRunReasons } from '../../../runs/search/verdict.js'
 import { evaluateRun, type EvaluatedRun } from '../../campaign/evaluate-run.js'
 import type { SavedFailure } from '../../campaign/saved-failure.js'
 import { getTraceWidth } from '../../campaign/explanation-layout.js'
@@ -17,7 +17,6 @@ import {
   formatOperationCounts,
   formatSoftware,
   formatThrownErrors,
-  formatUnfiredTimers,
   formatVerdict,
   formatViolation,
 } from '../output/describe.js'
@@ -34,6 +33,7 @@ import { formatUndecidedReason } from './smoke-test.js'
 import { writeJunit } from './write-junit.js'
 import { formatTraffic, formatWarnings } from './warning-lines.js'
 import { getCampaignHooks } from '../../campaign/hooks.js'
+import { rejectIneffectiveOptions } from '../../../runs/scenario/ignored-options.js'
 
 /** Runs one seed and prints all details. */
 export async function runOneSeed(job: RunJob, seed: number): Promise<Exit> {
@@ -49,6 +49,8 @@ export async function runOneSeed(job: RunJob, seed: number): Promise<Exit> {
     ...(job.trace === undefined && { traceAround: [Infinity] }),
     ...(mutant && { mutant }),
   }
+  const parts = scenario.options(parameters)
+  rejectIneffectiveOptions(parts)
   const watch = watchThisThread(scenario.name)
   watch(seed)
   const runIt = (): Promise<RunResult> =>
@@ -63,7 +65,8 @@ export async function runOneSeed(job: RunJob, seed: number): Promise<Exit> {
   const wallMs = Math.round(performance.now() - begun)
   const textOf = (result: RunResult, kept?: SavedFailure): string =>
     job.json ? toJsonLine(runToJson(result, wallMs, kept)) : toPrintable(formatRun(job, result, kept))
-  const { result, kept } = await evaluateWithProgress(job, found, textOf)
+  const { result: evaluated, kept } = await evaluateWithProgress(job, found, textOf)
+  const result = applyGaps(evaluated, parts.untested)
   const exit = getRunExitCode(result)
   saveInterimResult(textOf(result, kept), exit)
   const described = kept && (await explainWithFullTrace(job, found, kept))
@@ -228,7 +231,6 @@ function formatRun(job: RunJob, result: RunResult, kept: SavedFailure | undefine
   )
   for (const line of formatOperationCounts(operations, result.traffic)) print(line)
   for (const line of formatSoftware(result.plan.software)) print(line)
-  if (verdict !== 'fail') for (const line of formatUnfiredTimers(result.longTimers)) print(line)
   if (result.skippedRules) print(`${formatLabel('skipped')}${describeSkipped(result.skippedRules)}`)
   const hasStatistics = verdict !== 'fail' || job.stats
   if (hasStatistics) print(`\n${formatFaultsTable(faults)}`)

@@ -16,6 +16,7 @@ import {
 } from './source-hints.js'
 import { CheckCopy, DirectReader, type EventHookName, FieldPathRoots } from './check-copy.js'
 import { DataMisuseDetector } from './misuses.js'
+import { type Gap } from '../../../../engine/input/gap.js'
 
 /**
  * Work limits for testing whether a check can fail: with real data, with falsified data, and per copy of the check. One step is one call
@@ -47,17 +48,19 @@ export class CheckExamination {
   /** The field paths that the check has read with real data. */
   private readonly read = new Set<PropertyPath>()
   private hasFailed = false
+  /** Whether the check is running with the real data. */
+  isRunning = false
   /** The copies that have seen the real data of the last plan, with and without proxies. A plan may have several simulations. */
   private readonly unaltered: [proxied: CheckCopy[], direct: CheckCopy[]] = [[], []]
   /** Whether setting a single flag makes the check fail, as in `!node.corrupted`. It is then normal that the check's data never changes. */
   private guardsFlag = false
   /** Whether to skip altered data for this check, because that would prove nothing or could do harm. */
   private isExempt: boolean
-  /** The check's event hooks that have never been called. While one remains, it is too early to warn that the check cannot fail. */
+  /** The check's event hooks that have never been called. While one remains, it is too early to say that the check cannot fail. */
   private unheard = new Set<EventHookName>()
   /** Whether the user has written an `end` hook, which is called in every run even if it reads nothing. */
   private judgesEnd = false
-  /** Whether the check already gets a more specific warning about its use of data. */
+  /** Whether the check already has a more specific gap in its use of data. */
   private hasMisuse = false
   private wrongAnswer: string | undefined
   private steps = { unaltered: 0, altered: 0 }
@@ -83,7 +86,7 @@ export class CheckExamination {
       check.alteredData === false || code === undefined || canHaveSideEffects(code) || hasUnboundedLoop(code)
   }
 
-  /** Whether additional attempts could change the warnings about this check. */
+  /** Whether additional attempts could change the result for this check. */
   get isOpen(): boolean {
     const { steps } = this
     if (this.isExempt || this.hasMisuse) return false
@@ -179,58 +182,51 @@ export class CheckExamination {
 
   /** Called after each run, while module and closure variables still have their final values. */
   afterRun(): void {
-    this.hasMisuse = this.misuses.warnings().length + this.misuses.listMisplacedFields().length > 0
+    this.hasMisuse = this.misuses.findError() !== undefined || this.misuses.listGaps().length > 0
     if (this.runs++ > 0 || this.isExempt || (this.hasFailed && !this.seemsConstant)) return
     // If the run changed a module or closure variable that the check uses, the check gets data that no proxy can falsify. Stop testing it.
     this.isExempt = this.code!.changed().length > 0
     this.attempts.restart(collectAlterationHints(this.code!, this.system))
   }
 
-  /** Returns a warning if the check has never failed, or if nothing that it reads has changed. */
-  warnings(): string[] {
+  /** Returns the gaps of the check: its misuses of data, or else that it has never failed. */
+  listGaps(): Gap[] {
+    if (this.hasMisuse) return this.misuses.listGaps()
+    if (!this.seemsInfallible) return []
     const { check, attempts } = this
-    const place = check.origin?.place ? `. See ${check.origin.place}` : ''
-    if (this.hasMisuse) return []
-    if (
-      check.alteredData !== false &&
-      check.origin?.functions.some((one) => /\basync\b/.test(Function.prototype.toString.call(one)))
-    )
-      return [
-        appendWarningCode(
-          'async-in-check',
-          `the check ${check.name} contains an async function. Its promise counts as true, and checks must be synchronous${place}`,
-        ),
-      ]
-    if (this.isExempt || this.misuses.isOpaque) return []
-    const reads = describeReads([...this.read])
-    const hasRead = `It has read ${reads || 'no number or string from a process, a message or a client'}`
-    if (
-      !this.hasFailed &&
+    const tried =
+      attempts.count === 0
+        ? ''
+        : `: it has passed with ${formatCount(attempts.count, 'alteration')} of its data`
+    const answer = this.wrongAnswer === undefined ? '' : `. With altered data, it ${this.wrongAnswer}`
+    const message = `the check ${check.name} may be unable to fail${tried}. ${this.describeReads(answer)}. Correct it, and try it on broken code`
+    return [{ code: 'check-cannot-fail', subject: check.name, message }]
+  }
+
+  /** Returns a warning if nothing that the check reads has changed. */
+  warnings(): string[] {
+    if (this.hasMisuse || this.isExempt || this.misuses.isOpaque || this.seemsInfallible) return []
+    if (!this.seemsConstant || this.runs < this.mostRuns || (this.mostRuns < 5 && this.system.hasActed))
+      return []
+    const text = `the check ${this.check.name} has seen no change in ${this.runs} runs, so they may test nothing. ${this.describeReads()}`
+    return [appendWarningCode('check-sees-no-change', text)]
+  }
+
+  private get seemsInfallible(): boolean {
+    const { attempts } = this
+    if (this.isExempt || this.misuses.isOpaque || this.hasFailed) return false
+    return (
       (attempts.count > 0 || this.judgesEnd) &&
       attempts.isThorough &&
       this.runs > 1 &&
       this.unheard.size === 0
-    ) {
-      const tried =
-        attempts.count === 0
-          ? ''
-          : `: it has passed with ${formatCount(attempts.count, 'alteration')} of its data`
-      const answer = this.wrongAnswer === undefined ? '' : `. With altered data, it ${this.wrongAnswer}`
-      return [
-        appendWarningCode(
-          'check-cannot-fail',
-          `the check ${check.name} may be unable to fail${tried}. ${hasRead}${answer}${place}`,
-        ),
-      ]
-    }
-    if (!this.seemsConstant || this.runs < this.mostRuns || (this.mostRuns < 5 && this.system.hasActed))
-      return []
-    return [
-      appendWarningCode(
-        'check-sees-no-change',
-        `the check ${check.name} has seen no change in ${this.runs} runs, so they may test nothing. ${hasRead}${place}`,
-      ),
-    ]
+    )
+  }
+
+  private describeReads(remark = ''): string {
+    const reads = describeReads([...this.read]) || 'no number or string from a process, a message or a client'
+    const place = this.check.origin?.place
+    return `It has read ${reads}${remark}${place ? `. See ${place}` : ''}`
   }
 
   /** Delivers an event to all copies of the check, and starts additional copies at this event. */
@@ -238,7 +234,9 @@ export class CheckExamination {
     const { attempts } = this
     this.changes.nextEvent()
     const before = plain.lens.steps
+    this.isRunning = true
     give(plain, false)
+    this.isRunning = false
     this.steps.unaltered += plain.lens.steps - before
     // Stop testing the check if it fails or crashes even on real data, or if it uses data that the proxies cannot falsify.
     this.isExempt ||= plain.state !== 'watching' || plain.shares || this.misuses.isOpaque

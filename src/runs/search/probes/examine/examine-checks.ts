@@ -1,6 +1,6 @@
 /**
  * Tests user-defined checks after a campaign has passed. In separate runs, copies of each check read their data through proxies. One copy gets the real
- * data, and shows what the check reads. The others get altered data, until one of them fails. Altered data gives only warnings.
+ * data, and shows what the check reads. The others get altered data, until one of them fails. Altered data never gives a violation.
  */
 import type { Check } from '../../../../checks/check/index.js'
 import { maskValues } from '../../../run/failure-id.js'
@@ -15,12 +15,14 @@ import { OuterStateSnapshot } from '../../reflection/outer-state.js'
 import { ScopeInspector } from '../../reflection/scopes.js'
 import { SystemCode } from './source-hints.js'
 import { CheckExamination } from './examination.js'
+import { type Gap } from '../../../../engine/input/gap.js'
+import { watchNewPromises } from '../../../../engine/kernel/guard/foreign-promises.js'
 
 /**
  * Run limits for testing the user's checks, for simulated processes and for real programs. `altered` runs use falsified data. Up to
  * `all` runs are made to see whether a missing field that a check reads ever appears.
  */
-const MAX_RUNS = { processes: { altered: 10, all: 20 }, programs: { altered: 2, all: 2 } }
+const MAX_RUNS = { processes: { altered: 10, all: 100 }, programs: { altered: 2, all: 10 } }
 
 interface ExamineChecksOptions {
   readonly parameters?: Parameters
@@ -30,24 +32,27 @@ interface ExamineChecksOptions {
   readonly outer?: OuterStateSnapshot | undefined
 }
 
-/** The warnings about the checks of a scenario. */
-export interface CheckWarnings {
-  /** Warnings about unknown fields and other misuses of data. */
-  readonly unknownFields: readonly string[]
-  /** The reasons why the campaign is undecided: a check reads a member's field only in the wrong place. */
-  readonly misplacedFields: readonly string[]
-  /** Warnings about checks that never failed, or whose data never changed. */
-  readonly doubts: readonly string[]
+/** The result of examining the checks of a scenario. */
+export interface ExaminedChecks {
+  /** The unknown fields, the other misuses of data, and the checks that never failed. */
+  readonly gaps: readonly Gap[]
+  /** Warnings about checks whose data never changed. */
+  readonly warnings: readonly string[]
 }
 
-/** Returns warnings about user-defined checks. It makes one run, and more while a check has not failed or a field is missing. @internal */
+/**
+ * Examines the user's checks. It makes one run, and more while a check has not failed or a field is missing.
+ *
+ * @throws InputError if a check is asynchronous, or changes the state of the system
+ * @internal
+ */
 export async function examineChecks(
   scenario: Scenario,
   options: ExamineChecksOptions,
-): Promise<CheckWarnings> {
+): Promise<ExaminedChecks> {
   const first = instantiateScenario(scenario, options)
   const own = findUserChecks(first.parts.checks)
-  if (own.length === 0) return { unknownFields: [], misplacedFields: [], doubts: [] }
+  if (own.length === 0) return { gaps: [], warnings: [] }
   // A check may collect values for its test, and the test must not see the values from these extra runs.
   const outer = getHosting(first.parts).isIsolated
     ? OuterStateSnapshot.of(own.map((i) => getUserFunctions(first.parts.checks[i])))
@@ -67,11 +72,7 @@ export async function examineChecks(
     const unrepeated = [...subtractRuns(failed, second.failed), ...subtractRuns(second.failed, failed)]
     if (!options.signal?.aborted) for (const run of unrepeated) getRecording(scenario)?.record.add(run)
   }
-  return {
-    unknownFields: all.flatMap(({ misuses }) => misuses.warnings()),
-    misplacedFields: all.flatMap(({ misuses }) => misuses.listMisplacedFields()),
-    doubts: all.flatMap((one) => one.warnings()),
-  }
+  return { gaps: all.flatMap((one) => one.listGaps()), warnings: all.flatMap((one) => one.warnings()) }
 }
 
 const getKeys = ({ seed, violations }: RecordedRun): string[] =>
@@ -116,9 +117,14 @@ async function runExaminations(
     const scenario = withExemption(subject.scenario, 'altered-checks')
     const examined = { ...subject, scenario, parts: { ...parts, checks: [looks, ...checks], sometimes: [] } }
     const plan = drawPlan(parts, seed)
+    const notePromise = (): void => all.find((one) => one.isRunning)?.misuses.notePromise(notePromise)
+    const stopWatching = watchNewPromises(notePromise)
     await simulate(examined, plan, seed, { quiet: true }).catch(() => undefined)
+    stopWatching()
     const run = { seed, parameters, plan: withFallbackLoad(plan, parts), digest: '', undecided: [] }
     for (const one of all) {
+      const error = one.misuses.findError()
+      if (error !== undefined) throw error
       one.afterRun()
       const violations = one.takeViolations()
       if (violations.length > 0) failed.push({ ...run, violations })

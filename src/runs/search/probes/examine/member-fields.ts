@@ -72,11 +72,8 @@ const ANY_NODE = ''
 export interface MisplacedRead {
   /** The path at which members have the field, such as `view.leads`. */
   readonly rightPath: string
-  /**
-   * `certain` if the check never gets the value, and `none` if it also reads the right path, as in `n1.leads ?? n1.view.leads`. Otherwise
-   * `possible`: it does so at some members, or reads a view or an instance, which may have the field only after a bug.
-   */
-  readonly mistake: 'certain' | 'possible' | 'none'
+  /** False if the check also reads the right path at the same members, as in `n1.leads ?? n1.view.leads`. */
+  readonly isMistake: boolean
 }
 
 /** The members at which one check has found or missed a field, by its name. */
@@ -103,13 +100,8 @@ export class MemberReads {
     const holder = missed.length > 0 && this.fields.locate(path, key, missed)
     if (!holder) return undefined
     const found = this.found.get(key)
-    const rightPath = `${holder}.${key}`
-    if (found === undefined)
-      return { rightPath, mistake: isAboveState(path.parent!) ? 'certain' : 'possible' }
-    return {
-      rightPath,
-      mistake: found.has(ANY_NODE) || missed.every((node) => found.has(node)) ? 'none' : 'possible',
-    }
+    const isFound = found !== undefined && (found.has(ANY_NODE) || missed.every((node) => found.has(node)))
+    return { rightPath: `${holder}.${key}`, isMistake: !isFound }
   }
 }
 

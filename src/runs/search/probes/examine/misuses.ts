@@ -1,4 +1,4 @@
-/** Detects checks that read nonexistent fields or otherwise misuse their data. Each misuse can make a check pass, but may be intended. */
+/** Detects checks that read nonexistent fields or otherwise misuse their data. Each misuse can make a check pass. */
 import type { SpecialAccessKind } from '../../../../checks/check/altered/read-interceptor.js'
 import {
   ANY_ITEM_PATH_SEGMENT,
@@ -10,11 +10,13 @@ import {
   parseStackFrame,
   findSimilarWord,
   formatFrameLocation,
-  appendWarningCode,
+  InputError,
 } from '../../../../engine/input/index.js'
 import { isOwnCode, findPackageFolder } from '../../../../engine/kernel/own-code.js'
 import { MemberReads, type MisplacedRead } from './member-fields.js'
 import { OPTIONAL_FIELDS, type SystemCode } from './source-hints.js'
+import { type Gap } from '../../../../engine/input/gap.js'
+import { captureStackBelow } from '../../../../engine/input/capture-stack.js'
 
 const NODE_FIELDS_HINT =
   'id, role, up, process, readDisk and a few others; the fields of your class are in process'
@@ -29,6 +31,13 @@ interface DataAccess {
   readonly others: readonly string[]
 }
 
+/** A gap, with the parts of its message before and after the source location. Its default subject is the key of the access. */
+interface Problem extends Pick<Gap, 'code'> {
+  readonly subject?: string
+  readonly what: string
+  readonly advice: string
+}
+
 export class DataMisuseDetector {
   /** Whether the check used data in a way that proxies cannot intercept, so that this data cannot be falsified. */
   isOpaque = false
@@ -38,6 +47,7 @@ export class DataMisuseDetector {
   private readonly found: DataAccess[] = []
   /** The files that any node has written. */
   private readonly written = new Set<string>()
+  private promisePlace: string | undefined
 
   constructor(
     private readonly check: string,
@@ -61,127 +71,114 @@ export class DataMisuseDetector {
     else if (use === 'keys') this.isOpaque = true
   }
 
-  /** Records which of the files that the check tried to read exist on one of these nodes. A file that never exists causes a warning. */
+  /** Records which of the files that the check tried to read exist on one of these nodes. A file that never exists is a gap. */
   lookAtDisks(nodes: readonly NodeView[]): void {
     for (const { use, key } of this.found)
       if (use === 'disk' && nodes.some((node) => node.readDisk(key).length > 0)) this.written.add(key)
   }
 
+  /** Records that the user's code has created a promise while the check was running. */
+  notePromise(creator: object): void {
+    const place = findAccessLocation(creator)
+    if (place !== undefined) this.promisePlace ??= place
+  }
+
   /** Whether the check has read a field or file that has not existed so far. More runs may show that it does exist. */
   get waits(): boolean {
-    return (
-      this.listMisplacedFields().length > 0 ||
-      this.found.some((one) => ['missing', 'disk'].includes(one.use) && this.problemOf(one) !== undefined)
+    return this.found.some(
+      (one) => ['missing', 'disk'].includes(one.use) && this.problemOf(one) !== undefined,
     )
   }
 
-  /** Returns a message for each field of a member that the check reads only in the wrong place. */
-  listMisplacedFields(): string[] {
+  /** Returns the error of a check that is asynchronous, or that changes the system under test. */
+  findError(): InputError | undefined {
+    const promise = this.found.find(({ use }) => use === 'promise')?.place ?? this.promisePlace
+    if (promise !== undefined)
+      return new InputError(
+        'checks',
+        `the check ${this.check} calls an async function at ${promise}. Its promise counts as true, so make the function synchronous`,
+      )
+    const write = this.found.find(({ use, path }) => use === 'write' && (path.isProcess || path.isState))
+    if (write === undefined) return undefined
+    return new InputError(
+      'checks',
+      `the check ${this.check} changes the state of the system, ${describePath(write.path)}, at ${write.place}. A check must only read, so work on a copy, for example with toSorted instead of sort`,
+    )
+  }
+
+  listGaps(): Gap[] {
     return this.found.flatMap((one) => {
-      const misplaced = this.findMisplaced(one)
-      if (misplaced?.mistake !== 'certain') return []
-      const [what, advice] = describeMisplaced(one, misplaced)
-      return `the check ${this.check} ${what} at ${one.place}${advice}`
+      const problem = this.problemOf(one)
+      if (problem === undefined) return []
+      const { code, subject = one.key, what, advice } = problem
+      return { code, subject, message: `the check ${this.check} ${what} at ${one.place}${advice}` }
     })
   }
 
-  private findMisplaced({ use, path, key }: DataAccess): MisplacedRead | undefined {
-    return use === 'missing' && !path.exists ? this.members.findMisplaced(path, key) : undefined
-  }
-
-  warnings(): string[] {
-    const writes = this.found.find(({ use }) => use === 'write')
-    return this.found.flatMap((one) => {
-      const [what, advice] = (one.use === 'write' && one !== writes ? undefined : this.problemOf(one)) ?? []
-      return what === undefined ? [] : `the check ${this.check} ${what} at ${one.place}${advice}`
-    })
-  }
-
-  /** Returns the parts of the warning before and after the source location; undefined if the access turned out to be valid. */
-  private problemOf(found: DataAccess): [string, string] | undefined {
+  /** Returns undefined if the access turned out to be valid. */
+  private problemOf(found: DataAccess): Problem | undefined {
     const { use, path, key } = found
-    const name = path.isProcess ? 'a process' : (path.what ?? `"${path.text}"`)
     switch (use) {
-      case 'missing':
-        return this.problemOfMissing(found)
+      case 'missing': {
+        const parts = this.describeMissing(found)
+        return parts && { code: 'check-unknown-field', what: parts[0], advice: parts[1] }
+      }
       case 'disk':
-        if (this.written.has(key) || this.system.hasText(key)) return undefined
-        return [`reads "${key}"`, appendWarningCode('check-unknown-file', '. No node has written this file')]
+        if (this.written.has(key)) return undefined
+        return {
+          code: 'check-unknown-file',
+          what: `reads "${key}"`,
+          advice: '. No node has written this file. Correct the name, or let the workload write it',
+        }
       case 'method':
         if (!this.system.isProcess(path) || this.seen.get(path)!.has(`call ${key}`)) return undefined
-        return [
-          `reads the method ${key}`,
-          appendWarningCode(
-            'check-method-not-called',
-            '. It never calls the method, so it gets the function instead of the return value',
-          ),
-        ]
-      case 'write':
-        return path.isProcess || path.isState
-          ? [
-              `changes ${name}`,
-              appendWarningCode('check-mutates-state', '. A check must only read, so work on a copy'),
-            ]
-          : undefined
+        return {
+          code: 'check-method-not-called',
+          what: `reads the method ${key}`,
+          advice:
+            '. It never calls the method, so it gets the function instead of the return value. Add the parentheses',
+        }
       case 'keys':
-        return [
-          `lists the fields of ${name}`,
-          appendWarningCode(
-            'check-collection-fields',
-            '. A Map or a Set has no fields; call its values() method',
-          ),
-        ]
-      case 'promise':
-        return [
-          `gives an async function to ${key}`,
-          appendWarningCode('async-in-check', '. Its promise counts as true, and checks must be synchronous'),
-        ]
+        return {
+          code: 'check-collection-fields',
+          subject: path.key,
+          what: `lists the fields of ${describePath(path)}`,
+          advice: '. A Map or a Set has no fields; call its values() method',
+        }
       default:
         return undefined
     }
   }
 
-  private problemOfMissing(found: DataAccess): [string, string] | undefined {
-    const misplaced = this.findMisplaced(found)
-    if (misplaced === undefined) return this.problemOfField(found)
-    if (misplaced.mistake !== 'possible') return undefined
-    const [what, advice] = describeMisplaced(found, misplaced)
-    return [what, appendWarningCode('check-unknown-field', advice)]
-  }
-
-  private problemOfField({ path, key, others }: DataAccess): [string, string] | undefined {
+  /** Returns the parts of a message before and after the source location. */
+  private describeMissing(found: DataAccess): [string, string] | undefined {
+    const { path, key, others } = found
+    if (path.exists) return undefined
+    const misplaced = this.members.findMisplaced(path, key)
+    if (misplaced !== undefined) return misplaced.isMistake ? describeMisplaced(found, misplaced) : undefined
     const parent = path.parent!
-    if (path.exists || path.key === ANY_ITEM_PATH_SEGMENT) return undefined
+    if (path.key === ANY_ITEM_PATH_SEGMENT) return undefined
     if (parent.what !== undefined) {
       if (OPTIONAL_FIELDS.has(key)) return undefined
-      return [
-        `reads "${key}" of ${parent.what}`,
-        appendWarningCode(
-          'check-unknown-field',
-          `. It has only ${parent.what === NODE_PATH_DESCRIPTION ? NODE_FIELDS_HINT : others.join(', ')}`,
-        ),
-      ]
+      const fields = parent.what === NODE_PATH_DESCRIPTION ? NODE_FIELDS_HINT : others.join(', ')
+      return [`reads "${key}" of ${parent.what}`, `. It has only ${fields}`]
     }
     if (!this.system.isProcess(parent)) {
       // A dictionary lacks most keys, so only a name that is similar to an existing one counts.
       const near = /^[A-Za-z_]{4,}$/.test(key) && !OPTIONAL_FIELDS.has(key) && findSimilarWord(key, others)
-      if (!near) return undefined
-      return [
-        `reads the unknown field "${path.text}"`,
-        appendWarningCode('check-unknown-field', `. Did you mean "${near}"?`),
-      ]
+      return near ? [`reads the unknown field "${path.text}"`, `. Did you mean "${near}"?`] : undefined
     }
     if (this.system.hasField(path)) return undefined
     const known = [...this.system.fieldsOfServers].slice(0, 12).join(', ')
     return [
       `reads "${path.text}"`,
-      appendWarningCode(
-        'check-unknown-field',
-        `, and no process has had this field${known && ` (servers have: ${known})`}. Correct the name, or give the field a value when the process is created`,
-      ),
+      `, and no process has had this field${known && ` (servers have: ${known})`}. Correct the name, or give the field a value when the process is created`,
     ]
   }
 }
+
+const describePath = (path: PropertyPath): string =>
+  path.isProcess ? 'a process' : (path.what ?? `"${path.text}"`)
 
 /** Returns the parts of a message before and after the source location. */
 function describeMisplaced({ path, key }: DataAccess, { rightPath }: MisplacedRead): [string, string] {
@@ -192,13 +189,13 @@ function describeMisplaced({ path, key }: DataAccess, { rightPath }: MisplacedRe
   return [`reads "${parent.isProcess ? key : `${parent.key}.${key}`}" of a member`, advise(rightPath)]
 }
 
-/** Returns the source location that triggered a proxy trap. Built-in checks and packages are ignored, because they test for fields on purpose. */
+/** Returns the source location that triggered a proxy trap or a promise hook. Built-in checks and packages are ignored, because they test for fields on purpose. */
 function findAccessLocation(trap: object): string | undefined {
-  const frames = ({ stack = '' }: { stack?: string }) =>
+  const frames = ({ stack = '' }: { readonly stack?: string }) =>
     stack.split('\n').flatMap((line) => parseStackFrame(line) ?? [])
-  const below = {}
-  ;(Error as { captureStackTrace?(holder: object, above: object): void }).captureStackTrace?.(below, trap)
-  const [reader] = frames(below)
+  const reader = frames(captureStackBelow(4, trap)).find(
+    ({ path }) => !/^node:internal\/\w+_hooks/.test(path),
+  )
   const [own] = frames(new Error())
   const folder = own && findPackageFolder(own.path)
   if (!folder || !reader || /^node:|node_modules/.test(reader.path)) return undefined
