@@ -1,4 +1,5 @@
 import type { Makes, ProcessFactory } from 'seedbed'
+import type { Extensible } from '../../src/runs/scenario/check-types.js'
 
 type InstanceOf<Class> = Class extends new (...given: never) => infer P ? P : never
 
@@ -9,7 +10,7 @@ type OtherFields<P, All> = (
   ? Fields
   : never
 
-type WithOtherRoles<P, All = P> = P extends unknown ? P & OtherFields<P, All> : never
+type WithOtherRoles<P, All = P> = P extends unknown ? Extensible<P, All> & OtherFields<P, All> : never
 
 /**
  * The factory of servers whose position decides their role. A process has the fields of all roles. The conditional type keeps this name

@@ -159,9 +159,9 @@ export const primaryBackupEmptyRestart = ownScenario({
   build: ({ clients, operations, seconds: length, persistence, tolerated }) => ({
     servers: {
       count: 4,
-      process: servers(
+      process: servers<unknown>(
         { stateMachine: kv, replication: 'asynchronous' },
-        { replica: (persistence ? ExactCopy : InMemory) as typeof Replica },
+        { replica: persistence ? ExactCopy : InMemory },
       ),
     },
     clients: {

@@ -44,7 +44,7 @@ export const twoPhaseCommit = readyFactory(
   ): CommitServers<
     | TwoPhaseCoordinator
     | TwoPhaseParticipant
-    | { readonly coordinator: TwoPhaseCoordinator; readonly participant: TwoPhaseParticipant },
+    | { readonly participant: TwoPhaseParticipant & { readonly resource: R } },
     Classes,
     R
   > => {

@@ -110,7 +110,7 @@ export const CONTEXTS: readonly (readonly [page: string, part: string, code: str
     `import { type Env } from 'seedbed'
     import { balanced, RoundRobin } from 'seedbed/protocols/load-balancer'
     import { type WatchDiscovery } from 'seedbed/protocols/registry'
-    type Web = object
+    import type { Service as Web } from 'seedbed/protocols/service'
     declare const env: Env, discovery: WatchDiscovery`,
   ],
   [

@@ -1,9 +1,7 @@
 import { cpSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, expect, it } from 'vitest'
-import * as ready from 'seedbed/scenarios'
 import { entries, root } from '../../scripts/entries.mjs'
-import { isScenario } from '../../src/runs/scenario/scenario.js'
 import { UserProject } from './user-project.js'
 
 const project = new UserProject()
@@ -140,19 +138,23 @@ it('TypeScript rejects typical API mistakes with short errors, and accepts corre
 
 it('a library can export a variant of each ready scenario, and the servers of each protocol', async () => {
   // Such declarations may use only the types that an entry exports. If a ready scenario's client has others, cast it to `ClientFactory`.
-  const variants = Object.entries(ready)
-    .filter(([, value]) => isScenario(value))
-    .map(([name]) => `export const ${name} = variant(ready.${name}, {})\n`)
-  const files: Record<string, string> = {
-    'variants.mts': `import { variant } from 'seedbed'\nimport * as ready from 'seedbed/scenarios'\n${variants.join('')}`,
+  const sources = specifiers.filter((name) => name === 'seedbed/scenarios' || name.includes('/protocols/'))
+  project.write(
+    'list.mjs',
+    `const isListed = ([, value]) => (typeof value === 'function' ? value.with : value?.options && value.name)
+const modules = await Promise.all(${JSON.stringify(sources)}.map((name) => import(name)))
+console.log(JSON.stringify(modules.map((one) => Object.entries(one).filter(isListed).map(([name]) => name))))`,
+  )
+  const names = JSON.parse((await project.shell('node list.mjs')).text) as string[][]
+  const files: Record<string, string> = {}
+  for (const [i, source] of sources.entries()) {
+    const use = (name: string) =>
+      source.includes('/protocols/') ? `entry.${name}(null!)` : `variant(entry.${name}, {})`
+    const lines = names[i].map((name) => `export const ${name} = ${use(name)}\n`)
+    files[`exports-${i}.mts`] =
+      `import { variant } from 'seedbed'\nimport * as entry from '${source}'\n${lines.join('')}`
   }
-  for (const [i, specifier] of specifiers.filter((name) => name.includes('/protocols/')).entries()) {
-    const servers = Object.entries((await import(/* @vite-ignore */ specifier)) as object)
-      .filter(([, value]) => typeof value === 'function' && 'with' in value)
-      .map(([name]) => `export const ${name} = protocol.${name}(null!)\n`)
-    files[`servers-${i}.mts`] = `import * as protocol from '${specifier}'\n${servers.join('')}`
-  }
-  expect(variants.length).toBeGreaterThan(100)
+  expect(names.flat().length).toBeGreaterThan(200)
   const options = { module: 'node16', skipLibCheck: true, declaration: true }
   expect(await complaints(files, options)).toEqual({ code: 0, text: '' })
 })

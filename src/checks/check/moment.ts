@@ -1,7 +1,9 @@
 import type { NodeView, RunView } from './check.js'
 
 /** A node whose process is running. @public */
-export type LiveNode<P = any> = NodeView<P> & { readonly process: P }
+export interface LiveNode<P = any> extends NodeView<P> {
+  readonly process: P
+}
 
 /** A fact that a process has recorded with `env.note`. @public */
 export interface Note {

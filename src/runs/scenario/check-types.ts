@@ -5,6 +5,21 @@ import type { IsUntyped } from './types.js'
 type FieldName<P> = P extends unknown ? keyof P : never
 type FieldType<P, K> = P extends unknown ? (K extends keyof P ? P[K] : never) : never
 
+/** Unlike `keyof`, this omits a field that is private in one member of an intersection. */
+type PublicName<T> = keyof { [K in keyof T as K]: 0 }
+
+type IsPrivateIn<P, K> = K extends PropertyKey
+  ? [P & Record<K, 0>] extends [never]
+    ? true
+    : K extends PublicName<P & Record<K, 0>>
+      ? false
+      : true
+  : never
+
+/** `P`, or only its public members if a private one has the name of a field of `All`. An intersection of the two would hide that field. */
+export type Extensible<P, All> =
+  true extends IsPrivateIn<P, Exclude<FieldName<All>, keyof P>> ? Pick<P, keyof P> : P
+
 /**
  * One of several kinds of processes, with the fields of the others. A check usually selects nodes by their name or role, which the compiler
  * cannot follow, so it rejects only a field that no process has.
@@ -14,11 +29,13 @@ export type AnyOf<P, All = P> = 0 extends 1 & P
   : P extends unknown
     ? [Exclude<FieldName<All>, keyof P>] extends [never]
       ? P
-      : P & { readonly [K in Exclude<FieldName<All>, keyof P>]: FieldType<All, K> }
+      : Extensible<P, All> & { readonly [K in Exclude<FieldName<All>, keyof P>]: FieldType<All, K> }
     : never
 
-/** The type of a name such as `node2` among numbered servers. It has no fields, so errors show its name. */
-interface NoServerHasThisName {}
+/** The type of a name such as `node2` among numbered servers. An error about one of its fields shows this name. */
+interface NoServerHasThisName {
+  readonly '~unknown': true
+}
 
 /** Accepts a computed name, as in `servers[n1.leader]`. */
 interface ComputedNames<P> {

@@ -133,7 +133,12 @@ export function variant(scenario: Scenario, replacement: Replacement): Scenario 
       ...(untested && { untested: [...(own.untested ?? []), ...untested] }),
     }
   }
-  return recordCreationStack<Scenario>({ ...scenario, name, parameters, options })
+  return recordCreationStack<Scenario<Parameters, unknown, unknown, never>>({
+    ...scenario,
+    name,
+    parameters,
+    options,
+  })
 }
 
 /**

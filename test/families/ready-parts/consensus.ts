@@ -1,7 +1,7 @@
 import { Records, transactionClient } from 'seedbed/protocols/atomic-commit'
 import { multiPaxos } from 'seedbed/protocols/multi-paxos'
 import { paxos, paxosRegisters, registersClient } from 'seedbed/protocols/paxos'
-import { kv, raft, raftClient, raftOperator } from 'seedbed/protocols/raft'
+import { raft, raftClient, raftOperator } from 'seedbed/protocols/raft'
 import {
   logClient,
   logSessionClient as raftSessionClient,

@@ -72,7 +72,7 @@ describe('the return value of a story', () => {
   it.each([0, 1] as const)('may be a node by accident, with %i further faults', async (furtherFaults) => {
     const accident = story(small, (sim) => sim.advance(1).then(() => sim.node('n2')), { furtherFaults })
     const result = await run(accident, { seed: 1 })
-    expect(result.returned!.id).toBe('n2')
+    expect(result.returned.id).toBe('n2')
     expect(JSON.parse(JSON.stringify(result))).not.toHaveProperty('returned')
     expect(result).toEqual(await run(accident, { seed: 1 }))
   })
