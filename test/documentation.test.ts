@@ -124,6 +124,12 @@ it('docs/guides/troubleshooting.md has each SEEDBED_ variable of the sources, an
   expect(listed?.sort()).toEqual([...new Set(used)].sort())
 })
 
+it('docs/reference/verdicts.md has each code of a gap, and no other', () => {
+  const codes = textOf('src/engine/input/gap.ts').match(/(?<=^ {2}')[a-z-]+/gm)
+  const [table] = textOf('docs/reference/verdicts.md').split('## Further seeds')
+  expect(table.match(/(?<=^\| `)[a-z-]+/gm)).toEqual(codes)
+})
+
 it('docs/reference/warnings.md has each warning code of the sources, and no other', () => {
   const used = files()
     .filter((file) => /^(src|protocols\/common)\//.test(file))

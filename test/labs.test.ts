@@ -101,7 +101,7 @@ it('the bug-hunt lab requires a check that reports the faulty Raft but not the c
   expect(await verdictOf(part(acquits), solution)).toBe('pass')
   expect((await judge(part(acquits), FirstCheck as never, { explain: false })).verdict).toBe('fail')
   expect((await judge(part(convicts), solution)).verdict).toBe('pass')
-  expect(await verdictOf(part(convicts), () => ({ receive: () => undefined }))).toBe('undecided')
+  expect(await verdictOf(part(convicts), () => ({ receive: () => undefined }))).toBe('fail')
 })
 
 it('the feedback for a failed lab property includes the violation, the method and the exchanged messages', async () => {

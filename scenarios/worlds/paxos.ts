@@ -30,8 +30,8 @@ function acceptorOn(node: WorldNode): AcceptorState | undefined {
   const process = node.process as object | null
   if (process === null)
     return node.readDisk<AcceptorState>('acceptor')[0] ?? node.readDisk<AcceptorState>('r/acceptor')[0]
-  const { registers } = process as { registers?: ReadonlyMap<string, AcceptorState> }
-  return registers === undefined ? (process as AcceptorState) : registers.get('r')
+  if (!('registers' in process)) return process as AcceptorState
+  return (process as { registers: ReadonlyMap<string, AcceptorState> }).registers.get('r')
 }
 
 function learnedOn(node: WorldNode): readonly Learned[] {

@@ -115,7 +115,14 @@ function model(
     budgets: {
       crashes,
       betweenEffects: true,
-      timers: { election: { total: elections }, heartbeat: { total: heartbeats } },
+      timers: {
+        election: { total: elections },
+        heartbeat: { total: heartbeats },
+        requestVotes: 0,
+        leaderSilence: 0,
+        timeout: 0,
+        retry: 0,
+      },
     },
     // The client sends its request to the first server.
     random: [0],

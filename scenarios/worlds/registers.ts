@@ -87,7 +87,7 @@ function model({ servers, clients, readers, crashes, duplication }: Sizes<Name>,
     name: 'abd-register',
     servers: { count: servers, process: adapted(abdRegister({}, OneByOne), mistaken) },
     clients: { ...writers, operations: [...writers.operations, ...readsTwice] },
-    budgets: { crashes, duplication },
+    budgets: { crashes, duplication, timers: { resend: 0 } },
     properties: [linearizableWorld(register())],
   })
 }

@@ -108,7 +108,13 @@ function model({ servers, elections, silences, commands, crashes }: Sizes<Name>,
     budgets: {
       crashes,
       betweenEffects: true,
-      timers: { 'elected/*': { total: elections }, silence: { total: silences } },
+      timers: {
+        'elected/*': { total: elections },
+        silence: { total: silences },
+        ping: 0,
+        timeout: 0,
+        retry: 0,
+      },
     },
     // The client sends its request to the first server.
     random: [0],

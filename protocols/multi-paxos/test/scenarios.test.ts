@@ -78,6 +78,7 @@ it('the model checker explores a two-server Multi-Paxos, and reaches a state wit
         prepare: { total: 0 },
         retry: { total: 0 },
         timeout: { total: 0 },
+        snapshot: 0,
       },
     },
     properties: [

@@ -73,6 +73,7 @@ export function commitWorld(
         'transaction/*': { total: patience },
         'branch/*': { total: inquiries },
         retry: { total: asks },
+        'give-up': 0,
         ...timers,
       },
     },

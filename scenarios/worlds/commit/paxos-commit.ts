@@ -11,7 +11,7 @@ const name = 'paxos-commit'
 
 function model(mistaken: ProcessFactory | undefined, { f, ballots, ...sizes }: Sizes<Size>) {
   const process = adapted(paxosCommit({ resource: () => new Records(), f }), mistaken)
-  const timers = { 'takeover/*': { total: ballots } }
+  const timers = { 'takeover/*': { total: ballots }, 'told/*': { total: 0 } }
   return commitWorld({ name, process, others: 2 * f + 1, timers }, sizes)
 }
 

@@ -9,5 +9,5 @@ export function printWarning(text: string): void {
   host.console?.warn(concealSecrets(text))
 }
 
-/** Appends a warning's stable id, such as `[fault-never-drawn]`, which users can look up in docs/reference/warnings.md. */
+/** Appends a warning's stable id, such as `[single-thread]`, which users can look up in docs/reference/warnings.md. */
 export const appendWarningCode = (code: string, message: string): string => `${message} [${code}]`

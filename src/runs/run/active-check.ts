@@ -8,6 +8,9 @@ import type { DefinitionSite } from '../../checks/check/definition-site.js'
 import { type Gap } from '../../engine/input/gap.js'
 import { type CheckGap } from '../../checks/check/check.js'
 
+const NO_HOOK_MESSAGE =
+  'has no hook in its monitor, so it cannot report a violation. Return a hook such as `changed` or `end`'
+
 /** A check or a `sometimes` state (a coverage goal), together with the monitor object that evaluates it during one run. */
 export class ActiveCheck<M extends Monitor | SometimesMonitor> {
   readonly name: string
@@ -33,7 +36,6 @@ export class ActiveCheck<M extends Monitor | SometimesMonitor> {
     this.origin = given.origin ?? listedAt
     try {
       this.monitor = validateMonitor(given.monitor(run) as M)
-      if (field === 'checks') this.requireHook()
     } catch (cause) {
       if (isUnusableCheck(cause)) throw this.toInputError(cause)
       const problem = appendLocation(
@@ -42,16 +44,6 @@ export class ActiveCheck<M extends Monitor | SometimesMonitor> {
       )
       throw Object.assign(new InputError(field, problem), { cause })
     }
-  }
-
-  /** A check without hooks is valid only if it keeps the run going for longer after the faults have ended. */
-  private requireHook(): void {
-    const monitor = this.monitor as Monitor
-    if ((this.given as Check).fairPhase || 'waits' in monitor) return
-    if (!REPORTING_HOOKS.some((hook) => monitor[hook]))
-      throw new UnusableCheck(
-        'has no hook in its monitor, so it cannot report a violation. Return a hook such as `changed` or `end`',
-      )
   }
 
   /** Whether this is the check `recovers`. */
@@ -88,7 +80,10 @@ export class ActiveCheck<M extends Monitor | SometimesMonitor> {
     const monitor = this.monitor as Monitor
     const kinds = [monitor.kinds ?? []].flat()
     const own = monitor.idle?.()
-    const { kind, reaches } = this.given as Check
+    const { kind, reaches, fairPhase } = this.given as Check
+    // A check without hooks is valid if it only keeps the run going for longer after the faults have ended.
+    if (fairPhase === undefined && !('waits' in monitor) && !REPORTING_HOOKS.some((hook) => monitor[hook]))
+      return this.toGaps([{ code: 'check-cannot-fail', message: NO_HOOK_MESSAGE }])
     // Only a user's checks are meant: built-in checks have `reaches`, and protocol checks have a `kind`.
     const isUnheard =
       (kind ?? reaches ?? own) === undefined && kinds.length > 0 && !kinds.some((one) => noted.has(one))

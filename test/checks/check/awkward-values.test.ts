@@ -527,11 +527,13 @@ describe('keys', () => {
     () => ({ a: 1 }), () => ({ a: 2 }), () => new Set([1]), () => new Date(1), () => new Date(2),
   ] // prettier-ignore
 
-  it.each(Object.entries(CHECKERS))('are compared by value: %s', (_name, check) => {
+  it.each(Object.entries(CHECKERS))('are compared by value: %s', (name, check) => {
+    // Reads of different keys leave nothing to compare.
+    const apart = name === 'convergence' ? 'unknown' : 'ok'
     expect(check({ a: 1, b: 2 }, { b: 2, a: 1 })).toBe('violation')
     for (const [i, a] of KEYS.entries())
       expect(KEYS.slice(i, i + 3).map((b) => check(a(), b()))).toEqual(
-        ['violation', 'ok', 'ok'].slice(0, KEYS.length - i),
+        ['violation', apart, apart].slice(0, KEYS.length - i),
       )
   })
 
@@ -549,7 +551,7 @@ describe('keys', () => {
       expect(check(withKeys('request 1', 'request 2', 'request 3'), register()).verdict).toBe('ok')
       const each = { ...register(), partition: (input: { key: string }) => input.key } as Model
       expect(check(withKeys([1], [1], [2]), each).verdict).toBe(
-        check === checkConvergence ? 'ok' : 'violation',
+        check === checkConvergence ? 'unknown' : 'violation',
       )
     },
   )

@@ -40,28 +40,29 @@ it.each([
   [own({ sent() {}, recieved: () => 'wrong' }), 'recieved, which nothing calls; it may mean received'],
   [own({ sent() {}, onEnd: () => 'wrong' }), 'onEnd, which nothing calls; it may mean end'],
   [own({ sent: () => undefined, finish: () => 'wrong' }), 'has the function finish, which nothing calls'],
-  [own({ kinds: ['opend'], noted: () => 'wrong' }), 'no process has noted opend'],
-  [
-    monitor('own', { start: 'a', states: { a: { on: { opend: { wrong: 'x' } } } } }),
-    'no process has noted opend',
-  ],
-  [atMostOnce('opend', (key) => key), 'no run has reached the state "a note of the kind opend"'],
-  [linearizable({ name: 'own', init: () => 0, step: (n) => n + 1 }), 'its model accepts any output'],
 ])(
   'a check that has a likely mistake passes with a warning that names its source line (case %#)',
   async (check, doubt) => {
-    const { verdict, doubts = [], idleChecks = [] } = await run(withChecks(check), { seed: 1 })
-    const all = [...doubts, ...idleChecks]
+    const { verdict, doubts: all = [] } = await run(withChecks(check), { seed: 1 })
     expect([verdict, all]).toEqual(['pass', [expect.stringContaining(doubt)]])
     expect(all[0]).toMatch(/See check-warnings\.test\.js:\d+ \[[a-z-]+\]$/)
   },
 )
 
-it('a monitor without any hook gets a warning', async () => {
-  expect((await judgeCampaign(withChecks(own({})), { seeds: 1 })).warnings).toEqual([
-    expect.stringContaining('has no function'),
-  ])
-})
+it.each([
+  [own({ kinds: ['opend'], noted: () => 'wrong' }), 'check-without-notes'],
+  [monitor('own', { start: 'a', states: { a: { on: { opend: { wrong: 'x' } } } } }), 'idle-state-machine'],
+  [linearizable({ name: 'own', init: () => 0, step: (n) => n + 1 }), 'model-accepts-everything'],
+  [own({}), 'check-cannot-fail'],
+])(
+  'a check that has nothing to evaluate is a gap that names its source line (case %#)',
+  async (check, code) => {
+    const { idle } = await run(withChecks(check), { seed: 1 })
+    expect(idle).toMatchObject([
+      { code, message: expect.stringMatching(/See check-warnings\.test\.js:\d+$/) },
+    ])
+  },
+)
 
 class Counter {
   count = 0
@@ -86,8 +87,8 @@ it.each([
   { name: 'own', monitor: () => new Counter() },
   { name: 'own', fairPhase: 1000, monitor: () => ({}) },
 ])('a correct but unusually written check passes without a warning (case %#)', async (check) => {
-  const { verdict, doubts, idleChecks } = await run(withChecks(check), { seed: 1 })
-  expect([verdict, doubts, idleChecks]).toEqual(['pass', undefined, undefined])
+  const { verdict, doubts, idle } = await run(withChecks(check), { seed: 1 })
+  expect([verdict, doubts, idle]).toEqual(['pass', undefined, undefined])
 })
 
 it.each([
@@ -108,17 +109,15 @@ it('sim.until warns if its condition returns an empty array, which counts as tru
   ])
 })
 
-it('a campaign warns about an unexercised check only if no run exercised it', async () => {
-  const warningsOf = async (chance) => {
+it('an unexercised check is a gap only if no run exercised it', async () => {
+  const gapsOf = async (chance) => {
     const noting = (env) => ({ start: () => env.random('coin').chance(chance) && env.note('sold', 1) })
     const checks = [atMostOnce('sold', (key) => key)]
     const given = scenario({ name: 'shop', servers: services({ noting }), duration: 10, checks })
-    return (await judgeCampaign(given, { seeds: 10 })).warnings
+    return (await judgeCampaign(given, { seeds: 10 })).reasons.map(({ gap }) => gap.subject)
   }
-  expect(await warningsOf(0)).toEqual([
-    expect.stringContaining('the check sold-at-most-once had nothing to check'),
-  ])
-  expect(await warningsOf(0.5)).toEqual([])
+  expect(await gapsOf(0)).toEqual(['a note of the kind sold'])
+  expect(await gapsOf(0.5)).toEqual([])
 })
 
 it('a campaign of few seeds warns if no client request succeeded', async () => {
@@ -129,7 +128,6 @@ it('a campaign of few seeds warns if no client request succeeded', async () => {
   })
   expect((await judgeCampaign(given, { seeds: 2 })).warnings).toEqual([
     expect.stringContaining('[client-not-served]'),
-    expect.stringContaining('a client that was answered'),
   ])
 })
 

@@ -98,7 +98,10 @@ describe('a test that imports a module that its members load with loadModule', (
   const leading = withCounter(({ leaders }, { id }) => void leaders.add(id))
   async function warningsOf(condition = () => true, servers = leading) {
     const warn = vi.spyOn(console, 'warn').mockImplementation(() => {})
-    await assertPasses(of(servers, { checks: [ensure('mine', condition)] }), { seeds: 1, store: false })
+    await assertPasses(of(servers, { checks: [{ ...ensure('mine', condition), alteredData: false }] }), {
+      seeds: 1,
+      store: false,
+    })
     return warn.mock.calls.flat().filter((text) => text.includes('load their own'))
   }
 

@@ -9,7 +9,7 @@ it.each([
   ['view.erors', ({ view }) => !view.erors, true],
   ['exports.errors', ({ exports }) => !exports.errors, true],
 ])(
-  'in a cluster with several roles, a check that reads %s gets a warning only if no role has that field',
+  'in a cluster with several roles, a check that reads %s is a gap only if no role has that field',
   async (_, holds, warns) => {
     const beside = cluster(() => ({}), { names: ['storage'] })
     const servers = cluster(() => ({ worker: { errors: 0 } }), {
@@ -18,11 +18,8 @@ it.each([
       view: ({ worker }) => ({ ...worker }),
     })
     const checks = [ensure('c', (all) => Object.values(all).every(holds))]
-    const { unknownFields, misplacedFields } = await examineChecks(
-      scenario({ name: 'roles', servers, duration: 50, checks }),
-      {},
-    )
-    expect(unknownFields.length + misplacedFields.length > 0).toBe(warns)
+    const { gaps } = await examineChecks(scenario({ name: 'roles', servers, duration: 50, checks }), {})
+    expect(gaps.some(({ code }) => code === 'check-unknown-field')).toBe(warns)
   },
 )
 
@@ -60,7 +57,7 @@ it.each([
   async (path, check, view) => {
     expect(await judge(check, view)).toMatchObject({
       verdict: 'undecided',
-      reasons: [{ kind: 'unknown-field', message: expect.stringContaining(`Read "${path}" instead`) }],
+      reasons: [{ kind: 'gap', message: expect.stringContaining(`Read "${path}" instead`) }],
       warnings: [],
     })
   },
@@ -69,37 +66,31 @@ it.each([
 it.each([
   ['also reads the field in the view', ({ n1 }) => (n1.leads ?? n1.view.leads) !== 'both'],
   ['also calls the method of the view', ({ n1 }) => (n1.hasLease?.() ?? n1.view.hasLease()) !== 'both'],
-  ['reads a field that is never set', ({ n1 }) => !n1.view.broken],
-  ['reads a field that the view omits while it has no value', ({ n1 }) => !n1.view?.error, renamed],
 ])('a check that %s passes', async (_, holds, view) => {
-  expect((await judge(ensure('c', holds), view)).verdict).toBe('pass')
+  expect((await judge({ ...ensure('c', holds), alteredData: false }, view)).verdict).toBe('pass')
 })
 
 it.each([
   ['view.active', ({ n1 }) => !n1.exports.active],
   ['exports.leads', ({ n1 }) => !n1.view?.leads],
   ['exports.isLeader', ({ n1 }) => !n1.view?.isLeader],
-])(
-  'a check that misses "%s" in the other state only gets a warning: a bug may add it',
-  async (path, holds) => {
-    expect(await judge(ensure('c', holds), renamed)).toMatchObject({
-      verdict: 'pass',
-      warnings: [expect.stringContaining(`Read "${path}" instead [check-unknown-field]`)],
-    })
-  },
-)
-
-it('a check of a flag that the view omits while it is false gets no warning about its place', async () => {
-  const view = ({ hasConflict }) => (hasConflict ? { hasConflict } : {})
-  const check = ensure('c', ({ n1 }) => !n1.view?.hasConflict)
-  const { verdict, warnings } = await judge(check, view)
-  expect(verdict).toBe('pass')
-  expect(warnings.join()).not.toContain('instead')
+])('a check that misses "%s" in the other state is undecided', async (path, holds) => {
+  expect(await judge(ensure('c', holds), renamed)).toMatchObject({
+    reasons: [{ message: expect.stringContaining(`Read "${path}" instead`) }],
+  })
 })
 
-it('a check that reads the view of one member, and misses that of another, gets a warning', async () => {
+it('a check of a flag that the view omits while it is false is a gap, without advice about its place', async () => {
+  const view = ({ hasConflict }) => (hasConflict ? { hasConflict } : {})
+  const check = ensure('c', ({ n1 }) => !n1.view?.hasConflict)
+  const { reasons } = await judge(check, view)
+  expect(reasons).toMatchObject([
+    { gap: { subject: 'hasConflict' }, message: expect.not.stringContaining('instead') },
+  ])
+})
+
+it('a check that reads the view of one member, and misses that of another, is undecided', async () => {
   expect(await judge(ensure('c', ({ n1, n2 }) => !(n1.view.leads && n2.leads)))).toMatchObject({
-    verdict: 'pass',
-    warnings: [expect.stringContaining('Read "view.leads" instead [check-unknown-field]')],
+    reasons: [{ message: expect.stringContaining('Read "view.leads" instead') }],
   })
 })

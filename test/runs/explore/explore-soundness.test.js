@@ -46,7 +46,7 @@ describe.each(kinds)(
     })
 
     it('merges the orders into one state if nothing depends on them', () => {
-      expect(explored(({ waiting }) => listOf(waiting).length < 3, {})).toMatchObject({
+      expect(explored(({ waiting }) => listOf(waiting).length < 3, { serve: 0 })).toMatchObject({
         verdict: 'pass',
         states: 4,
       })

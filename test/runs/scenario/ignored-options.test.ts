@@ -2,7 +2,6 @@ import { expect, it } from 'vitest'
 import { defineFault, nemesis, onlyFaults } from '../../../src/engine/faults/index.js'
 import { scenario, type ScenarioOptions } from '../../../src/runs/scenario/index.js'
 import { campaign } from '../../../src/runs/search/index.js'
-import { collectTestWarnings } from '../../../src/runs/search/campaign-warnings.js'
 
 class Idle {}
 
@@ -10,7 +9,7 @@ const servers = (count: number, more = {}): Partial<ScenarioOptions> => ({
   servers: { count, process: Idle, ...more },
 })
 
-async function warningsFor(parts: Partial<ScenarioOptions>): Promise<string[]> {
+async function runOneSeed(parts: Partial<ScenarioOptions>): Promise<number> {
   const idle = scenario({
     name: 'idle',
     servers: { count: 3, process: Idle },
@@ -18,7 +17,7 @@ async function warningsFor(parts: Partial<ScenarioOptions>): Promise<string[]> {
     checks: [],
     ...parts,
   })
-  return collectTestWarnings('idle', await campaign(idle, { seeds: 1 }), [])
+  return (await campaign(idle, { seeds: 1 })).runs
 }
 
 const evict = defineFault({ kind: 'evict', nodes: ['n1'], inject: () => false })
@@ -41,15 +40,14 @@ it.each<[string, Partial<ScenarioOptions>]>([
     'only: "evict" is never drawn, because it applies to none',
     { faults: nemesis({ only: [evict], spare: ['n1'] }), customFaults: [evict] },
   ],
-  ['nemesis.restartAfter has no effect', { faults: nemesis({ only: ['pause'], restartAfter: 0 }) }],
+  ['nemesis.restartAfter: it has no effect', { faults: nemesis({ only: ['pause'], restartAfter: 0 }) }],
   [
     'nemesis.nodes: no fault targets "n1"',
     { faults: nemesis({ nodes: ['n1', 'n2'], spare: ['db'] }), ...servers(3, { groups: { db: 'n1' } }) },
   ],
-  ['servers.quorum: 4 exceeds the number of servers, so it counts as 3', servers(3, { quorum: 4 })],
-])('a campaign warns about an ineffective option: %s', async (sentence, parts) => {
-  const warnings = (await warningsFor(parts)).filter((text) => !text.includes('no run has reached'))
-  expect(warnings).toEqual([expect.stringContaining(sentence)])
+  ['servers.quorum must be an integer from 1 to 3', servers(3, { quorum: 4 })],
+])('a campaign rejects an ineffective option: %s', async (sentence, parts) => {
+  await expect(runOneSeed(parts)).rejects.toThrow(sentence)
 })
 
 it.each<[string, Partial<ScenarioOptions>]>([
@@ -63,20 +61,12 @@ it.each<[string, Partial<ScenarioOptions>]>([
   ],
   ['the restart after a torn write', { faults: nemesis({ only: ['torn-write'], restartAfter: 0 }) }],
   ['a nemesis that is switched off', { faults: nemesis({ only: ['exit'], most: 0 }) }],
-])('a campaign gives no ineffective-option warning for %s', async (_what, parts) => {
-  expect((await warningsFor(parts)).filter((text) => !text.includes('no run has reached'))).toEqual([])
-})
-
-it('a small campaign warns about a custom fault without effect, but not about a similarly named user state', async () => {
-  const name = 'a fault "mine" that had an effect'
-  const warnings = await warningsFor({ customFaults: [evict], sometimes: [{ name, monitor: () => ({}) }] })
-  expect(warnings).toEqual([
-    '"idle": no run has reached the state "a fault "evict" that had an effect" [unreached-state]',
-  ])
+])('a campaign accepts %s', async (_what, parts) => {
+  expect(await runOneSeed(parts)).toBe(1)
 })
 
 it('nemesis rejects most: Infinity', async () => {
-  await expect(warningsFor({ faults: nemesis({ most: Infinity }) })).rejects.toThrow(
+  await expect(runOneSeed({ faults: nemesis({ most: Infinity }) })).rejects.toThrow(
     'nemesis.most must be a finite number of faults, but got Infinity',
   )
 })

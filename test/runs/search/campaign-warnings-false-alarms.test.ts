@@ -33,15 +33,15 @@ const replicas = (checks: Check[], kindOf = (_: number): string => 'add', reques
   })
 
 async function judge(tested: Parameters<typeof judgeCampaign>[0], seeds = 2) {
-  const { verdict, warnings } = await judgeCampaign(tested, { seeds, shrink: 0 })
-  return [verdict, ...warnings.map((text) => /\[([\w-]+)\]$/.exec(text)![1])]
+  const { verdict, reasons, warnings } = await judgeCampaign(tested, { seeds, shrink: 0 })
+  return [verdict, ...reasons.flatMap(({ gap }) => gap?.code ?? []), ...warnings]
 }
 
-it('an agreement check gets no "cannot fail" warning merely because all nodes share one object', async () => {
+it('an agreement check is not called infallible merely because all nodes share one object', async () => {
   const listIds = (all: object) => Object.values(all).flatMap(({ first }) => first?.id ?? [])
   expect(await judge(replicas([ensure('c', (all) => new Set(listIds(all)).size <= 1)]))).toEqual(['pass'])
   const withItself = ensure('c', ({ n2 }) => n2.first?.id === listIds([n2])[0])
-  expect(await judge(replicas([withItself]))).toEqual(['pass', 'check-cannot-fail'])
+  expect(await judge(replicas([withItself]))).toEqual(['undecided', 'check-cannot-fail'])
 })
 
 it('reachesAll passes without a warning, but not with a function that is always true', async () => {
@@ -49,7 +49,7 @@ it('reachesAll passes without a warning, but not with a function that is always 
   expect((await judge(replicas([reachesAll(() => true)])))[0]).toBe('undecided')
 })
 
-it('rejected requests get warnings in a workload, but not in a scripted test', async () => {
+it('rejected requests are a gap in a workload, but not in a scripted test', async () => {
   const rejecting = story(replicas([]), async (sim) => {
     await sim.ask('c1', { f: 'add', id: 'a' })
     for (let i = 0; i < 9; i++) {
@@ -60,7 +60,7 @@ it('rejected requests get warnings in a workload, but not in a scripted test', a
   })
   expect(await judge(rejecting, 20)).toEqual(['pass'])
   const drawn = replicas([], (n) => (n === 1 || n > 30 ? 'add' : 'lock'), 30)
-  expect(await judge(drawn, 20)).toEqual(['pass', 'few-successes', 'operation-never-succeeds'])
+  expect(await judge(drawn, 20)).toEqual(['undecided', 'operation-never-succeeds'])
 })
 
 it('violation matching ignores the hint about extra recovery requests', () => {
@@ -75,7 +75,7 @@ it('violation matching ignores the hint about extra recovery requests', () => {
 })
 
 describe('a fault with a type', () => {
-  const warningsOf = async (message: object, fault: object, isCall = false) => {
+  const gapsOf = async (message: object, fault: object, isCall = false) => {
     const process = (env: Env) => ({
       start: () => env.setTimer('send', 10),
       timeout: () =>
@@ -91,7 +91,7 @@ describe('a fault with a type', () => {
       faults,
       checks: [],
     })
-    return (await judgeCampaign(votes, { seeds: 2 })).warnings
+    return (await judgeCampaign(votes, { seeds: 2 })).reasons.map(({ message }) => message)
   }
   const loss = { fault: 'loss', rate: 1, type: 'vote' }
   const rule = { fault: 'rule', rule: { type: 'vote', action: 'drop' } }
@@ -100,21 +100,21 @@ describe('a fault with a type', () => {
     [{ action: 'vote' }, loss, false, 'types such as "action"'],
     [{ payload: { type: 'vote' } }, { ...loss, fault: 'reorder', by: 5 }, false, 'types such as "payload"'],
     [{ type: 'vote' }, loss, true, '"call vote"'],
-    [{ kind: 'vote' }, rule, false, 'only these top-level fields: type ['],
+    [{ kind: 'vote' }, rule, false, 'these top-level fields: type\n'],
     [{ type: 'vote' }, { ...loss, from: ['n2'] }, false, 'No message with a type was sent on its links'],
-  ])('gets a warning if it never matches: %j, %j', async (message, fault, isCall, text) => {
-    const warnings = await warningsOf(message, fault, isCall)
-    expect(warnings).toEqual([
-      expect.stringMatching(/with type "vote" matched no .*\[fault-matches-nothing]/),
+  ])('is a gap if it never matches: %j, %j', async (message, fault, isCall, text) => {
+    const gaps = await gapsOf(message, fault, isCall)
+    expect(gaps).toEqual([
+      expect.stringMatching(/with type "vote" matched no .*'fault-matches-nothing:vote'/s),
     ])
-    expect(warnings[0]).toContain(text)
+    expect(gaps[0]).toContain(text)
   })
 
   it.each([
     [{ kind: 'vote' }, loss],
     [{ type: 'vote' }, { ...loss, rate: 0.000_001 }],
     [{ type: 'vote' }, rule],
-  ])('gets none if a message has that type: %j, %j', async (message, fault) => {
-    expect(await warningsOf(message, fault)).toEqual([])
+  ])('is none if a message has that type: %j, %j', async (message, fault) => {
+    expect(await gapsOf(message, fault)).toEqual([])
   })
 })

@@ -14,6 +14,7 @@ describe('a check that had nothing to check', () => {
       },
       duration: 10,
       checks: [oneLeader(({ leads }) => leads, { within: 10 })],
+      untested: ['unreached-state:a second leader that one-leader can judge'],
     })
 
   it('makes its run undecided, but not a campaign in which other runs exercise it', async () => {

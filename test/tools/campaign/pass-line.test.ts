@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { callers, kvWorkload, scenario, services } from 'seedbed'
+import { callers, scenario, services, variant } from 'seedbed'
 import { judgeCampaign } from 'seedbed/campaign'
 import { formatPassSummary } from '../../../src/tools/campaign/pass-line.js'
 
@@ -14,29 +14,14 @@ const answersOneIn = (every: number) =>
     checks: [],
   })
 
-it('a passing campaign reports its faults and success rate, and warns only if few operations succeed', async () => {
-  const few = await judgeCampaign(answersOneIn(10), { seeds: 20 })
+it('a passing campaign reports its faults and success rate and untested entries', async () => {
+  const few = await judgeCampaign(variant(answersOneIn(10), { untested: ['few-successes:operations'] }), {
+    seeds: 20,
+  })
   expect(formatPassSummary({ ...few, wallMs: 1 })).toMatch(
-    /^no violation in 20 runs · \d+ s simulated · no fault had an effect · 1\d % ops ok$/,
+    /^no violation in 20 runs · \d+ s simulated · no fault had an effect · 1\d % ops ok · 1 untested$/,
   )
-  expect(few.warnings).toEqual([expect.stringMatching(/only 1\d % of \d+ operations succeeded/)])
-  expect((await judgeCampaign(answersOneIn(2), { seeds: 20 })).warnings).toEqual([])
-})
-
-it('a passing campaign warns about a request type that never succeeds', async () => {
-  const store = () => ({
-    serve: ({ f }: { f: string }) => f !== 'get' || Promise.reject(new Error('not yet')),
-  })
-  const clients = callers('store', { workload: kvWorkload({ operations: 5, mix: { cas: 0 } }) })
-  const noReads = scenario({
-    name: 'no-reads',
-    servers: services({ store }),
-    clients,
-    duration: 1000,
-    checks: [],
-  })
-  const { warnings } = await judgeCampaign(noReads, { seeds: 20 })
-  expect(warnings).toEqual([expect.stringMatching(/none of \d+ operations "get" succeeded/)])
+  expect(few.verdict).toBe('pass')
 })
 
 it('the summary of a passing campaign with faults says how to search deeper, and how long that takes', async () => {

@@ -164,8 +164,8 @@ describe("the staff's solution decides about an error of a test", () => {
     ['a thrown error', ifWrong(reject), 'fail', 'wrong answer'],
     ['an empty array in a check', readsLast, 'fail', 'length'],
     ['a part', { test: [ifWrong(reject)] }, 'fail', 'wrong answer'],
-    ['a promise that never settles', ifWrong(() => new Promise(() => undefined)), 'undecided', 'not ended'],
-    ['an error after the time', ifWrong(({ sleep }) => sleep(15_000).then(reject)), 'undecided', 'not ended'],
+    ['a promise that never settles', ifWrong(() => new Promise(() => undefined)), 'fail', 'not ended'],
+    ['an error after the time', ifWrong(({ sleep }) => sleep(15_000).then(reject)), 'fail', 'not ended'],
   ])('%s costs the points, and is flagged', async (_what, part, verdict, error) => {
     const stages = [{ name: 'all', properties: [{ name: 'part', points: 1, rule: '', seeds: 1, ...part }] }]
     const [property] = propertiesOf(lab({ name: 'a', summary: 'a', file: 'a', solution: 'A', stages, staff }))
@@ -278,12 +278,12 @@ describe('a solution loses the points for an error that it causes', () => {
     const polls = talking(async ({ ask, sleep }) => {
       while ((await ask({})) !== 'ready') await sleep(500)
     })
-    expect(await outcomeOf(polls, correct)).toBe('undecided')
+    expect(await outcomeOf(polls, correct)).toBe('fail')
     expect(
       await outcomeOf(
         talking(({ ask }) => ask({}, 1e6)),
         silent,
       ),
-    ).toBe('undecided')
+    ).toBe('fail')
   })
 })

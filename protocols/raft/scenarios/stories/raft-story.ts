@@ -73,7 +73,7 @@ export function createScriptedScenario(story: ScriptedScenarioOptions): Scenario
         workload: workload(kvWorkload({ keys: 2, operations, mix: { get: gets } })),
       },
       network: { latency: uniform(1, 5) },
-      faults,
+      faults: options.preVote === false ? withoutPreVoteRules(faults) : faults,
       faultModel: honestDisks,
       duration: seconds(length),
       checks: [
@@ -86,6 +86,12 @@ export function createScriptedScenario(story: ScriptedScenarioOptions): Scenario
     }),
   })
 }
+
+/** Removes the rules for a type of message that servers without pre-votes never send. */
+const withoutPreVoteRules =
+  (faults: Nemesis): Nemesis =>
+  (site) =>
+    faults(site).filter((one) => one.fault !== 'rule' || one.rule.type !== 'preVote')
 
 /** Returns the options of the servers as code. */
 function formatRaftCall(options: Partial<RaftOptions>): string {

@@ -40,11 +40,12 @@ describe('validation of a custom model', () => {
     ],
     ['a pair of verdict and state', (s, i, o) => (i.f === 'write' ? [true, i.value] : [o === s, s])],
     ['the state for any output', (s, i) => (i.f === 'write' ? i.value : s)],
-  ])('only warns about a step() that returns %s', (_, step) => {
-    const warn = vi.spyOn(console, 'warn').mockImplementation(() => {})
-    verdictOf(stale, { step })
-    expect(warn.mock.calls).toEqual([[expect.stringContaining('the model own accepts an impossible output')]])
-    warn.mockRestore()
+  ])('gives no verdict with a step() that returns %s', (_, step) => {
+    for (const check of [checkLinearizability, checkSequentialConsistency])
+      expect(check(stale, { name: 'own', init: () => 0, step })).toMatchObject({
+        verdict: 'unknown',
+        undecided: expect.stringContaining('the model own accepts an impossible output'),
+      })
   })
 
   it.each(['op', 'kind', 'x'])(

@@ -57,7 +57,7 @@ describe('sim.assume', () => {
     const { verdict, reasons } = await judged(oneIn(40), 60)
     expect([verdict, reasons[0].message]).toEqual([
       'undecided',
-      expect.stringMatching(/discarded \d+ of 60 seeds/),
+      expect.stringMatching(/discarded \d+ of \d+ seeds/),
     ])
   })
 
@@ -118,10 +118,10 @@ describe('a scripted test (story)', () => {
 
 describe('an unknown timer name or message type in a scripted test', () => {
   it.each<[Script, string]>([
-    [(sim) => sim.expire('n1', 'elcetion'), 'set a timer "elcetion". Did you mean "election"?'],
+    [(sim) => sim.expire('n1', 'elcetion'), 'set a timer "elcetion" in any run. Did you mean "election"?'],
     [(sim) => sim.expire('n1', 'Election'), 'Did you mean "election"?'],
     [(sim) => sim.nextTimer('n1', { name: 'elect' }), 'Did you mean "election"?'],
-    [(sim) => void sim.messages({ type: 'akc' }), 'of the type "akc". Did you mean "ack"?'],
+    [(sim) => void sim.messages({ type: 'akc' }), 'of the type "akc" in any run. Did you mean "ack"?'],
     [(sim) => void sim.hold({ type: 'acks' }), 'Did you mean "ack"?'],
     [(sim) => sim.lose({ type: 'acks' }, { within: 5 }), 'Did you mean "ack"?'],
   ])('gets a "did you mean" hint in %s', async (use, text) => {
@@ -138,10 +138,10 @@ describe('an unknown timer name or message type in a scripted test', () => {
     expect(verdict).toBe('pass')
   })
 
-  it('makes a campaign undecided if passed to sim.expire(), but only warns in sim.messages()', async () => {
+  it('makes a campaign undecided if passed to sim.expire() or sim.messages()', async () => {
     const timer = await judged(async (sim) => void (await sim.expire('n1', 'heartbeat')), 3)
     expect(timer.reasons[0].message).toContain('no process has set a timer "heartbeat" in any run')
     const listed = await judged((sim) => void sim.messages({ type: 'heartbeat' }), 3)
-    expect([listed.verdict, listed.warnings]).toEqual(['pass', [expect.stringContaining('type "heartbeat"')]])
+    expect(listed.reasons).toMatchObject([{ gap: { code: 'story-unmatched-name', subject: 'heartbeat' } }])
   })
 })

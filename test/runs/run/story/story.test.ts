@@ -240,9 +240,9 @@ describe('messages in a scripted test', () => {
       'messages',
       (sim) => (sim.request('c1', 1), sim.step(1).then(() => sim.messages(({ body }) => body.tpye))),
     ],
-  ])('cause a warning if the filter of sim.%s only ever returns undefined', async (_, script) => {
-    const { warnings } = await judgeCampaign(story(counters, script), { seeds: 2 })
-    expect(warnings).toEqual([expect.stringContaining('has only returned undefined')])
+  ])('are a gap if the filter of sim.%s only ever returns undefined', async (_, script) => {
+    const { reasons } = await judgeCampaign(story(counters, script), { seeds: 2 })
+    expect(reasons).toMatchObject([{ message: expect.stringContaining('has only returned undefined') }])
   })
 
   it.each([

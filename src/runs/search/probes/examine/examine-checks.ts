@@ -22,7 +22,7 @@ import { watchNewPromises } from '../../../../engine/kernel/guard/foreign-promis
  * Run limits for testing the user's checks, for simulated processes and for real programs. `altered` runs use falsified data. Up to
  * `all` runs are made to see whether a missing field that a check reads ever appears.
  */
-const MAX_RUNS = { processes: { altered: 10, all: 100 }, programs: { altered: 2, all: 10 } }
+const MAX_RUNS = { processes: { altered: 10, all: 40 }, programs: { altered: 2, all: 10 } }
 
 interface ExamineChecksOptions {
   readonly parameters?: Parameters

@@ -70,10 +70,10 @@ const hall = (check: Check, more = {}) =>
     ...more,
   })
 
-async function warningsAbout(check: Check, more = {}) {
-  const { verdict, warnings, reasons } = await judgeCampaign(hall(check, more), { seeds: 3 })
-  expect([verdict, reasons]).toEqual(['pass', []])
-  return warnings
+/** Returns the messages of the gaps and the warnings. */
+async function problemsOf(check: Check, more = {}) {
+  const { warnings, reasons } = await judgeCampaign(hall(check, more), { seeds: 3 })
+  return [...reasons.map(({ message }) => message), ...warnings]
 }
 
 const seats = (office: any): number[] => office.sales.value.map(({ seat }: any) => seat)
@@ -86,7 +86,7 @@ function demand(isTrue: boolean) {
   if (!isTrue) throw new Error('wrong')
 }
 
-describe('a campaign warns about a check that cannot fail', { tags: ['long'] }, () => {
+describe('a campaign has a gap if a check cannot fail', { tags: ['long'] }, () => {
   it.each<[string, Check, string]>([
     [
       'return in forEach',
@@ -188,17 +188,17 @@ describe('a campaign warns about a check that cannot fail', { tags: ['long'] }, 
       'seat: ',
     ],
   ])('because of %s', async (_, check, read) => {
-    const warnings = await warningsAbout(check)
+    const warnings = await problemsOf(check)
     expect(warnings).toEqual([expect.stringContaining('the check c may be unable to fail')])
     expect(warnings[0]).toContain(read)
   })
 
   it('unless it has alteredData: false', async () => {
-    expect(await warningsAbout({ ...ensure('c', () => true), alteredData: false })).toEqual([])
+    expect(await problemsOf({ ...ensure('c', () => true), alteredData: false })).toEqual([])
   })
 })
 
-describe('a campaign gives no "unable to fail" warning', { tags: ['long'] }, () => {
+describe('a campaign has no gap "unable to fail"', { tags: ['long'] }, () => {
   it.each<[string, Check]>([
     ['a Set of numbers', ensure('c', ({ office }) => new Set(seats(office)).size === seats(office).length)],
     ['a limit far above the actual values', ensure('c', ({ office }) => office.sales.value.length <= MOST)],
@@ -297,7 +297,7 @@ describe('a campaign gives no "unable to fail" warning', { tags: ['long'] }, () 
     ],
     ['leadsToRecord', ready.leadsToRecord('receipts', 'tickets', { key: ({ seat }) => seat, ...within })],
   ])('for a working check that uses %s', async (_, check) => {
-    expect(await warningsAbout(check)).toEqual([])
+    expect(await problemsOf(check)).toEqual([])
   })
 })
 
@@ -305,7 +305,7 @@ it('a campaign warns if the data that a check reads never changes', async () => 
   const clients = callers('office', { request: () => ({ seat: 1 }) })
   const servers = services({ office: () => ({ stock: 4, serve: () => 'unknown request' }) })
   expect(
-    await warningsAbout(
+    await problemsOf(
       ensure('c', ({ office }) => office.stock >= 0),
       { clients, servers },
     ),
@@ -319,7 +319,7 @@ it('a campaign warns if the data that a check reads never changes', async () => 
 describe('probing a check with altered data', () => {
   it('leaves no entries in an array that the check captures', async () => {
     const problems: number[] = []
-    await warningsAbout(
+    await problemsOf(
       invariant<any>(
         'c',
         () =>
@@ -332,7 +332,7 @@ describe('probing a check with altered data', () => {
 
   it('leaves a variable that the check captures unchanged', async () => {
     let problems = 0
-    await warningsAbout(
+    await problemsOf(
       invariant<any>(
         'c',
         () =>
@@ -345,10 +345,10 @@ describe('probing a check with altered data', () => {
 
   it('does not fail the surrounding test through a soft or async assertion', async () => {
     const soft = ensure('c', ({ office }) => (expect.soft(office.served).toBeLessThan(99), true))
-    expect(await warningsAbout(soft)).toEqual([])
+    expect(await problemsOf(soft)).toEqual([])
     // eslint-disable-next-line typescript/no-misused-promises -- this is the mistake
     const late = ensure('c', (all) => Object.values(all).every(async ({ served }) => demand(served < 99)))
-    expect(await warningsAbout(late)).toEqual([expect.stringContaining('contains an async function')])
+    await expect(problemsOf(late)).rejects.toThrow('calls an async function')
   })
 })
 
@@ -358,7 +358,7 @@ it('a check that reads only a captured variable gets no "unable to fail" warning
     office: () => ({ start: () => void (charged.length = 0), serve: () => charged.push(1) }),
   })
   expect(
-    await warningsAbout(
+    await problemsOf(
       ensure('c', () => charged.length < 999),
       { servers },
     ),
@@ -372,7 +372,7 @@ it('examineChecks skips the checks of built-in protocols, but examines a bound u
   await examineChecks({ ...raftElections, options: () => ({ ...parts, servers }) } as any, {})
   expect(runs).toBe(0)
   const positive = ({ office }: any) => office.served >= 0 || office.served < 0
-  expect(await warningsAbout(ensure('c', positive.bind(null)))).toEqual([
+  expect(await problemsOf(ensure('c', positive.bind(null)))).toEqual([
     expect.stringContaining('unable to fail'),
   ])
 })

@@ -38,23 +38,25 @@ it.each<Check>([
   ),
   always('c', ({ nodes }) => nodes.every(({ process }) => !process.leads)),
   { name: 'c', monitor: () => ({ changed: ({ process }) => process?.leads && 'it leads' }) },
-])('a check that reads only an unknown field gets a warning (case %#)', async (check) => {
-  expect(await judged(check)).toMatchObject({ verdict: 'pass', warnings: [expect.stringMatching(UNKNOWN)] })
+])('a check that reads only an unknown field is a gap (case %#)', async (check) => {
+  expect(await judged(check)).toMatchObject({
+    verdict: 'undecided',
+    reasons: [{ message: expect.stringMatching(UNKNOWN) }],
+  })
 })
 
-it('a check that reads an unknown field along with known ones gets a warning', async () => {
-  const { verdict, warnings } = await judged(ensure('c', ({ n1 }) => n1.secret() === 1 && !n1.leads))
-  expect([verdict, warnings]).toEqual(['pass', [expect.stringMatching(UNKNOWN)]])
+it('a check that reads an unknown field along with known ones is a gap', async () => {
+  const { reasons } = await judged(ensure('c', ({ n1 }) => n1.secret() === 1 && !n1.leads))
+  expect(reasons).toMatchObject([{ message: expect.stringMatching(UNKNOWN) }])
 })
 
-it('a check gets no warning for a field that processes set only in some runs', async () => {
+it('a check passes with a field that processes set only in some runs', async () => {
   expect(await judged(ensure('c', ({ n1 }) => !n1.rare))).toMatchObject({ verdict: 'pass', warnings: [] })
 })
 
-it('a check of a field that is never set passes with a warning, although the source assigns it', async () => {
+it('a check of a field that is never set is a gap, although the source assigns it', async () => {
   expect(await judged(ensure('c', ({ n1 }) => !n1.broken))).toMatchObject({
-    verdict: 'pass',
-    warnings: [expect.stringMatching(/reads "broken" .*\[check-unknown-field\]$/)],
+    reasons: [{ gap: { code: 'check-unknown-field', subject: 'broken' } }],
   })
 })
 
@@ -100,7 +102,8 @@ class Shop {
   }
 }
 
-async function warningsAbout(check: Check): Promise<readonly string[]> {
+/** Returns the messages of the gaps, warnings or error. */
+async function problemsOf(check: Check): Promise<readonly string[]> {
   const clients = callers('n1', { request })
   const shop = scenario({
     name: 'shop',
@@ -110,26 +113,29 @@ async function warningsAbout(check: Check): Promise<readonly string[]> {
     // The state of this shop never changes.
     checks: [{ ...check, alteredData: false }],
   })
-  return (await judgeCampaign(shop, { seeds: 1 })).warnings
+  return judgeCampaign(shop, { seeds: 1 }).then(
+    ({ reasons, warnings }) => [...reasons.map(({ message }) => message), ...warnings],
+    ({ message }: Error) => [message],
+  )
 }
 
 it.each<[Check, string]>([
   [ensure('c', ({ n1 }) => !n1.stats.overSold), 'the unknown field "stats.overSold"'],
   [ensure('c', ({ n1 }) => Object.values(n1.byId).every(() => false)), 'lists the fields of "byId"'],
   [ensure('c', ({ n1 }) => Boolean(n1.isOpen)), 'reads the method isOpen'],
-  [ensure('c', ({ n1 }) => n1.orders.pop() !== 'b'), 'changes "orders"'],
-  [ensure('c', ({ n1 }) => Boolean((n1.orders = []))), 'changes a process'],
-  [ensure('c', ({ n1 }) => n1.orders.every(async () => false)), 'gives an async function to every'],
+  [ensure('c', ({ n1 }) => n1.orders.pop() !== 'b'), 'changes the state of the system, "orders"'],
+  [ensure('c', ({ n1 }) => Boolean((n1.orders = []))), 'changes the state of the system, a process'],
+  [ensure('c', ({ n1 }) => n1.orders.every(async () => false)), 'calls an async function'],
   [always('c', ({ nodes }) => !(nodes[0] as any).stats), '"stats" of a node'],
   [always('c', ({ notes }) => notes.every((note: any) => note.type !== 'opened')), '"type" of a note'],
   [always('c', ({ nodes }) => nodes[0].readDisk('sale').length === 0), 'No node has written this file'],
   [{ name: 'c', monitor: () => ({ sent: (message: any) => message.type && 'x' }) }, '"type" of a message'],
   [{ name: 'c', monitor: () => ({ noted: (_, __, data) => data.stokk && 'x' }) }, '"note.data.stokk"'],
   [{ name: 'c', monitor: () => ({ end: ({ history }: any) => history[0].type }) }, '"type" of an operation'],
-])('a check that misreads its data gets a warning with its line (case %#)', async (check, problem) => {
-  const warnings = await warningsAbout(check)
-  expect(warnings).toEqual([expect.stringContaining(problem)])
-  expect(warnings[0]).toMatch(/misuses\.test\.ts:\d+/)
+])('a check that misreads its data is reported with its line (case %#)', async (check, problem) => {
+  const problems = await problemsOf(check)
+  expect(problems).toEqual([expect.stringContaining(problem)])
+  expect(problems[0]).toMatch(/misuses\.test\.ts:\d+/)
 })
 
 it.each<Check>([
@@ -137,13 +143,13 @@ it.each<Check>([
   ensure('c', ({ n1 }) => [...n1.byId].length === 1 && JSON.stringify(n1.stats) !== ''),
   always('c', ({ nodes }) => nodes.every((node) => node.readDisk('sales').length < 2 && !node.twinOf)),
   { name: 'c', monitor: () => ({ sent: ({ error, call }) => error !== undefined && `call ${call} failed` }) },
-])('a check that reads its data correctly gets no warning (case %#)', async (check) => {
-  expect(await warningsAbout(check)).toEqual([])
+])('a check that reads its data correctly is not reported (case %#)', async (check) => {
+  expect(await problemsOf(check)).toEqual([])
 })
 
 it('a check that collects values for its test collects them only once per seed', async () => {
   const lengths: number[] = []
-  await warningsAbout({
+  await problemsOf({
     name: 'c',
     monitor: () => ({ end: ({ history }) => (lengths.push(history.length), { verdict: 'pass' }) }),
   })
