@@ -10,6 +10,7 @@ import { validateFailure, type Failure } from './failure.js'
 import { excuseIdleChecks, hasCheck } from './idle-checks.js'
 import { instantiateScenario } from '../run/scenario-instance.js'
 import type { OnStep } from '../run/simulation-options.js'
+import { applyGaps } from './verdict.js'
 
 /** The result of running a failure again. @public */
 export interface Replay {
@@ -106,7 +107,7 @@ export async function replayOnce(
   const later =
     isSame || onStep ? undefined : await findMaskedViolation(violation.check, result, scenario, options)
   const replayed = {
-    result,
+    result: applyGaps(result, subject.parts.untested),
     reproduced: isSame || later !== undefined,
     sameDigest: result.digest === digest,
     ...(later && { later }),

@@ -1,3 +1,4 @@
+// @module-tag long
 // Each gap has a test that leaves it, and a similar one that passes.
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
@@ -102,13 +103,13 @@ describe('a long timer', () => {
     ],
   ])('that %s gives %j', async (_, entries, one) => expect(await judged(one)).toEqual(entries))
 
-  it('of a member is a gap, unless it is cleared', { tags: 'long' }, async () => {
+  it('of a member is a gap, unless it is cleared', async () => {
     expect(await judged(member(() => void setTimeout(console.log, 500)))).toEqual(atLine)
     expect(await judged(member(() => clearTimeout(setTimeout(console.log, 500))))).toEqual([])
   })
 })
 
-describe('operations', { tags: 'long' }, () => {
+describe('operations', () => {
   const shop = (serve, parts) =>
     scenario({
       name: 'shop',
