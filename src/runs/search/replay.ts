@@ -12,6 +12,7 @@ import { instantiateScenario } from '../run/scenario-instance.js'
 import type { OnStep } from '../run/simulation-options.js'
 import { assertFailure } from './result-arguments.js'
 import { checkScenario } from '../scenario/scenario.js'
+import { applyGaps } from './verdict.js'
 
 /** The result of running a failure again. @public */
 export interface Replay {
@@ -110,7 +111,7 @@ export async function replayOnce(
   const later =
     isSame || onStep ? undefined : await findMaskedViolation(violation.check, result, scenario, options)
   const replayed = {
-    result,
+    result: applyGaps(result, subject.parts.untested),
     reproduced: isSame || later !== undefined,
     sameDigest: result.digest === digest,
     ...(later && { later }),
