@@ -69,13 +69,13 @@ export class Records implements Resource<RecordsWork, Amounts, Amounts> {
     const changes: Record<string, number> = { ...this.changes.get(transaction) }
     for (const [name, by] of Object.entries(add)) changes[name] = (changes[name] ?? 0) + by
     this.changes.set(transaction, changes)
-    return { ok: true, result: Object.fromEntries(read.map((name) => [name, this.valueOf(name)])) }
+    return { ok: true, result: Object.fromEntries(read.map((name) => [name, this.getAmount(name)])) }
   }
 
   prepare(transaction: string): Prepared<Amounts> {
     const changes = this.changes.get(transaction) ?? {}
     const names = Object.keys(changes)
-    if (names.length === 0 || names.some((name) => this.valueOf(name) + changes[name] < 0)) {
+    if (names.length === 0 || names.some((name) => this.getAmount(name) + changes[name] < 0)) {
       this.rollback(transaction)
       return { vote: names.length === 0 ? 'read-only' : 'no' }
     }
@@ -87,7 +87,7 @@ export class Records implements Resource<RecordsWork, Amounts, Amounts> {
   }
 
   commit(transaction: string, changes: Amounts): void {
-    for (const [name, by] of Object.entries(changes)) this.values.set(name, this.valueOf(name) + by)
+    for (const [name, by] of Object.entries(changes)) this.values.set(name, this.getAmount(name) + by)
     this.rollback(transaction)
   }
 
@@ -96,7 +96,7 @@ export class Records implements Resource<RecordsWork, Amounts, Amounts> {
     for (const [name, holder] of this.locks) if (holder === transaction) this.locks.delete(name)
   }
 
-  private valueOf(name: string): number {
+  private getAmount(name: string): number {
     return this.values.get(name) ?? 0
   }
 

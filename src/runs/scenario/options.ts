@@ -8,8 +8,7 @@ import type { ClientState, NodesOf } from './types.js'
 import type { SetUp } from './set-up.js'
 import type { DefinitionSite } from '../../checks/check/definition-site.js'
 
-/** Values that `--set key=value` can change. @public */
-export type Parameters = Readonly<Record<string, number | string | boolean>>
+export type { Parameters } from './types.js'
 
 /** The servers of a scenario: nodes of the role `server`. Use `services` for servers of several kinds. @public */
 export interface Servers<F = ProcessFactory, Name = string> {

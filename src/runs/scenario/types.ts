@@ -3,7 +3,9 @@
  * no field uses, so that all scenarios stay assignable to each other.
  */
 import type { Process } from '../../engine/kernel/index.js'
-import type { Parameters } from './options.js'
+
+/** Values that `--set key=value` can change. @public */
+export type Parameters = Readonly<Record<string, number | string | boolean>>
 
 /**
  * Says which process a `ProcessFactory` creates, as in `ProcessFactory & Makes<Raft>`. A class, and a function with its own return type, do not
