@@ -63,11 +63,6 @@ export class TransactionClient implements ClientProcess<WorkMessage, readonly Br
     if (message.type === 'ended' && message.transaction === this.transaction) this.ended(message)
   }
 
-  /** The kind of the note that records a commit or an abort. The recovery phase reads it. @internal */
-  get decisionNote(): string {
-    return 'answered'
-  }
-
   private askNext(): void {
     this.asked = (this.asked + 1) % (this.options.coordinators ?? 1)
     this.ask()
@@ -109,7 +104,7 @@ function checkBranches(branches: readonly BranchWork[], servers: readonly string
 
 /**
  * Creates clients of transactions. An operation is a list of branches, at most one for each participant. It returns the
- * results of their reads. After the faults, each client must receive a commit or an abort, even if a liveness check replaces `recovers`.
+ * results of their reads. After the faults, `recovers` requires a commit for each client.
  *
  * @throws InputError for options that cannot work
  *
@@ -127,8 +122,7 @@ export const transactionClient = readyFactory(
     client: typeof TransactionClient = TransactionClient,
   ): ClientFactory<WorkMessage> & Makes<TransactionClient> => {
     const filled = { retry: 100, timeout: 1_500, coordinators: 1, ...options }
-    const create = (env: ClientEnv<WorkMessage>): TransactionClient => new client(env, filled)
-    return Object.assign(create, { observesDecisions: true })
+    return (env: ClientEnv<WorkMessage>): TransactionClient => new client(env, filled)
   },
   { options: { retry: positiveTime, timeout: positiveTime, coordinators: finiteInteger(1) } },
 )

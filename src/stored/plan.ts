@@ -43,6 +43,7 @@ export function upgradePlan(plan: Plan): Plan {
   const defaults = { ...others, ...(fileModel === 3 && { protectsRenames: true }) }
   const legacy = [
     ...SWITCHES_OF_1_X,
+    ...(plan.storyEnd === undefined ? [] : (['stories-ignore-faults'] as const)),
     ...listSwitches('storageModel', storageModel),
     ...listSwitches('fileModel', fileModel),
   ]

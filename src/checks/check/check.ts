@@ -89,8 +89,7 @@ export interface RunView {
   /** The recovery phase that follows the faults, once it has begun. */
   readonly fairPhase?: FairPhase
   /**
-   * Tells the simulator that a liveness check is about to miss its deadline. `load` is the check's `LivenessOptions.load`, which controls
-   * whether the run is retried with clients that keep sending requests.
+   * Tells the simulator that a liveness check is about to miss its deadline. `load` is the check's `LivenessOptions.load`.
    * @internal
    */
   overdue?(check: string, load: boolean | undefined): void
@@ -210,11 +209,11 @@ export type CheckResult =
     }
 
 /**
- * The result of a check after an event: a message that describes the violation. `undefined`, `false`, `null` and `''` mean that the
- * property holds, so a check may return `stock < 0 && 'sold too much'`.
+ * The result of a check after an event: a message that describes the violation. `true`, `undefined`, `null` and `''` mean that the
+ * property holds, so a check may return `stock >= 0 || 'sold too much'`.
  * @public
  */
-export type Finding = string | false | null | undefined | void
+export type Finding = string | true | null | undefined | void
 
 /**
  * Observes one run. `changed`, `wrote` and `noted` are called after every event, so they should check only what that event can have
@@ -328,10 +327,14 @@ export interface Check {
   readonly recoversWithin?: number
   /** Whether the `recovers` check has `load: false`, which turns off the steady client load after the faults. @internal */
   readonly forbidsLoad?: boolean
-  /** Whether this liveness check may pass only if clients keep sending requests, as a circuit breaker needs traffic to close. @internal */
+  /** Whether a missed deadline of this liveness check is tried again with clients that keep sending requests. @internal */
   readonly mayNeedLoad?: boolean
-  /** Whether the scenario keeps its default `recovers` check although this check requests a recovery phase. @internal */
-  readonly keepsRecovers?: boolean
+  /** Whether this liveness check must also hold if clients send no request after the faults. @internal */
+  readonly holdsWhenIdle?: boolean
+  /** Whether this liveness check keeps its own deadline, so that the default `recovers` may prolong its recovery phase. @internal */
+  readonly sharesPhase?: boolean
+  /** Whether this is the default `recovers`, and waits for the clients only after the other checks have ended. @internal */
+  readonly isCheckedLast?: true
   /**
    * Whether the check evaluates client operations. A scenario without clients rejects such a check, because it would have no input.
    */

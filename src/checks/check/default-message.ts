@@ -9,6 +9,7 @@ export const DEFAULT_MESSAGES = {
   neverTrue: 'the condition had not come true',
   notFollowed: 'the condition held at',
   isHot: 'the monitor had been hot since',
+  returnedFalse: 'the check returned false',
   story: 'the story returned false',
 } as const
 

@@ -5,7 +5,6 @@ import {
   findSimilarWord,
   formatValue,
   unknownWord,
-  appendWarningCode,
 } from '../../engine/input/index.js'
 import { requireDataReturnValue, UnusableCheck, InvalidReturnValue } from './return-values.js'
 
@@ -22,6 +21,8 @@ const KNOWN_MONITOR_FIELDS = new Set([
   'gaps',
   'idle',
   'constructor',
+  'toJSON',
+  'toString',
 ])
 
 const EXPECTED_MONITOR_TEXT = `a monitor: an object with some of ${MONITOR_HOOKS.join(', ')}`
@@ -47,27 +48,33 @@ export function validateMonitor<M>(monitor: M): M {
   throw new UnusableCheck(`has a monitor without any known hook: ${message}`)
 }
 
-/** Returns a warning for each monitor method that is not a hook, and that no other method mentions. */
-export function describeUncalledMethods(monitor: object): string[] {
+/**
+ * @param create - the function that has returned the monitor
+ * @throws UnusableCheck for a method that is not a hook, and that the monitor's code does not mention
+ */
+export function rejectUncalledMethods(monitor: object, create: unknown): void {
   // Fast path: this runs for every monitor in every run, and most monitors have only hooks.
   if (
     isObjectPrototype(Object.getPrototypeOf(monitor)) &&
     Object.keys(monitor).every((name) => KNOWN_MONITOR_FIELDS.has(name))
   )
-    return []
+    return
   const methods = collectMethods(monitor)
-  const others = [...methods.keys()].filter((name) => !KNOWN_MONITOR_FIELDS.has(name))
-  const sources = [...methods.values()].map(String)
-  return others
-    .filter((name) => !sources.some((source) => source.includes(`.${name}`)))
-    .map((name) => {
-      const near = findSimilarWord(name.replace(/^on(?=[A-Z])/, ''), MONITOR_HOOKS)
-      return appendWarningCode(
-        'unknown-monitor-hook',
-        `has the function ${name}, which nothing calls${near ? `; it may mean ${near}` : ''}`,
-      )
-    })
+  const sources = [create, ...methods.values()].map(String)
+  // One mention is its definition. Another one may lead to a call.
+  const isMentioned = (name: string): boolean =>
+    sources.some((source) => source.includes(`.${name}`) || countWord(source, name) > 1)
+  const name = [...methods.keys()].find((one) => !KNOWN_MONITOR_FIELDS.has(one) && !isMentioned(one))
+  if (name === undefined) return
+  const near = findSimilarWord(name.replace(/^on(?=[A-Z])/, ''), MONITOR_HOOKS)
+  const advice = near ? `Did you mean ${near}?` : `The hooks are ${MONITOR_HOOKS.join(', ')}.`
+  throw new UnusableCheck(
+    `has the function ${name}, which is no hook, and which its monitor does not call. ${advice} Rename it, or move it out of the monitor`,
+  )
 }
+
+const countWord = (source: string, word: string): number =>
+  source.split(/[^\w$]+/).filter((one) => one === word).length
 
 function collectMethods(monitor: object): Map<string, unknown> {
   const methods = new Map<string, unknown>()

@@ -1,4 +1,3 @@
-import { toViolationMessage } from './return-values.js'
 import type { Check, Finding, NodeView, RunView } from './check.js'
 import { DefinitionSite } from './definition-site.js'
 
@@ -8,7 +7,7 @@ type NodeCheckFactory<P> = (run: RunView) => (node: NodeView<P>) => Finding
 /**
  * Defines a property that must hold after every event. `watch` is called once for each run, and returns a function that is called after
  * each event with the node that has just acted. Data about the past (history variables) belongs in its closure. The function returns a
- * message if the property is violated, and nothing or `false` otherwise. It is also called for clients, except the running ones of `callers(server)`.
+ * message if the property is violated, and nothing or `true` otherwise. It is also called for clients, except the running ones of `callers(server)`.
  *
  * @param name - the name of the property, in kebab case
  * @typeParam P - the type of the nodes' processes
@@ -77,7 +76,7 @@ function createInvariant<P>(name: string, hook: 'changed' | 'wrote', watch: Node
         )
       return {
         [hook]: (node: NodeView<P>) =>
-          isStatelessClient(node) ? undefined : toViolationMessage(judge(node)),
+          isStatelessClient(node) ? undefined : judge(node),
       }
     },
   }

@@ -2,7 +2,7 @@ import { invalidValue, isObject, rejectUnknownFields } from '../../engine/input/
 import { InvalidReturnValue } from './return-values.js'
 import type { Check, CheckGap, RunView } from './check.js'
 import { type Moment, PredicateInputBuilder, type Note } from './moment.js'
-import { type LivenessOptions, parseLivenessLimit, LivenessObligation } from './obligation.js'
+import { type LivenessOptions, parseLivenessLimit, toLoadFields, LivenessObligation } from './obligation.js'
 import { DEFAULT_MESSAGES } from './default-message.js'
 import { DefinitionSite } from './definition-site.js'
 
@@ -48,7 +48,7 @@ export function monitor<S extends string>(
     name,
     origin: new DefinitionSite(...listStateMachineCallbacks(machine)),
     ...(within !== undefined && { fairPhase: within }),
-    mayNeedLoad: options.load !== false,
+    ...toLoadFields(options),
     monitor: (run: RunView) => {
       const given = typeof machine === 'function' ? machine() : machine
       const running = new RunningStateMachine(given)

@@ -1,5 +1,5 @@
 import { invalidValue, rejectUnknownFields } from '../../engine/input/index.js'
-import { type CheckResult, PASS, type RunView } from './check.js'
+import { type Check, type CheckResult, PASS, type RunView } from './check.js'
 
 /** Options of liveness properties. @public */
 export interface LivenessOptions {
@@ -11,10 +11,8 @@ export interface LivenessOptions {
   readonly within?: number
   /**
    * Whether the condition needs client traffic to become true, as a circuit breaker does to close. If it stays false while the clients are
-   * idle, the run is repeated with clients that keep sending requests.
-   * - `true`: the run passes if the condition becomes true under that load.
-   * - Default: the check must also hold after the load stops, and the run passes with a warning.
-   * - `false`: the run is not repeated.
+   * idle, the run is then repeated with clients that keep sending requests, and passes if it becomes true under that load. Default: false,
+   * and in some seeds the condition must become true without any request after the faults.
    */
   readonly load?: boolean
 }
@@ -28,6 +26,12 @@ export function parseLivenessLimit(name: string, options: LivenessOptions): numb
   throw invalidValue(`${name}.within`, 'a non-negative number of milliseconds', within)
 }
 
+/** Returns the fields of a liveness check that follow from its option `load`. Without the option, load only explains a violation. */
+export const toLoadFields = ({ load }: LivenessOptions): Pick<Check, 'mayNeedLoad' | 'holdsWhenIdle'> => ({
+  mayNeedLoad: load !== false,
+  holdsWhenIdle: load !== true,
+})
+
 /** The number of completed waits that show recurring progress. One is not enough: a worker may be served once and then starve. */
 const MIN_COMPLETED_WAITS = 2
 
@@ -40,12 +44,16 @@ export class LivenessObligation {
   /** The number of waits that have ended in the recovery phase. */
   private completedWaits = 0
 
-  /** @param describeMissing - the missing event, as a clause: `the condition had not come true` */
+  /**
+   * @param describeMissing - the missing event, as a clause: `the condition had not come true`
+   * @param hint - returns a suffix for the violation message
+   */
   constructor(
     private readonly name: string,
     private readonly run: RunView,
     private readonly options: LivenessOptions,
     private readonly describeMissing: (since: number) => string,
+    private readonly hint = (): string => '',
   ) {}
 
   arise(): void {
@@ -60,6 +68,11 @@ export class LivenessObligation {
 
   get open(): boolean {
     return this.since !== undefined
+  }
+
+  /** Whether the condition is unmet, and its deadline has come. */
+  get isDue(): boolean {
+    return this.run.now() >= (this.due() ?? Infinity)
   }
 
   /** Returns whether the run must go on, because the liveness condition is still unmet and its deadline has not passed. */
@@ -119,7 +132,7 @@ export class LivenessObligation {
     run.overdue?.(this.name, this.options.load)
     const { from, faultsEnded = from, core } = run.fairPhase!
     const whole = core.length === 1 ? `${core[0]} was up` : `${core.join(', ')} could talk to each other`
-    return `${this.describeMissing(since)} by ${run.now()} ms, though faults had ended at ${faultsEnded} ms and ${whole}`
+    return `${this.describeMissing(since)} by ${run.now()} ms, though faults had ended at ${faultsEnded} ms and ${whole}${this.hint()}`
   }
 }
 

@@ -1,18 +1,16 @@
-import { formatValue, appendWarningCode } from '../../engine/input/index.js'
-import { assertFunction, interpretAsBoolean } from './return-values.js'
+import { formatValue } from '../../engine/input/index.js'
+import { assertFunction, toBoolean, toTrueOrMessage } from './return-values.js'
 import { type Moment, PredicateInputBuilder, type Predicate } from './moment.js'
 import { type Check, type NodeView, type RunView, type SometimesMonitor } from './check.js'
-import { type LivenessOptions, parseLivenessLimit, LivenessObligation } from './obligation.js'
+import { type LivenessOptions, parseLivenessLimit, toLoadFields, LivenessObligation } from './obligation.js'
 import { tryOrFalse } from './check-coverage.js'
-import { PredicateEvaluator } from './predicate.js'
 import { formatHistoryValue } from './values.js'
 import { DEFAULT_MESSAGES, DETAILS } from './default-message.js'
 import { DefinitionSite } from './definition-site.js'
 
 /**
  * Checks a safety property: a predicate is true after every event, □p (Pnueli, “The Temporal Logic of Programs”, 1977). The predicate gets all
- * running nodes. It may return an error message in place of false, as in `stock >= 0 || 'oversold'`. A string that it merely read from a
- * node, as in `leader?.name`, counts as true.
+ * running nodes. It may return an error message in place of false, as in `stock >= 0 || 'oversold'`.
  *
  * @param name - the name of the property, in kebab case
  * @typeParam P - the type of the nodes' processes
@@ -33,13 +31,19 @@ import { DefinitionSite } from './definition-site.js'
  * @public
  */
 export function always<P = any>(name: string, predicate: Predicate<P>): Check {
-  return createSafetyCheck<P>(name, predicate, (asked, moment, node) => {
-    const found = asked.requires(moment)
-    return found === true
-      ? undefined
-      : found || `${DEFAULT_MESSAGES.isNoLongerTrue} ${describeEvent(node, moment)}`
+  return createSafetyCheck<P>(name, predicate, () => {
+    let wasTrue = false
+    return (moment, node) => {
+      const found = toTrueOrMessage(predicate(moment))
+      wasTrue ||= found === true
+      if (found === true) return undefined
+      if (found === false) return `${DEFAULT_MESSAGES.isNoLongerTrue} ${describeEvent(node, moment)}`
+      return wasTrue || /\s/.test(found) ? found : found + STRING_IS_MESSAGE_HINT
+    }
   })
 }
+
+const STRING_IS_MESSAGE_HINT = '\nA string is an error message. If this one is a name, return Boolean(name)'
 
 const EXAMPLE_PREDICATE = '({ nodes }) => nodes.length > 1'
 
@@ -47,7 +51,7 @@ const EXAMPLE_PREDICATE = '({ nodes }) => nodes.length > 1'
 function createSafetyCheck<P>(
   name: string,
   predicate: Predicate<P>,
-  look: (asked: PredicateEvaluator<Moment<P>>, moment: Moment<P>, node: NodeView) => string | undefined,
+  watch: () => (moment: Moment<P>, node: NodeView) => string | undefined,
 ): Check {
   assertFunction(`the predicate of ${formatValue(name)}`, predicate, EXAMPLE_PREDICATE)
   return {
@@ -56,11 +60,10 @@ function createSafetyCheck<P>(
     readsNodes: true,
     monitor: (run: RunView) => {
       const moments = new PredicateInputBuilder<P>(run, false)
-      const asked = new PredicateEvaluator(predicate, run.nodes)
+      const look = watch()
       return {
         noted: (node, kind, data) => void moments.noted(node, kind, data),
-        changed: (node) => look(asked, moments.after(node), node),
-        doubts: () => asked.doubts(),
+        changed: (node) => look(moments.after(node), node),
       }
     },
   }
@@ -93,14 +96,15 @@ function describeEvent({ id, up }: NodeView, { notes }: Moment): string {
  * @public
  */
 export function never<P = any>(name: string, predicate: Predicate<P>): Check {
-  return createSafetyCheck<P>(name, predicate, (asked, moment, node) =>
-    asked.holds(moment) ? `${DEFAULT_MESSAGES.isTrue} ${describeEvent(node, moment)}` : undefined,
+  return createSafetyCheck<P>(name, predicate, () => (moment, node) =>
+    toBoolean(predicate(moment)) ? `${DEFAULT_MESSAGES.isTrue} ${describeEvent(node, moment)}` : undefined,
   )
 }
 
 /**
  * Checks a liveness property: a predicate is true after at least one event, ◇p. Otherwise the run fails when the time limit in the recovery phase has
- * passed. Without a recovery phase, it is undecided; see `leadsTo`. A moment before the faults counts too, so use `settles` to test recovery.
+ * passed. Without a recovery phase, it is undecided; see `leadsTo`. With `within`, the predicate must be true after the faults,
+ * unless it reads a note: such an event counts at any time.
  *
  * @param name - the name of the property, in kebab case
  * @typeParam P - the type of the nodes' processes
@@ -127,38 +131,50 @@ export function eventually<P = any>(
     [predicate],
     options,
     () => DEFAULT_MESSAGES.neverTrue,
-    (obligation, [asked], run) => {
-      /**
-       * Whether the predicate became true before the faults ended, which causes a warning if it is never true afterwards. This excludes a
-       * predicate that needed an `env.note` call, because such a call is visible for only one event anyway.
-       */
-      let wasEarly = false
-      let isTrueAfterFaults = false
-      const isTrue = (moment: Moment<P>): boolean => tryOrFalse(() => interpretAsBoolean(predicate(moment)))
-      const isFalseAgain = (): boolean =>
-        wasEarly && !isTrueAfterFaults && Boolean(run.fairPhase?.core.length)
+    (obligation, run) => {
       obligation.arise()
+      if (options.within !== undefined) return observeAfterFaults(predicate, obligation, run)
       return {
         look(moment) {
-          if (wasEarly && run.fairPhase !== undefined) isTrueAfterFaults ||= isTrue(moment)
-          if (!obligation.open || !asked.holds(moment)) return
-          obligation.discharge()
-          wasEarly =
-            run.fairPhase === undefined && (moment.notes.length === 0 || isTrue({ ...moment, notes: [] }))
+          if (obligation.open && toBoolean(predicate(moment))) obligation.discharge()
         },
-        // A server that has just restarted gets its time limit before it causes the warning.
-        waits: () =>
-          isFalseAgain() && run.now() < run.fairPhase!.from + (options.within ?? run.fairPhase!.length),
-        doubt: () => (isFalseAgain() ? [NOT_TRUE_AFTER_FAULTS_WARNING] : []),
       }
     },
   )
 }
 
-const NOT_TRUE_AFTER_FAULTS_WARNING = appendWarningCode(
-  'true-only-before-recovery',
-  'was true only before the faults had ended, which is enough for eventually. To require it after the faults, use settles',
-)
+const ONLY_EARLY_HINT =
+  '. It was true before the faults had ended, but only later moments count. If any moment is enough, remove the option within'
+
+/** Observes the predicate of `eventually` with `within`. A state counts only after the faults, but a note is an event, and counts at any time. */
+function observeAfterFaults<P>(
+  predicate: Predicate<P>,
+  obligation: LivenessObligation,
+  run: RunView,
+): LivenessObserver<P> {
+  let wasEarly = false
+  /** Whether the predicate was true after the last event, and no event has occurred since the faults. */
+  let isStillTrue = false
+  // A predicate that has been true need not expect the nodes that fail later.
+  const isTrue = (moment: Moment<P>): boolean => {
+    const ask = (): boolean => toBoolean(predicate(moment))
+    return wasEarly ? tryOrFalse(ask) : ask()
+  }
+  const isTrueWithoutNotes = (moment: Moment<P>): boolean =>
+    moment.notes.length === 0 || tryOrFalse(() => toBoolean(predicate({ ...moment, notes: [] })))
+  return {
+    beforeDeadline() {
+      if (isStillTrue && obligation.isDue) obligation.discharge()
+    },
+    look(moment) {
+      isStillTrue = obligation.open && isTrue(moment)
+      if (!isStillTrue) return
+      if (run.fairPhase === undefined && isTrueWithoutNotes(moment)) wasEarly = true
+      else obligation.discharge()
+    },
+    hint: () => (wasEarly ? ONLY_EARLY_HINT : ''),
+  }
+}
 
 /**
  * Checks that whenever `when` is true, `then` is true at the same time or later: □(when → ◇then), the “leads to” of Owicki & Lamport
@@ -195,10 +211,10 @@ export function leadsTo<P = any>(
     [when, then],
     options,
     (since) => `${DEFAULT_MESSAGES.notFollowed} ${since} ms, but the expected result had not followed`,
-    (obligation, [cause, effect]) => ({
+    (obligation) => ({
       look(moment) {
-        if (!obligation.open && cause.holds(moment)) obligation.arise()
-        if (obligation.open && effect.holds(moment)) obligation.discharge()
+        if (!obligation.open && toBoolean(when(moment))) obligation.arise()
+        if (obligation.open && toBoolean(then(moment))) obligation.discharge()
       },
     }),
   )
@@ -206,7 +222,7 @@ export function leadsTo<P = any>(
     const moments = new PredicateInputBuilder<P>(run, true)
     return {
       noted: (node, kind, data) => Boolean(moments.noted(node, kind, data)),
-      changed: (node) => tryOrFalse(() => interpretAsBoolean(when(moments.after(node)))),
+      changed: (node) => tryOrFalse(() => toBoolean(when(moments.after(node)))),
     }
   }
   return { ...check, reaches: [{ name: `the condition of ${name}`, monitor }] }
@@ -215,9 +231,10 @@ export function leadsTo<P = any>(
 interface LivenessObserver<P> {
   /** Called after each event. Records when the liveness check starts waiting, and when it is satisfied. */
   readonly look: (moment: Moment<P>) => void
-  /** Returns whether the run must continue although the check is satisfied. */
-  readonly waits?: () => boolean
-  readonly doubt?: () => string[]
+  /** Called before the deadline is tested. */
+  readonly beforeDeadline?: () => void
+  /** Returns a suffix for the violation message. */
+  readonly hint?: () => string
 }
 
 /**
@@ -232,7 +249,6 @@ function createLivenessCheck<P>(
   describeMissing: (since: number) => string,
   watch: (
     obligation: LivenessObligation,
-    asked: readonly PredicateEvaluator<Moment<P>>[],
     run: RunView,
   ) => LivenessObserver<P>,
 ): Check {
@@ -244,27 +260,29 @@ function createLivenessCheck<P>(
     origin: new DefinitionSite(...predicates),
     readsNodes: true,
     ...(within !== undefined && { fairPhase: within }),
-    mayNeedLoad: options.load !== false,
+    ...toLoadFields(options),
     monitor: (run: RunView) => {
       const moments = new PredicateInputBuilder<P>(run, true)
-      const obligation = new LivenessObligation(name, run, options, describeMissing)
-      const asked = predicates.map((predicate) => new PredicateEvaluator(predicate, run.nodes))
-      const { look: looks, waits, doubt } = watch(obligation, asked, run)
+      const obligation: LivenessObligation = new LivenessObligation(name, run, options, describeMissing, () => hint?.() ?? '')
+      const { look, beforeDeadline, hint } = watch(obligation, run)
       return {
         noted: (node, kind, data) => void moments.noted(node, kind, data),
         changed: (node) => {
           // Checks the deadline before evaluating the predicates, so that an event that comes too late cannot satisfy the check.
+          beforeDeadline?.()
           const late = obligation.late()
-          looks(moments.after(node))
+          look(moments.after(node))
           return late
         },
         waits: () => {
           // Re-evaluates the predicates without an event, because partitioned servers drop out of their input when the recovery phase starts.
-          looks(moments.now())
-          return obligation.waits() || waits?.() === true
+          look(moments.now())
+          return obligation.waits()
         },
-        end: () => obligation.end(),
-        doubts: () => [...asked.flatMap((one) => one.doubts()), ...(doubt?.() ?? [])],
+        end: () => {
+          beforeDeadline?.()
+          return obligation.end()
+        },
       }
     },
   }

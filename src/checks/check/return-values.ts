@@ -12,6 +12,7 @@ import {
 } from '../../engine/input/index.js'
 import type { CheckResult } from './check.js'
 import type { DefinitionSite } from './definition-site.js'
+import { DEFAULT_MESSAGES } from './default-message.js'
 
 /** The error for a mistake in a user's check. It is recognized by `name`, not `instanceof`, because this module may be loaded twice. */
 export class UnusableCheck extends Error {
@@ -86,7 +87,22 @@ const isNonDataObject = (answer: object): boolean =>
 const TRUE_OR_FALSE = 'true or false'
 
 /**
- * Converts a predicate's return value to a boolean by JavaScript's truthiness: `'n1'` and objects are true, and 0 is false.
+ * Validates the return value of a condition. A falsy value, as from `node?.leads`, is false.
+ *
+ * @throws InvalidReturnValue for any other value than true, such as the string of `isDone || 'not yet'`
+ */
+export function toBoolean(answer: unknown): boolean {
+  if (answer === true || answer === false) return answer
+  if (!interpretAsBoolean(answer)) return false
+  throw new InvalidReturnValue(answer, `${TRUE_OR_FALSE}. If such a value means true, return Boolean(value)`)
+}
+
+/** Validates the return value of a property that must hold: true, false or an error message. */
+export const toTrueOrMessage = (answer: unknown): boolean | string =>
+  typeof answer === 'string' && answer !== '' ? answer : toBoolean(answer)
+
+/**
+ * Converts the result of a lookup, which may return what it has found, to a boolean by JavaScript's truthiness: `'n1'` and objects are true, and 0 is false.
  *
  * @throws InvalidReturnValue for a value whose truthiness is misleading, such as a promise or an empty array
  */
@@ -121,49 +137,45 @@ export function interpretCondition(answer: unknown): boolean | string {
 }
 
 /**
- * Interprets what a check returns after an event. `stock < 0 && 'sold too much'` returns `false`, or another falsy value, as long as
- * the property holds.
+ * Interprets what a monitor returns after an event. `false` is an error, because it may come from `stock < 0 && 'oversold'`, which means
+ * that the property holds, or from `stock >= 0`, which means the opposite.
  *
  * @returns the violation message; undefined if the property holds
- * @throws InvalidReturnValue for anything but a string, `false`, `null` and `undefined`
+ * @throws InvalidReturnValue for anything but a string, `true`, `null` and `undefined`
  */
 export function toViolationMessage(answer: unknown): string | undefined {
-  if (answer === undefined || answer === false || answer === null || answer === '') return undefined
+  if (answer === undefined || answer === true || answer === null || answer === '') return undefined
   if (typeof answer === 'string') return answer
-  throw new InvalidReturnValue(answer, `${EXPECTED_MESSAGE}, or undefined or false if there is none`)
+  throw new InvalidReturnValue(answer, answer === false ? EXPECTED_INSTEAD_OF_FALSE : EXPECTED_FINDING)
 }
 
-/**
- * Wraps a user callback that returns a violation message or undefined. The wrapper throws for `false`: otherwise a callback mistakenly
- * written as `output === expected` would pass exactly when the output is wrong.
- * @internal
- */
+/** Wraps a user callback that returns a violation message or false, or else true or nothing. @internal */
 export function sentenceFrom<T>(judge: (given: T) => unknown): (given: T) => string | undefined {
   const ask = wrapDataCallback(judge, EXPECTED_MESSAGE)
   return (given) => {
     const answer = ask(given)
-    if (answer === false)
-      throw new InvalidReturnValue(answer, `${EXPECTED_MESSAGE}, or undefined if there is none`)
-    return toViolationMessage(answer)
+    return answer === false ? DEFAULT_MESSAGES.returnedFalse : toViolationMessage(answer)
   }
 }
 
 const EXPECTED_MESSAGE = 'a string that describes the violation'
+const EXPECTED_FINDING = `${EXPECTED_MESSAGE}, or true or nothing if there is none`
+const EXPECTED_INSTEAD_OF_FALSE = `${EXPECTED_FINDING}. Replace \`isBad && 'message'\` by \`!isBad || 'message'\`, and \`return false\` by a message`
 
 const CHECK_RESULT_FIELDS = ['verdict', 'message', 'reason', 'details']
 const VERDICTS: readonly unknown[] = ['pass', 'fail', 'undecided']
 
 /**
- * Interprets what a check returns at the end of a run: a `CheckResult`, a violation message, or nothing.
+ * Interprets what a check returns at the end of a run: a `CheckResult`, a violation message, true or nothing.
  *
  * @throws InvalidReturnValue for anything else
  */
-export function interpretCheckResult(answer: CheckResult | string | false | null | undefined): CheckResult {
+export function interpretCheckResult(answer: CheckResult | string | boolean | null | undefined): CheckResult {
   if (typeof answer === 'object' && answer !== null) {
     const { verdict } = answer
     if (verdict === 'undecided' ? typeof answer.reason === 'string' : VERDICTS.includes(verdict))
       return answer
-  } else if (answer === undefined || answer === false || answer === null || typeof answer === 'string') {
+  } else if (answer === undefined || answer === null || typeof answer === 'boolean' || typeof answer === 'string') {
     const message = toViolationMessage(answer)
     return message === undefined ? { verdict: 'pass' } : { verdict: 'fail', message }
   }

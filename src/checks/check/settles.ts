@@ -3,7 +3,7 @@ import { type Check, PASS, type RunView, sometimes } from './check.js'
 import { ServerCondition } from './ensure.js'
 import { tryOrFalse } from './check-coverage.js'
 import { DEFAULT_MESSAGES, DETAILS } from './default-message.js'
-import { type LivenessOptions, parseLivenessLimit } from './obligation.js'
+import { type LivenessOptions, parseLivenessLimit, toLoadFields } from './obligation.js'
 import { DefinitionSite } from './definition-site.js'
 
 /**
@@ -58,8 +58,8 @@ export function settles<S extends object = Readonly<Record<string, any>>, M = an
     origin: new DefinitionSite(condition, memory),
     readsNodes: true,
     fairPhase: within,
-    keepsRecovers: true,
-    mayNeedLoad: options.load !== false,
+    sharesPhase: true,
+    ...toLoadFields(options),
     reaches: [judged],
     monitor(run) {
       const settling = new SettlesMonitor(run, conditionIn(run), within, () =>

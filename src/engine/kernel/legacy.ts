@@ -17,6 +17,8 @@ export const LEGACY_SWITCHES = [
   'effects-outlast-faults',
   // `kvWorkload` tests recovery with `put`, even if the mix excludes `put`.
   'probes-always-put',
+  // A story without `handOver` runs without the scenario's written faults.
+  'stories-ignore-faults',
   // A rename can survive without its file's content, even if the scenario excludes `partial-write`.
   'unprotected-renames',
   // All files share one order of writes, a torn write keeps its first half, and a full disk also rejects truncation.

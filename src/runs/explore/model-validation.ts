@@ -2,18 +2,15 @@
 import {
   assertFunction,
   requireDataReturnValue,
-  interpretAsBoolean,
+  toBoolean,
+  toTrueOrMessage,
   asInputError,
   InvalidReturnValue,
 } from '../../checks/check/return-values.js'
-import { ReturnedStringClassifier } from '../../checks/check/returned-strings.js'
 import {
   invalidValue,
   isObject,
-  formatValue,
   unknownWord,
-  warn,
-  appendWarningCode,
 } from '../../engine/input/index.js'
 import type { Model, Property } from './model.js'
 import type { DefinitionSite } from '../../checks/check/definition-site.js'
@@ -40,44 +37,17 @@ export function validateProperties<State>(
     if (!PROPERTY_KINDS.includes(kind))
       throw unknownWord(`${field}.kind`, kind, PROPERTY_KINDS, 'a kind of property')
     assertFunction(`${field}.holds`, Reflect.get(property, 'holds'), '(state) => state.count < 3')
-    const texts = new ReturnedStringClassifier((state: State) => property.holds(state))
-    let hasWarned = false
+    const interpret = kind === 'always' ? toTrueOrMessage : toBoolean
     return {
       name,
       kind,
       holds(state) {
         const answer: unknown = property.holds(state)
         if (typeof answer === 'boolean') return answer
-        if (typeof answer === 'string' && answer !== '') {
-          if (kind === 'always' && isFailureMessage(answer, texts, state)) return false
-          if (!hasWarned)
-            warn(
-              appendWarningCode(
-                'property-returns-string',
-                `the property ${name} returned the string ${formatValue(answer)}, which counts as true. Return true or false`,
-              ),
-            )
-          hasWarned = true
-        }
-        return readModelResult(`the property ${name}`, () => interpretAsBoolean(answer), origin)
+        return readModelResult(`the property ${name}`, () => interpret(answer), origin) === true
       },
     }
   })
-}
-
-/**
- * Guesses whether a string returned by a property is a failure message, as in `ok || 'two leaders'`, or truthy data, as in `state.leader`.
- * It is a message if it contains a word that comes from the property's code rather than from the state. A single word does not count if the
- * property can also return false.
- */
-function isFailureMessage<State>(
-  text: string,
-  texts: ReturnedStringClassifier<State>,
-  state: State,
-): boolean {
-  if (!texts.isOwn(text, state)) return texts.isList(text, state) && texts.otherAnswers(state).has(true)
-  const others = texts.otherAnswers(state)
-  return /\s/.test(text) || others.has(true) || [...others].every(Boolean)
 }
 
 /** Calls `read`, which validates a return value of the user's model. @throws InputError if the value is invalid */

@@ -1,7 +1,6 @@
 import { isUnusableCheck, asInputError, UnusableCheck } from '../../checks/check/return-values.js'
-import { validateMonitor, REPORTING_HOOKS, describeUncalledMethods } from '../../checks/check/hooks.js'
+import { validateMonitor, REPORTING_HOOKS, rejectUncalledMethods } from '../../checks/check/hooks.js'
 import type { Check, Monitor, RunView, Sometimes, SometimesMonitor } from '../../checks/check/index.js'
-import { isAmbiguousString, TRUTHY_STRING_WARNING } from '../../checks/check/predicate.js'
 import { InputError, findThrowLocation, appendLocation } from '../../engine/input/index.js'
 import { formatThrown } from './violations.js'
 import type { DefinitionSite } from '../../checks/check/definition-site.js'
@@ -12,10 +11,6 @@ import { type CheckGap } from '../../checks/check/check.js'
 export class ActiveCheck<M extends Monitor | SometimesMonitor> {
   readonly name: string
   readonly monitor: M
-  /**
-   * The value with which a `sometimes` predicate held on its very first call. It is kept to warn about a string that is truthy by accident.
-   */
-  firstReturnValue: unknown
   private readonly origin: DefinitionSite | undefined
 
   /**
@@ -26,13 +21,14 @@ export class ActiveCheck<M extends Monitor | SometimesMonitor> {
   constructor(
     private readonly field: 'checks' | 'sometimes',
     private readonly given: (Check | Sometimes) & { monitor(run: RunView): M },
-    private readonly run: RunView,
+    run: RunView,
     listedAt: DefinitionSite | undefined,
   ) {
     this.name = given.name
     this.origin = given.origin ?? listedAt
     try {
       this.monitor = validateMonitor(given.monitor(run) as M)
+      rejectUncalledMethods(this.monitor, given.monitor)
       if (field === 'checks') this.requireHook()
     } catch (cause) {
       if (isUnusableCheck(cause)) throw this.toInputError(cause)
@@ -59,6 +55,10 @@ export class ActiveCheck<M extends Monitor | SometimesMonitor> {
     return (this.given as Check).recoversWithin !== undefined
   }
 
+  get isCheckedLast(): boolean {
+    return (this.given as Check).isCheckedLast === true
+  }
+
   /** Returns the user-facing error for a check's invalid return value. */
   toInputError(error: Error, when = ''): InputError {
     const placed = Object.assign(new UnusableCheck(error.message + when), { stack: error.stack })
@@ -67,11 +67,7 @@ export class ActiveCheck<M extends Monitor | SometimesMonitor> {
 
   /** Returns warnings about possible mistakes in the check. */
   warnings(): string[] {
-    return this.placed([
-      ...((this.monitor as Monitor).doubts?.() ?? []),
-      ...describeUncalledMethods(this.monitor),
-      ...(isAmbiguousString(this.firstReturnValue, this.run.nodes) ? [TRUTHY_STRING_WARNING] : []),
-    ])
+    return this.placed([...((this.monitor as Monitor).doubts?.() ?? [])])
   }
 
   /** Returns what the check could not test in this run. */

@@ -1,6 +1,7 @@
 import {
   toViolationMessage,
   interpretAsBoolean,
+  toBoolean,
   isUnusableCheck,
   interpretCheckResult,
 } from '../../checks/check/return-values.js'
@@ -44,6 +45,7 @@ import { LateFindings } from './late-findings.js'
 import { VacuousChecks } from './vacuous-checks.js'
 import type { RunStep } from '../../checks/check/check.js'
 import { type Gap, mergeGaps } from '../../engine/input/gap.js'
+import { DEFAULT_MESSAGES } from '../../checks/check/default-message.js'
 
 /** Whether a check's callback is running. The test runner adapters read it to tell whether an assertion was made inside a check. */
 export const currentCheck = { isRunning: false }
@@ -56,7 +58,8 @@ interface MonitorHook {
   /** Whether the hook detects a coverage goal (a `sometimes` state) rather than a violation. */
   readonly isOfState: boolean
   readonly call: (given?: unknown, kind?: string, data?: unknown) => unknown
-  calls: number
+  /** Whether it has returned true, so that false can only mean a violation. */
+  hasHeld: boolean
 }
 
 type HookName = (typeof REPORTING_HOOKS)[number] | 'waits'
@@ -141,7 +144,7 @@ export class Monitors {
       this.checks.push(watcher)
       this.addHooks(watcher, false)
       const waits = createWaitPredicate(check, monitor, run)
-      if (waits) this.hooks.waits.push({ watcher, isOfState: false, call: waits, calls: 0 })
+      if (waits) this.hooks.waits.push({ watcher, isOfState: false, call: waits, hasHeld: false })
       if (monitor.operates) this.operating.push(monitor.operates.bind(monitor))
     }
     for (const state of sometimes) {
@@ -157,7 +160,7 @@ export class Monitors {
     for (const name of REPORTING_HOOKS) {
       const judge = watcher.monitor[name] as MonitorHook['call'] | undefined
       if (!judge) continue
-      const hook = { watcher, isOfState, call: judge.bind(watcher.monitor), calls: 0 }
+      const hook = { watcher, isOfState, call: judge.bind(watcher.monitor), hasHeld: false }
       this.hooks[name].push(hook)
       if (name === 'changed') this.hooks.wrote.push(hook)
     }
@@ -217,7 +220,6 @@ export class Monitors {
       try {
         currentCheck.isRunning = true
         this.called = hook
-        hook.calls++
         const answer = kind === undefined ? hook.call(given) : hook.call(given, kind, data)
         if (answer !== undefined) this.read(hook, answer, node)
       } catch (error) {
@@ -229,13 +231,11 @@ export class Monitors {
     this.world.turn.endLooking(acting)
   }
 
-  private read({ watcher, isOfState, calls }: MonitorHook, answer: unknown, node?: SimNode): void {
-    if (isOfState) {
-      if (!interpretAsBoolean(answer)) return
-      if (calls <= 1) watcher.firstReturnValue = answer
-      return this.reach(watcher.name)
-    }
-    const message = toViolationMessage(answer)
+  private read(hook: MonitorHook, answer: unknown, node?: SimNode): void {
+    const { watcher } = hook
+    if (hook.isOfState) return toBoolean(answer) ? this.reach(watcher.name) : undefined
+    hook.hasHeld ||= answer === true
+    const message = answer === false && hook.hasHeld ? DEFAULT_MESSAGES.returnedFalse : toViolationMessage(answer)
     if (message === undefined) return
     const details = (watcher.monitor as Monitor).detailsOfFinding?.()
     const violation = { check: watcher.name, message, ...(details !== undefined && { details }) }
@@ -352,7 +352,18 @@ export class Monitors {
     for (const hook of end) if (hook.isOfState) this.callEndHook(hook, shared)
     if (this.violations.length > 0) return
     for (const hook of end)
-      if (!hook.isOfState) this.callEndHook(hook, hook.watcher.checksRecovery ? run : shared)
+      if (!hook.isOfState && !hook.watcher.isCheckedLast)
+        this.callEndHook(hook, hook.watcher.checksRecovery ? run : shared)
+  }
+
+  /** Whether the default `recovers` is still to be checked after `end`. */
+  get hasLastCheck(): boolean {
+    return this.violations.length === 0 && this.checks.some(({ isCheckedLast }) => isCheckedLast)
+  }
+
+  endLastCheck(run: RunEnd): void {
+    for (const hook of this.hooks.end)
+      if (hook.watcher.isCheckedLast && this.violations.length === 0) this.callEndHook(hook, run)
   }
 
   private callEndHook(hook: MonitorHook, run: RunEnd): void {
@@ -362,7 +373,7 @@ export class Monitors {
       this.called = hook
       const answer = hook.call(run)
       if (answer === undefined) return
-      if (hook.isOfState || answer === false) return this.read(hook, answer)
+      if (hook.isOfState) return this.read(hook, answer)
       const result = interpretCheckResult(answer as Parameters<typeof interpretCheckResult>[0])
       if (result.verdict === 'undecided') this.undecided.push(result.reason)
       this.vacuousChecks.add(watcher.name, result)

@@ -1,18 +1,19 @@
-/** Decides whether a liveness check missed its deadline only for lack of requests. For example, a circuit breaker needs traffic to close. */
-import { appendWarningCode } from '../../engine/input/index.js'
+/** Tests whether a liveness check depends on the requests after the faults. That is allowed only with its option `load: true`. */
 import type { ScenarioOptions } from '../scenario/index.js'
 import type { PlanRuns } from './plan-runs.js'
 import type { RecoveryLoadOptions } from './recovery-load.js'
 import { type RunOutcome, withWarning, appendToViolation } from './run-outcome.js'
 import type { SimulationOptions } from './simulation-options.js'
 
-/** The options that change when a run is repeated to find out why a liveness check missed its deadline. */
-export type RerunOptions = Pick<SimulationOptions, 'load' | 'ignoredChecks'>
+/** The options that change when a run is repeated with other requests after the faults. */
+export type RerunOptions = Pick<SimulationOptions, 'load' | 'isIdle' | 'ignoredChecks'>
 export type PlanRerunner = (variation: RerunOptions) => Promise<RunOutcome>
 
+const LOAD_ADVICE = 'If that is intended, give the check { load: true }'
+
 /**
- * Reruns a plan with continued client traffic if a liveness check has missed its deadline. If the rerun passes, only this check is excused;
- * the others must still pass without the traffic.
+ * Reruns a plan with continued client traffic if a liveness check has missed its deadline. If the rerun passes, a check with `load: true`
+ * is excused, and the others must still pass without the traffic. For another check, the rerun only adds to the message.
  *
  * @param quiet - the outcome without that traffic
  * @param load - undefined if the clients cannot send more requests
@@ -22,13 +23,11 @@ export async function retryIfOverdue(
   quiet: RunOutcome,
   attempt: PlanRerunner,
   runs: PlanRuns,
-  parts: ScenarioOptions,
   load: RecoveryLoadOptions | undefined,
   excused: readonly string[] = [],
 ): Promise<RunOutcome> {
   const { overdue, violations } = quiet
   if (overdue === undefined || overdue.check !== violations[0]?.check || overdue.load === false) return quiet
-  const { check } = overdue
   const loaded = load && (await attempt({ load }).catch(() => undefined))
   if (load === undefined || loaded === undefined)
     return appendToViolation(
@@ -38,36 +37,29 @@ export async function retryIfOverdue(
   if (loaded.verdict === 'undecided') runs.exempt(loaded, 'added-load')
   if (loaded.verdict !== 'pass')
     return appendToViolation(quiet, '. The check also fails if the clients go on')
-  if (overdue.load !== true) {
-    // Test whether the check still holds once the traffic stops. A circuit breaker that has closed stays closed, which is fine. A batch
-    // without a flush timer is stuck again after the next single request, which is a bug.
-    const ignoredChecks = parts.checks.map(({ name }) => name).filter((name) => name !== check)
-    const tapered = await attempt({ load: { ...load, tapersOff: true }, ignoredChecks }).catch(
-      () => undefined,
-    )
-    if (tapered?.overdue?.check === check)
-      return appendToViolation(
-        quiet,
-        '. More requests help only until they stop. If that is intended, give the check { load: true }',
-      )
-  }
+  if (overdue.load !== true)
+    return appendToViolation(quiet, `. The check holds only if clients keep sending requests. ${LOAD_ADVICE}`)
   runs.exempt(quiet, 'added-load')
-  const passing = [...excused, check]
-  const ofOtherChecks = await retryIfOverdue(
-    await attempt({ ignoredChecks: passing }),
-    attempt,
-    runs,
-    parts,
-    load,
-    passing,
-  )
-  if (ofOtherChecks.verdict === 'fail') return ofOtherChecks
-  const passed = (ofOtherChecks.doubts ?? [])
-    .filter((text) => !loaded.doubts?.includes(text))
-    .reduce(withWarning, loaded)
-  const warning = appendWarningCode(
-    'liveness-needs-load',
-    `the check ${check} holds only if clients keep sending requests. Give it { load: true } if that is intended, or { load: false } to make it a violation`,
-  )
-  return overdue.load === true ? passed : withWarning(passed, warning)
+  const passing = [...excused, overdue.check]
+  const ofOthers = await retryIfOverdue(await attempt({ ignoredChecks: passing }), attempt, runs, load, passing)
+  if (ofOthers.verdict === 'fail') return ofOthers
+  return (ofOthers.doubts ?? []).filter((text) => !loaded.doubts?.includes(text)).reduce(withWarning, loaded)
+}
+
+/**
+ * Reruns a plan that has passed without the requests that test recovery, because they may repair the system. Only the checks that must
+ * hold then apply. Returns `passed` unless that run fails.
+ */
+export async function retryWhenIdle(
+  passed: RunOutcome,
+  attempt: PlanRerunner,
+  runs: PlanRuns,
+  { checks }: ScenarioOptions,
+): Promise<RunOutcome> {
+  const ignoredChecks = checks.filter(({ holdsWhenIdle }) => !holdsWhenIdle).map(({ name }) => name)
+  const idle = await attempt({ isIdle: true, ignoredChecks })
+  if (idle.verdict === 'undecided') runs.exempt(idle, 'added-load')
+  if (idle.verdict !== 'fail') return passed
+  if (idle.overdue?.check !== idle.violations[0].check) return idle
+  return appendToViolation(idle, `. The check holds only if clients send requests after the faults. ${LOAD_ADVICE}`)
 }

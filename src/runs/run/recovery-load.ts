@@ -20,8 +20,6 @@ export interface RecoveryLoadOptions {
   readonly goal?: SuccessCounts
   /** The sample size: how many requests are sent after the recovery deadline to measure the final success rate. */
   readonly judged: number
-  /** Whether the steady traffic is followed by single requests with long pauses, to test that liveness checks also hold on an idle system. */
-  readonly tapersOff?: boolean
 }
 
 /** The first sentence of the hint. Stored failures of earlier versions have other advice after it. */

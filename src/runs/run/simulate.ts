@@ -10,7 +10,7 @@ import type { Scenario, ScenarioOptions } from '../scenario/index.js'
 import { addExtraClients } from '../scenario/node-ids.js'
 import { type OptionsTransform, runBaselines } from './baselines.js'
 import { getHosting } from './hosting.js'
-import { type RerunOptions, retryIfOverdue } from './overdue-checks.js'
+import { type RerunOptions, retryIfOverdue, retryWhenIdle } from './overdue-checks.js'
 import { type RunOutcome, toRunResult } from './run-outcome.js'
 import { type Plan, withLegacy } from './plan.js'
 import { PlanRuns } from './plan-runs.js'
@@ -85,9 +85,12 @@ export async function simulate(
     // 2. The plan without load, because added requests can hide a violation. For most plans, this is the only attempt.
     let plain = await attempt({})
 
-    // 3. Overdue checks. A liveness check that has missed its deadline is tried with requests. If it then holds, it passes.
+    // 3. Overdue checks. A liveness check that has missed its deadline is tried with requests. If it then holds, it passes with `load: true`.
+    // Without that option, it must also hold in the plans that run once more without any request.
     if (parts.clients)
-      plain = await retryIfOverdue(plain, attempt, runs, parts, getLoadOptions(parts, plan, 'during'))
+      plain = await retryIfOverdue(plain, attempt, runs, getLoadOptions(parts, plan, 'during'))
+    if (plan.load === 'none' && plan.probes !== false && plain.verdict === 'pass')
+      plain = await retryWhenIdle(plain, attempt, runs, parts)
     outcome = runs.conclude(loaded === undefined ? plain : combineOutcomes(plain, loaded))
 
     // 4. Observers. `observe` and `steering` remember only the last simulation, so an earlier one that decided the result is repeated.

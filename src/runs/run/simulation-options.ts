@@ -41,6 +41,8 @@ export interface SimulationOptions {
   readonly steering?: RandomSteering
   /** The requests that clients keep sending after the faults. */
   readonly load?: RecoveryLoadOptions | undefined
+  /** Whether clients send no requests after the faults, as with `plan.probes: false`. */
+  readonly isIdle?: boolean
   readonly globalsUse?: GlobalsUse
   /** The names of checks to skip. The recovery phase keeps its length. */
   readonly ignoredChecks?: readonly string[]

@@ -16,7 +16,6 @@ import type { ClientDriver } from './client-driver.js'
 import { toMessageView } from './node-view.js'
 import { createPrivateFieldReader, readClosureVariables } from '../../engine/kernel/guard/private-fields.js'
 import type { SimulationOptions } from './simulation-options.js'
-import { DEFAULT_RECOVERY_MS, findCustomLivenessCheck } from '../scenario/default-checks.js'
 import { getHosting } from './hosting.js'
 
 /**
@@ -65,8 +64,7 @@ export function installTraceHooks(
   processes.clockLimits = parts.faultModel
   processes.grader = parts.grader ?? []
   processes.privateFieldsOf = createPrivateFieldReader()
-  const limits = new Map(parts.checks.map(({ name, fairPhase }) => [name, fairPhase]))
-  processes.liveness = findCustomLivenessCheck(parts) ? limits.set('recovers', DEFAULT_RECOVERY_MS) : limits
+  processes.liveness = new Map(parts.checks.map(({ name, fairPhase }) => [name, fairPhase]))
   // Ignore the window if the trace is partial (`traceAround`): recorded calls refer to events by position, which needs a complete trace.
   const states = traceAround === undefined ? window : undefined
   const isInWindow = (): boolean =>

@@ -8,11 +8,10 @@ import {
 import { createRecoveryCheck } from '../../checks/check/recovers.js'
 import { GOROUTINE_DELAYS } from '../../engine/faults/kinds/settings.js'
 import { copyCheck } from './conformance.js'
-import { getTraits } from './factory-traits.js'
 import type { ScenarioOptions } from './options.js'
 
 /** The longest time for recovery if a scenario has no limit of its own, ms. Protocols that recover at all need much less. */
-export const DEFAULT_RECOVERY_MS = 30_000
+const DEFAULT_RECOVERY_MS = 30_000
 
 const DEFAULT_RECOVERS_HINT =
   '.\nrecovers is a default check of scenarios with clients. `defaultChecks: false` turns it off, and `recovers({ within })` in `checks` sets another time'
@@ -63,30 +62,14 @@ export function addDefaultChecks(options: ScenarioOptions): ScenarioOptions {
   return { ...options, checks: [...addRecoversCheck(options), ...ofModel], sometimes: states }
 }
 
-const isLivenessCheck = ({ fairPhase, keepsRecovers }: Check): boolean =>
-  fairPhase !== undefined && !keepsRecovers
-
-/** Returns the liveness check that replaces the default check `recovers` in a scenario, if there is one. */
-export function findCustomLivenessCheck({
-  clients,
-  checks,
-  defaultChecks,
-  story,
-}: ScenarioOptions): Check | undefined {
-  const hasRecovers = checks.some(({ recoversWithin }) => recoversWithin !== undefined)
-  const isWanted = clients !== undefined && defaultChecks !== false && story?.handsOver !== false
-  return isWanted && !hasRecovers ? checks.find(isLivenessCheck) : undefined
-}
-
-/** Returns whether `recovers` is replaced, but still requires a commit or an abort for each client of transactions. */
-export const keepsRecoversForDecisions = (options: ScenarioOptions): boolean =>
-  getTraits(options.clients?.process).observesDecisions === true &&
-  findCustomLivenessCheck(options) !== undefined
-
+/** Adds `recovers` unless it is listed. Beside a check with a recovery phase of its own it comes last, so that it gives that check no more time. */
 function addRecoversCheck({ clients, checks }: ScenarioOptions): readonly Check[] {
-  return clients === undefined || checks.some(isLivenessCheck)
-    ? checks
-    : [...checks, createRecoveryCheck(DEFAULT_RECOVERY_MS, DEFAULT_RECOVERS_HINT)]
+  if (clients === undefined) return checks
+  const listed = checks.filter(({ isCheckedLast }) => !isCheckedLast)
+  if (listed.some(({ recoversWithin }) => recoversWithin !== undefined)) return listed
+  const recovers = createRecoveryCheck(DEFAULT_RECOVERY_MS, DEFAULT_RECOVERS_HINT)
+  const hasOwnPhase = listed.some(({ fairPhase, sharesPhase }) => fairPhase && !sharesPhase)
+  return [...listed, hasOwnPhase ? { ...recovers, isCheckedLast: true } : recovers]
 }
 
 function listDefaultCoverageGoals(options: ScenarioOptions): readonly Sometimes[] {

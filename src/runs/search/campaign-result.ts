@@ -61,8 +61,6 @@ export interface CampaignResult {
   offer?: string
   /** The names of the `sometimes` conditions that a run of real programs must reach, or a check has nothing to evaluate. @internal */
   statesOfChecks?: readonly string[]
-  /** The check whose recovery phase replaced the default `recovers` check. @internal */
-  replacesRecovers?: string
   /** The `sometimes` states that are reached when a custom fault has an effect. @internal */
   statesOfFaults?: readonly string[]
   /** Warnings about checks that read nonexistent fields, or misuse their data in other ways. @internal */

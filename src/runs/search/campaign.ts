@@ -13,7 +13,7 @@ import {
   signalRule,
   integerRule,
 } from '../run/option-rules.js'
-import { createCustomFaultGoals, findCustomLivenessCheck } from '../scenario/default-checks.js'
+import { createCustomFaultGoals } from '../scenario/default-checks.js'
 import { listUnusedClusterOptions } from './cluster-warnings.js'
 import { listOptionWarnings } from '../scenario/ignored-options.js'
 import { checkScenario } from '../scenario/scenario.js'
@@ -239,8 +239,6 @@ function addScenarioInfo(result: CampaignResult, parts: ScenarioOptions): void {
   const ignored = [...listOptionWarnings(parts), ...listUnusedClusterOptions(parts, result)]
   if (ignored.length > 0) result.doubts = [...ignored, ...(result.doubts ?? [])]
   if (parts.untested?.length) result.untested = parts.untested
-  const replacing = findCustomLivenessCheck(parts)
-  if (replacing !== undefined) result.replacesRecovers = replacing.name
   const ofFaults = createCustomFaultGoals(parts).map(({ name }) => name)
   if (ofFaults.length > 0) result.statesOfFaults = ofFaults
 }

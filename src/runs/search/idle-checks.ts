@@ -2,12 +2,10 @@
 import type { RunResult } from '../run/run-result.js'
 import { IMPLICIT_CHECKS } from '../run/violations.js'
 import { WARM_UP_CHECK_NAME } from '../run/warm-up.js'
-import { keepsRecoversForDecisions } from '../scenario/default-checks.js'
 import type { ScenarioOptions } from '../scenario/index.js'
 
 export const hasCheck = (parts: ScenarioOptions, check: string): boolean =>
-  [...parts.checks.map(({ name }) => name), ...IMPLICIT_CHECKS].includes(check) ||
-  (check === 'recovers' && keepsRecoversForDecisions(parts))
+  [...parts.checks.map(({ name }) => name), ...IMPLICIT_CHECKS].includes(check)
 
 /** Returns why a run has not tested `check`: that check had nothing to judge, or a warm-up without an end has skipped the faults. */
 export const findIdleReason = ({ idleReasons, plan }: RunResult, check: string): string | undefined =>

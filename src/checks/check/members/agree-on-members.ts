@@ -82,7 +82,7 @@ export function agreeOnMembers<S = any>(
     readsNodes: true,
     // Never ends the recovery phase early: the membership lists could agree only because nobody has noticed a fault yet.
     fairPhase: within,
-    keepsRecovers: true,
+    sharesPhase: true,
     reaches: [gap],
     monitor(run) {
       const members = selectMembers(run, options)

@@ -103,7 +103,7 @@ export function oneLeader<S = any>(holds: LeadershipCallback<S>, options: Member
     origin: new DefinitionSite(holds),
     readsNodes: true,
     fairPhase: within,
-    keepsRecovers: true,
+    sharesPhase: true,
     reaches: [secondLeader],
     monitor(run) {
       const claims = new LeadershipReader(ask)

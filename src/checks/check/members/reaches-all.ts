@@ -68,7 +68,7 @@ export function reachesAll<S = any, R = any>(
     readsNodes: true,
     needsClients: true,
     fairPhase: within,
-    keepsRecovers: true,
+    sharesPhase: true,
     monitor(run) {
       const writes = new WriteTracker(run, has, { ...options, within })
       return {

@@ -25,7 +25,5 @@ export interface StoryControls {
   called(method: string): SimCall
   /** Ends the run without a verdict. */
   discard(call: SimCall): never
-  /** Warns if a condition or filter returns a string that may be a failure message, because the string counts as true. */
-  warnIfString(call: SimCall, answer: unknown): void
   consult<T>(call: () => SimCall, ask: () => T): { readonly value: T; readonly isTrue: boolean }
 }

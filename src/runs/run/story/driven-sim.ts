@@ -39,8 +39,6 @@ interface TargetServerOption {
   readonly server?: NodeRef
 }
 
-const EMPTY_ARRAY_WARNING =
-  'an empty array counts as true. Write array.length > 0 or array !== undefined in the condition of sim.until()'
 
 /** The `sim` object that a scripted test receives. Its methods validate their arguments, and then act on the simulation. */
 export class DrivenSim implements Sim {
@@ -146,21 +144,8 @@ export class DrivenSim implements Sim {
 
   until<T>(condition: () => T, options?: SimWaitOptions): Promise<Truthy<T>> {
     assertFunction('sim.until', condition, '() => node.up')
-    let value: T
-    let looks = 0
-    const ask = (): unknown => {
-      value = condition()
-      // An empty array is ambiguous. If the condition returns the same array twice, as `() => state?.items` does, it probably waits for the
-      // array to exist: accept it with a warning. A new array each time, as from `filter`, gets no such exception.
-      if (!Array.isArray(value) || value.length > 0 || condition() !== value) return value
-      this.#controls.site.monitors.runWarnings.add(
-        appendWarningCode('until-empty-array', call.withLocation(EMPTY_ARRAY_WARNING)),
-      )
-      return true
-    }
     const look = (): { value: Truthy<T> } | undefined => {
-      const { isTrue } = this.#controls.consult(() => call, ask)
-      if (looks++ === 0) this.#controls.warnIfString(call, value)
+      const { value, isTrue } = this.#controls.consult(() => call, condition)
       return isTrue ? { value: value as Truthy<T> } : undefined
     }
     const call = this.#controls.called('until')

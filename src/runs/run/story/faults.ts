@@ -3,6 +3,7 @@ import {
   type Fault,
   type FaultKind,
   outsideModel,
+  readFaults,
   type Written,
 } from '../../../engine/faults/index.js'
 import { getFaultSpec, canEndProcess } from '../../../engine/faults/fault.js'
@@ -18,6 +19,8 @@ import type { RunComponents } from '../recovery-phase.js'
 import { CurrentNodeView } from '../node-view.js'
 import { ImpossibleCallError } from './sim-call.js'
 import { readFurtherFaults } from './plan-times.js'
+import { listFaultSources } from '../../../engine/faults/combine.js'
+import { type Gap } from '../../../engine/input/gap.js'
 
 /**
  * A node as a scripted test sees it. Reading it throws between `sim.crash` or `sim.restart` and the next await, because the test would
@@ -64,11 +67,44 @@ export class StoryFaults {
   private readonly planned: Fault[] = []
   /** Whether a fault has begun that seedbed added (`plan.furtherFaults`), and that the test script therefore does not expect. */
   isDisturbed = false
+  /** The scenario's written faults that have not begun. */
+  private readonly awaited = new Set<Fault>()
+  private isOver = false
 
   constructor(
     private readonly site: RunComponents,
     private readonly nodes: readonly StoryNodeView[],
   ) {}
+
+  /** Schedules the scenario's written faults, unless they follow the story. Their times count from the start of the run. */
+  planWritten(): void {
+    const { world, injector, parts } = this.site
+    const { handsOver, replaced } = parts.story!
+    if (handsOver || replaced === undefined || world.legacy.has('stories-ignore-faults')) return
+    const written = listFaultSources(replaced.faults).filter((one) => 'fault' in one)
+    const names = getNamesForFaults(parts)
+    for (const fault of readFaults(written, names, replaced.duration)) {
+      if (fault.fault === 'setting') continue
+      const { begin, end } = injector.prepare(fault, names)
+      this.awaited.add(fault)
+      world.schedule(toMicros(fault.at), () => {
+        if (this.isOver) return
+        this.awaited.delete(fault)
+        this.planned.push(fault)
+        this.keep(() => this.act(fault, end), fault)
+        begin()
+      })
+    }
+  }
+
+  /** Returns a gap for each written fault that would have begun after the story. */
+  listUninjected(): Gap[] {
+    return [...this.awaited].map(({ fault, at }) => ({
+      code: 'story-ignores-faults',
+      subject: `${fault} at ${at}`,
+      message: `the story ended before the scenario's fault "${fault}" at ${at} ms. Wait for it with sim.advance, let it follow with handOver, or remove it with variant`,
+    }))
+  }
 
   /** Schedules `plan.furtherFaults`. A fault that would stop too many servers is skipped. @throws InputError */
   planFurther(): void {
@@ -146,6 +182,12 @@ export class StoryFaults {
     )
     if (!isCrashed) this.inject({ fault: 'crash', at: toMillis(this.site.world.now), node }, 'sim.restart')
     this.end(stops)
+  }
+
+  /** Called when the story has ended. */
+  endAll(): void {
+    this.isOver = true
+    this.end(() => true)
   }
 
   end(selects: (fault: Fault | undefined) => boolean): void {

@@ -18,7 +18,6 @@ export function createMatcher(
     const source = String(filter)
     return (message) => {
       const { value, isTrue } = run.consult(call, () => filter(message))
-      if (typeof value === 'string' && !filters.has(source)) run.warnIfString(call(), value)
       if (value !== undefined || !filters.has(source))
         filters.set(source, value === undefined ? call() : undefined)
       return isTrue

@@ -39,8 +39,7 @@ export function applyCheck(check: Check, instance: Instance): Check {
     name: getInnerName(check.name, instance.name),
     ...(reaches && { reaches: reaches.map((goal) => applyGoal(goal, instance)) }),
     needsClients: false,
-    // The scenario's own clients must still get responses.
-    keepsRecovers: true,
+    sharesPhase: true,
     // Altered data does not reach the fields of an embedded server.
     alteredData: false,
     monitor: (run) => createMonitor(check, run, instance),

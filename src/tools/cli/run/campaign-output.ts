@@ -240,11 +240,6 @@ function formatNotices(job: RunJob, shown: CampaignOutput): string[] {
     ...formatWarnings(collectCampaignWarnings(result, isMaelstrom)),
     ...(result.failed > 0 ? [] : formatUnfiredTimers(result.longTimers)),
     ...(result.offer === undefined ? [] : [`${formatLabel('new')}${result.offer}`]),
-    ...(result.replacesRecovers
-      ? [
-          `${formatLabel('skipped')}recovers, because ${result.replacesRecovers} has a recovery phase. To keep it, list it in the checks`,
-        ]
-      : []),
     ...(result.skippedRules ? [`${formatLabel('skipped')}${describeSkipped(result.skippedRules)}`] : []),
     ...[
       ...filterReasons(shown, 'unreached-database'),
