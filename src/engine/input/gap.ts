@@ -20,6 +20,8 @@ export const GAP_CODES = [
   'stored-test-missing',
   'story-ignores-faults',
   'story-unmatched-name',
+  'success-only-after-faults',
+  'timer-never-fires',
   'unknown-command',
   'unreached-server',
   'unreached-state',

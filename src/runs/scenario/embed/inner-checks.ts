@@ -1,5 +1,5 @@
 /** Applies the checks and coverage goals of a protocol to one of its embedded instances. */
-import { describeUncalledMethods, validateMonitor } from '../../../checks/check/hooks.js'
+import { rejectUncalledMethods, validateMonitor } from '../../../checks/check/hooks.js'
 import type {
   Check,
   CheckResult,
@@ -55,6 +55,7 @@ export const applyGoal = (goal: Sometimes, instance: Instance): Sometimes =>
 function createMonitor(check: Check, outer: RunView, instance: Instance): Monitor {
   const run = getInnerRun(outer, instance)
   const inner = validateMonitor(check.monitor(run.view))
+  rejectUncalledMethods(inner, check.monitor)
   const ofServer = (hook: 'changed' | 'wrote') => (node: NodeView) => {
     const server = run.findServer(node)
     return server && inner[hook]!(server)
@@ -74,7 +75,7 @@ function createMonitor(check: Check, outer: RunView, instance: Instance): Monito
     ...(inner.received && { received: ofMessage('received') }),
     ...(inner.waits && { waits: () => inner.waits!() }),
     ...createNoteHooks(inner, run, instance.name),
-    doubts: () => [...(inner.doubts?.() ?? []), ...describeUncalledMethods(inner)],
+    doubts: () => inner.doubts?.() ?? [],
     gaps: () => inner.gaps?.() ?? [],
     ...((inner.idle ?? inner.kinds === undefined) && { idle: () => inner.idle?.() ?? [] }),
     end(end) {
