@@ -83,17 +83,17 @@ export async function measure(
   return { edits: answers, incomplete, failsTest, repair, returned }
 }
 
-/** The result of a test for changed code: the test fails, warns that the change may only hide the bug, or passes without that warning. */
+/** The result of a test for changed code: the test fails, names a step that no longer occurs, or passes without that. */
 export type Response = 'fails' | 'warns' | 'passes'
 
 /** Runs a test with 100 seeds, as after a change of the code. The file of stored failures stays as it is. */
 async function respond(changed: Scenario): Promise<Response> {
   const stored = readFileSync(FILE)
   let warnings = ''
-  console.warn = (text: string) => void (warnings += text)
+  console.log = console.warn = (text: string) => void (warnings += text)
   return test(changed, { seeds: 100, shrink: 0, report: false })
     .then(
-      (): Response => (warnings.includes('hide the bug') ? 'warns' : 'passes'),
+      (): Response => (warnings.includes('occurs neither with its plan') ? 'warns' : 'passes'),
       (error: Error): Response => {
         if (!error.message.includes(' violates ')) throw error
         return 'fails'

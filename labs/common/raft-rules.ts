@@ -38,13 +38,13 @@ export const electionRules: Check = betweenNodes({
       if (sent.incarnation !== incarnation) Object.assign(sent, { incarnation, before: sent.now })
       sent.now = Math.max(sent.now, term)
       return (
-        term < sent.before && `${id} sends a message of term ${sent.before}, restarts, and is in term ${term}`
+        term < sent.before ? `${id} sends a message of term ${sent.before}, restarts, and is in term ${term}` : undefined
       )
     }
 
     function votes(id: string, candidate: string, term: number): Finding {
       const first = valueOf(candidateOf, `${id} ${term}`, () => candidate)
-      return first !== candidate && `${id} votes for ${first} and for ${candidate} in term ${term}`
+      return first !== candidate ? `${id} votes for ${first} and for ${candidate} in term ${term}` : undefined
     }
 
     function leads(id: string, term: number): Finding {
@@ -52,8 +52,8 @@ export const electionRules: Check = betweenNodes({
       if (first !== id) return `${first} and ${id} both lead term ${term}`
       const count = new Set(votersOf.get(`${id} ${term}`)).add(id).size
       return (
-        count <= servers.size / 2 &&
-        `${id} leads term ${term} with the votes of ${count} of ${servers.size} servers`
+        count <= servers.size / 2 ?
+        `${id} leads term ${term} with the votes of ${count} of ${servers.size} servers` : undefined
       )
     }
 
@@ -69,7 +69,7 @@ export const electionRules: Check = betweenNodes({
           keepsItsTerm(from, term) ||
           (type === 'requestVote' && votes(from, from, term)) ||
           (type === 'vote' && granted === true && votes(from, to, term)) ||
-          (type === 'appendEntries' && leads(from, term))
+          (type === 'appendEntries' ? leads(from, term) : undefined)
         )
       },
     }
@@ -152,7 +152,7 @@ class Logs {
     if (body?.type === 'appended' && body.success) return this.confirms(from, body)
     if (body?.type === 'requestVote') this.candidates.set(`${from} ${body.term}`, lastEntryOf(body))
     if (body?.type === 'requestVote') return this.votes(from, from, body.term)
-    return body?.type === 'vote' && body.granted === true && this.votes(from, to, body.term)
+    return body?.type === 'vote' && body.granted === true ? this.votes(from, to, body.term) : undefined
   }
 
   private reign(term: number): Reign {
@@ -178,8 +178,8 @@ class Logs {
   private has(id: string, leader: number, position: Position): Finding {
     const first = valueOf(this.reign(leader).terms, position.index, () => position.term)
     return (
-      first !== position.term &&
-      `${id} leads term ${leader}, and replaces its entry ${position.index} of term ${first}`
+      first !== position.term ?
+      `${id} leads term ${leader}, and replaces its entry ${position.index} of term ${first}` : undefined
     )
   }
 
@@ -191,8 +191,8 @@ class Logs {
   private commits(id: string, index: number): Finding {
     const most = this.committed.length - 1
     return (
-      index > most &&
-      `${id} commits entry ${index}, but only ${most} are confirmed by a majority, up to an entry of the leader's own term`
+      index > most ?
+      `${id} commits entry ${index}, but only ${most} are confirmed by a majority, up to an entry of the leader's own term` : undefined
     )
   }
 
@@ -215,7 +215,7 @@ class Logs {
       return undefined
     const does = id === candidate ? 'asks for votes with a log that' : `votes for ${candidate}, whose log`
     return (
-      isBehind(last, stored) && `${id} has confirmed ${show(stored)}, and ${does} ends with ${show(last)}`
+      isBehind(last, stored) ? `${id} has confirmed ${show(stored)}, and ${does} ends with ${show(last)}` : undefined
     )
   }
 
@@ -242,7 +242,7 @@ class Logs {
   private answers(id: string, request: any, answer: unknown): Finding {
     if (!('result' in Object(answer)) || request?.id === undefined || request.f === 'get') return undefined
     return (
-      !this.committedIds.has(request.id) && `${id} confirms the command ${request.id}, which is not committed`
+      !this.committedIds.has(request.id) ? `${id} confirms the command ${request.id}, which is not committed` : undefined
     )
   }
 }

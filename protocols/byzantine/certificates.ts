@@ -16,7 +16,7 @@ function forged(
   hasSigned: (id: NodeId) => boolean,
 ): Finding {
   const signers = new Set(voters.filter(hasSigned)).size
-  return signers < quorum && `${what}, which only ${signers} of ${quorum} servers have signed`
+  return signers < quorum ? `${what}, which only ${signers} of ${quorum} servers have signed` : undefined
 }
 
 /**
@@ -69,10 +69,10 @@ export const certificatesAreSigned = (byzantine: readonly NodeId[]): Check =>
         const { view, voters } = certificate
         const subject = `${'block' in certificate ? certificate.block : 'the timeout'} in view ${view}`
         return (
-          view > 0 &&
+          view > 0 ?
           forged(`${from} sent a certificate for ${subject}`, voters, quorum, (id) =>
             signers.has(subject, id),
-          )
+          ) : undefined
         )
       }
       return {

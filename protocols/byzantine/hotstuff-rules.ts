@@ -44,7 +44,7 @@ class HotStuffRules extends HotStuffLog {
       (message.type === 'vote'
         ? this.wrongVote(view, message.block, to)
         : this.wrongCertificates(view, message))
-    return wrong && `sent a ${message.type} in view ${view} ${wrong}`
+    return wrong ? `sent a ${message.type} in view ${view} ${wrong}` : undefined
   }
 
   private wrongVote(view: number, id: string, to: NodeId): Finding {
@@ -52,7 +52,7 @@ class HotStuffRules extends HotStuffLog {
     if (!this.proposals.get(view)?.includes(id)) return `for ${id}, which the leader has not proposed to it`
     if (block === undefined) return `for ${id}, which it has not stored`
     if (block.justify.view < this.locked) return `against its lock of view ${this.locked}`
-    return to !== this.leader(view + 1) && `to ${to}, which is not the next leader`
+    return to !== this.leader(view + 1) ? `to ${to}, which is not the next leader` : undefined
   }
 
   private wrongCertificates(
@@ -68,8 +68,8 @@ class HotStuffRules extends HotStuffLog {
     this.proposed(message.block)
     if (this.leader(view) !== this.node.id) return 'out of turn'
     return (
-      message.block.height - 1 !== this.tree.get(qc.block)?.height &&
-      'for a block that is no child of its certified block'
+      message.block.height - 1 !== this.tree.get(qc.block)?.height ?
+      'for a block that is no child of its certified block' : undefined
     )
   }
 
@@ -104,8 +104,8 @@ class HotStuffRules extends HotStuffLog {
     if (this.known.view > view || (this.stored?.voted ?? 0) >= view) return undefined
     const isSafe = (id: string): boolean => (this.tree.get(id)?.justify.view ?? -1) >= this.locked
     return (
-      this.proposals.get(view)?.every(isSafe) &&
-      `has a safe proposal in view ${view}, and has stored no vote for it`
+      this.proposals.get(view)?.every(isSafe) ?
+      `has a safe proposal in view ${view}, and has stored no vote for it` : undefined
     )
   }
 

@@ -57,8 +57,8 @@ class HotStuffTimeouts extends HotStuffLog {
     const least = this.timeoutAfter(view - (this.chain.at(-1)?.view ?? 0) - 3)
     return (
       message.view === view &&
-      now - at < least - 1 &&
-      `gave up view ${view} after ${Math.round(now - at)} of ${Math.round(least)} ms`
+      now - at < least - 1 ?
+      `gave up view ${view} after ${Math.round(now - at)} of ${Math.round(least)} ms` : undefined
     )
   }
 
@@ -79,7 +79,7 @@ class HotStuffTimeouts extends HotStuffLog {
     const missed = this.deadline.missed(now)
     const situation = `${known.view} ${held.view} ${this.stored?.voted} ${this.causes} ${isBusy}`
     this.deadline.set(situation, isBusy ? now + longest : Infinity)
-    return missed !== undefined && `had not given up its view when its timeout ended at ${missed} ms`
+    return missed !== undefined ? `had not given up its view when its timeout ended at ${missed} ms` : undefined
   }
 
   protected override crashed(): Finding {

@@ -45,7 +45,7 @@ class TendermintRules extends TendermintLog {
         : type === 'prevote'
           ? this.wrongPrevote(message, log)
           : this.wrongPrecommit(message, log))
-    return wrong && `signed a ${shown(message)} ${wrong}`
+    return wrong ? `signed a ${shown(message)} ${wrong}` : undefined
   }
 
   private validAt(height: number): TendermintRules['valid'] {
@@ -64,8 +64,8 @@ class TendermintRules extends TendermintLog {
       return `although it has a valid block of round ${this.valid.round} (line 16)`
     return (
       validRound >= 0 &&
-      !known.isQuorum('prevote', validRound, block.id) &&
-      `without the prevotes of its valid round ${validRound}`
+      !known.isQuorum('prevote', validRound, block.id) ?
+      `without the prevotes of its valid round ${validRound}` : undefined
     )
   }
 
@@ -75,16 +75,16 @@ class TendermintRules extends TendermintLog {
       const proposals = log.held.justified(round)
       return (
         proposals.length > 0 &&
-        proposals.every((one) => permits(lock, one)) &&
-        'although it had a good proposal (lines 23 and 29)'
+        proposals.every((one) => permits(lock, one)) ?
+        'although it had a good proposal (lines 23 and 29)' : undefined
       )
     }
     const proposals = log.known.justified(round).filter((one) => one.block.id === block)
     if (proposals.length === 0)
       return 'without a proposal of the leader, or without the prevotes of its valid round (lines 22 and 28)'
     return (
-      !proposals.some((one) => permits(lock, one)) &&
-      `against its lock of round ${lock!.round} (lines 23 and 29)`
+      !proposals.some((one) => permits(lock, one)) ?
+      `against its lock of round ${lock!.round} (lines 23 and 29)` : undefined
     )
   }
 
@@ -92,10 +92,10 @@ class TendermintRules extends TendermintLog {
     const last = log.own.at(-1)
     if (last?.type !== 'prevote' || last.round !== round) return 'before its prevote'
     if (block === null)
-      return !mayTimeOut(log, 'prevote', round) && 'without the prevotes of a quorum (lines 34 and 44)'
+      return !mayTimeOut(log, 'prevote', round) ? 'without the prevotes of a quorum (lines 34 and 44)' : undefined
     return (
-      log.known.prevoted(round)?.block.id !== block &&
-      'without its proposal and the prevotes of a quorum (line 36)'
+      log.known.prevoted(round)?.block.id !== block ?
+      'without its proposal and the prevotes of a quorum (line 36)' : undefined
     )
   }
 
@@ -161,8 +161,8 @@ class TendermintRules extends TendermintLog {
     )
       return `does not have its lock of round ${lock.round} on disk`
     return (
-      (stored!.valid?.round ?? -1) < this.valid.stored &&
-      `does not have its valid block of round ${this.valid.stored} on disk`
+      (stored!.valid?.round ?? -1) < this.valid.stored ?
+      `does not have its valid block of round ${this.valid.stored} on disk` : undefined
     )
   }
 }

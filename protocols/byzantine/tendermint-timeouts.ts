@@ -28,8 +28,8 @@ class TendermintTimeouts extends TendermintLog {
     this.signedAt = this.run.now()
     const least = this.shortestWait(message, log)
     return (
-      waited < least - 1 &&
-      `signed a ${shown(message)} after ${Math.round(waited)} ms of a timeout of ${least} ms`
+      waited < least - 1 ?
+      `signed a ${shown(message)} after ${Math.round(waited)} ms of a timeout of ${least} ms` : undefined
     )
   }
 
@@ -77,8 +77,8 @@ class TendermintTimeouts extends TendermintLog {
     const wait = this.longestWait(log)
     this.deadline.set(`${height} ${log.own.length} ${log.held.joined} ${hasQuorum} ${wait}`, now + wait)
     return (
-      missed !== undefined &&
-      `had not taken its next step at height ${height} when its timeout ended at ${missed} ms`
+      missed !== undefined ?
+      `had not taken its next step at height ${height} when its timeout ended at ${missed} ms` : undefined
     )
   }
 

@@ -86,7 +86,7 @@ class MonitorsByOptions {
   ask(judge: (monitor: Monitor) => Finding): Finding {
     for (const monitor of this.live) {
       const finding = judge(monitor)
-      if (!finding) continue
+      if (!finding || finding === true) continue
       if (this.live.length === 1) return finding
       this.live = this.live.filter((other) => other !== monitor)
     }

@@ -33,7 +33,7 @@ export function pairCalls<Q, A, Remembered>(
     },
     sent(message: MessageView<A>) {
       const remembered = message.kind === 'reply' ? calls.get(message.to)?.get(message.call) : undefined
-      return remembered !== undefined && judge(message, remembered)
+      return remembered !== undefined ? judge(message, remembered) : undefined
     },
   }
 }
@@ -43,7 +43,7 @@ export const replies = <Q, A>(judge: (reply: Reply<Q, A>) => Finding): CallMonit
   pairCalls(
     ({ body }: MessageView<Q>) => body,
     ({ from: server, to: caller, body: answer }: MessageView<A | undefined>, request) =>
-      answer !== undefined && judge({ server, caller, request, answer }),
+      answer !== undefined ? judge({ server, caller, request, answer }) : undefined,
   )
 
 /** Makes a check of each reply that a server sends. */

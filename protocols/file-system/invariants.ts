@@ -98,8 +98,8 @@ export const writersRenewLeases = (limit: number): Check => ({
         if (lease === undefined || now - lease.renewed <= limit) return undefined
         lease.overdue ??= now
         return (
-          now > lease.overdue &&
-          `${from} still writes ${body.file}, but has not renewed its lease since ${lease.renewed} ms`
+          now > lease.overdue ?
+          `${from} still writes ${body.file}, but has not renewed its lease since ${lease.renewed} ms` : undefined
         )
       },
     }
@@ -115,8 +115,8 @@ export const pipelinesAreKnown: Check = {
       if (body?.type !== 'write') return undefined
       const known = disksOf(run).files().get(body.file)?.stamp ?? 0
       return (
-        body.stamp > known &&
-        `${from} writes ${body.value} in generation ${body.stamp} of ${body.file}, but the name node knows only generation ${known}`
+        body.stamp > known ?
+        `${from} writes ${body.value} in generation ${body.stamp} of ${body.file}, but the name node knows only generation ${known}` : undefined
       )
     },
   }),
@@ -191,8 +191,8 @@ export const closedFilesAreReadable: Check = {
         return (
           record !== undefined &&
           asked?.get(from) === call &&
-          disksOf(run).replica(from, record.file).stamp === record.stamp &&
-          `${from} has generation ${record.stamp} of the closed file ${record.file}, but refuses to read it`
+          disksOf(run).replica(from, record.file).stamp === record.stamp ?
+          `${from} has generation ${record.stamp} of the closed file ${record.file}, but refuses to read it` : undefined
         )
       },
       end({ history }): CheckResult {

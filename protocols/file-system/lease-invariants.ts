@@ -36,8 +36,8 @@ export const stampsAreStored: Check = {
         record.replicas.join() === replicas.join() &&
         (record.writer === null) === (type === 'close')
       return (
-        !isStored &&
-        `the name node has accepted the ${type} of ${caller} for ${file}, but its disk has ${JSON.stringify(record)}`
+        !isStored ?
+        `the name node has accepted the ${type} of ${caller} for ${file}, but its disk has ${JSON.stringify(record)}` : undefined
       )
     })
     return {
@@ -87,20 +87,20 @@ export const leasesHold = ({
     const last = new Map<string, Arrived>()
     let started = { incarnation: 0, at: 0 }
 
-    const wrong = (file: string, before: string | null, writer: string | null): string | false => {
+    const wrong = (file: string, before: string | null, writer: string | null): string | undefined => {
       const { from, type } = last.get(file) ?? {}
       if (before === null)
-        return (type !== 'open' || from !== writer) && `${writer} got ${file} without opening it`
-      if (before === 'recovery') return writer !== null && `${writer} got ${file} during its recovery`
+        return (type !== 'open' || from !== writer) ? `${writer} got ${file} without opening it` : undefined
+      if (before === 'recovery') return writer !== null ? `${writer} got ${file} during its recovery` : undefined
       if (writer === null)
         return (
-          (type !== 'close' || from !== before) &&
-          `${file} was closed without a recovery while ${before} had its lease`
+          (type !== 'close' || from !== before) ?
+          `${file} was closed without a recovery while ${before} had its lease` : undefined
         )
       if (writer !== 'recovery') return `${writer} got ${file} while ${before} had its lease`
       const silence = Math.ceil(nameNode.monotonic!() - renewed.get(`${before} ${file}`)!)
       const limit = type !== 'open' ? hardLimit : from === before ? 0 : softLimit
-      return silence < limit && `${before} has lost ${file} only ${silence} ms after it had renewed its lease`
+      return silence < limit ? `${before} has lost ${file} only ${silence} ms after it had renewed its lease` : undefined
     }
 
     const answers = replies<NameRequest, unknown>(({ caller, request: { type, file }, answer }) => {
@@ -108,8 +108,8 @@ export const leasesHold = ({
       const writer = files().get(file)?.writer ?? null
       if (answer !== null)
         return (
-          writer !== caller &&
-          `the name node has accepted the ${type} of ${caller}, but on its disk ${writer ?? 'nobody'} has ${file}`
+          writer !== caller ?
+          `the name node has accepted the ${type} of ${caller}, but on its disk ${writer ?? 'nobody'} has ${file}` : undefined
         )
       if (type !== 'open' || writer === 'recovery') return undefined
       if (writer === null) return `${caller} did not get ${file}, although it is closed`
@@ -117,8 +117,8 @@ export const leasesHold = ({
         (last.get(file)?.at ?? 0) - Math.max(started.at, renewed.get(`${writer} ${file}`)!),
       )
       return (
-        silence > softLimit + SLACK &&
-        `${writer} keeps ${file} after ${silence} ms without a renewal, although ${caller} asks for it`
+        silence > softLimit + SLACK ?
+        `${writer} keeps ${file} after ${silence} ms without a renewal, although ${caller} asks for it` : undefined
       )
     })
 
@@ -139,7 +139,7 @@ export const leasesHold = ({
           const before = previous?.writer ?? null
           if (writer === before) continue
           const message = wrong(file, before, writer)
-          if (message !== false) return message
+          if (message !== undefined) return message
           if (before === null) renewed.set(`${writer} ${file}`, last.get(file)!.at)
           last.delete(file)
         }

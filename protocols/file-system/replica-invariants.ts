@@ -48,7 +48,7 @@ export const confirmedValuesSurvive: Check = {
         if (answer === null || !clients.has(caller)) return undefined
         if (request.type === 'read') return learn(request.file, 0, answer as readonly string[])
         const isConfirmed = request.type === 'write' && (answer as Written).failed === null
-        return isConfirmed && learn(request.file, request.position, [request.value])
+        return isConfirmed ? learn(request.file, request.position, [request.value]) : undefined
       }),
       wrote(node) {
         // A crash may have changed any file.
@@ -89,8 +89,8 @@ export const replicasAreFenced: Check = {
         const length = lengths.get(`${file} ${stamp}`) ?? values.length
         lengths.set(`${file} ${stamp}`, length)
         return (
-          length !== values.length &&
-          `generation ${stamp} of ${file} ends with both ${length} and ${values.length} values`
+          length !== values.length ?
+          `generation ${stamp} of ${file} ends with both ${length} and ${values.length} values` : undefined
         )
       },
       sent({ from, to, kind, call, body }: MessageView<unknown>) {
@@ -107,8 +107,8 @@ export const replicasAreFenced: Check = {
           return `${from} has answered a ${type} in generation ${stamp} of ${file}, but its disk still allows older generations`
         const reported = type === 'stop' ? (body as ReplicaState).values.length : values.length
         return (
-          reported !== values.length &&
-          `${from} has reported ${reported} values of ${file} to a recovery, but has ${values.length}`
+          reported !== values.length ?
+          `${from} has reported ${reported} values of ${file} to a recovery, but has ${values.length}` : undefined
         )
       },
     }
@@ -151,7 +151,7 @@ export const replicasAreCounted = ({
         )
         const round = `${to} ${run.now()}`
         copies.set(round, (copies.get(round) ?? 0) + 1)
-        return copies.get(round)! > COPIES && `${to} must copy more than ${COPIES} blocks at once`
+        return copies.get(round)! > COPIES ? `${to} must copy more than ${COPIES} blocks at once` : undefined
       },
       wrote(node) {
         for (const [before, { file, replicas, writer }] of changes(node)) {

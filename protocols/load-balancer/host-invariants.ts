@@ -124,8 +124,8 @@ export const deadHostsGetNothing: Check = {
         const hosts = kind === 'request' ? announcements.of(from) : undefined
         return (
           hosts !== undefined &&
-          announcements.clockOf(from) - (hosts.get(to) ?? -Infinity) > LONGEST_SILENCE &&
-          `${from} sent a request to ${to}, which had not announced itself in the last ${LONGEST_SILENCE} ms`
+          announcements.clockOf(from) - (hosts.get(to) ?? -Infinity) > LONGEST_SILENCE ?
+          `${from} sent a request to ${to}, which had not announced itself in the last ${LONGEST_SILENCE} ms` : undefined
         )
       },
     }

@@ -24,15 +24,15 @@ export const fencesHold: Check = {
         fenced.add(`${server} ${ledger}`)
         const records = nodeOf(nodes, server).readDisk<BookieRecord>('entries')
         return (
-          !records.some((one) => 'fenced' in one && one.fenced === ledger) &&
-          `${server} has fenced ledger ${ledger}, but not on its disk`
+          !records.some((one) => 'fenced' in one && one.fenced === ledger) ?
+          `${server} has fenced ledger ${ledger}, but not on its disk` : undefined
         )
       }
       if (request.type !== 'add' || request.isRecovery || answer !== 'stored') return undefined
       const { ledger, entry } = request.added
       return (
-        fenced.has(`${server} ${ledger}`) &&
-        `${server} has fenced ledger ${ledger}, and then stored its entry ${entry} for ${caller}`
+        fenced.has(`${server} ${ledger}`) ?
+        `${server} has fenced ledger ${ledger}, and then stored its entry ${entry} for ${caller}` : undefined
       )
     })
   },
@@ -72,14 +72,14 @@ export const bookiesRemember: Check = {
         stored.add(`${ledger}/${request.added.entry}`)
         return (
           !request.isRecovery &&
-          lost.has(ledger) &&
-          `${server} has lost its disk, and still accepts entries of ledger ${ledger}`
+          lost.has(ledger) ?
+          `${server} has lost its disk, and still accepts entries of ledger ${ledger}` : undefined
         )
       }
       if (request.type !== 'read' || (answer as ReadAnswer).found !== null) return undefined
       const denies = `${server} answers that it never had entry ${request.entry} of ledger ${ledger}`
       if (stored.has(`${ledger}/${request.entry}`)) return `${denies}, but it has stored this entry`
-      return lost.has(ledger) && `${denies}, but it has lost its disk`
+      return lost.has(ledger) ? `${denies}, but it has lost its disk` : undefined
     })
     return {
       ...answers,

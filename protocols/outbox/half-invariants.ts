@@ -45,8 +45,8 @@ export const reportsAreTrue: Check = {
           return `transaction ${transaction} was reported as "${state}", but it is ${isCommitted ? '' : 'not '}on disk`
         return (
           isCommitted &&
-          !stored.has(transaction) &&
-          `transaction ${transaction} has committed before its half message was stored`
+          !stored.has(transaction) ?
+          `transaction ${transaction} has committed before its half message was stored` : undefined
         )
       },
     }
@@ -102,7 +102,7 @@ export const checkBacksAreCounted = ({
         if (early > 0) return `${asks} ${early} ms too early`
         if (half.decided === broker.incarnation) return `${asks}, although it has received the outcome`
         half.total++
-        return ++half.sent > checkMax && `${asks} more than ${checkMax} times`
+        return ++half.sent > checkMax ? `${asks} more than ${checkMax} times` : undefined
       },
       wrote(node) {
         if (node !== broker || !node.up) return undefined

@@ -120,7 +120,7 @@ export const confirmationsAreDeep = (depth: number): Check => ({
         ({ payments }) => textOf(payments.filter(({ coin }) => coin === body.coin)) === textOf([body]),
       )
       const found = at < 0 ? 0 : chain.length - at
-      return found < depth && `${from} confirmed ${textOf([body])} at depth ${found} instead of ${depth}`
+      return found < depth ? `${from} confirmed ${textOf([body])} at depth ${found} instead of ${depth}` : undefined
     },
   }),
 })
@@ -147,8 +147,8 @@ export const minersExtendTheLongestChain: Check = {
           ),
         )
         return (
-          height <= highest.height &&
-          `${from} mined a block at height ${height}, although it had ${highest.id} at height ${highest.height}`
+          height <= highest.height ?
+          `${from} mined a block at height ${height}, although it had ${highest.id} at height ${highest.height}` : undefined
         )
       },
     }

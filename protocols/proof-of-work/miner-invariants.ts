@@ -63,7 +63,7 @@ class MinerLog {
 
   /** Returns the first rule that the miner has broken in its last event. */
   mistake(): string | false | undefined {
-    const wrong = this.readBlocks((block) => !this.orphans.delete(block.id) && this.mistakeIn(block))
+    const wrong = this.readBlocks((block) => !this.orphans.delete(block.id) ? this.mistakeIn(block) : undefined)
     this.sentTo.clear()
     if (wrong) return wrong
     for (const message of this.owed) return `has not sent ${message}`
@@ -75,7 +75,7 @@ class MinerLog {
     if (!this.hasNewTip) return undefined
     const tip = this.node.readDisk<ChainState>('state').at(0)?.tip
     return (
-      tip !== this.tip.id && `follows ${tip}, although ${this.tip.id} was the first at the greatest height`
+      tip !== this.tip.id ? `follows ${tip}, although ${this.tip.id} was the first at the greatest height` : undefined
     )
   }
 
@@ -141,7 +141,7 @@ export const minersFollowTheSteps = (depth: number): Check =>
           const wrong = logs.has(id)
             ? logs.get(id)!.mistake()
             : void logs.set(id, new MinerLog(node, peers, depth))
-          return wrong && `${id} ${wrong}`
+          return wrong ? `${id} ${wrong}` : undefined
         },
       }
     }),
@@ -166,8 +166,8 @@ export const blocksSurviveCrashes: Check = conformance(
         const last = sent.get(node.id)
         return (
           last &&
-          !blocks.some(({ id }) => id === last) &&
-          `${node.id} has sent ${last}, and lost it in a crash`
+          !blocks.some(({ id }) => id === last) ?
+          `${node.id} has sent ${last}, and lost it in a crash` : undefined
         )
       },
     }

@@ -47,7 +47,7 @@ export const answersMatchOplog: Check = conformance(
       const oplog = oplogOf(node)
       if (!has(node, time)) return 'its oplog has no such entry'
       if (command.f === 'put')
-        return !sameValue(inputOf(oplog[time.index - 1]), command) && 'that is another entry'
+        return !sameValue(inputOf(oplog[time.index - 1]), command) ? 'that is another entry' : undefined
       const last = inputOf(
         oplog.findLast((one) => one.index <= time.index && inputOf(one)?.key === command.key),
       )
@@ -58,9 +58,9 @@ export const answersMatchOplog: Check = conformance(
       if (isEarlier(time, afterClusterTime)) return `the session has seen ${shown(afterClusterTime)}`
       if (readConcern === 'linearizable' && isEarlier(time, arrival))
         return `it had ${shown(arrival)} before the read`
-      if (readConcern === 'local') return time.index < oplog.length && 'it has newer entries'
+      if (readConcern === 'local') return time.index < oplog.length ? 'it has newer entries' : undefined
       return (
-        servers.filter((one) => has(one, time)).length < majorityOf(nodes) && 'no majority has that entry'
+        servers.filter((one) => has(one, time)).length < majorityOf(nodes) ? 'no majority has that entry' : undefined
       )
     }
     return {
@@ -80,8 +80,8 @@ export const answersMatchOplog: Check = conformance(
           command &&
           mistake(memberOf(from), command, answer, arrivals.get(`${from} ${to} ${body.serial}`) ?? START)
         return (
-          wrong &&
-          `${from} answered the ${command.f} of ${command.key} by ${to} with ${shown(answer.operationTime)}, but ${wrong}`
+          wrong ?
+          `${from} answered the ${command.f} of ${command.key} by ${to} with ${shown(answer.operationTime)}, but ${wrong}` : undefined
         )
       },
     }
@@ -110,19 +110,19 @@ class Inbox {
   offered = 0
 
   /** Returns the reason why a request can be answered or redirected, if there is one. */
-  dueBecause(open: Open, oplog: readonly LogEntry[], majority: number): string | false {
+  dueBecause(open: Open, oplog: readonly LogEntry[], majority: number): string | undefined {
     const { command } = open
     if (command.f === 'get' && command.readConcern !== 'linearizable') {
       const visible = oplog[(command.readConcern === 'local' ? oplog.length : this.committed) - 1] ?? START
       return (
-        !isEarlier(visible, command.afterClusterTime ?? START) && 'it has the data that the session has seen'
+        !isEarlier(visible, command.afterClusterTime ?? START) ? 'it has the data that the session has seen' : undefined
       )
     }
     const needs = (open.needs ??= { term: this.term, index: oplog.length })
     if (needs.term < this.term) return 'it is no longer the primary'
     const copies = 1 + [...this.acknowledged.values()].filter((time) => !isEarlier(time, needs)).length
     const w = command.f === 'get' || command.w === 'majority' ? majority : command.w
-    return copies >= w && `${copies} of ${w} members have its oplog`
+    return copies >= w ? `${copies} of ${w} members have its oplog` : undefined
   }
 }
 

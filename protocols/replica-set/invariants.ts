@@ -183,8 +183,8 @@ export const takeoversNeedPriority = (priorities: Readonly<Record<NodeId, number
   monitor: () => ({
     sent: ({ from, to, body }: MessageView<{ readonly type: string }>) =>
       body.type === 'transferLeadership' &&
-      (priorities[from] ?? 1) <= (priorities[to] ?? 1) &&
-      `${from} asks to take over from ${to}, although its priority is not higher`,
+      (priorities[from] ?? 1) <= (priorities[to] ?? 1) ?
+      `${from} asks to take over from ${to}, although its priority is not higher` : undefined,
   }),
 })
 

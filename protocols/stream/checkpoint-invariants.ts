@@ -43,7 +43,7 @@ export const checkpointsAreOfOneAttempt: Check = {
         if (snapshot === undefined) return `${complete} without a snapshot of ${to} from this attempt`
         const stored = lastCheckpoint(run)
         const isStored = stored?.checkpoint === checkpoint && sameValue(stored.states[to], snapshot)
-        return !isStored && `${complete}, but this snapshot of ${to} is not on disk`
+        return !isStored ? `${complete}, but this snapshot of ${to} is not on disk` : undefined
       },
     }
   },
@@ -70,8 +70,8 @@ export const attemptsBeginAnew: Check = {
       restored.add(`${server} ${attempt}`)
       return (
         before?.incarnation === incarnation &&
-        before.attempt >= attempt &&
-        `${server} has begun attempt ${attempt} after attempt ${before.attempt}`
+        before.attempt >= attempt ?
+        `${server} has begun attempt ${attempt} after attempt ${before.attempt}` : undefined
       )
     })
     return {
@@ -95,7 +95,7 @@ export const attemptsBeginAnew: Check = {
           return `attempt ${attempt} begins, but its number is not on disk`
         const isLast = sameValue(state, lastCheckpoint(run)?.states[to] ?? null)
         return (
-          !isLast && `${to} begins attempt ${attempt} with a state that is not that of the last checkpoint`
+          !isLast ? `${to} begins attempt ${attempt} with a state that is not that of the last checkpoint` : undefined
         )
       },
     }
@@ -140,7 +140,7 @@ export const commitsFollowCheckpoints: Check = {
         if (!due.includes(transaction))
           return `the sink commits ${transaction} before it has learnt that its checkpoint is complete`
         const left = open()
-        return left.indexOf(transaction) > 0 && `the sink commits ${transaction} before ${left[0]}`
+        return left.indexOf(transaction) > 0 ? `the sink commits ${transaction} before ${left[0]}` : undefined
       },
     }
   },
@@ -156,14 +156,14 @@ export const confirmedIsStored: Check = {
       const node = nodeOf(run.nodes, server)
       if (request.type === 'append')
         return (
-          node.readDisk<StreamRecord>('input').findLast(({ id }) => id === request.record.id) === undefined &&
-          `${server} has confirmed ${request.record.id}, which is not on its disk`
+          node.readDisk<StreamRecord>('input').findLast(({ id }) => id === request.record.id) === undefined ?
+          `${server} has confirmed ${request.record.id}, which is not on its disk` : undefined
         )
       const { type, transaction } = request
       const stored = node.readDisk<ResultsTransaction>(type === 'prepare' ? 'prepared' : 'results')
       return (
-        stored.findLast((one) => one.transaction === transaction) === undefined &&
-        `${server} has confirmed the ${type} of ${transaction}, which is not on its disk`
+        stored.findLast((one) => one.transaction === transaction) === undefined ?
+        `${server} has confirmed the ${type} of ${transaction}, which is not on its disk` : undefined
       )
     }),
 }

@@ -130,8 +130,8 @@ export const punctualRecordsCount = ({ size, outOfOrderness }: EventTime): Check
         if (isIdle && !judged.has(from)) judged.set(from, records.length)
         const lowest = records.reduce((latest, record) => Math.max(latest, record.time!), 0) - outOfOrderness
         return (
-          time >= lowest &&
-          `${from} has sent the watermark ${time}, although a record of ${lowest} ms would still be punctual`
+          time >= lowest ?
+          `${from} has sent the watermark ${time}, although a record of ${lowest} ms would still be punctual` : undefined
         )
       },
       end(): CheckResult {
@@ -235,8 +235,8 @@ export const watermarksFollowRecords = ({ outOfOrderness }: EventTime, idleTimeo
         // The speed of a clock may change while its timer runs.
         return (
           element.isIdle &&
-          quiet < idleTimeout / 2 &&
-          `${from} is idle only ${quiet} ms after its last record`
+          quiet < idleTimeout / 2 ?
+          `${from} is idle only ${quiet} ms after its last record` : undefined
         )
       },
     }

@@ -109,7 +109,7 @@ export const windowsFollowWatermarks = (inputs: readonly NodeId[], size: number)
           sent = showWindow(body.element.record.key, body.element.count)
         else return undefined
         const expected = present?.windows.expected.shift() ?? 'nothing'
-        return sent !== expected && `${from} has sent ${sent}, but its inputs lead to ${expected}`
+        return sent !== expected ? `${from} has sent ${sent}, but its inputs lead to ${expected}` : undefined
       },
     }
   },

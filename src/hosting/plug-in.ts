@@ -44,7 +44,6 @@ const inspect: HostingPlugIn['inspect'] = (trace, { servers }) =>
 const plugIn: HostingPlugIn = {
   isCostly: true,
   isIsolated: true,
-  hasLongIncidents: true,
   // Each start of a program loads all its modules.
   mostRestarts: 4,
 

@@ -10,7 +10,7 @@ const checks = byOptionsOfServers({ limit: 3 }, ({ limit }) => [
     'within-limit',
     () =>
       ({ process }) =>
-        process!.count > limit && `above ${limit}`,
+        process!.count > limit ? `above ${limit}` : undefined,
   ),
 ])
 

@@ -82,7 +82,7 @@ describe('checks that read the disk files of the built-in servers', () => {
       'once',
       ({ now }) =>
         (node) =>
-          node.readDisk('log').length === 0 && now() > 100 && now() < 900 && 'empty',
+          node.readDisk('log').length === 0 && now() > 100 && now() < 900 ? 'empty' : undefined,
     )
     const { violations } = await run(variant(late, { checks: [once] }), {
       ...short,
@@ -92,7 +92,7 @@ describe('checks that read the disk files of the built-in servers', () => {
   })
 
   it("are skipped without disabling a user's check of other files", async () => {
-    const mine: Check = invariant('mine', () => (node) => node.readDisk('my-log').length > 0 && 'written')
+    const mine: Check = invariant('mine', () => (node) => node.readDisk('my-log').length > 0 ? 'written' : undefined)
     const { violations } = await run(variant(withFiles(sagaOrders, other), { checks: [mine] }), short)
     expect(violations).toMatchObject([{ check: 'mine' }])
   })

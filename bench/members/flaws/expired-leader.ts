@@ -54,7 +54,7 @@ const oneWriter: Check = {
         const other = all.find(({ term, time }) => (term - own.term) * (time - own.time) < 0)
         all.push(own)
         return (
-          other !== undefined && `${id} published in term ${own.term}, out of order with term ${other.term}`
+          other !== undefined ? `${id} published in term ${own.term}, out of order with term ${other.term}` : undefined
         )
       },
     }

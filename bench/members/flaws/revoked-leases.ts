@@ -80,7 +80,7 @@ const leasesLast: Check = {
         const renewed = renewals.get(`${client} ${term}`) ?? -Infinity
         const isEarly = kind === 'revoked' && now < renewed + TTL
         return (
-          isEarly && `${id} revoked the lease of ${client} ${Math.round(now - renewed)} ms after its renewal`
+          isEarly ? `${id} revoked the lease of ${client} ${Math.round(now - renewed)} ms after its renewal` : undefined
         )
       },
     }

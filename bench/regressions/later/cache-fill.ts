@@ -90,9 +90,9 @@ const freshHits: Check = {
       noted({ id }, kind, [key, version]: [string, number]) {
         const latest = confirmed.get(key) ?? 0
         if (kind === 'hit')
-          return version < latest && `${id} served version ${version} of ${key} after ${latest} was confirmed`
+          return version < latest ? `${id} served version ${version} of ${key} after ${latest} was confirmed` : undefined
         confirmed.set(key, Math.max(latest, version))
-        return false
+        return undefined
       },
     }
   },

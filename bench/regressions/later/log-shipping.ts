@@ -131,7 +131,7 @@ const sameLog: Check = {
       noted({ id }, _kind, [index, value]: [number, string]) {
         const first = log.get(index) ?? value
         log.set(index, first)
-        return first !== value && `${id} saw ${value} at ${index}, where ${first} was stored`
+        return first !== value ? `${id} saw ${value} at ${index}, where ${first} was stored` : undefined
       },
     }
   },

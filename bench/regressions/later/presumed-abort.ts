@@ -114,7 +114,7 @@ const atomic: Check = {
       noted(_node, _kind, [id, outcome]: [string, Outcome]) {
         const first = outcomes.get(id) ?? outcome
         outcomes.set(id, first)
-        return first !== outcome && `transaction ${id} ended with ${first} and with ${outcome}`
+        return first !== outcome ? `transaction ${id} ended with ${first} and with ${outcome}` : undefined
       },
     }
   },

@@ -84,7 +84,7 @@ const observedRemove: Check = {
       const additions = events.filter((event) => event.f === 'add' && !removed.has(event.id))
       const expected = [...new Set(additions.map(({ element }) => element))].sort().join()
       return (
-        elements.join() !== expected && `${id} has {${elements.join()}}, but its updates give {${expected}}`
+        elements.join() !== expected ? `${id} has {${elements.join()}}, but its updates give {${expected}}` : undefined
       )
     },
   }),

@@ -142,7 +142,7 @@ const atomic: Check = {
       noted(_node, _kind, [id, outcome]: [string, Outcome]) {
         const first = outcomes.get(id) ?? outcome
         outcomes.set(id, first)
-        return first !== outcome && `transaction ${id} was ${first} and then ${outcome}`
+        return first !== outcome ? `transaction ${id} was ${first} and then ${outcome}` : undefined
       },
     }
   },

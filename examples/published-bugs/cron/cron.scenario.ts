@@ -7,7 +7,7 @@ interface Invoices {
 
 const sentOnce = invariant<Invoices>('sent-once', () => ({ process }) => {
   const sent = process?.exports?.sent ?? []
-  return sent.length > 1 && `the invoices were sent at ${sent.join(' and at ')}`
+  return sent.length > 1 ? `the invoices were sent at ${sent.join(' and at ')}` : undefined
 })
 
 /** A daily job must run once, even if the clock is corrected at that time. */

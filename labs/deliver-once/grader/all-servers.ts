@@ -95,8 +95,8 @@ const differentIds: Check = betweenNodes({
         firstOf.set(id, first)
         if (first.from !== from) return `${first.from} and ${from} both send a text with the id ${id}`
         return (
-          first.text !== text &&
-          `${from} sends ${shown(first.text)} and ${shown(text)} with the same id ${id}`
+          first.text !== text ?
+          `${from} sends ${shown(first.text)} and ${shown(text)} with the same id ${id}` : undefined
         )
       },
     }

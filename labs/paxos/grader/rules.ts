@@ -47,7 +47,7 @@ class Ballots {
   sent({ kind, from, body }: MessageView): Finding {
     const server = this.servers.get(from)
     if (server === undefined) return undefined
-    if (kind === 'reply') return 'chosen' in Object(body) && this.answers(from, JSON.stringify(body.chosen))
+    if (kind === 'reply') return 'chosen' in Object(body) ? this.answers(from, JSON.stringify(body.chosen)) : undefined
     const { type, ballot, accepted } = body ?? {}
     if (type === 'prepare') return this.uses(from, ballot)
     if (type === 'accept')
@@ -61,7 +61,7 @@ class Ballots {
     else return undefined
     const hidden = [...server.accepted].find((one) => server.promiseAgainst(one) !== undefined)
     if (hidden === undefined)
-      return type === 'accepted' && this.accepts(from, ballot, JSON.stringify(body.value))
+      return type === 'accepted' ? this.accepts(from, ballot, JSON.stringify(body.value)) : undefined
     const promised = server.promiseAgainst(hidden)
     return type === 'promise'
       ? `${from} has accepted a proposal with ballot ${hidden}, and promises ballot ${promised} without it`
@@ -76,15 +76,15 @@ class Ballots {
     if (acceptors.size < this.majority) return undefined
     const first = (this.chosen ??= { ballot, value })
     return (
-      first.value !== value &&
-      `two values are chosen: a majority has accepted ${first.value} with ballot ${first.ballot}, and a majority ${value} with ballot ${ballot}`
+      first.value !== value ?
+      `two values are chosen: a majority has accepted ${first.value} with ballot ${first.ballot}, and a majority ${value} with ballot ${ballot}` : undefined
     )
   }
 
   private uses(id: string, ballot: number): Finding {
     if (!this.ballots.has(ballot)) this.ballots.set(ballot, { proposer: id, reports: new Map() })
     const { proposer } = this.ballots.get(ballot)!
-    return proposer !== id && `${proposer} and ${id} both use ballot ${ballot}`
+    return proposer !== id ? `${proposer} and ${id} both use ballot ${ballot}` : undefined
   }
 
   private proposes(id: string, ballot: number, value: string): Finding {
@@ -100,8 +100,8 @@ class Ballots {
     // The proposer may use any majority of the promises, so the one with the oldest reports decides what is safe.
     const latest = reports[this.majority - 1]
     return (
-      latest > this.lastWith(value, id, ballot) &&
-      `a promise for ballot ${ballot} reports ${this.ballots.get(latest)?.value} with ballot ${latest}, and ${id} proposes ${value}`
+      latest > this.lastWith(value, id, ballot) ?
+      `a promise for ballot ${ballot} reports ${this.ballots.get(latest)?.value} with ballot ${latest}, and ${id} proposes ${value}` : undefined
     )
   }
 
@@ -139,7 +139,7 @@ class Ballots {
       return proposed === value && acceptors.length >= this.majority
     })
     return (
-      !isChosen && `${id} answers that ${value} is chosen, but no majority has accepted it with one ballot`
+      !isChosen ? `${id} answers that ${value} is chosen, but no majority has accepted it with one ballot` : undefined
     )
   }
 }

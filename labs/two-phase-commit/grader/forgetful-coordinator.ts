@@ -32,8 +32,8 @@ const commitStays: Check = {
         hasCommitted ||= known === 'commit'
         return (
           hasCommitted &&
-          known !== 'commit' &&
-          `n1 commits ${ID}, gets late messages about it, and its decision becomes ${String(known)}`
+          known !== 'commit' ?
+          `n1 commits ${ID}, gets late messages about it, and its decision becomes ${String(known)}` : undefined
         )
       },
     }

@@ -22,7 +22,7 @@ function decides(transaction: Transaction, decision: Decision, how: string): Fin
     return `${first.how} ${first.decision} ${id}, and then ${how} ${decision} it`
   const missing = participants.find((participant) => !yes.has(participant))
   return (
-    decision === 'commit' && missing !== undefined && `${how} commit ${id}, but ${missing} has not voted yes`
+    decision === 'commit' && missing !== undefined ? `${how} commit ${id}, but ${missing} has not voted yes` : undefined
   )
 }
 

@@ -258,14 +258,14 @@ export const answersShowTheCopy: Check = {
         if (request.f === 'withdraw') {
           const isCovered = covers(before.value, request)
           if (body === REFUSED)
-            return isCovered && covers(value, request) && `${what}, although its copy covers it`
+            return isCovered && covers(value, request) ? `${what}, although its copy covers it` : undefined
           if ((body as number) < 0) return `${what}, although its copy did not cover it`
         }
         const key = structureKey(body)
         return (
           key !== structureKey(value) &&
-          (request.f !== 'read' || key !== structureKey(before.value)) &&
-          `${what}, but its copy shows ${JSON.stringify(value)}`
+          (request.f !== 'read' || key !== structureKey(before.value)) ?
+          `${what}, but its copy shows ${JSON.stringify(value)}` : undefined
         )
       },
     )

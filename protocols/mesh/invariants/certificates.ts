@@ -41,7 +41,7 @@ export const expiredCertificatesAreRefused: Check = {
         const mistake = mistakes.get(from)
         if (kind !== 'reply' || mistake === undefined) return undefined
         mistakes.delete(from)
-        return body !== undefined && !('refused' in body) && `${from} accepted ${mistake}`
+        return body !== undefined && !('refused' in body) ? `${from} accepted ${mistake}` : undefined
       },
     }
   },
@@ -56,7 +56,7 @@ export const certificatesNeedAProof: Check = guarantee(
         if (server !== 'authority' || answer === null) return undefined
         const mistake = proof === 'token' ? undefined : mistakeIn(proof, run)
         if (mistake) return `${server} accepted ${mistake} as a proof`
-        return answer.name !== caller && `${caller} got a certificate for ${answer.name}`
+        return answer.name !== caller ? `${caller} got a certificate for ${answer.name}` : undefined
       },
   ),
 )
@@ -72,7 +72,7 @@ export const certificatesAreSignedRightly: Check = conformance(
     return ({ server, caller, request: { proof }, answer }) => {
       if (server !== 'authority') return undefined
       const mistake = proof === 'token' ? undefined : mistakeIn(proof, run)
-      if (answer === null) return !mistake && `${server} refused the valid proof of ${caller}`
+      if (answer === null) return !mistake ? `${server} refused the valid proof of ${caller}` : undefined
       if (mistake) return `${server} accepted ${mistake} as a proof`
       const { name, until, issuer } = answer
       const life = Math.round(until - run.now())
@@ -83,8 +83,8 @@ export const certificatesAreSignedRightly: Check = conformance(
       last = issuer.until
       return (
         distance !== 0 &&
-        distance < certificateTimes.issuerLife / 2 &&
-        `${server} replaced the certificate of its issuer after ${distance} ms`
+        distance < certificateTimes.issuerLife / 2 ?
+        `${server} replaced the certificate of its issuer after ${distance} ms` : undefined
       )
     }
   }),

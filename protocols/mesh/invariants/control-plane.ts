@@ -88,18 +88,18 @@ export const versionsDrain = (timeout: number): Check =>
 /** Checks that the disk of a host has the newest command that the host has confirmed, also after a crash or a late command. @internal */
 export const hostsKeepTheirVersions: Check = conformance(
   checkOfMesh('hosts-keep-their-versions', (confirmed, run) => {
-    const lost = (host: NodeId, wanted: RunVersions | undefined): string | false => {
+    const lost = (host: NodeId, wanted: RunVersions | undefined): string | undefined => {
       const node = nodeOf(run.nodes, host)
       const [stored] = node.readDisk<RunVersions>('versions')
       return (
         wanted !== undefined &&
-        (stored?.number ?? 0) < wanted.number &&
-        `${host} has confirmed command ${wanted.number} for ${wanted.versions.join(', ')}, but its disk has ${stored ? `command ${stored.number}` : 'none'}`
+        (stored?.number ?? 0) < wanted.number ?
+        `${host} has confirmed command ${wanted.number} for ${wanted.versions.join(', ')}, but its disk has ${stored ? `command ${stored.number}` : 'none'}` : undefined
       )
     }
     return {
-      answers: (request, _answer, host) => request.type === 'run' && lost(host, request),
-      wrote: ({ id, up }) => up && lost(id, confirmed.hosts.get(id)),
+      answers: (request, _answer, host) => request.type === 'run' ? lost(host, request) : undefined,
+      wrote: ({ id, up }) => up ? lost(id, confirmed.hosts.get(id)) : undefined,
     }
   }),
 )

@@ -65,7 +65,7 @@ export const updatesKeepTheirOrder: Check = guarantee(
       if (type !== 'configure' || answer !== true) return undefined
       const before = newest.get(connection) ?? 0
       newest.set(connection, number)
-      return number < before && `${server} accepted update ${number} after update ${before}`
+      return number < before ? `${server} accepted update ${number} after update ${before}` : undefined
     }
   }),
 )
@@ -110,7 +110,7 @@ export const proxiesUseTheirConfiguration: Check = conformance(
           streak?.host === to ? streak.odds * (config.endpoints?.[request.version]?.length ?? 1) : 1
         streaks.set(from, { host: to, odds })
         // A run has thousands of requests at which a streak can begin.
-        return odds > 1e4 * UNLIKELY && `${from} sends all requests to ${to}`
+        return odds > 1e4 * UNLIKELY ? `${from} sends all requests to ${to}` : undefined
       },
       answers(request, answer, proxy) {
         const config = confirmed.configOf(proxy)
@@ -118,8 +118,8 @@ export const proxiesUseTheirConfiguration: Check = conformance(
           if (request.config.endpoints)
             timeouts.set(proxy, shortest(request.config.clusters ?? config.clusters))
           return (
-            request.connection !== confirmed.connections.get(proxy) &&
-            `${proxy} accepted update ${request.number}, which was made for it before its restart`
+            request.connection !== confirmed.connections.get(proxy) ?
+            `${proxy} accepted update ${request.number}, which was made for it before its restart` : undefined
           )
         }
         if (request.type !== 'get') return undefined
@@ -132,8 +132,8 @@ export const proxiesUseTheirConfiguration: Check = conformance(
         const hasDrifted = Math.abs(clockOf(proxy) - clock - waited) > 0.01
         return (
           !hasDrifted &&
-          waited < timeout - 1 &&
-          `${proxy} answered 504 after ${Math.round(waited)} ms, although its timeout is ${timeout} ms`
+          waited < timeout - 1 ?
+          `${proxy} answered 504 after ${Math.round(waited)} ms, although its timeout is ${timeout} ms` : undefined
         )
       },
     }
@@ -161,8 +161,8 @@ export const canariesGetTheirShare: Check = guarantee({
         chosen += Number(isChosen)
         expected += share
         return (
-          ratios.some((ratio) => ratio >= UNLIKELY) &&
-          `canaries got ${chosen} of ${requests} requests, and their weights say about ${Math.round(expected)}`
+          ratios.some((ratio) => ratio >= UNLIKELY) ?
+          `canaries got ${chosen} of ${requests} requests, and their weights say about ${Math.round(expected)}` : undefined
         )
       },
     }

@@ -27,8 +27,8 @@ export const jobsFollowTheirSchedule: Check = conformance(
       if (time % period !== 0 || time > now || now - time > period + 1_000)
         return `${nameOf(object)} was created for the time ${time} ms, which is not the latest one`
       return (
-        before.all('Job').some((job) => job.owner.uid === owner.uid && job.time === time) &&
-        `${nameOf(object)} is the second job for the time ${time} ms`
+        before.all('Job').some((job) => job.owner.uid === owner.uid && job.time === time) ?
+        `${nameOf(object)} is the second job for the time ${time} ms` : undefined
       )
     }
   }),
@@ -57,8 +57,8 @@ export const jobsBackOff: Check = conformance(
         const pause = Math.round(run.now() - last)
         return (
           pause < pauseAfter(old.failures) &&
-          troubles.lastOf() < last - 5_000 &&
-          `${nameOf(object)} paused for only ${pause} ms after failure ${old.failures}`
+          troubles.lastOf() < last - 5_000 ?
+          `${nameOf(object)} paused for only ${pause} ms after failure ${old.failures}` : undefined
         )
       },
     }

@@ -16,13 +16,13 @@ export const probesDecideReadiness: Check = conformance(
       const { uid, ready, revision } = object
       if (ready) {
         readySince.set(uid, run.now())
-        return revision.startsWith('bad') && `${uid} became ready, although all its probes fail`
+        return revision.startsWith('bad') ? `${uid} became ready, although all its probes fail` : undefined
       }
       const time = Math.round(run.now() - (readySince.get(uid) ?? -Infinity))
       return (
         revision.startsWith('flaky') &&
-        time < FLAKY_READY - kubeletTimes.probe / 2 &&
-        `${uid} became unready after ${time} ms, before three probes in a row had failed`
+        time < FLAKY_READY - kubeletTimes.probe / 2 ?
+        `${uid} became unready after ${time} ms, before three probes in a row had failed` : undefined
       )
     }
   }),
@@ -45,8 +45,8 @@ export const removedPodsStop: Check = {
       sent({ from, body }: MessageView<Partial<VolumeWrite> | null | undefined>) {
         const at = removedAt.get(body?.by ?? '') ?? Infinity
         return (
-          run.now() - at > 2 * kubeletTimes.write &&
-          `${body?.by} on ${from} wrote to its volume, although its object was removed at ${at} ms`
+          run.now() - at > 2 * kubeletTimes.write ?
+          `${body?.by} on ${from} wrote to its volume, although its object was removed at ${at} ms` : undefined
         )
       },
     }
@@ -86,7 +86,7 @@ export const machinesGetTheirTime: Check = conformance(
         if (object.kind === 'Lease') renewed.set(name, [now, renewed.get(name)?.[0] ?? 0])
         if (object.kind === 'Node' && !object.ready && objects.get('Node', name)?.ready)
           return (
-            isCalm() && silenceOf(name) < grace && `${name} counts as unreachable after ${silenceOf(name)} ms`
+            isCalm() && silenceOf(name) < grace ? `${name} counts as unreachable after ${silenceOf(name)} ms` : undefined
           )
         const machine = evicted(object, objects)?.node
         if (machine === undefined) return undefined
@@ -99,8 +99,8 @@ export const machinesGetTheirTime: Check = conformance(
         lastEviction = { machine, at: now }
         return (
           other.machine !== machine &&
-          now - other.at < monitor / 2 &&
-          `${eviction} at the same time as the pods of ${other.machine}`
+          now - other.at < monitor / 2 ?
+          `${eviction} at the same time as the pods of ${other.machine}` : undefined
         )
       },
     }

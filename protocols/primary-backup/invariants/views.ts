@@ -170,8 +170,8 @@ export const silentPrimariesAreReplaced: Check = {
         if (gap >= 0 && gap < silence) waited.ms += Math.min(gap, now - waited.at)
         waited.at = now
         return (
-          waited.ms > PATIENCE * silence &&
-          `${service.id} has not heard ${head} for ${Math.round(waited.ms)} ms and keeps it as primary, although ${from} is in sync`
+          waited.ms > PATIENCE * silence ?
+          `${service.id} has not heard ${head} for ${Math.round(waited.ms)} ms and keeps it as primary, although ${from} is in sync` : undefined
         )
       },
     }

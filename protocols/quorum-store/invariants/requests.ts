@@ -336,8 +336,8 @@ export const quorumWritesSurvive: Check = {
         newest.add(answer)
         const { server, client, command } = answer.asked
         return (
-          answer.oldest === undefined &&
-          `${server} acknowledged the ${command.f} of ${client} for ${command.key}, but had sent it to no replica`
+          answer.oldest === undefined ?
+          `${server} acknowledged the ${command.f} of ${client} for ${command.key}, but had sent it to no replica` : undefined
         )
       },
       end(): CheckResult {

@@ -93,6 +93,8 @@ export interface RunView {
    * @internal
    */
   overdue?(check: string, load: boolean | undefined): void
+  /** Records something that a check has tolerated, so that a pass reports it. @internal */
+  excuse?(text: string): void
   /** Returns the step for which a hook is being called. @internal */
   currentStep?(): RunStep
   /** Makes the violation with this finding name a step, although the check reports it later. Default: the current step. @internal */

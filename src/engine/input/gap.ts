@@ -10,6 +10,7 @@ export const GAP_CODES = [
   'few-successes',
   'fixed-failure-excused',
   'idle-state-machine',
+  'ignored-assertion',
   'ineffective-script',
   'model-accepts-everything',
   'operation-never-succeeds',

@@ -60,8 +60,8 @@ export const noEndlessReplies: Check = {
         const times = (bounces.get(cause.body) ?? 0) + 1
         bounces.set(body, times)
         return (
-          times >= BOUNCES &&
-          `${[from, to].sort().join(' and ')} have returned the same message ${formatValue(body.type)} to each other ${times} times without a pause. A reply needs another type than its request`
+          times >= BOUNCES ?
+          `${[from, to].sort().join(' and ')} have returned the same message ${formatValue(body.type)} to each other ${times} times without a pause. A reply needs another type than its request` : undefined
         )
       },
     }

@@ -24,8 +24,6 @@ interface HostingTraits {
   readonly isCostly: boolean
   /** Whether each node has its own modules and options. Nodes then share no variables, expose no state, and are not interchangeable. */
   readonly isIsolated: boolean
-  /** Whether an incident (a generated production-style outage) may last longer than the scenario's `duration`. */
-  readonly hasLongIncidents: boolean
   /** The largest number of restarts that are drawn during one run. */
   readonly mostRestarts: number
 }
@@ -102,7 +100,6 @@ export interface ProgramWatch extends Pick<WorldListener, 'sent' | 'noted'> {
 export const DEFAULT_HOSTING_TRAITS: HostingTraits = {
   isCostly: false,
   isIsolated: false,
-  hasLongIncidents: false,
   mostRestarts: Infinity,
 }
 

@@ -46,6 +46,7 @@ import { VacuousChecks } from './vacuous-checks.js'
 import type { RunStep } from '../../checks/check/check.js'
 import { type Gap, mergeGaps } from '../../engine/input/gap.js'
 import { DEFAULT_MESSAGES } from '../../checks/check/default-message.js'
+import { EXCUSED_PREFIX } from './excuses.js'
 
 /** Whether a check's callback is running. The test runner adapters read it to tell whether an assertion was made inside a check. */
 export const currentCheck = { isRunning: false }
@@ -137,7 +138,8 @@ export class Monitors {
     })
     const attribute: RunView['attribute'] = (finding, step = currentStep()) =>
       this.late.add(this.called!.watcher.name, finding, step)
-    Object.assign(run, { overdue, currentStep, attribute })
+    const excuse: RunView['excuse'] = (text) => void this.reached.add(EXCUSED_PREFIX + text)
+    Object.assign(run, { overdue, excuse, currentStep, attribute })
     for (const check of checks) {
       const watcher = new ActiveCheck<Monitor>('checks', check, run, origin)
       const { monitor } = watcher

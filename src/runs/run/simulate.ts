@@ -238,23 +238,14 @@ function markUnconfirmed(outcome: RunOutcome): RunOutcome {
   return { ...outcome, verdict: 'undecided', violations: [], undecided: [reason] }
 }
 
-/** The maximum time by which a plan with a long simulated outage may exceed the scenario's duration, ms. */
-const MAX_EXTRA_DURATION_MS = 2 * 3_600_000
-
 /**
- * Returns the scenario options with the plan's duration.
+ * Returns the scenario options with the plan's duration. It may exceed the scenario's, which may have been shortened since the plan was
+ * stored.
  *
- * @throws InputError if the duration of the plan is 0, or too long
+ * @throws InputError if the duration of the plan is not positive
  */
-export function withPlanDuration(
-  parts: ScenarioOptions,
-  { duration, furtherFaults }: Plan,
-  field = 'duration',
-): ScenarioOptions {
+export function withPlanDuration(parts: ScenarioOptions, { duration }: Plan, field = 'duration'): ScenarioOptions {
   if (duration === undefined) return parts
-  const added = getHosting(parts).hasLongIncidents ? MAX_EXTRA_DURATION_MS : 0
-  const own = Math.max(parts.duration, (furtherFaults && parts.story?.replaced?.duration) ?? 0)
-  if (typeof duration === 'number' && duration > 0 && duration <= own + added) return { ...parts, duration }
-  const limit = `${added > 0 ? 'two hours more than ' : ''}the scenario's ${own}`
-  throw invalidValue(field, `a positive number of milliseconds, at most ${limit}`, duration)
+  if (typeof duration === 'number' && duration > 0 && duration < Infinity) return { ...parts, duration }
+  throw invalidValue(field, 'a positive number of milliseconds', duration)
 }

@@ -36,6 +36,8 @@ export interface StoredTestMetadata {
   readonly shared?: true | undefined
   /** The scenario's fault and request kinds that the plan uses. If the scenario drops one, the plan is outdated. */
   readonly uses?: readonly string[] | undefined
+  /** The scenario's duration when the failure was stored, if its plan has none, ms. */
+  readonly duration?: number | undefined
   readonly runner?: TestRunner | undefined
 }
 
@@ -87,6 +89,7 @@ export const TEST_METADATA_SCHEMAS = {
   owner: stringSchema,
   shared: v.optional(v.literal(true, 'true')),
   uses: v.optional(v.array(v.string('a string'), 'an array of strings')),
+  duration: v.optional(v.number('a number of milliseconds')),
   runner: v.optional(runnerSchema),
 }
 

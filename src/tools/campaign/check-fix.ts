@@ -15,21 +15,25 @@ import type { RunReviewer } from './run-reviewer.js'
  * may have reduced.
  */
 export function isSameConfiguration(
-  { parameters: kept, mutant }: Failure,
+  failure: Failure,
   scenario: Scenario,
-  {
-    parameters = {},
-    mutant: wanted,
-  }: { readonly parameters?: Parameters; readonly mutant?: Mutant | undefined },
+  { parameters, mutant }: { readonly parameters?: Parameters; readonly mutant?: Mutant | undefined },
 ): boolean {
-  const now = configure(scenario, parameters)
-  const { shrinks = {} } = scenario
+  const current = withTestParameters(failure, scenario, parameters).parameters
   return (
-    mutant === wanted?.name &&
-    Object.entries(kept).every(
-      ([name, value]) => value === now[name] || (Object.hasOwn(shrinks, name) && value < now[name]),
-    )
+    failure.mutant === mutant?.name &&
+    Object.entries(failure.parameters).every(([name, value]) => value === current[name])
   )
+}
+
+/** Gives a stored failure the parameters of a test, except for those that shrinking may have reduced. */
+export function withTestParameters(failure: Failure, scenario: Scenario, given: Parameters = {}): Failure {
+  const now = configure(scenario, given)
+  const { shrinks = {} } = scenario
+  const reduced = Object.entries(failure.parameters).filter(
+    ([name, value]) => Object.hasOwn(shrinks, name) && value < now[name],
+  )
+  return { ...failure, parameters: { ...now, ...Object.fromEntries(reduced) } }
 }
 
 /** Tries plans similar to a stored failure that now passes. A failure in the result was confirmed in isolation. */
@@ -69,13 +73,13 @@ export function describeNearbyResult(nearby: Nearby, failure: Failure): string {
     return `is not tested: the scenario has no check "${violation.check}". If the check has a new name, write it into the field "violation"`
   const passes = `passes "${violation.check}" with ${describeAttempts(nearby)}`
   const doubt = describeDoubt(nearby, failure)
-  if (doubt !== undefined) return `your code ${passes}. But ${doubt}`
+  if (doubt !== undefined) return `your code ${passes}, and ${doubt}`
   if (situation === undefined)
     return `${passes}. It has no stored steps that show whether its situation still occurs`
   return `${answer === 'survived' ? 'its situation occurred again, and ' : ''}your code ${passes}. This does not prove the fix`
 }
 
-/** Describes the evidence that a stored failure passes without a fix; undefined if there is none. */
+/** Describes how the runs of a stored failure differ from the stored one; undefined if nothing is missing. */
 export function describeDoubt(
   { idle, missing, compared = 0 }: Nearby,
   { situation }: Failure,
@@ -83,7 +87,7 @@ export function describeDoubt(
   if (idle !== undefined) return `the stored plan is undecided: ${idle}`
   if (missing === undefined) return undefined
   const step = situation!.steps[missing].text.replace(/ late$/, '').replace(/ again$/, '$& in one operation')
-  return `the failure had the step "${step}", which occurs neither with its plan nor with ${formatCount(compared - 1, 'similar plan')}. Unless your fix prevents that step, the change may only hide the bug`
+  return `the failure had the step "${step}", which occurs neither with its plan nor with ${formatCount(compared - 1, 'similar plan')}. That is expected if your fix prevents this step`
 }
 
 const hasSameCheck = (failed: Nearby['failed'], { check }: Violation): boolean =>

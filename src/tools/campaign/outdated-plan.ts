@@ -105,6 +105,17 @@ function findValidationError(failure: Failure, scenario: Scenario): string | und
   }
 }
 
+export const getScenarioDuration = ({ parameters }: Failure, scenario: Scenario): number =>
+  scenario.options(configure(scenario, parameters)).duration
+
+/** Returns the failure of a line, with the duration that it had if the scenario now has another. */
+export function withStoredDuration({ failure, duration }: Pick<Regression, 'failure' | 'duration'>, scenario: Scenario): Failure {
+  if (duration === undefined || failure.plan.duration !== undefined) return failure
+  const timed = { ...failure, plan: { ...failure.plan, duration } }
+  const isValid = findValidationError(timed, scenario) === undefined
+  return isValid && duration !== getScenarioDuration(failure, scenario) ? timed : failure
+}
+
 export interface OutdatedFailure {
   readonly reason: string
   /** The failure with its plan adapted to the current scenario. The search for the original bug starts from it. */

@@ -18,6 +18,7 @@ import {
 import { idOf, type Regression } from '../files/regressions.js'
 import type { CampaignJob } from './job.js'
 import { getStoredInput, KnownFailures } from './known-failures.js'
+import { withStoredDuration } from './outdated-plan.js'
 
 type ReviewedJob = Pick<CampaignJob, 'code' | 'accepted' | 'accept' | 'signal' | 'files'> &
   Partial<Pick<CampaignJob, 'source'>>
@@ -84,7 +85,7 @@ export class RunReviewer {
    */
   async runStored(line: Regression, exemption?: Exemption, mayBeForeign = false): Promise<StoredRun> {
     const scenario = withExemption(this.scenario, exemption)
-    const options = { ...toRerunOptions(getStoredInput(line.failure), this.mutant), trace: false }
+    const options = { ...toRerunOptions(getStoredInput(withStoredDuration(line, this.job.code.scenario)), this.mutant), trace: false }
     const work = async () => {
       const first = await run(scenario, options)
       const plain = { last: first, isNew: preventsCampaignPass(first), isExcused: false }

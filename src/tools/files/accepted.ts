@@ -1,7 +1,7 @@
 import { readFileSync, realpathSync } from 'node:fs'
 import { basename, dirname, join, relative, resolve } from 'node:path'
 import { decodeText } from '../../engine/input/decode-text.js'
-import { appendWarningCode, InputError, formatValue } from '../../engine/input/index.js'
+import { InputError, formatValue } from '../../engine/input/index.js'
 import { escapeUnprintable } from '../report/text/safe-text.js'
 import {
   type AcceptedLine,
@@ -19,6 +19,7 @@ import { assertWritableFile, statOf, writeVerbatim } from './write-whole.js'
 import type { Reference } from './reference.js'
 import { ReferenceWriter, revealKnownSecrets } from '../../engine/input/secrets/references.js'
 import { concealRecorded } from '../../engine/input/secrets/conceal.js'
+import { asUnclearOwnerWarning } from './unclear-owner.js'
 
 export type { AcceptedOwner, AcceptingTest, Frequency }
 
@@ -113,8 +114,7 @@ function describeUncertainLines(
 ): string | undefined {
   const uncertain = lines.find((line) => line.id !== undefined && isUntitledLineOf(line, owner))
   if (uncertain === undefined || owner.untitled!.isCertain) return undefined
-  return appendWarningCode(
-    'known-failure-without-title',
+  return asUnclearOwnerWarning(
     `the known failures under ${formatHeading(uncertain.owner!)} in ${file} may belong to a test that is skipped or concurrent. If they belong to this test, change that heading to ${formatHeading(owner)}`,
   )
 }

@@ -134,9 +134,9 @@ export const isStored = (testFile: string, line: Regression): boolean =>
 /** Returns the line for a failure of a test. The test, `adopt` and `replay --nearby` all store this line. */
 export function lineOf(
   failure: Failure,
-  { name, scenario = failure.scenario, owner, shared, uses, runner }: FailingTestInfo,
+  { name, scenario = failure.scenario, owner, shared, uses, duration, runner }: FailingTestInfo,
 ): Regression {
-  return { test: name, owner, shared, uses, runner, failure: { ...failure, scenario } }
+  return { test: name, owner, shared, uses, duration, runner, failure: { ...failure, scenario } }
 }
 
 /** Returns the stored violation if another version reports it again, perhaps in other words. */
@@ -154,6 +154,7 @@ export function keepRegression(testFile: string, line: Regression): void {
     const same = before.failure.digest === line.failure.digest && {
       owner: before.owner,
       uses: before.uses,
+      duration: before.duration ?? line.duration,
       // An upgrade alone changes no file.
       runner: before.failure.writtenBy === undefined ? before.runner : runner,
       failure: {
@@ -197,9 +198,9 @@ function textOf(all: readonly Regression[]): string {
   const unique = new Map(all.map((line) => [keyOf(line), line]))
   const lines = [...unique]
     .sort(byKey)
-    .map(([, { test, owner, shared, retired, shrinking, runner, uses, failure, fixed }]) => {
+    .map(([, { test, owner, shared, retired, shrinking, runner, uses, duration, failure, fixed }]) => {
       const short = failureIn({ ...concealFailure(failure), test: undefined, trail: '' })
-      return `    ${JSON.stringify({ test, id: idOf(failure), owner, shared, retired, shrinking, runner, uses, failure: short, fixed })}`
+      return `    ${JSON.stringify({ test, id: idOf(failure), owner, shared, retired, shrinking, runner, uses, duration, failure: short, fixed })}`
     })
   return `{\n  "seedbed": "regressions",\n  "regressions": [\n${lines.join(',\n')}\n  ]\n}\n`
 }

@@ -1,27 +1,55 @@
 /** Reports stored failures that no test runs. */
 import { existsSync } from 'node:fs'
-import { appendWarningCode } from '../../engine/input/index.js'
-import { readRegressions, regressionsFile } from '../files/regressions.js'
+import { readRegressions, type Regression, regressionsFile } from '../files/regressions.js'
 import { printWarning } from '../../engine/input/warn.js'
+import { asUnclearOwnerWarning } from '../files/unclear-owner.js'
+import { type Gap } from '../../engine/input/gap.js'
+import { type Scenario } from 'seedbed'
+import { hashScenario } from './scenario-hash.js'
 
-/** Returns a warning for each test name in the regression file that matches no test. */
-export function collectOrphanWarnings(
+/** Returns the stored failures whose name matches no test. */
+function listOrphans(testFile: string, tests: readonly string[]): Regression[] {
+  // An entry from `assertPasses` is stored under its scenario's name. It is not orphaned if its `runner.title` matches an existing test.
+  return readRegressions(testFile).filter(
+    ({ test, runner }) => !tests.some((name) => name === test || name === runner?.title),
+  )
+}
+
+const describeOrphan = (testFile: string, name: string, reason: string): string =>
+  `${regressionsFile(testFile)} has failures of "${name}", which ${reason}. If the test has a new name, write it into their field "test"`
+
+const toWarnings = (testFile: string, lines: readonly Regression[], reason: string): string[] =>
+  [...new Set(lines.map(({ test }) => test))].map((name) =>
+    asUnclearOwnerWarning(`seedbed: ${describeOrphan(testFile, name, reason)}`),
+  )
+
+/**
+ * Finds the stored failures whose test is gone. They are gaps, unless a test may still run them under another name.
+ *
+ * @param tests - the names of all tests of the file, also of those that are skipped
+ * @param scenarios - for each of them, the scenarios that `simTest` has defined under its name
+ */
+export function examineOrphans(
   testFile: string,
   tests: readonly string[],
-  reason = 'is not a test of this file',
-): string[] {
-  // An entry from `assertPasses` is stored under its scenario's name. It is not orphaned if its `runner.title` matches an existing test.
-  const lines = readRegressions(testFile).filter(
-    ({ runner }) => !tests.some((name) => name === runner?.title),
-  )
-  return [...new Set(lines.map(({ test }) => test))]
-    .filter((name) => !tests.includes(name))
-    .map((name) =>
-      appendWarningCode(
-        'stored-test-missing',
-        `seedbed: ${regressionsFile(testFile)} has failures of "${name}", which ${reason}. If the test has a new name, write it into their field "test"`,
-      ),
-    )
+  scenarios: readonly (readonly Scenario[])[],
+): { readonly gaps: Gap[]; readonly warnings: string[] } {
+  const reason = 'is not a test of this file'
+  // Another test may call `assertPasses`. Its failures have a title, or no runner if an early release has stored them.
+  const hasOtherTests = scenarios.some(({ length }) => length === 0)
+  const mayRun = ({ failure, owner, runner }: Regression): boolean =>
+    (hasOtherTests && (runner === undefined || runner.title !== undefined)) ||
+    scenarios.flat().some((one) => one.name === failure.scenario || hashScenario(one) === owner)
+  const orphans = listOrphans(testFile, tests)
+  const lost = orphans.filter((line) => !mayRun(line))
+  return {
+    gaps: lost.map(({ test }) => ({
+      code: 'stored-test-missing',
+      subject: test,
+      message: `${describeOrphan(testFile, test, reason)}. If it is gone, delete their lines`,
+    })),
+    warnings: toWarnings(testFile, orphans.filter((line) => !lost.includes(line)), reason),
+  }
 }
 
 /** Returns a warning for each regression file whose test file no longer exists. */
@@ -29,8 +57,7 @@ export function collectStrayFileWarnings(testFiles: readonly string[]): string[]
   return testFiles
     .filter((file) => !existsSync(file))
     .map((file) =>
-      appendWarningCode(
-        'stored-file-orphaned',
+      asUnclearOwnerWarning(
         `seedbed: ${regressionsFile(file)} belongs to no test file. Rename or move it with its tests`,
       ),
     )
@@ -63,7 +90,7 @@ export function warnOfUnusedRegressions(
 function warnOfOrphansAtExit(): void {
   for (const [file, tests] of startedTestsByFile)
     try {
-      for (const warning of collectOrphanWarnings(file, tests(), 'has not run')) printWarning(warning)
+      for (const warning of toWarnings(file, listOrphans(file, tests()), 'has not run')) printWarning(warning)
     } catch {
       // The tests have already reported the corrupt regression file.
     }

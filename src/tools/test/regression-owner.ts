@@ -1,11 +1,9 @@
 /** Decides which stored failures belong to a test. Names are not enough, because tests are moved, renamed, and share names. */
-import { createHash } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import type { Scenario } from 'seedbed'
 import type { Failure } from 'seedbed/search'
 import type { StoredTestMetadata, TestRunner } from '../../runs/search/failing-test.js'
-import { OuterStateSnapshot } from '../../runs/search/reflection/outer-state.js'
-import { listCommonPlanTraits } from '../campaign/outdated-plan.js'
+import { getScenarioDuration, listCommonPlanTraits } from '../campaign/outdated-plan.js'
 import type { AcceptingTest } from '../files/accepted.js'
 import { textOf } from '../files/project.js'
 import { readRegressions, type Regression } from '../files/regressions.js'
@@ -15,22 +13,8 @@ import { warnOfUnusedRegressions } from './orphans.js'
 import { findTestFilesWithFailures } from './find-regression-files.js'
 import { type TitledTest, withNumber } from './test-title.js'
 import { isWatchMode } from './typos.js'
-
-const computeShortHash = (value: unknown): string =>
-  createHash('sha256')
-    .update(JSON.stringify(value, (_, one: unknown) => (typeof one === 'bigint' ? String(one) : one)))
-    .digest('hex')
-    .slice(0, 6)
-
-/** Identifies a scenario independently of its name, by two hashes: one of the faults that it must tolerate, and one of its code. */
-function hashScenario(scenario: Scenario): string {
-  const { faults, faultModel, story } = scenario.options(scenario.parameters)
-  const outer = OuterStateSnapshot.earliest(scenario)
-  const script = Object.values(story ?? {}).map(String)
-  const claims = [typeof faults === 'function' ? faults.open : faults, faultModel, script]
-  const values = outer?.values().filter(([name]) => name !== '.name')
-  return `${computeShortHash(claims)}-${computeShortHash([outer?.sources(), values])}`
-}
+import { hashScenario } from './scenario-hash.js'
+import { type Gap } from '../../engine/input/gap.js'
 
 /** Identifies a test within its file. */
 export interface TestPosition {
@@ -38,6 +22,8 @@ export interface TestPosition {
   readonly id: string
   /** The names of all tests of the file, if they are known. */
   readonly tests?: readonly string[]
+  /** The stored failures of the file that no test runs. */
+  readonly gaps?: readonly Gap[]
   /** The vitest task. Present only for `simTest`. */
   readonly task?: VitestTask
   /** An error that captures the call site of `simTest`, which the running test's stack lacks. */
@@ -142,6 +128,7 @@ export class RegressionOwner {
     owner: this.mark,
     ...(this.isShared && { shared: true }),
     uses: listCommonPlanTraits(failure, this.scenario),
+    ...(failure.plan.duration === undefined && { duration: getScenarioDuration(failure, this.scenario) }),
   })
 
   /** The started tests that have the same name, but a different scenario. */
@@ -164,6 +151,15 @@ export class RegressionOwner {
   get isShared(): boolean {
     const { tests = [] } = this.position
     return tests.indexOf(this.test) !== tests.lastIndexOf(this.test) || this.namesakes.length > 0
+  }
+
+  /** Whether it is certain that no other test of the file stores failures under this name. */
+  get isOnlyOwner(): boolean {
+    return this.position.tests !== undefined && !this.isShared
+  }
+
+  get gaps(): readonly Gap[] {
+    return this.position.gaps ?? []
   }
 
   /** Returns whether a stored failure's scenario had the same faults and script as this scenario, or undefined if that was not stored. */

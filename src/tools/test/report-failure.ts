@@ -1,7 +1,6 @@
 /** Turns a campaign's findings into a failing test's error message and files. */
 import inspector from 'node:inspector'
 import { relative } from 'node:path'
-import { appendWarningCode } from '../../engine/input/index.js'
 import { isScriptOnlyFailure, isTypo } from './typos.js'
 import type { RunResult } from 'seedbed'
 import { runReport } from 'seedbed/report'
@@ -24,6 +23,9 @@ import { formatFailureMessage, type NotesByHeading } from './failure-message.js'
 import type { TestFiles } from './test-files.js'
 import { listNewFindings } from '../campaign/findings.js'
 import { printWarning } from '../../engine/input/warn.js'
+import { printStatus } from './status.js'
+import { checkFix, describeNearbyResult } from '../campaign/check-fix.js'
+import { RunReviewer } from '../campaign/run-reviewer.js'
 
 /** The test in which a failure was found. */
 export interface TestContext {
@@ -206,21 +208,28 @@ function chooseReplayCommand(
     : `run this test again with SEEDBED_SEED=${seed}`
 }
 
+/** Tries plans that are similar to one whose run has changed, because other timing can hide its bug. */
+async function searchNearReplay(failure: Failure, file: string, place: TestContext): Promise<FailedTestOutcome | undefined> {
+  const { code, signal } = place.job
+  const options = { parameters: code.parameters, strategy: code.strategy, signal }
+  const nearby = await checkFix(failure, new RunReviewer(place.job), options)
+  const text = `the run of ${file} has changed: ${describeNearbyResult(nearby, failure)}`
+  if (nearby.failed !== undefined) return reportRun(nearby.failed, place, text)
+  if (signal.aborted) return { verdict: 'undecided', message: `the search near ${file} was interrupted` }
+  for (const warning of nearby.warnings) printWarning(`seedbed: ${warning}`)
+  printStatus(`seedbed: ${text}`)
+  return undefined
+}
+
 /** Runs a failure file again. Returns undefined if it passes. */
 export async function reportReplay(
   failure: Failure,
   file: string,
-  { job, rerun }: TestContext,
+  place: TestContext,
 ): Promise<FailedTestOutcome | undefined> {
+  const { job, rerun } = place
   const { result, sameDigest } = await replay(failure, job.code.scenario, job.code.mutant)
-  if (!sameDigest)
-    printWarning(
-      appendWarningCode(
-        'replay-changed',
-        `seedbed: the run of ${file} has changed, so a pass does not show that its bug is gone`,
-      ),
-    )
-  if (result.verdict === 'pass') return undefined
+  if (result.verdict === 'pass') return sameDigest ? undefined : searchNearReplay(failure, file, place)
   // Tracing assignments reruns the failure. Skip it under a debugger, where it would hit each breakpoint again.
   if (inspector.url() === undefined) await traceAssignments(job.code, result)
   const again = { ...failure, ...(result.violations[0] && { violation: result.violations[0] }) }

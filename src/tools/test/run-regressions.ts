@@ -1,15 +1,18 @@
 import { existsSync } from 'node:fs'
 import type { RunResult } from 'seedbed'
 import type { Failure } from 'seedbed/search'
-import { appendWarningCode } from '../../engine/input/index.js'
-import { isSameConfiguration } from '../campaign/check-fix.js'
-import { type OutdatedFailure, detectOutdatedRegression } from '../campaign/outdated-plan.js'
+import { isSameConfiguration, withTestParameters } from '../campaign/check-fix.js'
+import { type OutdatedFailure, detectOutdatedRegression, withStoredDuration } from '../campaign/outdated-plan.js'
 import type { RunReviewer } from '../campaign/run-reviewer.js'
 import { idOf, type Regression, regressionsFile } from '../files/regressions.js'
 import type { AmbiguousRegression } from './regression-owner.js'
 import { type TestContext, type FailedTestOutcome, reportRun } from './report-failure.js'
 import { revealStored } from '../files/stored-failures.js'
 import { printWarning } from '../../engine/input/warn.js'
+import { asUnclearOwnerWarning } from '../files/unclear-owner.js'
+import { type Gap } from '../../engine/input/gap.js'
+import { advise } from '../files/advise.js'
+import { isEnvFlagSet } from './env-variables.js'
 
 /** A stored failure whose plan passes or is outdated, so that the test tries similar plans. */
 export type RegressionToSearch = Regression & { readonly outdated?: OutdatedFailure }
@@ -19,6 +22,9 @@ export const describeStoredFailure = (failure: Failure): string =>
 
 const revealLine = (line: Regression, file: string): Regression =>
   revealStored(line, `${file}#${idOf(line.failure)}`)
+
+const detectOutdated = (line: Regression, { job: { code } }: Pick<TestContext, 'job'>): Promise<OutdatedFailure | undefined> =>
+  detectOutdatedRegression({ ...line, failure: withStoredDuration(line, code.scenario) }, code)
 
 /** Collects the warnings about stored failures, so that those with the same text take one line. */
 class RegressionWarnings {
@@ -36,84 +42,111 @@ class RegressionWarnings {
   }
 }
 
-/** Runs the stored failures of a test. Returns the outcome of the first that fails the test, and those whose fix needs a search. */
-export function runStoredFailures(place: TestContext, reviewer: RunReviewer): ReturnType<typeof runEach> {
+interface StoredRuns {
+  /** The outcome of the first stored failure that fails the test. */
+  outcome?: FailedTestOutcome | undefined
+  /** The failures whose fix needs a search. */
+  readonly passing: RegressionToSearch[]
+  /** The failures that were not tested. */
+  readonly gaps: Gap[]
+}
+
+/** Runs the stored failures of a test. */
+export function runStoredFailures(place: TestContext, reviewer: RunReviewer): Promise<StoredRuns> {
   const warnings = new RegressionWarnings()
   return runEach(place, reviewer, warnings).finally(() => warnings.print())
 }
 
-async function runEach(
-  place: TestContext,
-  reviewer: RunReviewer,
-  warnings: RegressionWarnings,
-): Promise<{ outcome: FailedTestOutcome | undefined; passing: RegressionToSearch[] }> {
+async function runEach(place: TestContext, reviewer: RunReviewer, warnings: RegressionWarnings): Promise<StoredRuns> {
   const { code } = place.job
-  const file = regressionsFile(place.files.testFile)
-  const passing: RegressionToSearch[] = []
-  const { own, doubtful, ofOthers } = place.files.owner.classifyRegressions()
+  const { owner, testFile } = place.files
+  const file = regressionsFile(testFile)
+  const runs: StoredRuns = { passing: [], gaps: [...owner.gaps] }
+  const { own, doubtful, ofOthers } = owner.classifyRegressions()
   for (const line of ofOthers) place.files.markAsShared(line)
   for (const stored of own.filter(({ failure }) => failure.mutant === code.mutant?.name)) {
     const line = revealLine(stored, file)
-    const { failure } = line
-    if (!isSameConfiguration(failure, code.scenario, code)) {
-      warnings.add(
-        line,
-        appendWarningCode(
-          'stored-parameters-differ',
-          `was not run, because it has other parameters: ${JSON.stringify(failure.parameters)}. It is in ${file}`,
-        ),
-      )
-      continue
-    }
-    const outdated = await detectOutdatedRegression(line, code)
-    if (outdated !== undefined) {
-      if (!line.retired) passing.push({ ...line, outdated })
-      continue
-    }
-    const { last, failed, isExcused } = await reviewer.runStored(line)
-    if (failed) return { outcome: await reportStoredFailure(failed, line, place, file), passing }
-    if (isExcused) warnIfFixExcused(line, reviewer, file, warnings)
-    else if (isTested(line, last, file, warnings) && failure.verdict === undefined) passing.push(line)
+    const hasOwnParameters = !isSameConfiguration(line.failure, code.scenario, code)
+    runs.outcome = await (hasOwnParameters && !owner.isOnlyOwner
+      ? runWithTestParameters(line, place, reviewer, warnings)
+      : runOwnFailure(line, place, reviewer, runs))
+    if (runs.outcome !== undefined) return runs
   }
-  return { outcome: await runAmbiguousRegressions(doubtful, place, reviewer, warnings), passing }
+  return { ...runs, outcome: await runAmbiguousRegressions(doubtful, place, reviewer, warnings) }
 }
 
-function warnIfFixExcused(
+/** Runs a stored failure with its own parameters, and adds it to `passing` or `gaps` unless it fails. */
+async function runOwnFailure(
   line: Regression,
-  { known }: RunReviewer,
-  file: string,
-  warnings: RegressionWarnings,
-): void {
-  if (line.fixed === undefined || known!.rules.hasAccepted(line)) return
-  const text = `is marked as fixed in ${file}, but fails again. A known failure that belongs to no test excuses it. Accept that failure again while only its own bug is present`
-  warnings.add(line, appendWarningCode('fixed-failure-excused', text))
+  place: TestContext,
+  reviewer: RunReviewer,
+  { passing, gaps }: StoredRuns,
+): Promise<FailedTestOutcome | undefined> {
+  const file = regressionsFile(place.files.testFile)
+  const { failure } = line
+  const addGap = (code: Gap['code'], text: string): undefined =>
+    void gaps.push({ code, subject: idOf(failure), message: `${describeStoredFailure(failure)} ${text}` })
+  const outdated = await detectOutdated(line, place)
+  if (outdated !== undefined) {
+    if (line.retired) return undefined
+    passing.push({ ...line, outdated })
+    // The deep search finds the bug again or retires the plan.
+    if (isEnvFlagSet('SEEDBED_NEARBY')) return undefined
+    const command = advise.replay(`${file}#${idOf(failure)}`, { nearby: true })
+    return addGap(
+      'stored-plan-outdated',
+      `was not run, because it is outdated: ${outdated.reason}. To find its bug again, or to retire it: \`${command}\``,
+    )
+  }
+  const { last, failed, isExcused } = await reviewer.runStored(line)
+  if (failed) return reportStoredFailure(failed, line, place, file)
+  if (isExcused) {
+    if (line.fixed === undefined || reviewer.known!.rules.hasAccepted(line)) return undefined
+    return addGap(
+      'fixed-failure-excused',
+      `is marked as fixed in ${file}, but fails again. A known failure that belongs to no test excuses it. Accept that failure again while only its own bug is present`,
+    )
+  }
+  if (last.discarded)
+    return addGap(
+      'stored-seed-discarded',
+      `is not tested, because sim.assume discards its seed. If that is right, delete its line in ${file}`,
+    )
+  if (last.skippedRules?.includes(failure.violation.check))
+    return addGap(
+      'stored-rule-skipped',
+      `is not tested, because this conformance rule no longer applies to these processes. Add conformance: true, or delete its line in ${file}`,
+    )
+  if (failure.verdict === undefined) passing.push(line)
+  return undefined
 }
 
-/** Returns whether a run has applied the check of a stored failure. Warns if it has not. */
-function isTested(
-  line: Regression,
-  { discarded, skippedRules = [] }: RunResult,
-  file: string,
+/**
+ * Runs a stored failure that has other parameters, and may belong to another test with this name. Its own parameters could fail a correct
+ * test, so it gets those of this one.
+ */
+async function runWithTestParameters(
+  stored: Regression,
+  place: TestContext,
+  reviewer: RunReviewer,
   warnings: RegressionWarnings,
-): boolean {
-  const isSkipped = skippedRules.includes(line.failure.violation.check)
-  if (discarded)
-    warnings.add(
-      line,
-      appendWarningCode(
-        'stored-seed-discarded',
-        `is not tested, because sim.assume discards its seed. If that is right, delete its line in ${file}`,
-      ),
-    )
-  else if (isSkipped)
-    warnings.add(
-      line,
-      appendWarningCode(
-        'stored-rule-skipped',
-        `passes, because this conformance rule no longer applies to these processes. It is in ${file}`,
-      ),
-    )
-  return !discarded && !isSkipped
+): Promise<FailedTestOutcome | undefined> {
+  const { code } = place.job
+  const file = regressionsFile(place.files.testFile)
+  const line = { ...stored, failure: withTestParameters(stored.failure, code.scenario, code.parameters) }
+  const parameters = JSON.stringify(stored.failure.parameters)
+  if (!place.files.owner.mayBeOfOther(line) && !(await detectOutdated(line, place))) {
+    const { failed } = await reviewer.runStored(line, 'outside-scenario', true)
+    if (failed?.violations[0]?.check === line.failure.violation.check && failed.outsideModel.length === 0)
+      return reportRun(failed, place, `it was found before with ${parameters}, and runs first: ${file}`, 0)
+  }
+  warnings.add(
+    stored,
+    asUnclearOwnerWarning(
+      `was not run with its own parameters, ${parameters}, because it may belong to another test with this name. Give each test its own name, or delete its line in ${file}`,
+    ),
+  )
+  return undefined
 }
 
 /** Runs the failures that this test may have stored under another name or in another file. Plans with other faults cannot fail this test. */
@@ -138,16 +171,14 @@ async function runAmbiguousRegressions(
     if (!isElsewhere)
       warnings.add(
         line,
-        appendWarningCode(
-          'duplicate-test-name',
+        asUnclearOwnerWarning(
           `may belong to another test with this name, so no similar plans were run. Give each test its own name, and write it into the field "test" in ${file}`,
         ),
       )
     else if (testFile !== files.testFile && existsSync(testFile))
       warnings.add(
         line,
-        appendWarningCode(
-          'stored-test-moved',
+        asUnclearOwnerWarning(
           `is in ${file}, whose test file no longer has this test. Move its line`,
         ),
       )
@@ -167,7 +198,7 @@ async function reproduceRegression(
   const { failure } = line
   const claims = files.owner.hasSameFaults(line)
   if (claims === false || !isSameConfiguration(failure, job.code.scenario, job.code)) return undefined
-  if (await detectOutdatedRegression(line, job.code)) return undefined
+  if (await detectOutdated(line, { job })) return undefined
   if (claims) return (await reviewer.runStored(line, undefined, mayBeForeign)).failed
   const { last, failed } = await reviewer.runStored(line, 'outside-scenario', mayBeForeign)
   if (failed === undefined || failed.outsideModel.length > 0) return undefined
@@ -188,10 +219,14 @@ function reportStoredFailure(
   // After a change of the code, a smaller plan may show another bug, so the stored line stays as it is.
   if (isAsThen && shrinking && failed.digest === failure.digest) place.files.resumed = line
   const history = fixed && isAsThen ? 'a fixed failure has returned: ' : ''
+  const { code } = place.job
+  const parameters = isSameConfiguration(failure, code.scenario, code)
+    ? ''
+    : `. It keeps its parameters, ${JSON.stringify(failure.parameters)}. If you no longer support them, delete its line`
   return reportRun(
     failed,
     place,
-    `${history}it was found before, and runs first: ${file}`,
+    `${history}it was found before, and runs first: ${file}${parameters}`,
     isAsThen && place.files.resumed === undefined ? 0 : undefined,
   )
 }

@@ -1,7 +1,6 @@
 import type { CampaignResult, Failure } from 'seedbed/search'
 import type { Nearby } from '../../runs/search/nearby/search.js'
 import { formatCount } from '../../engine/input/format-count.js'
-import { appendWarningCode } from '../../engine/input/index.js'
 import { getHosting } from '../../runs/run/hosting.js'
 import { MAX_WORK } from '../../runs/run/work.js'
 import { getSharedWork } from '../../runs/search/work.js'
@@ -11,7 +10,7 @@ import {
   describeFailedAttempt,
   describeNearbyResult,
 } from '../campaign/check-fix.js'
-import type { OutdatedFailure } from '../campaign/outdated-plan.js'
+import { type OutdatedFailure, withStoredDuration } from '../campaign/outdated-plan.js'
 import type { RunReviewer } from '../campaign/run-reviewer.js'
 import { advise } from '../files/advise.js'
 import { idOf, type Regression, regressionsFile } from '../files/regressions.js'
@@ -20,6 +19,7 @@ import type { TestProgress } from './progress.js'
 import { type FailedTestOutcome, reportRun, type TestContext } from './report-failure.js'
 import { describeStoredFailure, type RegressionToSearch } from './run-regressions.js'
 import { printWarning } from '../../engine/input/warn.js'
+import { printStatus } from './status.js'
 
 interface FinishedCampaign {
   readonly reviewer: RunReviewer
@@ -76,7 +76,7 @@ async function searchEach(
       signal: job.signal,
       onRun,
     }
-    const nearby = await checkFix(outdated?.renewed ?? failure, reviewer, options)
+    const nearby = await checkFix(outdated?.renewed ?? withStoredDuration(line, job.code.scenario), reviewer, options)
     const { failed, runs, warnings, work = 0 } = nearby
     workLeft -= Math.min(share, work)
     for (const warning of warnings) printWarning(`seedbed: "${line.test}": ${warning}`)
@@ -145,17 +145,10 @@ function reportSearches(
       file,
       group.map(({ line }) => line.failure),
     )}\``
-    if (isDeep && group.every(({ isRecorded }) => isRecorded))
-      printWarning(appendWarningCode('stored-search-recorded', `${text}. This is recorded in ${file}`))
-    else if (group === outdated) {
-      const goal = isOne ? 'its bug again, or to retire it' : 'their bugs again, or to retire them'
-      printWarning(appendWarningCode('stored-plan-outdated', `${text}. To find ${goal}: ${command}`))
-    } else {
-      const commit = group.some(({ isRecorded }) => isRecorded)
-        ? `Commit ${isOne ? 'its' : 'their'} file. `
-        : ''
-      printWarning(appendWarningCode('stored-failure-passes', `${text}. ${commit}Search deeper: ${command}`))
-    }
+    const commit = group.some(({ isRecorded }) => isRecorded) ? `Commit ${isOne ? 'its' : 'their'} file. ` : ''
+    if (isDeep && group.every(({ isRecorded }) => isRecorded)) printStatus(`${text}. This is recorded in ${file}`)
+    // Otherwise an outdated plan is a gap.
+    else if (isDeep || group === passing) printStatus(`${text}. ${commit}Search deeper: ${command}`)
   }
 }
 
@@ -187,7 +180,7 @@ function summarizeSearches(all: readonly PassedSearch[]): string {
     const [{ nearby, line }] = all
     if (nearby.answer === 'unchecked')
       return `the stored failure ${describeNearbyResult(nearby, line.failure)}`
-    if (first) return `the stored failure passes ${runs}, but ${describeConcern(first)}`
+    if (first) return `the stored failure passes ${runs}, and ${describeConcern(first)}`
     return `the stored failure passes ${runs} (${nearby.answer === 'survived' ? 'its situation occurred again; ' : ''}no proof of a fix)`
   }
   const passes = `${all.length} stored failures pass ${runs} (no proof of a fix)`

@@ -10,10 +10,11 @@ import { quotedPath } from '../files/quoted.js'
 import { getCurrentTest, getTestNamePath, type VitestTask } from '../campaign/current-test.js'
 import { describeRunner, needsNoOptions } from '../test/describe-runner.js'
 import { TEST_OPTION_RULES } from '../test/options.js'
-import { collectOrphanWarnings } from '../test/orphans.js'
+import { examineOrphans } from '../test/orphans.js'
 import { readSimTest } from '../load/sim-test-call.js'
 import type { ParameterOverrides } from '../../runs/scenario/types.js'
 import { printWarning } from '../../engine/input/warn.js'
+import { type Gap } from '../../engine/input/gap.js'
 
 /** Options of `simTest`. @public */
 export interface SimTestOptions<G = Parameters> extends Omit<
@@ -130,6 +131,7 @@ function checkVitestVersion(): void {
 function defineTest(as: typeof test.skip, given: readonly unknown[], definition: Error): void {
   checkVitestVersion()
   const { name, scenario, options } = readSimTest<SimTestOptions>(given)
+  scenariosByName.set(name, [...(scenariosByName.get(name) ?? []), scenario])
   as(name, { timeout: getTestTimeout(options) }, ({ task, skip }) =>
     runTest(scenario, options, { task, skip }, definition),
   )
@@ -144,8 +146,7 @@ async function runTest(
   applyOptionRules('simTest', options, OPTION_RULES)
   const file = task.file.filepath
   const names = getTestNamePath(task)
-  const position = { id: task.id, tests: listTestNames(task.file), task, definition }
-  warnOfOrphans(task.file)
+  const position = { id: task.id, tests: listTestNames(task.file), task, definition, gaps: findOrphanGaps(task.file) }
   // Suggest a vitest command only if the runner had no options that this command would lack.
   const rerun = (failure: string | undefined): string => {
     const runner = describeRunner(getCurrentTest(task), file, names.join(' '))
@@ -164,13 +165,21 @@ async function runTest(
   })
 }
 
-/** The test files whose stored failures have been compared with their tests. */
-const filesCheckedForOrphans = new WeakSet<object>()
+/** The scenarios of the defined tests, by their names without those of their suites. */
+const scenariosByName = new Map<string, Scenario[]>()
 
-function warnOfOrphans(file: VitestTask & { readonly filepath: string }): void {
-  if (filesCheckedForOrphans.has(file)) return
-  filesCheckedForOrphans.add(file)
-  for (const warning of collectOrphanWarnings(file.filepath, listTestNames(file))) printWarning(warning)
+/** For each test file, its stored failures whose test is gone. */
+const gapsByFile = new WeakMap<object, Gap[]>()
+
+function findOrphanGaps(file: VitestTask & { readonly filepath: string }): Gap[] {
+  if (!gapsByFile.has(file)) {
+    const listScenarios = (task: VitestTask): Scenario[][] =>
+      task.tasks?.flatMap(listScenarios) ?? [scenariosByName.get(task.name) ?? []]
+    const { gaps, warnings } = examineOrphans(file.filepath, listTestNames(file), listScenarios(file))
+    gapsByFile.set(file, gaps)
+    for (const warning of warnings) printWarning(warning)
+  }
+  return gapsByFile.get(file)!
 }
 
 const listTestNames = (task: VitestTask): string[] =>

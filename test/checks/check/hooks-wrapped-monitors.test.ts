@@ -24,7 +24,7 @@ describe('a monitor that is an instance of a class keeps its hooks', () => {
     class MessageLimit {
       #count = 0
       sent() {
-        return ++this.#count > limit && 'too many messages'
+        return ++this.#count > limit ? 'too many messages' : undefined
       }
     }
     const check: Check = { name: 'limit', monitor: (view) => readingMonitor(view, new MessageLimit()) }

@@ -24,8 +24,8 @@ const withClocks = (limits: object) =>
               const [[then, own], now] = [last.get(node.id) ?? [0, 0], view.now()]
               last.set(node.id, [now, node.monotonic!()])
               return (
-                Math.abs(node.monotonic!() - own - (now - then)) > 0.01 * (now - then) + 0.01 &&
-                'too fast or slow'
+                Math.abs(node.monotonic!() - own - (now - then)) > 0.01 * (now - then) + 0.01 ?
+                'too fast or slow' : undefined
               )
             },
           }

@@ -110,7 +110,7 @@ const votes = scenario({
           received({ from, body }) {
             const first = known.get(from) ?? body.for
             known.set(from, first)
-            return first !== body.for && `${from} has voted for ${first} and for ${body.for}`
+            return first !== body.for ? `${from} has voted for ${first} and for ${body.for}` : undefined
           },
         }
       },

@@ -48,7 +48,7 @@ it('bad-certificate finds a service that does not check certificates', async () 
           'trusts-nobody',
           () =>
             ({ process }) =>
-              process?.exports?.heard?.() && 'it trusts an expired certificate',
+              process?.exports?.heard?.() ? 'it trusts an expired certificate' : undefined,
         ),
       ],
     })

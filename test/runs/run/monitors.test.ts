@@ -244,7 +244,7 @@ describe('the return value of a check', () => {
       'idle',
       () =>
         ({ process }) =>
-          process !== null && process.ticks > 99 && 'x',
+          process !== null && process.ticks > 99 ? 'x' : undefined,
     )
     const checks = [
       idle,

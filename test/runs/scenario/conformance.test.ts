@@ -50,7 +50,7 @@ const forbids = (name: string, isWrong: (count: number) => boolean): Check =>
     name,
     () =>
       ({ process }) =>
-        isWrong(process?.count ?? 0) && name,
+        isWrong(process?.count ?? 0) ? name : undefined,
   )
 const neverNegative = forbids('never-negative', (count) => count < 0)
 const stepsOfOne = conformance(forbids('steps-of-one', (count) => count > 1))

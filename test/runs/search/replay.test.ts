@@ -9,7 +9,7 @@ it('replay reproduces the recorded violation even if a newly added check fails f
       name,
       () =>
         ({ id, up }) =>
-          id === node && !up && `${id} is down`,
+          id === node && !up ? `${id} is down` : undefined,
     )
   const crashing = (...checks: ReturnType<typeof downAt>[]) =>
     scenario({

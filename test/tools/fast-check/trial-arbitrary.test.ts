@@ -24,9 +24,9 @@ class Payer {
 const keepsLargeSums = invariant<Account>('keeps-large-sums', () => {
   let most = 0
   return ({ id, process }) => {
-    if (id !== 'n1' || process === null) return false
+    if (id !== 'n1' || process === null) return
     most = Math.max(most, process.sum)
-    return most >= 50 && process.sum < most && 'the sum is lost'
+    return most >= 50 && process.sum < most ? 'the sum is lost' : undefined
   }
 })
 

@@ -17,8 +17,9 @@ import {
   regressionsFile,
   removeRegression,
 } from '../../../src/tools/files/regressions.js'
-import { collectOrphanWarnings, collectStrayFileWarnings } from '../../../src/tools/test/orphans.js'
+import { collectStrayFileWarnings, examineOrphans } from '../../../src/tools/test/orphans.js'
 import { lacksLinks } from '../../host.js'
+import { type Scenario, scenario } from 'seedbed'
 
 const failure = (seed: number, check: string): Failure => ({
   seedbed: 'failure',
@@ -69,11 +70,14 @@ describe('the stored failures of a test', () => {
     ])
   })
 
-  it('cause a warning if their test no longer exists', () => {
+  it('are a gap if their test no longer exists', () => {
     for (const test of ['old ring', 'star']) keepRegression(testFile, { test, failure: failure(0, 'a') })
-    expect(collectOrphanWarnings(testFile, ['new ring', 'star'])).toEqual([
-      expect.stringContaining('failures of "old ring"'),
-    ])
+    const other = scenario({ name: 'other', servers: { count: 1, process: class {} }, duration: 1, checks: [] })
+    const examine = (second: Scenario[]) => examineOrphans(testFile, ['new ring', 'star'], [[other], second])
+    expect(examine([other])).toMatchObject({ gaps: [{ code: 'stored-test-missing', subject: 'old ring' }], warnings: [] })
+    // A test with its scenario runs the failure, and so may a test that calls `assertPasses`.
+    for (const second of [[{ ...other, name: failure(0, 'a').scenario }], []])
+      expect(examine(second)).toEqual({ gaps: [], warnings: [expect.stringContaining('failures of "old ring"')] })
   })
 
   it('cause a warning if their test file no longer exists', () => {

@@ -11,7 +11,7 @@ const oneHolder = invariant<Till>('one-holder', () => {
   return ({ id, process }) => {
     if (process?.exports?.holds) holders.add(id)
     else holders.delete(id)
-    return holders.size > 1 && `${[...holders].join(' and ')} hold the lock at the same time`
+    return holders.size > 1 ? `${[...holders].join(' and ')} hold the lock at the same time` : undefined
   }
 })
 

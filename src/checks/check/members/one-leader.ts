@@ -1,5 +1,4 @@
-import { appendWarningCode } from '../../../engine/input/index.js'
-import { wrapDataCallback, InvalidReturnValue } from '../return-values.js'
+import { wrapDataCallback, InvalidReturnValue, UnusableCheck } from '../return-values.js'
 import { type Check, type NodeView, PASS, type RunView } from '../check.js'
 import { canJudge } from '../check-coverage.js'
 import { DefinitionSite } from '../definition-site.js'
@@ -35,10 +34,10 @@ const AMBIGUOUS_TERM_ZERO_MESSAGE =
  */
 class LeadershipReader<S> {
   private hasOtherFalsyValue = false
-  private readonly firstAnswers = new Map<NodeView, unknown>()
   /** The members for which the user's callback last returned 0, which may mean either "term 0" or "not a leader". */
   private readonly atZero = new Set<NodeView>()
-  private hasZeroTwice = false
+  /** Whether two members have returned 0 at once, which may mean "both lead term 0" or "neither leads". */
+  hasZeroTwice = false
 
   constructor(private readonly ask: LeadershipCallback<S>) {}
 
@@ -47,7 +46,6 @@ class LeadershipReader<S> {
     this.atZero.delete(member)
     if (state === undefined) return []
     const answer: unknown = callWithLeaseClock(member, (view) => this.ask(state, view))
-    if (!this.firstAnswers.has(member)) this.firstAnswers.set(member, answer)
     if (Array.isArray(answer) && answer.every(isLeaderTermOrLockName)) return answer
     if (answer === true || (answer && isLeaderTermOrLockName(answer))) return [answer]
     if (answer || Number.isNaN(answer)) throw new InvalidReturnValue(answer, EXPECTED_RETURN_VALUE)
@@ -56,21 +54,13 @@ class LeadershipReader<S> {
     if (answer === 0 && this.atZero.add(member).size > 1) this.hasZeroTwice = true
     return []
   }
-
-  /**
-   * Handles a run in which the user's callback returned 0 for two members at once, which may mean "both lead term 0" or "neither leads".
-   * If every member started with 0, the latter is likely, and a warning suffices. Otherwise the run is undecided.
-   */
-  classifyZero(): 'warn' | 'undecided' | undefined {
-    if (!this.hasZeroTwice) return undefined
-    return [...this.firstAnswers.values()].every((answer) => answer === 0) ? 'warn' : 'undecided'
-  }
 }
 
 /**
  * Checks that no two members lead, or hold the same lock, at the same time.
  *
- * A member that is down holds nothing. If a leader is replaced while it is paused, it has `within` ms after the pause to find that out.
+ * A member that is down holds nothing. If a leader is replaced while it is paused, it has `within` ms after the pause to find that out,
+ * and a pass reports these overlaps.
  * To prevent a vacuous pass, two different members must lead in turn in at least one run. The check does not require that a leader
  * returns after a fault.
  *
@@ -111,15 +101,11 @@ export function oneLeader<S = any>(holds: LeadershipCallback<S>, options: Member
       return {
         changed: (node) => leaders.changed(node),
         waits: () => (leaders.hasJudged ? leaders.hasRivals() : run.now() < run.fairPhase!.from + within),
-        doubts: () =>
-          claims.classifyZero() === 'warn'
-            ? [appendWarningCode('ambiguous-zero', AMBIGUOUS_TERM_ZERO_MESSAGE)]
-            : [],
         end() {
           const message = leaders.conflict()
           if (message !== undefined) return { verdict: 'fail', message }
-          if (claims.classifyZero() === 'undecided')
-            return { verdict: 'undecided', reason: `${CHECK_NAME} ${AMBIGUOUS_TERM_ZERO_MESSAGE}` }
+          if (claims.hasZeroTwice) throw new UnusableCheck(AMBIGUOUS_TERM_ZERO_MESSAGE)
+          if (leaders.longestOverlap !== undefined) run.excuse?.(describeOverlap(leaders.longestOverlap))
           if (leaders.members.length < 2)
             return createUndecidedResult(CHECK_NAME, 'there are fewer than two members')
           return leaders.hasJudged ? PASS : createVacuousResult(CHECK_NAME, 'no member has ever led')
@@ -129,8 +115,15 @@ export function oneLeader<S = any>(holds: LeadershipCallback<S>, options: Member
   }
 }
 
+function describeOverlap(ms: number): string {
+  const length = ms < 1000 ? 'less than 1 s' : ms < 10_000 ? '1 to 10 s' : 'more than 10 s'
+  return `two members led at the same time for ${length}, because one was held up`
+}
+
 class LeaderTracker {
   hasJudged = false
+  /** The longest time for which two members have led, and which a pause has excused, ms. */
+  longestOverlap: number | undefined
   /** For each member, the time at which it was first seen to hold each term or lock. */
   private readonly since = new Map<NodeView, ReadonlyMap<LeadershipClaim, number>>()
 
@@ -171,7 +164,11 @@ class LeaderTracker {
       if (claim === undefined) continue
       const both = [other, member]
       const times = both.map((one) => this.since.get(one)?.get(claim) ?? this.run.now())
-      if (both.some((one) => this.isExcused(one, Math.max(...times)))) continue
+      const begun = Math.max(...times)
+      if (both.some((one) => this.isExcused(one, begun))) {
+        this.longestOverlap = Math.max(this.longestOverlap ?? 0, this.run.now() - begun)
+        continue
+      }
       const [first, second] = both.map(({ id }, i) => `${id} since ${Math.round(times[i])} ms`)
       return `two members ${claim === true ? 'lead' : `hold ${JSON.stringify(claim)}`} at the same time: ${first}, and ${second}`
     }

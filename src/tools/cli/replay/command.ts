@@ -36,7 +36,7 @@ export function createReplayCommand(done: (exit: Exit) => void): Command {
     .option('--without-mutant', 'run the correct protocol instead of the mutant')
     .option(
       '--nearby',
-      'if the run passes now, try additional faults and similar plans: changed code may only hide the bug',
+      'if the run passes now, try additional faults and similar plans: other timing can hide a bug',
     )
     .option('--break <step>', 'stop in a debugger just before a step, given by its time: 205.5 or n3@205.5')
     .option('--report <file>', 'write a report as one HTML file')

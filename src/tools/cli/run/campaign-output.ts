@@ -33,6 +33,7 @@ import type { SavedOutage } from '../../campaign/findings.js'
 import { describeKnownFailures } from '../../campaign/known-failures.js'
 import { countKeptRuns } from '../../../runs/search/campaign-result.js'
 import { describeUntested } from '../../campaign/pass-line.js'
+import { describeExcuses } from '../../../runs/run/excuses.js'
 
 /** The outcome of a campaign, with the results of extra analyses such as `--causes`. */
 export interface CampaignOutput extends CampaignOutcome {
@@ -239,6 +240,7 @@ function formatNotices(job: RunJob, shown: CampaignOutput): string[] {
     ...formatWarnings(collectCampaignWarnings(result, isMaelstrom)),
     ...(result.failed > 0 ? [] : formatUnfiredTimers(result.longTimers)),
     ...(result.offer === undefined ? [] : [`${formatLabel('new')}${result.offer}`]),
+    ...describeExcuses(result.reached).map((text) => `${formatLabel('excused')}${text}`),
     ...(result.skippedRules ? [`${formatLabel('skipped')}${describeSkipped(result.skippedRules)}`] : []),
     ...formatGapReasons(shown.reasons),
     ...formatOptionalStates(result),

@@ -19,7 +19,7 @@ function observe(observations: Iterable<Observation>): string {
     const node = nodes.find(({ id }) => id === member)!
     node.process = { index, data }
     const message = monitor.changed!(node as never)
-    if (message) return message.split('\n')[0]
+    if (typeof message === 'string') return message.split('\n')[0]
     now++
   }
   const result = monitor.end!({ history: [], faults: {} })

@@ -123,7 +123,7 @@ describe('faults added to a scripted test respect the fault options of the scena
     (await run(story(of, script, { furtherFaults: 1 }), { seed: 0 })).verdict
 
   it('a spared node stays up', async () => {
-    const up: Check['monitor'] = () => ({ changed: ({ id, up }) => id === 'n1' && !up && 'n1 is down' })
+    const up: Check['monitor'] = () => ({ changed: ({ id, up }) => id === 'n1' && !up ? 'n1 is down' : undefined })
     expect(await verdictOf(ring(up, { faults: nemesis({ spare: ['n1'] }) }))).toBe('pass')
     expect(await verdictOf(ring(up, { faults: nemesis({ only: ['partition'] }) }))).toBe('pass')
     expect(await verdictOf(ring(up, { faults: nemesis() }))).toBe('fail')
@@ -131,7 +131,7 @@ describe('faults added to a scripted test respect the fault options of the scena
 
   it("the script's own crashes count towards the mostDown limit", async () => {
     const oneDown: Check['monitor'] = ({ nodes }) => ({
-      changed: ({ up }) => !up && nodes.filter((node) => !node.up).length > 1 && 'two are down',
+      changed: ({ up }) => !up && nodes.filter((node) => !node.up).length > 1 ? 'two are down' : undefined,
     })
     const crashing = async (sim: Sim) => {
       await sim.advance(50)
@@ -152,7 +152,7 @@ describe('faults added to a scripted test respect the fault options of the scena
         changed({ id, up }) {
           const isEarly = up && now() - (since.get(id) ?? -Infinity) < 29.99
           if (!up) since.set(id, now())
-          return isEarly && `${id} is back early`
+          return isEarly ? `${id} is back early` : undefined
         },
       }
     }
@@ -169,7 +169,7 @@ describe('faults added to a scripted test respect the fault options of the scena
         received({ from, to, body }: any) {
           const isOld = body.n < (last.get(from + to) ?? 0)
           last.set(from + to, body.n)
-          return isOld && 'overtaken'
+          return isOld ? 'overtaken' : undefined
         },
       }
     }

@@ -98,7 +98,7 @@ it('searchNearby tries no fault that lasts longer than the scenario allows', asy
           let since = 0
           return ({ up, incarnation }) => {
             if (!up) since = now()
-            return up && incarnation > 1 && now() - since > ms && 'n1 was down for too long'
+            return up && incarnation > 1 && now() - since > ms ? 'n1 was down for too long' : undefined
           }
         }),
       ],

@@ -77,7 +77,7 @@ const oneLeader: Check = {
       kinds: ['won'],
       noted({ id }, _kind, term: number) {
         if (!winners.has(term)) winners.set(term, id)
-        return winners.get(term) !== id && `${id} and ${winners.get(term)} both won term ${term}`
+        return winners.get(term) !== id ? `${id} and ${winners.get(term)} both won term ${term}` : undefined
       },
     }
   },

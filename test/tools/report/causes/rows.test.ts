@@ -63,7 +63,7 @@ const logsGrow: Check = {
       noted({ id }, _kind, length: number) {
         const before = lengths.get(id) ?? 0
         lengths.set(id, length)
-        return length < before && `${id} holds ${length} entry, after it held ${before}`
+        return length < before ? `${id} holds ${length} entry, after it held ${before}` : undefined
       },
     }
   },
@@ -202,7 +202,7 @@ describe("the steps in a protocol's failure report", () => {
       'one-leader',
       () =>
         ({ id, process }) =>
-          id === 'n2' && process?.role === 'leader' && 'n2 leads',
+          id === 'n2' && process?.role === 'leader' ? 'n2 leads' : undefined,
     )
     const fair = scenario({
       name: 'fair',

@@ -128,7 +128,7 @@ const relay = (laps: number, faults: Fault[] = []) =>
         'few-laps',
         () =>
           ({ process }) =>
-            process?.laps === laps && 'too many',
+            process?.laps === laps ? 'too many' : undefined,
       ),
     ],
   })

@@ -142,7 +142,7 @@ describe('a campaign warns about a check that cannot fail', { tags: ['long'] }, 
       'a maximum that is reset at each event',
       invariant<any>('c', () => ({ process }) => {
         const most = process?.served
-        return process?.served < most && 'fewer'
+        return process?.served < most ? 'fewer' : undefined
       }),
       'served: ',
     ],
@@ -259,7 +259,7 @@ describe('a campaign gives no "unable to fail" warning', { tags: ['long'] }, () 
         'c',
         () =>
           ({ readDisk }) =>
-            readDisk('receipts').length > 4 && 'too many',
+            readDisk('receipts').length > 4 ? 'too many' : undefined,
       ),
     ],
     [

@@ -39,7 +39,7 @@ function systemOf(
 const monitoring = (name: string, monitor: Check['monitor']): Check => ({ name, monitor })
 const itemOf = (node: any) => node.process.item
 
-const isOk = monitoring('is-ok', () => ({ changed: (node) => !itemOf(node).ok && 'the item is bad' }))
+const isOk = monitoring('is-ok', () => ({ changed: (node) => !itemOf(node).ok ? 'the item is bad' : undefined }))
 const endsOk = monitoring('is-ok', ({ nodes }) => ({
   end: () => (itemOf(nodes[0]).ok ? { verdict: 'pass' } : { verdict: 'fail', message: 'the item is bad' }),
 }))
@@ -134,7 +134,7 @@ describe.each(Object.entries(TESTS))('a %s', { tags: ['long'] }, (_, test) => {
               if (process.ticks === 2) structuredClone(process.item)
               const hasSkipped = process.ticks > previous + 1
               previous = process.ticks
-              return hasSkipped && 'a tick was skipped'
+              return hasSkipped ? 'a tick was skipped' : undefined
             },
           }
         }),
@@ -147,7 +147,7 @@ describe.each(Object.entries(TESTS))('a %s', { tags: ['long'] }, (_, test) => {
           changed({ id, process }: any) {
             const before = latest.get(id) ?? process.settings
             latest.set(id, process.settings)
-            return before !== process.settings && 'the settings were replaced'
+            return before !== process.settings ? 'the settings were replaced' : undefined
           },
         }))
       },
@@ -159,7 +159,7 @@ describe.each(Object.entries(TESTS))('a %s', { tags: ['long'] }, (_, test) => {
         return monitoring('is-kept', () => {
           before = undefined
           return {
-            changed: ({ process }: any) => (before ??= SETTINGS) !== process.settings && 'replaced',
+            changed: ({ process }: any) => (before ??= SETTINGS) !== process.settings ? 'replaced' : undefined,
           }
         })
       },
