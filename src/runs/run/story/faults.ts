@@ -69,6 +69,7 @@ export class StoryFaults {
   isDisturbed = false
   /** The scenario's written faults that have not begun. */
   private readonly awaited = new Set<Fault>()
+  private readonly begun: Fault[] = []
   private isOver = false
 
   constructor(
@@ -90,11 +91,18 @@ export class StoryFaults {
       world.schedule(toMicros(fault.at), () => {
         if (this.isOver) return
         this.awaited.delete(fault)
+        this.begun.push(fault)
         this.planned.push(fault)
         this.keep(() => this.act(fault, end), fault)
         begin()
       })
     }
+  }
+
+  /** Returns a line for a failure's message if written faults have begun, because its plan does not list them. */
+  describeWritten(): string[] {
+    const names = this.begun.map(({ fault, at }) => `${fault} at ${at} ms`)
+    return names.length === 0 ? [] : [`The story got the scenario's written faults: ${names.join(', ')}`]
   }
 
   /** Returns a gap for each written fault that would have begun after the story. */
