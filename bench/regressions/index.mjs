@@ -4,7 +4,7 @@
 //     --only NAME   selects a flaw, `tuned`, `later` or `deep`. It can be repeated
 //     --with DIR    also measures the built checkout in this folder, which has no deep search
 //     --quick       leaves out the deep searches
-//     --fixes       instead counts the correct and incomplete fixes that get the warning "may only hide the bug"
+//     --fixes       instead counts the correct and incomplete fixes after which a step of the failure no longer occurs
 //     --stages      compares the stages of the search at equal CPU time instead
 //     --cost        measures the CPU time of 50 fixed failures instead
 import { execFileSync } from 'node:child_process'

@@ -1,7 +1,7 @@
 /** Checks that may be right get a warning from a campaign. Checks that are right in an unusual way get none. */
 import assert from 'node:assert'
 import { expect, it } from 'vitest'
-import { callers, run, scenario, services, story, variant } from 'seedbed'
+import { callers, run, scenario, services, story } from 'seedbed'
 import { judgeCampaign } from 'seedbed/campaign'
 import {
   always,
@@ -35,11 +35,6 @@ const own = (hooks) => ({ name: 'own', monitor: () => hooks })
 const first = ({ nodes }) => nodes[0].process
 
 it.each([
-  [always('own', (moment) => first(moment).title), 'a string, which counts as true'],
-  [eventually('own', (moment) => first(moment).title), 'a string on its first call'],
-  [own({ sent() {}, recieved: () => 'wrong' }), 'recieved, which nothing calls; it may mean received'],
-  [own({ sent() {}, onEnd: () => 'wrong' }), 'onEnd, which nothing calls; it may mean end'],
-  [own({ sent: () => undefined, finish: () => 'wrong' }), 'has the function finish, which nothing calls'],
   [own({ kinds: ['opend'], noted: () => 'wrong' }), 'no process has noted opend'],
   [
     monitor('own', { start: 'a', states: { a: { on: { opend: { wrong: 'x' } } } } }),
@@ -69,18 +64,17 @@ class Counter {
     return this.add()
   }
   add() {
-    return ++this.count > 99 && 'too many'
+    return ++this.count < 100 || 'too many'
   }
 }
 
 it.each([
   never('own', ({ nodes }) => nodes.find(({ up }) => !up)),
-  eventually('own', ({ nodes }) => nodes.find(({ up }) => up)?.id),
   invariant(
     'own',
     () =>
       ({ incarnation }) =>
-        incarnation > 1 && 'it has restarted',
+        incarnation < 2 || 'it has restarted',
   ),
   invariant('own', () => ({ incarnation }) => { assert.ok(incarnation < 2) }), // prettier-ignore
   { name: 'own', monitor: () => new Counter() },
@@ -92,20 +86,28 @@ it.each([
 
 it.each([
   [own({ recieved: () => 'wrong' }), 'did you mean "received"?'],
+  [own({ sent() {}, recieved: () => 'wrong' }), 'Did you mean received?'],
+  [own({ sent() {}, onEnd: () => 'wrong' }), 'Did you mean end?'],
+  [own({ sent: () => undefined, finish: () => 'wrong' }), 'has the function finish, which is no hook'],
+  [eventually('own', (moment) => first(moment).title), 'returned "two words"; expected true or false'],
+  [always('own', (moment) => first(moment).stock), 'returned 1; expected true or false'],
+  [invariant('own', () => () => false), 'returned false; expected a string'],
   [{ name: 'own', monitor: async () => ({ end: () => 'wrong' }) }, 'returned a promise'],
   [monitor('own', { start: 'a', states: { a: { Hot: true } } }), 'did you mean "hot"?'],
-])('a monitor with a misspelt key or an async factory is rejected (case %#)', async (check, message) => {
+])('a check with a misspelt key, an async factory or an ambiguous result is rejected (case %#)', async (check, message) => {
   await expect(run(withChecks(check), { seed: 1 })).rejects.toThrow(message)
 })
 
-it('sim.until warns if its condition returns an empty array, which counts as true', async () => {
-  const { doubts } = await run(
-    story(withChecks(), (sim) => sim.until(() => sim.node('shop').process.orders)),
-    { seed: 1 },
-  )
-  expect(doubts).toEqual([
-    expect.stringMatching(/^an empty array counts as true.* at check-warnings\.test\.js:\d+ \[[a-z-]+\]$/),
-  ])
+it.each(['orders', 'title'])('sim.until rejects the value of %s, which would always count as true', async (field) => {
+  const waiting = story(withChecks(), (sim) => sim.until(() => sim.node('shop').process[field]))
+  await expect(run(waiting, { seed: 1 })).rejects.toThrow('expected true or false')
+})
+
+it.each([
+  [always('own', (moment) => first(moment).title), 'two words'],
+  [invariant('own', (run) => () => run.now() === 0), 'the check returned false'],
+])('a message is a violation, and so is false after true (case %#)', async (check, message) => {
+  expect((await run(withChecks(check), { seed: 1 })).violations).toMatchObject([{ check: 'own', message }])
 })
 
 it('a campaign warns about an unexercised check only if no run exercised it', async () => {
@@ -119,18 +121,6 @@ it('a campaign warns about an unexercised check only if no run exercised it', as
     expect.stringContaining('the check sold-at-most-once had nothing to check'),
   ])
   expect(await warningsOf(0.5)).toEqual([])
-})
-
-it('a campaign of few seeds warns if no client request succeeded', async () => {
-  const refusing = () => ({ serve: () => Promise.reject(new Error('forbidden')) })
-  const given = variant(withChecks(), {
-    server: refusing,
-    checks: [{ name: 'own', fairPhase: 1, monitor: () => ({}) }],
-  })
-  expect((await judgeCampaign(given, { seeds: 2 })).warnings).toEqual([
-    expect.stringContaining('[client-not-served]'),
-    expect.stringContaining('a client that was answered'),
-  ])
 })
 
 it('checkLinearizability rejects operations with a field "result" instead of "output"', () => {

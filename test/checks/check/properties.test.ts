@@ -142,10 +142,11 @@ describe('the never() check', () => {
 describe('the eventually() check', () => {
   const done = (within?: number) => eventually('done', says('done'), within === undefined ? {} : { within })
 
-  it('passes if its predicate was true once, with or without a recovery phase', async () => {
+  it('passes if its predicate was true once, but with a time limit only after the faults', async () => {
     const script: Script = { n1: [[50, 'done'], [51, 'not any more']] } // prettier-ignore
     expect((await judge(done(), script)).verdict).toBe('pass')
-    expect((await judge(done(500), script)).verdict).toBe('pass')
+    expect((await judge(done(500), script)).violations[0].message).toContain('only later moments count')
+    expect((await judge(done(500), { n1: [[50, 'done']] })).verdict).toBe('pass')
   })
 
   it('is undecided if its predicate stays false in a run without a recovery phase', async () => {
@@ -193,7 +194,7 @@ describe('the eventually() check', () => {
     const cut = [at(20).fault('corrupt-record', { node: 'n3' })]
     expect((await judge(done(500), { n3: [[200, 'done']] }, cut)).verdict).toBe('fail')
     expect((await judge(done(500), { n2: [[200, 'done']] }, cut)).verdict).toBe('pass')
-    expect((await judge(done(500), { n3: [[90, 'done']] }, cut)).verdict).toBe('pass')
+    expect((await judge(done(500), { n3: [[90, 'done']] }, cut)).verdict).toBe('fail')
     // What is true of the core alone is so from the moment the others are cut off.
     const nobody = eventually('nobody', ({ nodes, now }) => now >= 100 && nodes.length === 2, { within: 500 })
     expect(await judge(nobody, {}, cut)).toMatchObject({ verdict: 'pass', virtualMs: 100 })

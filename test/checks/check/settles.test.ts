@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { at, type Check, type Env, eventually, run, scenario, settles } from 'seedbed'
+import { at, type Check, type Env, run, scenario, settles } from 'seedbed'
 
 describe('the settles() check', () => {
   /** n1 leads during the times for which the function is true. */
@@ -73,17 +73,5 @@ describe('the settles() check', () => {
 
   it('requires the option `within`', () => {
     expect(() => settles('a-leader', hasLeader, {} as never)).toThrow('a-leader.within is required')
-  })
-
-  it('is recommended in a warning if an eventually() condition held only before the faults ended', async () => {
-    const once = eventually('a-leader', ({ nodes }) => nodes.some(({ process }) => process.leads), {
-      within: 500,
-    })
-    const doubtsOf = async (leads: (now: number) => boolean) =>
-      (await run(leading(once, leads), { seed: 1 })).doubts
-    expect([await doubtsOf((now) => now < 900), await doubtsOf(() => true)]).toEqual([
-      [expect.stringContaining('use settles')],
-      undefined,
-    ])
   })
 })

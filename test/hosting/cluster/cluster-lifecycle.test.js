@@ -171,7 +171,7 @@ describe('deployments of cluster versions', () => {
 
   test('upgrades and crashes together never stop more members than mostDown allows', async () => {
     const monitor = ({ nodes, now }) => ({
-      changed: () => now() > 10 && nodes.filter(({ up }) => !up).length > 1 && 'two are down',
+      changed: () => now() <= 10 || nodes.filter(({ up }) => !up).length <= 1 || 'two are down',
     })
     const faults = [nemesis({ only: ['crash'], mostDown: 1 }), deployment('members')]
     expect(

@@ -78,7 +78,7 @@ describe('a check with sent() and received() hooks', () => {
     expect((await run(watching(collecting().check), { seed: 1 })).digest).toBe(none.digest)
     const refuses = (hook: 'sent' | 'received'): Check => ({
       name: 'no-orders',
-      monitor: () => ({ [hook]: ({ kind }: MessageView) => kind === 'request' && 'an order' }),
+      monitor: () => ({ [hook]: ({ kind }: MessageView) => kind !== 'request' || 'an order' }),
     })
     const blamed = async (hook: 'sent' | 'received') =>
       (await run(watching(refuses(hook)), { seed: 1 })).violations

@@ -239,7 +239,7 @@ describe('the return value of a check', () => {
   const said = (answer: unknown) => () => answer as boolean
   const answers = (end: unknown): Check => ({ name: 'mine', monitor: () => ({ end: () => end as { verdict: 'pass' } }) }) // prettier-ignore
 
-  it('is not a violation if it is false, null, undefined or an empty string', async () => {
+  it('is not a violation if it is true, null, undefined or an empty string', async () => {
     const idle = invariant<Ticker>(
       'idle',
       () =>
@@ -248,7 +248,7 @@ describe('the return value of a check', () => {
     )
     const checks = [
       idle,
-      ...[false, null, undefined, ''].flatMap((nothing) => [found(nothing), answers(nothing)]),
+      ...[true, null, undefined, ''].flatMap((nothing) => [found(nothing), answers(nothing)]),
     ]
     expect(await run(ticking(checks), { seed: 1 })).toMatchObject({ verdict: 'pass', virtualMs: 100 })
   })
@@ -281,10 +281,10 @@ describe('the return value of a check', () => {
     )
   })
 
-  it('is coerced to a boolean for predicates: a node name or an array is true, and 0 is false', async () => {
+  it('may be a falsy value in place of false for predicates', async () => {
     const checks = [
-      always('named', said('n1')),
-      eventually('listed', said(['n1'])),
+      always('named', said(true)),
+      eventually('listed', said(true)),
       never('counted', said(0)),
     ]
     expect((await run(ticking(checks), { seed: 1 })).violations).toEqual([])

@@ -24,16 +24,20 @@ describe('a plan with a shorter duration than its scenario', () => {
     expect(upTo(short.trace!)).toEqual(upTo(trace!))
   })
 
-  it.each([0, -1, 3_001, NaN, '5' as unknown as number])(
+  it.each([0, -1, Infinity, NaN, '5' as unknown as number])(
     'is rejected when it lasts %s ms',
     async (duration) => {
       const refused = run(small, { seed: 1, plan: { ...idle, duration } })
       await expect(refused).rejects.toThrow(InputError)
       await expect(refused).rejects.toThrow(
-        "must be a positive number of milliseconds, at most the scenario's 3000",
+        "must be a positive number of milliseconds",
       )
     },
   )
+
+  it("may last longer than the scenario's duration", async () => {
+    expect((await run(small, { seed: 1, plan: { ...idle, duration: 4000 } })).virtualMs).toBeGreaterThan(4000)
+  })
 
   it('is rejected if a fault begins after its end', async () => {
     const crash = { fault: 'crash', node: 'n1', at: 800 } as const

@@ -83,15 +83,15 @@ describe('liveness deadlines', () => {
   })
 
   it.each([
-    [100, 0],
-    [5, 1],
+    [100, 'pass'],
+    [5, 'fail'],
   ])(
-    'of %d ms make eventually() emit %d warnings if a restarted server needs 15 ms',
-    async (limit, warnings) => {
+    'of %d ms make eventually() %s if a restarted server needs 15 ms',
+    async (limit, expected) => {
       const isGreeted = ({ nodes }: Moment) => nodes.some(({ process }) => process.isGreeted)
       const faults = ['n1', 'n2'].map((node): Fault => ({ at: 500, fault: 'crash', node }))
-      const { verdict, doubts = [] } = await play(faults, eventually('greets', isGreeted, { within: limit }))
-      expect([verdict, doubts.length]).toEqual(['pass', warnings])
+      const { verdict } = await play(faults, eventually('greets', isGreeted, { within: limit }))
+      expect(verdict).toBe(expected)
     },
   )
 

@@ -6,7 +6,6 @@ import {
   type Check,
   Durable,
   type Env,
-  eventually,
   kvWorkload,
   leadsTo,
   Refusal,
@@ -122,15 +121,6 @@ describe('the recovers check under load', () => {
       'drain',
     ])
   })
-
-  it('can be replaced by another liveness check, which the campaign result names', async () => {
-    const checks = [eventually('served', ({ now }) => now > 10, { within: 100 })]
-    const { result } = await judgeCampaign(
-      store(() => 1, { checks }),
-      { seeds: 1 },
-    )
-    expect(result.replacesRecovers).toBe('served')
-  })
 })
 
 describe('a liveness check that needs client traffic', () => {
@@ -170,20 +160,25 @@ describe('a liveness check that needs client traffic', () => {
   }
 
   it.each(Object.entries(kinds))(
-    'passes with extra requests and a warning, unless the option `load` is set: %s()',
+    'passes with extra requests only with `load: true`: %s()',
     async (_, make) => {
       const resultOf = (calls: number, more = {}) => run(breaker(make(more), calls), { seed: 1 })
-      expect(await resultOf(5)).toMatchObject({
-        verdict: 'pass',
-        doubts: [expect.stringContaining('only if clients keep sending requests')],
-      })
-      expect(await resultOf(5, { load: true })).not.toHaveProperty('doubts')
+      expect((await resultOf(5)).violations[0].message).toContain('only if clients keep sending requests')
+      expect((await resultOf(5, { load: true })).verdict).toBe('pass')
       expect((await resultOf(5, { load: false })).verdict).toBe('fail')
       expect((await resultOf(Infinity)).violations[0].message).toContain(
         'The check also fails if the clients go on',
       )
     },
   )
+
+  it('fails in some seeds if the one request that tests recovery is enough', async () => {
+    const verdictsOf = (more: object) =>
+      Promise.all([0, 1].map(async (seed) => (await run(breaker(kinds.settles(more), 1), { seed })).verdict))
+    expect(await verdictsOf({})).toEqual(['pass', 'fail'])
+    expect(await verdictsOf({ load: false })).toEqual(['pass', 'fail'])
+    expect(await verdictsOf({ load: true })).toEqual(['pass', 'pass'])
+  })
 
   it('fails with `load: false`, also if another check allows extra requests', async () => {
     const subject = breaker(

@@ -78,7 +78,7 @@ describe('extra client load in the recovery phase', () => {
   })
 
   it('does not hide a violation at the end of the run', async () => {
-    const many = { name: 'many', monitor: () => ({ end: ({ history }) => history.length < 15 && 'too few' }) }
+    const many = { name: 'many', monitor: () => ({ end: ({ history }) => history.length >= 15 || 'too few' }) }
     expect((await underLoad(shopWith(counter, [many]))).violations).toMatchObject([{ message: 'too few' }])
   })
 
@@ -114,7 +114,7 @@ describe('retrying a failed liveness check with extra requests', () => {
     'still fails a server that flushes only full batches of %i, unless the check sets load: true',
     async (size) => {
       const { violations } = await run(shopWith(counter, [ships(size)]), { seed: 1 })
-      expect(violations[0].message).toContain('More requests help only until they stop')
+      expect(violations[0].message).toContain('give the check { load: true }')
       expect((await run(shopWith(counter, [ships(size, { load: true })]), { seed: 1 })).verdict).toBe('pass')
     },
   )
@@ -166,8 +166,8 @@ describe('testing whether a check can fail by altering process data', () => {
     ['fail', ({ ids }) => ids.join(', ')],
     ['fail', ({ ids }) => ids.join(' ')],
     ['fail', ({ ids, count }) => `${ids[0]}: ${count}`],
-    ['pass', ({ owner }) => owner],
-    ['pass', ({ first, last }) => `${first} ${last}`],
+    ['fail', ({ owner }) => owner],
+    ['fail', ({ first, last }) => `${first} ${last}`],
   ])('gives the verdict %s if an always() predicate returns the string %s', async (verdict, describeShop) => {
     const shop = () => ({
       ...counter(),

@@ -20,7 +20,6 @@ import {
 import { failureOf } from 'seedbed/search'
 import { searchNearby } from '../../../../src/runs/search/nearby/search.js'
 import { describeTriedFaults } from '../../../../src/runs/run/further/extra-fault-counts.js'
-import { listOptionWarnings } from '../../../../src/runs/scenario/ignored-options.js'
 
 /** A scenario with one server, which is wrong when its field `isBroken` is true. */
 const single = (store: (env: Env) => object, faults: ScenarioOptions['faults']) =>
@@ -191,13 +190,6 @@ describe('setting() and rarely() in scripted tests and in searches of similar pl
     })
     const commands = operator({ every: [500, 900], gives: () => ({ node: 'store', command: 'break' }) })
     expect((await disturbed(single(obeying, [crashes, commands, fixed]))).verdict).toBe('fail')
-  })
-
-  it('a scripted test warns that it ignores scheduled faults other than settings, unless handOver is set', () => {
-    const of = single(batching([]), [nemesis(), fixed, at(10).pause('store')])
-    const warnings = (handOver: boolean) => listOptionWarnings(story(of, pay, { handOver }).options({}))
-    expect(warnings(false)).toEqual([expect.stringContaining('hand-written "pause". Begin')])
-    expect(warnings(true)).toEqual([])
   })
 })
 

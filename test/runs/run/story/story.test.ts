@@ -380,10 +380,40 @@ describe('Promise.race and other combinators in a scripted test', () => {
 
 describe('a test script may return', () => {
   passes('the result of a wait, even false', (sim) => sim.expire('n1', 'alarm'))
-  passes('results in a list', (sim) => Promise.all([sim.expire('n1', 'alarm'), sim.until(() => 'a text')]))
+  passes('results in a list', (sim) => Promise.all([sim.expire('n1', 'alarm'), sim.until(() => 'n1')]))
   passes('the error of a wait', (sim) => sim.ask('c1', -1).catch((error: unknown) => error))
   passes('the result of expect', (sim) => expect(sim.now).to.equal(0))
-  passes('a node name', (sim) => sim.servers[0].id)
+  passes('a string in an object', (sim) => ({ first: sim.servers[0].id }))
+
+  it.each([['lost'], ['not two'], [['lost']]])('an error message, such as %j', async (message) => {
+    expect((await play(() => message)).violations[0].message).toMatch(/^the story returned "(lost|not two)"/)
+  })
+})
+
+describe("a scenario's written fault", () => {
+  const crashing = scenario({ ...parts, faults: [at(50).crash('n2').lasting(20)] })
+  const script: Script = async (sim) => {
+    await sim.advance(60)
+    const isDown = !sim.node('n2').up
+    await sim.advance(20)
+    return { isDown, isBack: sim.node('n2').up }
+  }
+
+  it('begins and ends during the story', async () => {
+    const { returned, idle } = await play(script, crashing)
+    expect([returned, idle]).toEqual([{ isDown: true, isBack: true }, undefined])
+  })
+
+  it('is a gap if the story ends before it', async () => {
+    const { idle, faults } = await play((sim) => sim.advance(10), crashing)
+    expect(idle).toMatchObject([{ code: 'story-ignores-faults', subject: 'crash at 50' }])
+    expect(faults.crash?.effective ?? 0).toBe(0)
+  })
+
+  it('is left out of a plan of an earlier release', async () => {
+    const plan = { faults: [], operations: [], legacy: ['stories-ignore-faults' as const] }
+    expect((await run(story(crashing, script), { seed: 1, plan })).returned).toMatchObject({ isDown: false })
+  })
 })
 
 describe('a failure of a scripted test', () => {
@@ -468,7 +498,6 @@ it.each<[string, (sim: any) => unknown]>([
   ['the story returned async', () => async () => undefined],
   ['the story returned an iterator', function* () {}],
   ['the story returned the error "late"', () => new Error('late')],
-  ['the story returned "not two"', async (sim) => (await sim.ask('c1', 1)) === 2 || 'not two'],
   ['the story returned ."verdict"', () => ({ verdict: 'fail', message: 'no' })],
   [`but got NaN ${HERE}`, (sim) => Promise.allSettled([(async () => sim.advance(NaN))()])],
   ['sim.ask.within must be .* but got "5"', (sim) => sim.ask('c1', 1, { within: '5' })],

@@ -119,26 +119,6 @@ describe('a campaign warns about a check that cannot fail', { tags: ['long'] }, 
       'buyers[]: undefined',
     ],
     [
-      'false from an invariant',
-      invariant<any>(
-        'c',
-        () =>
-          ({ process }) =>
-            process?.served > 99 ? false : undefined,
-      ),
-      'served: ',
-    ],
-    [
-      'true from an invariant',
-      invariant<any>(
-        'c',
-        () =>
-          ({ process }) =>
-            (process?.served > 99) as false,
-      ),
-      'With altered data, it returned true',
-    ],
-    [
       'a maximum that is reset at each event',
       invariant<any>('c', () => ({ process }) => {
         const most = process?.served

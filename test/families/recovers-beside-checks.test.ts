@@ -21,13 +21,12 @@ import { TwoPhaseCoordinator, twoPhaseCommit } from 'seedbed/protocols/two-phase
 import { scenarios } from 'seedbed/scenarios'
 import { campaign, recordFailure, shrink } from 'seedbed/search'
 import { describe, expect, it } from 'vitest'
-import { findCustomLivenessCheck } from '../../src/runs/scenario/default-checks.js'
 import { sagaInvariants } from '../../protocols/saga/invariants/index.js'
 import { steadyInvariants } from '../../protocols/quorum-store/invariants/index.js'
 
-/** `REPLACED_SEEDS=300` runs that many fresh seeds of each correct system. */
-const SEEDS = process.env.REPLACED_SEEDS
-  ? { from: 900_000, seeds: +process.env.REPLACED_SEEDS }
+/** `RECOVERS_SEEDS=300` runs that many fresh seeds of each correct system. */
+const SEEDS = process.env.RECOVERS_SEEDS
+  ? { from: 900_000, seeds: +process.env.RECOVERS_SEEDS }
   : { seeds: 2 }
 
 const LISTS: [name: string, checks: readonly Check[], scenario: string][] = [
@@ -63,16 +62,12 @@ const deafAfterRestart =
     return process
   }
 
-const listWarnings = ({ doubts = [] }: { doubts?: readonly string[] }) =>
-  doubts.filter((text) => text.endsWith('[client-not-served]'))
-
-describe.each(LISTS)('%s, which replaces recovers', (_, checks, name) => {
+describe.each(LISTS)('%s, beside the default recovers', (_, checks, name) => {
   const ready = scenarios.find((one) => one.name === name)!
   const correct = variant(ready, { checks })
 
-  it('fails or warns if the servers ignore clients after a restart', async () => {
+  it('fails if the servers ignore clients after a restart', async () => {
     const parts = correct.options(correct.parameters)
-    expect(findCustomLivenessCheck(parts)).toBeDefined()
     const deaf = variant(correct, { server: deafAfterRestart(parts.servers.process) })
     const faults = Array.from({ length: parts.servers.count }, (_, i) => ({
       fault: 'crash' as const,
@@ -81,12 +76,12 @@ describe.each(LISTS)('%s, which replaces recovers', (_, checks, name) => {
       until: 210 + 20 * i,
     }))
     const result = await run(deaf, { seed: 1, plan: { faults, operations: [] } })
-    expect(result.violations[0]?.check === 'recovers' || listWarnings(result).length > 0).toBe(true)
+    expect(result.violations[0]?.check).toBe('recovers')
   })
 
-  it('passes the correct servers without a warning', async () => {
+  it('passes the correct servers', async () => {
     const result = await campaign(correct, SEEDS)
-    expect([result.failures, listWarnings(result)]).toEqual([[], []])
+    expect(result.failures).toEqual([])
   })
 })
 
@@ -119,7 +114,7 @@ describe('a transactionClient', () => {
   it.each(['open', 'requestCommit'])('violates recovers if the coordinator ignores "%s"', async (type) => {
     const { violations } = await run(selling(100, ignoring([type])), { seed: 1 })
     expect(violations).toMatchObject([
-      { check: 'recovers', message: expect.stringMatching(/^c1 received neither a commit nor an abort/) },
+      { check: 'recovers', message: expect.stringMatching(/^c1 (got nothing but errors|had no successful operation)/) },
     ])
   })
 
@@ -129,9 +124,8 @@ describe('a transactionClient', () => {
     expect([failure.violation.check, failure.plan.operations]).toEqual(['recovers', []])
   })
 
-  it('passes without a warning if the stock is sold out', async () => {
-    const result = await run(selling(0), { seed: 1 })
-    expect([result.verdict, listWarnings(result)]).toEqual(['pass', []])
+  it('violates recovers if every transaction aborts', async () => {
+    expect((await run(selling(0), { seed: 1 })).violations[0].check).toBe('recovers')
   })
 
   it('still needs a commit if the scenario lists recovers', async () => {
@@ -141,7 +135,7 @@ describe('a transactionClient', () => {
 
   it('gets 30 s, although the other checks have shorter limits', async () => {
     const result = await run(selling(100, ignoring(['open'], 20_000)), { seed: 1 })
-    expect([result.verdict, listWarnings(result)]).toEqual(['pass', []])
+    expect(result.verdict).toBe('pass')
   })
 })
 
@@ -161,13 +155,16 @@ describe('another client without a success', () => {
       ...more,
     })
 
-  it('gets a warning that names the check which replaces recovers', async () => {
-    const result = await run(silent(), { seed: 1 })
-    expect(result.verdict).toBe('pass')
-    expect(listWarnings(result)).toEqual([expect.stringMatching(/within 500 ms .* at-once replaces/)])
+  it('violates recovers beside another liveness check', async () => {
+    expect((await run(silent(), { seed: 1 })).violations[0].check).toBe('recovers')
   })
 
-  it('gets none without default checks', async () => {
-    expect(listWarnings(await run(silent({ defaultChecks: false }), { seed: 1 }))).toEqual([])
+  it('gives the other check no more time', async () => {
+    const late: Check = { name: 'late', fairPhase: 200, monitor: (view) => ({ end: () => ({ verdict: 'fail', message: `${view.now()}` }) }) }
+    expect((await run(silent({ checks: [late] }), { seed: 1 })).violations).toMatchObject([{ message: '300' }])
+  })
+
+  it('passes without default checks', async () => {
+    expect((await run(silent({ defaultChecks: false }), { seed: 1 })).verdict).toBe('pass')
   })
 })
