@@ -23,7 +23,7 @@ export interface Moment<P = any> {
   readonly now: number
 }
 
-/** Returns whether a condition holds after an event. A falsy value counts as false, and any other value than true is an error. @public */
+/** Returns whether a condition holds after an event. A falsy value counts as false. @public */
 export type Predicate<P = any> = (moment: Moment<P>) => boolean
 
 const NO_NOTES: readonly Note[] = []

@@ -1,5 +1,5 @@
 import { formatValue } from '../../engine/input/index.js'
-import { assertFunction, toBoolean, toTrueOrMessage } from './return-values.js'
+import { assertFunction, interpretAsBoolean, toBoolean, toTrueOrMessage } from './return-values.js'
 import { type Moment, PredicateInputBuilder, type Predicate } from './moment.js'
 import { type Check, type NodeView, type RunView, type SometimesMonitor } from './check.js'
 import { type LivenessOptions, parseLivenessLimit, toLoadFields, LivenessObligation } from './obligation.js'
@@ -38,7 +38,7 @@ export function always<P = any>(name: string, predicate: Predicate<P>): Check {
       wasTrue ||= found === true
       if (found === true) return undefined
       if (found === false) return `${DEFAULT_MESSAGES.isNoLongerTrue} ${describeEvent(node, moment)}`
-      return wasTrue || /\s/.test(found) ? found : found + STRING_IS_MESSAGE_HINT
+      return wasTrue ? found : found + STRING_IS_MESSAGE_HINT
     }
   })
 }
@@ -97,7 +97,8 @@ function describeEvent({ id, up }: NodeView, { notes }: Moment): string {
  */
 export function never<P = any>(name: string, predicate: Predicate<P>): Check {
   return createSafetyCheck<P>(name, predicate, () => (moment, node) =>
-    toBoolean(predicate(moment)) ? `${DEFAULT_MESSAGES.isTrue} ${describeEvent(node, moment)}` : undefined,
+    // Every truthy value is a violation, so none can pass by mistake.
+    interpretAsBoolean(predicate(moment)) ? `${DEFAULT_MESSAGES.isTrue} ${describeEvent(node, moment)}` : undefined,
   )
 }
 

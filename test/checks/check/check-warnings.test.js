@@ -104,7 +104,7 @@ it.each(['orders', 'title'])('sim.until rejects the value of %s, which would alw
 })
 
 it.each([
-  [always('own', (moment) => first(moment).title), 'two words'],
+  [always('own', (moment) => first(moment).title), expect.stringMatching(/^two words\n.*Boolean/)],
   [invariant('own', (run) => () => run.now() === 0), 'the check returned false'],
 ])('a message is a violation, and so is false after true (case %#)', async (check, message) => {
   expect((await run(withChecks(check), { seed: 1 })).violations).toMatchObject([{ check: 'own', message }])
