@@ -38,7 +38,7 @@ it.for([
   )
   const uncertain = await run({ BROKEN: 'disk' }, filter)
   expect(uncertain.verdicts).toContain('plain disk pass')
-  expect(uncertain.text).toContain('[known-failure-without-title]')
+  expect(uncertain.text).toContain('[stored-owner-unclear]')
 
   await run({ BROKEN: 'cache', LATE: 'disk', SEEDBED_ACCEPT: '1' })
   expect(project.read(file)).toMatch(
@@ -46,7 +46,7 @@ it.for([
   )
   const all = await run({ BROKEN: 'cache,disk', LATE: 'cache' })
   expect(all.verdicts).toEqual(onlyCachePasses)
-  expect(all.text).not.toContain('[known-failure-without-title]')
+  expect(all.text).not.toContain('[stored-owner-unclear]')
   const { verdicts } = await run({ BROKEN: 'cache,disk' }, filter)
   expect(verdicts.filter((line) => line.includes('disk'))).toEqual(
     GROUPS.map((group) => `${group} disk fail`),

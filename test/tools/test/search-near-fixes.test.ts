@@ -20,6 +20,7 @@ const paying = ({
   extra = {},
   file = 'charges',
   checks = [] as Check[],
+  duration = 1000,
 } = {}) =>
   scenario({
     name: 'paying',
@@ -50,7 +51,7 @@ const paying = ({
       request: ({ client, n }) => ({ order: client + n, amount: 1, ...extra }),
     }),
     faults: nemesis({ only: ['loss', 'crash'], ...faults }),
-    duration: 1000,
+    duration,
     checks: [{ ...recordedOnce(file, (order: string) => order), name: check }, ...checks],
   })
 
@@ -73,11 +74,12 @@ afterEach(() => {
   vi.restoreAllMocks()
 })
 
-/** Returns the warnings of a test, or its error. */
+/** Returns the warnings of a test and its lines about stored failures, or its error. */
 async function tested(code: Parameters<typeof paying>[0], seeds = 1): Promise<string> {
   const warn = vi.spyOn(console, 'warn').mockClear().mockReturnValue()
+  const log = vi.spyOn(console, 'log').mockClear().mockReturnValue()
   return assertPasses(paying(code), { file: 'pay.js', seeds, report: false }).then(
-    () => warn.mock.calls.join('\n'),
+    () => [...warn.mock.calls, ...log.mock.calls.filter(([text]) => text.includes('stored fail'))].join('\n'),
     ({ message }) => message,
   )
 }
@@ -89,6 +91,13 @@ async function storeFailures(count: number, marks: Partial<Regression> = {}): Pr
     keepRegression('pay.js', { test: 'paying', failure: failureOf(result, 'paying'), ...marks })
   }
 }
+
+it.each([200, undefined])('a stored plan with the duration %s keeps it if the scenario gets shorter', async (duration) => {
+  const operations = [{ ...first, at: 150 }]
+  const late = failureOf(await run(paying(), { seed: 0, plan: { ...plan, operations, duration }, trace: true }), 'paying')
+  keepRegression('pay.js', { test: 'paying', failure: late, duration: duration ? undefined : 1000 })
+  expect(await tested({ duration: 100 })).toContain('it was found before, and runs first')
+})
 
 it('a recorded failure lists its steps in causal order', () => {
   expect(failure.situation?.steps).toEqual([
@@ -119,10 +128,10 @@ it.each([
   expect((await searchNearby(failure, paying(code), undefined, { maxWork: 100_000 })).answer).toBe(answer)
 })
 
-it('a test warns once if its stored failure passes because one of its steps no longer occurs', async () => {
+it('a test says once that its stored failure passes because one of its steps no longer occurs', async () => {
   keepRegression('pay.js', { test: 'paying', failure })
   expect(await tested({ retries: 0 })).toMatch(
-    /^[^\n]*the step "bank gets a request from c1 again in one operation", which occurs neither with its plan nor with \d+ similar plans\. [^\n]* may only hide the bug\. Commit its file\. [^\n]* --nearby` \[stored-failure-passes\]$/,
+    /^[^\n]*the step "bank gets a request from c1 again in one operation", which occurs neither with its plan nor with \d+ similar plans\. [^\n]* prevents this step\. Commit its file\. [^\n]* --nearby`$/,
   )
   // The first search is recorded, so later tests are silent.
   expect(readRegressions('pay.js')[0].fixed).toBeDefined()
@@ -152,7 +161,7 @@ it.each([
 it('fixed failures take one line together, also after a refactoring', async () => {
   await storeFailures(3)
   expect(await tested({ remembers: 'disk' })).toMatch(
-    /^seedbed: "paying": 3 stored failures pass \d+ nearby runs \(no proof of a fix\)\. Commit their file\. Search deeper: `npx seedbed replay pay\.js\.seedbed\.json --nearby` \[stored-failure-passes\]$/,
+    /^seedbed: "paying": 3 stored failures pass \d+ nearby runs \(no proof of a fix\)\. Commit their file\. Search deeper: `npx seedbed replay pay\.js\.seedbed\.json --nearby`$/,
   )
   expect(await tested({ remembers: 'disk' })).toBe('')
   // The file gets another name, so no run has all stored steps.
@@ -165,10 +174,10 @@ it('fixed failures take one line together, also after a refactoring', async () =
   expect(await tested({ remembers: 'disk', check: 'single' })).toMatch(/^.* Check \w{8}: it is not tested.*$/)
 })
 
-it('outdated failures, and those with the same warning, take one line together', async () => {
+it('outdated failures are gaps, and those with the same warning take one line together', async () => {
   await storeFailures(3, { uses: ['requests {amount, order}'] })
   expect(await tested({ remembers: 'disk', extra: { currency: 1 } })).toMatch(
-    /^seedbed: "paying": 3 stored failures are outdated: the scenario no longer has requests \{amount, order\}\. .*$/,
+    /outdated: the scenario no longer has requests \{amount, order\}\..*untested: \['stored-plan-outdated:/s,
   )
   rmSync('pay.js.seedbed.json')
   for (const seed of [0, 1])
@@ -196,7 +205,7 @@ it('a test says so if the check of a stored failure has nothing to judge, but no
   await storeFailures(1)
   expect(
     await tested({ remembers: 'disk', check: 'single', checks: [needingRequests('once', 6)] }),
-  ).toContain('but the stored plan is undecided: once judged nothing')
+  ).toContain('and the stored plan is undecided: once judged nothing')
 })
 
 it('all stored failures of a test share one budget, which grows with its seeds', async () => {
