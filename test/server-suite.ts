@@ -172,7 +172,7 @@ export function serverSuite<Options>(server: Server<Options>, tested: ServerUnde
       await reference()
       const ends: Check = {
         name: 'ends-early',
-        monitor: (view) => ({ changed: () => view.now() > CRASH - 100 ? 'the run ends here' : undefined }),
+        monitor: (view) => ({ changed: () => (view.now() > CRASH - 100 ? 'the run ends here' : undefined) }),
       }
       const { violations } = await run(scenarioWith(ends), { seed: 3 })
       expect(violations.map(({ check }) => check)).toEqual(['ends-early'])

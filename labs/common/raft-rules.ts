@@ -37,9 +37,9 @@ export const electionRules: Check = betweenNodes({
       const sent = valueOf(terms, id, () => ({ incarnation, now: 0, before: 0 }))
       if (sent.incarnation !== incarnation) Object.assign(sent, { incarnation, before: sent.now })
       sent.now = Math.max(sent.now, term)
-      return (
-        term < sent.before ? `${id} sends a message of term ${sent.before}, restarts, and is in term ${term}` : undefined
-      )
+      return term < sent.before
+        ? `${id} sends a message of term ${sent.before}, restarts, and is in term ${term}`
+        : undefined
     }
 
     function votes(id: string, candidate: string, term: number): Finding {
@@ -51,10 +51,9 @@ export const electionRules: Check = betweenNodes({
       const first = valueOf(leaderOf, term, () => id)
       if (first !== id) return `${first} and ${id} both lead term ${term}`
       const count = new Set(votersOf.get(`${id} ${term}`)).add(id).size
-      return (
-        count <= servers.size / 2 ?
-        `${id} leads term ${term} with the votes of ${count} of ${servers.size} servers` : undefined
-      )
+      return count <= servers.size / 2
+        ? `${id} leads term ${term} with the votes of ${count} of ${servers.size} servers`
+        : undefined
     }
 
     return {
@@ -177,10 +176,9 @@ class Logs {
   /** A leader only appends to its log. */
   private has(id: string, leader: number, position: Position): Finding {
     const first = valueOf(this.reign(leader).terms, position.index, () => position.term)
-    return (
-      first !== position.term ?
-      `${id} leads term ${leader}, and replaces its entry ${position.index} of term ${first}` : undefined
-    )
+    return first !== position.term
+      ? `${id} leads term ${leader}, and replaces its entry ${position.index} of term ${first}`
+      : undefined
   }
 
   private sendsSnapshot(id: string, { term, snapshot }: any): Finding {
@@ -190,10 +188,9 @@ class Logs {
 
   private commits(id: string, index: number): Finding {
     const most = this.committed.length - 1
-    return (
-      index > most ?
-      `${id} commits entry ${index}, but only ${most} are confirmed by a majority, up to an entry of the leader's own term` : undefined
-    )
+    return index > most
+      ? `${id} commits entry ${index}, but only ${most} are confirmed by a majority, up to an entry of the leader's own term`
+      : undefined
   }
 
   private confirms(id: string, { term, matchIndex: index }: any): Finding {
@@ -214,9 +211,9 @@ class Logs {
     if (stored === undefined || stored.leader >= term || this.heard.get(id) !== stored.leader)
       return undefined
     const does = id === candidate ? 'asks for votes with a log that' : `votes for ${candidate}, whose log`
-    return (
-      isBehind(last, stored) ? `${id} has confirmed ${show(stored)}, and ${does} ends with ${show(last)}` : undefined
-    )
+    return isBehind(last, stored)
+      ? `${id} has confirmed ${show(stored)}, and ${does} ends with ${show(last)}`
+      : undefined
   }
 
   /** Finds the entries that the leader may commit. */
@@ -241,9 +238,9 @@ class Logs {
   /** A read need not be in the log. */
   private answers(id: string, request: any, answer: unknown): Finding {
     if (!('result' in Object(answer)) || request?.id === undefined || request.f === 'get') return undefined
-    return (
-      !this.committedIds.has(request.id) ? `${id} confirms the command ${request.id}, which is not committed` : undefined
-    )
+    return !this.committedIds.has(request.id)
+      ? `${id} confirms the command ${request.id}, which is not committed`
+      : undefined
   }
 }
 

@@ -68,12 +68,11 @@ export const certificatesAreSigned = (byzantine: readonly NodeId[]): Check =>
       const verify = (from: NodeId, certificate: QuorumCertificate | TimeoutCertificate): Finding => {
         const { view, voters } = certificate
         const subject = `${'block' in certificate ? certificate.block : 'the timeout'} in view ${view}`
-        return (
-          view > 0 ?
-          forged(`${from} sent a certificate for ${subject}`, voters, quorum, (id) =>
-            signers.has(subject, id),
-          ) : undefined
-        )
+        return view > 0
+          ? forged(`${from} sent a certificate for ${subject}`, voters, quorum, (id) =>
+              signers.has(subject, id),
+            )
+          : undefined
       }
       return {
         sent({ from, to, body }: MessageView<HotStuffMessage>) {

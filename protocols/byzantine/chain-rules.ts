@@ -31,7 +31,9 @@ class ChainRules extends ServerLog<never> {
   }
 
   protected crashed(): Finding {
-    return this.chain.length < this.length ? `has lost its block at height ${this.chain.length} in a crash` : undefined
+    return this.chain.length < this.length
+      ? `has lost its block at height ${this.chain.length} in a crash`
+      : undefined
   }
 }
 

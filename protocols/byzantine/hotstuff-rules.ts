@@ -67,10 +67,9 @@ class HotStuffRules extends HotStuffLog {
     if (message.type === 'timeout') return undefined
     this.proposed(message.block)
     if (this.leader(view) !== this.node.id) return 'out of turn'
-    return (
-      message.block.height - 1 !== this.tree.get(qc.block)?.height ?
-      'for a block that is no child of its certified block' : undefined
-    )
+    return message.block.height - 1 !== this.tree.get(qc.block)?.height
+      ? 'for a block that is no child of its certified block'
+      : undefined
   }
 
   /** The procedure `update` of Algorithm 4. */
@@ -103,10 +102,9 @@ class HotStuffRules extends HotStuffLog {
     const { view } = this.held
     if (this.known.view > view || (this.stored?.voted ?? 0) >= view) return undefined
     const isSafe = (id: string): boolean => (this.tree.get(id)?.justify.view ?? -1) >= this.locked
-    return (
-      this.proposals.get(view)?.every(isSafe) ?
-      `has a safe proposal in view ${view}, and has stored no vote for it` : undefined
-    )
+    return this.proposals.get(view)?.every(isSafe)
+      ? `has a safe proposal in view ${view}, and has stored no vote for it`
+      : undefined
   }
 
   protected override crashed(): Finding {

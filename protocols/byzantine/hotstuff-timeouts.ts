@@ -55,11 +55,9 @@ class HotStuffTimeouts extends HotStuffLog {
     this.alertedAt = this.chain.length
     this.entered.at = now
     const least = this.timeoutAfter(view - (this.chain.at(-1)?.view ?? 0) - 3)
-    return (
-      message.view === view &&
-      now - at < least - 1 ?
-      `gave up view ${view} after ${Math.round(now - at)} of ${Math.round(least)} ms` : undefined
-    )
+    return message.view === view && now - at < least - 1
+      ? `gave up view ${view} after ${Math.round(now - at)} of ${Math.round(least)} ms`
+      : undefined
   }
 
   protected override handled(): Finding {
@@ -79,7 +77,9 @@ class HotStuffTimeouts extends HotStuffLog {
     const missed = this.deadline.missed(now)
     const situation = `${known.view} ${held.view} ${this.stored?.voted} ${this.causes} ${isBusy}`
     this.deadline.set(situation, isBusy ? now + longest : Infinity)
-    return missed !== undefined ? `had not given up its view when its timeout ended at ${missed} ms` : undefined
+    return missed !== undefined
+      ? `had not given up its view when its timeout ended at ${missed} ms`
+      : undefined
   }
 
   protected override crashed(): Finding {

@@ -62,41 +62,37 @@ class TendermintRules extends TendermintLog {
     if (block.height !== height) return `with a block of height ${block.height}`
     if (validRound < this.valid.round)
       return `although it has a valid block of round ${this.valid.round} (line 16)`
-    return (
-      validRound >= 0 &&
-      !known.isQuorum('prevote', validRound, block.id) ?
-      `without the prevotes of its valid round ${validRound}` : undefined
-    )
+    return validRound >= 0 && !known.isQuorum('prevote', validRound, block.id)
+      ? `without the prevotes of its valid round ${validRound}`
+      : undefined
   }
 
   private wrongPrevote({ round, block }: Vote, log: HeightLog): Finding {
     const lock = lockOf(log)
     if (block === null) {
       const proposals = log.held.justified(round)
-      return (
-        proposals.length > 0 &&
-        proposals.every((one) => permits(lock, one)) ?
-        'although it had a good proposal (lines 23 and 29)' : undefined
-      )
+      return proposals.length > 0 && proposals.every((one) => permits(lock, one))
+        ? 'although it had a good proposal (lines 23 and 29)'
+        : undefined
     }
     const proposals = log.known.justified(round).filter((one) => one.block.id === block)
     if (proposals.length === 0)
       return 'without a proposal of the leader, or without the prevotes of its valid round (lines 22 and 28)'
-    return (
-      !proposals.some((one) => permits(lock, one)) ?
-      `against its lock of round ${lock!.round} (lines 23 and 29)` : undefined
-    )
+    return !proposals.some((one) => permits(lock, one))
+      ? `against its lock of round ${lock!.round} (lines 23 and 29)`
+      : undefined
   }
 
   private wrongPrecommit({ round, block }: Vote, log: HeightLog): Finding {
     const last = log.own.at(-1)
     if (last?.type !== 'prevote' || last.round !== round) return 'before its prevote'
     if (block === null)
-      return !mayTimeOut(log, 'prevote', round) ? 'without the prevotes of a quorum (lines 34 and 44)' : undefined
-    return (
-      log.known.prevoted(round)?.block.id !== block ?
-      'without its proposal and the prevotes of a quorum (line 36)' : undefined
-    )
+      return !mayTimeOut(log, 'prevote', round)
+        ? 'without the prevotes of a quorum (lines 34 and 44)'
+        : undefined
+    return log.known.prevoted(round)?.block.id !== block
+      ? 'without its proposal and the prevotes of a quorum (line 36)'
+      : undefined
   }
 
   protected override give(message: TendermintMessage): Finding {
@@ -160,10 +156,9 @@ class TendermintRules extends TendermintLog {
       (stored!.locked?.round !== lock.round || stored!.locked.block.id !== blockOf(lock))
     )
       return `does not have its lock of round ${lock.round} on disk`
-    return (
-      (stored!.valid?.round ?? -1) < this.valid.stored ?
-      `does not have its valid block of round ${this.valid.stored} on disk` : undefined
-    )
+    return (stored!.valid?.round ?? -1) < this.valid.stored
+      ? `does not have its valid block of round ${this.valid.stored} on disk`
+      : undefined
   }
 }
 

@@ -27,10 +27,9 @@ class TendermintTimeouts extends TendermintLog {
     const waited = this.run.now() - this.signedAt
     this.signedAt = this.run.now()
     const least = this.shortestWait(message, log)
-    return (
-      waited < least - 1 ?
-      `signed a ${shown(message)} after ${Math.round(waited)} ms of a timeout of ${least} ms` : undefined
-    )
+    return waited < least - 1
+      ? `signed a ${shown(message)} after ${Math.round(waited)} ms of a timeout of ${least} ms`
+      : undefined
   }
 
   /** Returns the sum of the timeouts that must have passed between the last signature and this one, ms. */
@@ -76,10 +75,9 @@ class TendermintTimeouts extends TendermintLog {
       last !== undefined && last.type !== 'proposal' && log.held.isQuorum(last.type, last.round)
     const wait = this.longestWait(log)
     this.deadline.set(`${height} ${log.own.length} ${log.held.joined} ${hasQuorum} ${wait}`, now + wait)
-    return (
-      missed !== undefined ?
-      `had not taken its next step at height ${height} when its timeout ended at ${missed} ms` : undefined
-    )
+    return missed !== undefined
+      ? `had not taken its next step at height ${height} when its timeout ended at ${missed} ms`
+      : undefined
   }
 
   protected override crashed(): Finding {

@@ -97,10 +97,9 @@ export const writersRenewLeases = (limit: number): Check => ({
         const lease = leases.get(`${from} ${body.file}`)
         if (lease === undefined || now - lease.renewed <= limit) return undefined
         lease.overdue ??= now
-        return (
-          now > lease.overdue ?
-          `${from} still writes ${body.file}, but has not renewed its lease since ${lease.renewed} ms` : undefined
-        )
+        return now > lease.overdue
+          ? `${from} still writes ${body.file}, but has not renewed its lease since ${lease.renewed} ms`
+          : undefined
       },
     }
   },
@@ -114,10 +113,9 @@ export const pipelinesAreKnown: Check = {
     sent({ from, body }: MessageView<DataRequest | null | undefined>) {
       if (body?.type !== 'write') return undefined
       const known = disksOf(run).files().get(body.file)?.stamp ?? 0
-      return (
-        body.stamp > known ?
-        `${from} writes ${body.value} in generation ${body.stamp} of ${body.file}, but the name node knows only generation ${known}` : undefined
-      )
+      return body.stamp > known
+        ? `${from} writes ${body.value} in generation ${body.stamp} of ${body.file}, but the name node knows only generation ${known}`
+        : undefined
     },
   }),
 }
@@ -188,12 +186,11 @@ export const closedFilesAreReadable: Check = {
         }
         if (body?.type === 'read') latest.get(from)?.asked.set(to, call)
         const { record, asked } = (kind === 'reply' && body === null && latest.get(to)) || {}
-        return (
-          record !== undefined &&
+        return record !== undefined &&
           asked?.get(from) === call &&
-          disksOf(run).replica(from, record.file).stamp === record.stamp ?
-          `${from} has generation ${record.stamp} of the closed file ${record.file}, but refuses to read it` : undefined
-        )
+          disksOf(run).replica(from, record.file).stamp === record.stamp
+          ? `${from} has generation ${record.stamp} of the closed file ${record.file}, but refuses to read it`
+          : undefined
       },
       end({ history }): CheckResult {
         for (const operation of history) {

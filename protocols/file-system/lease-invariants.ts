@@ -35,10 +35,9 @@ export const stampsAreStored: Check = {
         record?.stamp === stamp &&
         record.replicas.join() === replicas.join() &&
         (record.writer === null) === (type === 'close')
-      return (
-        !isStored ?
-        `the name node has accepted the ${type} of ${caller} for ${file}, but its disk has ${JSON.stringify(record)}` : undefined
-      )
+      return !isStored
+        ? `the name node has accepted the ${type} of ${caller} for ${file}, but its disk has ${JSON.stringify(record)}`
+        : undefined
     })
     return {
       received: answers.received,
@@ -90,36 +89,36 @@ export const leasesHold = ({
     const wrong = (file: string, before: string | null, writer: string | null): string | undefined => {
       const { from, type } = last.get(file) ?? {}
       if (before === null)
-        return (type !== 'open' || from !== writer) ? `${writer} got ${file} without opening it` : undefined
-      if (before === 'recovery') return writer !== null ? `${writer} got ${file} during its recovery` : undefined
+        return type !== 'open' || from !== writer ? `${writer} got ${file} without opening it` : undefined
+      if (before === 'recovery')
+        return writer !== null ? `${writer} got ${file} during its recovery` : undefined
       if (writer === null)
-        return (
-          (type !== 'close' || from !== before) ?
-          `${file} was closed without a recovery while ${before} had its lease` : undefined
-        )
+        return type !== 'close' || from !== before
+          ? `${file} was closed without a recovery while ${before} had its lease`
+          : undefined
       if (writer !== 'recovery') return `${writer} got ${file} while ${before} had its lease`
       const silence = Math.ceil(nameNode.monotonic!() - renewed.get(`${before} ${file}`)!)
       const limit = type !== 'open' ? hardLimit : from === before ? 0 : softLimit
-      return silence < limit ? `${before} has lost ${file} only ${silence} ms after it had renewed its lease` : undefined
+      return silence < limit
+        ? `${before} has lost ${file} only ${silence} ms after it had renewed its lease`
+        : undefined
     }
 
     const answers = replies<NameRequest, unknown>(({ caller, request: { type, file }, answer }) => {
       if (type !== 'open' && type !== 'stamp' && type !== 'pipeline') return undefined
       const writer = files().get(file)?.writer ?? null
       if (answer !== null)
-        return (
-          writer !== caller ?
-          `the name node has accepted the ${type} of ${caller}, but on its disk ${writer ?? 'nobody'} has ${file}` : undefined
-        )
+        return writer !== caller
+          ? `the name node has accepted the ${type} of ${caller}, but on its disk ${writer ?? 'nobody'} has ${file}`
+          : undefined
       if (type !== 'open' || writer === 'recovery') return undefined
       if (writer === null) return `${caller} did not get ${file}, although it is closed`
       const silence = Math.floor(
         (last.get(file)?.at ?? 0) - Math.max(started.at, renewed.get(`${writer} ${file}`)!),
       )
-      return (
-        silence > softLimit + SLACK ?
-        `${writer} keeps ${file} after ${silence} ms without a renewal, although ${caller} asks for it` : undefined
-      )
+      return silence > softLimit + SLACK
+        ? `${writer} keeps ${file} after ${silence} ms without a renewal, although ${caller} asks for it`
+        : undefined
     })
 
     return {

@@ -88,10 +88,9 @@ export const replicasAreFenced: Check = {
         const { file, stamp, values } = body
         const length = lengths.get(`${file} ${stamp}`) ?? values.length
         lengths.set(`${file} ${stamp}`, length)
-        return (
-          length !== values.length ?
-          `generation ${stamp} of ${file} ends with both ${length} and ${values.length} values` : undefined
-        )
+        return length !== values.length
+          ? `generation ${stamp} of ${file} ends with both ${length} and ${values.length} values`
+          : undefined
       },
       sent({ from, to, kind, call, body }: MessageView<unknown>) {
         const answered = kind === 'reply' && body ? calls.get(`${to} ${call}`) : undefined
@@ -106,10 +105,9 @@ export const replicasAreFenced: Check = {
         if (least < stamp)
           return `${from} has answered a ${type} in generation ${stamp} of ${file}, but its disk still allows older generations`
         const reported = type === 'stop' ? (body as ReplicaState).values.length : values.length
-        return (
-          reported !== values.length ?
-          `${from} has reported ${reported} values of ${file} to a recovery, but has ${values.length}` : undefined
-        )
+        return reported !== values.length
+          ? `${from} has reported ${reported} values of ${file} to a recovery, but has ${values.length}`
+          : undefined
       },
     }
   },

@@ -122,11 +122,10 @@ export const deadHostsGetNothing: Check = {
       received: announcements.record,
       sent({ from, to, kind }: MessageView) {
         const hosts = kind === 'request' ? announcements.of(from) : undefined
-        return (
-          hosts !== undefined &&
-          announcements.clockOf(from) - (hosts.get(to) ?? -Infinity) > LONGEST_SILENCE ?
-          `${from} sent a request to ${to}, which had not announced itself in the last ${LONGEST_SILENCE} ms` : undefined
-        )
+        return hosts !== undefined &&
+          announcements.clockOf(from) - (hosts.get(to) ?? -Infinity) > LONGEST_SILENCE
+          ? `${from} sent a request to ${to}, which had not announced itself in the last ${LONGEST_SILENCE} ms`
+          : undefined
       },
     }
   },

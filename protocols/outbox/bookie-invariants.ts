@@ -23,17 +23,15 @@ export const fencesHold: Check = {
         if (fenced.has(`${server} ${ledger}`)) return undefined
         fenced.add(`${server} ${ledger}`)
         const records = nodeOf(nodes, server).readDisk<BookieRecord>('entries')
-        return (
-          !records.some((one) => 'fenced' in one && one.fenced === ledger) ?
-          `${server} has fenced ledger ${ledger}, but not on its disk` : undefined
-        )
+        return !records.some((one) => 'fenced' in one && one.fenced === ledger)
+          ? `${server} has fenced ledger ${ledger}, but not on its disk`
+          : undefined
       }
       if (request.type !== 'add' || request.isRecovery || answer !== 'stored') return undefined
       const { ledger, entry } = request.added
-      return (
-        fenced.has(`${server} ${ledger}`) ?
-        `${server} has fenced ledger ${ledger}, and then stored its entry ${entry} for ${caller}` : undefined
-      )
+      return fenced.has(`${server} ${ledger}`)
+        ? `${server} has fenced ledger ${ledger}, and then stored its entry ${entry} for ${caller}`
+        : undefined
     })
   },
 }
@@ -70,11 +68,9 @@ export const bookiesRemember: Check = {
       ledgers.add(ledger)
       if (request.type === 'add') {
         stored.add(`${ledger}/${request.added.entry}`)
-        return (
-          !request.isRecovery &&
-          lost.has(ledger) ?
-          `${server} has lost its disk, and still accepts entries of ledger ${ledger}` : undefined
-        )
+        return !request.isRecovery && lost.has(ledger)
+          ? `${server} has lost its disk, and still accepts entries of ledger ${ledger}`
+          : undefined
       }
       if (request.type !== 'read' || (answer as ReadAnswer).found !== null) return undefined
       const denies = `${server} answers that it never had entry ${request.entry} of ledger ${ledger}`

@@ -43,11 +43,9 @@ export const reportsAreTrue: Check = {
           .some((one) => one.transaction === transaction)
         if (isCommitted !== (state === 'commit'))
           return `transaction ${transaction} was reported as "${state}", but it is ${isCommitted ? '' : 'not '}on disk`
-        return (
-          isCommitted &&
-          !stored.has(transaction) ?
-          `transaction ${transaction} has committed before its half message was stored` : undefined
-        )
+        return isCommitted && !stored.has(transaction)
+          ? `transaction ${transaction} has committed before its half message was stored`
+          : undefined
       },
     }
   },

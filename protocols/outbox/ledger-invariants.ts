@@ -134,9 +134,9 @@ export const ledgersHaveOneEnd: Check = {
           return `${caller} writes to ledger ${ledger}, which it has not created`
         const first = values.get(`${ledger} ${entry}`) ?? value
         values.set(`${ledger} ${entry}`, first)
-        return (
-          first !== value ? `entry ${entry} of ledger ${ledger} was written as "${first}" and as "${value}"` : undefined
-        )
+        return first !== value
+          ? `entry ${entry} of ledger ${ledger} was written as "${first}" and as "${value}"`
+          : undefined
       }
       if (request.type !== 'close' && !(request.type === 'create' && answer === true)) return undefined
       const { ledger } = request
@@ -146,20 +146,17 @@ export const ledgersHaveOneEnd: Check = {
       ]
       if (request.type === 'close') {
         const ends = endsOf(ledger)
-        return (
-          ends.join() !== String(answer) ?
-          `ledger ${ledger} ends at entry ${answer as number} for ${caller}, but on disk at ${ends.join(' and at ') || 'none'}` : undefined
-        )
+        return ends.join() !== String(answer)
+          ? `ledger ${ledger} ends at entry ${answer as number} for ${caller}, but on disk at ${ends.join(' and at ') || 'none'}`
+          : undefined
       }
       if (creators.has(ledger))
         return `ledger ${ledger} was created for ${creators.get(ledger)}, and again for ${caller}`
       creators.set(ledger, caller)
       if (log.at(-1)?.ledger !== ledger) return `ledger ${ledger} was created for ${caller}, but not on disk`
-      return (
-        ledger > 0 &&
-        endsOf(ledger - 1).length === 0 ?
-        `ledger ${ledger} was created while ledger ${ledger - 1} was open` : undefined
-      )
+      return ledger > 0 && endsOf(ledger - 1).length === 0
+        ? `ledger ${ledger} was created while ledger ${ledger - 1} was open`
+        : undefined
     })
   },
 }
@@ -193,10 +190,9 @@ export const recoveriesFindTheEnd = (enough: number): Check => ({
         const { from, body } = message
         if (body?.type !== 'close') return answers.sent(message)
         const count = denied.get(`${from} ${body.ledger} ${body.last + 1}`)?.size ?? 0
-        return (
-          count < enough ?
-          `${from} closes ledger ${body.ledger} at entry ${body.last}, but only ${count} fenced bookies have denied the next one instead of ${enough}` : undefined
-        )
+        return count < enough
+          ? `${from} closes ledger ${body.ledger} at entry ${body.last}, but only ${count} fenced bookies have denied the next one instead of ${enough}`
+          : undefined
       },
     }
   },

@@ -120,7 +120,9 @@ export const confirmationsAreDeep = (depth: number): Check => ({
         ({ payments }) => textOf(payments.filter(({ coin }) => coin === body.coin)) === textOf([body]),
       )
       const found = at < 0 ? 0 : chain.length - at
-      return found < depth ? `${from} confirmed ${textOf([body])} at depth ${found} instead of ${depth}` : undefined
+      return found < depth
+        ? `${from} confirmed ${textOf([body])} at depth ${found} instead of ${depth}`
+        : undefined
     },
   }),
 })
@@ -146,10 +148,9 @@ export const minersExtendTheLongestChain: Check = {
             blocks.findIndex((block) => block.id === id),
           ),
         )
-        return (
-          height <= highest.height ?
-          `${from} mined a block at height ${height}, although it had ${highest.id} at height ${highest.height}` : undefined
-        )
+        return height <= highest.height
+          ? `${from} mined a block at height ${height}, although it had ${highest.id} at height ${highest.height}`
+          : undefined
       },
     }
   },

@@ -63,7 +63,9 @@ class MinerLog {
 
   /** Returns the first rule that the miner has broken in its last event. */
   mistake(): string | false | undefined {
-    const wrong = this.readBlocks((block) => !this.orphans.delete(block.id) ? this.mistakeIn(block) : undefined)
+    const wrong = this.readBlocks((block) =>
+      !this.orphans.delete(block.id) ? this.mistakeIn(block) : undefined,
+    )
     this.sentTo.clear()
     if (wrong) return wrong
     for (const message of this.owed) return `has not sent ${message}`
@@ -74,9 +76,9 @@ class MinerLog {
         return `has not confirmed ${coin} to ${merchant}, although it is deep enough`
     if (!this.hasNewTip) return undefined
     const tip = this.node.readDisk<ChainState>('state').at(0)?.tip
-    return (
-      tip !== this.tip.id ? `follows ${tip}, although ${this.tip.id} was the first at the greatest height` : undefined
-    )
+    return tip !== this.tip.id
+      ? `follows ${tip}, although ${this.tip.id} was the first at the greatest height`
+      : undefined
   }
 
   /** Judges a block that the miner has found itself. */
@@ -164,11 +166,9 @@ export const blocksSurviveCrashes: Check = conformance(
         if (before !== undefined && (blocks.length < before.blocks || height < before.height))
           return `${node.id} has lost the end of its chain in a crash`
         const last = sent.get(node.id)
-        return (
-          last &&
-          !blocks.some(({ id }) => id === last) ?
-          `${node.id} has sent ${last}, and lost it in a crash` : undefined
-        )
+        return last && !blocks.some(({ id }) => id === last)
+          ? `${node.id} has sent ${last}, and lost it in a crash`
+          : undefined
       },
     }
   }),

@@ -59,9 +59,9 @@ export const answersMatchOplog: Check = conformance(
       if (readConcern === 'linearizable' && isEarlier(time, arrival))
         return `it had ${shown(arrival)} before the read`
       if (readConcern === 'local') return time.index < oplog.length ? 'it has newer entries' : undefined
-      return (
-        servers.filter((one) => has(one, time)).length < majorityOf(nodes) ? 'no majority has that entry' : undefined
-      )
+      return servers.filter((one) => has(one, time)).length < majorityOf(nodes)
+        ? 'no majority has that entry'
+        : undefined
     }
     return {
       received({ to, body }: Message) {
@@ -79,10 +79,9 @@ export const answersMatchOplog: Check = conformance(
         const wrong =
           command &&
           mistake(memberOf(from), command, answer, arrivals.get(`${from} ${to} ${body.serial}`) ?? START)
-        return (
-          wrong ?
-          `${from} answered the ${command.f} of ${command.key} by ${to} with ${shown(answer.operationTime)}, but ${wrong}` : undefined
-        )
+        return wrong
+          ? `${from} answered the ${command.f} of ${command.key} by ${to} with ${shown(answer.operationTime)}, but ${wrong}`
+          : undefined
       },
     }
   }),
@@ -114,9 +113,9 @@ class Inbox {
     const { command } = open
     if (command.f === 'get' && command.readConcern !== 'linearizable') {
       const visible = oplog[(command.readConcern === 'local' ? oplog.length : this.committed) - 1] ?? START
-      return (
-        !isEarlier(visible, command.afterClusterTime ?? START) ? 'it has the data that the session has seen' : undefined
-      )
+      return !isEarlier(visible, command.afterClusterTime ?? START)
+        ? 'it has the data that the session has seen'
+        : undefined
     }
     const needs = (open.needs ??= { term: this.term, index: oplog.length })
     if (needs.term < this.term) return 'it is no longer the primary'

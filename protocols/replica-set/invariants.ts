@@ -182,9 +182,9 @@ export const takeoversNeedPriority = (priorities: Readonly<Record<NodeId, number
   kind: 'guarantee',
   monitor: () => ({
     sent: ({ from, to, body }: MessageView<{ readonly type: string }>) =>
-      body.type === 'transferLeadership' &&
-      (priorities[from] ?? 1) <= (priorities[to] ?? 1) ?
-      `${from} asks to take over from ${to}, although its priority is not higher` : undefined,
+      body.type === 'transferLeadership' && (priorities[from] ?? 1) <= (priorities[to] ?? 1)
+        ? `${from} asks to take over from ${to}, although its priority is not higher`
+        : undefined,
   }),
 })
 

@@ -68,11 +68,9 @@ export const attemptsBeginAnew: Check = {
       const before = begun.get(server)
       begun.set(server, { attempt, incarnation })
       restored.add(`${server} ${attempt}`)
-      return (
-        before?.incarnation === incarnation &&
-        before.attempt >= attempt ?
-        `${server} has begun attempt ${attempt} after attempt ${before.attempt}` : undefined
-      )
+      return before?.incarnation === incarnation && before.attempt >= attempt
+        ? `${server} has begun attempt ${attempt} after attempt ${before.attempt}`
+        : undefined
     })
     return {
       received: answers.received,
@@ -94,9 +92,9 @@ export const attemptsBeginAnew: Check = {
         if (!log.some((entry) => 'attempt' in entry && entry.attempt >= attempt))
           return `attempt ${attempt} begins, but its number is not on disk`
         const isLast = sameValue(state, lastCheckpoint(run)?.states[to] ?? null)
-        return (
-          !isLast ? `${to} begins attempt ${attempt} with a state that is not that of the last checkpoint` : undefined
-        )
+        return !isLast
+          ? `${to} begins attempt ${attempt} with a state that is not that of the last checkpoint`
+          : undefined
       },
     }
   },
@@ -155,15 +153,14 @@ export const confirmedIsStored: Check = {
       if (answer !== 'stored' && answer !== 'done') return undefined
       const node = nodeOf(run.nodes, server)
       if (request.type === 'append')
-        return (
-          node.readDisk<StreamRecord>('input').findLast(({ id }) => id === request.record.id) === undefined ?
-          `${server} has confirmed ${request.record.id}, which is not on its disk` : undefined
-        )
+        return node.readDisk<StreamRecord>('input').findLast(({ id }) => id === request.record.id) ===
+          undefined
+          ? `${server} has confirmed ${request.record.id}, which is not on its disk`
+          : undefined
       const { type, transaction } = request
       const stored = node.readDisk<ResultsTransaction>(type === 'prepare' ? 'prepared' : 'results')
-      return (
-        stored.findLast((one) => one.transaction === transaction) === undefined ?
-        `${server} has confirmed the ${type} of ${transaction}, which is not on its disk` : undefined
-      )
+      return stored.findLast((one) => one.transaction === transaction) === undefined
+        ? `${server} has confirmed the ${type} of ${transaction}, which is not on its disk`
+        : undefined
     }),
 }

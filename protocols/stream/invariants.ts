@@ -129,10 +129,9 @@ export const punctualRecordsCount = ({ size, outOfOrderness }: EventTime): Check
         const records = recordsOf(from)
         if (isIdle && !judged.has(from)) judged.set(from, records.length)
         const lowest = records.reduce((latest, record) => Math.max(latest, record.time!), 0) - outOfOrderness
-        return (
-          time >= lowest ?
-          `${from} has sent the watermark ${time}, although a record of ${lowest} ms would still be punctual` : undefined
-        )
+        return time >= lowest
+          ? `${from} has sent the watermark ${time}, although a record of ${lowest} ms would still be punctual`
+          : undefined
       },
       end(): CheckResult {
         const punctual = new Map<number, number>()
@@ -233,11 +232,9 @@ export const watermarksFollowRecords = ({ outOfOrderness }: EventTime, idleTimeo
           return `${from} has sent the watermark ${element.time} after a record of ${source.latest} ms`
         const quiet = Math.round(nodeOf(nodes, from).monotonic!() - source.active)
         // The speed of a clock may change while its timer runs.
-        return (
-          element.isIdle &&
-          quiet < idleTimeout / 2 ?
-          `${from} is idle only ${quiet} ms after its last record` : undefined
-        )
+        return element.isIdle && quiet < idleTimeout / 2
+          ? `${from} is idle only ${quiet} ms after its last record`
+          : undefined
       },
     }
   },

@@ -134,7 +134,9 @@ export const deadGetNothing: Check = {
         if (since === undefined || kind !== 'request' || !shops.includes(to) || body.method === 'health')
           return undefined
         const down = run.now() - since
-        return down > NOTICED_AFTER ? `${to} has been down for ${down} ms, but still gets requests` : undefined
+        return down > NOTICED_AFTER
+          ? `${to} has been down for ${down} ms, but still gets requests`
+          : undefined
       },
     }
   },

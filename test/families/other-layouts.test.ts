@@ -92,7 +92,10 @@ describe('checks that read the disk files of the built-in servers', () => {
   })
 
   it("are skipped without disabling a user's check of other files", async () => {
-    const mine: Check = invariant('mine', () => (node) => node.readDisk('my-log').length > 0 ? 'written' : undefined)
+    const mine: Check = invariant(
+      'mine',
+      () => (node) => (node.readDisk('my-log').length > 0 ? 'written' : undefined),
+    )
     const { violations } = await run(variant(withFiles(sagaOrders, other), { checks: [mine] }), short)
     expect(violations).toMatchObject([{ check: 'mine' }])
   })

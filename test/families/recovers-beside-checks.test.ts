@@ -114,7 +114,10 @@ describe('a transactionClient', () => {
   it.each(['open', 'requestCommit'])('violates recovers if the coordinator ignores "%s"', async (type) => {
     const { violations } = await run(selling(100, ignoring([type])), { seed: 1 })
     expect(violations).toMatchObject([
-      { check: 'recovers', message: expect.stringMatching(/^c1 (got nothing but errors|had no successful operation)/) },
+      {
+        check: 'recovers',
+        message: expect.stringMatching(/^c1 (got nothing but errors|had no successful operation)/),
+      },
     ])
   })
 
@@ -160,8 +163,14 @@ describe('another client without a success', () => {
   })
 
   it('gives the other check no more time', async () => {
-    const late: Check = { name: 'late', fairPhase: 200, monitor: (view) => ({ end: () => ({ verdict: 'fail', message: `${view.now()}` }) }) }
-    expect((await run(silent({ checks: [late] }), { seed: 1 })).violations).toMatchObject([{ message: '300' }])
+    const late: Check = {
+      name: 'late',
+      fairPhase: 200,
+      monitor: (view) => ({ end: () => ({ verdict: 'fail', message: `${view.now()}` }) }),
+    }
+    expect((await run(silent({ checks: [late] }), { seed: 1 })).violations).toMatchObject([
+      { message: '300' },
+    ])
   })
 
   it('passes without default checks', async () => {

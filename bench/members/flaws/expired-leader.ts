@@ -53,9 +53,9 @@ const oneWriter: Check = {
       noted({ id }, _kind, own: Publication) {
         const other = all.find(({ term, time }) => (term - own.term) * (time - own.time) < 0)
         all.push(own)
-        return (
-          other !== undefined ? `${id} published in term ${own.term}, out of order with term ${other.term}` : undefined
-        )
+        return other !== undefined
+          ? `${id} published in term ${own.term}, out of order with term ${other.term}`
+          : undefined
       },
     }
   },

@@ -79,9 +79,9 @@ const leasesLast: Check = {
         if (kind === 'renewed') renewals.set(`${client} ${term}`, now)
         const renewed = renewals.get(`${client} ${term}`) ?? -Infinity
         const isEarly = kind === 'revoked' && now < renewed + TTL
-        return (
-          isEarly ? `${id} revoked the lease of ${client} ${Math.round(now - renewed)} ms after its renewal` : undefined
-        )
+        return isEarly
+          ? `${id} revoked the lease of ${client} ${Math.round(now - renewed)} ms after its renewal`
+          : undefined
       },
     }
   },

@@ -90,7 +90,9 @@ const freshHits: Check = {
       noted({ id }, kind, [key, version]: [string, number]) {
         const latest = confirmed.get(key) ?? 0
         if (kind === 'hit')
-          return version < latest ? `${id} served version ${version} of ${key} after ${latest} was confirmed` : undefined
+          return version < latest
+            ? `${id} served version ${version} of ${key} after ${latest} was confirmed`
+            : undefined
         confirmed.set(key, Math.max(latest, version))
         return undefined
       },

@@ -106,7 +106,9 @@ const noLostUpdate: Check = {
       noted(_node, _kind, [token, before]: [number, number]) {
         const other = tokens.get(before)
         tokens.set(before, token)
-        return other !== undefined ? `the holders of tokens ${other} and ${token} both added to ${before}` : undefined
+        return other !== undefined
+          ? `the holders of tokens ${other} and ${token} both added to ${before}`
+          : undefined
       },
     }
   },

@@ -124,7 +124,9 @@ export const agreement: Check = {
       noted({ id }, _kind, [index, what]: [number, string]) {
         const first = chosen.get(index) ?? what
         chosen.set(index, first)
-        return first !== what ? `${id} applied ${what} at ${index}, where another server applied ${first}` : undefined
+        return first !== what
+          ? `${id} applied ${what} at ${index}, where another server applied ${first}`
+          : undefined
       },
     }
   },

@@ -83,9 +83,9 @@ const observedRemove: Check = {
       const removed = new Set(events.flatMap(({ f, saw }) => (f === 'remove' ? saw : [])))
       const additions = events.filter((event) => event.f === 'add' && !removed.has(event.id))
       const expected = [...new Set(additions.map(({ element }) => element))].sort().join()
-      return (
-        elements.join() !== expected ? `${id} has {${elements.join()}}, but its updates give {${expected}}` : undefined
-      )
+      return elements.join() !== expected
+        ? `${id} has {${elements.join()}}, but its updates give {${expected}}`
+        : undefined
     },
   }),
 }

@@ -94,10 +94,9 @@ const differentIds: Check = betweenNodes({
         const first = firstOf.get(id) ?? { from, text }
         firstOf.set(id, first)
         if (first.from !== from) return `${first.from} and ${from} both send a text with the id ${id}`
-        return (
-          first.text !== text ?
-          `${from} sends ${shown(first.text)} and ${shown(text)} with the same id ${id}` : undefined
-        )
+        return first.text !== text
+          ? `${from} sends ${shown(first.text)} and ${shown(text)} with the same id ${id}`
+          : undefined
       },
     }
   },

@@ -47,7 +47,8 @@ class Ballots {
   sent({ kind, from, body }: MessageView): Finding {
     const server = this.servers.get(from)
     if (server === undefined) return undefined
-    if (kind === 'reply') return 'chosen' in Object(body) ? this.answers(from, JSON.stringify(body.chosen)) : undefined
+    if (kind === 'reply')
+      return 'chosen' in Object(body) ? this.answers(from, JSON.stringify(body.chosen)) : undefined
     const { type, ballot, accepted } = body ?? {}
     if (type === 'prepare') return this.uses(from, ballot)
     if (type === 'accept')
@@ -75,10 +76,9 @@ class Ballots {
     this.acceptors.set(key, acceptors)
     if (acceptors.size < this.majority) return undefined
     const first = (this.chosen ??= { ballot, value })
-    return (
-      first.value !== value ?
-      `two values are chosen: a majority has accepted ${first.value} with ballot ${first.ballot}, and a majority ${value} with ballot ${ballot}` : undefined
-    )
+    return first.value !== value
+      ? `two values are chosen: a majority has accepted ${first.value} with ballot ${first.ballot}, and a majority ${value} with ballot ${ballot}`
+      : undefined
   }
 
   private uses(id: string, ballot: number): Finding {
@@ -99,10 +99,9 @@ class Ballots {
       return `${id} proposes with ballot ${ballot}, which only ${reports.length} servers have promised`
     // The proposer may use any majority of the promises, so the one with the oldest reports decides what is safe.
     const latest = reports[this.majority - 1]
-    return (
-      latest > this.lastWith(value, id, ballot) ?
-      `a promise for ballot ${ballot} reports ${this.ballots.get(latest)?.value} with ballot ${latest}, and ${id} proposes ${value}` : undefined
-    )
+    return latest > this.lastWith(value, id, ballot)
+      ? `a promise for ballot ${ballot} reports ${this.ballots.get(latest)?.value} with ballot ${latest}, and ${id} proposes ${value}`
+      : undefined
   }
 
   /** Returns the ballots that the promises for this one report, with that of its proposer, from the lowest to the highest. */
@@ -138,9 +137,9 @@ class Ballots {
       )
       return proposed === value && acceptors.length >= this.majority
     })
-    return (
-      !isChosen ? `${id} answers that ${value} is chosen, but no majority has accepted it with one ballot` : undefined
-    )
+    return !isChosen
+      ? `${id} answers that ${value} is chosen, but no majority has accepted it with one ballot`
+      : undefined
   }
 }
 

@@ -30,11 +30,9 @@ const commitStays: Check = {
         if (id !== 'n1') return undefined
         const known: unknown = process?.decisions?.[ID]
         hasCommitted ||= known === 'commit'
-        return (
-          hasCommitted &&
-          known !== 'commit' ?
-          `n1 commits ${ID}, gets late messages about it, and its decision becomes ${String(known)}` : undefined
-        )
+        return hasCommitted && known !== 'commit'
+          ? `n1 commits ${ID}, gets late messages about it, and its decision becomes ${String(known)}`
+          : undefined
       },
     }
   },

@@ -21,9 +21,9 @@ function decides(transaction: Transaction, decision: Decision, how: string): Fin
   if (first.decision !== decision)
     return `${first.how} ${first.decision} ${id}, and then ${how} ${decision} it`
   const missing = participants.find((participant) => !yes.has(participant))
-  return (
-    decision === 'commit' && missing !== undefined ? `${how} commit ${id}, but ${missing} has not voted yes` : undefined
-  )
+  return decision === 'commit' && missing !== undefined
+    ? `${how} commit ${id}, but ${missing} has not voted yes`
+    : undefined
 }
 
 /**

@@ -262,11 +262,9 @@ export const answersShowTheCopy: Check = {
           if ((body as number) < 0) return `${what}, although its copy did not cover it`
         }
         const key = structureKey(body)
-        return (
-          key !== structureKey(value) &&
-          (request.f !== 'read' || key !== structureKey(before.value)) ?
-          `${what}, but its copy shows ${JSON.stringify(value)}` : undefined
-        )
+        return key !== structureKey(value) && (request.f !== 'read' || key !== structureKey(before.value))
+          ? `${what}, but its copy shows ${JSON.stringify(value)}`
+          : undefined
       },
     )
   },

@@ -81,11 +81,9 @@ export const certificatesAreSignedRightly: Check = conformance(
       if (issuer.until < until) return `${caller} got a certificate whose issuer expires before it`
       const distance = Math.round(issuer.until - (last ?? issuer.until))
       last = issuer.until
-      return (
-        distance !== 0 &&
-        distance < certificateTimes.issuerLife / 2 ?
-        `${server} replaced the certificate of its issuer after ${distance} ms` : undefined
-      )
+      return distance !== 0 && distance < certificateTimes.issuerLife / 2
+        ? `${server} replaced the certificate of its issuer after ${distance} ms`
+        : undefined
     }
   }),
 )

@@ -91,15 +91,13 @@ export const hostsKeepTheirVersions: Check = conformance(
     const lost = (host: NodeId, wanted: RunVersions | undefined): string | undefined => {
       const node = nodeOf(run.nodes, host)
       const [stored] = node.readDisk<RunVersions>('versions')
-      return (
-        wanted !== undefined &&
-        (stored?.number ?? 0) < wanted.number ?
-        `${host} has confirmed command ${wanted.number} for ${wanted.versions.join(', ')}, but its disk has ${stored ? `command ${stored.number}` : 'none'}` : undefined
-      )
+      return wanted !== undefined && (stored?.number ?? 0) < wanted.number
+        ? `${host} has confirmed command ${wanted.number} for ${wanted.versions.join(', ')}, but its disk has ${stored ? `command ${stored.number}` : 'none'}`
+        : undefined
     }
     return {
-      answers: (request, _answer, host) => request.type === 'run' ? lost(host, request) : undefined,
-      wrote: ({ id, up }) => up ? lost(id, confirmed.hosts.get(id)) : undefined,
+      answers: (request, _answer, host) => (request.type === 'run' ? lost(host, request) : undefined),
+      wrote: ({ id, up }) => (up ? lost(id, confirmed.hosts.get(id)) : undefined),
     }
   }),
 )

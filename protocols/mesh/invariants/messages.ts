@@ -43,7 +43,7 @@ export const checkOfRequests = <Q>(
       sent: (message: MessageView<Q>) =>
         message.kind === 'reply' ? replies.sent!(message) : asks?.(message.body, message),
       received: (message: MessageView<Q>) =>
-        message.kind !== 'reply' ? (replies.received!(message) || arrives?.(message.body, message)) : undefined,
+        message.kind !== 'reply' ? replies.received!(message) || arrives?.(message.body, message) : undefined,
     }
   },
 })

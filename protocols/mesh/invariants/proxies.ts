@@ -117,10 +117,9 @@ export const proxiesUseTheirConfiguration: Check = conformance(
         if (request.type === 'configure' && answer === true) {
           if (request.config.endpoints)
             timeouts.set(proxy, shortest(request.config.clusters ?? config.clusters))
-          return (
-            request.connection !== confirmed.connections.get(proxy) ?
-            `${proxy} accepted update ${request.number}, which was made for it before its restart` : undefined
-          )
+          return request.connection !== confirmed.connections.get(proxy)
+            ? `${proxy} accepted update ${request.number}, which was made for it before its restart`
+            : undefined
         }
         if (request.type !== 'get') return undefined
         const { status } = answer as WebAnswer
@@ -130,11 +129,9 @@ export const proxiesUseTheirConfiguration: Check = conformance(
         const { timeout, at, clock } = arrivals.get(proxy)!.get(request)!
         const waited = run.now() - at
         const hasDrifted = Math.abs(clockOf(proxy) - clock - waited) > 0.01
-        return (
-          !hasDrifted &&
-          waited < timeout - 1 ?
-          `${proxy} answered 504 after ${Math.round(waited)} ms, although its timeout is ${timeout} ms` : undefined
-        )
+        return !hasDrifted && waited < timeout - 1
+          ? `${proxy} answered 504 after ${Math.round(waited)} ms, although its timeout is ${timeout} ms`
+          : undefined
       },
     }
   }),
@@ -160,10 +157,9 @@ export const canariesGetTheirShare: Check = guarantee({
         requests++
         chosen += Number(isChosen)
         expected += share
-        return (
-          ratios.some((ratio) => ratio >= UNLIKELY) ?
-          `canaries got ${chosen} of ${requests} requests, and their weights say about ${Math.round(expected)}` : undefined
-        )
+        return ratios.some((ratio) => ratio >= UNLIKELY)
+          ? `canaries got ${chosen} of ${requests} requests, and their weights say about ${Math.round(expected)}`
+          : undefined
       },
     }
   }),

@@ -129,7 +129,9 @@ export const releasesGoStepByStep = (within: number): Check =>
                   )
             const missing = releases[release]?.migrations.find((one) => !migrated.has(JSON.stringify(one)))
             const wrong = early(release) ?? (to !== 'database' && missing && `${missing.type} is missing`)
-            return wrong ? `${from} sent ${to} a request for release ${release + 1}, although ${wrong}` : undefined
+            return wrong
+              ? `${from} sent ${to} a request for release ${release + 1}, although ${wrong}`
+              : undefined
           },
           unsettled: () =>
             wanted.every((one) => lacks(one, one))

@@ -111,14 +111,18 @@ export const clientsKeepRevisionsAndUids: Check = {
           return `${from} has asked only the silent ${to} since ${since} ms`
         const input = body?.input as Partial<ListQuery & WatchQuery & Removal>
         if (body?.method === 'remove' && (input.kind === 'Pod' || input.kind === 'Job'))
-          return input.uid === undefined ? `${from} deletes the ${input.kind} ${input.name} without its uid` : undefined
+          return input.uid === undefined
+            ? `${from} deletes the ${input.kind} ${input.name} without its uid`
+            : undefined
         const revision = input.since ?? input.atLeast
         if (revision === undefined) return undefined
         if (!watched.has(from)) watched.set(from, new Map())
         const kinds = String(input.kinds)
         const before = watched.get(from)!.get(kinds) ?? 0
         watched.get(from)!.set(kinds, revision)
-        return revision < before ? `${from} asked for revision ${revision} after it had seen ${before}` : undefined
+        return revision < before
+          ? `${from} asked for revision ${revision} after it had seen ${before}`
+          : undefined
       },
     }
   },
@@ -147,7 +151,9 @@ export const podsAreAdmitted = (webhook: string): Check => ({
           return undefined
         const left = consents.get(from) ?? 0
         consents.set(from, left - 1)
-        return left === 0 ? `${from} creates ${write.object.name} without the consent of ${webhook}` : undefined
+        return left === 0
+          ? `${from} creates ${write.object.name} without the consent of ${webhook}`
+          : undefined
       },
     }
   },

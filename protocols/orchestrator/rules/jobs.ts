@@ -26,10 +26,9 @@ export const jobsFollowTheirSchedule: Check = conformance(
         return `${nameOf(object)} was created, although ${owner.name} is suspended or deleted`
       if (time % period !== 0 || time > now || now - time > period + 1_000)
         return `${nameOf(object)} was created for the time ${time} ms, which is not the latest one`
-      return (
-        before.all('Job').some((job) => job.owner.uid === owner.uid && job.time === time) ?
-        `${nameOf(object)} is the second job for the time ${time} ms` : undefined
-      )
+      return before.all('Job').some((job) => job.owner.uid === owner.uid && job.time === time)
+        ? `${nameOf(object)} is the second job for the time ${time} ms`
+        : undefined
     }
   }),
 )
@@ -55,11 +54,9 @@ export const jobsBackOff: Check = conformance(
         if (!isCounted || (state === 'failed') !== failures > jobLimits.retries)
           return `${nameOf(object)} was ${state} with ${failures} failures, after ${old.failures} before`
         const pause = Math.round(run.now() - last)
-        return (
-          pause < pauseAfter(old.failures) &&
-          troubles.lastOf() < last - 5_000 ?
-          `${nameOf(object)} paused for only ${pause} ms after failure ${old.failures}` : undefined
-        )
+        return pause < pauseAfter(old.failures) && troubles.lastOf() < last - 5_000
+          ? `${nameOf(object)} paused for only ${pause} ms after failure ${old.failures}`
+          : undefined
       },
     }
   }),

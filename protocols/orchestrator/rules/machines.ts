@@ -19,11 +19,9 @@ export const probesDecideReadiness: Check = conformance(
         return revision.startsWith('bad') ? `${uid} became ready, although all its probes fail` : undefined
       }
       const time = Math.round(run.now() - (readySince.get(uid) ?? -Infinity))
-      return (
-        revision.startsWith('flaky') &&
-        time < FLAKY_READY - kubeletTimes.probe / 2 ?
-        `${uid} became unready after ${time} ms, before three probes in a row had failed` : undefined
-      )
+      return revision.startsWith('flaky') && time < FLAKY_READY - kubeletTimes.probe / 2
+        ? `${uid} became unready after ${time} ms, before three probes in a row had failed`
+        : undefined
     }
   }),
 )
@@ -44,10 +42,9 @@ export const removedPodsStop: Check = {
       ...removals.monitor(run),
       sent({ from, body }: MessageView<Partial<VolumeWrite> | null | undefined>) {
         const at = removedAt.get(body?.by ?? '') ?? Infinity
-        return (
-          run.now() - at > 2 * kubeletTimes.write ?
-          `${body?.by} on ${from} wrote to its volume, although its object was removed at ${at} ms` : undefined
-        )
+        return run.now() - at > 2 * kubeletTimes.write
+          ? `${body?.by} on ${from} wrote to its volume, although its object was removed at ${at} ms`
+          : undefined
       },
     }
   },
@@ -85,9 +82,9 @@ export const machinesGetTheirTime: Check = conformance(
         const now = run.now()
         if (object.kind === 'Lease') renewed.set(name, [now, renewed.get(name)?.[0] ?? 0])
         if (object.kind === 'Node' && !object.ready && objects.get('Node', name)?.ready)
-          return (
-            isCalm() && silenceOf(name) < grace ? `${name} counts as unreachable after ${silenceOf(name)} ms` : undefined
-          )
+          return isCalm() && silenceOf(name) < grace
+            ? `${name} counts as unreachable after ${silenceOf(name)} ms`
+            : undefined
         const machine = evicted(object, objects)?.node
         if (machine === undefined) return undefined
         const eviction = `${name} was evicted from ${machine}`
@@ -97,11 +94,9 @@ export const machinesGetTheirTime: Check = conformance(
           return `${eviction}, although most machines were silent until ${cutOff} ms`
         const other = lastEviction
         lastEviction = { machine, at: now }
-        return (
-          other.machine !== machine &&
-          now - other.at < monitor / 2 ?
-          `${eviction} at the same time as the pods of ${other.machine}` : undefined
-        )
+        return other.machine !== machine && now - other.at < monitor / 2
+          ? `${eviction} at the same time as the pods of ${other.machine}`
+          : undefined
       },
     }
   }),

@@ -54,7 +54,9 @@ export const releasesAreJudged = (app: string, canaries: number): Check => ({
         step = undefined
         withdrawn.add(last.revision)
         const hasFailed = answers.get(last.revision)?.some(({ isError }) => isError)
-        return !hasFailed ? `${last.revision} was withdrawn, although none of its answers was an error` : undefined
+        return !hasFailed
+          ? `${last.revision} was withdrawn, although none of its answers was an error`
+          : undefined
       }
       if (revision !== known.revision) {
         step = { revision, old: known.revision, at }
@@ -62,7 +64,9 @@ export const releasesAreJudged = (app: string, canaries: number): Check => ({
       }
       if (last === undefined || updated === known.updated) return undefined
       step = { ...last, at }
-      return at - last.at < WATCH ? `${revision} got all pods after only ${Math.round(at - last.at)} ms` : undefined
+      return at - last.at < WATCH
+        ? `${revision} got all pods after only ${Math.round(at - last.at)} ms`
+        : undefined
     })
     const replies = checkOfReplies<PodRequest, PodAnswer>('replies', () => ({ request, answer }) => {
       const revision = revisions.get(request.uid)
@@ -70,10 +74,9 @@ export const releasesAreJudged = (app: string, canaries: number): Check => ({
       if (!answers.has(revision)) answers.set(revision, [])
       answers.get(revision)!.push({ at: run.now(), isError: 'failed' in answer })
       if (revision !== step?.revision || run.now() > step.at + WATCH) return undefined
-      return (
-        isProven(answers.get(revision)!, answers.get(step.old) ?? [], run.now() - DELAY) ?
-        `${revision} was not withdrawn, although its errors were clear ${DELAY} ms ago` : undefined
-      )
+      return isProven(answers.get(revision)!, answers.get(step.old) ?? [], run.now() - DELAY)
+        ? `${revision} was not withdrawn, although its errors were clear ${DELAY} ms ago`
+        : undefined
     })
     return { ...changes.monitor(run), ...replies.monitor(run) }
   },

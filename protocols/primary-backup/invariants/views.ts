@@ -169,10 +169,9 @@ export const silentPrimariesAreReplaced: Check = {
         // Only time in which pings of a successor arrive counts, because the service may be paused or cut off.
         if (gap >= 0 && gap < silence) waited.ms += Math.min(gap, now - waited.at)
         waited.at = now
-        return (
-          waited.ms > PATIENCE * silence ?
-          `${service.id} has not heard ${head} for ${Math.round(waited.ms)} ms and keeps it as primary, although ${from} is in sync` : undefined
-        )
+        return waited.ms > PATIENCE * silence
+          ? `${service.id} has not heard ${head} for ${Math.round(waited.ms)} ms and keeps it as primary, although ${from} is in sync`
+          : undefined
       },
     }
   },

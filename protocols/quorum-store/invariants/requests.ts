@@ -335,10 +335,9 @@ export const quorumWritesSurvive: Check = {
         if (answer === undefined || answer.asked.command.f === 'get') return undefined
         newest.add(answer)
         const { server, client, command } = answer.asked
-        return (
-          answer.oldest === undefined ?
-          `${server} acknowledged the ${command.f} of ${client} for ${command.key}, but had sent it to no replica` : undefined
-        )
+        return answer.oldest === undefined
+          ? `${server} acknowledged the ${command.f} of ${client} for ${command.key}, but had sent it to no replica`
+          : undefined
       },
       end(): CheckResult {
         const hasOwnFiles = run.nodes.every((node) => node.readDisk('records').length === 0)

@@ -1,11 +1,6 @@
 /** Validates the monitor (the object of event hooks) of a check or coverage goal. A hook with a misspelt name would never be called. */
 import { isObjectPrototype } from '../../engine/input/any-realm.js'
-import {
-  isObject,
-  findSimilarWord,
-  formatValue,
-  unknownWord,
-} from '../../engine/input/index.js'
+import { isObject, findSimilarWord, formatValue, unknownWord } from '../../engine/input/index.js'
 import { requireDataReturnValue, UnusableCheck, InvalidReturnValue } from './return-values.js'
 
 /** The monitor hooks whose return value can report a violation, or that a coverage goal was reached. */

@@ -75,8 +75,7 @@ function createInvariant<P>(name: string, hook: 'changed' | 'wrote', watch: Node
           'its function is called once for each run, and must return a function that checks a node after each event: () => (node) => …',
         )
       return {
-        [hook]: (node: NodeView<P>) =>
-          isStatelessClient(node) ? undefined : judge(node),
+        [hook]: (node: NodeView<P>) => (isStatelessClient(node) ? undefined : judge(node)),
       }
     },
   }

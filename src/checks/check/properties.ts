@@ -96,9 +96,14 @@ function describeEvent({ id, up }: NodeView, { notes }: Moment): string {
  * @public
  */
 export function never<P = any>(name: string, predicate: Predicate<P>): Check {
-  return createSafetyCheck<P>(name, predicate, () => (moment, node) =>
-    // Every truthy value is a violation, so none can pass by mistake.
-    interpretAsBoolean(predicate(moment)) ? `${DEFAULT_MESSAGES.isTrue} ${describeEvent(node, moment)}` : undefined,
+  return createSafetyCheck<P>(
+    name,
+    predicate,
+    () => (moment, node) =>
+      // Every truthy value is a violation, so none can pass by mistake.
+      interpretAsBoolean(predicate(moment))
+        ? `${DEFAULT_MESSAGES.isTrue} ${describeEvent(node, moment)}`
+        : undefined,
   )
 }
 
@@ -248,10 +253,7 @@ function createLivenessCheck<P>(
   predicates: readonly Predicate<P>[],
   options: LivenessOptions,
   describeMissing: (since: number) => string,
-  watch: (
-    obligation: LivenessObligation,
-    run: RunView,
-  ) => LivenessObserver<P>,
+  watch: (obligation: LivenessObligation, run: RunView) => LivenessObserver<P>,
 ): Check {
   for (const predicate of predicates)
     assertFunction(`the predicate of ${formatValue(name)}`, predicate, EXAMPLE_PREDICATE)
@@ -264,7 +266,13 @@ function createLivenessCheck<P>(
     ...toLoadFields(options),
     monitor: (run: RunView) => {
       const moments = new PredicateInputBuilder<P>(run, true)
-      const obligation: LivenessObligation = new LivenessObligation(name, run, options, describeMissing, () => hint?.() ?? '')
+      const obligation: LivenessObligation = new LivenessObligation(
+        name,
+        run,
+        options,
+        describeMissing,
+        () => hint?.() ?? '',
+      )
       const { look, beforeDeadline, hint } = watch(obligation, run)
       return {
         noted: (node, kind, data) => void moments.noted(node, kind, data),

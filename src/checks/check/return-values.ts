@@ -175,7 +175,12 @@ export function interpretCheckResult(answer: CheckResult | string | boolean | nu
     const { verdict } = answer
     if (verdict === 'undecided' ? typeof answer.reason === 'string' : VERDICTS.includes(verdict))
       return answer
-  } else if (answer === undefined || answer === null || typeof answer === 'boolean' || typeof answer === 'string') {
+  } else if (
+    answer === undefined ||
+    answer === null ||
+    typeof answer === 'boolean' ||
+    typeof answer === 'string'
+  ) {
     const message = toViolationMessage(answer)
     return message === undefined ? { verdict: 'pass' } : { verdict: 'fail', message }
   }

@@ -59,10 +59,9 @@ export const noEndlessReplies: Check = {
         if (!sameValue(contentOf(cause.body), contentOf(body))) return undefined
         const times = (bounces.get(cause.body) ?? 0) + 1
         bounces.set(body, times)
-        return (
-          times >= BOUNCES ?
-          `${[from, to].sort().join(' and ')} have returned the same message ${formatValue(body.type)} to each other ${times} times without a pause. A reply needs another type than its request` : undefined
-        )
+        return times >= BOUNCES
+          ? `${[from, to].sort().join(' and ')} have returned the same message ${formatValue(body.type)} to each other ${times} times without a pause. A reply needs another type than its request`
+          : undefined
       },
     }
   },

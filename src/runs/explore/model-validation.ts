@@ -7,11 +7,7 @@ import {
   asInputError,
   InvalidReturnValue,
 } from '../../checks/check/return-values.js'
-import {
-  invalidValue,
-  isObject,
-  unknownWord,
-} from '../../engine/input/index.js'
+import { invalidValue, isObject, unknownWord } from '../../engine/input/index.js'
 import type { Model, Property } from './model.js'
 import type { DefinitionSite } from '../../checks/check/definition-site.js'
 

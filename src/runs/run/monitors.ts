@@ -237,7 +237,8 @@ export class Monitors {
     const { watcher } = hook
     if (hook.isOfState) return toBoolean(answer) ? this.reach(watcher.name) : undefined
     hook.hasHeld ||= answer === true
-    const message = answer === false && hook.hasHeld ? DEFAULT_MESSAGES.returnedFalse : toViolationMessage(answer)
+    const message =
+      answer === false && hook.hasHeld ? DEFAULT_MESSAGES.returnedFalse : toViolationMessage(answer)
     if (message === undefined) return
     const details = (watcher.monitor as Monitor).detailsOfFinding?.()
     const violation = { check: watcher.name, message, ...(details !== undefined && { details }) }

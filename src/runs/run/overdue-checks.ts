@@ -41,7 +41,13 @@ export async function retryIfOverdue(
     return appendToViolation(quiet, `. The check holds only if clients keep sending requests. ${LOAD_ADVICE}`)
   runs.exempt(quiet, 'added-load')
   const passing = [...excused, overdue.check]
-  const ofOthers = await retryIfOverdue(await attempt({ ignoredChecks: passing }), attempt, runs, load, passing)
+  const ofOthers = await retryIfOverdue(
+    await attempt({ ignoredChecks: passing }),
+    attempt,
+    runs,
+    load,
+    passing,
+  )
   if (ofOthers.verdict === 'fail') return ofOthers
   return (ofOthers.doubts ?? []).filter((text) => !loaded.doubts?.includes(text)).reduce(withWarning, loaded)
 }
@@ -61,5 +67,8 @@ export async function retryWhenIdle(
   if (idle.verdict === 'undecided') runs.exempt(idle, 'added-load')
   if (idle.verdict !== 'fail') return passed
   if (idle.overdue?.check !== idle.violations[0].check) return idle
-  return appendToViolation(idle, `. The check holds only if clients send requests after the faults. ${LOAD_ADVICE}`)
+  return appendToViolation(
+    idle,
+    `. The check holds only if clients send requests after the faults. ${LOAD_ADVICE}`,
+  )
 }

@@ -244,7 +244,11 @@ function markUnconfirmed(outcome: RunOutcome): RunOutcome {
  *
  * @throws InputError if the duration of the plan is not positive
  */
-export function withPlanDuration(parts: ScenarioOptions, { duration }: Plan, field = 'duration'): ScenarioOptions {
+export function withPlanDuration(
+  parts: ScenarioOptions,
+  { duration }: Plan,
+  field = 'duration',
+): ScenarioOptions {
   if (duration === undefined) return parts
   if (typeof duration === 'number' && duration > 0 && duration < Infinity) return { ...parts, duration }
   throw invalidValue(field, 'a positive number of milliseconds', duration)

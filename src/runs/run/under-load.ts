@@ -230,8 +230,7 @@ export function getLoadOptions(
 ): RecoveryLoadOptions | undefined {
   if (plan.load === undefined || !canExtendWorkload(parts)) return undefined
   const within = when === 'before' ? getRecoveryTimeout(parts) : 0
-  if (within === undefined || (when === 'before' && !hasSteadyLoad(plan)))
-    return undefined
+  if (within === undefined || (when === 'before' && !hasSteadyLoad(plan))) return undefined
   const gap = parts.duration / getExtraRequests(parts.clients!.workload)!.count
   return { when, together: plan.load === 'together', gap, within, judged: SAMPLE_SIZE }
 }

@@ -109,7 +109,10 @@ export const getScenarioDuration = ({ parameters }: Failure, scenario: Scenario)
   scenario.options(configure(scenario, parameters)).duration
 
 /** Returns the failure of a line, with the duration that it had if the scenario now has another. */
-export function withStoredDuration({ failure, duration }: Pick<Regression, 'failure' | 'duration'>, scenario: Scenario): Failure {
+export function withStoredDuration(
+  { failure, duration }: Pick<Regression, 'failure' | 'duration'>,
+  scenario: Scenario,
+): Failure {
   if (duration === undefined || failure.plan.duration !== undefined) return failure
   const timed = { ...failure, plan: { ...failure.plan, duration } }
   const isValid = findValidationError(timed, scenario) === undefined

@@ -85,7 +85,10 @@ export class RunReviewer {
    */
   async runStored(line: Regression, exemption?: Exemption, mayBeForeign = false): Promise<StoredRun> {
     const scenario = withExemption(this.scenario, exemption)
-    const options = { ...toRerunOptions(getStoredInput(withStoredDuration(line, this.job.code.scenario)), this.mutant), trace: false }
+    const options = {
+      ...toRerunOptions(getStoredInput(withStoredDuration(line, this.job.code.scenario)), this.mutant),
+      trace: false,
+    }
     const work = async () => {
       const first = await run(scenario, options)
       const plain = { last: first, isNew: preventsCampaignPass(first), isExcused: false }

@@ -48,7 +48,11 @@ export function examineOrphans(
       subject: test,
       message: `${describeOrphan(testFile, test, reason)}. If it is gone, delete their lines`,
     })),
-    warnings: toWarnings(testFile, orphans.filter((line) => !lost.includes(line)), reason),
+    warnings: toWarnings(
+      testFile,
+      orphans.filter((line) => !lost.includes(line)),
+      reason,
+    ),
   }
 }
 

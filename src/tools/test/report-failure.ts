@@ -209,7 +209,11 @@ function chooseReplayCommand(
 }
 
 /** Tries plans that are similar to one whose run has changed, because other timing can hide its bug. */
-async function searchNearReplay(failure: Failure, file: string, place: TestContext): Promise<FailedTestOutcome | undefined> {
+async function searchNearReplay(
+  failure: Failure,
+  file: string,
+  place: TestContext,
+): Promise<FailedTestOutcome | undefined> {
   const { code, signal } = place.job
   const options = { parameters: code.parameters, strategy: code.strategy, signal }
   const nearby = await checkFix(failure, new RunReviewer(place.job), options)

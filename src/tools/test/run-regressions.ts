@@ -2,7 +2,11 @@ import { existsSync } from 'node:fs'
 import type { RunResult } from 'seedbed'
 import type { Failure } from 'seedbed/search'
 import { isSameConfiguration, withTestParameters } from '../campaign/check-fix.js'
-import { type OutdatedFailure, detectOutdatedRegression, withStoredDuration } from '../campaign/outdated-plan.js'
+import {
+  type OutdatedFailure,
+  detectOutdatedRegression,
+  withStoredDuration,
+} from '../campaign/outdated-plan.js'
 import type { RunReviewer } from '../campaign/run-reviewer.js'
 import { idOf, type Regression, regressionsFile } from '../files/regressions.js'
 import type { AmbiguousRegression } from './regression-owner.js'
@@ -23,7 +27,10 @@ export const describeStoredFailure = (failure: Failure): string =>
 const revealLine = (line: Regression, file: string): Regression =>
   revealStored(line, `${file}#${idOf(line.failure)}`)
 
-const detectOutdated = (line: Regression, { job: { code } }: Pick<TestContext, 'job'>): Promise<OutdatedFailure | undefined> =>
+const detectOutdated = (
+  line: Regression,
+  { job: { code } }: Pick<TestContext, 'job'>,
+): Promise<OutdatedFailure | undefined> =>
   detectOutdatedRegression({ ...line, failure: withStoredDuration(line, code.scenario) }, code)
 
 /** Collects the warnings about stored failures, so that those with the same text take one line. */
@@ -57,7 +64,11 @@ export function runStoredFailures(place: TestContext, reviewer: RunReviewer): Pr
   return runEach(place, reviewer, warnings).finally(() => warnings.print())
 }
 
-async function runEach(place: TestContext, reviewer: RunReviewer, warnings: RegressionWarnings): Promise<StoredRuns> {
+async function runEach(
+  place: TestContext,
+  reviewer: RunReviewer,
+  warnings: RegressionWarnings,
+): Promise<StoredRuns> {
   const { code } = place.job
   const { owner, testFile } = place.files
   const file = regressionsFile(testFile)
@@ -178,9 +189,7 @@ async function runAmbiguousRegressions(
     else if (testFile !== files.testFile && existsSync(testFile))
       warnings.add(
         line,
-        asUnclearOwnerWarning(
-          `is in ${file}, whose test file no longer has this test. Move its line`,
-        ),
+        asUnclearOwnerWarning(`is in ${file}, whose test file no longer has this test. Move its line`),
       )
   }
   return undefined

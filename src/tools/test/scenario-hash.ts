@@ -17,4 +17,3 @@ export function hashScenario(scenario: Scenario): string {
   const values = outer?.values().filter(([name]) => name !== '.name')
   return `${computeShortHash(claims)}-${computeShortHash([outer?.sources(), values])}`
 }
-

@@ -76,7 +76,11 @@ async function searchEach(
       signal: job.signal,
       onRun,
     }
-    const nearby = await checkFix(outdated?.renewed ?? withStoredDuration(line, job.code.scenario), reviewer, options)
+    const nearby = await checkFix(
+      outdated?.renewed ?? withStoredDuration(line, job.code.scenario),
+      reviewer,
+      options,
+    )
     const { failed, runs, warnings, work = 0 } = nearby
     workLeft -= Math.min(share, work)
     for (const warning of warnings) printWarning(`seedbed: "${line.test}": ${warning}`)
@@ -145,8 +149,11 @@ function reportSearches(
       file,
       group.map(({ line }) => line.failure),
     )}\``
-    const commit = group.some(({ isRecorded }) => isRecorded) ? `Commit ${isOne ? 'its' : 'their'} file. ` : ''
-    if (isDeep && group.every(({ isRecorded }) => isRecorded)) printStatus(`${text}. This is recorded in ${file}`)
+    const commit = group.some(({ isRecorded }) => isRecorded)
+      ? `Commit ${isOne ? 'its' : 'their'} file. `
+      : ''
+    if (isDeep && group.every(({ isRecorded }) => isRecorded))
+      printStatus(`${text}. This is recorded in ${file}`)
     // Otherwise an outdated plan is a gap.
     else if (isDeep || group === passing) printStatus(`${text}. ${commit}Search deeper: ${command}`)
   }

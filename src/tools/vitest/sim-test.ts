@@ -146,7 +146,13 @@ async function runTest(
   applyOptionRules('simTest', options, OPTION_RULES)
   const file = task.file.filepath
   const names = getTestNamePath(task)
-  const position = { id: task.id, tests: listTestNames(task.file), task, definition, gaps: findOrphanGaps(task.file) }
+  const position = {
+    id: task.id,
+    tests: listTestNames(task.file),
+    task,
+    definition,
+    gaps: findOrphanGaps(task.file),
+  }
   // Suggest a vitest command only if the runner had no options that this command would lack.
   const rerun = (failure: string | undefined): string => {
     const runner = describeRunner(getCurrentTest(task), file, names.join(' '))

@@ -94,14 +94,20 @@ it.each([
   [invariant('own', () => () => false), 'returned false; expected a string'],
   [{ name: 'own', monitor: async () => ({ end: () => 'wrong' }) }, 'returned a promise'],
   [monitor('own', { start: 'a', states: { a: { Hot: true } } }), 'did you mean "hot"?'],
-])('a check with a misspelt key, an async factory or an ambiguous result is rejected (case %#)', async (check, message) => {
-  await expect(run(withChecks(check), { seed: 1 })).rejects.toThrow(message)
-})
+])(
+  'a check with a misspelt key, an async factory or an ambiguous result is rejected (case %#)',
+  async (check, message) => {
+    await expect(run(withChecks(check), { seed: 1 })).rejects.toThrow(message)
+  },
+)
 
-it.each(['orders', 'title'])('sim.until rejects the value of %s, which would always count as true', async (field) => {
-  const waiting = story(withChecks(), (sim) => sim.until(() => sim.node('shop').process[field]))
-  await expect(run(waiting, { seed: 1 })).rejects.toThrow('expected true or false')
-})
+it.each(['orders', 'title'])(
+  'sim.until rejects the value of %s, which would always count as true',
+  async (field) => {
+    const waiting = story(withChecks(), (sim) => sim.until(() => sim.node('shop').process[field]))
+    await expect(run(waiting, { seed: 1 })).rejects.toThrow('expected true or false')
+  },
+)
 
 it.each([
   [always('own', (moment) => first(moment).title), expect.stringMatching(/^two words\n.*Boolean/)],

@@ -23,10 +23,9 @@ const withClocks = (limits: object) =>
             changed(node) {
               const [[then, own], now] = [last.get(node.id) ?? [0, 0], view.now()]
               last.set(node.id, [now, node.monotonic!()])
-              return (
-                Math.abs(node.monotonic!() - own - (now - then)) > 0.01 * (now - then) + 0.01 ?
-                'too fast or slow' : undefined
-              )
+              return Math.abs(node.monotonic!() - own - (now - then)) > 0.01 * (now - then) + 0.01
+                ? 'too fast or slow'
+                : undefined
             },
           }
         },

@@ -7,7 +7,7 @@ import { formatLocalTimes } from '../../../src/tools/report/text/times.js'
 
 const inTime = invariant(
   'in-time',
-  (view) => (node) => Math.abs(node.now!() - view.now()) > 100.001 ? 'too far' : undefined,
+  (view) => (node) => (Math.abs(node.now!() - view.now()) > 100.001 ? 'too far' : undefined),
 )
 const process = (env: Env) => ({
   start: () => env.setTimer('t', 50),

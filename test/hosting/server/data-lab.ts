@@ -84,7 +84,10 @@ export async function withData<Options>(
       faults: Array.from({ length: 400 }, (_, i) => at(1000 + i * PERIOD).fault(call, { node: 'db' })),
       duration: 410 * PERIOD,
       checks: [
-        { name: 'ends', monitor: () => ({ changed: () => outcome !== undefined ? 'the script has ended' : undefined }) },
+        {
+          name: 'ends',
+          monitor: () => ({ changed: () => (outcome !== undefined ? 'the script has ended' : undefined) }),
+        },
       ],
     }),
     { seed: 1 },

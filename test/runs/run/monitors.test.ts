@@ -282,11 +282,7 @@ describe('the return value of a check', () => {
   })
 
   it('may be a falsy value in place of false for predicates', async () => {
-    const checks = [
-      always('named', said(true)),
-      eventually('listed', said(true)),
-      never('counted', said(0)),
-    ]
+    const checks = [always('named', said(true)), eventually('listed', said(true)), never('counted', said(0))]
     expect((await run(ticking(checks), { seed: 1 })).violations).toEqual([])
   })
 })

@@ -29,9 +29,7 @@ describe('a plan with a shorter duration than its scenario', () => {
     async (duration) => {
       const refused = run(small, { seed: 1, plan: { ...idle, duration } })
       await expect(refused).rejects.toThrow(InputError)
-      await expect(refused).rejects.toThrow(
-        "must be a positive number of milliseconds",
-      )
+      await expect(refused).rejects.toThrow('must be a positive number of milliseconds')
     },
   )
 

@@ -85,15 +85,12 @@ describe('liveness deadlines', () => {
   it.each([
     [100, 'pass'],
     [5, 'fail'],
-  ])(
-    'of %d ms make eventually() %s if a restarted server needs 15 ms',
-    async (limit, expected) => {
-      const isGreeted = ({ nodes }: Moment) => nodes.some(({ process }) => process.isGreeted)
-      const faults = ['n1', 'n2'].map((node): Fault => ({ at: 500, fault: 'crash', node }))
-      const { verdict } = await play(faults, eventually('greets', isGreeted, { within: limit }))
-      expect(verdict).toBe(expected)
-    },
-  )
+  ])('of %d ms make eventually() %s if a restarted server needs 15 ms', async (limit, expected) => {
+    const isGreeted = ({ nodes }: Moment) => nodes.some(({ process }) => process.isGreeted)
+    const faults = ['n1', 'n2'].map((node): Fault => ({ at: 500, fault: 'crash', node }))
+    const { verdict } = await play(faults, eventually('greets', isGreeted, { within: limit }))
+    expect(verdict).toBe(expected)
+  })
 
   it('are not extended by a delayed message if all conditions already hold', async () => {
     const check = settles('quiet', ({ n1 }) => !n1.isGreeted, { within })

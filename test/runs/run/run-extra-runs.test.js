@@ -78,7 +78,10 @@ describe('extra client load in the recovery phase', () => {
   })
 
   it('does not hide a violation at the end of the run', async () => {
-    const many = { name: 'many', monitor: () => ({ end: ({ history }) => history.length >= 15 || 'too few' }) }
+    const many = {
+      name: 'many',
+      monitor: () => ({ end: ({ history }) => history.length >= 15 || 'too few' }),
+    }
     expect((await underLoad(shopWith(counter, [many]))).violations).toMatchObject([{ message: 'too few' }])
   })
 

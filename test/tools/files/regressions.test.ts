@@ -72,12 +72,23 @@ describe('the stored failures of a test', () => {
 
   it('are a gap if their test no longer exists', () => {
     for (const test of ['old ring', 'star']) keepRegression(testFile, { test, failure: failure(0, 'a') })
-    const other = scenario({ name: 'other', servers: { count: 1, process: class {} }, duration: 1, checks: [] })
+    const other = scenario({
+      name: 'other',
+      servers: { count: 1, process: class {} },
+      duration: 1,
+      checks: [],
+    })
     const examine = (second: Scenario[]) => examineOrphans(testFile, ['new ring', 'star'], [[other], second])
-    expect(examine([other])).toMatchObject({ gaps: [{ code: 'stored-test-missing', subject: 'old ring' }], warnings: [] })
+    expect(examine([other])).toMatchObject({
+      gaps: [{ code: 'stored-test-missing', subject: 'old ring' }],
+      warnings: [],
+    })
     // A test with its scenario runs the failure, and so may a test that calls `assertPasses`.
     for (const second of [[{ ...other, name: failure(0, 'a').scenario }], []])
-      expect(examine(second)).toEqual({ gaps: [], warnings: [expect.stringContaining('failures of "old ring"')] })
+      expect(examine(second)).toEqual({
+        gaps: [],
+        warnings: [expect.stringContaining('failures of "old ring"')],
+      })
   })
 
   it('cause a warning if their test file no longer exists', () => {

@@ -115,7 +115,9 @@ describe('an error of a lab leaves a correct solution unjudged', () => {
     ['a check throws at the end', asking({ monitor: () => ({ end: () => nothing.a.b }) }), "reading 'b'"],
     [
       'a check misspells a field',
-      asking({ monitor: () => ({ changed: ({ process }) => process.itms.length > 1 ? 'too many' : undefined }) }),
+      asking({
+        monitor: () => ({ changed: ({ process }) => (process.itms.length > 1 ? 'too many' : undefined) }),
+      }),
       "reading 'length'",
     ],
     ['a client throws', asking({ use: (answer) => answer.items[nothing.a.b] }), "reading 'b'"],

@@ -96,11 +96,17 @@ describe('a check that reports later than the step that did it', () => {
   it('lists a violation once, but keeps different ones of the same event', async () => {
     const twice: Check = {
       name: 'twice',
-      monitor: () => ({ sent: () => 'same', changed: ({ process }) => process.ticks > 0 ? 'same' : undefined }),
+      monitor: () => ({
+        sent: () => 'same',
+        changed: ({ process }) => (process.ticks > 0 ? 'same' : undefined),
+      }),
     }
     const both: Check = {
       name: 'both',
-      monitor: () => ({ sent: () => 'same', changed: ({ process }) => process.ticks > 0 ? 'other' : undefined }),
+      monitor: () => ({
+        sent: () => 'same',
+        changed: ({ process }) => (process.ticks > 0 ? 'other' : undefined),
+      }),
     }
     const { violations } = await run(ticking(twice, both), { seed: 1 })
     expect(violations.map(({ check, message }) => `${check}: ${message}`)).toEqual([

@@ -92,12 +92,18 @@ async function storeFailures(count: number, marks: Partial<Regression> = {}): Pr
   }
 }
 
-it.each([200, undefined])('a stored plan with the duration %s keeps it if the scenario gets shorter', async (duration) => {
-  const operations = [{ ...first, at: 150 }]
-  const late = failureOf(await run(paying(), { seed: 0, plan: { ...plan, operations, duration }, trace: true }), 'paying')
-  keepRegression('pay.js', { test: 'paying', failure: late, duration: duration ? undefined : 1000 })
-  expect(await tested({ duration: 100 })).toContain('it was found before, and runs first')
-})
+it.each([200, undefined])(
+  'a stored plan with the duration %s keeps it if the scenario gets shorter',
+  async (duration) => {
+    const operations = [{ ...first, at: 150 }]
+    const late = failureOf(
+      await run(paying(), { seed: 0, plan: { ...plan, operations, duration }, trace: true }),
+      'paying',
+    )
+    keepRegression('pay.js', { test: 'paying', failure: late, duration: duration ? undefined : 1000 })
+    expect(await tested({ duration: 100 })).toContain('it was found before, and runs first')
+  },
+)
 
 it('a recorded failure lists its steps in causal order', () => {
   expect(failure.situation?.steps).toEqual([

@@ -38,12 +38,17 @@ export async function rerunWithExtraFaults(
       ? again
       : amend({ verdict: 'undecided', undecided: [NOT_REPRODUCIBLE_REASON] })
   }
-  if (around.tally.listed > 0) return amend({ tried: around.tally, ...findIgnoredAssertions(passed, around, subject().parts) })
+  if (around.tally.listed > 0)
+    return amend({ tried: around.tally, ...findIgnoredAssertions(passed, around, subject().parts) })
   return amend({ verdict: 'undecided', undecided: [NO_ALLOWED_FAULT_REASON] })
 }
 
 /** Adds a gap if assertions have failed after an additional fault, and the scenario has no check that could take their place. */
-function findIgnoredAssertions({ gaps = [] }: RunResult, { tally }: ExtraFaultSearch, { checks }: ScenarioOptions): Pick<RunResult, 'gaps'> {
+function findIgnoredAssertions(
+  { gaps = [] }: RunResult,
+  { tally }: ExtraFaultSearch,
+  { checks }: ScenarioOptions,
+): Pick<RunResult, 'gaps'> {
   if (!tally.failedAssertions || checks.some(({ recoversWithin }) => recoversWithin === undefined)) return {}
   const message =
     'assertions of the story failed after a further fault. Only checks can fail such runs, and the scenario has none of its own. Add a check for what must survive faults'

@@ -39,7 +39,6 @@ interface TargetServerOption {
   readonly server?: NodeRef
 }
 
-
 /** The `sim` object that a scripted test receives. Its methods validate their arguments, and then act on the simulation. */
 export class DrivenSim implements Sim {
   readonly servers: readonly NodeView[]

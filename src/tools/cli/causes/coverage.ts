@@ -54,7 +54,7 @@ function disableChecks(scenario: Scenario, until = Infinity): Scenario {
     name,
     ...(fairPhase !== undefined && { fairPhase }),
     monitor: (view) => ({
-      changed: () => view.now() > until ? 'the violation has occurred' : undefined,
+      changed: () => (view.now() > until ? 'the violation has occurred' : undefined),
       waits: () => false,
     }),
   })

@@ -330,7 +330,11 @@ it.each<[string, (id: string, now: number) => unknown, string]>([
   ['for two members and 1 for the third', (id) => ({ n1: 0, n2: 0, n3: 1 })[id], 'Return [0] for the name'],
   ['for two members and false for the third', (id) => id !== 'n3' && 0, 'fail'],
   ['inside an array', () => [0], 'fail'],
-  ['as the initial term of all members', (id, now) => (id === 'n1' && now > 0 ? 1 : 0), 'Return [0] for the name'],
+  [
+    'as the initial term of all members',
+    (id, now) => (id === 'n1' && now > 0 ? 1 : 0),
+    'Return [0] for the name',
+  ],
 ])('oneLeader() handles a leadership predicate that returns 0 %s', async (_, holds, expected) => {
   const process = (env: Env) => ({ start: () => env.setTimer('tick', 10), timeout() {} })
   const check = oneLeader((__, member) => holds(member.id, member.now!()) as never, { within: 100 })

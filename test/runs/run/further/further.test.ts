@@ -123,7 +123,9 @@ describe('faults added to a scripted test respect the fault options of the scena
     (await run(story(of, script, { furtherFaults: 1 }), { seed: 0 })).verdict
 
   it('a spared node stays up', async () => {
-    const up: Check['monitor'] = () => ({ changed: ({ id, up }) => id === 'n1' && !up ? 'n1 is down' : undefined })
+    const up: Check['monitor'] = () => ({
+      changed: ({ id, up }) => (id === 'n1' && !up ? 'n1 is down' : undefined),
+    })
     expect(await verdictOf(ring(up, { faults: nemesis({ spare: ['n1'] }) }))).toBe('pass')
     expect(await verdictOf(ring(up, { faults: nemesis({ only: ['partition'] }) }))).toBe('pass')
     expect(await verdictOf(ring(up, { faults: nemesis() }))).toBe('fail')
@@ -131,7 +133,7 @@ describe('faults added to a scripted test respect the fault options of the scena
 
   it("the script's own crashes count towards the mostDown limit", async () => {
     const oneDown: Check['monitor'] = ({ nodes }) => ({
-      changed: ({ up }) => !up && nodes.filter((node) => !node.up).length > 1 ? 'two are down' : undefined,
+      changed: ({ up }) => (!up && nodes.filter((node) => !node.up).length > 1 ? 'two are down' : undefined),
     })
     const crashing = async (sim: Sim) => {
       await sim.advance(50)

@@ -37,7 +37,7 @@ it.each<Check>([
         process?.leads ? 'it leads' : undefined,
   ),
   always('c', ({ nodes }) => nodes.every(({ process }) => !process.leads)),
-  { name: 'c', monitor: () => ({ changed: ({ process }) => process?.leads ? 'it leads' : undefined }) },
+  { name: 'c', monitor: () => ({ changed: ({ process }) => (process?.leads ? 'it leads' : undefined) }) },
 ])('a check that reads only an unknown field gets a warning (case %#)', async (check) => {
   expect(await judged(check)).toMatchObject({ verdict: 'pass', warnings: [expect.stringMatching(UNKNOWN)] })
 })
@@ -123,8 +123,14 @@ it.each<[Check, string]>([
   [always('c', ({ nodes }) => !(nodes[0] as any).stats), '"stats" of a node'],
   [always('c', ({ notes }) => notes.every((note: any) => note.type !== 'opened')), '"type" of a note'],
   [always('c', ({ nodes }) => nodes[0].readDisk('sale').length === 0), 'No node has written this file'],
-  [{ name: 'c', monitor: () => ({ sent: (message: any) => message.type ? 'x' : undefined }) }, '"type" of a message'],
-  [{ name: 'c', monitor: () => ({ noted: (_, __, data) => data.stokk ? 'x' : undefined }) }, '"note.data.stokk"'],
+  [
+    { name: 'c', monitor: () => ({ sent: (message: any) => (message.type ? 'x' : undefined) }) },
+    '"type" of a message',
+  ],
+  [
+    { name: 'c', monitor: () => ({ noted: (_, __, data) => (data.stokk ? 'x' : undefined) }) },
+    '"note.data.stokk"',
+  ],
   [{ name: 'c', monitor: () => ({ end: ({ history }: any) => history[0].type }) }, '"type" of an operation'],
 ])('a check that misreads its data gets a warning with its line (case %#)', async (check, problem) => {
   const warnings = await warningsAbout(check)
@@ -136,7 +142,10 @@ it.each<Check>([
   ensure('c', ({ n1 }) => n1.isOpen() && !n1.stats.refunds && [...n1.orders].sort().length === n1.byId.size),
   ensure('c', ({ n1 }) => [...n1.byId].length === 1 && JSON.stringify(n1.stats) !== ''),
   always('c', ({ nodes }) => nodes.every((node) => node.readDisk('sales').length < 2 && !node.twinOf)),
-  { name: 'c', monitor: () => ({ sent: ({ error, call }) => error !== undefined ? `call ${call} failed` : undefined }) },
+  {
+    name: 'c',
+    monitor: () => ({ sent: ({ error, call }) => (error !== undefined ? `call ${call} failed` : undefined) }),
+  },
 ])('a check that reads its data correctly gets no warning (case %#)', async (check) => {
   expect(await warningsAbout(check)).toEqual([])
 })

@@ -39,7 +39,9 @@ function systemOf(
 const monitoring = (name: string, monitor: Check['monitor']): Check => ({ name, monitor })
 const itemOf = (node: any) => node.process.item
 
-const isOk = monitoring('is-ok', () => ({ changed: (node) => !itemOf(node).ok ? 'the item is bad' : undefined }))
+const isOk = monitoring('is-ok', () => ({
+  changed: (node) => (!itemOf(node).ok ? 'the item is bad' : undefined),
+}))
 const endsOk = monitoring('is-ok', ({ nodes }) => ({
   end: () => (itemOf(nodes[0]).ok ? { verdict: 'pass' } : { verdict: 'fail', message: 'the item is bad' }),
 }))
@@ -159,7 +161,8 @@ describe.each(Object.entries(TESTS))('a %s', { tags: ['long'] }, (_, test) => {
         return monitoring('is-kept', () => {
           before = undefined
           return {
-            changed: ({ process }: any) => (before ??= SETTINGS) !== process.settings ? 'replaced' : undefined,
+            changed: ({ process }: any) =>
+              (before ??= SETTINGS) !== process.settings ? 'replaced' : undefined,
           }
         })
       },
