@@ -11,18 +11,23 @@ const RIGHT_VERDICTS = [
   ['buggy', 'fail'],
 ] as const
 
-/** The verdicts of 1.1.0 that no observation separates from a right verdict of 1.2.0. Each must print its remedy, and `upgrading.md` lists it. */
+/** The right verdicts of a release that no observation separates from a wrong one. Each must print its remedy, and `upgrading.md` lists it. */
 const EXCEPTIONS = new Map([
   ...[
-    'bounds/nodeInvariant',
     'bounds/responseRange',
     'bounds/rowCount',
     'bounds/totalAtEnd',
     'fixture-lists/spreadInWorkload',
     'stocks/prepaidBalance',
   ].map((name) => [`${name} correct`, 'recovers({ within, load: false })'] as const),
-  ['results/alwaysStoredMessage buggy', 'return false or use ensure'],
-  ['timers/retryWithReads buggy', '{ load: false } to make it a violation'],
+  ...['breakerLoadUnset', 'breakerWithBothChecks', 'fallbackLoadUnset'].map(
+    (name) => [`recovery/${name} correct`, 'give the check { load: true }'] as const,
+  ),
+  ['bounds/nodeInvariant correct', "`!isBad || 'message'`"],
+  ['bounds/nodeInvariant buggy', "`!isBad || 'message'`"],
+  ['results/alwaysName correct', 'return Boolean(name)'],
+  ['results/alwaysNode correct', 'return Boolean(value)'],
+  ['results/alwaysNode buggy', 'return Boolean(value)'],
 ])
 
 const project = new UserProject()

@@ -93,6 +93,8 @@ export interface RunView {
    * @internal
    */
   overdue?(check: string, load: boolean | undefined): void
+  /** Tells the simulator that a check with `holdsWhenIdle` was unmet when the faults ended, so that a request may have met it. @internal */
+  waited?(): void
   /** Records something that a check has tolerated, so that a pass reports it. @internal */
   excuse?(text: string): void
   /** Returns the step for which a hook is being called. @internal */

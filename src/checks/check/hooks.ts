@@ -44,10 +44,10 @@ export function validateMonitor<M>(monitor: M): M {
 }
 
 /**
- * @param create - the function that has returned the monitor
+ * @param check - the check that has created the monitor
  * @throws UnusableCheck for a method that is not a hook, and that the monitor's code does not mention
  */
-export function rejectUncalledMethods(monitor: object, create: unknown): void {
+export function rejectUncalledMethods(monitor: object, check: { readonly monitor: unknown }): void {
   // Fast path: this runs for every monitor in every run, and most monitors have only hooks.
   if (
     isObjectPrototype(Object.getPrototypeOf(monitor)) &&
@@ -55,7 +55,7 @@ export function rejectUncalledMethods(monitor: object, create: unknown): void {
   )
     return
   const methods = collectMethods(monitor)
-  const sources = [create, ...methods.values()].map(String)
+  const sources = [check.monitor, ...methods.values()].map(String)
   // One mention is its definition. Another one may lead to a call.
   const isMentioned = (name: string): boolean =>
     sources.some((source) => source.includes(`.${name}`) || countWord(source, name) > 1)

@@ -12,7 +12,7 @@ export interface LivenessOptions {
   /**
    * Whether the condition needs client traffic to become true, as a circuit breaker does to close. If it stays false while the clients are
    * idle, the run is then repeated with clients that keep sending requests, and passes if it becomes true under that load. Default: false,
-   * and in some seeds the condition must become true without any request after the faults.
+   * and the condition must become true without any request after the faults.
    */
   readonly load?: boolean
 }
@@ -63,6 +63,9 @@ export class LivenessObligation {
   discharge(): void {
     const { since, run } = this
     if (since !== undefined && run.fairPhase !== undefined && run.now() > since) this.completedWaits++
+    const { from, begun = from } = run.fairPhase ?? { from: Infinity }
+    if (since !== undefined && since <= from && run.now() > begun && this.options.load !== true)
+      run.waited?.()
     this.since = undefined
   }
 

@@ -72,6 +72,7 @@ export function settles<S extends object = Readonly<Record<string, any>>, M = an
         end() {
           if (run.fairPhase?.core.length === 0)
             return { verdict: 'undecided', reason: `${name}: no quorum of servers was left` }
+          if (settling.wasFalseAtFirst && options.load !== true) run.waited?.()
           const message = settling.look()
           return message === undefined ? PASS : { verdict: 'fail', message }
         },
@@ -82,6 +83,8 @@ export function settles<S extends object = Readonly<Record<string, any>>, M = an
 
 class SettlesMonitor {
   lastOperation = -Infinity
+  /** Whether the condition was false before the time limit began. */
+  wasFalseAtFirst = false
   /** The condition's last return value in the recovery phase. `trueSince` is the time since which it has been true. */
   private answer: boolean | string | undefined
   private trueSince: number | undefined
@@ -106,6 +109,8 @@ class SettlesMonitor {
     const answer = this.condition.ask()
     if (!run.fairPhase?.core.length) return undefined
     this.answer = answer
+    this.wasFalseAtFirst ||=
+      answer !== true && answer !== undefined && (!this.wasTrue || run.now() <= run.fairPhase.from)
     this.answeredAt = run.now()
     this.trueSince = answer === true ? (this.trueSince ?? run.now()) : undefined
     this.wasTrue ||= answer === true

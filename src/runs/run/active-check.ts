@@ -7,6 +7,20 @@ import type { DefinitionSite } from '../../checks/check/definition-site.js'
 import { type Gap } from '../../engine/input/gap.js'
 import { type CheckGap } from '../../checks/check/check.js'
 
+export type AnyActiveCheck = ActiveCheck<Monitor> | ActiveCheck<SometimesMonitor>
+
+/** A callback of a check's monitor. */
+export interface MonitorHook {
+  readonly watcher: AnyActiveCheck
+  /** Whether the hook detects a coverage goal (a `sometimes` state) rather than a violation. */
+  readonly isOfState: boolean
+  readonly call: (given?: unknown, kind?: string, data?: unknown) => unknown
+  /** Whether it has returned true, so that false can only mean a violation. */
+  hasHeld: boolean
+}
+
+export type HookName = (typeof REPORTING_HOOKS)[number] | 'waits'
+
 /** A check or a `sometimes` state (a coverage goal), together with the monitor object that evaluates it during one run. */
 export class ActiveCheck<M extends Monitor | SometimesMonitor> {
   readonly name: string
@@ -28,7 +42,7 @@ export class ActiveCheck<M extends Monitor | SometimesMonitor> {
     this.origin = given.origin ?? listedAt
     try {
       this.monitor = validateMonitor(given.monitor(run) as M)
-      rejectUncalledMethods(this.monitor, given.monitor)
+      rejectUncalledMethods(this.monitor, given)
       if (field === 'checks') this.requireHook()
     } catch (cause) {
       if (isUnusableCheck(cause)) throw this.toInputError(cause)

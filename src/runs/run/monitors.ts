@@ -35,10 +35,9 @@ import {
   createEndOfRunViolation,
 } from './violations.js'
 import { findAcceptedId } from '../../stored/accepted/former-ids.js'
-import type { RunOutcome } from './run-outcome.js'
 import type { RunResult } from './run-result.js'
 import { createWaitPredicate } from './wait-predicate.js'
-import { ActiveCheck } from './active-check.js'
+import { ActiveCheck, type AnyActiveCheck, type HookName, type MonitorHook } from './active-check.js'
 import type { DefinitionSite } from '../../checks/check/definition-site.js'
 import { formatLivenessHints } from './liveness-hints.js'
 import { LateFindings } from './late-findings.js'
@@ -46,24 +45,10 @@ import { VacuousChecks } from './vacuous-checks.js'
 import type { RunStep } from '../../checks/check/check.js'
 import { type Gap, mergeGaps } from '../../engine/input/gap.js'
 import { DEFAULT_MESSAGES } from '../../checks/check/default-message.js'
-import { EXCUSED_PREFIX } from './excuses.js'
+import { createSignals, type LivenessSignals } from './check-signals.js'
 
 /** Whether a check's callback is running. The test runner adapters read it to tell whether an assertion was made inside a check. */
 export const currentCheck = { isRunning: false }
-
-type AnyActiveCheck = ActiveCheck<Monitor> | ActiveCheck<SometimesMonitor>
-
-/** A callback of a check's monitor. */
-interface MonitorHook {
-  readonly watcher: AnyActiveCheck
-  /** Whether the hook detects a coverage goal (a `sometimes` state) rather than a violation. */
-  readonly isOfState: boolean
-  readonly call: (given?: unknown, kind?: string, data?: unknown) => unknown
-  /** Whether it has returned true, so that false can only mean a violation. */
-  hasHeld: boolean
-}
-
-type HookName = (typeof REPORTING_HOOKS)[number] | 'waits'
 
 /** Runs all checks of one run. The first violation ends the run. */
 export class Monitors {
@@ -86,7 +71,7 @@ export class Monitors {
   readonly setupWarnings = new Set<string>()
   /** The error of the first check that returned a value of the wrong type. The run then has no verdict. */
   unusable: InputError | undefined
-  overdue: RunOutcome['overdue']
+  readonly liveness: LivenessSignals = {}
   hasRequestThrown = false
   /** The trace of the run, to which the steps of late findings refer. */
   trace: { readonly length: number } | null = null
@@ -129,7 +114,6 @@ export class Monitors {
     this.views = world.nodes.map((node) => new CurrentNodeView(node, () => world.now))
     this.versions = this.views.map(() => -1)
     const run = (this.run = { nodes: this.views, now: () => toMillis(world.now), fairPhase: undefined })
-    const overdue: RunView['overdue'] = (check, load) => void (this.overdue ??= { check, load })
     const currentStep = (): RunStep => ({
       at: toMillis(world.now),
       node: this.observed!.id,
@@ -138,8 +122,7 @@ export class Monitors {
     })
     const attribute: RunView['attribute'] = (finding, step = currentStep()) =>
       this.late.add(this.called!.watcher.name, finding, step)
-    const excuse: RunView['excuse'] = (text) => void this.reached.add(EXCUSED_PREFIX + text)
-    Object.assign(run, { overdue, excuse, currentStep, attribute })
+    Object.assign(run, createSignals(this.liveness, this.reached), { currentStep, attribute })
     for (const check of checks) {
       const watcher = new ActiveCheck<Monitor>('checks', check, run, origin)
       const { monitor } = watcher
@@ -359,14 +342,9 @@ export class Monitors {
         this.callEndHook(hook, hook.watcher.checksRecovery ? run : shared)
   }
 
-  /** Whether the default `recovers` is still to be checked after `end`. */
-  get hasLastCheck(): boolean {
-    return this.violations.length === 0 && this.checks.some(({ isCheckedLast }) => isCheckedLast)
-  }
-
+  /** Calls the default `recovers` if `end` has left it out. */
   endLastCheck(run: RunEnd): void {
-    for (const hook of this.hooks.end)
-      if (hook.watcher.isCheckedLast && this.violations.length === 0) this.callEndHook(hook, run)
+    for (const hook of this.hooks.end) if (hook.watcher.isCheckedLast) this.callEndHook(hook, run)
   }
 
   private callEndHook(hook: MonitorHook, run: RunEnd): void {

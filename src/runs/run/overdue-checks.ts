@@ -53,15 +53,17 @@ export async function retryIfOverdue(
 }
 
 /**
- * Reruns a plan that has passed without the requests that test recovery, because they may repair the system. Only the checks that must
- * hold then apply. Returns `passed` unless that run fails.
+ * Reruns a plan that has passed without the requests that test recovery, if they may have repaired the system. Only the checks that
+ * must hold then apply. Returns `passed` unless that run fails.
  */
 export async function retryWhenIdle(
   passed: RunOutcome,
   attempt: PlanRerunner,
   runs: PlanRuns,
-  { checks }: ScenarioOptions,
+  { checks, story }: ScenarioOptions,
 ): Promise<RunOutcome> {
+  // A story alone is played only once.
+  if (passed.verdict !== 'pass' || !passed.hasWaited || story?.handsOver === false) return passed
   const ignoredChecks = checks.filter(({ holdsWhenIdle }) => !holdsWhenIdle).map(({ name }) => name)
   const idle = await attempt({ isIdle: true, ignoredChecks })
   if (idle.verdict === 'undecided') runs.exempt(idle, 'added-load')

@@ -27,6 +27,8 @@ export interface RunOutcome
   readonly unrecovered?: FailedRecovery | undefined
   /** The first liveness check that missed its deadline, with its `load` option. */
   readonly overdue?: { readonly check: string; readonly load: boolean | undefined } | undefined
+  /** Whether a check that must hold without requests was still waiting when the faults ended. */
+  readonly hasWaited?: boolean
 }
 
 export const withWarning = (outcome: RunOutcome, doubt: string): RunOutcome => ({
@@ -54,6 +56,7 @@ export function toRunResult(
     hasAddedRequests: _added,
     unrecovered: _load,
     overdue: _check,
+    hasWaited: _waited,
     prematureNotes: _notes,
     storyValue,
     ...rest

@@ -86,11 +86,10 @@ export async function simulate(
     let plain = await attempt({})
 
     // 3. Overdue checks. A liveness check that has missed its deadline is tried with requests. If it then holds, it passes with `load: true`.
-    // Without that option, it must also hold in the plans that run once more without any request.
+    // Without that option, a check that was waiting when the faults ended must also hold in a run without any request after them.
     if (parts.clients)
       plain = await retryIfOverdue(plain, attempt, runs, getLoadOptions(parts, plan, 'during'))
-    if (plan.load === 'none' && plan.probes !== false && plain.verdict === 'pass')
-      plain = await retryWhenIdle(plain, attempt, runs, parts)
+    if (parts.clients && plan.probes !== false) plain = await retryWhenIdle(plain, attempt, runs, parts)
     outcome = runs.conclude(loaded === undefined ? plain : combineOutcomes(plain, loaded))
 
     // 4. Observers. `observe` and `steering` remember only the last simulation, so an earlier one that decided the result is repeated.

@@ -81,23 +81,11 @@ export function withFallbackLoad(plan: Plan, parts: ScenarioOptions): Plan {
   return load === plan.load ? plan : createPlan({ ...getPlanFields(plan), load })
 }
 
-/** Returns whether a check must hold without the requests that clients send after the faults. A story alone is played only once. */
-const mustHoldWhenIdle = ({ clients, story, checks }: ScenarioOptions): boolean =>
-  clients !== undefined &&
-  story?.handsOver !== false &&
-  checks.some(({ holdsWhenIdle }) => holdsWhenIdle) &&
-  checks.some(({ fairPhase }) => fairPhase)
-
-/** Returns whether the clients of a plan keep sending requests until the system has recovered. */
-export const hasSteadyLoad = ({ load, probes }: Plan): boolean =>
-  (load === 'steady' || load === 'together') && probes !== false
-
 /**
  * Decides whether a seed's clients keep sending steady traffic after the faults. About a quarter of the seeds do, but none whose plan the
- * coverage-guided strategy mutates. Three of twenty seeds also run without any request, if a check must hold then.
+ * coverage-guided strategy mutates.
  */
 export function chooseLoadForSeed(parts: ScenarioOptions, seed: number): Plan['load'] {
-  if ((seed % 10 === 1 || seed % 20 === 2) && mustHoldWhenIdle(parts)) return 'none'
   const turn = seed + Math.floor(seed / 20)
   const hasTurn = seed >= FIRST_SEED_WITH_LOAD && seed % 10 >= 3 && turn % 3 === 0
   if (!hasTurn || !canExtendWorkload(parts) || getRecoveryTimeout(parts) === undefined)
@@ -230,7 +218,8 @@ export function getLoadOptions(
 ): RecoveryLoadOptions | undefined {
   if (plan.load === undefined || !canExtendWorkload(parts)) return undefined
   const within = when === 'before' ? getRecoveryTimeout(parts) : 0
-  if (within === undefined || (when === 'before' && !hasSteadyLoad(plan))) return undefined
+  if (within === undefined || (when === 'before' && (plan.load === 'if-needed' || plan.probes === false)))
+    return undefined
   const gap = parts.duration / getExtraRequests(parts.clients!.workload)!.count
   return { when, together: plan.load === 'together', gap, within, judged: SAMPLE_SIZE }
 }

@@ -63,7 +63,7 @@ export class DiskLayoutFilter {
   private monitor(check: Check, run: RunView): Monitor {
     const { name } = check
     const inner = validateMonitor(check.monitor(run))
-    rejectUncalledMethods(inner, check.monitor)
+    rejectUncalledMethods(inner, check)
     /** Replays the first suppressed violation or error. It is reported after all if a server later opens one of the original files. */
     let excused: (() => string) | undefined
     const ask = <T>(judge: () => T): T | undefined => {

@@ -172,13 +172,17 @@ describe('a liveness check that needs client traffic', () => {
     },
   )
 
-  it('fails in some seeds if the one request that tests recovery is enough', async () => {
-    const verdictsOf = (more: object) =>
-      Promise.all([0, 1].map(async (seed) => (await run(breaker(kinds.settles(more), 1), { seed })).verdict))
-    expect(await verdictsOf({})).toEqual(['pass', 'fail'])
-    expect(await verdictsOf({ load: false })).toEqual(['pass', 'fail'])
-    expect(await verdictsOf({ load: true })).toEqual(['pass', 'pass'])
-  })
+  it.each(Object.entries(kinds))(
+    'fails if the one request that tests recovery is enough: %s()',
+    async (_, make) => {
+      const resultOf = (more: object) => run(breaker(make(more), 1), { seed: 1 })
+      expect((await resultOf({})).violations[0].message).toContain(
+        'only if clients send requests after the faults',
+      )
+      expect((await resultOf({ load: false })).verdict).toBe('fail')
+      expect((await resultOf({ load: true })).verdict).toBe('pass')
+    },
+  )
 
   it('fails with `load: false`, also if another check allows extra requests', async () => {
     const subject = breaker(

@@ -55,7 +55,7 @@ export const applyGoal = (goal: Sometimes, instance: Instance): Sometimes =>
 function createMonitor(check: Check, outer: RunView, instance: Instance): Monitor {
   const run = getInnerRun(outer, instance)
   const inner = validateMonitor(check.monitor(run.view))
-  rejectUncalledMethods(inner, check.monitor)
+  rejectUncalledMethods(inner, check)
   const ofServer = (hook: 'changed' | 'wrote') => (node: NodeView) => {
     const server = run.findServer(node)
     return server && inner[hook]!(server)

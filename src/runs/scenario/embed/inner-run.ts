@@ -134,6 +134,8 @@ export class InnerRun {
     const view = {
       nodes: this.nodes,
       now: () => outer.now(),
+      waited: () => outer.waited?.(),
+      excuse: (text: string) => outer.excuse?.(text),
       overdue: (check: string, load: boolean | undefined) => outer.overdue?.(getInnerName(check, name), load),
       currentStep: outer.currentStep?.bind(outer),
       attribute: outer.attribute?.bind(outer),

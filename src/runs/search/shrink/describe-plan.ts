@@ -5,7 +5,6 @@ import { toOrdinal } from '../../../engine/faults/kinds/links.js'
 import type { Plan } from '../../run/index.js'
 import { isCommand } from './operator-tasks.js'
 import { describePowerLoss, findImpairment, formatNodes, groupAcrossNodes } from './power-loss.js'
-import { hasSteadyLoad } from '../../run/under-load.js'
 
 const DEFAULT_LINES = 12
 /** The time of the lines that precede all others. */
@@ -111,9 +110,8 @@ function describeFaultsEnd({ faults, duration }: Plan, until: number): string[] 
   return isCutShort ? [`at ${duration} ms the faults end`] : []
 }
 
-function describeLoad(plan: Plan, until: number): string[] {
-  const { load, duration = 0 } = plan
-  if (!hasSteadyLoad(plan) || until < duration) return []
+function describeLoad({ load, probes, duration = 0 }: Plan, until: number): string[] {
+  if (load === undefined || load === 'if-needed' || probes === false || until < duration) return []
   return [`after the faults the clients go on${load === 'together' ? ', all at the same moments' : ''}`]
 }
 

@@ -33,7 +33,7 @@ import { describeKnownFailures } from '../../campaign/known-failures.js'
 import { countKeptRuns } from '../../../runs/search/campaign-result.js'
 import { describeUntested } from '../../campaign/pass-line.js'
 import { formatGaps } from '../output/gaps.js'
-import { describeExcuses } from '../../../runs/run/excuses.js'
+import { describeExcuses } from '../../../runs/run/check-signals.js'
 
 /** The outcome of a campaign, with the results of extra analyses such as `--causes`. */
 export interface CampaignOutput extends CampaignOutcome {
