@@ -41,7 +41,7 @@ export interface SimulationOptions {
   readonly steering?: RandomSteering
   /** The requests that clients keep sending after the faults. */
   readonly load?: RecoveryLoadOptions | undefined
-  /** Whether clients send no requests after the faults, as with `plan.probes: false`. */
+  /** Whether clients send no requests after the faults, not even the planned ones that are late. */
   readonly isIdle?: boolean
   readonly globalsUse?: GlobalsUse
   /** The names of checks to skip. The recovery phase keeps its length. */

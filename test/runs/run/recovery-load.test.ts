@@ -175,7 +175,7 @@ describe('a liveness check that needs client traffic', () => {
   it.each(Object.entries(kinds))(
     'fails if the one request that tests recovery is enough: %s()',
     async (_, make) => {
-      const resultOf = (more: object) => run(breaker(make(more), 1), { seed: 1 })
+      const resultOf = (more: object) => run(breaker(make(more), 1), { seed: 2 })
       expect((await resultOf({})).violations[0].message).toContain(
         'only if clients send requests after the faults',
       )
