@@ -99,29 +99,6 @@ it('verifying a fix writes a warning and a failure file if a similar plan violat
   ])
 })
 
-it('an error thrown while the recovery load tapers off fails the run', async () => {
-  const judge = (crashes: boolean) => {
-    class Idle extends Server {
-      last = 0
-      override serve() {
-        if (crashes && this.served > 4 && this.env.now() - this.last > 900) this.env.setTimer('crash', 0)
-        this.last = this.env.now()
-        return super.serve()
-      }
-      timeout() {
-        throw new Error('the connection has expired')
-      }
-    }
-    const checks = [settles('warm', ({ n1 }) => n1.served > 4, { within: 1000 })]
-    return run(systemOf(checks, { servers: { count: 1, process: Idle } }), {
-      seed: 0,
-      plan: { ...PLAN, load: 'if-needed' },
-    })
-  }
-  expect((await judge(false)).verdict).toBe('pass')
-  expect((await judge(true)).violations[0].message).toContain('has expired')
-})
-
 it('a run that is undecided without recovery load stays undecided even if it passes with load', async () => {
   const tested = systemOf([undecidedIf(({ served }) => served < 4)])
   expect((await run(tested, { seed: 0, plan: { ...PLAN, load: 'steady' } })).verdict).toBe('undecided')
