@@ -35,28 +35,19 @@ const own = (hooks) => ({ name: 'own', monitor: () => hooks })
 const first = ({ nodes }) => nodes[0].process
 
 it.each([
-  [own({ kinds: ['opend'], noted: () => 'wrong' }), 'no process has noted opend'],
-  [
-    monitor('own', { start: 'a', states: { a: { on: { opend: { wrong: 'x' } } } } }),
-    'no process has noted opend',
-  ],
-  [atMostOnce('opend', (key) => key), 'no run has reached the state "a note of the kind opend"'],
-  [linearizable({ name: 'own', init: () => 0, step: (n) => n + 1 }), 'its model accepts any output'],
+  [own({ kinds: ['opend'], noted: () => 'wrong' }), 'check-without-notes'],
+  [monitor('own', { start: 'a', states: { a: { on: { opend: { wrong: 'x' } } } } }), 'idle-state-machine'],
+  [linearizable({ name: 'own', init: () => 0, step: (n) => n + 1 }), 'model-accepts-everything'],
+  [own({}), 'check-cannot-fail'],
 ])(
-  'a check that has a likely mistake passes with a warning that names its source line (case %#)',
-  async (check, doubt) => {
-    const { verdict, doubts = [], idleChecks = [] } = await run(withChecks(check), { seed: 1 })
-    const all = [...doubts, ...idleChecks]
-    expect([verdict, all]).toEqual(['pass', [expect.stringContaining(doubt)]])
-    expect(all[0]).toMatch(/See check-warnings\.test\.js:\d+ \[[a-z-]+\]$/)
+  'a check that has nothing to evaluate is a gap that names its source line (case %#)',
+  async (check, code) => {
+    const { idle } = await run(withChecks(check), { seed: 1 })
+    expect(idle).toMatchObject([
+      { code, message: expect.stringMatching(/See check-warnings\.test\.js:\d+$/) },
+    ])
   },
 )
-
-it('a monitor without any hook gets a warning', async () => {
-  expect((await judgeCampaign(withChecks(own({})), { seeds: 1 })).warnings).toEqual([
-    expect.stringContaining('has no function'),
-  ])
-})
 
 class Counter {
   count = 0
@@ -80,8 +71,8 @@ it.each([
   { name: 'own', monitor: () => new Counter() },
   { name: 'own', fairPhase: 1000, monitor: () => ({}) },
 ])('a correct but unusually written check passes without a warning (case %#)', async (check) => {
-  const { verdict, doubts, idleChecks } = await run(withChecks(check), { seed: 1 })
-  expect([verdict, doubts, idleChecks]).toEqual(['pass', undefined, undefined])
+  const { verdict, doubts, idle } = await run(withChecks(check), { seed: 1 })
+  expect([verdict, doubts, idle]).toEqual(['pass', undefined, undefined])
 })
 
 it.each([
@@ -116,17 +107,15 @@ it.each([
   expect((await run(withChecks(check), { seed: 1 })).violations).toMatchObject([{ check: 'own', message }])
 })
 
-it('a campaign warns about an unexercised check only if no run exercised it', async () => {
-  const warningsOf = async (chance) => {
+it('an unexercised check is a gap only if no run exercised it', async () => {
+  const gapsOf = async (chance) => {
     const noting = (env) => ({ start: () => env.random('coin').chance(chance) && env.note('sold', 1) })
     const checks = [atMostOnce('sold', (key) => key)]
     const given = scenario({ name: 'shop', servers: services({ noting }), duration: 10, checks })
-    return (await judgeCampaign(given, { seeds: 10 })).warnings
+    return (await judgeCampaign(given, { seeds: 10 })).reasons.map(({ gap }) => gap.subject)
   }
-  expect(await warningsOf(0)).toEqual([
-    expect.stringContaining('the check sold-at-most-once had nothing to check'),
-  ])
-  expect(await warningsOf(0.5)).toEqual([])
+  expect(await gapsOf(0)).toEqual(['a note of the kind sold'])
+  expect(await gapsOf(0.5)).toEqual([])
 })
 
 it('checkLinearizability rejects operations with a field "result" instead of "output"', () => {

@@ -11,7 +11,6 @@ import {
   run,
   type Scenario,
   scenario,
-  settles,
   story,
 } from 'seedbed'
 import { judgeCampaign } from 'seedbed/campaign'
