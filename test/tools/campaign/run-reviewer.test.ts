@@ -2,17 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, it } from 'vitest'
-import {
-  callers,
-  type Check,
-  ensure,
-  type Env,
-  nemesis,
-  run,
-  type Scenario,
-  scenario,
-  story,
-} from 'seedbed'
+import { callers, type Check, ensure, type Env, nemesis, run, type Scenario, scenario, story } from 'seedbed'
 import { judgeCampaign } from 'seedbed/campaign'
 import { failureOf, strategies } from 'seedbed/search'
 import type { NearbyOptions } from '../../../src/runs/search/nearby/search.js'
