@@ -5,7 +5,7 @@ import type { Legacy } from './legacy.js'
 import type { SocketTracer } from './socket-tracer.js'
 import { shareAcrossCopies } from '../input/index.js'
 import { type Gap } from '../input/gap.js'
-import { type TimerCall, type TimerGroup } from './long-timers.js'
+import { type TimerGroup } from './long-timers.js'
 
 /** Options of `env.exit`: how a process ends, and what its machine does afterwards. @public */
 export interface ExitOptions<M = any> {
@@ -44,7 +44,7 @@ export interface MachineResource {
   readonly setupError?: Error | undefined
   /** The reason why the `view` of a cluster gave no state. @internal */
   readonly viewProblem?: string | undefined
-  /** What the run could not test because of this resource. @internal */
+  /** The gaps that this resource has caused in the run. @internal */
   readonly gaps?: readonly Gap[] | undefined
   /** Returns the settings that had no effect in this run. They are gaps of a campaign if all its runs have them. @internal */
   listUnused?(): readonly Gap[]
@@ -217,7 +217,7 @@ export interface HostEnv<M = any> extends Env<M> {
   /** Annotates the trace with work that this event postpones. Returns the function to call when it runs. @internal */
   traceQueued?(): (() => void) | undefined
   /** Returns the group of a timer that the program is setting, if the run observes it. @internal */
-  observeTimer?(ms: number, call: TimerCall): TimerGroup | undefined
+  observeTimer?(ms: number, frames: number): TimerGroup | undefined
   /** Returns the tracer of a new TCP connection, if a trace is recorded. @internal */
   traceSocket?(stream: string): SocketTracer | undefined
   /** Returns how often a node has moved to another address. */

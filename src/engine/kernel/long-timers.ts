@@ -15,12 +15,6 @@ export interface TimerGroup {
   hasEnded: boolean
 }
 
-/** The running function that sets a timer, and the number of frames before it among which the user's code must be. */
-export interface TimerCall {
-  readonly callee: object
-  readonly frames: number
-}
-
 /** A timer can be a gap from this share of the duration on. */
 const LONG_SHARE = 1 / 2
 
@@ -39,8 +33,12 @@ export class LongTimers {
   private readonly groups = new Map<string, TimerGroup>()
   private readonly stacks: number[] = []
 
-  /** Returns the group of a timer that the caller is setting, if that timer is observed. */
-  observe(ms: number, call: TimerCall, name?: string): TimerGroup | undefined {
+  /**
+   * Returns the group of a timer that is being set, if that timer is observed.
+   *
+   * @param frames - the number of calling frames among which the user's code must be
+   */
+  observe(ms: number, frames: number, name?: string): TimerGroup | undefined {
     if (!(ms >= OBSERVED_SHARE * this.duration)) return undefined
     const label = name === undefined ? undefined : removeIds(name)
     let group = label === undefined ? undefined : this.groups.get(label)
@@ -48,7 +46,7 @@ export class LongTimers {
       const size = Math.clz32(ms)
       if (label === undefined && (this.stacks[size] = (this.stacks[size] ?? 0) + 1) > MAX_STACKS)
         return undefined
-      const place = findPlace(call)
+      const place = findPlace(frames + 1)
       const subject = label ?? place
       if (subject === undefined) return undefined
       group = this.groups.get(subject) ?? { place, isNamed: label !== undefined, ms, hasEnded: false }
@@ -80,11 +78,11 @@ export function endGroup(group: TimerGroup | undefined): void {
 /** Removes the generated part of a name, as in `expire:alice` or `retry-17`. */
 const removeIds = (name: string): string => /^\D+?(?=[:/#@ ]|[-_.]?\d|$)/.exec(name)?.[0] ?? 'timer'
 
-function findPlace({ callee, frames }: TimerCall): string | undefined {
-  const key = captureCallSites(frames, callee)
+function findPlace(frames: number): string | undefined {
+  const key = captureCallSites(frames, findPlace)
     .map((site) => `${site.getFileName()}:${site.getPosition()}`)
     .join()
-  if (!placesByStack.has(key)) placesByStack.set(key, findCallingPlace(captureStackBelow(frames, callee)))
+  if (!placesByStack.has(key)) placesByStack.set(key, findCallingPlace(captureStackBelow(frames, findPlace)))
   return placesByStack.get(key)
 }
 

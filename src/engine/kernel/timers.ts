@@ -4,7 +4,7 @@ import { QueuedKind, type Scheduler } from './scheduler.js'
 import type { SimNode, NodeTimer, WakeCallback } from './sim-node.js'
 import { type Micros, toMillis } from './time.js'
 import type { Turn } from './turn.js'
-import { endGroup, LongTimers, type TimerCall } from './long-timers.js'
+import { endGroup, LongTimers } from './long-timers.js'
 
 /** Schedules the events that depend on a node's clock: named timers, sleeps and RPC timeouts. */
 export class TimerScheduler {
@@ -24,8 +24,7 @@ export class TimerScheduler {
     private readonly scheduler: Scheduler,
   ) {}
 
-  /** @param call - identifies the user's code that sets the timer */
-  set(node: SimNode, name: string, delay: Micros, call?: TimerCall): void {
+  set(node: SimNode, name: string, delay: Micros): void {
     const { scheduler } = this
     if (node.env?.host?.labelOfTimer?.(name) === undefined) {
       this.onSet?.(node, delay)
@@ -38,7 +37,8 @@ export class TimerScheduler {
     if (timer === undefined) {
       const { incarnation } = node
       const hash = hashString(name)
-      const group = call && this.long.observe(toMillis(delay), call, name)
+      // The frames are those of this method, of `env.setTimer` and of its caller. Programs observe their timers themselves.
+      const group = node.env?.host ? undefined : this.long.observe(toMillis(delay), 3, name)
       timer = { name, hash, incarnation, cause, armed: true, deadline, sequence, queued: Infinity, group }
       node.timers.set(name, timer)
       this.names?.add(name)
@@ -50,6 +50,12 @@ export class TimerScheduler {
     timer.sequence = sequence
     // Queue an event only if the timer now expires earlier. Otherwise its old event stays queued, and requeues itself when it comes due.
     if (deadline < timer.queued) this.queue(node, timer)
+  }
+
+  cancel(node: SimNode, name: string): void {
+    const timer = node.timers.get(name)
+    if (timer !== undefined) timer.armed = false
+    endGroup(timer?.group)
   }
 
   /** Lets a timer expire now, before all other events. */

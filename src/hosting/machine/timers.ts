@@ -1,5 +1,5 @@
 import type { Effects } from './effects.js'
-import { endGroup, type TimerCall, type TimerGroup } from '../../engine/kernel/long-timers.js'
+import { endGroup, type TimerGroup } from '../../engine/kernel/long-timers.js'
 
 /** `Symbol.dispose`, or the symbol that Node 20 uses instead. */
 export const dispose: typeof Symbol.dispose = Symbol.dispose ?? Symbol.for('nodejs.dispose')
@@ -57,6 +57,9 @@ export class Timeout {
   }
 }
 
+/** The number of frames from `observe` up to the user's call of a function such as `setTimeout`, at most. */
+const CALLING_FRAMES = 8
+
 /** Names for timers with the same delay, such as `of 500 ms`. A name becomes free when its timer ends. */
 interface Names {
   readonly free: string[]
@@ -80,8 +83,8 @@ export class Timers {
   constructor(private readonly effects: Effects) {}
 
   /** Lets the run record whether a long timer of the user's code ends. */
-  observe(timer: Timeout, call: TimerCall): void {
-    const group = this.effects.env.observeTimer?.(timer._idleTimeout, call)
+  observe(timer: Timeout): void {
+    const group = this.effects.env.observeTimer?.(timer._idleTimeout, CALLING_FRAMES)
     if (group !== undefined) this.groups.set(timer, group)
   }
 

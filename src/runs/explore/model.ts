@@ -141,7 +141,7 @@ export interface Exploration<State = unknown, Action = unknown> {
   /** The properties of kind `sometimes` that some state satisfies. `unreached` contains those that no explored state satisfies. */
   readonly reached: readonly string[]
   readonly unreached: readonly string[]
-  /** What a complete exploration without a violation has not tested, such as a timer without a budget or an unreached state. */
+  /** The gaps of a complete exploration without a violation, such as a timer without a budget or an unreached state. */
   readonly gaps: readonly Gap[]
   /** The memory for each state, in bytes: its key, its parent, and reserved space. The size of strings is estimated. */
   readonly bytesPerState: number

@@ -72,9 +72,9 @@ export class Monitors {
   readonly reached = new Set<string>()
   /** The coverage goals (`sometimes` states) that need not be reached, for example because they rely on optional `env.note` calls. */
   readonly optionalStates: string[] = []
-  /** What this run could not test. */
+  /** The gaps that this run alone proves. */
   readonly gaps: Gap[] = []
-  /** What this run has not exercised. It is a gap of the campaign if no other run exercises it. */
+  /** The gaps of this run that count only if all other runs have them too. */
   readonly idle: Gap[] = []
   /** Warnings about a run without a violation. */
   readonly runWarnings = new Set<string>()
@@ -84,6 +84,7 @@ export class Monitors {
   unusable: InputError | undefined
   overdue: RunOutcome['overdue']
   hasRequestThrown = false
+  private hasReachedLimit = false
   /** The trace of the run, to which the steps of late findings refer. */
   trace: { readonly length: number } | null = null
   private readonly late = new LateFindings()
@@ -375,13 +376,19 @@ export class Monitors {
     }
   }
 
+  /** Makes the run undecided, because it has reached one of the scenario's `limits`. */
+  reachLimit(reason: string): void {
+    this.hasReachedLimit = true
+    this.undecided.push(reason)
+  }
+
   /** Returns the checks that had nothing to check, if the run would otherwise have passed. */
   vacuous(): Pick<RunResult, 'vacuousChecks' | 'idleReasons'> {
     return this.violations.length === 0 ? this.vacuousChecks.toFields(this.undecided) : {}
   }
 
   /** Returns the gaps and warnings of the run. After a violation, only the warnings that may explain it remain. */
-  collectGaps(): Pick<RunResult, 'doubts' | 'gaps' | 'idle'> {
+  collectGaps(): Pick<RunResult, 'doubts' | 'gaps' | 'idle' | 'hasReachedLimit'> {
     const ofSetup = [...this.setupWarnings]
     if (this.violations.length > 0) return ofSetup.length > 0 ? { doubts: ofSetup } : {}
     const { checks, states } = this
@@ -396,6 +403,7 @@ export class Monitors {
       ...(doubts.length > 0 && { doubts: [...new Set(doubts)] }),
       ...(gaps.length > 0 && { gaps }),
       ...(idle.length > 0 && { idle }),
+      ...(this.hasReachedLimit && { hasReachedLimit: true }),
     }
   }
 

@@ -71,7 +71,7 @@ export interface CampaignResult {
   untested?: readonly string[]
   /** Warnings about checks, from any run and from testing the checks with altered data. @internal */
   doubts?: readonly string[]
-  /** What no run has exercised. @internal */
+  /** The `idle` gaps that all runs have. @internal */
   idle?: readonly Gap[]
   /** @internal */
   requestKinds?: RequestKindCounts

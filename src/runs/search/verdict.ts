@@ -9,7 +9,7 @@ export interface Reason {
   readonly kind: 'violation' | 'outage' | 'undecided-run' | 'gap' | 'cut-short'
   readonly verdict: 'fail' | 'undecided'
   readonly message: string
-  /** What was not tested, if `kind` is `gap`. */
+  /** The gap, if `kind` is `gap`. */
   readonly gap?: Gap
 }
 

@@ -1,4 +1,4 @@
-/** Applies the rules of a campaign to passing trials. A property is not told when fast-check finishes, so each rule applies at a fixed trial. */
+/** Applies the rules of a campaign to passing trials. A property cannot see the end of fast-check's test, so each rule applies at a fixed trial. */
 import { appendWarningCode } from '../../engine/input/index.js'
 import { type Gap, mergeGaps } from '../../engine/input/gap.js'
 import { warnOnce } from '../../engine/input/warn-once.js'

@@ -1,12 +1,11 @@
 import { expect, it } from 'vitest'
-import { ensure, run, scenario, sometimes } from 'seedbed'
+import { ensure, run, scenario } from 'seedbed'
 import { campaign, summarize } from 'seedbed/search'
 import { deriveOutcome, type OutcomeData } from '../../../src/tools/campaign/derive-outcome.js'
 
 const idle = (more: object) =>
   scenario({ name: 'idle', servers: { count: 1, process: class {} }, duration: 10, checks: [], ...more })
 const wrong = idle({ checks: [ensure('holds', () => 'it does not')] })
-const never = sometimes('a rare state', () => ({ changed: () => false }))
 
 const passed = await campaign(idle({}), { seeds: 2 })
 const failed = await campaign(wrong, { seeds: 2 })

@@ -147,6 +147,7 @@ describe('a malformed test', () => {
   const checking = (holds) => single(jobs, { checks: [ensure('own', holds)] })
 
   it.each([
+    // eslint-disable-next-line typescript/no-misused-promises -- this is the mistake
     ['calls an async function', checking(({ n1 }) => [n1].every(async (one) => !one.jobs))],
     ['changes the state', checking(({ n1 }) => n1.jobs.sort()[0] === 1)],
     ['is never drawn', single(jobs, { faults: nemesis({ only: ['crash', 'partition'] }) })],

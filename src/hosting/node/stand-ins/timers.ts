@@ -69,9 +69,6 @@ const OVERDUE = 10
 const NEVER_DUE = 1000
 const YEAR = 365 * 24 * 60 * 60 * 1000
 
-/** The frames between the user's call and the function that starts its timer, at most. */
-const OWN_FRAMES = 6
-
 /** Programs that are running the callback of a timer with a negative delay. */
 const overdue = new WeakSet<Incarnation>()
 
@@ -97,8 +94,7 @@ function start(
   )
   incarnation.census.sets(timer)
   incarnation.record.waits(Number(ms))
-  if (!onlyKeepsRunning(act, Number(ms)))
-    incarnation.timers.observe(timer, { callee: start, frames: OWN_FRAMES })
+  if (!onlyKeepsRunning(act, Number(ms))) incarnation.timers.observe(timer)
   return timer
 }
 
@@ -182,7 +178,7 @@ function timed(
   const done = new Promise((resolve, reject) => {
     const act = (): void => resolve(value)
     const timer = ms === 0 ? addImmediate(incarnation, act) : incarnation.timers.after(ms, act)
-    if (timer instanceof Timeout) incarnation.timers.observe(timer, { callee: timed, frames: OWN_FRAMES })
+    if (timer instanceof Timeout) incarnation.timers.observe(timer)
     if (!ref) timer.unref()
     if (signal === undefined) return
     abort = () => {
@@ -219,7 +215,7 @@ async function* ticks(
     resume = undefined
   }
   const timer = incarnation.timers.after(delay(incarnation, ms), turn, true)
-  incarnation.timers.observe(timer, { callee: ticks, frames: OWN_FRAMES })
+  incarnation.timers.observe(timer)
   if (!ref) timer.unref()
   const abort = (): void => {
     timer.close()
