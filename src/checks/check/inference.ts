@@ -1,7 +1,7 @@
 /** Types by which a check that is written inside `scenario({ … })` learns the types of the nodes. None of them exists at run time. */
 
 /**
- * The return type of a signature that nobody can call. If any generic signature of a function returns a function, the compiler checks its calls
+ * The return type of a signature that cannot be called. If any generic signature of a function returns a function, the compiler checks its calls
  * after the other arguments of the surrounding call. By then it has inferred `servers`, and the expected type of the check carries them.
  * The fields make the signature compatible with the implementations, which return checks or goals.
  */

@@ -3,7 +3,7 @@ import { type Check, PASS, type RunView, sometimes } from './check.js'
 import { ServerCondition } from './ensure.js'
 import { tryOrFalse } from './check-coverage.js'
 import { DEFAULT_MESSAGES, DETAILS } from './default-message.js'
-import { type LivenessOptions, parseLivenessLimit } from './obligation.js'
+import { type LivenessOptions, parseLivenessLimit, toLoadFields } from './obligation.js'
 import { DefinitionSite } from './definition-site.js'
 import type { DeferredCall, FromScenario, NoCall, UntypedServers } from './inference.js'
 
@@ -66,8 +66,8 @@ export function settles<S extends object, M>(
     origin: new DefinitionSite(condition, memory),
     readsNodes: true,
     fairPhase: within,
-    keepsRecovers: true,
-    mayNeedLoad: options.load !== false,
+    sharesPhase: true,
+    ...toLoadFields(options),
     reaches: [judged],
     monitor(run) {
       const settling = new SettlesMonitor(run, conditionIn(run), within, () =>
@@ -80,6 +80,7 @@ export function settles<S extends object, M>(
         end() {
           if (run.fairPhase?.core.length === 0)
             return { verdict: 'undecided', reason: `${name}: no quorum of servers was left` }
+          if (settling.wasFalseAtFirst && options.load !== true) run.waited?.()
           const message = settling.look()
           return message === undefined ? PASS : { verdict: 'fail', message }
         },
@@ -90,6 +91,8 @@ export function settles<S extends object, M>(
 
 class SettlesMonitor {
   lastOperation = -Infinity
+  /** Whether the condition was false before the time limit began. */
+  wasFalseAtFirst = false
   /** The condition's last return value in the recovery phase. `trueSince` is the time since which it has been true. */
   private answer: boolean | string | undefined
   private trueSince: number | undefined
@@ -114,6 +117,8 @@ class SettlesMonitor {
     const answer = this.condition.ask()
     if (!run.fairPhase?.core.length) return undefined
     this.answer = answer
+    this.wasFalseAtFirst ||=
+      answer !== true && answer !== undefined && (!this.wasTrue || run.now() <= run.fairPhase.from)
     this.answeredAt = run.now()
     this.trueSince = answer === true ? (this.trueSince ?? run.now()) : undefined
     this.wasTrue ||= answer === true

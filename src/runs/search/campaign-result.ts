@@ -61,8 +61,6 @@ export interface CampaignResult {
   smokeTest?: SmokeResult
   /** A hint for the user: which incidents (predefined fault patterns) the scenario could also test, and the line that enables them. */
   offer?: string
-  /** The check whose recovery phase replaced the default `recovers` check. @internal */
-  replacesRecovers?: string
   /** Warnings about checks that read nonexistent fields, or misuse their data in other ways. @internal */
   unknownFields?: readonly string[]
   /** The gaps that a single run or a probe has shown. @internal */
@@ -71,7 +69,7 @@ export interface CampaignResult {
   untested?: readonly string[]
   /** Warnings about checks, from any run and from testing the checks with altered data. @internal */
   doubts?: readonly string[]
-  /** What no run has exercised. @internal */
+  /** The `idle` gaps that all runs have. @internal */
   idle?: readonly Gap[]
   /** @internal */
   requestKinds?: RequestKindCounts

@@ -13,9 +13,8 @@ import {
   signalRule,
   integerRule,
 } from '../run/option-rules.js'
-import { findCustomLivenessCheck } from '../scenario/default-checks.js'
 import { listUnusedClusterOptions } from './cluster-warnings.js'
-import { listStoryWarnings, rejectIneffectiveOptions } from '../scenario/ignored-options.js'
+import { rejectIneffectiveOptions } from '../scenario/ignored-options.js'
 import { checkScenario } from '../scenario/scenario.js'
 import type { Mutant, Parameters, Scenario, ScenarioOptions } from '../scenario/index.js'
 import {
@@ -236,11 +235,9 @@ export async function campaignRuns(scenario: Scenario, options: CampaignOptions)
 
 /** Adds what the warnings of a campaign need to know about its scenario. */
 function addScenarioInfo(result: CampaignResult, parts: ScenarioOptions): void {
-  const ignored = [...listStoryWarnings(parts), ...listUnusedClusterOptions(parts, result)]
+  const ignored = listUnusedClusterOptions(parts, result)
   if (ignored.length > 0) result.doubts = [...ignored, ...(result.doubts ?? [])]
   if (parts.untested?.length) result.untested = parts.untested
-  const replacing = findCustomLivenessCheck(parts)
-  if (replacing !== undefined) result.replacesRecovers = replacing.name
 }
 
 /** Returns the default of `confirm`, which runs failures again in this thread. If a runner is given, the runner is responsible for this. */

@@ -6,7 +6,6 @@ import {
   type Check,
   Durable,
   type Env,
-  eventually,
   kvWorkload,
   leadsTo,
   Refusal,
@@ -122,15 +121,6 @@ describe('the recovers check under load', () => {
       'drain',
     ])
   })
-
-  it('can be replaced by another liveness check, which the campaign result names', async () => {
-    const checks = [eventually('served', ({ now }) => now > 10, { within: 100 })]
-    const { result } = await judgeCampaign(
-      store(() => 1, { checks }),
-      { seeds: 1 },
-    )
-    expect(result.replacesRecovers).toBe('served')
-  })
 })
 
 describe('a liveness check that needs client traffic', () => {
@@ -170,18 +160,27 @@ describe('a liveness check that needs client traffic', () => {
   }
 
   it.each(Object.entries(kinds))(
-    'passes with extra requests and a warning, unless the option `load` is set: %s()',
+    'passes with extra requests only with `load: true`: %s()',
     async (_, make) => {
       const resultOf = (calls: number, more = {}) => run(breaker(make(more), calls), { seed: 1 })
-      expect(await resultOf(5)).toMatchObject({
-        verdict: 'pass',
-        doubts: [expect.stringContaining('only if clients keep sending requests')],
-      })
-      expect(await resultOf(5, { load: true })).not.toHaveProperty('doubts')
+      expect((await resultOf(5)).violations[0].message).toContain('only if clients keep sending requests')
+      expect((await resultOf(5, { load: true })).verdict).toBe('pass')
       expect((await resultOf(5, { load: false })).verdict).toBe('fail')
       expect((await resultOf(Infinity)).violations[0].message).toContain(
         'The check also fails if the clients go on',
       )
+    },
+  )
+
+  it.each(Object.entries(kinds))(
+    'fails if the one request that tests recovery is enough: %s()',
+    async (_, make) => {
+      const resultOf = (more: object) => run(breaker(make(more), 1), { seed: 2 })
+      expect((await resultOf({})).violations[0].message).toContain(
+        'only if clients send requests after the faults',
+      )
+      expect((await resultOf({ load: false })).verdict).toBe('fail')
+      expect((await resultOf({ load: true })).verdict).toBe('pass')
     },
   )
 

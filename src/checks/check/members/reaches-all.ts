@@ -75,7 +75,7 @@ export function reachesAll<S, R>(
     readsNodes: true,
     needsClients: true,
     fairPhase: within,
-    keepsRecovers: true,
+    sharesPhase: true,
     monitor(run) {
       const writes = new WriteTracker(run, has, { ...options, within })
       return {

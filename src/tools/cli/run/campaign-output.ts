@@ -33,6 +33,7 @@ import { describeKnownFailures } from '../../campaign/known-failures.js'
 import { countKeptRuns } from '../../../runs/search/campaign-result.js'
 import { describeUntested } from '../../campaign/pass-line.js'
 import { formatGaps } from '../output/gaps.js'
+import { describeExcuses } from '../../../runs/run/check-signals.js'
 
 /** The outcome of a campaign, with the results of extra analyses such as `--causes`. */
 export interface CampaignOutput extends CampaignOutcome {
@@ -238,11 +239,7 @@ function formatNotices(job: RunJob, shown: CampaignOutput): string[] {
   return [
     ...formatWarnings(collectCampaignWarnings(result, isMaelstrom)),
     ...(result.offer === undefined ? [] : [`${formatLabel('new')}${result.offer}`]),
-    ...(result.replacesRecovers
-      ? [
-          `${formatLabel('skipped')}recovers, because ${result.replacesRecovers} has a recovery phase. To keep it, list it in the checks`,
-        ]
-      : []),
+    ...describeExcuses(result.reached).map((text) => `${formatLabel('excused')}${text}`),
     ...(result.skippedRules ? [`${formatLabel('skipped')}${describeSkipped(result.skippedRules)}`] : []),
     ...formatGaps(shown.reasons.flatMap(({ gap }) => gap ?? [])),
     ...formatOptionalStates(result),

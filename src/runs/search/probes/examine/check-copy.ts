@@ -89,7 +89,8 @@ export class CheckCopy {
       const events = this.lens.viewer.read({ path, holder: {}, key: '', value: [given], node: undefined })
       for (const event of events as unknown[]) {
         const answer = this.call(hook, event)
-        if (answer) return answer
+        // In an event hook, true means that the check holds, and false that it does not.
+        if (answer !== true && (answer || answer === false)) return answer || true
       }
       return undefined
     })
@@ -113,7 +114,7 @@ export class CheckCopy {
       // So for them it counts only if they wait for an event and the run has no recovery phase.
       const counts =
         check.origin === undefined || (monitor.waits !== undefined && run.fairPhase === undefined)
-      if (typeof result !== 'object') return result
+      if (typeof result !== 'object') return typeof result === 'boolean' ? !result : result
       if (result?.verdict === 'fail') return result.message || true
       return result?.verdict === 'undecided' && counts && (result.reason || true)
     })
@@ -134,7 +135,7 @@ export class CheckCopy {
     const note = this.check.readsNodes
       ? ((event instanceof ObjectCopy ? event.of : event) as Note)
       : lens.show(event as Note, roots.note)
-    return (monitor.kinds?.includes(note.kind) ?? true) && monitor.noted!(note.node, note.kind, note.data)
+    return monitor.kinds?.includes(note.kind) === false || monitor.noted!(note.node, note.kind, note.data)
   }
 
   private ask(call: () => unknown): void {
