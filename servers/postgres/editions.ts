@@ -1,13 +1,13 @@
 import { InputError } from 'seedbed'
 import { type Installation, shown } from 'seedbed/server'
-import { installCommand } from '../../src/hosting/server/internal.js'
+import { installCommand, SetupFindings } from '../../src/hosting/server/internal.js'
 import type { Edition } from './edition.js'
 import { installations } from './installed/installation.js'
 import { installedEdition } from './installed/node.js'
 import { pgliteEdition } from './pglite/edition.js'
 
 const PGLITE =
-  'Without a server, PGlite runs SQL, migrations and crashes: npm install --save-dev @electric-sql/pglite. It has no replicas, and its transactions never overlap, so it finds no lock waits, deadlocks or races between them'
+  'With the option `server: false`, PGlite runs SQL, migrations and crashes: npm install --save-dev @electric-sql/pglite. It has no replicas, and its transactions never overlap, so it finds no lock waits, deadlocks or races between them'
 
 /** Returns the error for a machine without the server that the option `server` asks for. */
 function missing(server: unknown): InputError {
@@ -38,6 +38,16 @@ export function editions(server: unknown): readonly Edition[] {
       'requires a package that is not installed: npm install --save-dev @electric-sql/pglite',
     )
   throw missing(server)
+}
+
+/** Adds the gap of a node that runs PGlite, although the scenario has not chosen it. */
+export function reportFallback(env: Parameters<typeof SetupFindings.of>[0]): void {
+  const command = installCommand({ apt: 'postgresql', brew: 'postgresql@17', conda: 'postgresql' })
+  SetupFindings.of(env).addGap({
+    code: 'pglite-not-chosen',
+    subject: env.id,
+    message: `${env.id} ran PGlite instead of PostgreSQL. Its transactions never overlap, so no race between them was tested. Install PostgreSQL (${command}), or choose PGlite with postgres({ server: false })`,
+  })
 }
 
 function servers(server: unknown): Iterable<Installation> {

@@ -14,7 +14,7 @@ import { postgresData } from './data.js'
 import type { Database } from './database.js'
 import { postgresMessages } from './describe.js'
 import type { DatabaseOptions } from './edition.js'
-import { editions } from './editions.js'
+import { editions, reportFallback } from './editions.js'
 
 /** Options of `postgres`. @public */
 export interface PostgresOptions {
@@ -28,7 +28,7 @@ export interface PostgresOptions {
   readonly settings?: Readonly<Record<string, string | number | boolean>>
   /**
    * The server to use: `true` for an installed PostgreSQL server, a major version such as `17`, or the folder that contains `postgres`; `false` for PGlite.
-   * Default: an installed server, or PGlite if there is none.
+   * Default: an installed server. If there is none, PGlite runs, but the test cannot pass.
    */
   readonly server?: boolean | number | string
   /**
@@ -148,6 +148,7 @@ function programFor(
   return {
     main(host) {
       const name = host.effects.env.choose(available.map((one) => one.name))
+      if (server === undefined && name.startsWith('PGlite')) reportFallback(host.effects.env)
       let start = prepared.get(name)
       if (start === undefined) {
         start = outsideHandlers(() => available.find((one) => one.name === name)!.prepare(statements))

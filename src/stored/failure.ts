@@ -14,7 +14,14 @@ export function upgradeFailure<T>(failure: T): T {
     ...(plannedBy !== undefined && { plannedBy }),
     // A file omitted an empty `software`.
     ...(plan !== undefined && {
-      plan: isObject(plan) ? upgradePlan({ software: {}, ...plan } as unknown as Plan) : plan,
+      plan: isObject(plan) ? upgradeOwnPlan({ software: {}, ...plan } as unknown as Plan, fields.violation) : plan,
     }),
   } as T
+}
+
+/** A failure whose violation is an exit had the option `failOnExit`, so its plan needs no switch that allows exits. */
+function upgradeOwnPlan(stored: Plan, violation: unknown): Plan {
+  const plan = upgradePlan(stored)
+  const isExit = isObject(violation) && /^\S+ threw ExitError: /.test(String(violation.message))
+  return isExit && plan.legacy ? { ...plan, legacy: plan.legacy.filter((name) => name !== 'exits-allowed') } : plan
 }

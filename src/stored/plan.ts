@@ -12,6 +12,9 @@ export const SWITCHES_OF_1_X: readonly LegacySwitch[] = [
   'level-ignores-failed-flush',
   'effects-outlast-faults',
   'probes-always-put',
+  'errors-count-as-recovery',
+  'exits-allowed',
+  'lenient-setup',
 ]
 
 /** For each model from 1 on, the behaviour that the next model has replaced. */

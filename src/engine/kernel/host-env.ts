@@ -35,10 +35,12 @@ export interface MachineResource {
   readonly hasRealFiles?: boolean
   /** Called at the end of the run. If the resource behaved nondeterministically, it returns why, and the verdict becomes `undecided`. @internal */
   doubt?(): string | undefined
-  /** Describes how the simulation may have differed from reality. A passing run gets a warning; a failing run becomes `undecided`. @internal */
+  /** Describes how the simulation may have differed from reality. A failing run becomes `undecided`. @internal */
   readonly inaccuracy?: string | undefined
   /** A warning about a possible mistake in the test. @internal */
   readonly setupWarning?: string | readonly string[] | undefined
+  /** A further line for the message of an uncaught error. @internal */
+  readonly errorHint?: string | undefined
   /** A mistake in the test. The run throws this error even after a violation. @internal */
   readonly setupError?: Error | undefined
   /** The reason why the `view` of a cluster gave no state. @internal */

@@ -15,8 +15,14 @@ export const LEGACY_SWITCHES = [
   'level-ignores-failed-flush',
   // Stalls of asynchronous storage outlast the faults, and time limits include the grace period of `stop`.
   'effects-outlast-faults',
-  // `kvWorkload` tests recovery with `put`, even if the mix excludes `put`.
+  // `kvWorkload` tests recovery with `put`, even if the mix excludes `put`, and `visitors` choose another request for each attempt.
   'probes-always-put',
+  // A response with a status from 500 on counts as a recovery.
+  'errors-count-as-recovery',
+  // A program may exit with a non-zero status, even without `mayFail`.
+  'exits-allowed',
+  // A run continues despite mistakes in the setup of a cluster, such as a `memberClient` without `at`.
+  'lenient-setup',
   // A rename can survive without its file's content, even if the scenario excludes `partial-write`.
   'unprotected-renames',
   // All files share one order of writes, a torn write keeps its first half, and a full disk also rejects truncation.

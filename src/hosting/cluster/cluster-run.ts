@@ -19,7 +19,7 @@ export class ClusterRun {
   /** The clients whose `memberClient` lacks the option `at`. */
   readonly defaultClients = new Set<NodeId>()
   setupError: InputError | undefined
-  private readonly warnings: { roles?: string; followers?: string } = {}
+  setupWarning: string | undefined
   /** The last problem of each role's `view` callback, by the role's first member. Null once the callback has returned a state. */
   private readonly viewProblems = new Map<NodeId, string | null>()
   private brokenView: string | undefined
@@ -72,18 +72,6 @@ export class ClusterRun {
     return this.brokenView ?? [...this.viewProblems.values()].find((sentence) => sentence !== null)
   }
 
-  get setupWarning(): readonly string[] {
-    return Object.values(this.warnings)
-  }
-
-  warnOfSkippedFollower(client: NodeId): void {
-    if (this.defaultClients.has(client))
-      this.warnings.followers ??= appendWarningCode(
-        'followers-not-called',
-        "memberClient never calls a member whose field role is follower or candidate, so it cannot find a missing leadership check. Set at: 'any' to call every member, or at: 'leader' if this is intended",
-      )
-  }
-
   /** Returns the names of all members of each `cluster()` in which some started member has the method `method`. */
   membersWith(method: string): NodeId[] {
     return [...this.members.values()].flatMap(({ names, instance }) =>
@@ -103,7 +91,7 @@ export class ClusterRun {
     )
     const other = able.find((id) => !front!.includes(id))
     if (other !== undefined && able.includes(front![0]))
-      this.warnings.roles ??= appendWarningCode(
+      this.setupWarning ??= appendWarningCode(
         'ambiguous-member-role',
         `memberClient calls "${method}" only on ${front!.join(', ')}, although ${other} has it too. Choose the members with the option among`,
       )

@@ -21,7 +21,7 @@ export interface MemberClientOptions {
   readonly among?: readonly string[]
   /**
    * Which members serve requests. With `leader`, a member whose state has a `role` other than leader is skipped. With `any`, each request
-   * first goes to a random member, which also tests the leadership checks. Default: `leader`.
+   * first goes to a random member, which also tests the leadership checks. Required if members have a role.
    */
   readonly at?: 'leader' | 'any'
   /** Returns whether an error from the member means that the request certainly had no effect. Default: always false. */

@@ -26,6 +26,10 @@ import { readModuleRequest } from '../node/member-modules/module-request.js'
 import { StorageTiming } from '../machine/storage-timing.js'
 import { refusalIn } from '../../engine/kernel/refusal.js'
 import { cloneCallValue, toErrorOutcome, type MemberCall, type MemberCallOutcome } from './member-call.js'
+import { SetupFindings } from '../machine/setup-findings.js'
+
+const AT_REQUIRED =
+  "is required, because members have a role. Set at: 'any' to call followers too, which tests their leadership checks, or at: 'leader' to call only leaders"
 
 type MemberStateForChecks = Readonly<Record<string, unknown>>
 
@@ -279,6 +283,7 @@ export class Member extends Program implements MemberContext {
     const { env } = this.effects
     const { joinedWith } = findMemberStatus(env.belongingsOf(this.node)) ?? {}
     const members = [...(joinedWith ?? names.slice(0, initial))]
+    this.#requireOptions()
     const member: ClusterMember = {
       id: this.node,
       peers: members.filter((name) => name !== this.node),
@@ -300,6 +305,17 @@ export class Member extends Program implements MemberContext {
     }
     const instance = start!(member, exports)
     return isNativePromise(instance) ? instance.then(asObject) : asObject(instance)
+  }
+
+  /** Records whether this start exercises the options `versions` and `initial`. */
+  #requireOptions(): void {
+    const { names, versions, initial = names.length } = this.#role
+    const { env } = this.effects
+    if (versions !== undefined) SetupFindings.of(env).requireVersions(names[0], versions, env.version)
+    if (initial === names.length) return
+    const late = names.slice(initial)
+    const message = `cluster.initial leaves out ${late.join(', ')}, but none of them has joined in any run. Add scaling('${names[0]}', { between: [${initial}, ${names.length}] }) to the faults`
+    SetupFindings.of(env).require({ code: 'cluster-option-unused', subject: late[0], message }, late.includes(this.node))
   }
 
   #needs(name: 'onMessage' | 'onCall', from: NodeId | undefined): void {
@@ -341,9 +357,10 @@ export class Member extends Program implements MemberContext {
     if (typeof exports[method] !== 'function') return this.#lacksFunction(method)
     this.#run.has(`function ${method}`)
     this.#hasServed = true
-    if (needsLeader && this.#hasRole() && !isLeader(state)) {
-      if (this.#role.view === undefined) this.#run.warnOfSkippedFollower(from)
-      return { refused: `has the role ${String(state!.role)}, not leader` }
+    if (needsLeader && this.#hasRole()) {
+      if (this.#run.defaultClients.has(from) && (this.#role.names.length > 1 || !isLeader(state)))
+        SetupFindings.of(this.effects.env).reject('memberClient.at', AT_REQUIRED)
+      if (!isLeader(state)) return { refused: `has the role ${String(state!.role)}, not leader` }
     }
     let result: unknown
     try {

@@ -2,7 +2,7 @@
 import { types } from 'node:util'
 import { cloneBytes, isObjectPrototype, isUint8Array } from '../../engine/input/any-realm.js'
 import { current } from '../node/incarnation.js'
-import { warnOfLocalClass } from '../node/member-modules/member-warnings.js'
+import { rejectLocalClass } from '../node/member-modules/member-mistakes.js'
 
 /**
  * The property under which a serialized object keeps the function that restores its type, such as Map. It is a symbol, so that hashes
@@ -202,7 +202,7 @@ function createClassRestorer(
   const version = current()?.effects.env.version
   return (fields) => {
     const classes = current()?.loadedClasses
-    if (owner && owner !== classes) warnOfLocalClass(prototype!)
+    if (owner && owner !== classes) rejectLocalClass(prototype!)
     const isSameVersion = current()?.effects.env.version === version
     const own =
       address && (isSameVersion ? classes?.prototypeAt(address) : classes?.counterpartOf(address, prototype))

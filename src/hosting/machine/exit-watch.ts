@@ -1,8 +1,7 @@
-import { basename } from 'node:path'
-import { findRunningPackage, findThrowLocation, captureStack } from '../../engine/input/index.js'
+import { captureStack } from '../../engine/input/index.js'
 import { outsideHandlers } from '../../engine/kernel/guard/index.js'
-import type { ErrorExit } from '../../runs/run/error-exits.js'
-import type { ProgramOptions } from './options.js'
+import type { HostEnv } from '../../engine/kernel/index.js'
+import { SetupFindings } from './setup-findings.js'
 
 const MAX_STACK_FRAMES = 50
 
@@ -18,9 +17,8 @@ export class ExitWatch {
   private origin: Error | undefined
 
   constructor(
-    private readonly node: string,
-    private readonly options: ProgramOptions & { readonly file?: string },
-    private readonly exits: ErrorExit[],
+    private readonly env: HostEnv,
+    private readonly mayFail: boolean,
   ) {}
 
   /** Records that seedbed has sent SIGTERM. */
@@ -33,18 +31,14 @@ export class ExitWatch {
     this.origin = captureStack(MAX_STACK_FRAMES)
   }
 
-  /** Counts a non-zero exit for the warning. With `failOnExit`, it returns the error of the violation instead. */
+  /** Returns the error of the violation, if the exit is one. */
   report(reason: string): Error | undefined {
     if (!NON_ZERO_EXIT.test(reason) || (this.isStopping && SIGTERM_EXITS.includes(reason))) return undefined
-    const { failOnExit, mayFail, file } = this.options
-    if (mayFail === true && !failOnExit) return undefined
+    if (this.mayFail || this.env.legacy.has('exits-allowed')) return undefined
     const error = Object.assign(this.origin ?? captureStack(0), { name: 'ExitError', message: reason })
     // The stack is formatted on its first read, which must happen while the program's source maps apply.
-    const place = outsideHandlers(() => findThrowLocation(error)?.place)
-    if (failOnExit) return error
-    const code = findRunningPackage(error) ?? basename(file ?? 'a member')
-    const where = place === undefined ? `in ${code}` : `at ${place}`
-    this.exits.push({ where, count: 1, node: this.node, reason })
-    return undefined
+    outsideHandlers(() => error.stack)
+    SetupFindings.of(this.env).errorHint ??= 'if it exits by design, set mayFail: true in its options'
+    return error
   }
 }

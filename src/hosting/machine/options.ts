@@ -17,15 +17,10 @@ export interface ProgramOptions {
   /** The time after which a supervisor restarts the program when it has ended with any exit code, ms; Infinity for a job that runs once. Default: 1000. */
   readonly restartAfter?: number
   /**
-   * Whether an uncaught error may end the program, provided that it is restarted. Default: false, such an error violates
+   * Whether an uncaught error or a non-zero exit may end the program, provided that it is restarted. Default: false, both violate
    * `no-uncaught-errors`.
    */
   readonly mayFail?: boolean
-  /**
-   * Whether an exit with a non-zero status, such as `process.exit(1)`, violates `no-uncaught-errors`. Default: false, such an exit causes a
-   * warning unless `mayFail` is true.
-   */
-  readonly failOnExit?: boolean
   /**
    * Whether other nodes can connect to a server that listens only at `localhost` or 127.0.0.1: `private` refuses them, as real machines do; `reachable` is
    * for services that listen at another address in production. Default: refused, which violates `reachable-servers` if a client connected, and leaves the

@@ -1,6 +1,5 @@
 import { PROGRAM_RECORD, type ProgramRecord } from '../runs/smoke/expectations.js'
 import type { HostEnv } from '../../engine/kernel/index.js'
-import type { ErrorExit } from '../../runs/run/error-exits.js'
 import type { ExitWatch } from './exit-watch.js'
 import { excerptOf } from './excerpt.js'
 
@@ -37,7 +36,6 @@ export class RecordOfProgram implements ProgramRecord {
   readonly unknownHosts = new Set<string>()
   readonly delays = new Set<number>()
   readonly timeLimits = new Map<number, number>()
-  readonly exits: ErrorExit[] = []
   /** The watch of the latest incarnation. */
   exitWatch: ExitWatch | undefined
   refused: string | undefined

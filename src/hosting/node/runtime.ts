@@ -33,7 +33,7 @@ import * as seedbed from 'seedbed'
 import { MemberModules } from './member-modules/member-modules.js'
 import type { ModuleRequest } from './member-modules/module-request.js'
 import { MemberGlobals } from './member-modules/member-globals.js'
-import { addMemberWarning } from './member-modules/member-warnings.js'
+import { getMemberFindings } from './member-modules/member-mistakes.js'
 import { StartGlobals } from './member-modules/start-globals.js'
 
 // Replace Node's functions now: packages that a client imports after this module store references to them.
@@ -179,7 +179,7 @@ class NodeRuntime implements Runtime, Incarnation {
   }
 
   loadModule(request: ModuleRequest): Promise<unknown> {
-    if (request.warning !== undefined) addMemberWarning(request.warning)
+    if (request.mistake !== undefined) getMemberFindings()?.reject('loadModule', request.mistake)
     this.startGlobals?.exposeToModules()
     this.memberModules ??= runIgnoringAsyncResources(() =>
       outsideHandlers(() => this.createMemberModules()),

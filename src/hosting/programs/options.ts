@@ -23,7 +23,6 @@ export const optionsOfPrograms: Record<keyof ProgramOptions, true> = {
   files: true,
   restartAfter: true,
   mayFail: true,
-  failOnExit: true,
   localhost: true,
   forward: true,
   replace: true,

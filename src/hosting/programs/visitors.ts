@@ -1,6 +1,7 @@
 import { callers, type Clients, type Load } from '../../runs/scenario/index.js'
 import { invalidArgument, invalidValue, rejectUnknownFields } from '../../engine/input/index.js'
 import { client, type ClientSite } from './client.js'
+import { attachLegacyProbe, type Workload } from '../../runs/scenario/workload.js'
 
 /** A request of a visitor. `{id}` is replaced by a name that is unique to the request. @public */
 export interface VisitorRequest {
@@ -15,7 +16,7 @@ export interface VisitorRequest {
 
 /** Options of `visitors`. @public */
 export interface VisitorsOptions {
-  /** The number of visitors. Default: 3; with `mustSucceed` at least one for each request. */
+  /** The number of visitors. Default: 3; with `mustSucceed: true` at least one for each request. */
   readonly count?: number
   /** The number of requests that each visitor sends, at random times. Default: 10. */
   readonly requests?: number
@@ -23,11 +24,11 @@ export interface VisitorsOptions {
   readonly load?: Load
   /** The time after which a visitor closes the connection and continues with the next request, ms. Default: it keeps the connection open, and continues after 5000. */
   readonly patience?: number
-  /** The time that a visitor waits after an error before its next request, ms. Default: 1000 with `mustSucceed`, otherwise 0. */
+  /** The time that a visitor waits after an error before its next request, ms. Default: 1000 with `mustSucceed: true`, otherwise 0. */
   readonly pauseAfterError?: number
   /**
-   * Whether an answer with a status from 500 on counts as a failure. Each visitor then sends always the same request of the list, and must get an answer without an
-   * error after the faults. Default: false, any answer is accepted.
+   * Whether each visitor must get a status below 500 after the faults. If you set it to true, each visitor also keeps to one request of the
+   * list, and an operation with a status from 500 on ends as `info`. Default: each visitor must get such a status.
    */
   readonly mustSucceed?: boolean
 }
@@ -42,7 +43,7 @@ const known: Record<keyof VisitorsOptions, true> = {
 }
 
 /**
- * Returns clients that send HTTP requests and accept every answer, including errors. After 5 seconds without an answer they send the next request. Add the
+ * Returns clients that send HTTP requests and must get a status below 500 after the faults. After 5 seconds without an answer they send the next request. Add the
  * check `answersEveryRequest` to require an answer to each request.
  *
  * @param asked - URLs or requests, from which the seed selects
@@ -64,6 +65,7 @@ export function visitors(
     throw invalidArgument('visitors', 'the first argument', 'a non-empty array of URLs or requests', asked)
   const { mustSucceed = false, requests = 10, load = 'steady' } = options
   const { pauseAfterError = mustSucceed ? 1000 : 0, patience } = options
+  if (typeof mustSucceed !== 'boolean') throw invalidValue('visitors.mustSucceed', 'true or false', mustSucceed)
   // These are the limits of `AbortSignal.timeout`.
   if (patience !== undefined && !(Number.isInteger(patience) && patience > 0 && patience < 2 ** 32))
     throw invalidValue(
@@ -76,7 +78,9 @@ export function visitors(
   const all = asked.map(requestOf)
   const visit = (request: string | VisitorRequest, site: ClientSite): Promise<unknown> =>
     ask(requestOf(request), site, options)
-  return callers(client(visit, { pauseAfterError }), {
+  const process = client(visit, { pauseAfterError })
+  if (options.mustSucceed === false) Object.assign(process, { acceptsServerErrors: true })
+  const clients = callers(process, {
     count,
     requests,
     load,
@@ -85,6 +89,16 @@ export function visitors(
       return withId(all[which], `${client}-${n}`)
     },
   })
+  if (options.mustSucceed !== undefined || all.length === 1) return clients
+  // After the faults, a visitor repeats one request until it succeeds. Otherwise a working route would hide a broken one.
+  const chosen = new WeakMap<object, VisitorRequest>()
+  const probe: Workload['probe'] = ({ client, random, asked: count = 0 }) => {
+    if (!chosen.has(random)) chosen.set(random, all[random.int(0, all.length - 1)])
+    return withId(chosen.get(random)!, `${client}-${requests + 1 + count}`)
+  }
+  const { probe: anyRequest } = clients.workload as { readonly probe: Workload['probe'] }
+  const workload = { ...clients.workload, probe: attachLegacyProbe(Object.assign(probe, anyRequest), anyRequest) }
+  return { ...clients, workload }
 }
 
 const requestOf = (one: string | VisitorRequest): VisitorRequest =>

@@ -3,15 +3,21 @@ import type { ProgramWatch, ProgramWatchContext } from '../../runs/run/hosting.j
 import { watchSurvey } from './incidents/survey.js'
 import { Connections, recordOf } from './smoke/connections.js'
 import { expectationsOf } from './smoke/expectations.js'
-import { endsInErrors } from './smoke/requests.js'
 import { runUntilSettled } from './smoke/rounds.js'
 import { SmokeTest } from './smoke/smoke-test.js'
 import { type Waiting, watchWaiting } from './waiting.js'
 import type { Observed } from './observed.js'
 import { InputError } from '../../engine/input/index.js'
+import { type Gap } from '../../engine/input/gap.js'
 
 const looked: ProgramWatch['looked'] = (node, { processes }, events) =>
   processes.lookedUp(node.id, events, recordOf(node)?.unknownHosts)
+
+const toUnreachedGap = (id: string): Gap => ({
+  code: 'unreached-server',
+  subject: id,
+  message: `no request reached ${id}, so its faults tested nothing. Send requests that use it, or remove it from the scenario`,
+})
 
 /** Watches the connections of programs. The plan may add a smoke test, and the options a survey. */
 export function watchPrograms({ world, parts, plan, history, options }: ProgramWatchContext): ProgramWatch {
@@ -37,12 +43,13 @@ export function watchPrograms({ world, parts, plan, history, options }: ProgramW
       settle: ({ monitors, drivers }) => runUntilSettled(world, smokeTest, monitors, plan, drivers),
     },
     beforeChecks: () => void (waiting = findWaiting()),
-    end({ monitors }, recovery) {
+    end({ monitors }) {
       const findings = smokeTest?.judge(monitors, parts.duration)
-      const traffic = connections.traffic(expectationsOf(parts.checks).optional)
-      const hasEndedInErrors = recovery !== undefined && endsInErrors(history.operations())
+      const { optional, skip } = expectationsOf(parts.checks)
+      const unused = skip ? [] : connections.listUnusedServers().filter((id) => !optional.includes(id))
+      monitors.idle.push(...unused.map(toUnreachedGap))
       const observed: Observed = { smoke: findings, survey: survey?.(), waiting }
-      return { traffic: hasEndedInErrors ? { ...traffic, endedInErrors: 1 } : traffic, observed }
+      return { traffic: connections.traffic(optional), observed }
     },
   }
 }

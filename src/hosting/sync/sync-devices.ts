@@ -12,10 +12,10 @@ import { devicesConverge, noChangeLost } from './replicas.js'
 import { changesOf, outages } from './schedule.js'
 import { trafficEnds } from './traffic-ends.js'
 
-/** Options of `syncDevices`. `env`, `files`, `replace`, `mayFail` and `failOnExit` apply to a module, as in `programs`. @public */
+/** Options of `syncDevices`. `env`, `files`, `replace` and `mayFail` apply to a module, as in `programs`. @public */
 export interface SyncDevicesOptions extends Pick<
   ProgramOptions,
-  'env' | 'files' | 'replace' | 'mayFail' | 'failOnExit'
+  'env' | 'files' | 'replace' | 'mayFail'
 > {
   /** The number of devices, at least 2. Default: 3. */
   readonly count?: number
@@ -42,7 +42,6 @@ const known: Record<keyof SyncDevicesOptions, true> = {
   files: true,
   replace: true,
   mayFail: true,
-  failOnExit: true,
 }
 
 /**

@@ -1,11 +1,9 @@
-import { appendWarningCode } from '../../engine/input/index.js'
 import type { SimNode } from '../../engine/kernel/sim-node.js'
 import type { World } from '../../engine/kernel/world.js'
 import type { ScenarioOptions } from '../scenario/index.js'
 import { getRefusals } from '../scenario/node-refusals.js'
-import { collectExits } from './error-exits.js'
 import type { Plan } from './plan.js'
-import { mergeRefusals } from './refusals.js'
+import { listRefusalGaps, mergeRefusals } from './refusals.js'
 import type { RunResult } from './run-result.js'
 import type { Monitors } from './monitors.js'
 
@@ -16,13 +14,13 @@ export function getStartDate(parts: ScenarioOptions, plan: Plan): string | undef
 }
 
 /**
- * Collects the `RunResult` fields that describe real programs: long timers, modules, exits, refusals and Node defaults. Time zones are
+ * Collects the `RunResult` fields that describe real programs: long timers, modules, refusals and Node defaults. Time zones are
  * included only if the run has a start date.
  */
 export function collectProgramInfo(
   { nodes }: World,
   startDate: string | undefined,
-): Pick<RunResult, 'startDate' | 'timeZones' | 'longTimers' | 'loadedModules' | 'exits' | 'refusals'> &
+): Pick<RunResult, 'startDate' | 'timeZones' | 'longTimers' | 'loadedModules' | 'refusals'> &
   Pick<Plan, 'nodeDefaults'> {
   const timeZones: Record<string, string> = {}
   const longTimers: Record<string, boolean> = {}
@@ -39,9 +37,7 @@ export function collectProgramInfo(
   }
   const files = nodes.find(({ disk }) => disk.fileSystem?.journal !== undefined)?.disk.fileSystem
   if (files !== undefined) nodeDefaults = { ...nodeDefaults, protectsRenames: files.protectsRenames }
-  const exits = collectExits(nodes)
   return {
-    ...(exits.length > 0 && { exits }),
     ...(refusals.length > 0 && { refusals: mergeRefusals(refusals) }),
     ...(startDate !== undefined && { startDate, timeZones }),
     ...(Object.keys(longTimers).length > 0 && { longTimers }),
@@ -56,19 +52,20 @@ export function collectProgramInfo(
  */
 export function inspectResources(
   nodes: readonly SimNode[],
-  { violations, runWarnings, setupWarnings, gaps, idle }: Monitors,
+  { violations, setupWarnings, gaps, idle }: Monitors,
 ): {
   readonly hasRealServers: boolean
   readonly mistake: Error | undefined
-  readonly viewProblem?: string
   readonly doubted?: Pick<RunResult, 'violations' | 'undecided'>
 } {
   const all = nodes.flatMap(({ belongings }) => [...belongings.values()])
   const inaccuracies = all.flatMap((one) => one.inaccuracy ?? [])
-  const replayWarnings = inaccuracies.map((text) => appendWarningCode('persist-cannot-replay', text))
-  for (const warning of replayWarnings) runWarnings.add(warning)
   for (const warning of all.flatMap((one) => one.setupWarning ?? [])) setupWarnings.add(warning)
   gaps.push(...all.flatMap((one) => one.gaps ?? []))
+  gaps.push(...nodes.flatMap(({ belongings }) => listRefusalGaps(getRefusals(belongings))))
+  const hint = all.find((one) => one.errorHint)?.errorHint
+  if (hint !== undefined && violations[0]?.check === 'no-uncaught-errors')
+    violations[0] = { ...violations[0], message: `${violations[0].message}\n${hint}` }
   idle.push(...all.flatMap((one) => one.listUnused?.() ?? []))
   const viewProblems = all.flatMap((one) => one.viewProblem ?? [])
   const [reason] = [
@@ -84,7 +81,6 @@ export function inspectResources(
   return {
     hasRealServers,
     mistake,
-    ...(viewProblems.length > 0 && { viewProblem: viewProblems[0] }),
     ...(reason !== undefined && { doubted: { violations: [], undecided: [reason] } }),
   }
 }

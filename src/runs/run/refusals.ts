@@ -1,5 +1,5 @@
-/** The commands and features that servers have refused as not simulated. A program may hide these errors, so campaigns name them. */
-import { appendWarningCode } from '../../engine/input/index.js'
+/** The commands and features that servers have refused as not simulated. A program may hide these errors, so each is a gap. */
+import type { Gap } from '../../engine/input/gap.js'
 import { maskValues } from './failure-id.js'
 
 /** The maximum number of refusals that are kept if they differ only in numbers and quoted values. */
@@ -16,10 +16,11 @@ export function mergeRefusals(...lists: (readonly string[] | undefined)[]): stri
   })
 }
 
-export const formatRefusalWarnings = (refusals: readonly string[] = []): string[] =>
-  refusals.map((refusal) =>
-    appendWarningCode(
-      'not-simulated',
-      `${refusal} as not simulated, so the programs may behave differently with a real server`,
-    ),
-  )
+const MAX_SUBJECT_LENGTH = 60
+
+export const listRefusalGaps = (refusals: readonly string[] = []): Gap[] =>
+  refusals.map((refusal) => ({
+    code: 'not-simulated',
+    subject: maskValues(refusal.replace(/^\S+ has refused /, '')).slice(0, MAX_SUBJECT_LENGTH).trim(),
+    message: `${refusal} as not simulated, so the programs may have skipped code that runs with a real server. Avoid this feature in the test; see "Limits" on the server's page`,
+  }))

@@ -30,8 +30,6 @@ export interface Traffic {
    * another node.
    */
   readonly unreached: readonly string[]
-  /** The number of runs in which every client's last response had status 500 or above, and the client treated it as a success. Absent if 0. */
-  readonly endedInErrors?: number
 }
 
 /** The largest number of routes of one server that are counted separately. */
@@ -67,13 +65,11 @@ export function addTraffic(sum: Traffic | undefined, more: Traffic): Traffic {
   const counts = new ResponseCounts()
   for (const answers of [...sum.answers, ...more.answers]) counts.add(answers)
   const unreached = sum.unreached.filter((id) => more.unreached.includes(id))
-  const endedInErrors = (sum.endedInErrors ?? 0) + (more.endedInErrors ?? 0)
   const reasons = new ErrorBodyCounter([...(sum.reasons ?? []), ...(more.reasons ?? [])])
   return {
     answers: counts.list(),
     ...reasons.field(),
     unreached,
-    ...(endedInErrors > 0 && { endedInErrors }),
   }
 }
 

@@ -5,7 +5,7 @@ import {
   createSimplifier,
   onDemand,
   attachExtraRequests,
-  attachPutProbe,
+  attachLegacyProbe,
   type Workload,
   type WorkloadSite,
 } from './workload.js'
@@ -108,7 +108,7 @@ function createProbe(f: KvOperation, keys: number): Workload['probe'] {
     if (f === 'append') return { f, key, value: `${client}.probe.${asked} ` }
     return f === 'cas' ? { f, key, from: null, to: `${client}.probe.${asked}` } : { f, key }
   }
-  return f === 'put' ? probe : attachPutProbe(probe, createProbe('put', keys))
+  return f === 'put' ? probe : attachLegacyProbe(probe, createProbe('put', keys))
 }
 
 /** Draws uniformly distributed times in whole ms, and sorts them. */

@@ -112,14 +112,14 @@ export function attachExtraRequests(workload: Workload, further: ExtraRequests):
   return workload
 }
 
-const PUT_PROBE_KEY = Symbol.for('seedbed.put-probe')
+const LEGACY_PROBE_KEY = Symbol.for('seedbed.put-probe')
 
 /** Gives a `probe` the function that replaces it under the switch `probes-always-put`. */
-export const attachPutProbe = (probe: Workload['probe'], put: Workload['probe']): Workload['probe'] =>
-  Object.assign(probe, { [PUT_PROBE_KEY]: put })
+export const attachLegacyProbe = (probe: Workload['probe'], put: Workload['probe']): Workload['probe'] =>
+  Object.assign(probe, { [LEGACY_PROBE_KEY]: put })
 
-export const getPutProbe = (workload: Workload): Workload['probe'] | undefined =>
-  (workload as { readonly probe: { readonly [PUT_PROBE_KEY]?: Workload['probe'] } }).probe[PUT_PROBE_KEY]
+export const getLegacyProbe = (workload: Workload): Workload['probe'] | undefined =>
+  (workload as { readonly probe: { readonly [LEGACY_PROBE_KEY]?: Workload['probe'] } }).probe[LEGACY_PROBE_KEY]
 
 export function getExtraRequests(workload: Workload): ExtraRequests | undefined {
   const of = (name: 'draw' | 'probe'): unknown =>

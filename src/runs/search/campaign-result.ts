@@ -9,7 +9,6 @@ import {
   type ThrownError,
   type SmokeResult,
 } from '../run/run-result.js'
-import { type ErrorExit, listExits, mergeExits } from '../run/error-exits.js'
 import { addExtraFaultCounts, type ExtraFaultCounts } from '../run/further/extra-fault-counts.js'
 import { mergeRefusals } from '../run/refusals.js'
 import { addRequestKinds, type RequestKindCounts } from '../run/request-kinds.js'
@@ -79,8 +78,6 @@ export interface CampaignResult {
   idle?: readonly Gap[]
   /** @internal */
   requestKinds?: RequestKindCounts
-  /** The non-zero exits of programs, by source line. @internal */
-  exits?: readonly ErrorExit[]
   /** The commands that servers have refused as not simulated in any run. @internal */
   refusals?: readonly string[]
   /** The number of modules that all starts of hosted code have loaded. @internal */
@@ -203,7 +200,6 @@ export function addRun(result: CampaignResult, summary: RunSummary): void {
   keepCommonGaps(result, summary)
   if (summary.gaps) result.gaps = mergeGaps([result.gaps, summary.gaps])
   if (summary.doubts) result.doubts = [...new Set([...(result.doubts ?? []), ...summary.doubts])]
-  if (summary.exits) result.exits = mergeExits([...(result.exits ?? []), ...listExits(summary)])
   if (summary.typeFilters) result.typeFilters = addTypeFilters(result.typeFilters, summary.typeFilters)
   if (summary.tried) result.tried = addExtraFaultCounts(result.tried, summary.tried)
   if (summary.requestKinds) result.requestKinds = addRequestKinds(result.requestKinds, summary.requestKinds)
@@ -239,11 +235,8 @@ export function addSmokeTest(result: CampaignResult, smokeTest: SmokeResult): vo
   const { run, traffic } = smokeTest
   result.smokeTest = smokeTest
   const isReported = result.failed > 0 || (smokeTest.verdict === 'undecided' && result.undecided > 0)
-  if (run !== undefined && !isReported) {
-    // The message of the smoke test describes its exits.
-    const { exits: _, ...summary } = summarize(run)
-    addRun(result, summary)
-  } else if (traffic !== undefined) {
+  if (run !== undefined && !isReported) addRun(result, summarize(run))
+  else if (traffic !== undefined) {
     const { reasons: _, ...rest } = traffic
     result.traffic = addTraffic(result.traffic, { ...rest, answers: [] })
   }

@@ -1,14 +1,10 @@
 /** Assembles the warnings that the CLI, the test adapters and the fast-check properties print. Each warning ends with its code. */
 import { appendWarningCode } from '../../engine/input/index.js'
 import type { RunResult, SmokeResult } from '../run/run-result.js'
-import { type ErrorExit, formatExitWarning, listExits } from '../run/error-exits.js'
-import { formatRefusalWarnings } from '../run/refusals.js'
-import type { Traffic } from '../run/traffic.js'
 import { DEFAULT_COVERAGE_GOALS } from '../scenario/default-checks.js'
 import { describeSkipped, listSkippedGuarantees } from '../scenario/index.js'
 import { type CampaignResult, ENOUGH_RUNS, neverReached } from './campaign-result.js'
 import { collectCheckWarnings, PORTFOLIO_CYCLE_SEEDS } from './check-warnings.js'
-import { listViewWarnings } from './cluster-warnings.js'
 import { findCoverageGaps, type Reason } from './verdict.js'
 
 /**
@@ -17,16 +13,7 @@ import { findCoverageGaps, type Reason } from './verdict.js'
  * @param isMaelstrom - whether it is a Maelstrom workload, whose built-in checks replace the smoke test
  */
 export function collectCampaignWarnings(result: CampaignResult, isMaelstrom = false): string[] {
-  const { traffic, smokeTest, exits = [] } = result
-  if (isMaelstrom) return collectTrafficWarnings(traffic)
-  return [
-    ...collectTrafficWarnings(traffic),
-    ...collectSmokeWarnings(smokeTest, exits),
-    ...exits.map(formatExitWarning),
-    ...formatRefusalWarnings(result.refusals),
-    ...listViewWarnings(result),
-    ...collectCheckWarnings(result),
-  ]
+  return isMaelstrom ? [] : [...collectSmokeWarnings(result.smokeTest), ...collectCheckWarnings(result)]
 }
 
 /**
@@ -60,11 +47,7 @@ export function collectTestWarnings(
 }
 
 /** Returns the warnings of a single run. */
-export const collectRunWarnings = (run: RunResult): string[] => [
-  ...listExits(run).map(formatExitWarning),
-  ...formatRefusalWarnings(run.refusals),
-  ...(run.doubts ?? []),
-]
+export const collectRunWarnings = (run: RunResult): string[] => [...(run.doubts ?? [])]
 
 /**
  * Returns the warnings that are due after a fast-check trial. They may repeat those of earlier trials.
@@ -79,8 +62,6 @@ export function collectTrialWarnings(
 ): string[] {
   return [
     ...(run.doubts ?? []),
-    ...listExits(run).map(formatExitWarning),
-    ...formatRefusalWarnings(result.refusals),
     ...(examined?.misplacedFields ?? []).map((text) => appendWarningCode('check-unknown-field', text)),
     ...(examined ? [...examined.unknownFields, ...examined.doubts] : []),
     ...(result.runs === PORTFOLIO_CYCLE_SEEDS ? collectCheckWarnings(result) : []),
@@ -99,39 +80,9 @@ function formatGapWarning({ kind, message }: Reason): string {
     : appendWarningCode('unreached-state', message)
 }
 
-/** Returns warnings about servers that received no request, and about runs that ended with server errors. */
-export function collectTrafficWarnings(traffic: Traffic | undefined): string[] {
-  const { unreached = [], endedInErrors = 0 } = traffic ?? {}
-  const runs = `${endedInErrors} ${endedInErrors === 1 ? 'run' : 'runs'}`
-  const inErrors = `${runs} ended with a 5xx status for every client. To require a recovery, set \`mustSucceed: true\` on the visitors`
-  return [
-    ...(unreached.length > 0
-      ? [appendWarningCode('unreached-server', `no request reached ${unreached.join(', ')}`)]
-      : []),
-    ...(endedInErrors > 0 ? [appendWarningCode('ended-with-server-errors', inErrors)] : []),
-  ]
-}
-
-/** Returns the smoke test's warnings, or a warning that the smoke test was skipped. It omits exits at the lines in `reported`. */
-export function collectSmokeWarnings(
-  smokeTest: SmokeResult | undefined,
-  reported: readonly ErrorExit[] = [],
-): string[] {
-  if (smokeTest?.verdict === 'skipped')
-    return [
-      appendWarningCode(
-        'smoke-test-skipped',
-        'the smoke test is skipped, so programs that do nothing may pass',
-      ),
-    ]
-  const { warnings = [], exitWarnings = [], exits = [] } = smokeTest ?? {}
-  return [
-    ...warnings
-      .filter((text) => !exitWarnings.includes(text))
-      .map((text) => appendWarningCode('smoke-test', `without faults, ${text}`)),
-    ...exits.filter(({ where }) => !reported.some((one) => one.where === where)).map(formatExitWarning),
-  ]
-}
+/** Returns the smoke test's warnings. */
+export const collectSmokeWarnings = (smokeTest: SmokeResult | undefined): string[] =>
+  (smokeTest?.warnings ?? []).map((text) => appendWarningCode('smoke-test', `without faults, ${text}`))
 
 /** Returns warnings about the built-in `sometimes` states that a short campaign did not reach. A campaign of 100 runs would fail instead. */
 const collectStateWarnings = (result: CampaignResult): string[] =>

@@ -14,7 +14,7 @@ import {
   integerRule,
 } from '../run/option-rules.js'
 import { createCustomFaultGoals, findCustomLivenessCheck } from '../scenario/default-checks.js'
-import { listUnusedClusterOptions } from './cluster-warnings.js'
+import { rejectUnusedClusterOptions } from './unused-cluster-options.js'
 import { listOptionWarnings } from '../scenario/ignored-options.js'
 import { checkScenario } from '../scenario/scenario.js'
 import type { Mutant, Parameters, Scenario, ScenarioOptions } from '../scenario/index.js'
@@ -168,6 +168,7 @@ export async function campaign(scenario: Scenario, given: CampaignOptions): Prom
 export async function campaignRuns(scenario: Scenario, options: CampaignOptions): Promise<CampaignResult> {
   const { seeds, from = 0, concurrency = 1, onRun, signal = { aborted: false }, bail = false } = options
   const subject = instantiateScenario(scenario, options)
+  rejectUnusedClusterOptions(subject.parts)
   const runner = options.runner ?? createLocalRunner(scenario, options)
   const confirm = options.confirm ?? createFailureConfirmer(scenario, options, subject.parameters)
   const states = (subject.parts.sometimes ?? []).map(({ name }) => name)
@@ -236,7 +237,7 @@ export async function campaignRuns(scenario: Scenario, options: CampaignOptions)
 
 /** Adds what the warnings of a campaign need to know about its scenario. */
 function addScenarioInfo(result: CampaignResult, parts: ScenarioOptions): void {
-  const ignored = [...listOptionWarnings(parts), ...listUnusedClusterOptions(parts, result)]
+  const ignored = listOptionWarnings(parts)
   if (ignored.length > 0) result.doubts = [...ignored, ...(result.doubts ?? [])]
   if (parts.untested?.length) result.untested = parts.untested
   const replacing = findCustomLivenessCheck(parts)

@@ -58,6 +58,7 @@ interface Parts extends System, Visits {
   readonly name: string
   /** The file whose requests replace `requests`. */
   readonly flow?: string | undefined
+  readonly untested?: readonly string[] | undefined
   /** The options of the smoke test. */
   readonly expected: SmokeTestOptions
   /** Whether variables, arguments and requests may contain secrets, which the scenario must read when it runs. */
@@ -152,7 +153,7 @@ ${clients}  faults: nemesis(),
   faultModel: inProductionWith({ crowds: true, quietTimes: true, reconnects: true }),
   duration: seconds(${duration}),
   checks: [${checks.join(', ')}],
-})
+${parts.untested ? `  untested: ${code(parts.untested, 2)},\n` : ''}})
 `
 }
 

@@ -127,18 +127,20 @@ export class StoreHandles {
       const method = write.slice(route.prefix.length)
       if (isFunction(Reflect.get(handle.object, method))) handle.writes.set(method, route.steps)
       else if (!(method.split('.')[0] in handle.object))
-        this.file.reportMismatch(`persist cannot replay ${write}(): the handle has no such method`)
+        this.file.reportMismatch(write, `persist cannot replay ${write}(): the handle has no such method`)
     }
   }
 
   private reportUnreachable(object: object, route: Route | undefined): void {
     if (route !== undefined)
       this.file.reportMismatch(
+route.prefix.slice(0, -1),
         `persist cannot replay the writes of ${route.prefix.slice(0, -1)}: the handle is frozen or a proxy`,
       )
     else if (hasAsyncMethods(object))
-      this.file.warnOfNoDelay(
-        'persist cannot delay the calls of a handle that is frozen or a proxy, so it may miss races',
+      this.file.reportNoDelay(
+'a handle',
+        'persist cannot delay the calls of a handle that is frozen or a proxy, so it may miss races. Return an ordinary object, or use asyncStore',
       )
   }
 

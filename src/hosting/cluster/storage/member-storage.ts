@@ -11,7 +11,7 @@ import { CallContext } from './call-context.js'
 import { persistLegacyStore, replayLegacyCall } from './legacy-persist.js'
 import { PersistedStore, type PersistOptions } from './persisted-store.js'
 import { StoreFiles, type StoreFile } from './store-files.js'
-import { hasOnlyAsyncMethods, type StoreMethods, type RecordedStoreCall } from './values.js'
+import { findSynchronousProperty, type StoreMethods, type RecordedStoreCall } from './values.js'
 import { WriteLog } from './write-log.js'
 
 const STORE_FILE = 'store'
@@ -178,14 +178,22 @@ export class MemberStorage {
     if (assertIo && this.unflushedBy === undefined)
       effects.attempt(() => assertIo('flush', STORE_FILE), undefined)
     const call = this.context?.current
-    if (
-      call?.deferFlush === undefined ||
-      (!this.legacy.has('visible-writes-unflushed') && !hasOnlyAsyncMethods(call.store))
-    )
+    if (call?.deferFlush === undefined || this.mayShowWrite(call.store))
       return this.flushNow(call?.isAsync !== true)
     const { flushCount } = this
     this.unflushedBy = call.store
     call.deferFlush(() => void (flushCount === this.flushCount && this.flushNow(false)))
+  }
+
+  /** Returns whether an adapter could show a write before it is durable. The write then cannot be delayed, which is a gap. */
+  private mayShowWrite(adapter: object): boolean {
+    const key = this.legacy.has('visible-writes-unflushed') ? undefined : findSynchronousProperty(adapter)
+    if (key === undefined) return false
+    this.opened.get(adapter)?.file.reportNoDelay(
+      String(key),
+      `persist cannot delay the writes of an adapter with the property "${String(key)}", which is not an async method. So it would miss a write that is not awaited. Use asyncStore, or give the adapter only async methods`,
+    )
+    return true
   }
 
   private flushNow(blocks: boolean): void {

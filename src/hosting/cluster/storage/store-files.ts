@@ -1,5 +1,5 @@
 import type { MachineResource, HostEnv } from '../../../engine/kernel/host-env.js'
-import { appendWarningCode } from '../../../engine/input/index.js'
+import type { Gap } from '../../../engine/input/gap.js'
 import { UnlistedWrites } from './unlisted-writes.js'
 
 /** Identifies a persisted store across restarts. */
@@ -18,8 +18,9 @@ export interface StoreFile {
   /** How each asynchronous method delivers its result. Disk errors are delivered in the same way. */
   readonly styles: Map<PropertyKey, 'promise' | 'callback'>
   /** Reports that the data restored after a restart may differ from the data written. */
-  readonly reportMismatch: (text: string) => void
-  readonly warnOfNoDelay: (text: string) => void
+  readonly reportMismatch: (method: string, text: string) => void
+  /** Reports a call that takes no time, although it would in production. */
+  readonly reportNoDelay: (method: string, text: string) => void
   readonly unlisted: UnlistedWrites
   /** The number of writes that have begun, over all restarts. */
   writeCount: number
@@ -33,8 +34,7 @@ const STORE_FILES_KEY = 'persisted-stores'
 
 /** Maps a node's persisted stores to their disk files, so that each finds its data even if a restart opens the stores in another order. */
 export class StoreFiles implements MachineResource {
-  private mismatch: string | undefined
-  private warning: string | undefined
+  private readonly reported = new Map<string, Gap>()
   private readonly files: StoreFile[] = []
 
   static of(env: HostEnv): StoreFiles {
@@ -44,24 +44,27 @@ export class StoreFiles implements MachineResource {
   }
 
   get inaccuracy(): string | undefined {
-    return this.mismatch ?? this.findAmbiguousName() ?? this.findUnlistedWrite(true)
+    return this.gaps.find(({ code }) => code === 'persist-cannot-replay')?.message
   }
 
-  private findAmbiguousName(): string | undefined {
-    const name = this.files.find(({ mayBeReopened }) => mayBeReopened)?.identity.name
-    return name === undefined
-      ? undefined
-      : `two lines of a member's start persist a store with the name "${name}", so they got separate data. Give each its own name, or reopen the store from the same line`
+  get gaps(): Gap[] {
+    const ofNames = this.files.flatMap(({ mayBeReopened, identity: { name } }): Gap[] => {
+      const message = `two lines of a member's start persist a store with the name "${name}", so they got separate data. Give each its own name, or reopen the store from the same line`
+      return mayBeReopened ? [{ code: 'persist-cannot-replay', subject: name!, message }] : []
+    })
+    const ofWrites = this.files
+      .flatMap(({ unlisted }) => unlisted.list())
+      .map(({ method, text, isCertain }): Gap => ({
+        code: isCertain ? 'persist-cannot-replay' : 'persist-unlisted-write',
+        subject: method,
+        message: text,
+      }))
+    return [...this.reported.values(), ...ofNames, ...ofWrites]
   }
 
-  get setupWarning(): string | undefined {
-    const text = this.findUnlistedWrite(false)
-    return text === undefined ? this.warning : appendWarningCode('persist-unlisted-write', text)
-  }
-
-  private findUnlistedWrite(isCertain: boolean): string | undefined {
-    return this.files.flatMap(({ unlisted }) => unlisted.list()).find((one) => one.isCertain === isCertain)
-      ?.text
+  private report(code: Gap['code'], subject: string, message: string): void {
+    const key = `${code} ${subject}`
+    if (!this.reported.has(key)) this.reported.set(key, { code, subject, message })
   }
 
   /** @param taken - the files that the member has opened since its last start */
@@ -85,8 +88,8 @@ export class StoreFiles implements MachineResource {
       name: files.length === 0 ? 'persisted' : `persisted-${files.length + 1}`,
       identity,
       styles: new Map(),
-      reportMismatch: (text) => void (this.mismatch ??= text),
-      warnOfNoDelay: (text) => void (this.warning ??= appendWarningCode('persist-takes-no-time', text)),
+      reportMismatch: this.report.bind(this, 'persist-cannot-replay'),
+      reportNoDelay: this.report.bind(this, 'persist-takes-no-time'),
       unlisted: new UnlistedWrites(),
       writeCount: 0,
     })

@@ -81,7 +81,7 @@ export class UnlistedWrites {
   }
 
   /** Describes the methods whose changes a restart has lost. `isCertain` is false if the data may be volatile by design. */
-  list(): { readonly text: string; readonly isCertain: boolean }[] {
+  list(): { readonly method: string; readonly text: string; readonly isCertain: boolean }[] {
     const savesNothing = this.durableWrites === 0
     return [...this.methods].flatMap(([method, { field, isLost, isExempt, returnsData, takesData }]) => {
       if (this.isAdapter || !isLost || isExempt) return []
@@ -89,6 +89,7 @@ export class UnlistedWrites {
       if (returnsData ? !(isCertain && takesData) : field === undefined && !savesNothing) return []
       const effect = field === undefined ? 'seems to write' : `changes the field "${field}"`
       return {
+        method,
         isCertain,
         text: `persist cannot replay ${method}() after a restart: it ${effect}, but is not listed. Add it to the writes`,
       }

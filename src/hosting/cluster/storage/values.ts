@@ -88,9 +88,9 @@ export const hasAsyncMethods = (value: unknown): boolean =>
   !ArrayBuffer.isView(value) &&
   listMethods(value).some((name) => isDeclaredAsync(Reflect.get(value, name)))
 
-/** Returns whether all properties of an object are async methods. */
-export const hasOnlyAsyncMethods = (object: object): boolean =>
-  [...listProperties(object).values()].every(({ value }) => isDeclaredAsync(value))
+/** Returns the name of the first property of an object that is not an async method. */
+export const findSynchronousProperty = (object: object): PropertyKey | undefined =>
+  [...listProperties(object)].find(([, { value }]) => !isDeclaredAsync(value))?.[0]
 
 /** Returns whether a value is an async function, or a proxy for one. */
 export const isDeclaredAsync = (value: unknown): boolean =>

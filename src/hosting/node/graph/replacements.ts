@@ -1,6 +1,6 @@
 /** Implements the option `replace`: modules that a program gets instead of those that it imports. */
 import path from 'node:path'
-import { appendWarningCode, InputError, invalidValue } from '../../../engine/input/index.js'
+import { InputError, invalidValue } from '../../../engine/input/index.js'
 import { isObjectOrFunction } from '../../../engine/input/is-object.js'
 import type { HostEnv } from '../../../engine/kernel/index.js'
 import { isOfPackage } from '../../../tools/system/loops.js'
@@ -63,7 +63,7 @@ function createRule(from: string, key: string, value: string | object): Rule {
   return { key, value, originals, substitutes, matchesText: !isPath(key) || originals.length === 0 }
 }
 
-/** Records the effects of `replace` on all nodes of a run, for warnings. */
+/** Records the effects of `replace` on all nodes of a run. */
 class ReplacementUsage {
   readonly keys = new Set<string>()
   readonly usedKeys = new Set<string>()
@@ -75,42 +75,43 @@ class ReplacementUsage {
   readonly matchedByFile = new Set<string>()
   /** For each key that names a file, another file that was imported with the same text. */
   readonly namesakes = new Map<string, string>()
-  setupError: InputError | undefined
+  private conflict: InputError | undefined
+
+  private constructor(private readonly isLenient: boolean) {}
 
   static of(env: HostEnv): ReplacementUsage {
     const belongings = env.belongingsOf(env.nodes('server')[0] ?? env.id)
-    if (!belongings.has('replacements')) belongings.set('replacements', new ReplacementUsage())
+    if (!belongings.has('replacements')) belongings.set('replacements', new ReplacementUsage(env.legacy.has('lenient-setup')))
     return belongings.get('replacements') as ReplacementUsage
   }
 
   /** Records an import of the file that a key names. It is too late if another file has been replaced in its place. */
   addFileMatch(key: string): void {
     if (this.namesakes.has(key) && !this.matchedByFile.has(key))
-      this.setupError ??= new InputError(
+      this.conflict ??= new InputError(
         'replace',
         `the key "${key}" is ambiguous: it names an imported file, and is also the text of an import of ${this.namesakes.get(key)}. Use the absolute path of the intended file`,
       )
     this.matchedByFile.add(key)
   }
 
-  get setupWarning(): string | undefined {
+  get setupError(): InputError | undefined {
+    const ambiguity = this.isLenient ? undefined : this.findAmbiguity()
+    return this.conflict ?? (ambiguity === undefined ? undefined : new InputError('replace', ambiguity))
+  }
+
+  private findAmbiguity(): string | undefined {
     for (const [key, name] of this.namesakes)
-      return appendWarningCode(
-        'replacement-ambiguous',
-        this.matchedByFile.has(key)
-          ? `the key "${key}" of replace names an imported file, so ${name}, which is imported with the same text, is not replaced. Use the absolute path of the intended file`
-          : `the key "${key}" of replace names a file that was not imported, so it has matched ${name} by its text. Write the path relative to the file that sets this option`,
-      )
+      return (        this.matchedByFile.has(key)
+          ? `the key "${key}" names an imported file, so ${name}, which is imported with the same text, is not replaced. Use the absolute path of the intended file`
+          : `the key "${key}" names a file that was not imported, so it has matched ${name} by its text. Write the path relative to the file that sets this option`)
     const keys = [...this.matchedByText.values()]
     for (const [file, key] of this.matchedByText) {
       const isRepeated = keys.indexOf(key) !== keys.lastIndexOf(key)
       if (!isRepeated && !this.unreplaced.has(file)) continue
       const name = path.relative('', onHost(file))
       const effect = isRepeated ? `${name} and other files` : `only some imports of ${name}`
-      return appendWarningCode(
-        'replacement-ambiguous',
-        `the key "${key}" of replace has matched ${effect}. Write the path relative to the file that sets this option`,
-      )
+      return (        `the key "${key}" has matched ${effect}. Write the path relative to the file that sets this option`)
     }
     return undefined
   }

@@ -1,4 +1,4 @@
-import { appendWarningCode } from '../../../engine/input/index.js'
+import type { Gap } from '../../../engine/input/gap.js'
 import type { HostEnv } from '../../../engine/kernel/index.js'
 import { findGlobalsUse, type GlobalsIsolationState } from '../../../engine/kernel/member-state.js'
 import { requiredNames } from '../global-names.js'
@@ -6,12 +6,12 @@ import { findSharedChange, OwnBuiltIns, restoreAfterRun } from '../own-built-ins
 import { OwnGlobals } from '../own-globals.js'
 import { OwnSettings, SETTINGS_OF_TEST } from '../own-settings.js'
 
-/** Warns at the end of a run about a change that came too late to be isolated. */
+/** Reports at the end of a run a change that came too late to be isolated. */
 const SHARED_BUILT_INS = {
-  get setupWarning(): string | undefined {
+  get gaps(): Gap[] {
     const key = findSharedChange()
-    const text = `a member has changed the property "${key}" of a built-in object after its modules had loaded, so all members share it. Change it while a module loads`
-    return key && appendWarningCode('shared-built-in', text)
+    const message = `a member has changed the property "${key}" of a built-in object after its modules had loaded, so all members share it. Change it while a module loads`
+    return key ? [{ code: 'shared-built-in', subject: key, message }] : []
   },
   release(): void {},
 }

@@ -1,7 +1,7 @@
 /** Reads the argument of `loadModule`. */
 import { existsSync } from 'node:fs'
 import path from 'node:path'
-import { appendWarningCode, InputError, formatValue, findCaller } from '../../../engine/input/index.js'
+import { InputError, formatValue, findCaller } from '../../../engine/input/index.js'
 import { outsideHandlers } from '../../../engine/kernel/guard/index.js'
 import { onMachine, pathOfUrl } from '../../../tools/system/paths.js'
 import type { By } from '../graph/search.js'
@@ -14,7 +14,7 @@ export interface ModuleRequest {
   readonly by: By
   /** Whether a compiler has replaced `import()`. Its replacement treats CommonJS exports with `__esModule` as an ES module. */
   readonly hasInterop: boolean
-  readonly warning?: string | undefined
+  readonly mistake?: string | undefined
 }
 
 /** Compilers rename `import()`, as to `__vite_ssr_dynamic_import__` or `require`, but keep its string. */
@@ -59,10 +59,10 @@ function parse(module: string | object, caller: string): ModuleRequest {
     )
   const { 0: call, 1: name, 3: specifier, index, input } = calls.at(-1)!
   const usesResult = /\)\s*\??\.\w/.test(input.slice(index + call.length - 1).replace(INTEROP_THEN, ''))
-  const warning = `the arrow that ${path.basename(from)} passes to loadModule is never called, so its code after import() has no effect. Apply it to the result of loadModule`
+  const mistake = `the arrow that ${path.basename(from)} passes to loadModule is never called, so its code after import() has no effect. Apply it to the result of loadModule`
   return {
     from,
-    warning: usesResult ? appendWarningCode('arrow-not-called', warning) : undefined,
+    mistake: usesResult ? mistake : undefined,
     specifier: name.includes('vite') ? resolveViteUrl(specifier) : specifier,
     by: name === 'require' ? 'require' : 'import',
     hasInterop: name !== 'import',

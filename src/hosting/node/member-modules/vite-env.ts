@@ -1,6 +1,5 @@
-import { appendWarningCode } from '../../../engine/input/index.js'
 import { isInVitest } from '../sandbox.js'
-import { addMemberWarning } from './member-warnings.js'
+import { getMemberFindings } from './member-mistakes.js'
 
 /** The variables that vitest stores as `'1'` or `''`, and shows as booleans. */
 const FLAGS = new Set<unknown>(['PROD', 'DEV', 'SSR'])
@@ -24,15 +23,12 @@ export class ViteEnv {
     Object.setPrototypeOf(meta, new Proxy(Object.create(null) as object, { get }))
   }
 
-  /** Warns if an uncaught error may come from the missing object. */
+  /** Adds a hint to an uncaught error that may come from the missing object. */
   explain(error: unknown): void {
     if (!this.wasMissed || !(error instanceof TypeError) || !error.message.includes('undefined')) return
-    addMemberWarning(
-      appendWarningCode(
-        'vite-env-missing',
-        'a member has read import.meta.env, which exists only in vitest. Run the test with vitest, or write import.meta.env?.NAME',
-      ),
-    )
+    const findings = getMemberFindings()
+    if (findings !== undefined)
+      findings.errorHint ??= 'a member has read import.meta.env, which exists only in vitest. Run the test with vitest, or write import.meta.env?.NAME'
   }
 
   private create(): object {

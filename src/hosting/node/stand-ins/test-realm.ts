@@ -5,7 +5,7 @@ import { outsideHandlers, runIgnoringAsyncResources } from '../../../engine/kern
 import { simulateClocks } from '../../../engine/kernel/guard/simulated-clocks.js'
 import type { HostEnv } from '../../../engine/kernel/index.js'
 import { current, type Incarnation } from '../incarnation.js'
-import { warnOfProcessListener } from '../member-modules/member-warnings.js'
+import { rejectProcessListener } from '../member-modules/member-mistakes.js'
 import { getTestRealm, setTestRealm } from '../sandbox.js'
 import { routeOwnGlobals } from './globals.js'
 import { joinClasses, joinClassesDuringRun } from './joined-classes.js'
@@ -70,8 +70,8 @@ export function adaptToRunner(env: HostEnv): void {
     outsideHandlers(() => {
       routeSavedProcess()
       for (const emitter of [realProcess, realm.process] as NodeJS.EventEmitter[])
-        if (!emitter.listeners('newListener').includes(warnOfProcessListener))
-          emitter.on('newListener', warnOfProcessListener)
+        if (!emitter.listeners('newListener').includes(rejectProcessListener))
+          emitter.on('newListener', rejectProcessListener)
       for (const { Error } of new Set([globalThis, realm])) hideStackFormatting(Error)
       const { _stdout, _stderr } = realm.console as { readonly _stdout?: unknown; readonly _stderr?: unknown }
       for (const stream of [realProcess.stdout, realProcess.stderr, _stdout, _stderr]) printInstead(stream)

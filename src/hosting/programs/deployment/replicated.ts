@@ -13,6 +13,7 @@ import { inNode } from '../../node/runtime.js'
 import { Balancer } from './balancer.js'
 import { Rollout, STRATEGIES, type Deployed, type Release } from './rollout.js'
 import { hosting } from '../../plug-in.js'
+import { SetupFindings } from '../../machine/setup-findings.js'
 
 /** A version of a program. @public */
 export interface ProgramVersion extends ProgramOptions {
@@ -84,7 +85,10 @@ export function replicated(
 
   const [first] = programs.values()
   const instances = Array.from({ length: replicas }, (_, i) => `${name}-${i + 1}`)
-  const instance = hosting((env: HostEnv) => new Program(env, programs.get(env.version ?? '') ?? first))
+  const instance = hosting((env: HostEnv) => {
+    SetupFindings.of(env).requireVersions(name, service.versions, env.version)
+    return new Program(env, programs.get(env.version ?? '') ?? first)
+  })
   const service: Deployed = {
     instances,
     versions: [...programs.keys()],

@@ -174,6 +174,16 @@ export class Connections {
     })
   }
 
+  /**
+   * Returns the unreached servers that can only serve requests. A program that connects to others may be a worker, and one without a port may
+   * work on its files.
+   */
+  listUnusedServers(): string[] {
+    const isActive = (node: SimNode): boolean =>
+      recordOf(node)!.ports.size === 0 || this.links.some(({ from, isConnected }) => from === node && isConnected)
+    return this.unreached().flatMap((node) => (isPassive(node) || !isActive(node) ? node.id : []))
+  }
+
   /** Returns the servers that have answered programs only before the first request of a client, such as for migrations. */
   usedOnlyAtStart(): string[] {
     const times = this.links.flatMap(({ from, askedAt }) => (from.role === 'client' ? (askedAt ?? []) : []))

@@ -1,4 +1,3 @@
-import type { ErrorExit } from '../../../runs/run/error-exits.js'
 import { invalidValue, rejectUnknownFields } from '../../../engine/input/index.js'
 import { type Check, PASS } from '../../../checks/check/check.js'
 
@@ -10,7 +9,7 @@ export interface SmokeTestOptions {
   readonly optional?: readonly string[]
   /** The time that programs have to start and to answer, ms. Default: 60,000. */
   readonly within?: number
-  /** Whether campaigns begin without the smoke test. Their output says so. Default: false. */
+  /** Whether campaigns begin without the smoke test. Default: false. */
   readonly skip?: boolean
 }
 
@@ -51,7 +50,7 @@ export function smokeTest(options: SmokeTestOptions = {}): Check {
   const check: Expecting = {
     name: SMOKE_TEST,
     expects: { statuses, optional, within, skip },
-    // A monitor without hooks would cause a warning.
+    // A monitor needs a hook.
     monitor: () => ({ end: () => PASS }),
   }
   return check
@@ -80,8 +79,6 @@ export interface ProgramRecord {
   readonly timeLimits: ReadonlyMap<number, number>
   /** Whether its options allow it to end with an error. */
   readonly mayFail: boolean
-  /** Its non-zero exits that cause a warning. */
-  readonly exits?: readonly ErrorExit[]
   /** The ports at which it has listened. */
   readonly ports: ReadonlySet<number>
   /** Those among them that belong to HTTP servers. */

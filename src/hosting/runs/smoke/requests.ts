@@ -142,12 +142,3 @@ export function listed(routes: readonly RouteAnswers[]): string {
   const texts = routes.slice(0, MOST).map((one) => `${one.route} of ${one.server} (${statusesText(one)})`)
   return [...texts, ...(routes.length > MOST ? [`and ${routes.length - MOST} more`] : [])].join(', ')
 }
-
-/** Returns whether every client has accepted a status from 500 on as its last answer. */
-export function endsInErrors(history: readonly Operation[]): boolean {
-  const last = new Map(history.map((operation) => [String(operation.process).split('.')[0], operation]))
-  return (
-    last.size > 0 &&
-    [...last.values()].every((one) => one.outcome === 'ok' && (getHttpStatus(one) ?? 0) >= 500)
-  )
-}

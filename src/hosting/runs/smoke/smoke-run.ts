@@ -25,9 +25,9 @@ export async function runSmokeTest({
   })
   const kept = { trace: true, traceAround: [Infinity], quiet: true, ...(mutant && { mutant }) }
   const result = await run(scenario, { seed: 0, parameters, plan, ...kept })
-  const { verdict, violations, undecided, traffic, exits } = result
+  const { verdict, violations, undecided, traffic } = result
   const found = { verdict, ...observedIn(result).smoke!, traffic: traffic! }
-  if (verdict === 'pass') return { ...found, ...(exits && { exits }) }
+  if (verdict === 'pass') return found
   return { ...found, message: violations[0]?.message ?? undecided.join('\n'), run: result }
 }
 

@@ -10,6 +10,7 @@ import type { ScenarioOptions } from '../../../runs/scenario/index.js'
 import { Obstacles } from './obstacles.js'
 import { listed, type SmokeProblem, Requests, statusesOf } from './requests.js'
 import type { Traffic } from '../../../runs/run/traffic.js'
+import { type SmokeResult } from '../../../runs/run/run-result.js'
 
 /** The findings of the smoke test in addition to its verdict. */
 export interface SmokeFindings {
@@ -17,8 +18,8 @@ export interface SmokeFindings {
   readonly endsCampaign: boolean
   /** Sentences about parts of the system that the campaign tests little or not at all. */
   readonly warnings: readonly string[]
-  /** The `warnings` about programs whose exits have a warning of their own. @internal */
-  readonly exitWarnings?: readonly string[]
+  /** @internal */
+  readonly failing?: NonNullable<SmokeResult['failing']>
   /** The servers that have answered only before the first request of a client. @internal */
   readonly usedOnlyAtStart?: readonly string[]
   /** Whether the test has failed because a program does not start. */
@@ -120,9 +121,7 @@ export class SmokeTest {
       return {
         endsCampaign: false,
         warnings: this.warnings(duration),
-        exitWarnings: [...this.ends].flatMap(([node, ends]) =>
-          recordOf(node)?.exits?.length ? `${node.id} ${endsText(ends)}` : [],
-        ),
+        failing: { routes: this.requests().unsuccessful(), expected: this.expected.statuses },
         usedOnlyAtStart: this.connections.usedOnlyAtStart(),
       }
     const message = this.describe(problems)
@@ -326,7 +325,6 @@ export class SmokeTest {
   }
 
   private warnings(duration: number): string[] {
-    const routes = this.requests().unsuccessful()
     const late = this.world.nodes.flatMap((node) => {
       const times = this.connections.links.flatMap(({ to, askedAt }) => (to === node ? (askedAt ?? []) : []))
       const first = Math.min(...times)
@@ -341,7 +339,6 @@ export class SmokeTest {
     const isSlow =
       this.history.operations().length > 0 && !early.hasSucceeded && this.expected.statuses.length === 0
     return [
-      ...(routes.length > 0 ? [`no request succeeds at ${listed(routes)}`] : []),
       ...(isSlow ? [`the first request succeeds ${afterwards}`] : []),
       ...(!isSlow && late.length > 0 ? [`the first request reaches ${late.join(', ')}, ${afterwards}`] : []),
       ...this.programs.flatMap((node) => (this.isOptional(node.id) ? [] : this.warningsOf(node))),
@@ -353,7 +350,6 @@ export class SmokeTest {
     const record = recordOf(node)!
     const isIdle = ends === undefined && record.ports.size === 0 && this.connections.isIsolated(node)
     return [
-      ...(ends?.failed ? [`${node.id} ${endsText(ends)}`] : []),
       ...(isIdle ? record.lastOutput().slice(-1) : []).map(
         (line) => `${node.id} listens at no port and connects to nothing; its last output: ${line}`,
       ),

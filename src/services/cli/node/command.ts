@@ -64,6 +64,7 @@ export function nodeCommand(done: (exit: Exit) => void): Command {
       'programs that need not do any work and hosts that need not exist, separated by commas',
       collect,
     )
+    .option('--untested <entry>', 'an intended gap, as code:subject; may be given several times', collect)
     .option(
       '--with <servers>',
       `servers beside the programs, separated by commas: ${Object.keys(entriesByWord).join(', ')}, or a file or package that exports a server`,

@@ -4,7 +4,7 @@ import { InputError, formatValue } from '../../../engine/input/index.js'
 import { existsSync, lstatSync, readFileSync } from 'node:fs'
 import { basename, dirname, join, relative, resolve, sep } from 'node:path'
 import { forwardTo, scenarioText, serversOf, survey, unvisited, type Visits } from '../../init/index.js'
-import type { Exit } from '../../../tools/cli/exit-code.js'
+import { Exit } from '../../../tools/cli/exit-code.js'
 import { assertWritableFolder, writeVerbatim } from '../../../tools/files/write-whole.js'
 import { DEFAULT_NODE_SEEDS, parseHeader } from '../../../tools/cli/options.js'
 import { print, printNote } from '../../../tools/cli/output/print.js'
@@ -101,7 +101,7 @@ export async function runPrograms(given: readonly string[], options: NodeArgumen
   const requests = visits.requests.map((request) => ({ ...request, ...(headers && { headers }) }))
   const duration = options.duration === undefined ? visits.duration : options.duration / 1000
   const parts = { ...system, ...visits, duration, command: 'node', name: first, requests, expected }
-  const text = scenarioText({ ...parts, concealsSecrets: true }, (path) => fromFolder(out, path))
+  const text = scenarioText({ ...parts, untested: options.untested, concealsSecrets: true }, (path) => fromFolder(out, path))
   const file = fileFor(join(out, first), text)
   writeVerbatim(file, text)
   if (json) visits.notes.forEach(printNote)
@@ -120,12 +120,15 @@ export async function runPrograms(given: readonly string[], options: NodeArgumen
     ...pickSettings(options),
   }
   const job = await prepareRunJob(resolve(file), settings)
-  return runManySeeds(job, {
+  const exit = await runManySeeds(job, {
     seeds,
     from,
     outages: from === 0 && seeds >= DEFAULT_NODE_SEEDS,
     ...(workers !== undefined && { workers }),
   })
+  if (exit === Exit.undecided && !json)
+    print("  note      to allow a gap in this command, pass its entry: --untested 'code:subject'")
+  return exit
 }
 
 /**
@@ -206,6 +209,7 @@ export interface NodeArguments extends CampaignSettings {
   readonly header?: readonly string[]
   readonly expect?: readonly string[]
   readonly optional?: readonly string[]
+  readonly untested?: readonly string[]
   readonly with?: readonly string[]
   /** ms. */
   readonly duration?: number

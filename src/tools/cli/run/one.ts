@@ -1,7 +1,7 @@
 import { run, type RunResult } from 'seedbed'
 import { summarize } from 'seedbed/search'
 import { describeSkipped } from '../../../runs/scenario/index.js'
-import { collectRunWarnings, collectTrafficWarnings } from '../../../runs/search/campaign-warnings.js'
+import { collectRunWarnings } from '../../../runs/search/campaign-warnings.js'
 import { getRunReasons } from '../../../runs/search/verdict.js'
 import { evaluateRun, type EvaluatedRun } from '../../campaign/evaluate-run.js'
 import type { SavedFailure } from '../../campaign/saved-failure.js'
@@ -235,7 +235,7 @@ function formatRun(job: RunJob, result: RunResult, kept: SavedFailure | undefine
   lines.push(
     ...(hasStatistics
       ? formatTraffic(result.traffic)
-      : formatWarnings(collectTrafficWarnings(result.traffic))),
+      : []),
     ...formatWarnings(collectRunWarnings(result)),
   )
   if (hasStatistics && thrown.length > 0) print(`\n${formatThrownErrors(thrown)}`)

@@ -1,18 +1,15 @@
 import type { Traffic } from 'seedbed/search'
-import { collectTrafficWarnings } from '../../../runs/search/campaign-warnings.js'
 import { getExtension } from '../extension.js'
 import { formatLabel } from '../output/layout.js'
 import { colour } from '../output/print.js'
 
 /**
- * Returns the response tables of hosted programs, and warnings about their traffic. Each part begins with an empty line.
- *
- * @param others - additional warnings
+ * Returns the response tables of hosted programs, and these warnings. Each part begins with an empty line.
  */
-export function formatTraffic(traffic: Traffic | undefined, others: readonly string[] = []): string[] {
+export function formatTraffic(traffic: Traffic | undefined, warnings: readonly string[] = []): string[] {
   return [
     ...(getExtension()?.answerLines(traffic) ?? []),
-    ...formatWarnings([...collectTrafficWarnings(traffic), ...others]),
+    ...formatWarnings(warnings),
   ]
 }
 
