@@ -1,11 +1,8 @@
 /** Assembles the warnings that the CLI, the test adapters and the fast-check properties print. Each warning ends with its code. */
 import { appendWarningCode } from '../../engine/input/index.js'
 import type { RunResult, SmokeResult } from '../run/run-result.js'
-import { DEFAULT_COVERAGE_GOALS } from '../scenario/default-checks.js'
 import { describeSkipped, listSkippedGuarantees } from '../scenario/index.js'
-import { type CampaignResult, ENOUGH_RUNS, neverReached } from './campaign-result.js'
-import { collectCheckWarnings, PORTFOLIO_CYCLE_SEEDS } from './check-warnings.js'
-import { findCoverageGaps, type Reason } from './verdict.js'
+import type { CampaignResult } from './campaign-result.js'
 
 /**
  * Returns the warnings that both `seedbed run` and tests print for a campaign.
@@ -13,11 +10,12 @@ import { findCoverageGaps, type Reason } from './verdict.js'
  * @param isMaelstrom - whether it is a Maelstrom workload, whose built-in checks replace the smoke test
  */
 export function collectCampaignWarnings(result: CampaignResult, isMaelstrom = false): string[] {
-  return isMaelstrom ? [] : [...collectSmokeWarnings(result.smokeTest), ...collectCheckWarnings(result)]
+  const { smokeTest, unknownFields = [], doubts = [] } = result
+  return isMaelstrom ? [] : [...collectSmokeWarnings(smokeTest), ...unknownFields, ...doubts]
 }
 
 /**
- * Returns the warnings of a test or of `judgeCampaign`. They include skipped guarantees and unreached states, which the CLI lists separately.
+ * Returns the warnings of a test or of `judgeCampaign`. They include skipped guarantees, which the CLI lists separately.
  *
  * @param name - the name of the test or scenario, with which each warning begins
  * @param ofSource - warnings from loading the scenario. Each continues the sentence that begins with `name`
@@ -40,9 +38,7 @@ export function collectTestWarnings(
       : []
   return [
     ...[...skipped, ...ofSource].map((text) => `"${name}" ${text}`),
-    ...[...collectCampaignWarnings(result), ...collectStateWarnings(result)].map(
-      (text) => `"${name}": ${text}`,
-    ),
+    ...collectCampaignWarnings(result).map((text) => `"${name}": ${text}`),
   ]
 }
 
@@ -64,30 +60,9 @@ export function collectTrialWarnings(
     ...(run.doubts ?? []),
     ...(examined?.misplacedFields ?? []).map((text) => appendWarningCode('check-unknown-field', text)),
     ...(examined ? [...examined.unknownFields, ...examined.doubts] : []),
-    ...(result.runs === PORTFOLIO_CYCLE_SEEDS ? collectCheckWarnings(result) : []),
-    ...(result.runs === ENOUGH_RUNS ? findCoverageGaps(result).map(formatGapWarning) : []),
   ]
-}
-
-/**
- * Converts a coverage gap, such as a state that no run reached, into a warning. It keeps a campaign from passing, but a fast-check
- * property only warns.
- */
-function formatGapWarning({ kind, message }: Reason): string {
-  if (kind === 'unreached-database') return appendWarningCode('unreached-server', message)
-  return kind === 'idle-story'
-    ? appendWarningCode('ineffective-script', message)
-    : appendWarningCode('unreached-state', message)
 }
 
 /** Returns the smoke test's warnings. */
 export const collectSmokeWarnings = (smokeTest: SmokeResult | undefined): string[] =>
   (smokeTest?.warnings ?? []).map((text) => appendWarningCode('smoke-test', `without faults, ${text}`))
-
-/** Returns warnings about the built-in `sometimes` states that a short campaign did not reach. A campaign of 100 runs would fail instead. */
-const collectStateWarnings = (result: CampaignResult): string[] =>
-  result.failures.length > 0 || result.runs >= ENOUGH_RUNS
-    ? []
-    : neverReached(result)
-        .filter((state) => [...DEFAULT_COVERAGE_GOALS, ...(result.statesOfFaults ?? [])].includes(state))
-        .map((state) => appendWarningCode('unreached-state', `no run has reached the state "${state}"`))
