@@ -7,6 +7,8 @@ export type SqlRow = Readonly<Record<string, string | null>>
 
 /** A running database, as checks see it. */
 export interface Queried {
+  /** False if it has no notes of the kind `word/statement`. */
+  readonly notesStatements?: boolean
   /** Whether it replicates another database. */
   readonly isReplica?: boolean
   /** @param isEnd - whether the run has ended, so that open transactions can be rolled back */
@@ -60,9 +62,11 @@ export function sqlCheck(
     name,
     fairPhase: RECOVERY,
     reaches: [
-      canJudge(name, 'a statement', () => ({
+      canJudge(name, 'a statement', (run) => ({
         kinds: [statement],
         noted: ({ id }) => (database ?? id) === id,
+        // For such a database, the traffic shows whether requests have reached it.
+        end: () => run.nodes.some(({ id, process }) => (database ?? id) === id && dialect.databaseIn(process)?.notesStatements === false),
       })),
     ],
     monitor(run) {

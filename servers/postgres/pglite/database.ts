@@ -21,6 +21,7 @@ const PLAIN = `SET LOCAL SESSION AUTHORIZATION DEFAULT; SET LOCAL ROLE NONE; SET
 
 /** The database in one incarnation of its node. */
 export class PgliteDatabase extends Database {
+  readonly notesStatements = false
   private inTransaction = false
   private looking = false
   private failure: DiskError | undefined

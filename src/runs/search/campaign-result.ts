@@ -10,7 +10,6 @@ import {
   type SmokeResult,
 } from '../run/run-result.js'
 import { addExtraFaultCounts, type ExtraFaultCounts } from '../run/further/extra-fault-counts.js'
-import { mergeRefusals } from '../run/refusals.js'
 import { addRequestKinds, type RequestKindCounts } from '../run/request-kinds.js'
 import { addTypeFilters } from '../run/type-filters.js'
 import { type Traffic, addTraffic } from '../run/traffic.js'
@@ -74,8 +73,6 @@ export interface CampaignResult {
   idle?: readonly Gap[]
   /** @internal */
   requestKinds?: RequestKindCounts
-  /** The commands that servers have refused as not simulated in any run. @internal */
-  refusals?: readonly string[]
   /** The number of modules that all starts of hosted code have loaded. @internal */
   loadedModules?: number
   /** The first `unknownCommand` of a run. @internal */
@@ -166,7 +163,6 @@ export function addRun(result: CampaignResult, summary: RunSummary): void {
   result.runs++
   result.events += summary.events
   if (summary.loadedModules) result.loadedModules = (result.loadedModules ?? 0) + summary.loadedModules
-  if (summary.refusals) result.refusals = mergeRefusals(result.refusals, summary.refusals)
   if (summary.discarded) return void (result.discarded = (result.discarded ?? 0) + 1)
   result[verdict === 'pass' ? 'passed' : verdict === 'fail' ? 'failed' : 'undecided']++
   result.virtualMs += summary.virtualMs

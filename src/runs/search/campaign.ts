@@ -19,6 +19,7 @@ import { listOptionWarnings } from '../scenario/ignored-options.js'
 import { checkScenario } from '../scenario/scenario.js'
 import type { Mutant, Parameters, Scenario, ScenarioOptions } from '../scenario/index.js'
 import {
+  addGaps,
   addRun,
   addSmokeTest,
   createEmptyResult,
@@ -153,6 +154,7 @@ export async function campaign(scenario: Scenario, given: CampaignOptions): Prom
     repetition.look(summary)
     options.onRun?.(summary, sofar)
   }
+  await repetition.rejectDrawnValues()
   const result = await campaignRuns(recorded, { ...options, known, onRun })
   if (seeds === 0 && (result.smokeTest?.verdict ?? 'skipped') === 'skipped')
     throw invalidValue('seeds', 'a positive integer', seeds)
@@ -161,7 +163,7 @@ export async function campaign(scenario: Scenario, given: CampaignOptions): Prom
   if (failure !== undefined) return withFailure(result, failure)
   const rerun: ReviewContext['rerun'] = async (run) =>
     (await runFromSnapshot(outer, scenario, toRerunOptions(run, mutant))).result
-  return addReview(addExtraRefusals(result, record), await reviewRecord(record, scenario, { rerun }))
+  return addReview(addGaps(addExtraRefusals(result, record), repetition.gaps), await reviewRecord(record, scenario, { rerun }))
 }
 
 /** Runs a campaign's smoke test and seeds with validated options. It does not rerun passing seeds to test determinism. @internal */

@@ -1,12 +1,13 @@
 /** Applies the rule that every run counts. A campaign, or a search near a fix, calls it before it passes. */
 import { appendWarningCode } from '../../engine/input/index.js'
-import { mergeRefusals } from '../run/refusals.js'
+import { listRefusalGaps } from '../run/refusals.js'
 import type { RecordedRun, RunIdentity, RunRecord } from '../run/run-record.js'
 import { preventsCampaignPass, type RunResult, summarize } from '../run/run-result.js'
 import type { RunOptions } from '../run/run.js'
 import { withFallbackLoad } from '../run/under-load.js'
 import type { Mutant, Scenario } from '../scenario/index.js'
 import { type CampaignResult, withFailure } from './campaign-result.js'
+import { addGaps } from './campaign-result.js'
 
 export type RunInput = Pick<RunResult, 'seed' | 'parameters' | 'plan'>
 
@@ -108,7 +109,7 @@ export function addReview(result: CampaignResult, { failed, warnings }: Review):
 
 /** Adds what servers have refused in extra runs, such as the smoke test and the outages, to the result of a campaign. */
 export const addExtraRefusals = (result: CampaignResult, { refusals }: RunRecord): CampaignResult =>
-  refusals.length === 0 ? result : { ...result, refusals: mergeRefusals(result.refusals, refusals) }
+  addGaps(result, listRefusalGaps(refusals))
 
 export function describeResult({ violations: [violation], undecided }: RunIdentity): string {
   if (violation === undefined) return `was undecided: ${undecided[0]}`

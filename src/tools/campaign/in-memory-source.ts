@@ -1,8 +1,8 @@
 import { relative } from 'node:path'
 import { run, type Scenario } from 'seedbed'
-import { outlives, type Outliving, runAlone, type RunSummary } from 'seedbed/search'
+import { type Outliving, runAlone, type RunSummary } from 'seedbed/search'
 import type { Sharing } from '../../runs/search/probes/index.js'
-import { appendWarningCode } from '../../engine/input/index.js'
+import { appendWarningCode, InputError } from '../../engine/input/index.js'
 import { isHosting } from '../../engine/kernel/process.js'
 import { OuterStateSnapshot } from '../../runs/search/reflection/outer-state.js'
 import type { Reference } from '../files/reference.js'
@@ -14,7 +14,7 @@ import { findLoaderMismatch, type LoaderSnapshot, summarizeScenario } from './lo
 import { type IsolatedRun, type IsolatedRunTask, runIsolatedTask } from './runs.js'
 import { type CallWorker, ModuleSource, type ScenarioSource } from './source.js'
 import type { CodeUnderTest } from './code-under-test.js'
-import { printWarning } from '../../engine/input/warn.js'
+import { type Gap } from '../../engine/input/gap.js'
 
 /**
  * The module and closure variables that each scenario's runs have mutated. They are remembered, because a later campaign that writes the
@@ -28,6 +28,7 @@ const mutatedVariableNames = new Set<string>()
 export class InMemorySource implements ScenarioSource {
   /** Warnings about the campaign steps that could not be performed. Each continues a sentence that begins with the scenario's name. */
   readonly warnings = new Set<string>()
+  readonly gaps: Gap[] = []
   readonly outer: OuterStateSnapshot | undefined
   /** The reason why seedbed's loader cannot load the scenario. */
   obstacle = 'no module exports the scenario'
@@ -65,15 +66,13 @@ export class InMemorySource implements ScenarioSource {
     return (await this.difference()) === undefined ? this.exported() : undefined
   }
 
-  /** Returns what seedbed's loader needs to load the scenario for `step`. Warns if the loader would load different code. */
+  /** Returns what seedbed's loader needs to load the scenario for `step`. @throws InputError if it would load different code */
   async subjectFor(step: string): Promise<Subject | undefined> {
     const difference = await this.difference()
     if (difference !== undefined)
-      printWarning(
-        appendWarningCode(
-          'loader-mismatch',
-          `seedbed: "${this.code.scenario.name}": ${step} loads the scenario without the test runner, so it tests different code: ${difference}`,
-        ),
+      throw new InputError(
+        'scenario',
+        `${step} loads "${this.code.scenario.name}" without the test runner, so it would test different code: ${difference}. Move that mock or setting into the scenario's module`,
       )
     return this.exported()
   }
@@ -114,14 +113,6 @@ export class InMemorySource implements ScenarioSource {
     for (const task of tasks) runs.push(await this.runHere(task))
     if (runs.some(fails) && this.passed !== undefined && fails(await this.runHere({ seed: this.passed })))
       return runs.map((run) => (run.alone && !fails(run) ? run : undefined))
-    const affected = runs.find((run) => fails(run) && !run.alone && run.outliving.length > 0)
-    if (affected !== undefined)
-      this.warnings.add(
-        appendWarningCode(
-          'replay-may-differ',
-          `may fail differently in a replay: ${outlives(affected.outliving)}`,
-        ),
-      )
     return runs.map((run) => (run.alone || fails(run) ? run : undefined))
   }
 
@@ -139,13 +130,14 @@ export class InMemorySource implements ScenarioSource {
     const module = await this.locate()
     const found = module === undefined ? this.obstacle : await this.sharingIn(module, seeds)
     if (typeof found !== 'string') return found
-    if (changed !== undefined)
-      this.warnings.add(
-        appendWarningCode(
-          'scenario-not-reloadable',
-          `changes the variable ${changed.name} outside its processes. Whether servers share it is not tested, because ${found}`,
-        ),
-      )
+    // Servers cannot share what only checks and clients can reach, such as a list of results.
+    const reached = OuterStateSnapshot.of([process])
+    for (const { name } of this.changing().filter((one) => reached?.mentions(one.name.split(/[.[]/)[0]) !== false))
+      this.gaps.push({
+        code: 'scenario-not-reloadable',
+        subject: name,
+        message: `the servers can reach the variable ${name}, which the runs change. Whether they share it is not tested, because ${found}. Export the scenario from its own module, or move the variable into the process`,
+      })
     return undefined
   }
 

@@ -68,8 +68,7 @@ export interface CampaignRecords {
   readonly accepted: AcceptedFailures | undefined
   readonly programs: CampaignHooks | undefined
   readonly reviewer: Pick<RunReviewer, 'record' | 'known'>
-  readonly repetition: Pick<Repetition, 'findWarning'>
-  readonly found: Pick<FoundFailures, 'kept' | 'exampleOf' | 'areDependent'>
+  readonly found: Pick<FoundFailures, 'kept' | 'exampleOf'>
   readonly resumed: readonly RunSummary[]
   readonly requested: number | undefined
   readonly elapsed: number
@@ -88,7 +87,7 @@ export function collectOutcome(facts: CampaignFacts, records: CampaignRecords): 
   const {
     verdict,
     reasons,
-    result: judged,
+    result,
   } = deriveOutcome({
     unaccepted,
     ended,
@@ -99,7 +98,6 @@ export function collectOutcome(facts: CampaignFacts, records: CampaignRecords): 
     review,
     gaps,
   })
-  const result = addSharingWarning(judged, unrepeated === undefined, records)
   const acceptedCounts = findings ? undefined : reviewer.known?.countsIn(whole, addedIds, result.failed > 0)
   const smokeRun = result.failures.find(
     ({ digest, strategy }) => digest === result.smokeTest?.run?.digest && strategy === undefined,
@@ -149,17 +147,4 @@ export function removeAccepted(
     result,
     findings: { ...findings, unseen, ...(addedIds.length > 0 && { added: addedIds.length }) },
   }
-}
-
-/** Adds a warning about module variables that the nodes of a `cluster` scenario mutate, unless they are already reported as a failure. */
-function addSharingWarning(
-  result: CampaignResult,
-  repeats: boolean,
-  { repetition, found }: CampaignRecords,
-): CampaignResult {
-  const { failures, unknownFields = [] } = result
-  const checks = failures.map(({ violations }) => violations[0]?.check)
-  if (checks.includes(SHARED_STATE_CHECK)) return result
-  const message = repetition.findWarning(repeats && !checks.includes('determinism') && !found.areDependent)
-  return message === undefined ? result : { ...result, unknownFields: [...unknownFields, message] }
 }

@@ -2,7 +2,7 @@ import { basename } from 'node:path'
 import type { Violation } from 'seedbed'
 import type { CampaignResult, RunSummary } from 'seedbed/search'
 import { SHARED_STATE_CHECK, type Sharing } from '../../runs/search/probes/index.js'
-import { countKeptRuns } from '../../runs/search/campaign-result.js'
+import { addGaps, countKeptRuns } from '../../runs/search/campaign-result.js'
 import type { CampaignSeeds } from './campaign-seeds.js'
 import type { SavedOutage } from './findings.js'
 import { removeAccepted } from './outcome.js'
@@ -24,10 +24,10 @@ export async function testSharedState(
     ofMembers === undefined &&
     (programs ? whole : removeAccepted({ whole, outages }, seeds).result).failed > 0
   )
-    return whole
+    return { ...whole, failures: whole.failures.map((run) => repetition.addAdvice(run)) }
   const runs = firstRuns.filter(({ seed }) => seed < whole.from + whole.runs).sort((a, b) => a.seed - b.seed)
   const shared = ofMembers ?? (await findSharedStateFailure(job.source, runs))
-  if (shared === undefined) return whole
+  if (shared === undefined) return addGaps(whole, [...repetition.gaps, ...(job.source.gaps ?? [])])
   found.kept.delete(shared.seed)
   // Downgrade all other failures to undecided, because the variable that servers share may have caused them.
   const others = whole.failures

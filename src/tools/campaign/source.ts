@@ -4,6 +4,7 @@ import type { OuterStateSnapshot } from '../../runs/search/reflection/outer-stat
 import type { Subject } from '../load/subject.js'
 import type { IsolatedRun, IsolatedRunTask } from './runs.js'
 import { type WorkerCallOptions, TaskThread } from './threads/thread.js'
+import { type Gap } from '../../engine/input/gap.js'
 
 /** The path of the compiled entry point of campaign worker threads. Its source is `threads/worker.ts`. */
 export const CAMPAIGN_WORKER_FILE = 'cli/campaign-worker.js'
@@ -35,6 +36,8 @@ export interface ScenarioSource {
   outliving(): readonly Outliving[]
   /** Looks for servers that depend on shared variables. */
   findSharing(seeds: readonly number[]): Promise<Sharing | undefined>
+  /** What `findSharing` could not test. */
+  readonly gaps?: readonly Gap[]
   /** Terminates all threads that this object has started. */
   close(): Promise<void>
 }

@@ -10,7 +10,6 @@ import {
   PORTFOLIO_CYCLE_SEEDS,
 } from '../../runs/search/campaign-result.js'
 import { collectTrialWarnings } from '../../runs/search/campaign-warnings.js'
-import { listUnusedClusterOptions } from '../../runs/search/cluster-warnings.js'
 import { summarize } from '../../runs/search/index.js'
 import { examineChecks } from '../../runs/search/probes/index.js'
 import { describeResult } from '../../runs/search/review-record.js'
@@ -68,11 +67,8 @@ function printWarnings(
   run: RunResult,
   examined?: Parameters<typeof collectTrialWarnings>[2],
 ): void {
-  const { runs } = result
-  const unused =
-    runs === PORTFOLIO_CYCLE_SEEDS ? listUnusedClusterOptions(scenario.options(run.parameters), result) : []
   // A property may create a scenario for each trial. Its warnings then differ only in numbers, or in the details after their first clause.
-  for (const warning of [...collectTrialWarnings(result, run, examined), ...unused]) {
+  for (const warning of collectTrialWarnings(result, run, examined)) {
     const subject = warning.replace(/(?<=.{30})[:.] .*(?= \[)/s, '').replace(/(?<!\w:)\b\d+\b/g, '')
     warnOnce(`"${scenario.name}": ${warning}`, `${scenario.name} ${subject}`)
   }

@@ -2,7 +2,7 @@
 import { findScope, getSource, listWords } from '../../runs/search/reflection/closures.js'
 import { isObjectOrFunction } from '../../engine/input/is-object.js'
 import { isModule, type ScopeInspector } from '../../runs/search/reflection/scopes.js'
-import { isSpy } from './exported-state.js'
+import { isSpy } from '../../runs/search/reflection/exported-state.js'
 
 const MAX_OBJECTS = 2000
 const MAX_CLOSURES = 20

@@ -4,7 +4,7 @@
  */
 import { existsSync, realpathSync } from 'node:fs'
 import { dirname, relative } from 'node:path'
-import { InputError, appendWarningCode } from '../../engine/input/index.js'
+import { InputError } from '../../engine/input/index.js'
 import { isObjectOrFunction } from '../../engine/input/is-object.js'
 import { getClusterMetadata, type MemberImport } from '../../engine/kernel/member-state.js'
 import type { ScenarioOptions } from '../../runs/scenario/index.js'
@@ -14,14 +14,14 @@ import { resolveWithTestRunner } from '../campaign/import-mismatch.js'
 import { isOfPackage } from '../system/loops.js'
 import { findChangedExport } from './changed-export.js'
 import type { CurrentTest } from '../campaign/current-test.js'
-import { type ExportedState, readExportedState, SPY_MARKER } from './exported-state.js'
+import { type ExportedState, readExportedState, SPY_MARKER } from '../../runs/search/reflection/exported-state.js'
 import { createMockFinder, findRunnerModules, type MockFinder } from './runner-modules.js'
-import { printWarning } from '../../engine/input/warn.js'
+import { formatGap, type Gap, mergeGaps } from '../../engine/input/gap.js'
 
 /** The number of the project's exports whose closures are compared in depth, in import order. The others get a quicker comparison. */
 const MAX_DEEP_EXPORTS = 60
 
-/** Runs a test, then checks the modules that its simulated nodes imported. @throws InputError if the test runner mocks or aliases one */
+/** Runs a test, then checks the modules that its simulated nodes imported. @throws InputError if a mock, an alias or a setting of the test does not reach them */
 export async function runWithImportCheck<T>(
   parts: ScenarioOptions,
   test: CurrentTest & { readonly file: string },
@@ -32,17 +32,17 @@ export async function runWithImportCheck<T>(
   const outcome = await work().finally(() => (imports = endLog?.() ?? []))
   if (imports.length === 0) return outcome
   const findMock = createMockFinder(test)
-  const warnings = new Set<string>()
+  const gaps: Gap[] = []
   for (const imported of imports) {
-    const warning = await checkImport(imported, test, findMock)
-    if (warning !== undefined) warnings.add(warning)
+    const gap = await checkImport(imported, test, findMock)
+    if (gap !== undefined) gaps.push(gap)
   }
   const ofProject = new Map(
     imports.filter(({ from, file }) => !isOfPackage(from) && existsSync(file)).map((one) => [one.file, one]),
   )
   const ofTest = await findRunnerModules(test, [...ofProject.keys()])
-  for (const warning of await compareModuleCopies(ofProject, ofTest, parts)) warnings.add(warning)
-  for (const warning of warnings) printWarning(`seedbed: ${warning}`)
+  const found = mergeGaps([gaps, await compareModuleCopies(ofProject, ofTest, parts)], parts.untested)
+  if (found.length > 0) throw new InputError('loadModule', found.map(formatGap).join('\n'))
   return outcome
 }
 
@@ -52,12 +52,12 @@ const describeImport = ({ id, from }: MemberImport): string =>
 const formatReplace = ({ id }: MemberImport, other: string): string =>
   `cluster(start, { replace: { '${id}': '${other}' } })`
 
-/** Returns a warning about an indirect mock. @throws InputError if an import of the project has an explicit mock or an alias */
+/** Returns the gap of an indirect mock. @throws InputError if an import of the project has an explicit mock or an alias */
 async function checkImport(
   imported: MemberImport,
   test: CurrentTest & { readonly file: string },
   findMock: MockFinder,
-): Promise<string | undefined> {
+): Promise<Gap | undefined> {
   const isOfProject = !isOfPackage(imported.from)
   const hasAliases = isOfProject && (test.runner === 'vitest' || test.runner === 'jest')
   const resolved = hasAliases ? await resolveWithTestRunner(imported).catch(() => undefined) : undefined
@@ -66,7 +66,7 @@ async function checkImport(
   const message = `${describeImport(imported)} has a mock that members do not get. Move the mock to a file, and name it: ${formatReplace(imported, './mock.js')}`
   if (mock === 'explicit' && isOfProject) throw new InputError('loadModule', message)
   rejectAlias(imported, resolved, test.file)
-  return mock && appendWarningCode('mock-not-applied', message)
+  return mock && { code: 'mock-not-applied', subject: imported.id, message }
 }
 
 function rejectAlias(imported: MemberImport, resolved: string | undefined, testFile: string): void {
@@ -86,12 +86,12 @@ function rejectAlias(imported: MemberImport, resolved: string | undefined, testF
 const getPackageName = (file: string): string | undefined =>
   /.*node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(file.replaceAll('\\', '/'))?.[1]
 
-/** Returns warnings if the test has changed its own copy of a module, or uses state or a class of that copy. @throws InputError for a spy */
+/** Returns gaps if the test has changed its own copy of a module, or uses state or a class of that copy. @throws InputError for a spy */
 async function compareModuleCopies(
   imports: ReadonlyMap<string, MemberImport>,
   ofTest: ReadonlyMap<string, unknown>,
   parts: ScenarioOptions,
-): Promise<string[]> {
+): Promise<Gap[]> {
   if (ofTest.size === 0) return []
   const { loadPristine, starts, views } = getClusterMetadata(parts.servers.process)!
   const pristine = await loadPristine([...ofTest.keys()])
@@ -106,27 +106,24 @@ async function compareModuleCopies(
     if (isOfPackage(file)) return compareQuickly(getPackageName(file)!, copies)
     const place = relative('', file)
     const others: string[] = []
-    const warnings = Object.entries(copies[0]).flatMap(([name, value]) => {
+    const gaps = Object.entries(copies[0]).flatMap(([name, value]) => {
       const isUsed = used?.reaches(value) === true
       const rejectsSpy = count++ < MAX_DEEP_EXPORTS
       if (rejectsSpy || isUsed) return compareExport(place, name, copies, { isUsed, rejectsSpy }) ?? []
       others.push(name)
       return []
     })
-    return others.length > 0 ? [...warnings, ...compareQuickly(place, copies, others)] : warnings
+    return others.length > 0 ? [...gaps, ...compareQuickly(place, copies, others)] : gaps
   })
 }
 
-const formatChange = (path: string, place: string): string =>
-  appendWarningCode(
-    'test-module-changed',
-    `the test has changed ${path} of ${place}, but members load their own copies. Configure them in the function that you pass to cluster()`,
-  )
+const toChangeGap = (path: string, place: string): Gap =>
+  ({ code: 'test-module-changed', subject: path, message:     `the test has changed ${path} of ${place}, but members load their own copies. Configure them in the function that you pass to cluster()` })
 
-function compareQuickly(place: string, copies: readonly object[], names?: readonly string[]): string[] {
+function compareQuickly(place: string, copies: readonly object[], names?: readonly string[]): Gap[] {
   const unwrapped = copies.map((copy) => ('module.exports' in copy ? copy['module.exports'] : copy))
   const path = ScopeInspector.use((scopes) => findChangedExport(unwrapped, scopes, names))
-  return path ? [formatChange(path, place)] : []
+  return path ? [toChangeGap(path, place)] : []
 }
 
 /** @param copies - the module's exports in the test, in a member, and in two fresh members */
@@ -135,7 +132,7 @@ function compareExport(
   name: string,
   copies: readonly object[],
   { isUsed, rejectsSpy }: Record<'isUsed' | 'rejectsSpy', boolean>,
-): string | undefined {
+): Gap | undefined {
   const values = copies.map((exports): unknown => Reflect.get(exports, name))
   const states = ScopeInspector.use((scopes) => values.map((value) => readExportedState(name, value, scopes)))
   if (states === undefined) return undefined
@@ -147,17 +144,16 @@ function compareExport(
       `the spy on ${spy} of ${place} does not reach members, which load their own copies. Set it on the result of loadModule`,
     )
   // Ignore values that differ between two fresh copies: they are generated randomly at import time.
-  const findChange = (state: ExportedState): string | undefined =>
-    [...first].find(
-      ([path, value]) => second.get(path) === value && state.has(path) && state.get(path) !== value,
-    )?.[0]
-  const changed = spy ?? findChange(inTest)
-  if (changed !== undefined) return formatChange(changed, place)
-  if (!isUsed || (!hasIdentity(values[0]) && findChange(inMember) === undefined)) return undefined
-  return appendWarningCode(
-    'test-module-used',
-    `the scenario uses the test's copy of ${name} of ${place}, but members load their own. Take it from loadModule, and return the state that checks need from the \`view\` option of cluster()`,
-  )
+  const listChanges = (state: ExportedState): string[] =>
+    [...first].flatMap(([path, value]) =>
+      second.get(path) === value && state.has(path) && state.get(path) !== value ? path : [],
+    )
+  // A value that members change too is state, which another test may have used, and not a setting.
+  const ofMember = listChanges(inMember)
+  const changed = spy ?? listChanges(inTest).find((path) => !ofMember.includes(path))
+  if (changed !== undefined) return toChangeGap(changed, place)
+  if (!isUsed || (!hasIdentity(values[0]) && ofMember.length === 0)) return undefined
+  return ({ code: 'test-module-used', subject: name, message:     `the scenario uses the test's copy of ${name} of ${place}, but members load their own. Take it from loadModule, and return the state that checks need from the \`view\` option of cluster()` })
 }
 
 /** Returns whether a value is a symbol or a class, for which `===` and `instanceof` tell copies apart. */

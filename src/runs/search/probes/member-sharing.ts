@@ -4,7 +4,8 @@
  * see what these extra runs change.
  */
 import type { Violation } from '../../../checks/check/index.js'
-import { appendWarningCode } from '../../../engine/input/index.js'
+import { formatGap, type Gap, mergeGaps } from '../../../engine/input/gap.js'
+import { InputError } from '../../../engine/input/index.js'
 import { createProcess, type Env } from '../../../engine/kernel/index.js'
 import { type BatchHooks, runInOwnMacrotasks } from '../../../engine/kernel/macrotask.js'
 import { getClusterMetadata, isHosted } from '../../../engine/kernel/member-state.js'
@@ -23,6 +24,8 @@ import {
   type ClosureVariable,
 } from './module-state.js'
 import { SHARED_STATE_CHECK } from './sharing.js'
+import { findDrawnVariables } from './import-values.js'
+import { ScopeInspector } from '../reflection/scopes.js'
 
 /**
  * Limits for the test for variables that nodes share: seeds run to find mutated variables (`probed`), seeds compared with and without
@@ -89,40 +92,50 @@ export class MemberSharingDetector implements BatchHooks {
     return this.state.hasSavedClock
   }
 
-  /** A warning about the mutated variables that could not be tested, if there are any. */
-  get warning(): string | undefined {
-    const untested = [...this.unassignable, ...this.state.tooLarge]
-    return untested.length === 0
-      ? undefined
-      : appendWarningCode(
-          'shared-state-untested',
-          `members change ${formatVariables(untested)}. Whether that carries data between them could not be tested. To be sure, ${this.remedy}`,
-        )
+  /** The mutated variables that could not be tested. `find` must have run. */
+  get gaps(): Gap[] {
+    return [...this.unassignable, ...this.state.tooLarge].map((variable) => ({
+      code: 'shared-state-untested',
+      subject: variable.name,
+      message: `members change ${describeVariable(variable)}. Whether that carries data between them could not be tested. To give each its own, ${this.remedy}`,
+    }))
   }
 
-  /** The warning to show if runs are not reproducible. It names the module variables that keep state between runs, so `find` must have run. */
+  /** @throws InputError if members share a value that a module has drawn at its import. It may hide a bug, or fail correct code */
+  async rejectDrawnValues(): Promise<void> {
+    const { servers, untested } = this.subject.parts
+    const { starts, loadPristine } = getClusterMetadata(servers.process)!
+    // The values in the test's own file are meant to be shared.
+    const ofTest = ScopeInspector.use((scopes) => starts.map((start) => scopes.closureOf(start).file))!
+    const imported = this.state.data.filter(({ file }) => !ofTest.includes(file))
+    const toGap = (variable: VariableLabel): Gap => ({
+      code: 'value-drawn-at-import',
+      subject: variable.name,
+      message: `${describeVariable(variable)} comes from the clock or a random source when its module loads, so all members share one value. To give each its own, ${LOAD_MODULE_REMEDY}`,
+    })
+    const drawn = (await findDrawnVariables(imported, loadPristine)).filter(
+      (variable) => mergeGaps([[toGap(variable)]], untested).length > 0,
+    )
+    if (drawn.length === 0) return
+    const [used] = await this.state.listUsed(drawn, async () => {
+      for (const trial of this.drawTrials([0, 1])) await this.run(trial, 'all')
+    })
+    if (used !== undefined) throw new InputError('cluster', formatGap(toGap(used)))
+  }
+
+  /** The advice to show if runs are not reproducible. It names the module variables that keep state between runs, so `find` must have run. */
   get advice(): string {
     const changed = [...this.slots, ...this.unassignable, ...this.state.tooLarge]
     const what =
       changed.length === 0
         ? 'a module or a package may keep'
         : formatVariablesWithVerb(changed, 'keeps', 'keep')
-    return appendWarningCode(
-      'module-keeps-state',
-      `${what} state from one run to the next. If that changes the runs of members, ${this.remedy}`,
-    )
+    return `${what} state from one run to the next. If that changes the runs of members, ${this.remedy}`
   }
 
   /** Returns the first seed whose run depends on a shared variable. */
   async find(seeds: readonly number[]): Promise<{ seed: number; violation: Violation } | undefined> {
-    const { story, ...own } = this.subject.parts
-    // Run without checks and test scripts, because they may share variables with nodes on purpose, for example to collect results.
-    const limits = { ...own.limits, events: SHARING_TEST_LIMITS.eventsOfRun }
-    const parts = { ...own, ...story?.replaced, checks: [], sometimes: [], limits }
-    // Draw with the checks, because a liveness check keeps the nemesis from killing servers that recovery needs.
-    const trials = seeds
-      .slice(0, SHARING_TEST_LIMITS.compared)
-      .map((seed) => ({ seed, parts, plan: drawPlan({ ...parts, checks: own.checks }, seed) }))
+    const trials = this.drawTrials(seeds.slice(0, SHARING_TEST_LIMITS.compared))
     await this.findSlots(trials.slice(0, SHARING_TEST_LIMITS.probed))
     let events = 0
     const endings: SavedVariables[] = []
@@ -152,6 +165,15 @@ export class MemberSharingDetector implements BatchHooks {
     // Look for changed variables after every batch of events, because a variable may have its old value again by the end of the run.
     if (this.isProbing) this.findChanges()
     for (const slot of this.slots) swapVariable(slot, this.valuesOf(slot), this.outside)
+  }
+
+  private drawTrials(seeds: readonly number[]): SharingTrial[] {
+    const { story, ...own } = this.subject.parts
+    // Run without checks and test scripts, because they may share variables with nodes on purpose, for example to collect results.
+    const limits = { ...own.limits, events: SHARING_TEST_LIMITS.eventsOfRun }
+    const parts = { ...own, ...story?.replaced, checks: [], sometimes: [], limits }
+    // Draw with the checks, because a liveness check keeps the nemesis from killing servers that recovery needs.
+    return seeds.map((seed) => ({ seed, parts, plan: drawPlan({ ...parts, checks: own.checks }, seed) }))
   }
 
   /** Returns whether the first runs with shared packages have all left the same values. Many packages compute a constant on first use. */

@@ -63,6 +63,8 @@ export class ModuleState {
   hasSavedClock = false
   /** The objects that have changed, and are too large to restore. */
   readonly tooLarge: VariableLabel[] = []
+  /** The variables of the user's files that functions read, and that hold data. */
+  readonly data: ClosureVariable[] = []
   private readonly unchanged = new Map<object, VariableLabel & { readonly first: ObjectSnapshot }>()
   private readonly scopes = new Map<string, ClosureScope>()
   private readonly waiting: Reached[] = []
@@ -167,6 +169,19 @@ export class ModuleState {
     return slots
   }
 
+  /** Returns the variables that a function mentions which `work` calls. */
+  async listUsed(variables: readonly ClosureVariable[], work: () => Promise<unknown>): Promise<ClosureVariable[]> {
+    const key = `seedbed$variables${nextCaptureId++}`
+    const used = new Set<number>()
+    const conditions = new Map<object, string>()
+    for (const [i, { name, scope }] of variables.entries())
+      for (const one of scope.functions.filter((code) => listWords(getSource(code)).has(name)))
+        conditions.set(one, `${conditions.get(one) ?? ''}${key}.add(${i});`)
+    Reflect.set(globalThis, key, used)
+    await ScopeInspector.evaluating(conditions, work).finally(() => Reflect.deleteProperty(globalThis, key))
+    return variables.filter((_, i) => used.has(i))
+  }
+
   /** Each call has its own limits, so that one large package cannot hide another. */
   private walk(roots: readonly Reached[], scopes: ScopeInspector): void {
     const { seen } = this
@@ -251,6 +266,7 @@ export class ModuleState {
       const mayChange = typeof value !== 'function' && !isModule(value)
       // Closures from two calls of one function look like the same scope here. Only the first one found is watched for reassignments.
       if (mayChange) scope.first[name] = scope.atFirst[name]
+      if (mayChange && !file!.includes('node_modules')) this.data.push({ name, file, scope })
       this.lookForSaved(value)
       this.waiting.push([value, { name, file }])
       if (!isModule(value)) continue

@@ -10,6 +10,7 @@ import { OuterStateSnapshot, type Outliving } from '../reflection/outer-state.js
 import { runTwice, type VerifyOptions } from './verify-run.js'
 import { instantiateScenario } from '../../run/scenario-instance.js'
 import { getHosting } from '../../run/hosting.js'
+import { type Gap } from '../../../engine/input/gap.js'
 
 /**
  * Every 53rd seed is rerun to test determinism, which costs about 2 %. Strategies rotate with the seed, so a prime samples different
@@ -97,7 +98,8 @@ export class Repetition {
     const work = async (): Promise<RunSummary | undefined> =>
       (await this.differing()) ?? (reachesSaved ? this.calling() : undefined)
     // Hide the side effects of the reruns, because a test may collect values in its checks and expect them only once per seed.
-    return outer?.withoutChanges(work) ?? work()
+    const failure = await (outer?.withoutChanges(work) ?? work())
+    return failure && this.addAdvice(failure)
   }
 
   /**
@@ -112,9 +114,21 @@ export class Repetition {
     return (await this.memberSharing!.failsApart(failure.seed, failure.plan)) ? undefined : shared
   }
 
-  /** Returns the warning about module state that nodes share, if any. @param repeats - whether the campaign's runs were reproducible */
-  findWarning(repeats: boolean): string | undefined {
-    return repeats ? this.memberSharing?.warning : this.memberSharing?.advice
+  /** The module variables of members that `sharing` could not test. */
+  get gaps(): Gap[] {
+    return this.memberSharing?.gaps ?? []
+  }
+
+  /** @throws InputError if members share a value that a module has drawn at its import */
+  async rejectDrawnValues(): Promise<void> {
+    await this.memberSharing?.rejectDrawnValues()
+  }
+
+  /** Adds the modules that members share to a violation of `determinism`, as a possible cause. */
+  addAdvice(run: RunSummary): RunSummary {
+    const [first, ...others] = run.violations
+    if (this.memberSharing === undefined || first?.check !== 'determinism') return run
+    return { ...run, violations: [{ ...first, message: `${first.message}\n${this.memberSharing.advice}` }, ...others] }
   }
 
   private async findSharing(): Promise<RunSummary | undefined> {

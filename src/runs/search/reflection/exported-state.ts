@@ -1,8 +1,8 @@
 /** Snapshots the state reachable from an export. Two copies of a module give equal snapshots, even if different compilers loaded them. */
-import { getSource, listMentioned, listWords } from '../../runs/search/reflection/closures.js'
-import { isObjectOrFunction } from '../../engine/input/is-object.js'
-import { isMap, isSet } from '../../engine/input/any-realm.js'
-import { isModule, type ScopeInspector } from '../../runs/search/reflection/scopes.js'
+import { getSource, listMentioned, listWords } from './closures.js'
+import { isObjectOrFunction } from '../../../engine/input/is-object.js'
+import { isMap, isSet } from '../../../engine/input/any-realm.js'
+import { isModule, type ScopeInspector } from './scopes.js'
 
 /** The maximum number of values to read per export, in breadth-first order. */
 const MAX_VALUES = 100
