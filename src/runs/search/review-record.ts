@@ -6,8 +6,7 @@ import { preventsCampaignPass, type RunResult, summarize } from '../run/run-resu
 import type { RunOptions } from '../run/run.js'
 import { withFallbackLoad } from '../run/under-load.js'
 import type { Mutant, Scenario } from '../scenario/index.js'
-import { type CampaignResult, withFailure } from './campaign-result.js'
-import { addGaps } from './campaign-result.js'
+import { addGaps, type CampaignResult, withFailure } from './campaign-result.js'
 
 export type RunInput = Pick<RunResult, 'seed' | 'parameters' | 'plan'>
 

@@ -3,7 +3,6 @@ import type { RunVerdict } from 'seedbed'
 import type { CampaignResult, RunSummary } from 'seedbed/search'
 import { addExtraRefusals, type Review } from '../../runs/search/review-record.js'
 import type { Reason } from '../../runs/search/verdict.js'
-import { type Repetition, SHARED_STATE_CHECK } from '../../runs/search/probes/index.js'
 import { hasOnlyAccepted } from './acceptance-rules.js'
 import { deriveOutcome, type OutcomeData } from './derive-outcome.js'
 import {
