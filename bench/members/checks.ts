@@ -50,7 +50,7 @@ const CHECKS: Record<string, Check | readonly Check[]> = {
 
 async function measure(name: string, items: number): Promise<number> {
   const servers = cluster((member) => start(member, items))
-  const clients = callers(memberClient(), { count: 1, request: ({ n }) => ({ f: 'add', n }) })
+  const clients = callers(memberClient({ at: 'leader' }), { count: 1, request: ({ n }) => ({ f: 'add', n }) })
   const checks = [CHECKS[name]].flat()
   const begun = cpuSeconds()
   const { verdict, violations } = await run(

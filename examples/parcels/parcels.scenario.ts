@@ -44,6 +44,8 @@ export default scenario({
       },
       {
         env: { AMQP_URL: 'amqp://rabbitmq', ACK: ack, METHOD: method, QUEUE_TYPE: queue, CONFIRMS: confirms },
+        // The programs exit when they lose their connection.
+        mayFail: true,
       },
     ),
     clients: callers(place, { count: 2, requests: 10, request: ({ client, n }) => `${client}-${n}` }),

@@ -66,7 +66,11 @@ export function sqlCheck(
         kinds: [statement],
         noted: ({ id }) => (database ?? id) === id,
         // For such a database, the traffic shows whether requests have reached it.
-        end: () => run.nodes.some(({ id, process }) => (database ?? id) === id && dialect.databaseIn(process)?.notesStatements === false),
+        end: () =>
+          run.nodes.some(
+            ({ id, process }) =>
+              (database ?? id) === id && dialect.databaseIn(process)?.notesStatements === false,
+          ),
       })),
     ],
     monitor(run) {

@@ -14,7 +14,9 @@ export function upgradeFailure<T>(failure: T): T {
     ...(plannedBy !== undefined && { plannedBy }),
     // A file omitted an empty `software`.
     ...(plan !== undefined && {
-      plan: isObject(plan) ? upgradeOwnPlan({ software: {}, ...plan } as unknown as Plan, fields.violation) : plan,
+      plan: isObject(plan)
+        ? upgradeOwnPlan({ software: {}, ...plan } as unknown as Plan, fields.violation)
+        : plan,
     }),
   } as T
 }
@@ -23,5 +25,7 @@ export function upgradeFailure<T>(failure: T): T {
 function upgradeOwnPlan(stored: Plan, violation: unknown): Plan {
   const plan = upgradePlan(stored)
   const isExit = isObject(violation) && /^\S+ threw ExitError: /.test(String(violation.message))
-  return isExit && plan.legacy ? { ...plan, legacy: plan.legacy.filter((name) => name !== 'exits-allowed') } : plan
+  return isExit && plan.legacy
+    ? { ...plan, legacy: plan.legacy.filter((name) => name !== 'exits-allowed') }
+    : plan
 }

@@ -83,7 +83,7 @@ export const abandoned: FaultFlaw = {
       servers: cluster((member) => startReplica(member, fixed), {
         view: ({ replica, log }) => ({ role: replica.role, stored: log.entries.length }),
       }),
-      clients: callers(memberClient(), {
+      clients: callers(memberClient({ at: 'leader' }), {
         request: ({ client, n }) => ({ f: 'append', value: `${client}.${n}` }),
         requests: 20,
       }),

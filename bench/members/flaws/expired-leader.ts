@@ -71,7 +71,7 @@ export const expired: FaultFlaw = {
         beside: createElector(),
         view: ({ getView }) => getView(),
       }),
-      clients: callers(memberClient({ timeout: 500 }), {
+      clients: callers(memberClient({ at: 'leader', timeout: 500 }), {
         request: ({ client, n }) => ({ f: 'publish', value: `${client}.${n}` }),
         requests: 20,
       }),

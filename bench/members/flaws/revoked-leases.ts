@@ -97,7 +97,7 @@ export const revoked: FaultFlaw = {
         beside: createElector(),
         view: ({ getView }) => getView(),
       }),
-      clients: callers(memberClient({ timeout: 500 }), {
+      clients: callers(memberClient({ at: 'leader', timeout: 500 }), {
         request: ({ client }) => ({ f: 'put', client }),
         requests: 20,
       }),

@@ -315,7 +315,10 @@ export class Member extends Program implements MemberContext {
     if (initial === names.length) return
     const late = names.slice(initial)
     const message = `cluster.initial leaves out ${late.join(', ')}, but none of them has joined in any run. Add scaling('${names[0]}', { between: [${initial}, ${names.length}] }) to the faults`
-    SetupFindings.of(env).require({ code: 'cluster-option-unused', subject: late[0], message }, late.includes(this.node))
+    SetupFindings.of(env).require(
+      { code: 'cluster-option-unused', subject: late[0], message },
+      late.includes(this.node),
+    )
   }
 
   #needs(name: 'onMessage' | 'onCall', from: NodeId | undefined): void {

@@ -23,7 +23,8 @@ export class SetupFindings implements MachineResource {
 
   /** Makes the run throw an `InputError` at its end. */
   reject(field: string, message: string): void {
-    if (!this.isLenient) this.setupError ??= Object.assign(new InputError(field, message), { isUnusable: true })
+    if (!this.isLenient)
+      this.setupError ??= Object.assign(new InputError(field, message), { isUnusable: true })
   }
 
   addGap(gap: Gap): void {
@@ -40,7 +41,10 @@ export class SetupFindings implements MachineResource {
   requireVersions(owner: string, versions: readonly string[], running: string | undefined): void {
     for (const version of versions.slice(1)) {
       const message = `no run has started the version "${version}" of ${owner}. Add a deployment of it to the faults, or remove the version`
-      this.require({ code: 'version-never-deployed', subject: `${owner} ${version}`, message }, version === running)
+      this.require(
+        { code: 'version-never-deployed', subject: `${owner} ${version}`, message },
+        version === running,
+      )
     }
   }
 

@@ -17,7 +17,7 @@ import { leakChecks } from '../runs/leaks.js'
  * export default scenario({
  *   name: 'shop',
  *   servers: programs({ shop: './shop.js', rates: './rates.js' }),
- *   clients: visitors(['http://shop:3000/'], { mustSucceed: true }),
+ *   clients: visitors(['http://shop:3000/']),
  *   faults: nemesis(),
  *   faultModel: inProduction,
  *   duration: seconds(10),

@@ -65,7 +65,8 @@ export function visitors(
     throw invalidArgument('visitors', 'the first argument', 'a non-empty array of URLs or requests', asked)
   const { mustSucceed = false, requests = 10, load = 'steady' } = options
   const { pauseAfterError = mustSucceed ? 1000 : 0, patience } = options
-  if (typeof mustSucceed !== 'boolean') throw invalidValue('visitors.mustSucceed', 'true or false', mustSucceed)
+  if (typeof mustSucceed !== 'boolean')
+    throw invalidValue('visitors.mustSucceed', 'true or false', mustSucceed)
   // These are the limits of `AbortSignal.timeout`.
   if (patience !== undefined && !(Number.isInteger(patience) && patience > 0 && patience < 2 ** 32))
     throw invalidValue(
@@ -97,7 +98,10 @@ export function visitors(
     return withId(chosen.get(random)!, `${client}-${requests + 1 + count}`)
   }
   const { probe: anyRequest } = clients.workload as { readonly probe: Workload['probe'] }
-  const workload = { ...clients.workload, probe: attachLegacyProbe(Object.assign(probe, anyRequest), anyRequest) }
+  const workload = {
+    ...clients.workload,
+    probe: attachLegacyProbe(Object.assign(probe, anyRequest), anyRequest),
+  }
   return { ...clients, workload }
 }
 

@@ -13,10 +13,7 @@ import { changesOf, outages } from './schedule.js'
 import { trafficEnds } from './traffic-ends.js'
 
 /** Options of `syncDevices`. `env`, `files`, `replace` and `mayFail` apply to a module, as in `programs`. @public */
-export interface SyncDevicesOptions extends Pick<
-  ProgramOptions,
-  'env' | 'files' | 'replace' | 'mayFail'
-> {
+export interface SyncDevicesOptions extends Pick<ProgramOptions, 'env' | 'files' | 'replace' | 'mayFail'> {
   /** The number of devices, at least 2. Default: 3. */
   readonly count?: number
   /** The number of changes of each device. Default: 8. */

@@ -21,6 +21,8 @@ const MAX_SUBJECT_LENGTH = 60
 export const listRefusalGaps = (refusals: readonly string[] = []): Gap[] =>
   refusals.map((refusal) => ({
     code: 'not-simulated',
-    subject: maskValues(refusal.replace(/^\S+ has refused /, '')).slice(0, MAX_SUBJECT_LENGTH).trim(),
+    subject: maskValues(refusal.replace(/^\S+ has refused /, ''))
+      .slice(0, MAX_SUBJECT_LENGTH)
+      .trim(),
     message: `${refusal} as not simulated, so the programs may have skipped code that runs with a real server. Avoid this feature in the test; see "Limits" on the server's page`,
   }))

@@ -119,7 +119,9 @@ export const attachLegacyProbe = (probe: Workload['probe'], put: Workload['probe
   Object.assign(probe, { [LEGACY_PROBE_KEY]: put })
 
 export const getLegacyProbe = (workload: Workload): Workload['probe'] | undefined =>
-  (workload as { readonly probe: { readonly [LEGACY_PROBE_KEY]?: Workload['probe'] } }).probe[LEGACY_PROBE_KEY]
+  (workload as { readonly probe: { readonly [LEGACY_PROBE_KEY]?: Workload['probe'] } }).probe[
+    LEGACY_PROBE_KEY
+  ]
 
 export function getExtraRequests(workload: Workload): ExtraRequests | undefined {
   const of = (name: 'draw' | 'probe'): unknown =>

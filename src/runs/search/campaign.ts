@@ -163,7 +163,10 @@ export async function campaign(scenario: Scenario, given: CampaignOptions): Prom
   if (failure !== undefined) return withFailure(result, failure)
   const rerun: ReviewContext['rerun'] = async (run) =>
     (await runFromSnapshot(outer, scenario, toRerunOptions(run, mutant))).result
-  return addReview(addGaps(addExtraRefusals(result, record), repetition.gaps), await reviewRecord(record, scenario, { rerun }))
+  return addReview(
+    addGaps(addExtraRefusals(result, record), repetition.gaps),
+    await reviewRecord(record, scenario, { rerun }),
+  )
 }
 
 /** Runs a campaign's smoke test and seeds with validated options. It does not rerun passing seeds to test determinism. @internal */

@@ -15,7 +15,9 @@ export const findProgramGaps = (result: CampaignResult): Gap[] => [
 function findFailingRoutes({ smokeTest, traffic }: CampaignResult): Gap[] {
   const { routes = [], expected = [] } = smokeTest?.failing ?? {}
   return routes.flatMap(({ server, route, from, statuses }) => {
-    const ofSeeds = traffic?.answers.find((one) => one.server === server && one.route === route && one.from === from)
+    const ofSeeds = traffic?.answers.find(
+      (one) => one.server === server && one.route === route && one.from === from,
+    )
     const all = Object.keys({ ...statuses, ...ofSeeds?.statuses }).map(Number)
     if (all.some((status) => status < 400 || expected.includes(status))) return []
     const errors = Object.keys(statuses).filter((status) => status !== 'none')

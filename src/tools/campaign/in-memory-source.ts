@@ -132,7 +132,9 @@ export class InMemorySource implements ScenarioSource {
     if (typeof found !== 'string') return found
     // Servers cannot share what only checks and clients can reach, such as a list of results.
     const reached = OuterStateSnapshot.of([process])
-    for (const { name } of this.changing().filter((one) => reached?.mentions(one.name.split(/[.[]/)[0]) !== false))
+    for (const { name } of this.changing().filter(
+      (one) => reached?.mentions(one.name.split(/[.[]/)[0]) !== false,
+    ))
       this.gaps.push({
         code: 'scenario-not-reloadable',
         subject: name,

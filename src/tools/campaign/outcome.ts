@@ -83,11 +83,7 @@ export function collectOutcome(facts: CampaignFacts, records: CampaignRecords): 
   const fresh = listNewFindings(findings)
   const regressions = reviewer.known?.listRegressions() ?? []
   const failedOutages = [...new Set(fresh.flatMap((one) => [...one.outages]))]
-  const {
-    verdict,
-    reasons,
-    result,
-  } = deriveOutcome({
+  const { verdict, reasons, result } = deriveOutcome({
     unaccepted,
     ended,
     requested: seeds,

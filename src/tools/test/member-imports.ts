@@ -14,7 +14,11 @@ import { resolveWithTestRunner } from '../campaign/import-mismatch.js'
 import { isOfPackage } from '../system/loops.js'
 import { findChangedExport } from './changed-export.js'
 import type { CurrentTest } from '../campaign/current-test.js'
-import { type ExportedState, readExportedState, SPY_MARKER } from '../../runs/search/reflection/exported-state.js'
+import {
+  type ExportedState,
+  readExportedState,
+  SPY_MARKER,
+} from '../../runs/search/reflection/exported-state.js'
 import { createMockFinder, findRunnerModules, type MockFinder } from './runner-modules.js'
 import { formatGap, type Gap, mergeGaps } from '../../engine/input/gap.js'
 
@@ -117,8 +121,11 @@ async function compareModuleCopies(
   })
 }
 
-const toChangeGap = (path: string, place: string): Gap =>
-  ({ code: 'test-module-changed', subject: path, message:     `the test has changed ${path} of ${place}, but members load their own copies. Configure them in the function that you pass to cluster()` })
+const toChangeGap = (path: string, place: string): Gap => ({
+  code: 'test-module-changed',
+  subject: path,
+  message: `the test has changed ${path} of ${place}, but members load their own copies. Configure them in the function that you pass to cluster()`,
+})
 
 function compareQuickly(place: string, copies: readonly object[], names?: readonly string[]): Gap[] {
   const unwrapped = copies.map((copy) => ('module.exports' in copy ? copy['module.exports'] : copy))
@@ -153,7 +160,11 @@ function compareExport(
   const changed = spy ?? listChanges(inTest).find((path) => !ofMember.includes(path))
   if (changed !== undefined) return toChangeGap(changed, place)
   if (!isUsed || (!hasIdentity(values[0]) && ofMember.length === 0)) return undefined
-  return ({ code: 'test-module-used', subject: name, message:     `the scenario uses the test's copy of ${name} of ${place}, but members load their own. Take it from loadModule, and return the state that checks need from the \`view\` option of cluster()` })
+  return {
+    code: 'test-module-used',
+    subject: name,
+    message: `the scenario uses the test's copy of ${name} of ${place}, but members load their own. Take it from loadModule, and return the state that checks need from the \`view\` option of cluster()`,
+  }
 }
 
 /** Returns whether a value is a symbol or a class, for which `===` and `instanceof` tell copies apart. */

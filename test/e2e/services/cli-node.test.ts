@@ -162,14 +162,14 @@ export default defineServer({
     )
     writeFileSync(join(cwd, 'slow.cjs'), "setTimeout(() => require('./store.cjs'), 20_000)\n")
     writeFileSync(join(cwd, 'job.cjs'), 'process.exit(0)\n')
-    const { code, stdout } = await warm(
-      ['node', 'slow.cjs', 'raw.cjs', 'job.cjs', '--seeds', '2', '--out', 'slow'],
-      cwd,
-    )
+    const command = ['node', 'slow.cjs', 'raw.cjs', 'job.cjs', '--seeds', '2', '--out', 'slow']
+    const { code, stdout } = await warm(command, cwd)
     expect(stdout).toContain('visitors send nothing to raw:7')
-    expect(stdout).toContain('no request reached raw, job')
+    expect(stdout).toContain('no request reached raw, so')
+    expect(stdout).toContain('--untested')
     expect(readFileSync(join(cwd, 'slow/slow.scenario.mjs'), 'utf8')).toContain('duration: seconds(30)')
-    expect(code).toBe(0)
+    expect(code).toBe(3)
+    expect((await warm([...command, '--untested', 'unreached-server:raw'], cwd)).code).toBe(0)
   })
 
   it.concurrent.each([

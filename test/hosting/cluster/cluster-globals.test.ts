@@ -39,7 +39,7 @@ describe.each(['before', 'after', 'without'])(
   },
 )
 
-it('a run warns if a member modifies a built-in object after startup, when the change cannot be isolated', async () => {
+it('a run has a gap if a member modifies a built-in object after startup, when the change cannot be isolated', async () => {
   const changingAfter = (isLate: boolean) =>
     cluster(async ({ loadModule }) => {
       await loadModule(MODULE)
@@ -47,10 +47,10 @@ it('a run warns if a member modifies a built-in object after startup, when the c
       if (isLate) setTimeout(change, 50)
       else change()
     })
-  expect((await run(of(changingAfter(true)), { seed: 0 })).doubts).toEqual([
-    expect.stringContaining('"patched"'),
+  expect((await run(of(changingAfter(true)), { seed: 0 })).gaps).toMatchObject([
+    { code: 'shared-built-in', subject: 'patched' },
   ])
-  expect((await run(of(changingAfter(false)), { seed: 0 })).doubts).toBeUndefined()
+  expect((await run(of(changingAfter(false)), { seed: 0 })).gaps).toBeUndefined()
 })
 
 it.each(['window', 'fetch', 'accessor', 'setInterval'])(

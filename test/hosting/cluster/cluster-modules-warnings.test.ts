@@ -21,14 +21,12 @@ function write(path: string, code: string): string {
   return file
 }
 
-async function collectWarnings(start: Start): Promise<string> {
-  const warn = vi
-    .spyOn(console, 'warn')
-    .mockImplementation(() => {})
-    .mockClear()
-  await assertPasses(of(cluster(start, { count: 2 }), { duration: 50 }), { seeds: 1, store: false })
-  return warn.mock.calls.join('\n')
-}
+/** Returns the error of a test, or an empty string if it passes. */
+const findError = (start: Start, untested: string[] = []): Promise<string> =>
+  assertPasses(of(cluster(start, { count: 2 }), { duration: 50, untested }), { seeds: 1, store: false }).then(
+    () => '',
+    (error: Error) => error.message,
+  )
 
 describe("the test's copy of a module that members load", () => {
   const CODE = `let level = 1, count = 0
@@ -44,28 +42,60 @@ exports.next = () => (count = count + 1)`
     ['defaults.timeout', (copy) => (copy.defaults.timeout = 2)],
     ['level', (copy) => copy.setLevel(2)],
     ['next', (copy) => vi.spyOn(copy, 'next')],
-  ])('causes a warning if the test changes %s of a package', async (path, change) => {
+  ])('causes an error if the test changes %s of a package', async (path, change) => {
     const file = write(`node_modules/${path}/index.js`, CODE)
     change(require(file))
-    expect(await collectWarnings(using(file))).toContain(`has changed ${path} of`)
+    expect(await findError(using(file))).toContain(`has changed ${path} of`)
+    expect(await findError(using(file), [`test-module-changed:${path}`])).toBe('')
   })
 
-  it('causes no warning for a counter of a package that the test and the members use', async () => {
+  it('causes no error for a counter of a package that the test and the members use', async () => {
     const file = write('node_modules/counter/index.js', CODE)
     for (let i = 0; i < 3; i++) require(file).next()
-    expect(await collectWarnings(using(file))).not.toContain('has changed')
+    expect(await findError(using(file))).toBe('')
+  })
+
+  it('causes no error for a counter of the project that the test and the members use', async () => {
+    const file = write('counter.cjs', CODE)
+    for (let i = 0; i < 3; i++) require(file).next()
+    expect(await findError(using(file))).toBe('')
   })
 
   it('is not created if only the members load the package', async () => {
     const file = write('node_modules/unloaded/index.js', CODE)
-    await collectWarnings(using(file))
+    await findError(using(file))
     expect(require.cache[file]).toBeUndefined()
   })
 
-  it('causes a warning if the test changes a module with more than 60 exports', async () => {
+  it('causes an error if the test changes a module with more than 60 exports', async () => {
     const file = write('many.cjs', `for (let i = 0; i < 70; i++) exports['n' + i] = i\n${CODE}`)
     require(file).setLevel(2)
-    expect(await collectWarnings(using(file))).toContain('has changed level of')
+    expect(await findError(using(file))).toContain('has changed level of')
+  })
+})
+
+describe('a statically imported module', () => {
+  const importing = (name: string, value: string): Start => {
+    const { read } = require(write(`${name}.cjs`, `const own = ${value}\nexports.read = () => own`))
+    return ({ note }) => note('value', read())
+  }
+
+  it.each([
+    ['id', "require('node:crypto').randomUUID()"],
+    ['timeout', '150 + Math.floor(Math.random() * 150)'],
+    ['start', 'Date.now()'],
+    ['self', "{ id: require('node:crypto').randomBytes(8).toString('hex') }"],
+  ])('is rejected if it draws its %s at the import, unless that is intended', async (name, value) => {
+    const start = importing(name, value)
+    expect(await findError(start)).toContain(`own of ${name}.cjs comes from the clock or a random source`)
+    expect(await findError(start, ['value-drawn-at-import:own'])).toBe('')
+  })
+
+  it('may have constants, and drawn values that members do not use', async () => {
+    const code =
+      'const own = { limit: 5 * 60 }, id = Math.random()\nexports.read = () => own\nexports.other = () => id'
+    const { read, other } = require(write('constant.cjs', code))
+    expect(await findError(({ id, note }) => note('value', id === 'n9' ? other() : read()))).toBe('')
   })
 })
 
@@ -83,26 +113,26 @@ describe('a cluster member', () => {
       false,
     ],
   ])(
-    'gets a warning for sending an instance only if its class captures local variables: %s',
+    'gets an error for sending an instance only if its class captures local variables: %s',
     async (name, code, isShared) => {
       const file = write(`${name}.mjs`, code)
-      const warnings = await collectWarnings(async ({ loadModule, id, peers, send, onMessage }) => {
+      const error = await findError(async ({ loadModule, id, peers, send, onMessage }) => {
         const { create } = await loadModule<any>(file)
         onMessage(() => {})
         setTimeout(() => send(peers[0], create(id)), 5)
       })
-      expect(warnings.includes('local-class-shared')).toBe(isShared)
+      expect(error.includes('local to a function')).toBe(isShared)
     },
   )
 
-  it("gets a warning for adding a listener to the test's process object, but not to its own", async () => {
+  it("gets an error for adding a listener to the test's process object, but not to its own", async () => {
     const listener = (): void => {}
     onTestFinished(() => {
       while (testProcess.listeners('exit').includes(listener)) testProcess.off('exit', listener)
     })
-    expect(await collectWarnings(() => void process.on('exit', listener))).not.toContain('listener-on')
-    expect(await collectWarnings(() => void testProcess.on('exit', listener))).toContain(
-      'listener-on-test-process',
+    expect(await findError(() => void process.on('exit', listener))).toBe('')
+    expect(await findError(() => void testProcess.on('exit', listener))).toContain(
+      'statically imported node:process',
     )
   })
 })

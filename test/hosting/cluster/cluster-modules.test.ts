@@ -96,27 +96,23 @@ describe('a test that imports a module that its members load with loadModule', (
     ofTest.config.quorum = 2
   })
   const leading = withCounter(({ leaders }, { id }) => void leaders.add(id))
-  async function warningsOf(condition = () => true, servers = leading) {
-    const warn = vi.spyOn(console, 'warn').mockImplementation(() => {})
-    await assertPasses(of(servers, { checks: [ensure('mine', condition)] }), { seeds: 1, store: false })
-    return warn.mock.calls.flat().filter((text) => text.includes('load their own'))
-  }
+  const testWith = (condition = () => true, servers = leading) =>
+    assertPasses(of(servers, { checks: [ensure('mine', condition)] }), { seeds: 1, store: false })
 
-  it("gets no warning for reading the module's constants", async () => {
-    expect(await warningsOf(() => ofTest.Role.Leader === 'leader')).toEqual([])
+  it("may read the module's constants", async () => {
+    await expect(testWith(() => ofTest.Role.Leader === 'leader')).resolves.toBeUndefined()
   })
 
-  it("gets a warning if it modifies the module, or reads state that only the members' copies update", async () => {
+  it("is rejected if it modifies the module, or reads state that only the members' copies update", async () => {
     ofTest.config.quorum = 1
-    expect(await warningsOf(() => ofTest.leaders.size < 2)).toEqual([
-      expect.stringContaining('has changed config.quorum'),
-      expect.stringContaining("the test's copy of leaders"),
-    ])
+    await expect(testWith(() => ofTest.leaders.size < 2)).rejects.toThrow(
+      /has changed config.quorum.*the test's copy of leaders/s,
+    )
   })
 
   it('is rejected if it spies on the module', async () => {
     vi.spyOn(ofTest.Exported.prototype, 'owner')
-    await expect(warningsOf()).rejects.toThrow('the spy on Exported.prototype.owner')
+    await expect(testWith()).rejects.toThrow('the spy on Exported.prototype.owner')
   })
 
   it('reloads a file that has changed since the previous test', async () => {
@@ -125,8 +121,8 @@ describe('a test that imports a module that its members load with loadModule', (
     const file = join(folder, 'server.mjs')
     const servers = alone(({ loadModule }) => loadModule(file))
     writeFileSync(file, 'export const a = 1')
-    await warningsOf(undefined, servers)
+    await testWith(undefined, servers)
     writeFileSync(file, 'throw new Error("edited")')
-    await expect(warningsOf(undefined, servers)).rejects.toThrow('edited')
+    await expect(testWith(undefined, servers)).rejects.toThrow('edited')
   })
 })

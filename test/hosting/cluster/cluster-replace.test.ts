@@ -16,10 +16,8 @@ const loading = (files: string[], replace?: Record<string, string | object>) =>
     },
     { count: 1, replace },
   )
-async function warningsOf(servers: Parameters<typeof ran>[0]) {
-  const { doubts = [], idle = [] } = await ran(servers)
-  return [...doubts.map((text) => /\[(.*)\]$/.exec(text)![1]), ...idle.map(({ code }) => code)]
-}
+const gapsOf = async (servers: Parameters<typeof ran>[0]) =>
+  ((await ran(servers)).idle ?? []).map(({ code }) => code)
 
 describe('the cluster option "replace"', () => {
   it("replaces every import of the file except the replacement's own, and no other file with that name", async () => {
@@ -27,36 +25,39 @@ describe('the cluster option "replace"', () => {
       [path('a/name.js')]: path('wrapper.js'),
     })
     expect(await notesOf(servers)).toEqual(['wrapped a', 'wrapped a', 'b'])
-    expect(await warningsOf(servers)).toEqual([])
+    expect(await gapsOf(servers)).toEqual([])
   })
 
   it.each([
     [['a/index.js'], ['wrapped a'], []],
-    [['a/index.js', 'b/index.js'], ['wrapped a', 'wrapped a'], ['replacement-ambiguous']],
-    [['a/index.js', 'a/name.js'], ['wrapped a', 'a'], ['replacement-ambiguous']],
     [['b/name.js'], ['b'], ['replacement-unused']],
     [[], [], ['replacement-unused']],
   ])(
-    'matches an unresolvable path by its text: loading %j yields %j with the warnings %j',
-    async (files, notes, warnings) => {
+    'matches an unresolvable path by its text: loading %j yields %j with the gaps %j',
+    async (files, notes, gaps) => {
       const servers = loading(files, { './name.js': path('wrapper.js') })
-      expect([await notesOf(servers), await warningsOf(servers)]).toEqual([notes, warnings])
+      expect([await notesOf(servers), await gapsOf(servers)]).toEqual([notes, gaps])
     },
   )
+
+  it.each([
+    ['b/index.js', 'and other files'],
+    ['a/name.js', 'only some imports'],
+  ])('rejects a key that matches by its text, if %s is loaded too', async (other, text) => {
+    await expect(ran(loading(['a/index.js', other], { './name.js': path('wrapper.js') }))).rejects.toThrow(
+      text,
+    )
+  })
 
   describe('with a key that names a file, and is also the text of an import of another file', () => {
     const replace = { [path('a/name.js')]: { folder: 'given' } }
 
-    it.each([
-      [['namesake.mjs'], ['given']],
-      [
-        ['a/name.js', 'namesake.mjs'],
-        ['given', 'namesake'],
-      ],
-    ])('loading %j yields %j with a warning', async (files, notes) => {
-      const servers = loading(files, replace)
-      expect([await notesOf(servers), await warningsOf(servers)]).toEqual([notes, ['replacement-ambiguous']])
-    })
+    it.each([[['namesake.mjs']], [['a/name.js', 'namesake.mjs']]])(
+      'is a mistake if %j is loaded',
+      async (files) => {
+        await expect(ran(loading(files, replace))).rejects.toThrow(/replace.* names a/)
+      },
+    )
 
     it('is a mistake if the named file is imported after the other was replaced', async () => {
       await expect(ran(loading(['namesake.mjs', 'a/name.js'], replace))).rejects.toThrow('is ambiguous')
@@ -141,14 +142,14 @@ describe('loadModule', () => {
       Reflect.deleteProperty(globalThis, '__vitest_worker__')
       return loadModule(path('vite.mjs'))
     })
-    expect(await warningsOf(servers)).toEqual(['vite-env-missing'])
+    expect((await ran(servers)).violations[0].message).toContain('exists only in vitest')
   })
 
-  it('warns about .then in the import arrow, even if it makes the run fail', async () => {
+  it('rejects .then in the import arrow, even if it makes the run fail', async () => {
     const servers = alone(async ({ loadModule }) =>
       (await loadModule(() => import('./fixtures/modules/counter.js').then(({ next }) => next)))(),
     )
-    expect(await warningsOf(servers)).toEqual(['arrow-not-called'])
+    await expect(ran(servers)).rejects.toThrow('is never called')
   })
 
   it.each([
@@ -156,9 +157,9 @@ describe('loadModule', () => {
     `Promise.resolve().then(() => jitiImport("a").then((m) => _interopRequireWildcard(m)))`,
     `Promise.resolve().then(() => __importStar(require("a")))`,
   ])("distinguishes a compiler-generated .then from the user's in %s", (code) => {
-    const isWarned = (body: string) =>
-      readModuleRequest(runInThisContext(`() => ${body}`), readModuleRequest).warning !== undefined
-    expect([isWarned(code), isWarned(`${code}.then((m) => m.Raft)`)]).toEqual([false, true])
+    const isRejected = (body: string) =>
+      readModuleRequest(runInThisContext(`() => ${body}`), readModuleRequest).mistake !== undefined
+    expect([isRejected(code), isRejected(`${code}.then((m) => m.Raft)`)]).toEqual([false, true])
   })
 
   it('raises the estimated cost of a run for each loaded module', async () => {

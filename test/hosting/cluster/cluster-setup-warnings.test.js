@@ -4,9 +4,9 @@ import { judgeCampaign } from 'seedbed/campaign'
 import { cluster, deployment, memberClient, scaling } from 'seedbed/node'
 import { of, ran } from './members.js'
 
-async function listCodes(scenario) {
-  const { warnings } = await judgeCampaign(scenario, { seeds: 1, shrink: 0, workers: 1 })
-  return warnings.map((text) => /\[([a-z-]+)\]$/.exec(text)[1])
+async function listGaps(scenario) {
+  const { reasons } = await judgeCampaign(scenario, { seeds: 1, shrink: 0, workers: 1 })
+  return reasons.flatMap(({ gap }) => gap?.code ?? [])
 }
 
 describe('a client created by memberClient()', () => {
@@ -18,9 +18,18 @@ describe('a client created by memberClient()', () => {
     clients: callers(memberClient(options), { request: () => ({ f: 'get' }) }),
   })
 
-  it('warns that it never calls followers, unless the option "at" is set', async () => {
-    expect(await listCodes(of(servers, calling()))).toEqual(['followers-not-called'])
-    for (const at of ['leader', 'any']) expect(await listCodes(of(servers, calling({ at })))).toEqual([])
+  it('needs the option "at" if members have roles, also in their view', async () => {
+    const viewed = cluster(() => ({ get: () => 1 }), { view: () => ({ role: 'leader' }) })
+    for (const one of [servers, viewed]) await expect(ran(one, calling())).rejects.toThrow('memberClient.at')
+    for (const at of ['leader', 'any']) expect((await ran(servers, calling({ at }))).verdict).toBe('pass')
+    expect(
+      (
+        await ran(
+          cluster(() => ({ get: () => 1, role: 'cache' })),
+          calling(),
+        )
+      ).verdict,
+    ).toBe('pass')
   })
 
   it('tries the next member if isRejectedResult matches the response', async () => {
@@ -43,16 +52,23 @@ describe('a client created by memberClient()', () => {
 })
 
 describe.each([
-  ['versions', ['old', 'new'], 'deploy', deployment('members')],
-  ['initial', 2, 'join', scaling('members', { between: [1, 3], every: [500, 2000] })],
-])('the cluster option "%s"', (option, value, command, faults) => {
+  ['versions', ['old', 'new'], 'deploy', deployment('members'), 'version-never-deployed'],
+  [
+    'initial',
+    2,
+    'join',
+    scaling('members', { between: [1, 3], every: [500, 2000] }),
+    'cluster-option-unused',
+  ],
+])('the cluster option "%s"', (option, value, command, faults, code) => {
   const servers = cluster(() => ({}), { [option]: value })
 
-  it('causes a warning if no deployment or scaling command uses it', async () => {
-    expect(await listCodes(of(servers))).toEqual(['cluster-option-unused'])
+  it('is an error without commands, and a gap if they do not use it', async () => {
+    await expect(listGaps(of(servers))).rejects.toThrow(`cluster.${option}`)
+    expect((await ran(servers)).idle).toMatchObject([{ code }])
   })
 
-  it('causes no warning if a generated, explicit or scripted command uses it', async () => {
+  it('is no gap if a generated, explicit or scripted command uses it', async () => {
     const scripted = story(of(servers), async (sim) => {
       sim.operate('n3', command)
       await sim.runFor(100)
@@ -62,8 +78,14 @@ describe.each([
       of(servers, { faults: [at(100).operate('n3', command)] }),
       scripted,
     ])
-      expect(await listCodes(one)).not.toContain('cluster-option-unused')
+      expect(await listGaps(one)).not.toContain(code)
   })
+})
+
+it('a version that a deployment skips is a gap', async () => {
+  const servers = cluster(() => ({}), { versions: ['a', 'b', 'c'] })
+  const { idle } = await ran(servers, { faults: [at(100).operate('n3', 'deploy')] })
+  expect(idle).toMatchObject([{ code: 'version-never-deployed', subject: 'n1 b' }])
 })
 
 describe('the view function of a cluster whose members also throw an unrelated error', () => {
@@ -71,11 +93,6 @@ describe('the view function of a cluster whose members also throw an unrelated e
 
   it('causes an InputError if it returns a promise', async () => {
     await expect(ran(cluster(start, { view: () => Promise.resolve({}) }))).rejects.toThrow('cluster.view')
-  })
-
-  it('causes a warning if it throws, and none if it works', async () => {
-    expect(await listCodes(of(cluster(start, { view: ({ a }) => a.b })))).toEqual(['unusable-view'])
-    expect(await listCodes(of(cluster(start, { view: () => ({}) })))).toEqual([])
   })
 
   it('makes the run undecided if it returns no object and mayFail allows the error', async () => {

@@ -14,9 +14,9 @@ const of = (start: Start, parts: Partial<ScenarioOptions> = {}, count = 3) =>
 async function judged(members: ReturnType<typeof of>) {
   const { verdict, result } = await judgeCampaign(members, { seeds: 5 })
   const [violation] = result.failures.flatMap(({ violations }) => violations)
-  return { verdict, check: violation?.check, message: violation?.message, warnings: result.unknownFields }
+  return { verdict, check: violation?.check, message: violation?.message, gaps: result.gaps }
 }
-const passes = { verdict: 'pass', check: undefined, message: undefined, warnings: undefined }
+const passes = { verdict: 'pass', check: undefined, message: undefined, gaps: undefined }
 const shares = (text: string) => ({
   verdict: 'fail',
   check: 'shared-state',
@@ -108,7 +108,7 @@ describe('a module-level variable shared by cluster members', () => {
     const start: Start = ({ note }) => note('n', seen.set(seen, (seen.get(seen) ?? 0) + 1).get(seen))
     expect(await judged(of(start))).toMatchObject({
       check: 'determinism',
-      warnings: [expect.stringMatching(/^a module or a package may keep state.*loadModule/)],
+      message: expect.stringMatching(/\na module or a package may keep state.*loadModule/),
     })
   })
 

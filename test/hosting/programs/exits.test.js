@@ -1,9 +1,8 @@
 import { describe, expect, it } from 'vitest'
 import { at } from 'seedbed'
 import { judgeCampaign } from 'seedbed/campaign'
-import { cluster, programs, smokeTest, syncDevices } from 'seedbed/node'
-import { recordFailure, replay, shrink } from 'seedbed/search'
-import { collectSmokeWarnings } from '../../../src/runs/search/campaign-warnings.js'
+import { cluster, programs, syncDevices } from 'seedbed/node'
+import { parseFailure, recordFailure, replay, shrink } from 'seedbed/search'
 import { of, ran } from '../cluster/members.js'
 
 const FILE = './fixtures/exiting.mjs'
@@ -16,38 +15,45 @@ const exitOnce = ({ store }) => {
 }
 
 describe('a non-zero exit', () => {
-  it('causes one warning for all members and seeds, also in seeds without stack traces', async () => {
-    const { verdict, warnings } = await judge(cluster(exitOnce), {}, { from: 104 })
-    expect(verdict).toBe('pass')
-    expect(warnings).toEqual([expect.stringMatching(/at exits.test.js:\d+: 6 times, .* n1 in seed 104/)])
+  it('fails the campaign, and names the option that allows it', async () => {
+    const { verdict, result } = await judge(cluster(exitOnce), {}, { from: 104 })
+    expect(verdict).toBe('fail')
+    expect(result.failures[0].violations[0].message).toMatch(/code 1 at exits.test.js:\d+\n.*mayFail: true/)
   })
 
   it.each([
     ['exit', 2],
     ['exitCode', 3],
     ['abort', 4],
-  ])('by process.%s names its line once, although the smoke test exits too', async (WAY, line) => {
-    const servers = programs({ job: FILE }, { env: { WAY }, restartAfter: Infinity })
-    const { warnings } = await judge(servers, { checks: [smokeTest({ optional: ['job'] })] })
-    expect(warnings).toEqual([expect.stringContaining(`at exiting.mjs:${line}: 2 times`)])
+  ])('by process.%s names its line', async (WAY, line) => {
+    const { violations } = await ran(programs({ job: FILE }, { env: { WAY }, restartAfter: Infinity }))
+    expect(violations).toMatchObject([{ check: 'no-uncaught-errors', place: `exiting.mjs:${line}` }])
   })
 
-  it('replaces the warning of the smoke test about a program that recovers', async () => {
-    const { warnings } = await judge(programs({ job: './fixtures/exiting-once.mjs' }))
-    expect(warnings).toEqual([expect.stringContaining('[non-zero-exit]')])
+  it('is allowed by mayFail', async () => {
+    for (const servers of [
+      cluster(exitOnce, { mayFail: true }),
+      programs({ job: './fixtures/exiting-once.mjs' }, { mayFail: true }),
+    ])
+      expect(await judge(servers)).toMatchObject({ verdict: 'pass', warnings: [] })
   })
 
-  it('does not suppress other warnings of the smoke test', () => {
-    const smoke = { warnings: ['job exited', 'db stayed idle'], exitWarnings: ['job exited'] }
-    expect(collectSmokeWarnings(smoke)).toEqual([expect.stringContaining('db stayed idle')])
+  it('has no option failOnExit, and the error says what to do', () => {
+    expect(() => cluster(exitOnce, { failOnExit: true })).toThrow('is now the default. Remove it')
   })
 
-  it('is a violation with failOnExit, even with mayFail', async () => {
-    expect((await ran(cluster(exitOnce, { mayFail: true, failOnExit: true }))).verdict).toBe('fail')
-  })
-
-  it('causes no warning with mayFail', async () => {
-    expect((await judge(cluster(exitOnce, { mayFail: true }))).warnings).toEqual([])
+  it('replays in a failure of 1.x only if it was the violation', async () => {
+    const exiting = of(cluster(exitOnce))
+    const { legacy: _, ...plan } = (await recordFailure(exiting, { seed: 0 })).plan
+    const replayOld = async (change) => {
+      const failure = await recordFailure(exiting, { seed: 0 })
+      const old = { ...failure, version: 1, plan, violation: { ...failure.violation, ...change } }
+      return (await replay(parseFailure(JSON.stringify(old)), exiting)).reproduced
+    }
+    expect([await replayOld({}), await replayOld({ message: 'n1 threw TypeError: x' })]).toEqual([
+      true,
+      false,
+    ])
   })
 
   it.each([
@@ -55,14 +61,14 @@ describe('a non-zero exit', () => {
     [143, 'pass'],
     [undefined, 'pass'],
     [1, 'fail'],
-  ])('after SIGTERM with the code %s has the verdict %s under failOnExit', async (code, verdict) => {
+  ])('after SIGTERM with the code %s has the verdict %s', async (code, verdict) => {
     const start = () => void (code === undefined || process.on('SIGTERM', () => process.exit(code)))
     const faults = [at(100).operate('n1', 'leave')]
-    expect((await ran(cluster(start, { failOnExit: true }), { faults })).verdict).toBe(verdict)
+    expect((await ran(cluster(start), { faults })).verdict).toBe(verdict)
   })
 
-  it('is a violation with failOnExit, which shrinks and replays', async () => {
-    const strict = of(cluster(exitOnce, { failOnExit: true }), { faults: [at(5).crash('n3').lasting(10)] })
+  it('shrinks and replays', async () => {
+    const strict = of(cluster(exitOnce), { faults: [at(5).crash('n3').lasting(10)] })
     const { failure } = await shrink(await recordFailure(strict, { seed: 0 }), strict)
     expect(failure.violation.message).toMatch(/exit with code 1 at exits.test.js:\d+/)
     expect(failure.plan.faults).toEqual([])
@@ -94,8 +100,8 @@ describe('a device in a module', () => {
     expect((await runDevices('change', way)).violations).toEqual([])
   })
 
-  it('has its non-zero exits counted', async () => {
-    expect((await runDevices('change', 'exit')).exits).toMatchObject([{ where: 'at exiting.mjs:2' }])
-    expect((await runDevices('change', 'success')).exits).toBeUndefined()
+  it('fails the run by a non-zero exit', async () => {
+    expect((await runDevices('change', 'exit')).violations).toMatchObject([{ place: 'exiting.mjs:2' }])
+    expect((await runDevices('change', 'success')).violations).toEqual([])
   })
 })

@@ -4,6 +4,7 @@ import { client, type ProgramFile, programs, smokeTest, staysUp, stub, visitors 
 import { rabbitmq } from 'seedbed/amqp'
 import { redis } from 'seedbed/redis'
 import { campaign, failureOf, parseFailure, replay, type RunSummary, seedRunner } from 'seedbed/search'
+import { judgeCampaign } from 'seedbed/campaign'
 
 /** Returns a program with this behaviour; see moody.cjs. */
 const moody = (behaviour: object, options: object = {}): ProgramFile => ({
@@ -210,15 +211,13 @@ describe('the smoke test', () => {
     [
       'restarts until another program is up',
       system({
-        app: moody({ port: 80, needs: { host: 'db', port: 80 } }),
+        app: moody({ port: 80, needs: { host: 'db', port: 80 } }, { mayFail: true }),
         db: moody({ port: 80, listensAt: 15_000 }),
       }),
-      'app ended 15 times',
     ],
     [
       '404 on one route',
       system({ app: moody({ port: 80, routes: { '/old': 404 } }) }, { clients: asking('/', '/old') }),
-      'no request succeeds at GET /old',
     ],
     [
       'a missing host on the internet',
@@ -234,7 +233,10 @@ describe('the smoke test', () => {
     ],
     [
       'an optional program',
-      system({ app, audit: moody({ exits: 1 }) }, { checks: [smokeTest({ optional: ['audit'] })] }),
+      system(
+        { app, audit: moody({ exits: 1 }, { mayFail: true }) },
+        { checks: [smokeTest({ optional: ['audit'] })] },
+      ),
     ],
     [
       'a start after more than a minute, if it is expected',
@@ -344,12 +346,58 @@ describe('the traffic of a campaign', () => {
     ])
   })
 
-  it('counts the runs that end with server errors for every client', async () => {
+  it('has the bodies of server errors', async () => {
     const { traffic } = await run(system({ app: moody({ port: 80, status: 500 }) }), { seed: 0 })
-    expect(traffic!.endedInErrors).toBe(1)
     expect(traffic!.reasons).toMatchObject([
       { server: 'app', status: 500, times: traffic!.answers[0].statuses[500] },
     ])
+  })
+})
+
+describe('the gaps of programs', () => {
+  const gapsOf = async (of: Scenario) =>
+    (await judgeCampaign(of, { seeds: 1, workers: 1 })).reasons.map(
+      ({ gap }) => `${gap?.code}:${gap?.subject}`,
+    )
+
+  it('include a route without a success, unless its status is expected', async () => {
+    const servers = { app: moody({ port: 80, routes: { '/old': 404 } }) }
+    const clients = asking('/', '/old')
+    expect(await gapsOf(system(servers, { clients }))).toEqual(['route-never-succeeds:app GET /old'])
+    expect(await gapsOf(system(servers, { clients, checks: [smokeTest({ statuses: [404] })] }))).toEqual([])
+  })
+
+  it('include a server without requests, but no worker and no program without a port', async () => {
+    const worker = moody({ port: 81, connects: { host: 'app', port: 80 } })
+    const { idle } = await run(system({ app, other: app, mail: stub({}), worker, job: moody({}) }), {
+      seed: 0,
+    })
+    expect(idle).toMatchObject([{ subject: 'other' }, { subject: 'mail' }])
+  })
+})
+
+describe('a status from 500 on after the faults', () => {
+  const servers = { app: moody({ port: 80, routes: { '/broken': 500 } }) }
+  const verdictsOf = async (clients: ScenarioOptions['clients']) => {
+    const verdicts = new Set<string>()
+    for (let seed = 0; seed < 4; seed++)
+      verdicts.add((await run(system(servers, { clients }), { seed })).verdict)
+    return [...verdicts].sort()
+  }
+
+  it('is no recovery, even if another route works', async () => {
+    expect(await verdictsOf(visitors(['http://app/', 'http://app/broken']))).toContain('fail')
+  })
+
+  it('is no recovery of a client that returns it', async () => {
+    const calling = client(async () => ({ status: (await fetch('http://app/broken')).status }))
+    expect(await verdictsOf(callers(calling, { count: 1, requests: 1, request: () => null }))).toEqual([
+      'fail',
+    ])
+  })
+
+  it('is accepted with mustSucceed: false', async () => {
+    expect(await verdictsOf(visitors(['http://app/broken'], { mustSucceed: false }))).toEqual(['pass'])
   })
 })
 

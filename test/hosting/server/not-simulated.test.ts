@@ -86,24 +86,26 @@ it('errors of the real server and stored texts are no refusals', async () => {
 })
 
 it('the handshakes of ioredis, node-redis and BullMQ cause no refusal', async () => {
-  const { refusals, exits, trace } = await run(using(redis(), 'handshakes'), { seed: 1, trace: true })
-  expect([refusals, exits]).toEqual([undefined, undefined])
+  const { refusals, violations, trace } = await run(using(redis(), 'handshakes'), { seed: 1, trace: true })
+  expect([refusals, violations]).toEqual([undefined, []])
   expect(JSON.stringify(trace)).toContain('has processed a job')
 })
 
-describe('a campaign warns once', () => {
-  const warningsOf = async (of: Scenario): Promise<string[]> =>
-    (await judgeCampaign(of, { seeds: 2 })).warnings.filter((text) => text.endsWith('[not-simulated]'))
-  const expected = [expect.stringContaining('db has refused GEOADD as not simulated')]
+describe('a campaign has one gap', () => {
+  const gapsOf = async (of: Scenario): Promise<string[]> =>
+    (await judgeCampaign(of, { seeds: 2 })).reasons.flatMap(({ gap }) =>
+      gap?.code === 'not-simulated' ? gap.subject : [],
+    )
+  const expected = ['GEOADD']
 
-  it('of a refusal in its seeds', async () => {
+  it('for a refusal in its seeds', async () => {
     const of = sending(redis(), 6379, redisCommand('geoadd'), { faults: nemesis({ only: ['crash'] }) })
-    expect(await warningsOf(of)).toEqual(expected)
+    expect(await gapsOf(of)).toEqual(expected)
   })
 
-  it('of a refusal in a set-up step', async () => {
+  it('for a refusal in a set-up step', async () => {
     const setUp = [{ file: './programs/refused.cjs', args: ['ioredis'] }]
-    expect(await warningsOf(using(redis(), 'idle', { setUp }))).toEqual(expected)
+    expect(await gapsOf(using(redis(), 'idle', { setUp }))).toEqual(expected)
   })
 })
 

@@ -14,6 +14,7 @@ import type { RunCause } from '../../../tools/campaign/findings.js'
 import { removeLivenessHints } from '../../../runs/run/liveness-hints.js'
 import { listCauseIds, listFormerMessages } from '../../../stored/accepted/former-ids.js'
 import { formatFields } from './fields.js'
+import { getHttpStatus } from '../../../checks/check/confirmed.js'
 
 export const RECOVERS = 'recovers'
 export const ANSWERS = 'answers-every-request'
@@ -83,6 +84,16 @@ function requestOf({ input }: Partial<Operation> = {}): string | undefined {
 
 const hostOf = (request = ''): string | undefined => /\/\/([^:/]+)/.exec(request)?.[1]
 
+const isError = (operation: Operation): boolean =>
+  operation.outcome === 'ok' ? (getHttpStatus(operation) ?? 0) >= 500 : operation.outcome !== undefined
+
+/** Returns the reason of an error, or a response in the words that a visitor with `mustSucceed: true` has for it. */
+function describeError(operation: Operation<unknown, any>): unknown {
+  const { outcome, output } = operation
+  if (outcome !== 'ok') return output
+  return `status ${getHttpStatus(operation)}${typeof output.body === 'string' ? `, ${output.body}` : ''}`
+}
+
 /** Returns a cause for each error that clients still get. Clients that only wait add nothing to a request without an answer. */
 function ofNoRecovery({ details }: Violation, run: Observed): Symptom[] | undefined {
   const { requests, from, length } = (details ?? {}) as Partial<Recovery>
@@ -92,10 +103,9 @@ function ofNoRecovery({ details }: Violation, run: Observed): Symptom[] | undefi
     const request = requestOf(operation)
     const program = hostOf(request) ?? contacted ?? 'the service'
     const errors = run.history!.filter(
-      ({ process, invoked, outcome }) =>
-        String(process).split('.')[0] === client && invoked >= from! && outcome && outcome !== 'ok',
+      (one) => String(one.process).split('.')[0] === client && one.invoked >= from! && isError(one),
     )
-    const answer = usual(errors.map(({ output }) => answerText(output))) ?? 'no answer'
+    const answer = usual(errors.map((one) => answerText(describeError(one)))) ?? 'no answer'
     const isOpen = operation?.outcome === undefined && (operation?.invoked ?? 0) < run.virtualMs! - RECENT
     const isWaiting = isOpen || answer.startsWith('no answer')
     if (isWaiting)

@@ -134,12 +134,12 @@ export class StoreHandles {
   private reportUnreachable(object: object, route: Route | undefined): void {
     if (route !== undefined)
       this.file.reportMismatch(
-route.prefix.slice(0, -1),
+        route.prefix.slice(0, -1),
         `persist cannot replay the writes of ${route.prefix.slice(0, -1)}: the handle is frozen or a proxy`,
       )
     else if (hasAsyncMethods(object))
       this.file.reportNoDelay(
-'a handle',
+        'a handle',
         'persist cannot delay the calls of a handle that is frozen or a proxy, so it may miss races. Return an ordinary object, or use asyncStore',
       )
   }

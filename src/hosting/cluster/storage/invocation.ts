@@ -84,12 +84,12 @@ export function reportInstantWrite(file: StoreFile, call: StoreInvocation): void
   const ifIntended = 'If it is synchronous in production, pass { callbacks: [] } to persist'
   if (call.isCompletedAtOnce)
     file.reportNoDelay(
-call.name,
+      call.name,
       `${call.name}() calls back synchronously, so persist may miss races. Call back with process.nextTick. ${ifIntended}`,
     )
   else if (file.usesCallbacks && !call.hasCalledBack && !call.parent && call.outcome!.value === undefined)
     file.reportNoDelay(
-call.name,
+      call.name,
       `${call.name}() got no callback, so it is durable at once. If it takes one, pass { callbacks: ['${call.name}'] } to persist. ${ifIntended}`,
     )
 }

@@ -189,10 +189,12 @@ export class MemberStorage {
   private mayShowWrite(adapter: object): boolean {
     const key = this.legacy.has('visible-writes-unflushed') ? undefined : findSynchronousProperty(adapter)
     if (key === undefined) return false
-    this.opened.get(adapter)?.file.reportNoDelay(
-      String(key),
-      `persist cannot delay the writes of an adapter with the property "${String(key)}", which is not an async method. So it would miss a write that is not awaited. Use asyncStore, or give the adapter only async methods`,
-    )
+    this.opened
+      .get(adapter)
+      ?.file.reportNoDelay(
+        String(key),
+        `persist cannot delay the writes of an adapter with the property "${String(key)}", which is not an async method. So it would miss a write that is not awaited. Use asyncStore, or give the adapter only async methods`,
+      )
     return true
   }
 

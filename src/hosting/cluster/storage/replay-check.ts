@@ -97,7 +97,10 @@ export class ReplayCheck {
   afterReplay(evidence: ObservedWriteEffect, hasFailed: boolean, value: unknown): void {
     const problem = this.findProblem(evidence, hasFailed, value)
     if (problem !== undefined)
-      this.file.reportMismatch(evidence.method, `persist cannot replay ${evidence.method}() after a restart: ${problem}`)
+      this.file.reportMismatch(
+        evidence.method,
+        `persist cannot replay ${evidence.method}() after a restart: ${problem}`,
+      )
   }
 
   private findProblem(evidence: ObservedWriteEffect, hasFailed: boolean, value: unknown): string | undefined {

@@ -195,7 +195,7 @@ export class WriteLog {
     if (!this.replayedResults.has(call)) {
       if (call.callbacks !== undefined)
         this.file.reportMismatch(
-call.method,
+          call.method,
           `persist cannot replay ${call.method}() after a restart: it creates a handle from a function`,
         )
       const replayed = createReplayCall(this.store, inputs)

@@ -81,7 +81,8 @@ class ReplacementUsage {
 
   static of(env: HostEnv): ReplacementUsage {
     const belongings = env.belongingsOf(env.nodes('server')[0] ?? env.id)
-    if (!belongings.has('replacements')) belongings.set('replacements', new ReplacementUsage(env.legacy.has('lenient-setup')))
+    if (!belongings.has('replacements'))
+      belongings.set('replacements', new ReplacementUsage(env.legacy.has('lenient-setup')))
     return belongings.get('replacements') as ReplacementUsage
   }
 
@@ -102,16 +103,16 @@ class ReplacementUsage {
 
   private findAmbiguity(): string | undefined {
     for (const [key, name] of this.namesakes)
-      return (        this.matchedByFile.has(key)
-          ? `the key "${key}" names an imported file, so ${name}, which is imported with the same text, is not replaced. Use the absolute path of the intended file`
-          : `the key "${key}" names a file that was not imported, so it has matched ${name} by its text. Write the path relative to the file that sets this option`)
+      return this.matchedByFile.has(key)
+        ? `the key "${key}" names an imported file, so ${name}, which is imported with the same text, is not replaced. Use the absolute path of the intended file`
+        : `the key "${key}" names a file that was not imported, so it has matched ${name} by its text. Write the path relative to the file that sets this option`
     const keys = [...this.matchedByText.values()]
     for (const [file, key] of this.matchedByText) {
       const isRepeated = keys.indexOf(key) !== keys.lastIndexOf(key)
       if (!isRepeated && !this.unreplaced.has(file)) continue
       const name = path.relative('', onHost(file))
       const effect = isRepeated ? `${name} and other files` : `only some imports of ${name}`
-      return (        `the key "${key}" has matched ${effect}. Write the path relative to the file that sets this option`)
+      return `the key "${key}" has matched ${effect}. Write the path relative to the file that sets this option`
     }
     return undefined
   }

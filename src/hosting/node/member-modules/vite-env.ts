@@ -28,7 +28,8 @@ export class ViteEnv {
     if (!this.wasMissed || !(error instanceof TypeError) || !error.message.includes('undefined')) return
     const findings = getMemberFindings()
     if (findings !== undefined)
-      findings.errorHint ??= 'a member has read import.meta.env, which exists only in vitest. Run the test with vitest, or write import.meta.env?.NAME'
+      findings.errorHint ??=
+        'a member has read import.meta.env, which exists only in vitest. Run the test with vitest, or write import.meta.env?.NAME'
   }
 
   private create(): object {

@@ -180,7 +180,8 @@ export class Connections {
    */
   listUnusedServers(): string[] {
     const isActive = (node: SimNode): boolean =>
-      recordOf(node)!.ports.size === 0 || this.links.some(({ from, isConnected }) => from === node && isConnected)
+      recordOf(node)!.ports.size === 0 ||
+      this.links.some(({ from, isConnected }) => from === node && isConnected)
     return this.unreached().flatMap((node) => (isPassive(node) || !isActive(node) ? node.id : []))
   }
 

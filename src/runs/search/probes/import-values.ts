@@ -19,7 +19,10 @@ export async function findDrawnVariables<V extends VariableLabel>(
   if (!drawnByFiles.has(key)) {
     const [first, second] = await loadPristine(files.map(toSpecifier))
     const compare = (file: string): VariableLabel[] =>
-      listDifferences(first?.get(toSpecifier(file)), second?.get(toSpecifier(file))).map((name) => ({ name, file }))
+      listDifferences(first?.get(toSpecifier(file)), second?.get(toSpecifier(file))).map((name) => ({
+        name,
+        file,
+      }))
     drawnByFiles.set(key, files.flatMap(compare))
   }
   const drawn = drawnByFiles.get(key)!
@@ -34,8 +37,12 @@ function listDifferences(first: unknown, second: unknown): string[] {
   if (!isObjectOrFunction(first) || !isObjectOrFunction(second)) return []
   const compare = (scopes: ScopeInspector): string[] =>
     Object.keys(first).flatMap((name) => {
-      const [one, other] = [first, second].map((copy) => readExportedState(name, Reflect.get(copy, name), scopes))
-      return [...one].flatMap(([path, value]) => (other.has(path) && other.get(path) !== value ? path.split('.')[0] : []))
+      const [one, other] = [first, second].map((copy) =>
+        readExportedState(name, Reflect.get(copy, name), scopes),
+      )
+      return [...one].flatMap(([path, value]) =>
+        other.has(path) && other.get(path) !== value ? path.split('.')[0] : [],
+      )
     })
   return ScopeInspector.use(compare) ?? []
 }

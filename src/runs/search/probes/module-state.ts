@@ -170,7 +170,10 @@ export class ModuleState {
   }
 
   /** Returns the variables that a function mentions which `work` calls. */
-  async listUsed(variables: readonly ClosureVariable[], work: () => Promise<unknown>): Promise<ClosureVariable[]> {
+  async listUsed(
+    variables: readonly ClosureVariable[],
+    work: () => Promise<unknown>,
+  ): Promise<ClosureVariable[]> {
     const key = `seedbed$variables${nextCaptureId++}`
     const used = new Set<number>()
     const conditions = new Map<object, string>()

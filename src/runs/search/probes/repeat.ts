@@ -128,7 +128,10 @@ export class Repetition {
   addAdvice(run: RunSummary): RunSummary {
     const [first, ...others] = run.violations
     if (this.memberSharing === undefined || first?.check !== 'determinism') return run
-    return { ...run, violations: [{ ...first, message: `${first.message}\n${this.memberSharing.advice}` }, ...others] }
+    return {
+      ...run,
+      violations: [{ ...first, message: `${first.message}\n${this.memberSharing.advice}` }, ...others],
+    }
   }
 
   private async findSharing(): Promise<RunSummary | undefined> {

@@ -134,7 +134,9 @@ export class OuterStateSnapshot {
 
   /** Returns whether a visited function refers to a variable or class with this name. */
   mentions(name: string): boolean {
-    return [...this.variables].some(([code, variables]) => name in variables || Reflect.get(code, 'name') === name)
+    return [...this.variables].some(
+      ([code, variables]) => name in variables || Reflect.get(code, 'name') === name,
+    )
   }
 
   /** Returns the source text of each function that the snapshot has visited. */

@@ -101,7 +101,9 @@ export async function runPrograms(given: readonly string[], options: NodeArgumen
   const requests = visits.requests.map((request) => ({ ...request, ...(headers && { headers }) }))
   const duration = options.duration === undefined ? visits.duration : options.duration / 1000
   const parts = { ...system, ...visits, duration, command: 'node', name: first, requests, expected }
-  const text = scenarioText({ ...parts, untested: options.untested, concealsSecrets: true }, (path) => fromFolder(out, path))
+  const text = scenarioText({ ...parts, untested: options.untested, concealsSecrets: true }, (path) =>
+    fromFolder(out, path),
+  )
   const file = fileFor(join(out, first), text)
   writeVerbatim(file, text)
   if (json) visits.notes.forEach(printNote)

@@ -233,9 +233,7 @@ function formatRun(job: RunJob, result: RunResult, kept: SavedFailure | undefine
   const hasStatistics = verdict !== 'fail' || job.stats
   if (hasStatistics) print(`\n${formatFaultsTable(faults)}`)
   lines.push(
-    ...(hasStatistics
-      ? formatTraffic(result.traffic)
-      : []),
+    ...(hasStatistics ? formatTraffic(result.traffic) : []),
     ...formatWarnings(collectRunWarnings(result)),
   )
   if (hasStatistics && thrown.length > 0) print(`\n${formatThrownErrors(thrown)}`)

@@ -10,10 +10,7 @@ import { wrapWords } from '../output/table.js'
  * Returns the response tables of hosted programs, and these warnings. Each part begins with an empty line.
  */
 export function formatTraffic(traffic: Traffic | undefined, warnings: readonly string[] = []): string[] {
-  return [
-    ...(getExtension()?.answerLines(traffic) ?? []),
-    ...formatWarnings(warnings),
-  ]
+  return [...(getExtension()?.answerLines(traffic) ?? []), ...formatWarnings(warnings)]
 }
 
 export function formatWarnings(warnings: readonly string[]): string[] {

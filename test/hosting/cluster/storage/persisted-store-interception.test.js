@@ -315,14 +315,20 @@ describe('persist', () => {
       (s) => s.save(1, () => {}),
       /calls back synchronously/,
     ],
+    ...[{ name: 'disk' }, { size: () => 0 }].map((extra) => [
+      `an adapter with the property ${Object.keys(extra)[0]}`,
+      ({ store, persist }) => persist({ ...extra, put: async (key, value) => store.set(key, value) }, []),
+      (s) => s.put('a', 1),
+      /would miss a write that is not awaited/,
+    ]),
     [
       'an omitted callback',
       (m) => m.persist(callbackStore(), ['put']),
       (s) => s.get('a', () => s.put('a', 1)),
       /got no callback/,
     ],
-  ])('warns about %s', async (_, open, act, text) =>
-    expect((await use(open, act)).doubts).toEqual([expect.stringMatching(text)]),
+  ])('has a gap for %s', async (_, open, act, text) =>
+    expect((await use(open, act)).gaps).toMatchObject([{ message: expect.stringMatching(text) }]),
   )
 
   it('makes a failure undecided if a write method missing from its list may have caused it', async () => {
@@ -337,7 +343,7 @@ describe('persist', () => {
     expect(verdict).toBe('undecided')
   })
 
-  it('does not warn about caches, counters, locks and write-behind buffers', async () => {
+  it('has no gap for caches, counters, locks and write-behind buffers', async () => {
     const open = (member) =>
       db(
         {
@@ -364,10 +370,10 @@ describe('persist', () => {
         },
         [],
       )(member)
-    const { doubts } = await use(open, async (s) => {
+    const { gaps } = await use(open, async (s) => {
       for (const method of ['lock', 'add', 'drain', 'read', 'unlock']) await s[method]('a', 1)
     })
-    expect(doubts).toBeUndefined()
+    expect(gaps).toBeUndefined()
   })
 })
 

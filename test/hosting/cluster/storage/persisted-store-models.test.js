@@ -78,7 +78,7 @@ describe('two lines of a start that persist stores with one name', () => {
     const result = await judge(
       async (first, second) => (await first.get('a')) === 1 && !(await second.get('a')),
     )
-    expect([result.verdict, result.doubts ?? []]).toEqual(['pass', []])
+    expect([result.verdict, result.gaps ?? []]).toEqual(['pass', []])
   })
 
   it('leave a failure undecided if the second may have been meant to reopen the first', async () => {

@@ -89,11 +89,11 @@ export const testRestarts = (cases) =>
           at(4000).crash('n1').lasting(10),
         ]
         const faultModel = { survives: ['crash', 'lying-flush', 'new-disk', 'disk-full'] }
-        const { verdict, doubts } = await run(of(servers, { faults: plan, faultModel, duration: 6000 }), {
+        const { verdict, gaps } = await run(of(servers, { faults: plan, faultModel, duration: 6000 }), {
           seed,
         })
-        if (warnsOf) return expect(doubts).toEqual([expect.stringContaining(`cannot replay ${warnsOf}()`)])
-        expect([verdict, doubts, after.length >= 2]).toEqual(['pass', undefined, true])
+        if (warnsOf) return expect(gaps).toMatchObject([{ code: 'persist-cannot-replay', subject: warnsOf }])
+        expect([verdict, gaps, after.length >= 2]).toEqual(['pass', undefined, true])
         expect(finds ?? within ?? [before]).toEqual(expect.arrayContaining(after))
         for (const one of after) found.add(one)
       }
