@@ -92,10 +92,11 @@ export function visitors(
   })
   if (options.mustSucceed !== undefined || all.length === 1) return clients
   // After the faults, a visitor repeats one request until it succeeds. Otherwise a working route would hide a broken one.
-  const chosen = new WeakMap<object, VisitorRequest>()
-  const probe: Workload['probe'] = ({ client, random, asked: count = 0 }) => {
-    if (!chosen.has(random)) chosen.set(random, all[random.int(0, all.length - 1)])
-    return withId(chosen.get(random)!, `${client}-${requests + 1 + count}`)
+  const chosen = new WeakMap<object, readonly VisitorRequest[]>()
+  const probe: Workload['probe'] = ({ client, random, asked: count = 0, members = [] }) => {
+    if (!chosen.has(random)) chosen.set(random, listAlternatives(random.pick(all), all, members))
+    const alternatives = chosen.get(random)!
+    return withId(alternatives[count % alternatives.length], `${client}-${requests + 1 + count}`)
   }
   const { probe: anyRequest } = clients.workload as { readonly probe: Workload['probe'] }
   const workload = {
@@ -103,6 +104,17 @@ export function visitors(
     probe: attachLegacyProbe(Object.assign(probe, anyRequest), anyRequest),
   }
   return { ...clients, workload }
+}
+
+/** Returns a request, and the same one for other members of a cluster, because followers may respond with 503 by design. */
+function listAlternatives(
+  request: VisitorRequest,
+  all: readonly VisitorRequest[],
+  members: readonly string[],
+): VisitorRequest[] {
+  const toKey = ({ url, method }: VisitorRequest): string =>
+    `${method} ${url.replace(/(?<=\/\/)[^:/]+/, (host) => (members.includes(host) ? '*' : host))}`
+  return [request, ...all.filter((other) => other.url !== request.url && toKey(other) === toKey(request))]
 }
 
 const requestOf = (one: string | VisitorRequest): VisitorRequest =>

@@ -32,6 +32,8 @@ export interface WorkloadSite {
   readonly duration: number
   /** The number of requests that this client has already sent after the faults ended. Set only for `Workload.probe`. */
   readonly asked?: number
+  /** The members of the scenario's `cluster`. Set only for `Workload.probe`. @internal */
+  readonly members?: readonly string[] | undefined
 }
 
 /** One client's request schedule: all send times, and a function that generates each request on demand. @public */

@@ -1,7 +1,6 @@
 /** Assembles the warnings that the CLI, the test adapters and the fast-check properties print. Each warning ends with its code. */
 import { appendWarningCode } from '../../engine/input/index.js'
 import type { RunResult, SmokeResult } from '../run/run-result.js'
-import { describeSkipped, listSkippedGuarantees } from '../scenario/index.js'
 import type { CampaignResult } from './campaign-result.js'
 
 /**
@@ -15,7 +14,7 @@ export function collectCampaignWarnings(result: CampaignResult, isMaelstrom = fa
 }
 
 /**
- * Returns the warnings of a test or of `judgeCampaign`. They include skipped guarantees, which the CLI lists separately.
+ * Returns the warnings of a test or of `judgeCampaign`.
  *
  * @param name - the name of the test or scenario, with which each warning begins
  * @param ofSource - warnings from loading the scenario. Each continues the sentence that begins with `name`
@@ -25,43 +24,14 @@ export function collectTestWarnings(
   result: CampaignResult,
   ofSource: Iterable<string>,
 ): string[] {
-  // Skipped conformance rules need no action: they describe our implementation, and the guarantees still apply.
-  const guarantees = listSkippedGuarantees(result.skippedRules ?? [])
-  const skipped =
-    guarantees.length > 0
-      ? [
-          appendWarningCode(
-            'skipped-rules',
-            `skips ${describeSkipped(guarantees)}. Add checks of your own for these properties`,
-          ),
-        ]
-      : []
   return [
-    ...[...skipped, ...ofSource].map((text) => `"${name}" ${text}`),
+    ...[...ofSource].map((text) => `"${name}" ${text}`),
     ...collectCampaignWarnings(result).map((text) => `"${name}": ${text}`),
   ]
 }
 
 /** Returns the warnings of a single run. */
 export const collectRunWarnings = (run: RunResult): string[] => [...(run.doubts ?? [])]
-
-/**
- * Returns the warnings that are due after a fast-check trial. They may repeat those of earlier trials.
- *
- * @param result - the statistics of all trials so far, including `run`
- * @param examined - the result of `examineChecks`, for the first trial
- */
-export function collectTrialWarnings(
-  result: CampaignResult,
-  run: RunResult,
-  examined?: Readonly<Record<'unknownFields' | 'misplacedFields' | 'doubts', readonly string[]>>,
-): string[] {
-  return [
-    ...(run.doubts ?? []),
-    ...(examined?.misplacedFields ?? []).map((text) => appendWarningCode('check-unknown-field', text)),
-    ...(examined ? [...examined.unknownFields, ...examined.doubts] : []),
-  ]
-}
 
 /** Returns the smoke test's warnings. */
 export const collectSmokeWarnings = (smokeTest: SmokeResult | undefined): string[] =>

@@ -169,7 +169,7 @@ describe('a cluster', () => {
 describe('memberClient', () => {
   const asking = (code: string, options?: MemberClientOptions, parts?: Parts) =>
     ran(cluster(leaders({ n2: 1 }, code), { view }), {
-      clients: callers(memberClient(options), {
+      clients: callers(memberClient({ at: 'leader', ...options }), {
         count: 1,
         requests: 8,
         request: ({ n }) => ({ f: n === 8 ? 'last' : 'ask' }),
@@ -189,7 +189,7 @@ describe('memberClient', () => {
     ].sort()
   }
 
-  it('calls the leader by default, and any member with at: "any"', async () => {
+  it('calls the leader with at: "leader", and any member with at: "any"', async () => {
     expect(await answers('return NAME')).toEqual(['ok n2'])
     expect((await answers('return NAME', { at: 'any' })).length).toBeGreaterThan(1)
   })

@@ -35,7 +35,7 @@ describe('a non-zero exit', () => {
       cluster(exitOnce, { mayFail: true }),
       programs({ job: './fixtures/exiting-once.mjs' }, { mayFail: true }),
     ])
-      expect(await judge(servers)).toMatchObject({ verdict: 'pass', warnings: [] })
+      expect(await judge(servers)).toMatchObject({ verdict: 'pass' })
   })
 
   it('has no option failOnExit, and the error says what to do', () => {

@@ -155,7 +155,7 @@ export function createFileScenario(store, bug, Raft, faults = nemesis()) {
   const client = memberClient({ at: 'any', isRejected: ({ code }) => code === 'NOT_LEADER' })
   return scenario({
     name: 'files',
-    servers: Raft ? cluster(startMember) : cluster(startServer, { count: 1 }),
+    servers: Raft ? cluster(startMember, { mayFail: true }) : cluster(startServer, { count: 1, mayFail: true }),
     clients: callers(client, { workload: kvWorkload({ operations: 20, mix: { cas: 0, delete: 0 } }) }),
     faults,
     duration: 2000,

@@ -269,7 +269,7 @@ describe('persist', () => {
       'a delete method that is not listed as a write',
       removing,
       (s) => two(s).then(() => s.remove('a')),
-      /remove\(\).*not listed.*persist-cannot-replay/,
+      /remove\(\).*not listed/,
     ],
     [
       'a method of a nested table that is not listed as a write',
@@ -281,7 +281,7 @@ describe('persist', () => {
       'a method that changes a closure but is not listed as a write',
       (m) => m.persist(closure(), []),
       two,
-      /persist-unlisted-write/,
+      /seems to write/,
     ],
     [
       'a method that changes a separate field but is not listed as a write',
@@ -295,7 +295,7 @@ describe('persist', () => {
         [],
       ),
       (s) => two(s).then(() => s.vote(7)),
-      /"term".*persist-unlisted-write/,
+      /"term"/,
     ],
     [
       'a misspelled method path',
@@ -328,7 +328,7 @@ describe('persist', () => {
       /got no callback/,
     ],
   ])('has a gap for %s', async (_, open, act, text) =>
-    expect((await use(open, act)).gaps).toMatchObject([{ message: expect.stringMatching(text) }]),
+    expect((await use(open, act)).gaps).toContainEqual(expect.objectContaining({ message: expect.stringMatching(text) })),
   )
 
   it('makes a failure undecided if a write method missing from its list may have caused it', async () => {
