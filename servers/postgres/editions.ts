@@ -46,7 +46,7 @@ export function reportFallback(env: Parameters<typeof SetupFindings.of>[0]): voi
   SetupFindings.of(env).addGap({
     code: 'pglite-not-chosen',
     subject: env.id,
-    message: `${env.id} ran PGlite instead of PostgreSQL. Its transactions never overlap, so no race between them was tested. Install PostgreSQL (${command}), or choose PGlite with postgres({ server: false })`,
+    message: `${env.id} ran PGlite instead of PostgreSQL. Its transactions never overlap, so no race between them was tested. Choose PGlite with postgres({ server: false }), or use PostgreSQL: ${command}`,
   })
 }
 

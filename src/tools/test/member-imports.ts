@@ -46,7 +46,7 @@ export async function runWithImportCheck<T>(
   )
   const ofTest = await findRunnerModules(test, [...ofProject.keys()])
   const found = mergeGaps([gaps, await compareModuleCopies(ofProject, ofTest, parts)], parts.untested)
-  if (found.length > 0) throw new InputError('loadModule', found.map(formatGap).join('\n'))
+  if (found.length > 0) throw new InputError('loadModule', found.map((gap) => formatGap(gap)).join('\n'))
   return outcome
 }
 

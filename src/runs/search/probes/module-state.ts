@@ -10,7 +10,7 @@ import {
   type ObjectSnapshot,
   takeSnapshot,
 } from '../reflection/object-snapshot.js'
-import { isModule, ScopeInspector, type ScopeVariables } from '../reflection/scopes.js'
+import { isModule, readExport, ScopeInspector, type ScopeVariables } from '../reflection/scopes.js'
 
 /** The maximum numbers of functions and objects that the breadth-first search for module state visits. */
 const TRAVERSAL_LIMITS = { functions: 1_000, objects: 10_000 }
@@ -269,14 +269,21 @@ export class ModuleState {
       const mayChange = typeof value !== 'function' && !isModule(value)
       // Closures from two calls of one function look like the same scope here. Only the first one found is watched for reassignments.
       if (mayChange) scope.first[name] = scope.atFirst[name]
-      if (mayChange && !file!.includes('node_modules')) this.data.push({ name, file, scope })
+      if (mayChange) this.addData(name, scope)
       this.lookForSaved(value)
       this.waiting.push([value, { name, file }])
       if (!isModule(value)) continue
       for (const member of Object.keys(value))
-        if (words.has(member))
-          this.waiting.push([readExport(value, member), { name: member, file: undefined }])
+        if (words.has(member)) {
+          const exported = readExport(value, member)
+          if (typeof exported !== 'function') this.addData(member, scope)
+          this.waiting.push([exported, { name: member, file: undefined }])
+        }
     }
+  }
+
+  private addData(name: string, scope: ClosureScope): void {
+    if (!scope.file!.includes('node_modules')) this.data.push({ name, file: scope.file, scope })
   }
 
   private lookForSaved(value: unknown, holder?: object): void {
@@ -296,15 +303,6 @@ function listMethods(code: object): object[] {
     )
     .flatMap((property): unknown[] => Object.values(property))
     .filter((value): value is object => typeof value === 'function' && value !== code)
-}
-
-/** Reads a module export; undefined if it is not initialised yet. */
-function readExport(module: ScopeVariables, name: string): unknown {
-  try {
-    return module[name]
-  } catch {
-    return undefined
-  }
 }
 
 const readScopeVariables = ({ functions, depth }: ClosureScope, scopes: ScopeInspector): ScopeVariables =>

@@ -2,7 +2,7 @@
 import { getSource, listMentioned, listWords } from './closures.js'
 import { isObjectOrFunction } from '../../../engine/input/is-object.js'
 import { isMap, isSet } from '../../../engine/input/any-realm.js'
-import { isModule, type ScopeInspector } from './scopes.js'
+import { isModule, readExport, type ScopeInspector } from './scopes.js'
 
 /** The maximum number of values to read per export, in breadth-first order. */
 const MAX_VALUES = 100
@@ -60,6 +60,14 @@ function readObject(
   return [fields.filter(([, value]) => value !== undefined).length, [...fields, ...hidden]]
 }
 
+/** Returns the exports that a function reads from a variable with a module, into which compilers turn its imports. */
+function listImports([name, value]: PathAndValue, words: ReadonlySet<string>): PathAndValue[] {
+  if (!isModule(value) || name === 'exports') return []
+  return Object.keys(value).flatMap((key): PathAndValue[] =>
+    words.has(key) ? [[key === 'default' ? name.replace(/^_+|\d+$/g, '') : key, readExport(value, key)]] : [],
+  )
+}
+
 function readFunction(
   path: string,
   code: object,
@@ -72,6 +80,7 @@ function readFunction(
   // Compilers and coverage tools add variables with these names.
   const variables = around
     .flatMap((scope) => listMentioned(scope, words).map((name): PathAndValue => [name, scope[name]]))
+    .flatMap((variable) => [variable, ...listImports(variable, words)])
     .filter(([name]) => !/^(_|cov_|(exports|module|require)$)/.test(name))
   const statics = listOwnFields(path, code).filter(
     ([key]) => !/\.(name|length|prototype|arguments|caller)$/.test(key),

@@ -135,3 +135,12 @@ export class ScopeInspector {
     this.session.post('Debugger.disable')
   }
 }
+
+/** Reads a module export; undefined if it is not initialised yet. */
+export function readExport(module: ScopeVariables, name: string): unknown {
+  try {
+    return module[name]
+  } catch {
+    return undefined
+  }
+}

@@ -122,7 +122,8 @@ function open(store, bug) {
       set(changes)
     } catch (error) {
       if (error.code !== 'ENOSPC' || bug === 'goes-on-after-error') throw error
-      process.exit(1)
+      // Another status would need `mayFail`, which also allows the errors of the bugs.
+      process.exit(0)
     }
   }
   return { data, save }
@@ -155,7 +156,7 @@ export function createFileScenario(store, bug, Raft, faults = nemesis()) {
   const client = memberClient({ at: 'any', isRejected: ({ code }) => code === 'NOT_LEADER' })
   return scenario({
     name: 'files',
-    servers: Raft ? cluster(startMember, { mayFail: true }) : cluster(startServer, { count: 1, mayFail: true }),
+    servers: Raft ? cluster(startMember) : cluster(startServer, { count: 1 }),
     clients: callers(client, { workload: kvWorkload({ operations: 20, mix: { cas: 0, delete: 0 } }) }),
     faults,
     duration: 2000,

@@ -3,7 +3,7 @@ import fs from 'node:fs'
 import { at, callers, DiskError, Durable, kvWorkload, linearizable, nemesis, run, services } from 'seedbed'
 import { kv } from 'seedbed/check'
 import { defaultFaultModel, defineFault, everyFaultBut, onlyFaults, validateFaults } from 'seedbed/faults'
-import { asyncStore, memberClient } from 'seedbed/node'
+import { asyncStore, cluster, memberClient } from 'seedbed/node'
 import { Journal } from 'seedbed/protocols/journal'
 import { decisiveLines } from 'seedbed/report'
 import { seedRunner } from 'seedbed/search'
@@ -311,7 +311,7 @@ describe('the search', () => {
     const clients = callers(memberClient(), {
       workload: kvWorkload({ operations: 20, mix: { cas: 0, delete: 0 } }),
     })
-    return of(alone(start), {
+    return of(cluster(start, { count: 1, mayFail: true }), {
       clients,
       faults: nemesis(),
       duration: 2000,
