@@ -27,6 +27,8 @@ export interface Survey {
   readonly lacksTable: boolean
   /** The programs that have ended without an error. */
   readonly finished: ReadonlySet<string>
+  /** The programs that have exited with a non-zero status at first, and have opened a port after a restart. */
+  readonly restarted: readonly string[]
   /** Whether a program has ended with an error. */
   readonly hasFailed: boolean
   /** The last line of each program that has written any. */
@@ -82,6 +84,7 @@ export async function survey(
   const records = new Map<string, ProgramRecord>()
   const failed = new Map<string, ProgramRecord>()
   const finished = new Set<string>()
+  const exitedEarly = new Set<string>()
   const contacted = new Set<string>()
   const callers = new Set<string>()
   const failures = new Map<string, number>()
@@ -106,6 +109,7 @@ export async function survey(
       noted({ id, process }: NodeView<Hosted>, _kind, { reason }: { readonly reason: string }) {
         if (reason === 'exit with code 0') finished.add(id)
         else failures.set(id, (failures.get(id) ?? 0) + 1)
+        if (/^exit with code [1-9]/.test(reason) && !process?.record.ports.size) exitedEarly.add(id)
         // A program that ends in its first event is never seen running.
         if (process !== null && failures.has(id) && names.includes(id)) failed.set(id, process.record)
         return undefined
@@ -186,6 +190,7 @@ export async function survey(
     readyAt,
     hasActed,
     finished,
+    restarted: all.flatMap(([name, record]) => (exitedEarly.has(name) && record.ports.size > 0 ? name : [])),
     lacksTable,
     hasFailed: failures.size > 0,
     lastLines,

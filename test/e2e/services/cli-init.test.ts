@@ -65,6 +65,18 @@ it('writes a scenario with a request that does work, and overwrites nothing', as
 })
 
 describe('seedbed init', () => {
+  it('lets only a program fail that exits until it can start', async () => {
+    const cwd = project({
+      'late.cjs': `const fs = require('node:fs')
+if (!fs.existsSync('tried')) (fs.writeFileSync('tried', ''), process.exit(1))
+require('node:http').createServer((_, response) => response.end()).listen(80)`,
+      'calm.cjs': "require('node:http').createServer((_, response) => response.end()).listen(81)",
+    })
+    const { code, stdout } = await warm(['init', 'late.cjs', 'calm.cjs'], cwd)
+    expect(code, stdout).toBe(0)
+    expect(readFileSync(join(cwd, 'shop.scenario.mjs'), 'utf8')).toMatch(/late: \{[^]*mayFail: true[^]*calm: (?![^]*mayFail)/)
+  })
+
   it('comments out a step that fails, shows its output, and does not pass', async () => {
     const cwd = project({
       'migrate.cjs': "console.log('no lock'); process.exit(1)\n",

@@ -162,8 +162,11 @@ function draftOf(project: Project, start: Survey, found: FoundFlow | undefined):
     requests.length === 0
       ? ['no program listens at an HTTP port, so there are no visitors: add `clients` that use the service']
       : []
+  // Such a program relies on its supervisor, for example to wait for another one.
+  const restarted = start.restarted.map((name) => [name, { ...project.programs[name], mayFail: true }] as const)
   return {
     ...project,
+    programs: { ...project.programs, ...Object.fromEntries(restarted) },
     requests,
     found,
     lacksTable: start.lacksTable || found?.lacksTable === true,
