@@ -20,7 +20,11 @@ const scenarioOf = (flaw, hasView) =>
       ...(hasView && { view: (/** @type {{ raft: object }} */ { raft }) => raft }),
     }),
     clients: callers(
-      memberClient({ at: 'leader', call: 'execute', isRejected: ({ message }) => message === 'not the leader' }),
+      memberClient({
+        at: 'leader',
+        call: 'execute',
+        isRejected: ({ message }) => message === 'not the leader',
+      }),
       {
         workload: kvWorkload({ keys: 2, operations: 15, mix: { cas: 0, delete: 0 } }),
       },

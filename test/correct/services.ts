@@ -36,7 +36,10 @@ export default scenario({
       files.map((file) => [hostOf(file), `../hosting/node/programs/correct/${file}`]),
     )
     return {
-      servers: programs({ ...own, ...(server && { [server]: { postgres, redis }[server]() }) }, { env, mayFail: system === 'fails-fast' }),
+      servers: programs(
+        { ...own, ...(server && { [server]: { postgres, redis }[server]() }) },
+        { env, mayFail: system === 'fails-fast' },
+      ),
       clients: visitors([`http://${hostOf(files[0])}:3000/`], { mustSucceed: true }),
       faults: nemesis(),
       duration: seconds(10),

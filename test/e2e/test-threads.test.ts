@@ -107,7 +107,9 @@ simTest(claims, { seeds: 2, lines: true })
 simTest(scenario({ name: 'app', servers: programs({ app: { file: './app.cjs' } }), duration: 10, checks: [] }), { seeds: 1 })`,
   )
   const { code, text } = await project.shell('node_modules/.bin/vitest run alias.test.js -c alias.config.js')
-  expect(text.replace(/\s+/g, ' ')).toMatch(/Whether they share it is not tested.*only the test uses code of source\.js/)
+  expect(text.replace(/\s+/g, ' ')).toMatch(
+    /Whether they share it is not tested.*only the test uses code of source\.js/,
+  )
   expect(text).toContain('from port.cjs, but the test runner would load source.js')
   expect(code, text).toBe(1)
 })

@@ -38,7 +38,8 @@ export class ExitWatch {
     const error = Object.assign(this.origin ?? captureStack(0), { name: 'ExitError', message: reason })
     // The stack is formatted on its first read, which must happen while the program's source maps apply.
     outsideHandlers(() => error.stack)
-    SetupFindings.of(this.env).errorHint ??= 'if it exits by design, set mayFail: true in its options, or use seedbed node --may-fail'
+    SetupFindings.of(this.env).errorHint ??=
+      'if it exits by design, set mayFail: true in its options, or use seedbed node --may-fail'
     return error
   }
 }

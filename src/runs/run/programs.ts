@@ -20,8 +20,7 @@ export function getStartDate(parts: ScenarioOptions, plan: Plan): string | undef
 export function collectProgramInfo(
   { nodes }: World,
   startDate: string | undefined,
-): Pick<RunResult, 'startDate' | 'timeZones' | 'loadedModules' | 'refusals'> &
-  Pick<Plan, 'nodeDefaults'> {
+): Pick<RunResult, 'startDate' | 'timeZones' | 'loadedModules' | 'refusals'> & Pick<Plan, 'nodeDefaults'> {
   const timeZones: Record<string, string> = {}
   let loadedModules = 0
   let nodeDefaults: Plan['nodeDefaults']

@@ -74,7 +74,9 @@ require('node:http').createServer((_, response) => response.end()).listen(80)`,
     })
     const { code, stdout } = await warm(['init', 'late.cjs', 'calm.cjs'], cwd)
     expect(code, stdout).toBe(0)
-    expect(readFileSync(join(cwd, 'shop.scenario.mjs'), 'utf8')).toMatch(/late: \{[^]*mayFail: true[^]*calm: (?![^]*mayFail)/)
+    expect(readFileSync(join(cwd, 'shop.scenario.mjs'), 'utf8')).toMatch(
+      /late: \{[^]*mayFail: true[^]*calm: (?![^]*mayFail)/,
+    )
   })
 
   it('comments out a step that fails, shows its output, and does not pass', async () => {

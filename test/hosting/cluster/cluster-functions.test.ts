@@ -90,7 +90,9 @@ describe('a cluster member started by a function', () => {
       note('env', [process.env.OF_THE_TEST, process.env.OWN])
       setTimeout(() => importedProcess.exit(1), 100)
     }
-    const notes = await notesOf(cluster(start, { count: 1, env: { OWN: '1' }, restartAfter: 800, mayFail: true }))
+    const notes = await notesOf(
+      cluster(start, { count: 1, env: { OWN: '1' }, restartAfter: 800, mayFail: true }),
+    )
     delete process.env.OF_THE_TEST
     expect(notes).toEqual([
       ['yes', '1'],

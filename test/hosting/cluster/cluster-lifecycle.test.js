@@ -268,13 +268,16 @@ describe('a restarted cluster member', () => {
     ['exits', () => process.exit(1), /n2 still exits during each start/],
     ['breaks its view', () => ({}), /the view of n2 threw/],
     ['is slow', () => new Promise((resolve) => setTimeout(resolve, 5000, { log: [] })), /^$/],
-  ])('makes the run undecided only if it never recovers (on restart it %s)', async (name, restart, reason) => {
-    const start = ({ store }) =>
-      store.get('started') ? restart() : (store.set('started', true), { log: [] })
-    const { undecided, violations } = await play(
-      cluster(start, { view: ({ log }) => ({ size: log.length }), mayFail: name === 'exits' }),
-      [at(100).crash('n2').lasting(10)],
-    )
-    expect([violations, undecided.join()]).toEqual([[], expect.stringMatching(reason)])
-  })
+  ])(
+    'makes the run undecided only if it never recovers (on restart it %s)',
+    async (name, restart, reason) => {
+      const start = ({ store }) =>
+        store.get('started') ? restart() : (store.set('started', true), { log: [] })
+      const { undecided, violations } = await play(
+        cluster(start, { view: ({ log }) => ({ size: log.length }), mayFail: name === 'exits' }),
+        [at(100).crash('n2').lasting(10)],
+      )
+      expect([violations, undecided.join()]).toEqual([[], expect.stringMatching(reason)])
+    },
+  )
 })

@@ -97,7 +97,10 @@ describe('a test that imports a module that its members load with loadModule', (
   })
   const leading = withCounter(({ leaders }, { id }) => void leaders.add(id))
   const testWith = (condition = () => true, servers = leading) =>
-    assertPasses(of(servers, { checks: [ensure('mine', condition)] }), { seeds: 1, store: false })
+    assertPasses(of(servers, { checks: [ensure('mine', condition)], untested: ['check-cannot-fail:mine'] }), {
+      seeds: 1,
+      store: false,
+    })
 
   it("may read the module's constants", async () => {
     await expect(testWith(() => ofTest.Role.Leader === 'leader')).resolves.toBeUndefined()

@@ -119,13 +119,6 @@ describe('the smoke test', () => {
       '  API_KEY is missing',
     ],
     [
-      'an exit at the start without mayFail',
-      system({ app: moody({ says: ['API_KEY is missing'], exits: 1 }) }),
-      'fail',
-      'even without faults, app threw ExitError: exit with code 1',
-      '  API_KEY is missing',
-    ],
-    [
       'a job that fails once',
       system({ app, job: moody({ exits: 2 }, { restartAfter: Infinity, mayFail: true }) }),
       'fail',
@@ -239,6 +232,14 @@ describe('the smoke test', () => {
     const { verdict, message, warnings } = await smoked(of)
     expect({ verdict, message }).toEqual({ verdict: 'pass', message: undefined })
     if (warning !== undefined) expect(warnings.join('\n')).toContain(warning)
+  })
+
+  it('ends a campaign at the first exit without mayFail, and shows the last output', async () => {
+    expect(await smoked(system({ app: moody({ says: ['API_KEY is missing'], exits: 1 }) }))).toMatchObject({
+      endsCampaign: true,
+      failsAtStart: true,
+      message: expect.stringMatching(/app threw ExitError: exit with code 1.*  API_KEY is missing.*mayFail/s),
+    })
   })
 
   it('shows an error that many other lines follow', async () => {
@@ -362,10 +363,21 @@ describe('the gaps of programs', () => {
 
   it('include a server without requests, but no worker and no program without a port', async () => {
     const worker = moody({ port: 81, connects: { host: 'app', port: 80 } })
-    const { idle } = await run(system({ app, other: app, mail: stub({}), worker, job: moody({}) }), {
-      seed: 0,
-    })
-    expect(idle).toMatchObject([{ subject: 'other' }, { subject: 'mail' }])
+    const { idle } = await run(
+      system({
+        app,
+        other: app,
+        mail: stub({}),
+        worker,
+        job: moody({}),
+        bank: () => ({ serve: () => 1 }),
+        clock: () => ({}),
+      }),
+      {
+        seed: 0,
+      },
+    )
+    expect(idle).toMatchObject([{ subject: 'other' }, { subject: 'mail' }, { subject: 'bank' }])
   })
 })
 

@@ -179,10 +179,12 @@ export class Connections {
    * work on its files.
    */
   listUnusedServers(): string[] {
-    const isActive = (node: SimNode): boolean =>
-      recordOf(node)!.ports.size === 0 ||
-      this.links.some(({ from, isConnected }) => from === node && isConnected)
-    return this.unreached().flatMap((node) => (isPassive(node) || !isActive(node) ? node.id : []))
+    const onlyServes = (node: SimNode): boolean => {
+      const record = recordOf(node)
+      const serves = record === undefined ? 'serve' in Object(node.process) : record.ports.size > 0
+      return serves && !this.links.some(({ from, isConnected }) => from === node && isConnected)
+    }
+    return this.unreached().flatMap((node) => (isPassive(node) || onlyServes(node) ? node.id : []))
   }
 
   /** Returns the servers that have answered programs only before the first request of a client, such as for migrations. */

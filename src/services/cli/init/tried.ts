@@ -163,7 +163,9 @@ function draftOf(project: Project, start: Survey, found: FoundFlow | undefined):
       ? ['no program listens at an HTTP port, so there are no visitors: add `clients` that use the service']
       : []
   // Such a program relies on its supervisor, for example to wait for another one.
-  const restarted = start.restarted.map((name) => [name, { ...project.programs[name], mayFail: true }] as const)
+  const restarted = start.restarted.map(
+    (name) => [name, { ...project.programs[name], mayFail: true }] as const,
+  )
   return {
     ...project,
     programs: { ...project.programs, ...Object.fromEntries(restarted) },

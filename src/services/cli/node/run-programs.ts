@@ -90,7 +90,10 @@ export async function runPrograms(given: readonly string[], options: NodeArgumen
     throw new InputError('--with', `a program is named ${taken.name} as well; give name=file for it`)
   const env = Object.assign({}, ...companions.map((one) => one.env), options.env) as Record<string, string>
   assertWritableFolder(out, '--out')
-  const own = Object.entries(files).map(([name, one]) => [name, { ...one, ...folderFor(one.file), ...(options.mayFail && { mayFail: true }) }] as const)
+  const own = Object.entries(files).map(
+    ([name, one]) =>
+      [name, { ...one, ...folderFor(one.file), ...(options.mayFail && { mayFail: true }) }] as const,
+  )
   const system = { programs: Object.fromEntries(own), companions, env, forward: forwardTo(companions) }
   const servers = serversOf(system)
   const visits: Visits =

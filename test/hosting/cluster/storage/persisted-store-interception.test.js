@@ -328,7 +328,9 @@ describe('persist', () => {
       /got no callback/,
     ],
   ])('has a gap for %s', async (_, open, act, text) =>
-    expect((await use(open, act)).gaps).toContainEqual(expect.objectContaining({ message: expect.stringMatching(text) })),
+    expect((await use(open, act)).gaps).toContainEqual(
+      expect.objectContaining({ message: expect.stringMatching(text) }),
+    ),
   )
 
   it('makes a failure undecided if a write method missing from its list may have caused it', async () => {

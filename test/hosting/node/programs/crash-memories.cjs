@@ -32,7 +32,7 @@ http
       response.end(
         JSON.stringify(Object.fromEntries(Object.entries(remembered).map(([name, ask]) => [name, ask()]))),
       )
-    if (request.url === '/exit') process.exit(1)
+    if (request.url === '/exit') process.exit(0)
     if (request.url === '/remember') remember(answer)
     else answer()
   })
