@@ -16,7 +16,7 @@ const looked: ProgramWatch['looked'] = (node, { processes }, events) =>
 const toUnreachedGap = (id: string): Gap => ({
   code: 'unreached-server',
   subject: id,
-  message: `no request reached ${id}, so its faults tested nothing. Send requests that use it, or remove it from the scenario`,
+  message: `no request reached ${id}, so no request met its faults. Send requests that use it, or remove it from the scenario`,
 })
 
 /** Watches the connections of programs. The plan may add a smoke test, and the options a survey. */

@@ -10,7 +10,7 @@ const SAMPLED_PLANS = 50
 export function rejectUnusedClusterOptions(parts: ScenarioOptions): void {
   const { roles = [] } = getClusterMetadata(parts.servers.process) ?? {}
   const role = roles.find(({ names, versions, initial = names.length }) => versions || initial < names.length)
-  // Stories and custom faults decide during a run. The runs report what they have left out.
+  // Stories and custom faults send their commands during a run, so unused options are gaps instead.
   if (role === undefined || parts.story !== undefined || parts.customFaults !== undefined) return
   for (let seed = 0; seed < SAMPLED_PLANS; seed++)
     if (drawPlan(parts, seed).faults.some(({ fault }) => fault === 'operate')) return

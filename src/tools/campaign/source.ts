@@ -36,7 +36,7 @@ export interface ScenarioSource {
   outliving(): readonly Outliving[]
   /** Looks for servers that depend on shared variables. */
   findSharing(seeds: readonly number[]): Promise<Sharing | undefined>
-  /** What `findSharing` could not test. */
+  /** The variables that `findSharing` could not test. */
   readonly gaps?: readonly Gap[]
   /** Terminates all threads that this object has started. */
   close(): Promise<void>
