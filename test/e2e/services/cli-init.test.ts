@@ -67,6 +67,7 @@ it('writes a scenario with a request that does work, and overwrites nothing', as
 describe('seedbed init', () => {
   it('lets only a program fail that exits until it can start', async () => {
     const cwd = project({
+      'compose.yaml': 'services: {}\n',
       'late.cjs': `const fs = require('node:fs')
 if (!fs.existsSync('tried')) (fs.writeFileSync('tried', ''), process.exit(1))
 require('node:http').createServer((_, response) => response.end()).listen(80)`,
