@@ -1,11 +1,27 @@
 import { appendWarningCode, InputError } from '../../engine/input/index.js'
 import type { HostEnv, NodeId } from '../../engine/kernel/index.js'
-import { findMemberStatus } from '../../engine/kernel/member-state.js'
+import { type ClusterRole, findMemberStatus } from '../../engine/kernel/member-state.js'
+import { SetupFindings } from '../machine/setup-findings.js'
 
 const CLUSTER_RUN_KEY = 'cluster'
 
 export const isCurrentMember = (env: HostEnv, id: NodeId): boolean =>
   findMemberStatus(env.belongingsOf(id))?.isMember !== false
+
+/** Records whether the start of a member exercises the options `versions` and `initial`. */
+export function requireRoleOptions(
+  env: HostEnv,
+  { names, versions, initial = names.length }: ClusterRole,
+): void {
+  if (versions !== undefined) SetupFindings.of(env).requireVersions(names[0], versions, env.version)
+  if (initial === names.length) return
+  const late = names.slice(initial)
+  const message = `cluster.initial leaves out ${late.join(', ')}, but none of them has joined in any run. Add scaling('${names[0]}', { between: [${initial}, ${names.length}] }) to the faults`
+  SetupFindings.of(env).require(
+    { code: 'cluster-option-unused', subject: late[0], message },
+    late.includes(env.id),
+  )
+}
 
 /** The state that a cluster's members and clients share during one run. */
 export class ClusterRun {

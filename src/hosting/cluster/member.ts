@@ -17,7 +17,7 @@ import { isSegment } from '../machine/tcp/segment.js'
 import { isUdp } from '../machine/udp/datagram.js'
 import { hasPackedInstances, packValueIncrementally, unpackValue } from './packed-values.js'
 import type { ClusterMember } from './cluster-member.js'
-import { isCurrentMember, ClusterRun } from './cluster-run.js'
+import { isCurrentMember, ClusterRun, requireRoleOptions } from './cluster-run.js'
 import type { MemberContext } from './member-context.js'
 import { MemberStorage } from './storage/member-storage.js'
 import { assertHandler, MemberTransport } from './member-transport.js'
@@ -283,7 +283,7 @@ export class Member extends Program implements MemberContext {
     const { env } = this.effects
     const { joinedWith } = findMemberStatus(env.belongingsOf(this.node)) ?? {}
     const members = [...(joinedWith ?? names.slice(0, initial))]
-    this.#requireOptions()
+    requireRoleOptions(this.effects.env, this.#role)
     const member: ClusterMember = {
       id: this.node,
       peers: members.filter((name) => name !== this.node),
@@ -305,20 +305,6 @@ export class Member extends Program implements MemberContext {
     }
     const instance = start!(member, exports)
     return isNativePromise(instance) ? instance.then(asObject) : asObject(instance)
-  }
-
-  /** Records whether this start exercises the options `versions` and `initial`. */
-  #requireOptions(): void {
-    const { names, versions, initial = names.length } = this.#role
-    const { env } = this.effects
-    if (versions !== undefined) SetupFindings.of(env).requireVersions(names[0], versions, env.version)
-    if (initial === names.length) return
-    const late = names.slice(initial)
-    const message = `cluster.initial leaves out ${late.join(', ')}, but none of them has joined in any run. Add scaling('${names[0]}', { between: [${initial}, ${names.length}] }) to the faults`
-    SetupFindings.of(env).require(
-      { code: 'cluster-option-unused', subject: late[0], message },
-      late.includes(this.node),
-    )
   }
 
   #needs(name: 'onMessage' | 'onCall', from: NodeId | undefined): void {

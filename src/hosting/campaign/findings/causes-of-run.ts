@@ -88,10 +88,11 @@ const isError = (operation: Operation): boolean =>
   operation.outcome === 'ok' ? (getHttpStatus(operation) ?? 0) >= 500 : operation.outcome !== undefined
 
 /** Returns the reason of an error, or a response in the words that a visitor with `mustSucceed: true` has for it. */
-function describeError(operation: Operation<unknown, any>): unknown {
+function describeError(operation: Operation<unknown, unknown>): unknown {
   const { outcome, output } = operation
   if (outcome !== 'ok') return output
-  return `status ${getHttpStatus(operation)}${typeof output.body === 'string' ? `, ${output.body}` : ''}`
+  const { body } = output as { readonly body?: unknown }
+  return `status ${getHttpStatus(operation)}${typeof body === 'string' ? `, ${body}` : ''}`
 }
 
 /** Returns a cause for each error that clients still get. Clients that only wait add nothing to a request without an answer. */
