@@ -94,10 +94,11 @@ export const revoked: FaultFlaw = {
     parameters: { fixed: false },
     build: ({ fixed }) => ({
       servers: cluster((member) => startLessor(member, fixed), {
+        mayFail: true,
         beside: createElector(),
         view: ({ getView }) => getView(),
       }),
-      clients: callers(memberClient({ timeout: 500 }), {
+      clients: callers(memberClient({ at: 'leader', timeout: 500 }), {
         request: ({ client }) => ({ f: 'put', client }),
         requests: 20,
       }),

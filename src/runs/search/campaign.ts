@@ -13,11 +13,12 @@ import {
   signalRule,
   integerRule,
 } from '../run/option-rules.js'
-import { listUnusedClusterOptions } from './cluster-warnings.js'
+import { rejectUnusedClusterOptions } from './unused-cluster-options.js'
 import { rejectIneffectiveOptions } from '../scenario/ignored-options.js'
 import { checkScenario } from '../scenario/scenario.js'
-import type { Mutant, Parameters, Scenario, ScenarioOptions } from '../scenario/index.js'
+import type { Mutant, Parameters, Scenario } from '../scenario/index.js'
 import {
+  addGaps,
   addRun,
   addSmokeTest,
   createEmptyResult,
@@ -152,6 +153,7 @@ export async function campaign(scenario: Scenario, given: CampaignOptions): Prom
     repetition.look(summary)
     options.onRun?.(summary, sofar)
   }
+  await repetition.rejectDrawnValues()
   const result = await campaignRuns(recorded, { ...options, known, onRun })
   if (seeds === 0 && (result.smokeTest?.verdict ?? 'skipped') === 'skipped')
     throw invalidValue('seeds', 'a positive integer', seeds)
@@ -160,13 +162,17 @@ export async function campaign(scenario: Scenario, given: CampaignOptions): Prom
   if (failure !== undefined) return withFailure(result, failure)
   const rerun: ReviewContext['rerun'] = async (run) =>
     (await runFromSnapshot(outer, scenario, toRerunOptions(run, mutant))).result
-  return addReview(addExtraRefusals(result, record), await reviewRecord(record, scenario, { rerun }))
+  return addReview(
+    addGaps(addExtraRefusals(result, record), repetition.gaps),
+    await reviewRecord(record, scenario, { rerun }),
+  )
 }
 
 /** Runs a campaign's smoke test and seeds with validated options. It does not rerun passing seeds to test determinism. @internal */
 export async function campaignRuns(scenario: Scenario, options: CampaignOptions): Promise<CampaignResult> {
   const { seeds, from = 0, concurrency = 1, onRun, signal = { aborted: false }, bail = false } = options
   const subject = instantiateScenario(scenario, options)
+  rejectUnusedClusterOptions(subject.parts)
   rejectIneffectiveOptions(subject.parts)
   const runner = options.runner ?? createLocalRunner(scenario, options)
   const confirm = options.confirm ?? createFailureConfirmer(scenario, options, subject.parameters)
@@ -227,17 +233,10 @@ export async function campaignRuns(scenario: Scenario, options: CampaignOptions)
   final.interrupted = final.runs < end - from
   if (smokeTest !== undefined) addSmokeTest(final, smokeTest)
   const { parts } = subject
-  addScenarioInfo(final, parts)
+  if (parts.untested?.length) final.untested = parts.untested
   const hosting = getHosting(parts)
   if (hosting.conclude === undefined || (smokeTest === undefined && !parts.story?.handsOver)) return final
   return Object.assign(final, hosting.conclude(parts, Object.keys(final.strategies)))
-}
-
-/** Adds what the warnings of a campaign need to know about its scenario. */
-function addScenarioInfo(result: CampaignResult, parts: ScenarioOptions): void {
-  const ignored = listUnusedClusterOptions(parts, result)
-  if (ignored.length > 0) result.doubts = [...ignored, ...(result.doubts ?? [])]
-  if (parts.untested?.length) result.untested = parts.untested
 }
 
 /** Returns the default of `confirm`, which runs failures again in this thread. If a runner is given, the runner is responsible for this. */

@@ -28,6 +28,7 @@ export interface Declared extends Omit<SetUpProgram, 'isDisabled' | 'isOptional'
   readonly valuesFrom?: Files
   readonly files?: Env
   readonly forward?: System['forward']
+  readonly mayFail?: boolean
   readonly setUp?: readonly SetUpProgram[]
 }
 
@@ -58,6 +59,7 @@ interface Parts extends System, Visits {
   readonly name: string
   /** The file whose requests replace `requests`. */
   readonly flow?: string | undefined
+  readonly untested?: readonly string[] | undefined
   /** The options of the smoke test. */
   readonly expected: SmokeTestOptions
   /** Whether variables, arguments and requests may contain secrets, which the scenario must read when it runs. */
@@ -152,7 +154,7 @@ ${clients}  faults: nemesis(),
   faultModel: inProductionWith({ crowds: true, quietTimes: true, reconnects: true }),
   duration: seconds(${duration}),
   checks: [${checks.join(', ')}],
-})
+${parts.untested ? `  untested: ${code(parts.untested, 2)},\n` : ''}})
 `
 }
 
