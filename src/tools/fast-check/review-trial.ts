@@ -20,6 +20,7 @@ import { describeResult } from '../../runs/search/review-record.js'
 import { rejectIneffectiveOptions } from '../../runs/scenario/ignored-options.js'
 import { ReviewedRuns } from './reviewed-runs.js'
 import { applyGaps } from '../../runs/search/verdict.js'
+import { rejectUnusedClusterOptions } from '../../runs/search/unused-cluster-options.js'
 
 /** The trial statistics per scenario. Null after a failure, because the trials from shrinking would distort the coverage. */
 const reviews = new WeakMap<Scenario, TrialReview | null>()
@@ -86,7 +87,9 @@ class TrialReview {
 
   private async examine(): Promise<RunResult | undefined> {
     const { scenario, parameters } = this
-    rejectIneffectiveOptions(scenario.options(parameters))
+    const parts = scenario.options(parameters)
+    rejectIneffectiveOptions(parts)
+    rejectUnusedClusterOptions(parts)
     const runs = new ReviewedRuns(scenario)
     const { gaps, warnings } = await examineChecks(runs.scenario, { parameters })
     this.printWarnings(warnings)
