@@ -1,11 +1,27 @@
 import { appendWarningCode, InputError } from '../../engine/input/index.js'
 import type { HostEnv, NodeId } from '../../engine/kernel/index.js'
-import { findMemberStatus } from '../../engine/kernel/member-state.js'
+import { type ClusterRole, findMemberStatus } from '../../engine/kernel/member-state.js'
+import { SetupFindings } from '../machine/setup-findings.js'
 
 const CLUSTER_RUN_KEY = 'cluster'
 
 export const isCurrentMember = (env: HostEnv, id: NodeId): boolean =>
   findMemberStatus(env.belongingsOf(id))?.isMember !== false
+
+/** Records whether the start of a member exercises the options `versions` and `initial`. */
+export function requireRoleOptions(
+  env: HostEnv,
+  { names, versions, initial = names.length }: ClusterRole,
+): void {
+  if (versions !== undefined) SetupFindings.of(env).requireVersions(names[0], versions, env.version)
+  if (initial === names.length) return
+  const late = names.slice(initial)
+  const message = `cluster.initial leaves out ${late.join(', ')}, but none of them has joined in any run. Add scaling('${names[0]}', { between: [${initial}, ${names.length}] }) to the faults`
+  SetupFindings.of(env).require(
+    { code: 'cluster-option-unused', subject: late[0], message },
+    late.includes(env.id),
+  )
+}
 
 /** The state that a cluster's members and clients share during one run. */
 export class ClusterRun {
@@ -19,7 +35,7 @@ export class ClusterRun {
   /** The clients whose `memberClient` lacks the option `at`. */
   readonly defaultClients = new Set<NodeId>()
   setupError: InputError | undefined
-  private readonly warnings: { roles?: string; followers?: string } = {}
+  setupWarning: string | undefined
   /** The last problem of each role's `view` callback, by the role's first member. Null once the callback has returned a state. */
   private readonly viewProblems = new Map<NodeId, string | null>()
   private brokenView: string | undefined
@@ -72,18 +88,6 @@ export class ClusterRun {
     return this.brokenView ?? [...this.viewProblems.values()].find((sentence) => sentence !== null)
   }
 
-  get setupWarning(): readonly string[] {
-    return Object.values(this.warnings)
-  }
-
-  warnOfSkippedFollower(client: NodeId): void {
-    if (this.defaultClients.has(client))
-      this.warnings.followers ??= appendWarningCode(
-        'followers-not-called',
-        "memberClient never calls a member whose field role is follower or candidate, so it cannot find a missing leadership check. Set at: 'any' to call every member, or at: 'leader' if this is intended",
-      )
-  }
-
   /** Returns the names of all members of each `cluster()` in which some started member has the method `method`. */
   membersWith(method: string): NodeId[] {
     return [...this.members.values()].flatMap(({ names, instance }) =>
@@ -103,7 +107,7 @@ export class ClusterRun {
     )
     const other = able.find((id) => !front!.includes(id))
     if (other !== undefined && able.includes(front![0]))
-      this.warnings.roles ??= appendWarningCode(
+      this.setupWarning ??= appendWarningCode(
         'ambiguous-member-role',
         `memberClient calls "${method}" only on ${front!.join(', ')}, although ${other} has it too. Choose the members with the option among`,
       )

@@ -17,7 +17,7 @@ import { isSegment } from '../machine/tcp/segment.js'
 import { isUdp } from '../machine/udp/datagram.js'
 import { hasPackedInstances, packValueIncrementally, unpackValue } from './packed-values.js'
 import type { ClusterMember } from './cluster-member.js'
-import { isCurrentMember, ClusterRun } from './cluster-run.js'
+import { isCurrentMember, ClusterRun, requireRoleOptions } from './cluster-run.js'
 import type { MemberContext } from './member-context.js'
 import { MemberStorage } from './storage/member-storage.js'
 import { assertHandler, MemberTransport } from './member-transport.js'
@@ -26,6 +26,10 @@ import { readModuleRequest } from '../node/member-modules/module-request.js'
 import { StorageTiming } from '../machine/storage-timing.js'
 import { refusalIn } from '../../engine/kernel/refusal.js'
 import { cloneCallValue, toErrorOutcome, type MemberCall, type MemberCallOutcome } from './member-call.js'
+import { SetupFindings } from '../machine/setup-findings.js'
+
+const AT_REQUIRED =
+  "is required, because members have a role. Set at: 'any' to call followers too, which tests their leadership checks, or at: 'leader' to call only leaders"
 
 type MemberStateForChecks = Readonly<Record<string, unknown>>
 
@@ -279,6 +283,7 @@ export class Member extends Program implements MemberContext {
     const { env } = this.effects
     const { joinedWith } = findMemberStatus(env.belongingsOf(this.node)) ?? {}
     const members = [...(joinedWith ?? names.slice(0, initial))]
+    requireRoleOptions(this.effects.env, this.#role)
     const member: ClusterMember = {
       id: this.node,
       peers: members.filter((name) => name !== this.node),
@@ -341,9 +346,10 @@ export class Member extends Program implements MemberContext {
     if (typeof exports[method] !== 'function') return this.#lacksFunction(method)
     this.#run.has(`function ${method}`)
     this.#hasServed = true
-    if (needsLeader && this.#hasRole() && !isLeader(state)) {
-      if (this.#role.view === undefined) this.#run.warnOfSkippedFollower(from)
-      return { refused: `has the role ${String(state!.role)}, not leader` }
+    if (needsLeader && this.#hasRole()) {
+      if (this.#run.defaultClients.has(from) && (this.#role.names.length > 1 || !isLeader(state)))
+        SetupFindings.of(this.effects.env).reject('memberClient.at', AT_REQUIRED)
+      if (!isLeader(state)) return { refused: `has the role ${String(state!.role)}, not leader` }
     }
     let result: unknown
     try {

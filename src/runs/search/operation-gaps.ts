@@ -39,7 +39,7 @@ export function findOperationGaps(
   }
   if (unknownCommand === undefined) return []
   const message = `no operation succeeded, and the state machine ${unknownCommand}. Change the workload`
-  return [{ code: 'unknown-command', subject: 'workload', message }]
+  return [{ code: 'operation-never-succeeds', subject: 'workload', message }]
 }
 
 function findGapOfKind(kind: string, counts: RequestCounts): Gap | undefined {

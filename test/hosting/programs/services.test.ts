@@ -39,7 +39,7 @@ describe('a program', () => {
   })
 
   it('that ends after each start is in a restart loop', async () => {
-    expect(await violations(service('ends'))).toEqual([
+    expect(await violations(service('ends', { mayFail: true }))).toEqual([
       'stays-up: service has ended 3 times in a row after the faults were over, the last time with: exit with code 4',
     ])
   })
