@@ -44,7 +44,7 @@ export const overwritten = lesson(
       'n2 crashes. n1 returns, and wins term 3 with the vote of n3.',
       () => n1.process?.currentTerm === 3 && n3.process?.votedFor === 'n1',
     )
-    await sim.until(() => termsOf(n3))
+    await sim.until(() => Boolean(termsOf(n3)))
     await say(
       'n1 copies its old entry to n3. The entry keeps its term, t1. Two of three servers now have x=1.',
       () => termsOf(n1) === '1' && termsOf(n3) === '1',
@@ -85,7 +85,7 @@ export const safe = lesson(
     sim.crash(n2)
     sim.restart(n1)
     await elect(sim, n1)
-    await sim.until(() => termsOf(n3))
+    await sim.until(() => Boolean(termsOf(n3)))
     await sim.advance(HOP)
     await say(
       'We return to the middle of the last lesson. n1 leads term 3. A majority has x=1 from term 1, but it is not committed, and n2 could still overwrite it.',

@@ -68,6 +68,7 @@ export function runCluster(parts: Cluster, seed = 1): Promise<RunResult> {
     faults: parts.faults ?? [],
     duration,
     checks: parts.checks ?? storeChecks,
+    defaultChecks: false,
   })
   return run(subject, { seed })
 }

@@ -333,7 +333,9 @@ it('keepsDependents finds a deleted volume of a live owner, and needs an owner t
         workload: { draw: () => [{ at: 100, input: null }], probe: () => null },
       },
       duration: seconds(1),
-      checks: [keepsDependents(), { name: 'no-probes', fairPhase: 0, monitor: () => ({}) }],
+      checks: [keepsDependents()],
+      defaultChecks: false,
+      sometimes: keepsDependents().reaches ?? [],
     })
   const state = 'an object with an owner that keeps-persistentvolumeclaims can judge'
   const owned = await run(deleting(true), { seed: 1 })

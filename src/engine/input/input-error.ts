@@ -148,11 +148,6 @@ export function rejectUnknownFields(
       : invalidArgument(place, 'options', 'an object', options)
   for (const key of Object.keys(options)) {
     if (Object.hasOwn(known, key)) continue
-    if (key === 'failOnExit' && 'mayFail' in known)
-      throw new InputError(
-        `${place}.${key}`,
-        'is now the default. Remove it; only mayFail: true allows a non-zero exit',
-      )
     throw unknownWord(`${place}.${key}`, key, Object.keys(known), `an option of ${place}`)
   }
 }

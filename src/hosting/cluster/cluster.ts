@@ -1,4 +1,4 @@
-import { InputError, invalidArgument, invalidValue, rejectUnknownFields } from '../../engine/input/index.js'
+import { InputError, invalidArgument, invalidValue } from '../../engine/input/index.js'
 import type { HostEnv, ProcessFactory } from '../../engine/kernel/index.js'
 import type { Servers } from '../../runs/scenario/index.js'
 import { assertFunction } from '../../checks/check/return-values.js'
@@ -20,6 +20,7 @@ import { measureLoading } from '../node/member-modules/load-times.js'
 import { type ReplaceOption, validateReplace } from '../node/graph/replacements.js'
 import { onMachine } from '../../tools/system/paths.js'
 import { declareVariables, SCENARIO } from '../../engine/input/secrets/variables.js'
+import { rejectUnknownOptions } from '../programs/unknown-options.js'
 
 interface MemberAddress {
   /** The member's host name, such as `n1`. */
@@ -209,7 +210,7 @@ export function cluster(
       'a function that creates a member, or a file path',
       code,
     )
-  rejectUnknownFields('cluster', options, isFunction ? START_FUNCTION_OPTIONS : CLUSTER_OPTIONS)
+  rejectUnknownOptions('cluster', options, isFunction ? START_FUNCTION_OPTIONS : CLUSTER_OPTIONS)
   const { count: _count, names: _names, start, port = 7000, view, quorum, beside: _beside, ...rest } = options
   const { args, env, files, initial, versions, ...common } = rest as typeof rest &
     Pick<ProgramOptions, 'replace'>

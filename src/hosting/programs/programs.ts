@@ -1,5 +1,5 @@
 import type { Makes } from '../../runs/scenario/types.js'
-import { InputError, rejectUnknownFields } from '../../engine/input/index.js'
+import { InputError } from '../../engine/input/index.js'
 import type { HostEnv, ProcessFactory } from '../../engine/kernel/index.js'
 import { services, type Servers } from '../../runs/scenario/index.js'
 import { callersFolder } from '../../tools/system/callers-folder.js'
@@ -11,6 +11,7 @@ import { Program } from '../machine/program.js'
 import { refuseSecondCopy } from '../node/stand-ins/index.js'
 import { type SetUpStep, setUpOf, stepsOf } from './set-up.js'
 import { hosting } from '../plug-in.js'
+import { rejectUnknownOptions } from './unknown-options.js'
 
 /**
  * A program: its file, an object with its file and options, a program with several machines or versions, or another process, such as the result of `stub`.
@@ -58,7 +59,7 @@ export function programs(
   options: ProgramOptions = {},
 ): Servers {
   refuseSecondCopy('programs')
-  rejectUnknownFields('programs', options, known)
+  rejectUnknownOptions('programs', options, known)
   checkForward('programs', options, Object.keys(files))
   const folder = callersFolder()
   const steps: ReturnType<typeof stepsOf> = []
@@ -90,7 +91,7 @@ export function programs(
       )
       return Object.entries(nodes)
     }
-    rejectUnknownFields(`programs.${name}`, own, { ...known, setUp: true })
+    rejectUnknownOptions(`programs.${name}`, own, { ...known, setUp: true })
     stopped.push(name)
     const program = prepared(`programs.${name}`, file!, folder, options, own)
     const key = JSON.stringify([program.file, own])

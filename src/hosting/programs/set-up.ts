@@ -1,4 +1,4 @@
-import { invalidValue, rejectUnknownFields } from '../../engine/input/index.js'
+import { invalidValue } from '../../engine/input/index.js'
 import type { HostEnv, NodeId } from '../../engine/kernel/index.js'
 import type { SetUp, SetUpStep as Step } from '../../runs/scenario/set-up.js'
 import { type ProgramOptions } from '../machine/options.js'
@@ -7,6 +7,7 @@ import { Program } from '../machine/program.js'
 import { inNode } from '../node/runtime.js'
 import { hosting } from '../plug-in.js'
 import { beginningOf } from '../runs/set-up.js'
+import { rejectUnknownOptions } from './unknown-options.js'
 
 /** A program that runs once before all runs, such as a migration: its file, or an object with its file and options. @public */
 export type SetUpStep =
@@ -42,7 +43,7 @@ export function stepsOf(
     const at = `${field}.setUp[${i}]`
     const isFile = typeof step !== 'object' || step === null || step instanceof URL
     const { file, within = WITHIN, ...own } = isFile ? { file: step } : step
-    rejectUnknownFields(at, own, { ...optionsOfPrograms, file: true, within: true })
+    rejectUnknownOptions(at, own, { ...optionsOfPrograms, file: true, within: true })
     if (!(typeof within === 'number' && within > 0 && within <= LONGEST))
       throw invalidValue(`${at}.within`, `a positive number of milliseconds, at most ${LONGEST}`, within)
     const program = prepared(at, file, folder, ...inherited, { args: [] }, own, { restartAfter: Infinity })

@@ -1,6 +1,6 @@
 import type { Check } from '../../checks/check/index.js'
 import { combine, type Nemesis, nemesis } from '../../engine/faults/index.js'
-import { invalidValue, rejectUnknownFields } from '../../engine/input/index.js'
+import { invalidValue } from '../../engine/input/index.js'
 import type { ProcessFactory } from '../../engine/kernel/index.js'
 import type { Clients } from '../../runs/scenario/index.js'
 import { callersFolder } from '../../tools/system/callers-folder.js'
@@ -11,6 +11,7 @@ import { processDevice, programDevice } from './device.js'
 import { devicesConverge, noChangeLost } from './replicas.js'
 import { changesOf, outages } from './schedule.js'
 import { trafficEnds } from './traffic-ends.js'
+import { rejectUnknownOptions } from '../programs/unknown-options.js'
 
 /** Options of `syncDevices`. `env`, `files`, `replace` and `mayFail` apply to a module, as in `programs`. @public */
 export interface SyncDevicesOptions extends Pick<ProgramOptions, 'env' | 'files' | 'replace' | 'mayFail'> {
@@ -70,7 +71,7 @@ export function syncDevices(
   readonly checks: readonly Check[]
 } {
   refuseSecondCopy('syncDevices')
-  rejectUnknownFields('syncDevices', options, known)
+  rejectUnknownOptions('syncDevices', options, known)
   const {
     count = 3,
     changes = 8,

@@ -1,6 +1,7 @@
 /** Counts operations by kind, because one kind that never succeeds hardly changes the overall success rate. */
 import { findLabel, MESSAGE_TYPE_FIELDS } from '../../engine/kernel/label.js'
-import type { RunResult } from './run-result.js'
+import type { Operation } from '../../checks/history/index.js'
+import type { Plan } from './plan.js'
 
 /** The numbers of operations of one kind, and of their successes. */
 export interface RequestCounts {
@@ -38,11 +39,11 @@ const createCounts = (): RequestCounts => ({
 })
 
 /** Counts the operations of a run by kind. It omits the failed requests of a story, which may assert that a request blocks or is rejected. */
-export function countRequestKinds({
-  history,
-  plan,
+export function countRequestKinds(
+  history: readonly Operation[],
+  plan: Plan,
   faultsEnded = 0,
-}: RunResult): RequestKindCounts | undefined {
+): RequestKindCounts | undefined {
   const { storyEnd = -1 } = plan
   let firstFault = Infinity
   for (const fault of plan.faults)

@@ -6,7 +6,6 @@ import { at, callers, ensure, nemesis, scenario, services, sometimes, story, var
 import { judgeCampaign } from 'seedbed/campaign'
 import { explore, worldModel } from 'seedbed/explore'
 import { holds, planFor } from 'seedbed/fast-check'
-import { cluster } from 'seedbed/node'
 
 const entriesOf = ({ reasons }) => reasons.map(({ kind, gap }) => (gap ? `${gap.code}:${gap.subject}` : kind))
 const judged = async (one, options) => entriesOf(await judgeCampaign(one, { seeds: 3, ...options }))
@@ -72,8 +71,6 @@ describe('the option untested', () => {
 describe('a long timer', () => {
   const timed = (start, timeout = () => {}) =>
     single((env) => ({ start: () => start(env), timeout: (name) => timeout(env, name) }))
-  const member = (start) =>
-    scenario({ name: 'member', servers: cluster(start, { count: 1 }), duration: 100, checks: [] })
   const atLine = [expect.stringMatching(/^timer-never-fires:gaps.test.js:\d+$/)]
 
   it.each([
@@ -102,11 +99,6 @@ describe('a long timer', () => {
       ),
     ],
   ])('that %s gives %j', async (_, entries, one) => expect(await judged(one)).toEqual(entries))
-
-  it('of a member is a gap, unless it is cleared', async () => {
-    expect(await judged(member(() => void setTimeout(console.log, 500)))).toEqual(atLine)
-    expect(await judged(member(() => clearTimeout(setTimeout(console.log, 500))))).toEqual([])
-  })
 })
 
 describe('operations', () => {

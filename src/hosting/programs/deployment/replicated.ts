@@ -1,10 +1,4 @@
-import {
-  InputError,
-  invalidValue,
-  rejectUnknownFields,
-  formatValue,
-  unknownWord,
-} from '../../../engine/input/index.js'
+import { InputError, invalidValue, formatValue, unknownWord } from '../../../engine/input/index.js'
 import type { HostEnv, NodeId, ProcessFactory } from '../../../engine/kernel/index.js'
 import { type ProgramOptions } from '../../machine/options.js'
 import { optionsOfPrograms, prepared } from '../options.js'
@@ -14,6 +8,7 @@ import { Balancer } from './balancer.js'
 import { Rollout, STRATEGIES, type Deployed, type Release } from './rollout.js'
 import { hosting } from '../../plug-in.js'
 import { SetupFindings } from '../../machine/setup-findings.js'
+import { rejectUnknownOptions } from '../unknown-options.js'
 
 /** A version of a program. @public */
 export interface ProgramVersion extends ProgramOptions {
@@ -61,7 +56,7 @@ export function replicated(
   folder: string,
 ): Readonly<Record<NodeId, ProcessFactory>> {
   const field = `programs.${name}`
-  rejectUnknownFields(field, given, { ...optionsOfPrograms, ...own })
+  rejectUnknownOptions(field, given, { ...optionsOfPrograms, ...own })
   const { file, versions, replicas = 2, port, health, ...common } = given
   validate(field, { ...given, replicas })
 
@@ -74,7 +69,7 @@ export function replicated(
       migration,
       ...rest
     } = typeof one === 'string' || one instanceof URL ? { file: one } : one
-    rejectUnknownFields(at, rest, optionsOfPrograms)
+    rejectUnknownOptions(at, rest, optionsOfPrograms)
     programs.set(version, prepared(at, path, folder, options, common, rest))
     const once = { restartAfter: Infinity }
     if (migration !== undefined)

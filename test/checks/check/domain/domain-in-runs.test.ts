@@ -53,7 +53,9 @@ const judged = async (check: Check, lines: readonly Line[]) => {
       clients: { count: 1, process: Reader, workload: { draw: () => operations, probe: () => ({}) } },
       network: { latency: constant(1) },
       duration: 1000,
-      checks: [check, { name: 'no-fair-phase', fairPhase: 0, monitor: () => ({ waits: () => false }) }],
+      checks: [check],
+      defaultChecks: false,
+      sometimes: check.reaches ?? [],
     }),
     { seed: 1 },
   )
