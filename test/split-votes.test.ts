@@ -21,7 +21,7 @@ async function measure(down: number, latency: number): Promise<number> {
   for (let seed = 0; seed < SEEDS; seed++) {
     const { verdict, returned } = await run(election, { seed, strategy: 'swarm' })
     expect(verdict).toBe('pass')
-    if (returned! > 1) splits++
+    if (returned > 1) splits++
   }
   return splits / SEEDS
 }

@@ -81,6 +81,18 @@ export class TimerScheduler {
     )
   }
 
+  /** Returns a promise that resolves after `ms` on the node's clock. */
+  sleep(node: SimNode, ms: number): Promise<void> {
+    const group = this.long.observe(ms, 3)
+    return new Promise((resolve) =>
+      this.wakeAfter(node, node.clock.duration(ms), () => {
+        endGroup(group)
+        resolve()
+        return true
+      }),
+    )
+  }
+
   wakeAfter(node: SimNode, delay: Micros, action: WakeCallback, call?: number): void {
     const { scheduler, turn } = this
     if (call !== undefined) this.callOfWake?.set(action, call)

@@ -64,17 +64,8 @@ export function visitors(
   if (!Array.isArray(asked) || asked.length === 0)
     throw invalidArgument('visitors', 'the first argument', 'a non-empty array of URLs or requests', asked)
   const { mustSucceed = false, requests = 10, load = 'steady' } = options
-  const { pauseAfterError = mustSucceed ? 1000 : 0, patience } = options
-  if (typeof mustSucceed !== 'boolean')
-    throw invalidValue('visitors.mustSucceed', 'true or false', mustSucceed)
-  // These are the limits of `AbortSignal.timeout`.
-  if (patience !== undefined && !(Number.isInteger(patience) && patience > 0 && patience < 2 ** 32))
-    throw invalidValue(
-      'visitors.patience',
-      'a positive integer of milliseconds',
-      patience,
-      'Omit it for no limit.',
-    )
+  const { pauseAfterError = mustSucceed ? 1000 : 0 } = options
+  validateOptions(options)
   const count = options.count ?? (mustSucceed ? Math.max(3, asked.length) : 3)
   const all = asked.map(requestOf)
   const visit = (request: string | VisitorRequest, site: ClientSite): Promise<unknown> =>
@@ -90,8 +81,26 @@ export function visitors(
       return withId(all[which], `${client}-${n}`)
     },
   })
-  if (options.mustSucceed !== undefined || all.length === 1) return clients
-  // After the faults, a visitor repeats one request until it succeeds. Otherwise a working route would hide a broken one.
+  return options.mustSucceed !== undefined || all.length === 1
+    ? clients
+    : withRepeatedProbe(clients, all, requests)
+}
+
+function validateOptions({ mustSucceed = false, patience }: VisitorsOptions): void {
+  if (typeof mustSucceed !== 'boolean')
+    throw invalidValue('visitors.mustSucceed', 'true or false', mustSucceed)
+  // These are the limits of `AbortSignal.timeout`.
+  if (patience !== undefined && !(Number.isInteger(patience) && patience > 0 && patience < 2 ** 32))
+    throw invalidValue(
+      'visitors.patience',
+      'a positive integer of milliseconds',
+      patience,
+      'Omit it for no limit.',
+    )
+}
+
+/** Lets each visitor repeat one request after the faults, until it succeeds. Otherwise a working route would hide a broken one. */
+function withRepeatedProbe(clients: Clients, all: readonly VisitorRequest[], requests: number): Clients {
   const chosen = new WeakMap<object, readonly VisitorRequest[]>()
   const probe: Workload['probe'] = ({ client, random, asked: count = 0, members = [] }) => {
     if (!chosen.has(random)) chosen.set(random, listAlternatives(random.pick(all), all, members))

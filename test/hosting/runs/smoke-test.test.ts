@@ -238,7 +238,9 @@ describe('the smoke test', () => {
     expect(await smoked(system({ app: moody({ says: ['API_KEY is missing'], exits: 1 }) }))).toMatchObject({
       endsCampaign: true,
       failsAtStart: true,
-      message: expect.stringMatching(/app threw ExitError: exit with code 1.*  API_KEY is missing.*mayFail/s),
+      message: expect.stringMatching(
+        /app threw ExitError: exit with code 1.* {2}API_KEY is missing.*mayFail/s,
+      ),
     })
   })
 
