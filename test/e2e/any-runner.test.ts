@@ -26,6 +26,7 @@ const counting = scenario({
   servers: { count: 1, process: Counter },
   duration: 100,
   faults: nemesis({ only: ['latency'] }),
+  untested: ['unreached-state:a fault that touched something'],
   checks: [invariant('few', () => ({ process }) => process?.count > ${most} ? 'more than ${most}' : undefined)],
 })`
 

@@ -89,7 +89,7 @@ describe('seedbed lab', () => {
       join(submissions, 'loops.ts'),
       `\uFEFF${raft('for (;;) try { continue } catch {}').replaceAll('\n', '\r\n')}`,
     )
-    writeFileSync(join(submissions, 'exits.ts'), raft('process.exit(0)'))
+    writeFileSync(join(submissions, 'Doe, John.ts'), raft('process.exit(0)'))
     writeFileSync(join(submissions, 'reads.ts'), `import 'node:fs'\n${raft('')}`)
     writeFileSync(join(submissions, 'Roe, Jane.ts'), raft('if ('))
     const lab = join(cwd, 'small/lab.ts')
@@ -104,18 +104,18 @@ describe('seedbed lab', () => {
         }) }] }] })`,
     )
     const { code, stdout } = await seedbed(['lab', 'small', '--grade', 'submissions'], cwd)
-    expect(code).toBe(0)
-    expect(stdout).toMatch(/empty +0 +there is no file/)
+    expect(code).toBe(3)
+    expect(stdout).toMatch(/empty +\? +not judged[^]*empty: not judged: there is no file/)
     expect(stdout).toMatch(/loops +0 +answers/)
-    expect(stdout).toMatch(/reads +0 +reads.ts imports node:fs; the lab allows seedbed/)
+    expect(stdout).toMatch(/reads: not judged: reads.ts imports node:fs; the lab allows seedbed/)
     const result = (student: string) =>
       JSON.parse(readFileSync(join(cwd, 'grades', student, 'results.json'), 'utf8'))
     expect(result('loops').tests[0].output).toMatch(/endless loop[^]*method +receive \(loops.ts:3\)/)
     expect(existsSync(join(cwd, 'grades/loops/report.html'))).toBe(true)
-    expect(result('Roe, Jane').output).toContain('Roe, Jane.ts:3 has a syntax error')
-    expect(result('Roe, Jane').tests).toMatchObject([{ score: 0, max_score: 5 }])
-    expect(result('exits').tests[0].output).toContain('process is not defined')
-    expect(readFileSync(join(cwd, 'grades/canvas.csv'), 'utf8')).toContain('"Roe, Jane",,,"Roe, Jane",,0\n')
+    expect(stdout).toContain('Roe, Jane.ts:3 has a syntax error')
+    expect(existsSync(join(cwd, 'grades/Roe, Jane/results.json'))).toBe(false)
+    expect(result('Doe, John').tests[0].output).toContain('process is not defined')
+    expect(readFileSync(join(cwd, 'grades/canvas.csv'), 'utf8')).toContain('"Doe, John",,,"Doe, John",,0\n')
   })
 
   it('gives no grade to a submission that it could not evaluate, and says why', async () => {

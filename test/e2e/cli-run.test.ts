@@ -124,15 +124,12 @@ describe('seedbed run --seeds', () => {
     expect(readdirSync(join(cwd, 'many')).filter((name) => !name.endsWith('.min.json'))).toHaveLength(20)
   })
 
-  it.concurrent('fails when a required state was never reached, and names it', async () => {
+  it.concurrent('is undecided when a required state was never reached, and names it', async () => {
     const args = ['run', 'pings.ts', '--set', 'moon=true', '--workers', '1']
-    const { code, stdout } = await warm([...args, '--seeds', '100'], cwd)
-    expect(code).toBe(1)
-    expect(stdout).toMatch(/never reached: the moon was reached/)
-    expect(stdout).toMatch(/1 state never reached/)
-    const few = await warm([...args, '--seeds', '5', '--json'], cwd)
-    expect(few.code).toBe(0)
-    expect(objects(few)[0]).toMatchObject({ unreached: [], reached: { 'the moon was reached': 0 } })
+    const { code, stdout } = await warm([...args, '--seeds', '5'], cwd)
+    expect(code).toBe(3)
+    expect(stdout).toContain("untested: ['unreached-state:the moon was reached']")
+    expect(stdout).toMatch(/\d further seeds ran[^]*5 of 5 runs passed, 1 gap/)
   })
 
   it('ends after Ctrl-C, and keeps and reports the failures found so far', async ({ skip }) => {

@@ -2,7 +2,7 @@ import { verdictSuite } from './verdict-suite.js'
 
 const pass = { verdict: 'pass', seeds: 100 } as const
 const violation = { verdict: 'fail', kind: 'violation', seeds: 100 } as const
-const unreached = { verdict: 'fail', kind: 'unreached-state', seeds: 100 } as const
+const unreached = { verdict: 'undecided', kind: 'gap', seeds: 100 } as const
 const undecided = { verdict: 'undecided', kind: 'undecided-run', seeds: 100 } as const
 /** For scenarios in which nearly all seeds end alike. Each such seed costs a file, or a run in a new thread. */
 const few = { seeds: 6 }

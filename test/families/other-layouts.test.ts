@@ -44,18 +44,16 @@ describe('checks that read the disk files of the built-in servers', () => {
     )
   })
 
-  it('get a warning if they are skipped, unlike conformance rules', async () => {
-    const listWarnings = async (nameOf: (file: string) => string): Promise<string[]> => {
-      const { warnings } = await judgeCampaign(withFiles(sagaOrders, nameOf), {
+  it('are a gap if they are skipped, unlike conformance rules', async () => {
+    const listGaps = async (nameOf: (file: string) => string): Promise<string[]> => {
+      const { reasons } = await judgeCampaign(withFiles(sagaOrders, nameOf), {
         seeds: 1,
         parameters: short.parameters,
       })
-      return warnings.filter((text) => text.endsWith('[skipped-rules]'))
+      return reasons.flatMap(({ gap }) => (gap?.code === 'skipped-rules' ? gap.message : []))
     }
-    expect(await listWarnings((file) => file)).toEqual([])
-    expect(await listWarnings(other)).toEqual([
-      expect.stringMatching(/skips \d+ guarantees(?!.*conformance)/),
-    ])
+    expect(await listGaps((file) => file)).toEqual([])
+    expect((await listGaps(other)).join()).toMatch(/^the scenario skips 1 guarantee(?!.*conformance)/)
   })
 
   it('make their coverage goals optional if the servers use other file names', async () => {

@@ -288,7 +288,7 @@ describe("a user's scenario of two-phase commit", () => {
 
   it.each([
     [1000, 'fail'],
-    [8000, 'undecided'],
+    [8000, 'fail'],
   ])(
     'with a participant that stays in doubt and inquires every %i ms has the verdict %s',
     async (inquiry, expected) => {

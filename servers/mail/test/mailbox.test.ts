@@ -153,7 +153,7 @@ describe('checks of mails', () => {
     scenario({
       name: 'silent',
       servers: programs({ shop: stub({ 'GET /': { status } }), mail: mailbox() }),
-      clients: visitors(['http://shop/'], { count: 1, requests: 1 }),
+      clients: visitors(['http://shop/'], { count: 1, requests: 1, mustSucceed: false }),
       duration: 500,
       checks: [check],
     })

@@ -14,7 +14,6 @@ export const findCoverageGaps = (result: CampaignResult): Gap[] =>
   mergeGaps(
     [
       findExcessDiscards(result),
-      findSkippedGuarantees(result),
       findProgramGaps(result),
       findOperationGaps(result),
       result.idle,
@@ -26,7 +25,7 @@ export const findCoverageGaps = (result: CampaignResult): Gap[] =>
   )
 
 /** Skipped conformance rules are no gap: they describe our implementation, and the guarantees still apply. */
-const findSkippedGuarantees = ({ skippedRules = [] }: CampaignResult): Gap[] =>
+export const findSkippedGuarantees = ({ skippedRules = [] }: CampaignResult): Gap[] =>
   listSkippedGuarantees(skippedRules).map((name) => ({
     code: 'skipped-rules',
     subject: name.split(SKIPPED_FILE_SEPARATOR, 1)[0],

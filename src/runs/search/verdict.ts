@@ -2,7 +2,7 @@
 import { decideVerdict, formatGap, type Gap, mergeGaps } from '../../engine/input/gap.js'
 import type { RunResult, RunSummary, RunVerdict } from '../run/run-result.js'
 import { type CampaignResult, countKeptRuns, ENOUGH_RUNS } from './campaign-result.js'
-import { findCoverageGaps } from './coverage-gaps.js'
+import { findCoverageGaps, findSkippedGuarantees } from './coverage-gaps.js'
 
 /** A reason why a campaign has not passed. @public */
 export interface Reason {
@@ -35,7 +35,9 @@ export function getVerdictReasons(
   const all = [
     ...failures,
     // A failing run ends early, which alone may explain a gap.
-    ...(deriveVerdict(failures) === 'fail' ? [] : getGapReasons([result.gaps, gaps], result.untested)),
+    ...(deriveVerdict(failures) === 'fail'
+      ? []
+      : getGapReasons([result.gaps, findSkippedGuarantees(result), gaps], result.untested)),
     ...(cutShort === undefined ? [] : [createUndecidedReason('cut-short', cutShort)]),
   ]
   if (all.length === 0 && result.runs === 0)

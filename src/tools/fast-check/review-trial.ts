@@ -21,6 +21,7 @@ import { rejectIneffectiveOptions } from '../../runs/scenario/ignored-options.js
 import { ReviewedRuns } from './reviewed-runs.js'
 import { applyGaps } from '../../runs/search/verdict.js'
 import { rejectUnusedClusterOptions } from '../../runs/search/unused-cluster-options.js'
+import { findSkippedGuarantees } from '../../runs/search/coverage-gaps.js'
 
 /** The trial statistics per scenario. Null after a failure, because the trials from shrinking would distort the coverage. */
 const reviews = new WeakMap<Scenario, TrialReview | null>()
@@ -81,7 +82,10 @@ class TrialReview {
       if (failed !== undefined) this.deferFailure(failed)
     }
     if (drawsAllPlans && result.runs === PORTFOLIO_CYCLE_SEEDS && this.extraFailure) return this.extraFailure
-    const judged = applyGaps({ ...run, gaps: mergeGaps([run.gaps, this.gaps]) }, result.untested)
+    const judged = applyGaps(
+      { ...run, gaps: mergeGaps([run.gaps, findSkippedGuarantees(result), this.gaps]) },
+      result.untested,
+    )
     return judged.verdict === 'pass' ? undefined : judged
   }
 

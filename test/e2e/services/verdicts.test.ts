@@ -11,6 +11,6 @@ verdictSuite('programs.mjs', [
   { name: 'broken', ...fail, kind: 'violation', callers: ['vitest', 'jest'] },
   { name: 'outage', ...fail, kind: 'outage', outages: true, callers: ['node:test', 'judgeCampaign'] },
   { name: 'locked', ...undecided, kind: 'undecided-run', callers: ['vitest'] },
-  { name: 'mailless', ...undecided, kind: 'idle-check', callers: ['jest'] },
-  { name: 'migrating', ...undecided, kind: 'unreached-database', callers: ['node:test', 'judgeCampaign'] },
+  { name: 'mailless', ...undecided, kind: 'gap', callers: ['jest'] },
+  { name: 'migrating', ...undecided, kind: 'gap', callers: ['node:test', 'judgeCampaign'] },
 ])

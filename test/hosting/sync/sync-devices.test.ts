@@ -189,7 +189,9 @@ describe('a run is undecided', () => {
     ['read', 'no device has shown its state'],
   ])('if %s never returns', async (name, reason) => {
     const device = (env: Env) => Object.assign(new Polling(env), { [name]: () => new Promise(() => {}) })
-    const { verdict, undecided, vacuousChecks } = await run(engine(device), { seed: 0 })
+    const { verdict, undecided, vacuousChecks } = await run(engine(device, {}, { defaultChecks: false }), {
+      seed: 0,
+    })
     expect(verdict).toBe('undecided')
     expect(vacuousChecks?.length).toBe(name === 'change' ? 3 : undefined)
     expect(undecided).toEqual(Array(3).fill(expect.stringContaining(reason)))

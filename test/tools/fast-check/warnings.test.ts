@@ -27,23 +27,16 @@ async function warningsOf(parts: object, numRuns: number, property = holds) {
   return warn.mock.calls.flat()
 }
 
-it.each<[(servers: any) => boolean, string[]]>([
-  [({ n1 }) => n1.count < 2, []],
-  [({ n1 }) => n1.count < 2 || n1.count > 0, ['"counting": the check low may be unable to fail']],
-  [({ n1 }) => !n1.cuont, ['"counting": the check low reads "cuont"']],
-])('a fast-check property warns once, and only if the check cannot fail: %s', async (condition, texts) => {
-  expect(await warningsOf({ checks: [ensure('low', condition)] }, 3)).toEqual(
-    texts.map((text) => expect.stringContaining(text)),
-  )
+it.each<[(servers: any) => boolean, string]>([
+  [({ n1 }) => n1.count < 2 || n1.count > 0, 'the check low may be unable to fail'],
+  [({ n1 }) => !n1.cuont, 'the check low reads "cuont"'],
+])('a fast-check property is undecided if its check cannot fail: %s', async (condition, text) => {
+  const error = await warningsOf({ checks: [ensure('low', condition)] }, 1).catch((thrown) => thrown)
+  expect(error.cause.message).toContain(`undecided: ${text}`)
 })
 
-it('a fast-check property warns about a required state that 100 trials have not reached', async () => {
-  const states = [1, 2].map((count) =>
-    sometimes(`the count ${count}`, () => ({ changed: ({ process }) => process?.count === count })),
-  )
-  expect(await warningsOf({ sometimes: states }, 100)).toEqual([
-    expect.stringMatching(/none of 100 runs reached the count 2.* \[unreached-state\]$/),
-  ])
+it('a fast-check property passes if its check can fail', async () => {
+  expect(await warningsOf({ checks: [ensure('low', ({ n1 }) => n1.count < 2)] }, 3)).toEqual([])
 })
 
 it('a fast-check property warns once if it reads the plan before the run, but not afterwards', async () => {
@@ -53,21 +46,13 @@ it('a fast-check property warns once if it reads the plan before the run, but no
   expect(await warningsOf({}, 3, early)).toEqual([expect.stringContaining('was read before the run')])
 })
 
-it('a fast-check property with a new scenario per trial warns only once about each check that cannot fail', async () => {
-  const warn = vi.spyOn(console, 'warn').mockImplementation(() => {})
-  const checks = ['first', 'second'].map((name) =>
-    ensure(name, (servers) => Object.values(servers).every(({ count }) => count < 2 || count > 0)),
-  )
+it('a fast-check property with a new scenario per trial need not reach each state in each', async () => {
+  const states = [sometimes('a second server', () => ({ changed: ({ id }) => id === 'n2' }))]
+  const parts = { name: 'sized', duration: 20, checks: [], sometimes: states }
   const trials = fc
-    .integer({ min: 1, max: 5 })
-    .chain((count) =>
-      planFor(scenario({ name: 'sized', servers: { count, process: counter }, duration: 20, checks })),
-    )
-  await fc.assert(fc.asyncProperty(trials, holds), { seed: 1, numRuns: 8 })
-  expect(warn.mock.calls.flat()).toEqual([
-    expect.stringContaining('first'),
-    expect.stringContaining('second'),
-  ])
+    .integer({ min: 1, max: 2 })
+    .chain((count) => planFor(scenario({ ...parts, servers: { count, process: counter } })))
+  expect((await fc.check(fc.asyncProperty(trials, holds), { seed: 1, numRuns: 8 })).failed).toBe(false)
 })
 
 /** Returns a scenario whose server throws in the runs that `throws` selects. It gets their number, and a random number. */
@@ -85,6 +70,7 @@ function throwing(throws: (index: number, chance: number) => boolean, checks: Ch
     faults: nemesis({ only: ['latency'] }),
     duration: 20,
     checks,
+    untested: ['check-cannot-fail:exists', 'unreached-state:a fault that touched something'],
   })
 }
 

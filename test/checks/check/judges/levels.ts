@@ -82,7 +82,7 @@ const level =
     if (somePair(writes, (a, b) => a.input.key === b.input.key && a.input.value === b.input.value))
       return 'unknown'
     const isImpossible = reads.some((read) => (read.output !== null && !sourceOf(read)) || causes(read, read))
-    return verdictOf(isImpossible || !holds(related), true)
+    return verdictOf(isImpossible || !holds(related), reads.length > 0)
   }
 
 /** Returns whether some order of the writes keeps causality and passes a test. */
@@ -160,7 +160,7 @@ const convergence: Row = {
     )
     return verdictOf(
       somePair(late, (a, b) => a.input.key === b.input.key && a.output !== b.output),
-      true,
+      new Set(late.map(({ input }) => input.key)).size < late.length,
     )
   },
   check: (history) => checks.checkConvergence(history, checks.kv()).verdict,
