@@ -89,5 +89,5 @@ function findPlace(frames: number): string | undefined {
 const toGap = (subject: string, { place, isNamed, ms }: TimerGroup): Gap => ({
   code: 'timer-never-fires',
   subject,
-  message: `the timer ${isNamed ? `"${subject}" ` : ''}of ${formatDuration(ms)} at ${place} was set, but never fired or was cancelled, so the code behind it is untested. Raise \`duration\`, or shorten the timer in the test`,
+  message: `the timer ${isNamed ? `"${subject}" ` : ''}of ${formatDuration(ms)} at ${place} was set, but it neither fired nor was cancelled, so the code behind it is untested. Raise \`duration\`, or shorten the timer in the test`,
 })

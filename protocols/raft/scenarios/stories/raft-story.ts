@@ -73,7 +73,7 @@ export function createScriptedScenario(story: ScriptedScenarioOptions): Scenario
         workload: workload(kvWorkload({ keys: 2, operations, mix: { get: gets } })),
       },
       network: { latency: uniform(1, 5) },
-      faults: options.preVote === false ? withoutPreVoteRules(faults) : faults,
+      faults: withoutRules(faults, options.preVote === false ? 'preVote' : 'requestVote'),
       faultModel: honestDisks,
       duration: seconds(length),
       checks: [
@@ -87,11 +87,11 @@ export function createScriptedScenario(story: ScriptedScenarioOptions): Scenario
   })
 }
 
-/** Removes the rules for a type of message that servers without pre-votes never send. */
-const withoutPreVoteRules =
-  (faults: Nemesis): Nemesis =>
+/** Removes the rules for a type of message. Only the first request of an election can be blocked: the pre-vote, if the servers send one. */
+const withoutRules =
+  (faults: Nemesis, type: string): Nemesis =>
   (site) =>
-    faults(site).filter((one) => one.fault !== 'rule' || one.rule.type !== 'preVote')
+    faults(site).filter((one) => one.fault !== 'rule' || one.rule.type !== type)
 
 /** Returns the options of the servers as code. */
 function formatRaftCall(options: Partial<RaftOptions>): string {
